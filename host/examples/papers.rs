@@ -8,7 +8,6 @@ use std::error::Error;
 use std::fs;
 use std::path::PathBuf;
 
-use clap::{Arg, ValueHint};
 use clap_complete::{Generator as _, Shell, generate};
 
 const NAME: &str = "krabka-format";
@@ -18,13 +17,6 @@ fn main() -> Result<(), Box<dyn Error>> {
     let folder = PathBuf::from(folder);
     fs::create_dir_all(&folder)?;
     let mut command = krabka_format_cli::command();
-    // These commands replace `-c` by paths before they parse, so their tables lack it.
-    for name in ["check", "dump", "quorum"] {
-        let config = Arg::new("config").short('c').long("config");
-        let config = config.value_name("FILE").value_hint(ValueHint::FilePath);
-        let config = config.help("The node's server.properties");
-        command = command.mut_subcommand(name, |own| own.arg(config));
-    }
     for shell in [Shell::Bash, Shell::Fish, Shell::Zsh] {
         let mut script = Vec::new();
         generate(shell, &mut command, NAME, &mut script);

@@ -99,7 +99,7 @@ fn with_plain_paths<'a>(
         };
         let (log, directory) = (Shown(log), Shown(directory));
         let fault =
-            format!("{log} is a log, and {directory} a directory. Ask about each by itself");
+            format!("{log} is a log, and {directory} a directory. Run doctor on each separately");
         return Err(Usage::new(fault).styled(&inputs));
     }
     let (mut meant, mut first_fault) = (inputs.arguments.clone(), None);
@@ -139,7 +139,7 @@ fn guess(command: &str, path: &str, looks_below: bool, form: &dyn Form) -> Optio
         // This opens no pipe.
         form.open_input_file(path).ok()?;
         if name == FILE_NAME {
-            return in_parent("a file of a log directory");
+            return in_parent("a file inside a log directory");
         }
         return configuration(command, path, form);
     };
@@ -150,9 +150,9 @@ fn guess(command: &str, path: &str, looks_below: bool, form: &dyn Form) -> Optio
     let is_partition = PartitionName::parse(name).is_some()
         && (has(directory, "partition.metadata") || has(directory, "leader-epoch-checkpoint"));
     if name == METADATA_PARTITION {
-        in_parent("the metadata log, which lies in a log directory")
+        in_parent("the metadata log, not the log directory that contains it")
     } else if is_partition {
-        in_parent("a partition, which lies in a log directory")
+        in_parent("a partition, not the log directory that contains it")
     } else if looks_below {
         let is_doctor = command == "doctor";
         log_directories_in(path, directory, is_doctor, form).or_else(|| {
@@ -209,11 +209,12 @@ fn log_directories_in(
     let mut inner: Vec<Inner> = inner.collect();
     inner.sort();
     let first_node = inner.first()?.node_id;
-    let mut what =
-        "no log directory, but has some in it. A node finds them only if its log.dirs names them";
+    let mut what = "not a log directory, but contains some. A node uses them only if they are in its \
+         log.dirs";
     if is_for_one_node && inner.iter().any(|inner| inner.node_id != first_node) {
         inner.retain(|inner| inner.node_id == first_node);
-        what = "no log directory, but has those of several nodes in it. Ask about each node";
+        what = "not a log directory, but contains those of several nodes. Run doctor once per \
+                node";
     }
     let meant = inner.into_iter().map(|inner| inner.path).collect();
     Some(Guess { what, meant })

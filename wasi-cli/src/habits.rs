@@ -17,7 +17,7 @@ const HABITS: [(&str, &str); 17] = [
     ("-c", CONFIG),
     (
         "--files",
-        "name the files without a flag, with blanks between them: dump FILE FILE",
+        "pass the files without a flag, separated by spaces: dump FILE FILE",
     ),
     ("--cluster-metadata-decoder", DECODED),
     ("--print-data-log", DECODED),
@@ -60,7 +60,7 @@ const COMMANDS: [(&str, &str); 9] = [
 
 const TOPICS: &str = "krabka-format dump --topics DIR lists the topics of a stopped node";
 
-const RESTORE: &str = "krabka-format restore brings back a stopped cluster";
+const RESTORE: &str = "krabka-format restore recovers a stopped cluster";
 
 const CHECK: &str = "krabka-format check FILE... checks configurations";
 
@@ -77,8 +77,9 @@ const INSTEAD_OF_KEYS: [&str; 9] = [
     "--quiet",
 ];
 
-const CONFIG: &str = "there is no --config: give --log-dir for log.dirs, --metadata-log-dir for \
-    metadata.log.dir, --node-id for node.id, and see --help for the rest";
+const CONFIG: &str = "this command has no --config: pass --log-dir for log.dirs, \
+                      --metadata-log-dir for metadata.log.dir, --node-id for node.id, and see \
+                      --help for the rest";
 
 const DECODED: &str = "leave it out: dump decodes every metadata record";
 
@@ -87,16 +88,16 @@ const OTHER_DECODERS: &str = "dump decodes only metadata records: for the log of
 
 const INDEXES: &str = "indexes are not read, and a broker rebuilds them: --verify checks the logs";
 
-const VOTERS: &str = "give --initial-controllers ID@HOST:PORT:DIRECTORY_ID,… for a dynamic quorum; \
-    the broker's configuration has the voters of a static quorum";
+const VOTERS: &str = "pass --initial-controllers ID@HOST:PORT:DIRECTORY_ID,… for a dynamic \
+                      quorum; the voters of a static quorum are set in server.properties";
 
-const WHICH_KAFKA: &str = "for Apache Kafka, give --kafka-version with the version that the nodes \
-    run; --release-version and --feature choose other levels";
+const WHICH_KAFKA: &str = "for Apache Kafka, pass --kafka-version with the version that the \
+                           nodes run; --release-version and --feature choose other levels";
 
 const RELEASE_TOO: &str =
-    "--kafka-layout also needs --kafka-version, with the lowest version that the nodes run";
+    "replace --kafka-layout with --kafka-version and the lowest version that the nodes run";
 
-const FLAG_AS_VALUE: &str = "the next flag was taken for the value: is a shell variable empty?";
+const FLAG_AS_VALUE: &str = "the next flag was read as the value: is a shell variable empty?";
 
 const VERB_FIRST: &str = "write 'format' before the flags, or leave it out";
 

@@ -16,6 +16,7 @@ use crate::commands::features::{
 };
 use crate::commands::format::{self, FormatInvocation};
 use crate::commands::info::{InfoArguments, InfoInvocation};
+use crate::commands::query::{JsonQuery, Query};
 use crate::commands::quorum::QuorumInvocation;
 use crate::commands::random_uuid::RandomUuidArguments;
 use crate::commands::repair::{RepairArguments, RepairInvocation};
@@ -45,9 +46,8 @@ enum Other {
 /// The commands that are recognised before clap gets the words. They are only here for the help.
 fn listed_commands() -> [Command; 2] {
     [
-        Command::new(kafka_storage::NAME)
-            .about("Stands in for Apache Kafka's tool, with its flags and server.properties"),
-        Command::new(overview::HELP).about("Prints the tasks, or the help of a command"),
+        Command::new(kafka_storage::NAME).about("Run the drop-in replacement for kafka-storage.sh"),
+        Command::new(overview::HELP).about("Print a summary, or the help of a command"),
     ]
 }
 
@@ -94,6 +94,9 @@ pub enum Invocation {
     /// Explain a rule of `check`.
     #[doc(hidden)]
     ExplainRule(RuleExplanation),
+    /// Print ids, features or an explanation as JSON.
+    #[doc(hidden)]
+    JsonQuery(JsonQuery),
 }
 
 /// The parsed command line: the command, and whether the sandbox executes it.
@@ -127,6 +130,7 @@ impl Invocation {
             Self::Check(invocation) => invocation.json,
             Self::Delegated(invocation) => invocation.is_json(),
             Self::Configured(invocation) => invocation.json,
+            Self::JsonQuery(_) => true,
             Self::Dump(_)
             | Self::RandomUuid(_)
             | Self::Features(_)
@@ -226,25 +230,25 @@ fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage
         }
         Other::Quorum(quorum) => Invocation::Quorum(quorum.checked()?),
         Other::Check(check) => Invocation::Check(check.typed_to(inputs)),
-        Other::Explain(arguments) => match arguments.subject {
-            Subject::Code(code) => Invocation::Explain(code),
-            Subject::Rule(rule) => Invocation::ExplainRule(rule),
-        },
-        Other::RandomUuid(arguments) => Invocation::RandomUuid(arguments.count),
+        Other::Explain(arguments) => query(Query::Explain(arguments.subject), arguments.json),
+        Other::RandomUuid(arguments) => query(Query::RandomUuid(arguments.count), arguments.json),
         Other::VersionMapping(arguments) => {
-            let release = arguments.release_version;
-            Invocation::Features(match arguments.kafka_version {
-                Some(version) => FeatureQuestion::KafkaLevels {
-                    kafka: version.release,
-                    release,
-                },
-                None => FeatureQuestion::Levels(release),
-            })
+            query(Query::Features(arguments.question()), arguments.json)
         }
         Other::FeatureDependencies(arguments) => {
-            Invocation::Features(FeatureQuestion::Dependencies(arguments.feature))
+            query(Query::Features(arguments.question()), arguments.json)
         }
     })
+}
+
+fn query(query: Query, is_json: bool) -> Invocation {
+    match query {
+        _ if is_json => Invocation::JsonQuery(JsonQuery(query)),
+        Query::RandomUuid(count) => Invocation::RandomUuid(count),
+        Query::Features(question) => Invocation::Features(question),
+        Query::Explain(Subject::Code(code)) => Invocation::Explain(code),
+        Query::Explain(Subject::Rule(rule)) => Invocation::ExplainRule(rule),
+    }
 }
 
 /// Describes a flag of `format` that was typed before the subcommand `name`. The flags that all

@@ -9,27 +9,28 @@ pub(crate) const HELP: &str = "help";
 
 /// It fits a terminal of 80 by 24, with the prompts before and after it.
 pub(crate) const OVERVIEW: &str = "\
-Format a node
-  for Apache Kafka   krabka-format kafka-storage format -t ID -c FILE \\
-                       --kafka-version 4.3.1 --standalone
-  for krabka         krabka-format --log-dir DIR --node-id ID
-  with a new id      krabka-format random-uuid
+Format a node, here the only controller of a new Kafka cluster:
+  krabka-format --kafka-version 4.3.1 --log-dir /data/node --node-id 1 \\
+    --standalone --controller-listener host1:9093
 
-Check a cluster before it starts, from server.properties, compose or flags
-                     krabka-format check FILE...
+      --kafka-version VERSION          Required for Kafka; omit for krabka
+      --log-dir DIR                    Log directories, comma-separated
+      --node-id ID                     The node id
+  -t, --cluster-id ID                  The same on all nodes; see random-uuid
+  -s, --standalone                     Bootstrap with only this controller
+      --controller-listener HOST:PORT  Its address
+  -I, --initial-controllers VOTERS     Bootstrap with ID@HOST:PORT:DIR_ID,...
+  -N, --no-initial-controllers         Join as a broker or a later controller
+  -r, --release-version RELEASE        The initial metadata.version
+      --add-scram-file FILE            Create SCRAM users
+  -g, --ignore-formatted               Skip formatted directories
+      --strict                         Treat warnings as errors
+      --dry-run                        Print the plan, and change nothing
 
-Find out why a node is dead
-  from its log       krabka-format doctor LOG      then   explain CODE
-  from its disks     krabka-format doctor DIR...   or   doctor -c FILE
-  to mend it         krabka-format repair ..., as doctor prints it
-  the whole cluster  krabka-format quorum DIR...   then   restore
+Commands: check, doctor, repair, quorum, restore, info, dump, explain,
+          random-uuid, version-mapping, feature-dependencies, kafka-storage
 
-Look into a stopped node
-  ids and formats    krabka-format info DIR...     or   info -c FILE
-  metadata           krabka-format dump --topics DIR   or   dump --state DIR
-
-DIR is a log directory, and FILE after -c is the node's server.properties.
-krabka-format help COMMAND explains a command, and --help lists them all.";
+Run krabka-format --help for all flags, or krabka-format help COMMAND.";
 
 /// Returns the first screen, if it is asked for. A run without arguments is still an error.
 pub(crate) fn answer(inputs: &Inputs) -> Option<Usage> {

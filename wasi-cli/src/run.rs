@@ -82,6 +82,7 @@ pub fn execute(
         Invocation::Restore(invocation) => restore::run(invocation, form, console).into(),
         Invocation::Quorum(invocation) => quorum::run(invocation, form, console).into(),
         Invocation::Check(invocation) => check::run(invocation, form, console).into(),
+        Invocation::JsonQuery(query) => query.run(form, console).into(),
         Invocation::ExplainRule(rule) => explain::run_rule(rule, console).into(),
         Invocation::Explain(code) => explain::run(*code, console).into(),
         Invocation::RandomUuid(count) => random_uuid::run(*count, form, console).into(),

@@ -7,6 +7,7 @@ use core::fmt::Write as _;
 
 use serde::Serialize;
 
+use crate::exit_code::ExitCode;
 use crate::shown::is_harmful;
 
 /// Encodes a value as JSON, and escapes the same characters as [`Shown`](crate::shown::Shown).
@@ -33,6 +34,13 @@ pub fn object(members: &[(&str, String)]) -> String {
     let member = |(name, value): &(&str, String)| format!("{}:{value}", encoded(name));
     let members: Vec<String> = members.iter().map(member).collect();
     format!("{{{}}}", members.join(","))
+}
+
+/// Appends the member `exitCode` to an encoded object that has other members.
+pub fn with_exit_code(mut object: String, exit_code: ExitCode) -> String {
+    object.pop();
+    write!(object, ",\"exitCode\":{}}}", exit_code.number()).ok();
+    object
 }
 
 #[cfg(test)]

@@ -423,10 +423,16 @@ fn quotes_no_value_of_a_line_that_did_not_parse() {
 /// The list of harmless flags is in the core, and the flags are not.
 #[test]
 fn hides_the_value_of_no_flag_but_that_of_a_credential() {
-    let help = Home::bare().bash("krabka-format format --help").stdout;
-    let flags = help.lines().filter_map(|line| line.trim().split_once(" <"));
-    let flags = flags.flat_map(|(names, _)| names.split(", "));
-    let flags: Vec<&str> = flags.filter(|flag| flag.starts_with('-')).collect();
+    let command = krabka_format_cli::command();
+    let mut spellings = Vec::new();
+    for flag in command
+        .get_arguments()
+        .filter(|flag| flag.get_action().takes_values())
+    {
+        spellings.extend(flag.get_short().map(|short| format!("-{short}")));
+        spellings.extend(flag.get_long().map(|long| format!("--{long}")));
+    }
+    let flags: Vec<&str> = spellings.iter().map(String::as_str).collect();
     assert!(flags.len() > 25, "{flags:?}");
     let is_hidden = |flag: &&str| masked_lines(format!("{flag} a").as_bytes())[0].contains("***");
     let hidden: Vec<&str> = flags.into_iter().filter(is_hidden).collect();

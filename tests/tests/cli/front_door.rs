@@ -35,7 +35,8 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case("door_names_all_that_a_format_lacks", all_missing)
         .case("door_reads_a_directory_of_manifests", manifests)
         .case("door_repeats_no_secret_in_its_advice", discreet)
-        .case("door_begins_with_the_tasks", first_screen)
+        .case("door_begins_with_the_format_flags", first_screen)
+        .case("door_hides_the_flags_for_old_scripts", hidden_flags)
         .case("door_takes_a_list_of_directories", lists)
         .case("door_prints_the_command_that_was_meant", guesses)
         .case("door_shows_no_state_of_a_data_disk", data_disk)
@@ -43,7 +44,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case("door_takes_no_log_for_a_disk", misnamed_logs)
 }
 
-fn run(context: &Context, line: &str) -> Run {
+pub(crate) fn run(context: &Context, line: &str) -> Run {
     let words: Vec<&str> = line.split_whitespace().collect();
     let invocation = context.invocation(&words);
     invocation.preopened(context.dir(), ".").run()
@@ -179,6 +180,17 @@ fn configured(context: &Context) {
 fn first_screen(context: &Context) {
     let screen = run(context, "-h").assert_code(0).stdout.clone();
     assert!(screen.starts_with("Format a node"), "{screen}");
+    let table = krabka_format_cli::command();
+    let names = table.get_subcommands().map(clap::Command::get_name);
+    for name in names.chain(["--log-dir", "--cluster-id", "--initial-controllers"]) {
+        assert!(screen.contains(name), "{name}");
+    }
+    let long_help = run(context, "--help").stdout.replace(['<', '>'], "");
+    let (_, flags) = screen.split_once("\n\n").unwrap();
+    for line in flags.lines().take_while(|line| !line.is_empty()) {
+        let (flag, _) = line.trim().split_once("  ").unwrap();
+        assert!(long_help.lines().any(|line| line.trim() == flag), "{flag}");
+    }
     // Two lines of a terminal are the prompts.
     assert!(screen.lines().count() <= 22);
     assert!(screen.lines().all(|line| line.chars().count() <= 80));
@@ -190,6 +202,20 @@ fn first_screen(context: &Context) {
         asked.assert_code(0).assert_stdout(&help.stdout);
     }
     run(context, "help nothing").assert_code(2);
+}
+
+fn hidden_flags(context: &Context) {
+    let help = run(context, "--help").stdout + &run(context, "format -h").stdout;
+    let flags =
+        "kafka-layout restore-from lost-nodes survivor replaced-logs reports plan earlier-restores";
+    for flag in flags.split(' ').map(|name| format!("--{name}")) {
+        assert!(!help.contains(&flag), "{flag}");
+        let incomplete = run(context, &flag);
+        assert!(
+            !incomplete.assert_code(2).stderr.contains("unexpected"),
+            "{incomplete}"
+        );
+    }
 }
 
 fn lists(context: &Context) {
@@ -269,6 +295,9 @@ fn topics(context: &Context) {
     on_disk.sort();
     assert!(on_disk.len() > 1, "{on_disk:?}");
     assert_eq!(listed, on_disk);
+    let json: Value =
+        serde_json::from_str(&run(context, "dump --topics --json n4").stdout).unwrap();
+    assert_eq!(json["topics"], Value::from(on_disk));
 }
 
 fn for_paths(context: &Context) {
@@ -297,6 +326,9 @@ fn for_paths(context: &Context) {
             .assert_code(0)
             .assert_stdout(&expected.stdout);
     }
+    run(context, "check -cserver.properties")
+        .assert_code(2)
+        .assert_stderr_contains("write -c FILE");
     let missing = run(context, "dump -c missing.properties");
     missing
         .assert_code(4)

@@ -11,7 +11,7 @@ pub(crate) struct DirectoryArguments {
     #[arg(value_name = "DIR", required_unless_present = "log_dir")]
     directories: Vec<String>,
 
-    /// A log directory, as when formatting; repeatable, or several separated by commas
+    /// A log directory; repeatable or comma-separated
     #[arg(long, value_name = "DIR", action = ArgAction::Append)]
     log_dir: Vec<String>,
 

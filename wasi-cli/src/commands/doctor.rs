@@ -24,7 +24,7 @@ use crate::usage::Usage;
     name = "doctor",
     bin_name = "krabka-format doctor",
     override_usage = "krabka-format doctor [OPTIONS] <DIR>...\n       krabka-format doctor [OPTIONS] -c <FILE>\n       krabka-format doctor [--json] <LOG>...",
-    about = "Says whether a node will start, what it will lose, and which command helps",
+    about = "Diagnose a node from its disks or its server log",
     long_about = None,
     after_long_help = LONG_END,
     disable_version_flag = true,
@@ -40,12 +40,13 @@ pub(crate) struct DoctorArguments {
     #[arg(long)]
     deep: bool,
 
-    /// The program that runs on the directories [default: inferred]
+    /// The server that uses the directories [default: inferred]
     #[arg(long, value_name = "NAME", conflicts_with = "configuration", value_parser = PossibleValuesParser::new(["kafka", "krabka"])
         .map(|name| if name == "kafka" { Layout::Kafka } else { Layout::Krabka }))]
     broker: Option<Layout>,
 
-    /// The version of Apache Kafka that is to start, such as 4.3.1: can I upgrade, or go back?
+    /// The Kafka version that the node will run, such as 4.3.1. Use it to check an upgrade or a
+    /// downgrade. A server log is read the same way for all versions
     #[arg(long, value_name = "VERSION")]
     kafka_version: Option<String>,
 
@@ -57,12 +58,12 @@ pub(crate) struct DoctorArguments {
     #[arg(long, value_name = "ID", conflicts_with = "configuration", value_parser = value_parser!(i32).range(0..))]
     node_id: Option<i32>,
 
-    /// The id of the cluster, as meta.properties should spell it
+    /// The cluster id expected in meta.properties
     #[arg(long, value_name = "ID", allow_hyphen_values = true)]
     cluster_id: Option<String>,
 
-    /// Accept the findings with this code: unless the node fails, they do not count for the exit
-    /// code. Repeatable, or separated by commas
+    /// Accept findings with this code: they affect the exit code only if the node fails to start;
+    /// repeatable or comma-separated
     #[arg(long, value_name = "CODE", value_delimiter = ',', value_parser = ignored_code)]
     ignore: Vec<Code>,
 
@@ -92,26 +93,26 @@ pub(crate) fn ignored_code(name: &str) -> Result<Code, &'static str> {
 pub(super) fn kafka_version(text: &str) -> Result<KafkaVersion, String> {
     let version = parse_version(text, "").ok().and_then(Dialect::version);
     let latest = KafkaRelease::LATEST.name();
-    version.ok_or_else(|| format!("this program knows Kafka 3.3 to {latest}"))
+    version.ok_or_else(|| format!("this program supports Kafka 3.3 to {latest}"))
 }
 
 const LONG_END: &str = "\
-This command changes nothing. Give it all log directories of one node, or its
-configuration, and run it as the user of the node. The first line is the
-verdict. For Kafka's log, or - for standard input, it names the cause of a
-failed start.
+Reports whether a node will start, what data it would lose, and how to fix it.
+Pass all log directories of one node, or its configuration, and run as the
+node's user. Given Kafka's server log, or - for standard input, it finds the
+cause of a failed start. It changes nothing.
 
 Examples:
-  krabka-format doctor /data/1 /data/2
+  krabka-format doctor --kafka-version 4.3.1 /data/1 /data/2
   krabka-format doctor -c server.properties
   kubectl logs kafka-0 | krabka-format doctor -
 
 Exit codes:
   0  starts, or --ignore accepts all findings
-  1  fails, but only a format is needed
-  2  the command line does not parse
+  1  fails, but only needs formatting
+  2  invalid command line
   3  fails, or degraded: the node comes up, but loses or cannot serve data
-  4  unknown: something could not be seen, or the log shows no cause";
+  4  unknown: something could not be inspected, or the log shows no cause";
 
 /// The question to `doctor`, and the form of its answer.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -158,7 +159,7 @@ impl DoctorInvocation {
         question.broker = match (arguments.broker, question.kafka) {
             (Some(Layout::Krabka), Some(_)) => {
                 return Err(Usage::new(
-                    "--kafka-version does not go with --broker krabka",
+                    "--kafka-version cannot be used with --broker krabka",
                 ));
             }
             (None, Some(_)) => Some(Layout::Kafka),
@@ -188,10 +189,13 @@ pub(crate) fn run(
         return run_with(invocation, &SourceFiles::default(), form, console);
     }
     let (paths, json) = (&invocation.question.paths, invocation.json);
-    let mut without_flags = Question::default();
-    without_flags.paths.clone_from(paths);
-    if invocation.question != without_flags {
-        let usage = Usage::new("for a log, doctor takes no flag but --json");
+    let mut allowed = Question::default();
+    allowed.paths.clone_from(paths);
+    // The patterns cover every Kafka version, so the version does not change the answer.
+    allowed.kafka = invocation.question.kafka;
+    allowed.broker = allowed.kafka.map(|_| Layout::Kafka);
+    if invocation.question != allowed {
+        let usage = Usage::new("with a server log, doctor accepts only --json and --kafka-version");
         return print_usage(&Usage { json, ..usage }, console);
     }
     logs::run(paths, json, form, console)

@@ -3,8 +3,11 @@
 use clap::Parser;
 use krabka_format_check::registry::{RuleExplanation, code_named, rule_explanation};
 use krabka_format_disks::explain::explanation;
+use krabka_format_formatter::diagnostics::Severity;
+use krabka_format_formatter::json::encoded;
 use krabka_format_formatter::{Code, ExitCode};
 
+use super::json_result::JsonResult;
 use crate::console::Console;
 use crate::ending::close;
 use crate::render;
@@ -14,15 +17,19 @@ use crate::render;
 #[command(
     name = "explain",
     bin_name = "krabka-format explain",
-    about = "Says what the code of a finding or an error means, and what helps",
+    about = "Explain an error code or a rule, and how to fix it",
     after_long_help = "With --codes, each message ends with its code.\n\n\
                        Example:\n  krabka-format explain cluster-id-mismatch",
     disable_version_flag = true
 )]
 pub(crate) struct ExplainArguments {
-    /// A code, or the name of a rule of check
+    /// A code, or a rule name that check printed
     #[arg(value_name = "CODE", value_parser = subject)]
     pub(crate) subject: Subject,
+
+    /// Print one JSON object
+    #[arg(long)]
+    pub(crate) json: bool,
 }
 
 /// The code or the rule to explain.
@@ -45,7 +52,9 @@ fn subject(typed: &str) -> Result<Subject, String> {
         .map(Subject::Code)
         .map_err(|nearest| match nearest {
             Some(nearest) => format!("there is no such code. Did you mean {nearest}?"),
-            None => "there is no such code: --codes shows that of each message".into(),
+            None => "there is no such code: pass --codes to a command to see the code of each \
+                     message"
+                .into(),
         })
 }
 
@@ -63,4 +72,36 @@ pub(crate) fn run(code: Code, console: &mut dyn Console) -> ExitCode {
         console.print_all(&lines);
     }
     close(ExitCode::Success, console)
+}
+
+/// Returns the explanation for `--json`.
+pub(crate) fn json(subject: &Subject) -> JsonResult {
+    JsonResult(match subject {
+        Subject::Code(code) => {
+            let texts = explanation(*code);
+            vec![
+                ("code", encoded(code.name())),
+                ("meaning", encoded(texts.map_or("", |texts| texts.meaning))),
+                ("advice", encoded(texts.map_or("", |texts| texts.help))),
+                (
+                    "context",
+                    encoded(texts.map_or("", |texts| texts.introduction)),
+                ),
+            ]
+        }
+        Subject::Rule(explained) => {
+            let severity = match explained.rule.severity {
+                Severity::Error | Severity::ErrorAtFirstStart => "error",
+                Severity::StrictNote => "strictNote",
+                Severity::Note => "note",
+            };
+            vec![
+                ("code", encoded(explained.rule.code.name())),
+                ("rule", encoded(explained.rule.name)),
+                ("severity", encoded(severity)),
+                ("meaning", encoded(&explained.meaning)),
+                ("advice", encoded(&explained.advice)),
+            ]
+        }
+    })
 }

@@ -1,15 +1,19 @@
 //! `krabka-format version-mapping` and `feature-dependencies`, as `kafka-storage` has them.
 
 use clap::{ArgAction, Parser};
-use krabka_format_formatter::ExitCode;
+use krabka_format_check::properties::Refusal;
 use krabka_format_formatter::features::{
-    FeatureError, KafkaRelease, KafkaVersion, MetadataVersion, feature_dependency, version_mapping,
+    Dependency, DependencyError, Feature, FeatureError, KafkaRelease, KafkaVersion,
+    MetadataVersion, feature_dependency, version_mapping,
 };
+use krabka_format_formatter::json::{encoded, object};
 use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::{Code, ExitCode};
 
 use super::doctor::kafka_version;
+use super::json_result::JsonResult;
 use crate::console::Console;
-use crate::ending::{close, end_with, refuse};
+use crate::ending::{close, end_with};
 use crate::render;
 
 /// The arguments of `version-mapping`.
@@ -18,19 +22,23 @@ use crate::render;
     name = "version-mapping",
     bin_name = "krabka-format version-mapping",
     override_usage = "krabka-format version-mapping [OPTIONS]",
-    about = "Prints the feature levels of a release",
-    after_long_help = "Example:\n  krabka-format version-mapping --release-version 4.1",
+    about = "Print the default feature levels of a metadata.version",
+    after_long_help = "Example:\n  krabka-format version-mapping --kafka-version 4.3.1",
     disable_version_flag = true
 )]
 pub(crate) struct VersionMappingArguments {
-    /// The release, such as 4.1 or 4.1-IV1 [default: the latest stable release]
+    /// The metadata.version, such as 4.1 or 4.1-IV1 [default: the latest stable one]
     #[arg(short = 'r', long, value_name = "RELEASE", allow_hyphen_values = true)]
     pub(crate) release_version: Option<String>,
 
-    /// The version of Apache Kafka, such as 4.3.1. It sets the default release, and leaves out the
-    /// features that this Kafka lacks
+    /// The Kafka version, such as 4.3.1. Sets the default metadata.version, and omits features that
+    /// this version lacks
     #[arg(long, value_name = "VERSION", value_parser = kafka_version)]
     pub(crate) kafka_version: Option<KafkaVersion>,
+
+    /// Print one JSON object
+    #[arg(long)]
+    pub(crate) json: bool,
 }
 
 /// The arguments of `feature-dependencies`.
@@ -38,8 +46,8 @@ pub(crate) struct VersionMappingArguments {
 #[command(
     name = "feature-dependencies",
     bin_name = "krabka-format feature-dependencies",
-    override_usage = "krabka-format feature-dependencies --feature <NAME=LEVEL>...",
-    about = "Prints what a feature level depends on",
+    override_usage = "krabka-format feature-dependencies [OPTIONS] --feature <NAME=LEVEL>...",
+    about = "Print the dependencies of a feature level",
     after_long_help = "Example:\n  krabka-format feature-dependencies --feature \
                        eligible.leader.replicas.version=1",
     disable_version_flag = true
@@ -48,6 +56,14 @@ pub(crate) struct FeatureDependenciesArguments {
     /// A feature and its level; repeatable
     #[arg(short = 'f', long, value_name = "NAME=LEVEL", required = true, action = ArgAction::Append)]
     pub(crate) feature: Vec<String>,
+
+    /// The Kafka version, such as 4.3.1. Rejects features and levels that this version lacks
+    #[arg(long, value_name = "VERSION", value_parser = kafka_version)]
+    pub(crate) kafka_version: Option<KafkaVersion>,
+
+    /// Print one JSON object
+    #[arg(long)]
+    pub(crate) json: bool,
 }
 
 /// A question about features.
@@ -66,71 +82,167 @@ pub enum FeatureQuestion {
         /// The release, by default that of this Kafka.
         release: Option<String>,
     },
+    /// The dependencies of levels in one version of Apache Kafka.
+    #[non_exhaustive]
+    KafkaDependencies {
+        /// The version of Kafka.
+        kafka: KafkaRelease,
+        /// The levels, each as `NAME=LEVEL`.
+        features: Vec<String>,
+    },
 }
 
-/// Prints the answer, and returns the exit code.
+impl VersionMappingArguments {
+    pub(crate) fn question(&self) -> FeatureQuestion {
+        let release = self.release_version.clone();
+        match self.kafka_version {
+            Some(version) => FeatureQuestion::KafkaLevels {
+                kafka: version.release,
+                release,
+            },
+            None => FeatureQuestion::Levels(release),
+        }
+    }
+}
+
+impl FeatureDependenciesArguments {
+    pub(crate) fn question(&self) -> FeatureQuestion {
+        let features = self.feature.clone();
+        match self.kafka_version {
+            Some(version) => FeatureQuestion::KafkaDependencies {
+                kafka: version.release,
+                features,
+            },
+            None => FeatureQuestion::Dependencies(features),
+        }
+    }
+}
+
+/// Prints the answer or the error as text, and returns the exit code.
 pub(crate) fn run(question: &FeatureQuestion, console: &mut dyn Console) -> ExitCode {
-    match question {
-        FeatureQuestion::Levels(release) => levels(release.as_deref(), console),
-        FeatureQuestion::Dependencies(features) => dependencies(features, console),
-        FeatureQuestion::KafkaLevels { kafka, release } => {
-            kafka_levels(*kafka, release.as_deref(), console)
-                .unwrap_or_else(|error| refuse(&error.into(), console))
-        }
-    }
+    print(question, false, console)
+        .unwrap_or_else(|refusal| end_with(refusal.code, &refusal.text, console))
 }
 
-fn levels(release: Option<&str>, console: &mut dyn Console) -> ExitCode {
-    let version = match release {
-        None => MetadataVersion::LATEST_PRODUCTION,
-        Some(given) => {
-            let Some(version) = MetadataVersion::from_release(given, true) else {
-                let (given, latest) = (given.to_owned(), MetadataVersion::LATEST_TESTING);
-                let error = FeatureError::UnknownRelease { given, latest };
-                return refuse(&error.into(), console);
-            };
-            version
-        }
-    };
-    let name = release.unwrap_or(version.name());
-    let level = version.feature_level();
-    console.print(&render::answer(format!(
-        "metadata.version={level} ({})",
-        Shown(name)
-    )));
-    for (feature, level) in version_mapping(version) {
-        console.print(&render::answer(format!("{feature}={level}")));
-    }
-    close(ExitCode::Success, console)
-}
-
-/// Prints the levels as the tool of this Kafka does.
-pub(crate) fn kafka_levels(
-    kafka: KafkaRelease,
-    release: Option<&str>,
+pub(super) fn print(
+    question: &FeatureQuestion,
+    is_json: bool,
     console: &mut dyn Console,
-) -> Result<ExitCode, FeatureError> {
-    let name = release.unwrap_or(kafka.latest(false).name());
-    let version = kafka.version(name, true)?;
-    let level = version.feature_level();
-    console.print(&render::answer(format!(
-        "metadata.version={level} ({})",
-        Shown(name)
-    )));
-    for (feature, level) in version_mapping(version) {
-        if let Some(highest) = kafka.highest_level(feature) {
-            console.print(&render::answer(format!("{feature}={}", level.min(highest))));
+) -> Result<ExitCode, Refusal> {
+    match question {
+        FeatureQuestion::Levels(release) => {
+            print_levels(None, release.as_deref(), is_json, console)
         }
+        FeatureQuestion::KafkaLevels { kafka, release } => {
+            print_levels(Some(*kafka), release.as_deref(), is_json, console)
+        }
+        FeatureQuestion::Dependencies(features) => {
+            print_dependencies(None, features.iter().map(String::as_str), is_json, console)
+        }
+        FeatureQuestion::KafkaDependencies { kafka, features } => {
+            let features = features.iter().map(String::as_str);
+            print_dependencies(Some(*kafka), features, is_json, console)
+        }
+    }
+}
+
+fn metadata_version(
+    kafka: Option<KafkaRelease>,
+    release: Option<&str>,
+) -> Result<MetadataVersion, FeatureError> {
+    match (kafka, release) {
+        (Some(kafka), _) => kafka.version(release.unwrap_or(kafka.latest(false).name()), true),
+        (None, None) => Ok(MetadataVersion::LATEST_PRODUCTION),
+        (None, Some(given)) => {
+            MetadataVersion::from_release(given, true).ok_or_else(|| FeatureError::UnknownRelease {
+                given: given.to_owned(),
+                latest: MetadataVersion::LATEST_TESTING,
+            })
+        }
+    }
+}
+
+/// Prints the default levels of a release, limited to those that `kafka` supports.
+pub(crate) fn print_levels(
+    kafka: Option<KafkaRelease>,
+    release: Option<&str>,
+    is_json: bool,
+    console: &mut dyn Console,
+) -> Result<ExitCode, Refusal> {
+    let version = metadata_version(kafka, release)
+        .map_err(|error| Refusal::new(Code::UnknownRelease, error))?;
+    let mut levels = Vec::new();
+    for (feature, level) in version_mapping(version) {
+        if let Some(highest) = kafka.map_or(Some(level), |kafka| kafka.highest_level(feature)) {
+            levels.push((feature.name(), level.min(highest).to_string()));
+        }
+    }
+    let level = version.feature_level();
+    if is_json {
+        levels.insert(0, (Feature::MetadataVersion.name(), level.to_string()));
+        let members = vec![
+            ("metadataVersion", encoded(version.name())),
+            ("features", object(&levels)),
+        ];
+        return Ok(JsonResult(members).print(console));
+    }
+    let name = Shown(release.unwrap_or(version.name()));
+    console.print(&render::answer(format!(
+        "metadata.version={level} ({name})"
+    )));
+    for (feature, level) in levels {
+        console.print(&render::answer(format!("{feature}={level}")));
     }
     Ok(close(ExitCode::Success, console))
 }
 
-fn dependencies(features: &[String], console: &mut dyn Console) -> ExitCode {
+/// Prints the dependencies. Like Kafka's tool, the text has the features before an invalid one.
+pub(crate) fn print_dependencies<'a>(
+    kafka: Option<KafkaRelease>,
+    features: impl Iterator<Item = &'a str>,
+    is_json: bool,
+    console: &mut dyn Console,
+) -> Result<ExitCode, Refusal> {
+    let refused = |error: DependencyError| Refusal::new(error.code(), error);
+    let mut objects = Vec::new();
     for text in features {
-        match feature_dependency(text) {
-            Ok(dependency) => console.print_all(&render::dependency(dependency)),
-            Err(error) => return end_with(error.code(), &error, console),
+        let dependency = feature_dependency(text).map_err(refused)?;
+        let (feature, level, _) = dependency;
+        if let Some(kafka) = kafka {
+            check_level(kafka, feature, level).map_err(refused)?;
+        }
+        if is_json {
+            objects.push(dependency_json(dependency));
+        } else {
+            console.print_all(&render::dependency(dependency));
         }
     }
-    close(ExitCode::Success, console)
+    Ok(if is_json {
+        JsonResult(vec![("dependencies", format!("[{}]", objects.join(",")))]).print(console)
+    } else {
+        close(ExitCode::Success, console)
+    })
+}
+
+fn dependency_json((feature, level, required): Dependency) -> String {
+    let required = required.map(|(other, minimum)| (other.name(), minimum.to_string()));
+    object(&[
+        ("feature", encoded(feature.name())),
+        ("level", level.to_string()),
+        ("requires", object(required.as_slice())),
+    ])
+}
+
+/// Refuses a feature or a level that only a later Kafka has.
+fn check_level(kafka: KafkaRelease, feature: Feature, level: i16) -> Result<(), DependencyError> {
+    let Some(highest) = kafka.highest_level(feature) else {
+        return Err(DependencyError::Feature(feature.name().into()));
+    };
+    if level <= highest {
+        Ok(())
+    } else if feature == Feature::MetadataVersion {
+        Err(DependencyError::MetadataVersion(level))
+    } else {
+        Err(DependencyError::Level { feature, level })
+    }
 }

@@ -18,7 +18,7 @@ use crate::usage::Usage;
     name = "info",
     bin_name = "krabka-format info",
     override_usage = "krabka-format info [OPTIONS] <DIR>...\n       krabka-format info [OPTIONS] -c <FILE>",
-    about = "Shows the state of log directories, and the problems that keep a node from starting",
+    about = "Show whether and how log directories are formatted",
     long_about = None,
     after_long_help = LONG_END,
     disable_version_flag = true,
@@ -30,6 +30,10 @@ pub(crate) struct InfoArguments {
     #[command(flatten)]
     configuration: ConfigurationArguments,
 
+    /// The Kafka version whose rules apply to --config or --from-environment
+    #[arg(long, value_name = "VERSION", conflicts_with_all = ["directories", "log_dir"])]
+    kafka_version: Option<String>,
+
     /// Print one JSON object
     #[arg(long)]
     pub(crate) json: bool,
@@ -38,14 +42,17 @@ pub(crate) struct InfoArguments {
 impl InfoArguments {
     /// Returns the node, if a configuration names the log directories.
     pub(crate) fn configured(&self) -> Option<NodeOptions> {
-        self.configuration.node()
+        Some(NodeOptions {
+            kafka_version: self.kafka_version.clone(),
+            ..self.configuration.node()?
+        })
     }
 }
 
 const LONG_END: &str = "\
-This command changes nothing. A node that has run since the formatting may have
-changed features, voters, users and access control entries: dump --state shows
-their current state, and doctor says whether the node will start.
+Shows the ids and the settings that the node was formatted with, and changes
+nothing. Use dump --state for the current features, voters, users and ACLs, and
+doctor to find out whether the node will start.
 
 Examples:
   krabka-format info /data/1 /data/2
@@ -53,9 +60,9 @@ Examples:
 
 Exit codes:
   0  all log directories are formatted, and agree with each other
-  1  a log directory is not formatted yet, and a run could format it
-  2  the command line does not parse
-  3  somebody has to look at the directories
+  1  a log directory is not formatted yet, and can be formatted
+  2  invalid command line
+  3  corrupt files, mismatched ids, or an unformatted directory with other files
   4  something cannot be read";
 
 /// The log directories that `info` reads, and the form of its answer.

@@ -6,6 +6,7 @@ use krabka_format_disks::quorum::{Circumstances, describe_in};
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::voters::{Addresses, ListenerName};
 
+use super::configuration::config_as_paths;
 use super::directories::log_directories;
 use crate::console::Console;
 use crate::ending::close;
@@ -18,30 +19,31 @@ use crate::usage::Usage;
 #[command(
     name = "quorum",
     bin_name = "krabka-format quorum",
-    about = "Describes a quorum from the disks of its nodes, and says whether they can elect a leader",
+    about = "Compare the disks of several nodes, and report whether they can elect a leader",
     long_about = None,
     after_long_help = LONG_END,
     disable_version_flag = true,
+    arg = config_as_paths("Read the log directories of this server.properties"),
 )]
 #[non_exhaustive]
 pub struct QuorumInvocation {
-    /// A log directory of a node, a copy of it, a report (the output of --json for one node), or a
-    /// folder of reports; at most 100
+    /// A node's log directory or a copy of it, a report (the --json output for one node), or a
+    /// directory of reports; at most 100
     #[arg(value_name = "DIR", required_unless_present = "log_dir", value_parser = NonEmptyStringValueParser::new())]
     pub directories: Vec<String>,
 
-    /// Report on one node, and take these for all log directories that it has left, metadata.log.dir
-    /// too; repeatable, or several separated by commas
+    /// All remaining log directories of a single node, including metadata.log.dir. A replica in
+    /// none of them counts as lost; repeatable or comma-separated
     #[arg(long, value_name = "DIR", conflicts_with = "directories")]
     log_dir: Vec<String>,
 
-    /// For a restore: the brokers that have lost all their disks, separated by commas. A voter
-    /// whose directory is not given counts as lost anyway
+    /// For a restore: brokers that lost all their disks, comma-separated. A voter that is not
+    /// passed always counts as lost
     #[arg(long, value_name = "IDS", value_delimiter = ',', value_parser = value_parser!(i32).range(0..))]
     pub lost_brokers: Vec<i32>,
 
-    /// For a restore: all voters afterwards, each as `ID@HOST:PORT`, separated by commas [default:
-    /// the ids and addresses in the log]
+    /// For a restore: all voters after the restore, each as `ID@HOST:PORT`, comma-separated
+    /// [default: from the metadata log]
     #[arg(long, value_name = "VOTERS")]
     pub new_addresses: Option<Addresses>,
 
@@ -50,8 +52,8 @@ pub struct QuorumInvocation {
     #[arg(long, value_name = "NAME", value_parser = ListenerName::parse)]
     pub controller_listener_name: Option<ListenerName>,
 
-    /// For a restore: the number of earlier restores that the cluster has run on, and of which no
-    /// given disk has a trace [default: 0]
+    /// For a restore: the number of earlier restores that left no trace on the surviving disks, at
+    /// most 255 [default: 0]
     #[arg(long, value_name = "N")]
     earlier_restores: Option<u8>,
 
@@ -61,10 +63,9 @@ pub struct QuorumInvocation {
 }
 
 const LONG_END: &str = "\
-This command changes nothing, and opens no connection. Give it the directories
-of all controllers that still have one, and those of brokers. It compares their
-metadata logs and their replicas, and says if the cluster needs a restore.
--c FILE stands for the log directories of that server.properties.
+Compares metadata logs and replicas, and reports whether the cluster needs a
+restore. Pass the directories of all surviving controllers and brokers. It
+changes nothing, and opens no network connection.
 
 Examples:
   krabka-format quorum controller-1 controller-2 broker-4
@@ -75,9 +76,9 @@ Examples:
 
 Exit codes:
   0  the disks agree, whether or not they are a majority
-  2  the command line does not parse
-  3  the disks are not of one quorum, one is damaged, the voters are behind,
-     or a replica that has lost records could lead
+  2  invalid command line
+  3  the disks belong to different quorums, one is missing or corrupt, the
+     voters are behind, or a replica that has lost records could lead
   4  something could not be read";
 
 /// The maximum number of directories. Each has a buffer and two open handles.

@@ -1,9 +1,13 @@
 //! `krabka-format random-uuid`: new ids.
 
 use clap::Parser;
+use krabka_format_check::properties::Refusal;
 use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::format::FormatError;
 use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::json::encoded;
 
+use super::json_result::JsonResult;
 use crate::console::Console;
 use crate::ending::{close, refuse};
 use crate::form::Form;
@@ -14,8 +18,8 @@ use crate::render;
 #[command(
     name = "random-uuid",
     bin_name = "krabka-format random-uuid",
-    override_usage = "krabka-format random-uuid [--count <N>]",
-    about = "Prints a new id, for --cluster-id or a directory id of --initial-controllers",
+    override_usage = "krabka-format random-uuid [OPTIONS]",
+    about = "Generate a cluster id or a directory id",
     after_long_help = "Example:\n  CLUSTER_ID=$(krabka-format random-uuid)",
     disable_version_flag = true
 )]
@@ -23,6 +27,10 @@ pub(crate) struct RandomUuidArguments {
     /// The number of ids to print, one per line
     #[arg(long, value_name = "N", default_value_t = 1)]
     pub(crate) count: u16,
+
+    /// Print one JSON object
+    #[arg(long)]
+    pub(crate) json: bool,
 }
 
 /// Prints `count` new ids, and returns the exit code.
@@ -34,4 +42,13 @@ pub(crate) fn run(count: u16, form: &mut dyn Form, console: &mut dyn Console) ->
         }
     }
     close(ExitCode::Success, console)
+}
+
+/// Generates `count` ids for `--json`.
+pub(crate) fn json(count: u16, form: &mut dyn Form) -> Result<JsonResult, Refusal> {
+    let ids = (0..count)
+        .map(|_| Ok(Uuid::generate(form, &|_| false)?.to_string()))
+        .collect::<Result<Vec<String>, FormatError>>()
+        .map_err(|error| Refusal::new(error.code(), error))?;
+    Ok(JsonResult(vec![("ids", encoded(&ids))]))
 }

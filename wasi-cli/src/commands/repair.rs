@@ -18,7 +18,7 @@ use crate::form::Form;
 use crate::render;
 use crate::usage::Usage;
 
-const AS_DOCTOR: &str = "As given to doctor";
+const AS_DOCTOR: &str = "Same as for doctor";
 
 /// The arguments of `repair`.
 #[derive(Debug, Clone, Parser)]
@@ -26,7 +26,7 @@ const AS_DOCTOR: &str = "As given to doctor";
     name = "repair",
     bin_name = "krabka-format repair",
     override_usage = "krabka-format repair --finding <ID> [OPTIONS] <DIR>...\n       krabka-format repair --finding <ID> [OPTIONS] -c <FILE>",
-    about = "Carries out a remedy of doctor, if the stopped node still has that finding",
+    about = "Apply a fix that doctor suggested to a stopped node",
     long_about = None,
     after_long_help = LONG_END,
     disable_version_flag = true,
@@ -34,11 +34,12 @@ const AS_DOCTOR: &str = "As given to doctor";
     mut_arg("metadata_log_dir", |flag| flag.short('m')),
 )]
 pub(crate) struct RepairArguments {
-    /// The finding, as doctor has printed it
+    /// The finding to fix. doctor prints the ID
     #[arg(short = 'f', long, value_name = "ID", group = "id")]
     finding: Option<FindingId>,
 
-    /// Set records aside that the node lacks, as doctor has named them
+    /// Move files aside even though they hold the node's only copy of some records. doctor prints
+    /// the ID
     #[arg(long, value_name = "ID", group = "id")]
     accept_loss: Option<FindingId>,
 
@@ -46,7 +47,8 @@ pub(crate) struct RepairArguments {
     #[arg(long, value_name = "ID", group = "id")]
     accept_old_records: Option<FindingId>,
 
-    /// Move the metadata log aside, as the plan of a restore has printed it
+    /// Move a survivor's metadata log aside, in a scripted restore. The plan of `quorum --json` has
+    /// the ID. Refused on another node, or if the node has run since
     #[arg(long, value_name = "ID", group = "id")]
     old_log: Option<FindingId>,
 
@@ -56,15 +58,15 @@ pub(crate) struct RepairArguments {
     #[command(flatten)]
     configuration: ConfigurationArguments,
 
-    /// With yes: the empty directory is on the new disk, which is mounted
+    /// Confirm that the empty directory is on the new disk, and that the disk is mounted
     #[arg(long, value_name = "yes")]
     mounted: Option<String>,
 
-    /// With yes: the node is stopped. krabka takes no lock that would show it
+    /// Confirm that the node is stopped. Needed for krabka, which takes no lock
     #[arg(long, value_name = "yes")]
     stopped: Option<String>,
 
-    /// Print what would be moved or written, and change nothing
+    /// Print what would be moved or written; takes no lock, and changes nothing
     #[arg(long)]
     dry_run: bool,
 
@@ -76,13 +78,13 @@ pub(crate) struct RepairArguments {
     #[arg(short = 'd', long, help_heading = AS_DOCTOR)]
     deep: bool,
 
-    /// The program that runs on the directories
+    /// The server that uses the directories
     #[arg(short = 'b', long, conflicts_with = "configuration", value_name = "NAME", help_heading = AS_DOCTOR,
         value_parser = PossibleValuesParser::new(["kafka", "krabka"])
         .map(|name| if name == "kafka" { Layout::Kafka } else { Layout::Krabka }))]
     broker: Option<Layout>,
 
-    /// The version of Apache Kafka that is to start
+    /// The Kafka version that the node will run
     #[arg(short = 'k', long, value_name = "VERSION", value_parser = kafka_version, help_heading = AS_DOCTOR)]
     kafka_version: Option<KafkaVersion>,
 
@@ -91,27 +93,27 @@ pub(crate) struct RepairArguments {
         value_parser = ["broker", "controller"], help_heading = AS_DOCTOR)]
     roles: Vec<String>,
 
-    /// The id of the node
+    /// The node id
     #[arg(short = 'n', long, conflicts_with = "configuration", value_name = "ID", value_parser = value_parser!(i32).range(0..), help_heading = AS_DOCTOR)]
     node_id: Option<i32>,
 
-    /// The id of the cluster
+    /// The cluster id
     #[arg(short = 't', long, value_name = "ID", allow_hyphen_values = true, help_heading = AS_DOCTOR)]
     cluster_id: Option<String>,
 
-    /// The ids in controller.quorum.voters
+    /// The node ids in controller.quorum.voters, comma-separated
     #[arg(short = 'v', long, conflicts_with = "configuration", value_name = "IDS", value_delimiter = ',', help_heading = AS_DOCTOR)]
     voters: Vec<i32>,
 
-    /// The codes of the accepted findings
+    /// Accept findings with this code
     #[arg(short = 'i', long, value_name = "CODE", value_delimiter = ',', value_parser = ignored_code, help_heading = AS_DOCTOR)]
     ignore: Vec<Code>,
 }
 
 const LONG_END: &str = "\
-doctor prints this command. It takes the node's lock, judges the disks again,
-and acts only if it finds the same finding. It renames or creates, and never
-deletes or overwrites. After a crash, the same command finishes the job.
+Copy this command from the output of doctor. It locks the node, inspects the
+disks again, and acts only if the finding still applies. It renames or creates
+files, and never deletes or overwrites. After a crash, run it again.
 
 Examples:
   krabka-format repair --finding 99a00af3 /data/1 /data/2
@@ -119,12 +121,13 @@ Examples:
 
 Exit codes:
   0  repaired, now or by an earlier run
-  2  the command line does not parse, or lacks --mounted=yes or --stopped=yes
-  3  the finding is not there: run doctor again
-  4  the node runs, or reading or writing failed";
+  2  invalid command line, or --mounted=yes or --stopped=yes is missing
+  3  the finding does not apply: run doctor again
+  4  the node is running, or an I/O error";
 
-const NATIVE_ONLY: &str = "repair works only in the native program, without --sandbox: WASI shows \
-                           no lock of a node, and the sandbox may not touch a broker's files";
+const NATIVE_ONLY: &str = "repair works only in the native program, without --sandbox: WASI \
+                           cannot see the node's lock, and the sandbox may not change a broker's \
+                           files";
 
 /// The request to `repair`, and the form of its answer.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -21,7 +21,7 @@ use crate::usage::Usage;
 #[command(
     name = "restore",
     bin_name = "krabka-format restore",
-    about = "Brings back a stopped cluster of Apache Kafka from the disks that are left",
+    about = "Restore a stopped Kafka cluster from its surviving disks",
     long_about = None,
     after_help = END,
     disable_version_flag = true,
@@ -37,7 +37,7 @@ pub(crate) struct KitArguments {
 }
 
 const END: &str = "\
-Stop all nodes first. KIT is a private folder that you copy between the
+Stop all nodes first. KIT is a private directory that you copy between the
 machines. Each command prints the next step.
 
 Examples:
@@ -48,36 +48,37 @@ Examples:
 
 Exit codes:
   0  the step is done, now or by an earlier run
-  2  the command line does not parse
+  2  invalid command line
   3  refused: no log directory was changed
-  4  the node runs, or reading or writing failed: run it again";
+  4  the node is running, or an I/O error: run it again";
 
-const NATIVE_ONLY: &str = "restore works only in the native program, without --sandbox: WASI shows \
-                           no lock of a node, and cannot keep a kit private";
+const NATIVE_ONLY: &str = "restore works only in the native program, without --sandbox: WASI \
+                           cannot see the node's lock or restrict the kit's permissions";
 
 #[derive(Debug, Subcommand)]
 enum StepArguments {
-    /// On each survivor: adds its report and its metadata log to the kit
+    /// On each surviving node: add its report and its metadata log to the kit
     Collect {
         #[command(flatten)]
         node: NodeArguments,
 
-        /// Read only the ends of the partitions. Older damage may then lead
+        /// Read only the end of each partition. A replica with older corruption may then become
+        /// leader
         #[arg(long)]
         quick: bool,
     },
-    /// Anywhere: says what is lost, and stores the plan
+    /// On any machine: report what would be lost, and store the plan in the kit
     Plan(PlanArguments),
-    /// On every node: does its part, and adds a receipt
+    /// On every node: apply the plan, and record a receipt in the kit
     Apply {
         #[command(flatten)]
         node: NodeArguments,
 
-        /// Take the part back, before the node has started
+        /// Undo the changes; only before the node has started
         #[arg(long)]
         undo: bool,
     },
-    /// Anywhere: exits with 0 only if every node has a current receipt
+    /// On any machine: check that every node has applied the current plan
     Verify {
         #[command(flatten)]
         kit: KitPath,
@@ -91,7 +92,7 @@ enum StepArguments {
 
 #[derive(Debug, Args)]
 struct KitPath {
-    /// The folder that travels between the machines
+    /// The kit: a directory that you copy between the machines
     #[arg(value_name = "KIT", value_parser = NonEmptyStringValueParser::new())]
     path: String,
 }
@@ -101,7 +102,7 @@ struct NodeArguments {
     #[command(flatten)]
     kit: KitPath,
 
-    /// The id of the node
+    /// The node id; apply needs it or a configuration
     #[arg(long, conflicts_with = "configuration", value_name = "ID", value_parser = value_parser!(i32).range(0..))]
     node_id: Option<i32>,
 
@@ -110,6 +111,10 @@ struct NodeArguments {
 
     #[command(flatten)]
     configuration: ConfigurationArguments,
+
+    /// The Kafka version whose rules apply to --config or --from-environment
+    #[arg(long, value_name = "VERSION", conflicts_with_all = ["directories", "log_dir"])]
+    kafka_version: Option<String>,
 }
 
 #[derive(Debug, Args)]
@@ -117,17 +122,17 @@ struct PlanArguments {
     #[command(flatten)]
     kit: KitPath,
 
-    /// The brokers that have lost all their disks, separated by commas. A voter that was not
-    /// collected counts as lost anyway
+    /// Brokers that lost all their disks, comma-separated. A voter that was not collected always
+    /// counts as lost
     #[arg(long, value_name = "IDS", value_delimiter = ',', value_parser = value_parser!(i32).range(0..))]
     lost_brokers: Vec<i32>,
 
-    /// The brokers that will never start again, and so need no receipt
+    /// Brokers that will never start again, and so need not apply the plan
     #[arg(long, value_name = "IDS", value_delimiter = ',', value_parser = value_parser!(i32).range(0..))]
     retired_brokers: Vec<i32>,
 
-    /// All voters afterwards, each as `ID@HOST:PORT`, separated by commas [default: the ids and
-    /// addresses in the log]
+    /// All voters after the restore, each as `ID@HOST:PORT`, comma-separated [default: from the
+    /// metadata log]
     #[arg(long, value_name = "VOTERS")]
     new_addresses: Option<Addresses>,
 
@@ -135,15 +140,16 @@ struct PlanArguments {
     #[arg(long, value_name = "NAME", value_parser = ListenerName::parse)]
     controller_listener_name: Option<ListenerName>,
 
-    /// The number of earlier restores that the cluster has run on, and of which no survivor has a trace
+    /// The number of earlier restores that left no trace on the surviving disks, at most 255
     #[arg(long, value_name = "N", default_value_t = 0)]
     earlier_restores: u8,
 
-    /// Some survivors are old copies: suspend retention and compaction, whose settings may be outdated
+    /// Treat the metadata as out of date: suspend retention and compaction until finish.sh releases
+    /// them
     #[arg(long)]
     from_backups: bool,
 
-    /// Take records out of service, as the plan has named them
+    /// Accept that the listed records will no longer be served. plan prints the ID
     #[arg(long, value_name = "ID")]
     accept_loss: Option<String>,
 }
@@ -163,7 +169,10 @@ impl KitArguments {
         else {
             return None;
         };
-        node.configuration.node()
+        Some(NodeOptions {
+            kafka_version: node.kafka_version.clone(),
+            ..node.configuration.node()?
+        })
     }
 }
 

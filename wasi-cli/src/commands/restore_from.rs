@@ -38,36 +38,37 @@ const CONFLICTS: [&str; 11] = [
 
 // The flags of a restore. clap would print a doc comment.
 #[derive(Debug, Args)]
-#[command(next_help_heading = "Restoring in scripts (by hand, use krabka-format restore)")]
 struct RestoreArguments {
-    /// Write the metadata log of this survivor's log directory, or of a copy, instead of first
-    /// records; needs --kafka-layout. A dynamic quorum's new voters are those of
-    /// --initial-controllers
-    #[arg(long, value_name = "DIR", value_parser = NonEmptyStringValueParser::new(), conflicts_with_all = CONFLICTS)]
+    /// Write the metadata log of this surviving log directory, or of a copy, instead of bootstrap
+    /// records. Needs --kafka-layout, not --kafka-version. --initial-controllers sets the new
+    /// voters of a dynamic quorum
+    #[arg(long, hide = true, value_name = "DIR", value_parser = NonEmptyStringValueParser::new(), conflicts_with_all = CONFLICTS)]
     restore_from: Option<String>,
 
-    /// The voters and brokers that have lost their disks, separated by commas
-    #[arg(long, value_name = "IDS", value_delimiter = ',', value_parser = value_parser!(i32).range(0..), requires = "restore_from")]
+    /// Voters and brokers that lost their disks, comma-separated. All others must be survivors
+    #[arg(long, hide = true, value_name = "IDS", value_delimiter = ',', value_parser = value_parser!(i32).range(0..), requires = "restore_from")]
     lost_nodes: Vec<i32>,
 
-    /// A node that has its disks, as `node=ID,offset=N,epoch=N,known-epoch=N`; repeatable
-    #[arg(long, value_name = "STATE", requires = "restore_from")]
+    /// A surviving node, as `node=ID,offset=N,epoch=N,known-epoch=N`: the end of its log, and the
+    /// latest epoch that it has seen; repeatable
+    #[arg(long, hide = true, value_name = "STATE", requires = "restore_from")]
     survivor: Vec<Survivor>,
 
     /// The survivors that keep their partitions but get a restored log, separated by commas
-    #[arg(long, value_name = "IDS", value_delimiter = ',', value_parser = value_parser!(i32).range(0..), requires = "restore_from")]
+    #[arg(long, hide = true, value_name = "IDS", value_delimiter = ',', value_parser = value_parser!(i32).range(0..), requires = "restore_from")]
     replaced_logs: Vec<i32>,
 
-    /// A directory with the reports of the surviving brokers, from `quorum --json`, as `*.json`
-    #[arg(long, value_name = "DIR", value_parser = NonEmptyStringValueParser::new(), requires = "plan")]
+    /// A directory with the `quorum --json` reports of the surviving brokers, as regular `*.json`
+    /// files; at most 1,000 entries
+    #[arg(long, hide = true, value_name = "DIR", value_parser = NonEmptyStringValueParser::new(), requires = "plan")]
     reports: Option<String>,
 
-    /// The id of the plan. The run refuses to write another log than that plan's
-    #[arg(long, value_name = "ID", value_parser = plan_id, requires = "restore_from")]
+    /// The plan id. The run refuses to write a log that differs from that plan
+    #[arg(long, hide = true, value_name = "ID", value_parser = plan_id, requires = "restore_from")]
     plan: Option<String>,
 
-    /// The number of earlier restores of which no survivor has a trace
-    #[arg(long, value_name = "N", requires = "restore_from")]
+    /// The number of earlier restores that left no trace on the surviving disks
+    #[arg(long, hide = true, value_name = "N", requires = "restore_from")]
     earlier_restores: Option<u8>,
 }
 
@@ -75,13 +76,16 @@ fn plan_id(text: &str) -> Result<String, &'static str> {
     if text.len() == 16 && text.bytes().all(|byte| byte.is_ascii_hexdigit()) {
         Ok(text.to_ascii_lowercase())
     } else {
-        Err("it must be 16 hexadecimal digits. krabka-format quorum --json has the whole command")
+        Err(
+            "it must be 16 hexadecimal digits. krabka-format quorum --json prints the whole \
+             command",
+        )
     }
 }
 
 /// Adds the flags of a restore to those of a format.
 pub(crate) fn with_flags(command: Command) -> Command {
-    RestoreArguments::augment_args(command).next_help_heading(None)
+    RestoreArguments::augment_args(command)
 }
 
 /// Parses the command line of a format, which may restore. Returns `None` for another command.
@@ -109,7 +113,7 @@ pub(crate) fn read(
     let arguments = arguments.map_err(|error| Usage::of_clap(error, inputs))?;
     if !matches.get_flag("kafka_layout") {
         return Err(Usage::new(
-            "--restore-from needs --kafka-layout: no cluster of krabka has tried a restored log",
+            "--restore-from needs --kafka-layout: restoring a krabka cluster is not supported",
         ));
     }
     let mut restore = Restore::default();

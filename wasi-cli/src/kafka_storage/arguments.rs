@@ -124,9 +124,9 @@ impl Command {
                 &[Help, FromEnvironment, Image, Override, Json, KafkaVersion],
             ),
             Some(Self::Format) => (&[Config, Flag::ClusterId], OF_FORMAT),
-            Some(Self::VersionMapping) => (&[], &[Help, Release, KafkaVersion]),
-            Some(Self::FeatureDependencies) => (&[Feature], &[Help, KafkaVersion]),
-            Some(Self::RandomUuid) => (&[], &[Help, KafkaVersion]),
+            Some(Self::VersionMapping) => (&[], &[Help, Release, Json, KafkaVersion]),
+            Some(Self::FeatureDependencies) => (&[Feature], &[Help, Json, KafkaVersion]),
+            Some(Self::RandomUuid) => (&[], &[Help, Json, KafkaVersion]),
             Some(Self::Doctor) => (
                 &[Config],
                 &[
@@ -356,9 +356,7 @@ impl Parser<'_> {
             };
             self.read_files += 1;
             if self.read_files > MOST_FILES {
-                return Err(format!(
-                    "more than {MOST_FILES} files of arguments are named"
-                ));
+                return Err(format!("more than {MOST_FILES} argument files were passed"));
             }
             let read = self.files.read_input_file(path, MOST_INPUT_BYTES);
             let bytes = Zeroizing::new(read.map_err(|fault| {

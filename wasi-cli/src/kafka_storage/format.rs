@@ -8,6 +8,7 @@ use krabka_format_check::properties::{
 };
 use krabka_format_disks::doctor;
 use krabka_format_formatter::format::{self, FormatError, Remark, Report, Request, RunOptions};
+use krabka_format_formatter::json::{encoded, with_exit_code};
 use krabka_format_formatter::log_directories::DirectoryState;
 use krabka_format_formatter::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
@@ -185,7 +186,8 @@ pub(super) fn run(arguments: &Arguments, call: &mut Call<'_>) -> Result<ExitCode
         call.console.print(&render::remark(note));
     }
     if arguments.has(Flag::Json) {
-        call.console.print(&render::json(&report));
+        let exit_code = call.syntax.exit_code(report.exit_code());
+        call.say(with_exit_code(encoded(&report), exit_code));
     } else if report.dry_run {
         call.console.print_all(&render::findings(&report));
     } else if error.is_none() {
@@ -219,7 +221,7 @@ fn further_findings(call: &mut Call<'_>, config: &NodeConfig, report: &Report) -
     };
     alarms
         .filter(|finding| !is_warned(finding.code))
-        .map(|one| one.remark("kafka-storage doctor has the remedy."))
+        .map(|one| one.remark("Run kafka-storage doctor for the fix."))
         .collect()
 }
 

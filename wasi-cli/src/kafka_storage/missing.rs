@@ -8,7 +8,7 @@ use crate::render;
 
 const CONFIG: &str = "--config FILE, with the node's server.properties";
 const CLUSTER_ID: &str = "--cluster-id ID, the same on all nodes. random-uuid prints a new one";
-const RELEASE: &str = "--kafka-version VERSION, with the lowest that the nodes run";
+const RELEASE: &str = "--kafka-version VERSION, with the lowest version that the nodes run";
 const QUORUM: &str = "--standalone, --initial-controllers or --no-initial-controllers, on a controller \
                       without controller.quorum.voters";
 

@@ -47,7 +47,7 @@ pub(super) fn ignored<T>(
 
 pub(super) fn check(arguments: &Arguments) -> Result<Request, Refusal> {
     if arguments.has(Flag::Json) && arguments.has(Flag::GitHub) {
-        let text = "--github does not go with --json";
+        let text = "--github cannot be used with --json";
         return Err(Refusal::new(Code::Usage, text));
     }
     let mut request = Request::default();

@@ -26,14 +26,17 @@ fn answer(text: String, console: &mut dyn Console) -> u8 {
 }
 
 /// Prints the usage and what is wrong, and returns the exit code.
-fn refuse(command: Option<Command>, text: &str, console: &mut dyn Console) -> u8 {
-    let text = format!("{}\nkafka-storage: error: {text}", help::usage(command));
-    console.print_all(&render::ending(Code::Usage, &text));
+fn refuse(command: Option<Command>, text: &str, call: &mut Call<'_>) -> u8 {
     if command.is_none_or(Command::is_kafkas) {
-        1
-    } else {
-        2
+        call.syntax = Syntax::Kafka;
     }
+    // The output of `properties` is a configuration file.
+    if call.inputs.has("--json") && command != Some(Command::Properties) {
+        call.say(call.syntax.refusal_json(Code::Usage, text));
+    }
+    let text = format!("{}\nkafka-storage: error: {text}", help::usage(command));
+    call.console.print_all(&render::ending(Code::Usage, &text));
+    call.syntax.exit_code(ExitCode::Usage).number()
 }
 
 /// Runs the program, and returns its exit code. Kafka's commands end with 0 or 1, as in Kafka.
@@ -115,9 +118,9 @@ pub(super) fn run_with(
         Parsed::Incomplete(arguments, text) => {
             call.node = options::node(&arguments);
             format::name_missing(&arguments, &mut call);
-            return refuse(Some(arguments.command), &text, call.console);
+            return refuse(Some(arguments.command), &text, &mut call);
         }
-        Parsed::Refused(command, text) => return refuse(command, &text, call.console),
+        Parsed::Refused(command, text) => return refuse(command, &text, &mut call),
     };
     (call.node, call.is_json) = (options::node(&arguments), arguments.has(Flag::Json));
     if arguments.command.is_kafkas() {
@@ -133,6 +136,9 @@ fn execute(arguments: &Arguments, call: &mut Call<'_>) -> Result<ExitCode, Refus
         Command::Info => info::run(call),
         Command::VersionMapping => features::version_mapping(arguments, call),
         Command::FeatureDependencies => features::dependencies(arguments, call),
+        Command::RandomUuid if call.is_json => {
+            Ok(random_uuid::json(1, call.form)?.print(call.console))
+        }
         Command::RandomUuid => Ok(random_uuid::run(1, call.form, call.console)),
         Command::Doctor => {
             call.node.ignored = options::ignored_codes(arguments)?;

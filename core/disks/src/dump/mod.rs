@@ -156,12 +156,6 @@ impl<'a> Dump<'a> {
         } else {
             self.sink.finish(&mut self.totals, output);
         }
-        if self.totals.found_unreadable {
-            ExitCode::Write
-        } else if self.totals.found_damage {
-            ExitCode::Directory
-        } else {
-            ExitCode::Success
-        }
+        self.totals.exit_code()
     }
 }

@@ -2,6 +2,7 @@
 
 use alloc::boxed::Box;
 
+use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::records::MetadataRecord;
 use krabka_format_formatter::records::kafka::log::{Batch, Record};
 use krabka_format_formatter::records::kafka::schema::Message;
@@ -91,6 +92,19 @@ pub(crate) struct Totals {
     pub(crate) lacks_records: bool,
     /// True if something was left out because nobody reads standard output.
     pub(crate) is_cut_short: bool,
+}
+
+impl Totals {
+    /// Returns the exit code of the dump.
+    pub(crate) const fn exit_code(&self) -> ExitCode {
+        if self.found_unreadable {
+            ExitCode::Write
+        } else if self.found_damage {
+            ExitCode::Directory
+        } else {
+            ExitCode::Success
+        }
+    }
 }
 
 impl Totals {

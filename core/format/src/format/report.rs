@@ -19,7 +19,7 @@ use crate::exit_code::ExitCode;
 use crate::features::{Feature, MetadataVersion};
 use crate::filesystem::Durability;
 use crate::ids::{ClusterId, DirectoryId, NodeId, Uuid};
-use crate::json::encoded;
+use crate::json::{encoded, with_exit_code};
 use crate::layout::{DirectoryKind, Layout, ZERO_CHECKPOINT};
 use crate::log_directories::{DirectoryState, Foresight, State, Survey, Unreadable};
 use crate::ordered;
@@ -205,9 +205,9 @@ impl Refusal {
         }
     }
 
-    /// Encodes the refusal as JSON, on one line and without control characters.
+    /// Encodes the refusal and its `exitCode` as JSON, on one line and without control characters.
     pub fn to_json(&self) -> String {
-        encoded(self)
+        with_exit_code(encoded(self), self.error.exit_code)
     }
 }
 
@@ -382,9 +382,9 @@ impl Report {
         directories.filter(|one| one.is_planned()).count()
     }
 
-    /// Encodes the report as JSON, on one line and without control characters.
+    /// Encodes the report and its `exitCode` as JSON, on one line and without control characters.
     pub fn to_json(&self) -> String {
-        encoded(self)
+        with_exit_code(encoded(self), self.exit_code())
     }
 
     /// Reads a report that another program wrote as JSON.

@@ -50,7 +50,12 @@ pub(super) fn checked(bytes: &[u8], files: &dyn InputFiles) -> Checked {
         }
     }
     if nodes.is_empty() && refused.is_empty() {
-        refused.push(Finding::new(1, Code::Usage, "there is no node in the file"));
+        refused.push(Finding::new(
+            1,
+            Code::Usage,
+            "the file lists no nodes: write the flags of \
+                                                   one node per line",
+        ));
     }
     Checked::of(&nodes, refused)
 }

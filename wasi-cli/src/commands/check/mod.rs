@@ -15,7 +15,7 @@ use krabka_format_formatter::filesystem::{ErrorKind, Fault, FsError};
 use krabka_format_formatter::format::{self, Failure};
 use krabka_format_formatter::shown::Shown;
 
-use super::configuration::{Call, NodeOptions, Syntax, release, variable};
+use super::configuration::{Call, NodeOptions, Syntax, config_as_paths, release, variable};
 use super::shared::Shared;
 use crate::console::{Console, Styled};
 use crate::ending::{close, end_with, print_usage};
@@ -31,14 +31,15 @@ use inputs::CheckInputs;
     name = "check",
     bin_name = "krabka-format check",
     override_usage = "krabka-format check [OPTIONS] [FILE]...",
-    about = "Checks the configurations or flags of a cluster's nodes before they start",
+    about = "Check the configuration of a cluster before it starts",
     after_long_help = LONG_END,
     disable_version_flag = true,
+    arg = config_as_paths("A server.properties to check; the same as passing it without the flag"),
 )]
 #[expect(clippy::struct_excessive_bools, reason = "each is a flag")]
 pub struct CheckInvocation {
-    /// A directory, a server.properties, a compose file, Kubernetes manifests, a file with the flags
-    /// of one node per line, or - for standard input
+    /// A directory, a server.properties, a compose file, Kubernetes manifests, a flag file, or -
+    /// for standard input
     #[arg(value_name = "FILE", default_value = ".")]
     #[arg(default_value_if("compose_files", ArgPredicate::IsPresent, ""))]
     pub file: String,
@@ -50,12 +51,13 @@ pub struct CheckInvocation {
     #[arg(short = 'f', long = "file", value_name = "FILE")]
     compose_files: Vec<String>,
 
-    /// The version of Apache Kafka whose rules apply, unless an image names one [default: that of
-    /// `KAFKA_HOME` or `KAFKA_VERSION`, otherwise the latest]
+    /// The Kafka version to check against, unless an image tag sets it [default: from `KAFKA_HOME`
+    /// or `KAFKA_VERSION`; otherwise a value is an error only if every version since 3.9 rejects
+    /// it]
     #[arg(long, value_name = "VERSION")]
     kafka_version: Option<String>,
 
-    /// Check each server.properties by itself, not as a node of one cluster
+    /// Check each server.properties separately, not as part of one cluster
     #[arg(long)]
     each: bool,
 
@@ -63,20 +65,20 @@ pub struct CheckInvocation {
     #[arg(long)]
     strict: bool,
 
-    /// Accept the findings with this code or of this rule; repeatable, or separated by commas
+    /// Accept findings with this code or rule name; repeatable or comma-separated
     #[arg(long, value_name = "CODE", value_delimiter = ',', value_parser = selector)]
     ignore: Vec<Selector>,
 
-    /// Leave out the files and directories that fit this line of a .gitignore; repeatable
+    /// Skip paths that match this .gitignore pattern; repeatable
     #[arg(long, value_name = "PATTERN")]
     exclude: Vec<String>,
 
-    /// Trust that this host leads to a node, although no file gives it; repeatable. *.DOMAIN stands for
-    /// all names in a domain
+    /// Assume that this host resolves to a node, although no file defines it; repeatable.
+    /// `*.DOMAIN` matches a whole domain
     #[arg(long, value_name = "HOST")]
     outside_name: Vec<OutsideName>,
 
-    /// Also print the findings as annotations of GitHub Actions
+    /// Also print the findings as GitHub Actions annotations
     #[arg(long, conflicts_with = "json")]
     github: bool,
 
@@ -94,33 +96,31 @@ pub struct CheckInvocation {
 }
 
 const LONG_END: &str = "\
-The content of a file shows its kind, and each cluster gets one verdict. In a
-directory, .gitignore applies. No log directory is read.
+Detects the type of each file from its content, and prints one verdict per
+cluster. Respects .gitignore. Reads no log directories or credential files.
 
-A comment in or above its line accepts a finding. --codes shows each rule:
+To accept a finding, put a comment on or above its line. --codes shows the rule:
   # krabka-format: ignore RULE, CODE
 
-In a file of flags, a line has the arguments of krabka-format for one node,
-quoted as for a shell. A comment begins with #. A line that ends with \\
-continues on the next line. Files of credentials are not read.
-
 Examples:
-  krabka-format check --strict .
   krabka-format check --kafka-version 4.3.1 node-*.properties
+  krabka-format check --strict .
   krabka-format check -f compose.yaml -f compose.prod.yaml
   helm template CHART | krabka-format check --strict -
 
-A file of flags, for two nodes:
-  --node-id 1 --log-dir /data -t 5L6g3nShT-eMCtK--X86sw \\
+A flag file has the format flags of one node per line, in shell syntax:
+  --kafka-version 4.3.1 --node-id 1 --log-dir /data -t 5L6g3nShT-eMCtK--X86sw \\
     --standalone --controller-listener c1:9093
-  --node-id 2 --log-dir /data -t 5L6g3nShT-eMCtK--X86sw --no-initial-controllers
+  --kafka-version 4.3.1 --node-id 2 --log-dir /data -t 5L6g3nShT-eMCtK--X86sw \\
+    --no-initial-controllers
 
-Exit codes, as for formatting:
-  0  no fault was found
-  2  a line does not parse, or Kafka refuses a value
-  3  the nodes do not form one cluster, or a log directory lies inside another
-  4  no node was checked, a file cannot be read, or a voter set is invalid
-  5  a release, a feature level or the quorum mode is invalid";
+Exit codes:
+  0  no errors found
+  2  syntax error, or a value that Kafka rejects
+  3  the nodes do not form one cluster, or log directories are nested
+  4  no node was checked, a file cannot be read, the initial controllers are
+     invalid, or --strict failed
+  5  invalid metadata.version, feature level or quorum mode";
 
 impl CheckInvocation {
     pub(crate) fn typed_to(self, inputs: &Inputs) -> Self {

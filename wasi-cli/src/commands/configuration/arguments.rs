@@ -1,6 +1,6 @@
 //! The flags that name the configuration of a node, in place of its log directories.
 
-use clap::{ArgAction, ArgGroup, Args};
+use clap::{Arg, ArgAction, ArgGroup, Args, ValueHint};
 use krabka_format_formatter::Code;
 use zeroize::Zeroizing;
 
@@ -29,20 +29,20 @@ pub(crate) struct NodeOptions {
 ))]
 #[command(mut_arg("directories", |operand| operand.required_unless_present("configuration")))]
 pub(crate) struct ConfigurationArguments {
-    /// The node's server.properties, in place of its log directories
+    /// Read the log directories and other settings from this server.properties
     #[arg(short = 'c', long, value_name = "FILE")]
     config: Option<String>,
 
-    /// Take the node's keys from the variables of its container
+    /// Read the configuration from the container's environment variables
     #[arg(long)]
     from_environment: bool,
 
-    /// The image whose variables they are: apache, cp-kafka, cp-server, confluent-local or bitnami
-    /// [default: apache]
+    /// The container image that defines the variables: apache, cp-kafka, cp-server, confluent-local
+    /// or bitnami [default: apache]
     #[arg(long, value_name = "NAME", conflicts_with_all = ["config", "directories", "log_dir"])]
     image: Option<String>,
 
-    /// Set a key, whatever the file or the variables say; repeatable
+    /// Override a configuration key; repeatable
     #[arg(long = "override", value_name = "KEY=VALUE", action = ArgAction::Append, conflicts_with_all = ["directories", "log_dir"])]
     overrides: Vec<String>,
 }
@@ -58,4 +58,16 @@ impl ConfigurationArguments {
             ..NodeOptions::default()
         })
     }
+}
+
+/// Declares `-c` for the help of a command that takes paths. The flag is replaced by paths before
+/// clap parses, so clap sees only a spelling that was not recognised, and must not ignore it.
+pub(crate) fn config_as_paths(help: &'static str) -> Arg {
+    Arg::new("config_as_paths")
+        .short('c')
+        .long("config")
+        .value_name("FILE")
+        .value_hint(ValueHint::FilePath)
+        .value_parser(|_: &str| Err::<String, _>("write -c FILE, with a space"))
+        .help(help)
 }

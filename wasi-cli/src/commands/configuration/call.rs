@@ -3,8 +3,10 @@
 use std::ffi::OsString;
 
 use krabka_format_check::properties::{Refusal, Sources};
-use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
+use krabka_format_formatter::format::{self, Failure};
+use krabka_format_formatter::json::{encoded, with_exit_code};
+use krabka_format_formatter::{Code, ExitCode};
 
 use super::arguments::NodeOptions;
 use crate::console::Console;
@@ -27,6 +29,23 @@ pub(crate) enum Syntax {
     KafkaStorage,
     /// A command of Kafka's tool, with its output and its exit codes.
     Kafka,
+}
+
+impl Syntax {
+    /// Returns the exit code of the process. Kafka's tool exits with 1 on every error.
+    pub(crate) fn exit_code(self, detailed: ExitCode) -> ExitCode {
+        if self == Self::Kafka && detailed != ExitCode::Success {
+            ExitCode::NotFormatted
+        } else {
+            detailed
+        }
+    }
+
+    /// Encodes a refusal as JSON, with the exit code of the process.
+    pub(crate) fn refusal_json(self, code: Code, message: &str) -> String {
+        let refusal = format::Refusal::new(Failure::new(code, message.to_owned(), None));
+        with_exit_code(encoded(&refusal), self.exit_code(code.exit_code()))
+    }
 }
 
 /// The node of a command, and all that the command can access.
@@ -76,17 +95,12 @@ impl Call<'_> {
     ) -> ExitCode {
         let exit_code = command(&mut self).unwrap_or_else(|Refusal { code, text, .. }| {
             if self.is_json {
-                let json = render::refused_json(code, text.clone());
-                self.console.print(&json);
+                self.say(self.syntax.refusal_json(code, &text));
             }
             self.console.print_all(&render::ending(code, &text));
             code.exit_code()
         });
-        if self.syntax == Syntax::Kafka && exit_code != ExitCode::Success {
-            ExitCode::NotFormatted
-        } else {
-            exit_code
-        }
+        self.syntax.exit_code(exit_code)
     }
 
     pub(crate) fn say(&mut self, line: impl Into<String>) {

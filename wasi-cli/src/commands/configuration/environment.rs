@@ -55,8 +55,8 @@ pub(crate) fn translation(call: &Call<'_>, dialect: Dialect) -> Result<Translati
         .map_err(|refused| Refusal::from(refused).only_ours())?;
     if !translation.is_complete {
         return Err(usage(
-            "--from-environment: what the image's script makes of these variables is not known. \
-             Give --config.",
+            "--from-environment: cannot tell how the image's startup script uses these \
+             variables. Pass --config instead.",
         ));
     }
     Ok(translation)
@@ -98,6 +98,6 @@ pub(crate) fn required_cluster_id(call: &Call<'_>, dialect: Dialect) -> Result<S
         _ => "CLUSTER_ID",
     };
     Err(usage(format!(
-        "{name} is not set. Set it, or give --cluster-id."
+        "{name} is not set. Set it, or pass --cluster-id."
     )))
 }

@@ -79,7 +79,8 @@ pub(crate) fn given<'a>(call: &'a Call<'_>, dialect: Dialect) -> Result<Given<'a
     }
     if let Some(key) = file.unresolved() {
         return Err(usage(format!(
-            "the variable for {} is not UTF-8, or names a command. Give the value with --override.",
+            "the variable for {} is not UTF-8, or names a command. Pass the value with \
+             --override.",
             Masked(key)
         )));
     }

@@ -17,10 +17,10 @@ const LIBRARIES: [&str; 2] = ["libs", "share/java/kafka"];
 /// The maximum number of entries that are read from such a folder.
 const MOST_JARS: usize = 10_000;
 
-const NOT_KNOWN: &str = "Cannot tell which Kafka this is for, and a release that is too new stops \
-                         the node. Give --release-version or --kafka-version, or set KAFKA_HOME or \
-                         KAFKA_VERSION, or put this program into the bin directory beside \
-                         libs/kafka-metadata-*.jar.";
+const NOT_KNOWN: &str = "Cannot tell which Kafka this is for, and a metadata.version that is too \
+                         new stops the node. Pass --kafka-version or --release-version, set \
+                         KAFKA_HOME or KAFKA_VERSION, or install this program in Kafka's bin \
+                         directory, next to libs/kafka-metadata-*.jar.";
 
 /// Finds the Kafka. Fails if the user has named a release that does not exist.
 pub(crate) fn find(call: &Call<'_>) -> Result<Kafka, Refusal> {
@@ -89,7 +89,7 @@ impl Jars {
             }
             _ => {
                 let folder = Shown(&self.folder);
-                let text = format!("{folder} has the jars of several releases. {NOT_KNOWN}");
+                let text = format!("{folder} has the jars of several Kafka versions. {NOT_KNOWN}");
                 Err(Refusal::new(Code::ReleaseRequired, text))
             }
         }

@@ -5,6 +5,7 @@ use krabka_format_disks::dump::{CONTROL_TYPES, Diagnosis, GivenTime};
 use krabka_format_formatter::records::kafka::schema::METADATA_TYPES;
 
 use super::help;
+use crate::commands::configuration::config_as_paths;
 
 /// The reason for refusing a time.
 const TIME_FORMS: &str = "it must be a time such as 2026-01-31T12:00:00Z, 2026-01-31 or \
@@ -19,6 +20,7 @@ const TIME_FORMS: &str = "it must be a time such as 2026-01-31T12:00:00Z, 2026-0
     about = help::ABOUT,
     after_long_help = help::LONG_END,
     disable_version_flag = true,
+    arg = config_as_paths("Read the metadata log directory of this server.properties; with --verify, all its log directories"),
 )]
 #[expect(
     clippy::struct_excessive_bools,
@@ -29,22 +31,21 @@ pub(crate) struct DumpArguments {
     #[arg(value_name = "FILE|DIR", required = true)]
     pub(crate) paths: Vec<String>,
 
-    /// Print one JSON object for each record; with --verify or --state, one object in total
+    /// Print one JSON object per record; with --verify, --state or --topics, a single object
     #[arg(long, conflicts_with = "skip_record_metadata")]
     pub(crate) json: bool,
 
-    /// Print for each file and directory whether it is sound; this also reads the logs of topics
+    /// Check each file and directory for corruption, including topic logs; takes no filters
     #[arg(long, conflicts_with_all = ["types", "from", "to", "since", "until", "topic", "summary", "skip_record_metadata"])]
     pub(crate) verify: bool,
 
-    /// Print the metadata as of the last record, or as of the offset in --to: topics, nodes,
-    /// features, configurations, quotas, users and access control entries; with --json as
-    /// one object
+    /// Print the cluster metadata: topics, nodes, features, configurations, quotas, users and ACLs.
+    /// The only filters are --to and --topic
     #[arg(long, conflicts_with_all = ["verify", "summary", "skip_record_metadata", "deep_iteration", "types", "from", "since", "until"])]
     pub(crate) state: bool,
 
-    /// Print the names of the topics as of the last record, or as of the offset in --to
-    #[arg(long, conflicts_with_all = ["state", "json", "topic", "follow", "verify", "summary", "skip_record_metadata", "deep_iteration", "types", "from", "since", "until"])]
+    /// List the topic names. The only filter is --to
+    #[arg(long, conflicts_with_all = ["state", "topic", "follow", "verify", "summary", "skip_record_metadata", "deep_iteration", "types", "from", "since", "until"])]
     pub(crate) topics: bool,
 
     /// At the end, print the number of records of each type, and the offsets, leader epochs,
@@ -52,19 +53,19 @@ pub(crate) struct DumpArguments {
     #[arg(long)]
     pub(crate) summary: bool,
 
-    /// Print only the records of this type, such as `PARTITION_RECORD`; repeatable, or several
-    /// separated by commas
+    /// Print only records of this type, such as `PARTITION_RECORD`; case-insensitive, repeatable or
+    /// comma-separated
     #[arg(
         long = "type", value_name = "TYPE", action = ArgAction::Append, value_delimiter = ',',
         value_parser = parse_type
     )]
     pub(crate) types: Vec<String>,
 
-    /// Print the records from this offset on
+    /// Start at this offset
     #[arg(long, value_name = "OFFSET", value_parser = parse_offset)]
     pub(crate) from: Option<i64>,
 
-    /// Print the records up to and including this offset
+    /// Stop after this offset
     #[arg(long, value_name = "OFFSET", value_parser = parse_offset)]
     pub(crate) to: Option<i64>,
 
@@ -77,34 +78,33 @@ pub(crate) struct DumpArguments {
     #[arg(long, value_name = "TIME", value_parser = parse_until)]
     pub(crate) until: Option<GivenTime>,
 
-    /// Print times as 2026-01-31T12:00:00.000Z
+    /// Print times as 2026-01-31T12:00:00.000Z; not with --json
     #[arg(long, conflicts_with_all = ["json", "verify"])]
     pub(crate) iso_time: bool,
 
-    /// Wait for more records after the last record, until the program is ended. Only the native
-    /// form can wait
+    /// Keep printing new records of one file or directory; only in the native binary, without
+    /// --sandbox
     #[arg(long, conflicts_with_all = ["verify", "state", "summary", "max_bytes"])]
     pub(crate) follow: bool,
 
-    /// Print *** in place of configured secrets and of the keys of credentials
+    /// Mask secret configuration values and credential keys
     #[arg(long)]
     pub(crate) redact: bool,
 
-    /// Print only the records about this topic; if the topic's `TOPIC_RECORD` is in another file,
-    /// name that file first
+    /// Print only records about this topic. If its `TOPIC_RECORD` is in another file, pass that
+    /// file first
     #[arg(long, value_name = "NAME")]
     pub(crate) topic: Option<String>,
 
-    /// Read the log of a topic's partition, and print the sizes of keys and values, not their
-    /// content
+    /// Read a topic partition's log, and print the sizes of keys and values; not with --topic
     #[arg(long, conflicts_with = "topic")]
     pub(crate) deep_iteration: bool,
 
-    /// Print only the content of each record
+    /// Print only the payload of each record; not with --json
     #[arg(long)]
     pub(crate) skip_record_metadata: bool,
 
-    /// Read at most this many bytes of each log
+    /// Read at most BYTES of each log; the maximum, 2147483647, means no limit
     #[arg(long, value_name = "BYTES", value_parser = parse_bytes)]
     pub(crate) max_bytes: Option<u64>,
 }
@@ -120,7 +120,7 @@ impl DumpArguments {
     pub(crate) fn contradiction(&self) -> Option<String> {
         if self.follow && cfg!(target_os = "wasi") {
             return Some(
-                "'--follow' works only in the native form: a sandbox cannot wait".to_owned(),
+                "'--follow' works only in the native binary, without --sandbox".to_owned(),
             );
         }
         if self.follow && self.paths.len() > 1 {

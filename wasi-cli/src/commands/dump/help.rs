@@ -2,13 +2,12 @@
 
 pub(crate) const USAGE: &str = "krabka-format dump [OPTIONS] <FILE|DIR>...";
 
-pub(crate) const ABOUT: &str = "Prints a metadata log, as `kafka-dump-log` does";
+pub(crate) const ABOUT: &str = "Print a metadata log, like `kafka-dump-log`";
 
 pub(crate) const LONG_END: &str = "\
-This command reads segments, snapshots, and log directories that contain them.
-Standard output has the lines of kafka-dump-log of Kafka 4.4. Standard error
-lists the damage and its position. After a damaged part, reading continues.
--c FILE stands for the metadata log directory of that server.properties.
+Reads segments, snapshots and whole log directories. The output matches
+kafka-dump-log of Kafka 4.4. Corrupt data is reported on standard error with its
+position, and reading continues after it.
 
 Examples:
   A single file, which can be a segment or a snapshot:
@@ -23,14 +22,14 @@ Examples:
     krabka-format dump --state /data
   New topics, as soon as they are created:
     krabka-format dump --follow --type TOPIC_RECORD /data
-  A copy for somebody else, without keys of credentials:
+  Output to share, with secrets masked:
     krabka-format dump --redact /data
-  A check of all files that dump reads, including the logs of topics:
+  A corruption check, including topic logs:
     krabka-format dump --verify /data
 
 Exit codes:
-  0  everything was read, and is sound
-  2  the command line does not parse
-  3  something is damaged, was not read to its end, or is not a log directory;
+  0  everything was read, and is valid
+  2  invalid command line
+  3  something is corrupt, was only partly read, or is not a log directory;
      or --verify found nothing to verify
   4  a file or a directory cannot be read; the others were read";

@@ -34,7 +34,17 @@ use crate::usage::Usage;
     reason = "each is a flag of the command line"
 )]
 pub(crate) struct Arguments {
-    /// A log directory; repeatable, or several separated by commas
+    /// The lowest Kafka version that the nodes run, such as 4.3.1. Always pass it for Apache Kafka:
+    /// without it, the files are for krabka
+    #[arg(long, value_name = "VERSION", value_parser = str::parse::<NamedKafka>, conflicts_with = "krabka_version", help_heading = "Target")]
+    pub(crate) kafka_version: Option<NamedKafka>,
+
+    /// The lowest krabka version that the nodes run. Not for Apache Kafka [default:
+    /// `KRABKA_VERSION`]
+    #[arg(long, value_name = "VERSION", value_parser = str::parse::<KrabkaRelease>, conflicts_with = "kafka_layout", help_heading = "Target")]
+    pub(crate) krabka_version: Option<KrabkaRelease>,
+
+    /// A log directory (log.dirs); repeatable or comma-separated
     #[arg(long, value_name = "DIR", required = true, action = ArgAction::Append, help_heading = "Log directories")]
     pub(crate) log_dir: Vec<String>,
 
@@ -42,27 +52,19 @@ pub(crate) struct Arguments {
     #[arg(long, value_name = "DIR", help_heading = "Log directories")]
     pub(crate) metadata_log_dir: Option<String>,
 
-    /// The id of this node, 0 to 2147483647
+    /// The node id, 0 to 2147483647
     #[arg(long, value_name = "ID", allow_hyphen_values = true, value_parser = parse_node_id, help_heading = "Identity")]
     pub(crate) node_id: Result<NodeId, NegativeNumber>,
 
-    /// The id of the cluster [default: the id in a formatted directory,
-    /// otherwise a new id]
+    /// The cluster id, the same on all nodes [default: from a formatted directory, or a new id]
     #[arg(short = 't', long, value_name = "ID", allow_hyphen_values = true, value_parser = GivenClusterId::parse, help_heading = "Identity")]
     pub(crate) cluster_id: Option<GivenClusterId>,
 
-    /// The directory id of the metadata log directory [default: the id in
-    /// --initial-controllers, otherwise a new id]
+    /// The id of the metadata log directory [default: from --initial-controllers, or a new id]
     #[arg(long, value_name = "ID", allow_hyphen_values = true, value_parser = DirectoryId::parse_given, help_heading = "Identity")]
     pub(crate) directory_id: Option<DirectoryId>,
 
-    /// Format for this version of Apache Kafka, such as 4.3.1: the lowest that the nodes run. It
-    /// sets the layout and the default release, and refuses what that Kafka cannot run
-    #[arg(long, value_name = "VERSION", value_parser = str::parse::<NamedKafka>, conflicts_with = "krabka_version", help_heading = "Features")]
-    pub(crate) kafka_version: Option<NamedKafka>,
-
-    /// The release whose metadata.version and feature levels the cluster starts
-    /// with, such as 4.3 or 4.3-IV0
+    /// The initial metadata.version, such as 4.3 or 4.3-IV0. It sets the default feature levels
     #[arg(
         short = 'r',
         long,
@@ -72,24 +74,18 @@ pub(crate) struct Arguments {
     )]
     pub(crate) release_version: Option<String>,
 
-    /// A feature and its level; repeatable
+    /// Set a feature level; repeatable
     #[arg(
         short = 'f', long, value_name = "NAME=LEVEL", action = ArgAction::Append,
         allow_hyphen_values = true, value_parser = parse_feature_argument, help_heading = "Features"
     )]
     pub(crate) feature: Vec<(String, i16)>,
 
-    /// Allow releases and feature levels that are not stable yet, and default
-    /// to the newest
+    /// Allow unstable feature levels, and default to the newest
     #[arg(long, help_heading = "Features")]
     pub(crate) unstable_feature_versions_enable: bool,
 
-    /// Not for Apache Kafka: the lowest version of krabka that the nodes run; from 1.1.6 on, release
-    /// 4.4 is stable and the default [default: the variable `KRABKA_VERSION`]
-    #[arg(long, value_name = "VERSION", value_parser = str::parse::<KrabkaRelease>, conflicts_with = "kafka_layout", help_heading = "Features")]
-    pub(crate) krabka_version: Option<KrabkaRelease>,
-
-    /// Dynamic quorum: this node is the only voter
+    /// Bootstrap a dynamic quorum with only this controller; needs --controller-listener
     #[arg(
         short = 's',
         long,
@@ -98,8 +94,8 @@ pub(crate) struct Arguments {
     )]
     pub(crate) standalone: bool,
 
-    /// Dynamic quorum: these are the first voters, each as
-    /// `ID@HOST:PORT:DIRECTORY_ID`; repeatable, or separated by commas
+    /// Bootstrap a dynamic quorum with these controllers, each as `ID@HOST:PORT:DIRECTORY_ID`;
+    /// repeatable or comma-separated
     #[arg(
         short = 'I',
         long,
@@ -110,68 +106,62 @@ pub(crate) struct Arguments {
     )]
     pub(crate) initial_controllers: Vec<String>,
 
-    /// Dynamic quorum: this node is not one of the first voters
+    /// Join a dynamic quorum as a broker or an additional controller
     #[arg(short = 'N', long, help_heading = "Quorum")]
     pub(crate) no_initial_controllers: bool,
 
-    /// Record first voters only until this time, such as 2026-01-31T12:00:00Z. Later, an empty
-    /// directory joins the quorum, so that lost disks cannot found a new cluster
+    /// Deadline for bootstrapping the cluster, such as 2026-01-31T12:00:00Z. After it, a node with
+    /// an empty disk joins the existing quorum
     #[arg(long, value_name = "TIME", value_parser = found_until::parse, conflicts_with = "directory_id", help_heading = "Quorum")]
     pub(crate) found_until: Option<i64>,
 
-    /// The nodes that may get a new disk under --strict, or after --found-until. Any other node
-    /// exits with 3. The list may be empty
+    /// Nodes that may get a new disk under --strict or after --found-until. Any other node exits
+    /// with 3. May be empty
     #[arg(long, value_name = "IDS", value_parser = found_until::parse_replaced, requires = "new_disk_guard", help_heading = "Quorum")]
     pub(crate) replaced_nodes: Option<found_until::ReplacedNodes>,
 
-    /// The address of this node's controller listener, as HOST:PORT or [IPv6]:PORT; recorded by
-    /// --standalone
+    /// This controller's address, for --standalone
     #[arg(long, value_name = "HOST:PORT", value_parser = ControllerListener::parse, help_heading = "Quorum")]
     pub(crate) controller_listener: Option<ControllerListener>,
 
-    /// The name of the controller listener, recorded for every voter
-    /// [default: CONTROLLER]
+    /// The first entry of controller.listener.names [default: CONTROLLER]
     #[arg(long, value_name = "NAME", value_parser = ListenerName::parse, help_heading = "Quorum")]
     pub(crate) controller_listener_name: Option<ListenerName>,
 
-    /// A SCRAM credential that the cluster has from the start, as
-    /// `SCRAM-SHA-256=[name=…,password=…]` or `SCRAM-SHA-512=[…]`; salt=… and iterations=… can be
-    /// added, and saltedpassword=… can replace the password; repeatable. Other users can see the
-    /// credential in the list of processes, unless --add-scram-file is used instead
-    #[arg(short = 'S', long, value_name = "SPEC", action = ArgAction::Append, allow_hyphen_values = true, help_heading = "First records")]
+    /// Create a SCRAM user, as `SCRAM-SHA-256=[name=…,password=…]` or `SCRAM-SHA-512=[…]`;
+    /// repeatable. The password shows in the process list, so prefer --add-scram-file
+    #[arg(short = 'S', long, value_name = "SPEC", action = ArgAction::Append, allow_hyphen_values = true, help_heading = "Users and ACLs")]
     pub(crate) add_scram: Vec<SecretText>,
 
-    /// A file with SCRAM credentials, one per line, or - for standard input; its credentials come
-    /// after those of --add-scram
+    /// Read --add-scram values from a file, one per line, or - for standard input
     #[arg(
         long,
         value_name = "FILE",
         allow_hyphen_values = true,
-        help_heading = "First records"
+        help_heading = "Users and ACLs"
     )]
     pub(crate) add_scram_file: Option<String>,
 
-    /// An access control entry that the cluster has from the start, as
-    /// `principal=…,host=…,operation=…,permission=…,resource=TYPE:NAME[:PATTERN]`;
-    /// repeatable
-    #[arg(long, value_name = "SPEC", action = ArgAction::Append, allow_hyphen_values = true, help_heading = "First records")]
+    /// Create an ACL, as
+    /// `principal=…,host=…,operation=…,permission=…,resource=TYPE:NAME[:PATTERN]`; repeatable
+    #[arg(long, value_name = "SPEC", action = ArgAction::Append, allow_hyphen_values = true, help_heading = "Users and ACLs")]
     pub(crate) add_acl: Vec<String>,
 
-    /// Format for Apache Kafka 3.9 and newer instead of krabka; needs --release-version or
-    /// metadata.version. --kafka-version implies it
-    #[arg(long, help_heading = "Behaviour")]
+    /// Format for Apache Kafka without checking its version; needs --release-version or a
+    /// metadata.version in --feature
+    #[arg(long, hide = true)]
     pub(crate) kafka_layout: bool,
 
-    /// Keep formatted directories as they are, and format the other directories
+    /// Skip directories that are already formatted
     #[arg(short = 'g', long, help_heading = "Behaviour")]
     pub(crate) ignore_formatted: bool,
 
-    /// Refuse a format that has warnings, before anything is written. A run that has nothing to
-    /// format is never refused
+    /// Treat warnings as errors, before anything is written. Never fails a run that has nothing to
+    /// format
     #[arg(long, help_heading = "Behaviour")]
     pub(crate) strict: bool,
 
-    /// Let --strict accept the warning with this code; repeatable, or separated by commas
+    /// Let --strict accept this warning; repeatable or comma-separated
     #[arg(
         long,
         value_name = "CODE",
@@ -180,27 +170,24 @@ pub(crate) struct Arguments {
     )]
     pub(crate) ignore: Vec<String>,
 
-    /// Print what would be done, and change nothing; the exit code is that of
-    /// the real run
+    /// Print the plan and exit as the real run would, but change nothing
     #[arg(long, help_heading = "Behaviour")]
     pub(crate) dry_run: bool,
 
-    /// Print nothing on standard output except the output of --dry-run or --json
+    /// Print only notes, warnings and errors; no effect with --dry-run or --json
     #[arg(short = 'q', long, help_heading = "Behaviour")]
     pub(crate) quiet: bool,
 
-    /// Print the result as one JSON object, which docs/JSON.md describes; notes and errors
-    /// stay on standard error
+    /// Print the result as one JSON object (see docs/JSON.md)
     #[arg(long, help_heading = "Behaviour")]
     pub(crate) json: bool,
 
-    /// Run the embedded WebAssembly form, which can access only the log
-    /// directories
+    /// Run in a WebAssembly sandbox, limited to the paths that the command needs. Not for repair,
+    /// restore or kafka-storage
     #[arg(long, global = true, help_heading = "Behaviour")]
     pub(crate) sandbox: bool,
 
-    /// End each note and error with its code in brackets, which docs/TROUBLESHOOTING.md
-    /// explains
+    /// Append its code to each note, warning and error, for `krabka-format explain`
     #[arg(long, global = true, help_heading = "Behaviour")]
     pub(crate) codes: bool,
 }

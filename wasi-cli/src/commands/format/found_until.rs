@@ -16,8 +16,8 @@ pub(crate) fn parse(text: &str) -> Result<i64, &'static str> {
 pub(crate) fn check(quorum: &QuorumSettings) -> Result<(), &'static str> {
     match quorum {
         QuorumSettings::Static => Err(
-            "--found-until needs a dynamic quorum. In a static quorum, every empty disk of a voter \
-             has a vote, and no format changes that",
+            "--found-until needs a dynamic quorum. In a static quorum, a controller with an \
+             empty disk can always vote",
         ),
         _ => Ok(()),
     }
@@ -36,5 +36,5 @@ pub(crate) fn parse_replaced(text: &str) -> Result<ReplacedNodes, &'static str> 
     let id = |item: &str| NodeId::new(item.trim().parse().ok()?).ok();
     let ids: Option<Vec<NodeId>> = text.split(',').map(id).collect();
     ids.map(ReplacedNodes)
-        .ok_or("it must be empty, or node ids that are separated by commas")
+        .ok_or("it must be empty, or a comma-separated list of node ids")
 }

@@ -1,8 +1,8 @@
 //! The texts of the help that are not about a single flag. Their lines have at most 80 columns,
 //! except `ABOUT`, which clap wraps.
 
-pub(crate) const ABOUT: &str = "Formats the log directories of a KRaft node, without a JVM: the \
-                                counterpart of `kafka-storage format`.";
+pub(crate) const ABOUT: &str = "Format the log directories of a KRaft node, like `kafka-storage \
+                                format` but without a JVM.";
 
 /// The usage at the top level, for the help and for errors. Each subcommand has its own usage. The
 /// usage that clap generates repeats the given flags, including `--sandbox`, and so would differ
@@ -15,21 +15,18 @@ pub(crate) const SHORT_END: &str =
 
 pub(crate) const LONG_END: &str = "\
 Files in every log directory:
-  meta.properties          cluster id, node id and directory id. It is written
-                           last: a directory that has it is formatted
-In the metadata log directory also:
-  bootstrap.records.bin    the first records of the metadata log
-  bootstrap.json           the same records, for operators
+  meta.properties          the ids. Written last, it marks the format complete
+In the metadata log directory:
+  bootstrap.checkpoint     the bootstrap records, for Kafka
+  bootstrap.records.bin    the same for krabka, with a copy in bootstrap.json
   __cluster_metadata-0/00000000000000000000-0000000000.checkpoint
-                           the first snapshot, with a dynamic quorum's voters
-With --kafka-version or --kafka-layout instead:
-  bootstrap.checkpoint     the first records, for Apache Kafka 3.9 to 4.4
+                           a snapshot with the initial controllers, if any
 
 Examples:
-  A controller of Apache Kafka that is the only voter:
+  The only controller of a new Kafka cluster:
     krabka-format --kafka-version 4.3.1 --strict --log-dir /data/node \\
       --node-id 1 --standalone --controller-listener host1:9093
-  One of the initial controllers. Each of them gets the same list of voters:
+  One of several initial controllers. Pass the same list to each:
     krabka-format --kafka-version 4.3.1 --strict --log-dir /data/node \\
       --node-id 1 --cluster-id \"$CLUSTER_ID\" --initial-controllers \"$VOTERS\"
   A broker, or a controller that joins later, from an init container:
@@ -45,13 +42,11 @@ controller.quorum.voters. Otherwise, no leader is elected.
 
 Exit codes:
   0  the log directories are formatted
-  2  the command line, a credential or an access control entry does not parse
-  3  a log directory is formatted already, holds something else, or belongs to
-     another node or cluster; or --strict refuses a warning
-  4  reading or writing failed, another run is active, or the voter set is
-     invalid
-  5  a release, a feature level or the quorum mode is invalid
+  2  invalid command line, credential or ACL
+  3  a log directory is already formatted, has other files, or belongs to
+     another node or cluster; or a warning under --strict
+  4  I/O error, another run is active, or invalid initial controllers
+  5  invalid metadata.version, feature level or quorum mode
 
-There is no --config: flags replace the keys that kafka-storage reads from
-server.properties. To format from that file, run krabka-format kafka-storage
-format. If SOURCE_DATE_EPOCH is set, it is used as the time.";
+These flags replace the keys that kafka-storage reads from server.properties.
+To format from that file, see krabka-format kafka-storage format --help.";

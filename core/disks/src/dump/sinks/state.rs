@@ -8,7 +8,7 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::records::kafka::log::{Batch, Log, Record, Unread};
 use krabka_format_formatter::shown::Shown;
 
-use super::state_tree::print;
+use super::state_tree::{print, print_topic_names};
 use crate::dump::options::Options;
 use crate::metadata_log::content::{Content, undecoded};
 use crate::metadata_log::damage::Damage;
@@ -122,11 +122,9 @@ impl Sink for StateSink {
             totals.found_damage = true;
             output.diagnosis(&Diagnosis::new(Code::FilesDisagree, missing.to_string()));
         }
+        let json_exit_code = self.options.state_as_json.then(|| totals.exit_code());
         if self.options.topic_names {
-            for topic in image.metadata.topics.iter() {
-                output.line(&Shown(&topic.name).to_string());
-            }
-            return;
+            return print_topic_names(image, json_exit_code, output);
         }
         let topic = self.options.filter.topic.as_deref();
         if let Some(name) = topic.filter(|name| image.metadata.topics.named(name).is_none()) {
@@ -136,6 +134,6 @@ impl Sink for StateSink {
             );
             output.diagnosis(&Diagnosis::new(Code::TopicNotFound, text));
         }
-        print(image, topic, self.options.state_as_json, output);
+        print(image, topic, json_exit_code, output);
     }
 }

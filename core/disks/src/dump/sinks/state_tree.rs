@@ -4,13 +4,13 @@ use alloc::format;
 use alloc::string::{String, ToString};
 use core::mem;
 
-use krabka_format_formatter::append;
 use krabka_format_formatter::json::encoded;
 use krabka_format_formatter::records::kafka::schema::write_string;
 use krabka_format_formatter::records::{
     AclOperation, AclPermission, PatternType, ResourceType, VoterEndpoint,
 };
 use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::{ExitCode, append};
 use serde::Serialize;
 use serde_json::{Value as Json, json};
 
@@ -19,13 +19,38 @@ use crate::metadata_log::image::{
     AccessControl, ClusterImage, Configured, List, Partition, Topic, Topics,
 };
 
-/// Prints the whole image, or what it has about one topic.
+/// Prints the topic names: as JSON if there is an exit code to include, otherwise one per line.
+pub(super) fn print_topic_names(
+    image: &ClusterImage,
+    json_exit_code: Option<ExitCode>,
+    output: &mut dyn Output,
+) {
+    let topics = image.metadata.topics.iter();
+    let Some(exit_code) = json_exit_code else {
+        for topic in topics {
+            output.line(&Shown(&topic.name).to_string());
+        }
+        return;
+    };
+    output.text().push_str("{\"schema\":1,\"topics\":[");
+    for (index, topic) in topics.enumerate() {
+        let separator = if index == 0 { "" } else { "," };
+        output
+            .text()
+            .extend([separator, &encoded::<str>(&topic.name)]);
+        output.end_part();
+    }
+    output.line(&format!("],\"exitCode\":{}}}", exit_code.number()));
+}
+
+/// Prints the whole image, or what it has about one topic: as JSON if there is an exit code to include.
 pub(super) fn print(
     image: &ClusterImage,
     topic: Option<&str>,
-    is_json: bool,
+    json_exit_code: Option<ExitCode>,
     output: &mut dyn Output,
 ) {
+    let is_json = json_exit_code.is_some();
     let mut tree = Tree {
         output,
         is_json,
@@ -63,8 +88,8 @@ pub(super) fn print(
     tree.section("topics", topics, |tree, one| {
         tree.topic(one, &metadata.topics);
     });
-    if is_json {
-        output.line("}");
+    if let Some(exit_code) = json_exit_code {
+        output.line(&format!(",\"exitCode\":{}}}", exit_code.number()));
     }
 }
 

@@ -45,8 +45,9 @@ fn compare(context: &Context, arguments: &[String]) -> usize {
         // This log begins with a `metadata.version` that Kafka 4 has dropped.
         offsets.extend((folder == "3.3.2").then_some(Some(1)));
         assert_eq!(json!(offsets), kafkas["faults"], "{argument}");
-        let state = serde_json::from_str(&run.stdout).expect("it is JSON");
+        let mut state = serde_json::from_str(&run.stdout).expect("it is JSON");
         schema::assert_valid("state", &state);
+        state.as_object_mut().expect("an object").remove("exitCode");
         let (ours, kafkas) = (fields("", &state), fields("", &kafkas["state"]));
         for at in 0..ours.len().max(kafkas.len()) {
             assert_eq!(ours.get(at), kafkas.get(at), "{argument}");

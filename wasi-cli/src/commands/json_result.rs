@@ -1,0 +1,21 @@
+//! The JSON result of a successful command that reads no files.
+
+use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::json::{object, with_exit_code};
+
+use crate::console::Console;
+use crate::ending::close;
+use crate::render;
+
+/// The members other than `schema` and `exitCode`. Each value is JSON already.
+pub(crate) struct JsonResult(pub(super) Vec<(&'static str, String)>);
+
+impl JsonResult {
+    /// Prints the object, and returns the exit code.
+    pub(crate) fn print(mut self, console: &mut dyn Console) -> ExitCode {
+        self.0.insert(0, ("schema", "1".into()));
+        let json = with_exit_code(object(&self.0), ExitCode::Success);
+        console.print(&render::answer(json));
+        close(ExitCode::Success, console)
+    }
+}
