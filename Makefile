@@ -2,7 +2,7 @@
 
 .PHONY: help run unit test lint build
 .PHONY: test-tools test-programs test-kafka test-krabka test-nodes test-platforms check-compatible advisories
-.PHONY: dist check-dist check-release wasm bench size fuzz troubleshooting
+.PHONY: dist check-dist check-release wasm bench size fuzz reference troubleshooting
 
 CARGO ?= cargo
 # The latest release.
@@ -42,7 +42,7 @@ For a release:
 Now and then:
   make test-tools         fetch the external programs that the tests need into target/runtimes
   make test-programs      build the programs that `cargo test` runs
-  make troubleshooting    write docs/TROUBLESHOOTING.md from the table of problems
+  make reference          regenerate the reference pages of flags, codes and rules
   make bench              measure times and memory, also of Apache Kafka, or one SUITE=…
   make size               list what the .wasm and the binary consist of
   make wasm               copy the guest that the binary embeds to $(TARGET)/krabka-format.wasm
@@ -128,8 +128,12 @@ check-dist:
 check-release:
 	packaging/check-release $(PART)
 
-troubleshooting:
-	$(CARGO) build $(SHARED) --example troubleshooting --example rules
+troubleshooting: reference
+
+reference:
+	@$(WASM_TARGET)
+	$(CARGO) build $(SHARED) --bin kafka-storage --example flags --example troubleshooting --example rules
+	$(TARGET)/debug/examples/flags > docs/reference/flags.md
 	$(TARGET)/debug/examples/troubleshooting > docs/TROUBLESHOOTING.md
 	$(TARGET)/debug/examples/rules > docs/RULES.md
 

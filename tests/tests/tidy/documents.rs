@@ -4,7 +4,6 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use krabka_format_core::Code;
-use krabka_format_tests::forms::{Form, Invocation};
 
 use super::repository;
 use super::tree::{documents, files, text};
@@ -42,73 +41,9 @@ pub(crate) fn readme_is_short() {
     assert!(lines <= README_LINES, "{lines} lines");
 }
 
-/// Returns the long and the short flags in these lines.
-fn flags_in<'a>(lines: impl Iterator<Item = &'a str>) -> BTreeSet<String> {
-    let is_flag = |word: &&str| word.starts_with('-') && word.len() > 1;
-    lines
-        .flat_map(|line| line.split(|one: char| !one.is_ascii_alphanumeric() && one != '-'))
-        .filter(is_flag)
-        .filter(|word| word.chars().any(|one| one.is_ascii_alphabetic()))
-        .map(str::to_owned)
-        .collect()
-}
-
-/// Checks that the help texts and the table of docs/CLI.md have the same flags,
-/// including short forms.
-pub(crate) fn flags() {
-    let help = |arguments: &[&str]| {
-        let run = Invocation::new(Form::Native, repository())
-            .arguments(arguments)
-            .run();
-        run.assert_code(0);
-        // Every option is indented. A line without an indent is no option, even if it begins with a
-        // flag.
-        let lines = run.stdout.lines().filter(|line| line.starts_with(' '));
-        let options = lines.map(str::trim_start);
-        flags_in(options.filter(|line| line.starts_with('-')))
-    };
-    let mut told = help(&["--help"]);
-    for command in [
-        "dump",
-        "info",
-        "doctor",
-        "repair",
-        "quorum",
-        "check",
-        "random-uuid",
-        "version-mapping",
-        "feature-dependencies",
-    ] {
-        told.append(&mut help(&[command, "--help"]));
-    }
-    for step in ["collect", "plan", "apply", "verify"] {
-        told.append(&mut help(&["restore", step, "--help"]));
-    }
-
-    let documented = text(Path::new("docs/CLI.md"));
-    let rows = documented
-        .lines()
-        .filter_map(|line| line.strip_prefix("| `-"));
-    let documented = flags_in(rows.map(|row| {
-        let third = row
-            .match_indices(" | ")
-            .nth(1)
-            .map_or(row.len(), |(at, _)| at);
-        &row[..third]
-    }));
-    // `strip_prefix` removed one dash of the first flag in each row.
-    let documented: BTreeSet<String> = documented
-        .into_iter()
-        .map(|flag| match flag.strip_prefix('-') {
-            Some(name) if !flag.starts_with("--") && name.len() > 1 => format!("-{flag}"),
-            _ => flag,
-        })
-        .collect();
-    assert!(
-        told.contains("--log-dir") && told.contains("-g"),
-        "{told:?}"
-    );
-    assert_eq!(told, documented);
+pub(crate) fn flag_reference_is_current() {
+    let is_current = text(Path::new("docs/reference/flags.md")) == super::flag_reference::page();
+    assert!(is_current, "run make reference");
 }
 
 /// Checks that docs/TROUBLESHOOTING.md is generated, and has a row for each code, and no other
@@ -117,11 +52,11 @@ pub(crate) fn codes() {
     let document = text(Path::new("docs/TROUBLESHOOTING.md"));
     assert!(
         document == krabka_format_core::troubleshooting(),
-        "run make troubleshooting"
+        "run make reference"
     );
     assert!(
         text(Path::new("docs/RULES.md")) == krabka_format_check::registry::rule_list(),
-        "run make troubleshooting, and rename no rule that a release has"
+        "run make reference, and rename no rule that a release has"
     );
     let (of_codes, _) = document.split_once("## What Kafka logs").unwrap();
     let rows = of_codes.lines().filter_map(|line| line.strip_prefix("| `"));

@@ -8,6 +8,8 @@
 mod cycles;
 mod dependencies;
 mod documents;
+#[path = "../../examples/flags/flag_reference.rs"]
+mod flag_reference;
 mod packages;
 mod tree;
 
@@ -32,7 +34,10 @@ fn main() -> ExitCode {
         )
         .plain("the_wasm_imports_only_allowed_functions", imports)
         .plain("readme_is_short", documents::readme_is_short)
-        .plain("every_flag_is_documented", documents::flags)
+        .plain(
+            "the_flag_reference_is_current",
+            documents::flag_reference_is_current,
+        )
         .plain("every_code_is_explained", documents::codes)
         .plain("only_the_renderers_create_lines", tree::lines)
         .plain("links_have_existing_targets", documents::links)
