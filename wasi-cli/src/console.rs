@@ -10,6 +10,10 @@ use crate::render::{self, Line, Stream};
 /// The variable by which the sandbox's host says that it tells a terminal from a pipe.
 const HOST_KNOWS_TERMINALS: &str = "KRABKA_FORMAT_HOST_KNOWS_TERMINALS";
 
+/// The variable by which the sandbox's host passes the width of its terminal, which WASI lacks.
+#[doc(hidden)]
+pub const HOST_COLUMNS: &str = "KRABKA_FORMAT_HOST_COLUMNS";
+
 /// The output of the lines of a run.
 pub trait Console {
     /// Prints a line at once. Ignores errors of standard error, because there is nowhere to
@@ -60,6 +64,8 @@ pub struct Screen {
     pub width: usize,
     /// True if the text may have colours.
     pub has_colours: bool,
+    /// The full width of the terminal, which a table may fill.
+    pub(crate) columns: usize,
 }
 
 impl Screen {
@@ -67,7 +73,25 @@ impl Screen {
     #[doc(hidden)]
     pub const fn plain(width: usize) -> Self {
         let has_colours = false;
-        Self { width, has_colours }
+        Self {
+            width,
+            has_colours,
+            columns: width,
+        }
+    }
+
+    /// Describes the terminal that shows a stream, if there is one.
+    fn of(stream: &impl IsTerminal) -> Option<Self> {
+        if !is_known_terminal(stream) {
+            return None;
+        }
+        let columns = terminal_columns().unwrap_or(80).into();
+        Some(Self {
+            // Longer lines of prose are hard to read.
+            width: usize::clamp(columns, 40, 100),
+            has_colours: are_colours_wanted(),
+            columns,
+        })
     }
 }
 
@@ -87,17 +111,25 @@ pub enum Stdout {
 #[derive(Debug, Default)]
 pub struct ProcessStreams {
     stdout: Stdout,
+    terminals: Option<Terminals>,
+}
+
+/// The terminals for which lines are laid out.
+#[derive(Debug)]
+struct Terminals {
+    stdout: Option<Screen>,
+    stderr: Option<Screen>,
+    /// A pointer, so that the program for init containers does not link the layout code.
+    print: fn(&mut ProcessStreams, &Line),
 }
 
 impl Console for ProcessStreams {
     /// Writes the line in one piece, so that other processes' lines don't mix in.
     /// `println!` would panic if the stream is closed.
     fn print(&mut self, line: &Line) {
-        match line.stream() {
-            Stream::Stderr => {
-                write_error(line).ok();
-            }
-            Stream::Stdout => self.print_dumped(&line.with_end()),
+        match &self.terminals {
+            Some(terminals) => (terminals.print)(self, line),
+            None => self.print_plain(line),
         }
     }
 
@@ -124,15 +156,11 @@ impl Console for ProcessStreams {
     }
 
     fn screen(&self) -> Option<Screen> {
-        if !is_known_terminal(&io::stdout()) || !is_known_terminal(&io::stderr()) {
-            return None;
+        match &self.terminals {
+            Some(terminals) => terminals.stderr.and(terminals.stdout),
+            None if cfg!(target_os = "wasi") => None,
+            None => Screen::of(&io::stderr()).and(Screen::of(&io::stdout())),
         }
-        let columns = terminal_size::terminal_size().map_or(80, |(width, _)| width.0);
-        Some(Screen {
-            // Longer lines of prose are hard to read.
-            width: columns.clamp(60, 100).into(),
-            has_colours: are_colours_wanted(),
-        })
     }
 
     /// Writes the text at the beginning of the current line, and clears the rest of the line. Does
@@ -150,6 +178,46 @@ impl Console for ProcessStreams {
 }
 
 impl ProcessStreams {
+    /// Creates streams that lay out their lines for a terminal, if one shows them.
+    #[doc(hidden)]
+    pub fn wrapping() -> Self {
+        Self {
+            stdout: Stdout::Open,
+            terminals: Some(Terminals {
+                stdout: Screen::of(&io::stdout()),
+                stderr: Screen::of(&io::stderr()),
+                print: Self::print_wrapped,
+            }),
+        }
+    }
+
+    fn print_plain(&mut self, line: &Line) {
+        match line.stream() {
+            Stream::Stderr => {
+                write_error(line).ok();
+            }
+            Stream::Stdout => self.print_dumped(&line.with_end()),
+        }
+    }
+
+    fn print_wrapped(&mut self, line: &Line) {
+        let terminals = self.terminals.as_ref().filter(|_| !line.is_verbatim);
+        let screen = terminals.and_then(|terminals| match line.stream() {
+            Stream::Stdout => terminals.stdout,
+            Stream::Stderr => terminals.stderr,
+        });
+        let Some(screen) = screen else {
+            return self.print_plain(line);
+        };
+        let text = render::on_terminal(line, screen);
+        match line.stream() {
+            Stream::Stderr => {
+                write(io::stderr().lock(), &text).ok();
+            }
+            Stream::Stdout => self.print_dumped(&text),
+        }
+    }
+
     /// Records an error of standard output.
     fn note(&mut self, error: &io::Error) {
         if error.kind() != io::ErrorKind::BrokenPipe {
@@ -174,6 +242,26 @@ pub(crate) fn is_known_terminal(stream: &impl IsTerminal) -> bool {
         return false;
     }
     stream.is_terminal()
+}
+
+/// Returns the width of the terminal that shows standard output or standard error.
+#[doc(hidden)]
+pub fn terminal_columns() -> Option<u16> {
+    if cfg!(target_os = "wasi") {
+        return std::env::var(HOST_COLUMNS).ok()?.parse().ok();
+    }
+    if !io::stdout().is_terminal() && !io::stderr().is_terminal() {
+        return None;
+    }
+    terminal_size::terminal_size().map(|(width, _)| width.0)
+}
+
+/// Fits the help texts of a command to the terminal, if one shows standard output.
+pub(crate) fn fitted_to_terminal(command: clap::Command) -> clap::Command {
+    match Screen::of(&io::stdout()) {
+        Some(screen) => render::with_narrow_help(command, screen.width),
+        None => command,
+    }
 }
 
 /// A guest may not control a terminal.

@@ -22,6 +22,7 @@ use crate::commands::random_uuid::RandomUuidArguments;
 use crate::commands::repair::{RepairArguments, RepairInvocation};
 use crate::commands::restore::{KitArguments, KitInvocation};
 use crate::commands::restore_from;
+use crate::console::fitted_to_terminal;
 use crate::form::Inputs;
 use crate::kafka_storage::{self, Delegated};
 use crate::overview;
@@ -177,7 +178,8 @@ fn matches(inputs: &Inputs) -> Result<ArgMatches, Usage> {
     {
         return Ok(matches);
     }
-    against(command())
+    let after_verb = |command| fitted_to_terminal(restore_from::with_flags(command));
+    format::matches(fitted_to_terminal(command()), after_verb, inputs)
 }
 
 fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage> {

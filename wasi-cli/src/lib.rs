@@ -39,6 +39,8 @@ pub use commands::repair::RepairInvocation;
 #[doc(hidden)]
 pub use commands::shared::Shared;
 pub use console::{Console, ProcessStreams, Screen, Stdout, Styled};
+#[doc(hidden)]
+pub use console::{HOST_COLUMNS, terminal_columns};
 pub use ending::{Ended, print_usage};
 pub use form::{Form, Inputs};
 #[doc(hidden)]

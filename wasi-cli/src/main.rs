@@ -4,5 +4,12 @@
 mod guest;
 
 fn main() -> std::process::ExitCode {
-    guest::main(krabka_format_cli::run)
+    // Only this guest runs in the sandbox, whose host describes the terminal.
+    guest::main(|inputs, form, _| {
+        krabka_format_cli::run(
+            inputs,
+            form,
+            &mut krabka_format_cli::ProcessStreams::wrapping(),
+        )
+    })
 }

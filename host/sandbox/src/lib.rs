@@ -368,6 +368,9 @@ fn services(
     wasi.push_env("KRABKA_FORMAT_HOST_SETS_MODES", "1")?;
     // Without this, the guest takes every stream for a pipe.
     wasi.push_env("KRABKA_FORMAT_HOST_KNOWS_TERMINALS", "1")?;
+    if let Some(columns) = krabka_format_cli::terminal_columns() {
+        wasi.push_env(krabka_format_cli::HOST_COLUMNS, &columns.to_string())?;
+    }
     give_handles(&wasi, opened, &allowances).map_err(|error| SandboxError::Setup(error.into()))?;
     let [stdout, stderr] = GuestStream::each([streams.stdout, streams.stderr], &allowances);
     wasi.set_stdout(Box::new(stdout));

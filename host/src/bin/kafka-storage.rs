@@ -13,7 +13,7 @@ fn main() -> std::process::ExitCode {
     process::run_without_panicking(|| {
         let (mut form, mut console) = (
             ThisProcess::new(NativeFilesystem),
-            ProcessStreams::default(),
+            ProcessStreams::wrapping(),
         );
         let environment: Vec<_> = std::env::vars_os().collect();
         code = kafka_storage::run_in(&inputs, &environment, &mut form, &mut console);

@@ -1,15 +1,29 @@
-//! The findings of `check` and `doctor` in a terminal of 80 by 24.
+//! The output on a terminal: the layout of findings, and word wrapping in all commands.
 
-use krabka_format_tests::command_line::{CLUSTER, answer_in, shown, shown_with};
+use std::collections::BTreeSet;
+
+use krabka_format_tests::command_line::{CLUSTER, answer_in, paste, shown, shown_with};
 use krabka_format_tests::forms::Form;
-use krabka_format_tests::golden::{node_state, shell};
+use krabka_format_tests::golden::{node_state, shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::used_disks::killed_cluster;
 
 use crate::front_door::NODE;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     let (native, why) = ([Form::Native], "only the native form knows its terminal");
+    let own = [Form::Native, Form::Sandboxed];
+    let plain = "a foreign runtime gets the plain layout";
     suite
+        .case_in(&own, plain, "terminal_wraps_every_command", every_command)
+        .case_in(&own, plain, "terminal_never_wraps_data", data)
+        .case_in(
+            &native,
+            why,
+            "terminal_wraps_native_commands_and_help",
+            native_commands,
+        )
+        .case_in(&native, why, "terminal_keeps_commands_pasteable", pasteable)
         .case_in(&native, why, "terminal_shows_the_lines_of_a_fault", lines)
         .case_in(
             &native,
@@ -158,9 +172,9 @@ fn colours(context: &Context) {
     assert!(!line_of("unknown-key").contains(BOLD), "{text:?}");
 
     let text = shown_with(context, "", "--log-dir d --node-id 1 -r 4.4", 5);
-    for line in text.lines() {
-        assert_eq!(line.starts_with(BOLD), !line.contains("Note:"), "{text:?}");
-    }
+    let line_of = |word: &str| text.lines().find(|line| line.contains(word)).unwrap();
+    assert!(line_of("error[").starts_with(BOLD), "{text:?}");
+    assert!(!line_of("note").contains(BOLD), "{text:?}");
 }
 
 /// The output of one command, on a terminal and through pipes.
@@ -170,14 +184,18 @@ struct Layouts {
 }
 
 /// Runs a command twice.
-fn layouts(context: &Context, line: &str) -> Layouts {
+fn layouts(context: &Context, line: &str, columns: usize) -> Layouts {
     let run = |script: &str| {
-        let invocation = context.invocation(&line.split(' ').collect::<Vec<_>>());
+        let invocation = context
+            .invocation(&line.split(' ').collect::<Vec<_>>())
+            .variable("NO_COLOR", "1");
         let run = invocation.under(["sh", "-c", script, "sh"]).run();
         run.stdout.replace('\r', "")
     };
     Layouts {
-        on_terminal: run(r#"script -qec "stty cols 100 rows 24; $*" /dev/null"#),
+        on_terminal: run(&format!(
+            r#"script -qec "stty cols {columns} rows 24; $*" /dev/null"#
+        )),
         piped: run(r#""$@" 2>&1"#),
     }
 }
@@ -196,7 +214,7 @@ fn lines_with_two_layouts(context: &Context) -> [String; 3] {
 /// A runtime that calls a pipe a terminal gives the guest the same answers as one on a terminal.
 fn not_believed(context: &Context) {
     for line in lines_with_two_layouts(context) {
-        let layouts = layouts(context, &line);
+        let layouts = layouts(context, &line, 100);
         assert!(!layouts.piped.is_empty(), "{line}");
         assert_eq!(layouts.on_terminal, layouts.piped, "{line}");
     }
@@ -204,7 +222,189 @@ fn not_believed(context: &Context) {
 
 fn believed(context: &Context) {
     for line in lines_with_two_layouts(context) {
-        let layouts = layouts(context, &line);
+        let layouts = layouts(context, &line, 100);
         assert_ne!(layouts.on_terminal, layouts.piped, "{line}");
     }
+}
+
+/// Creates a healthy cluster, a node that needs a repair, logs, and configurations.
+fn prepare(context: &Context) {
+    killed_cluster(context.dir());
+    node_state("lost-found", context.dir());
+    unpack("server-logs.tar.gz", context.dir());
+    context.write("valid", NODE.replace("d1,d2", "a-new-log-directory"));
+    context.write("invalid", format!("{NODE}num.io.threads=x\n"));
+    context.write("flags", "--log-dir d --node-id 1\n".repeat(2));
+}
+
+/// Splits a text into words, without the backslashes that continue a command.
+fn words(text: &str) -> Vec<&str> {
+    text.split_whitespace()
+        .filter(|word| *word != "\\")
+        .collect()
+}
+
+/// Asserts that only a single word or a whole command is wider than the terminal, and that findings
+/// begin with `LABEL[CODE]:`.
+fn assert_laid_out(context: &Context, line: &str, has_findings: bool) {
+    for columns in [80, 60] {
+        let Layouts { on_terminal, piped } = layouts(context, line, columns);
+        let shown = format!("{line}, at {columns} columns:\n{on_terminal}");
+        assert!(
+            !on_terminal.is_empty() && !on_terminal.contains("Usage:"),
+            "{shown}"
+        );
+        for wide in on_terminal
+            .lines()
+            .filter(|row| row.chars().count() > columns)
+        {
+            let is_command = wide.starts_with("    ")
+                && wide.contains("krabka-format ")
+                && piped.lines().any(|row| row == wide);
+            assert!(is_command || !wide.contains(' '), "{wide}\n{shown}");
+        }
+        let is_label = |row: &str| {
+            row.split(' ')
+                .next()
+                .is_some_and(|word| word.ends_with("]:"))
+        };
+        assert!(
+            !has_findings || on_terminal.lines().any(is_label),
+            "{shown}"
+        );
+    }
+}
+
+fn every_command(context: &Context) {
+    prepare(context);
+    for (line, has_findings) in [
+        ("--log-dir new --node-id 1 --dry-run", false),
+        ("--log-dir new --node-id 1 --ignore-formatted", false),
+        ("--log-dir new --node-id 1", true),
+        ("--log-dir other --node-id 1 -r 4.4", true),
+        ("info n1/d1 n1/d2 absent", false),
+        ("doctor d1 d2", true),
+        ("doctor -c invalid", true),
+        ("doctor server-logs/full-disk.log", true),
+        ("quorum n1/d1 n2/d1 n3/d1", false),
+        ("quorum n1/d1", true),
+        ("dump --verify n1/d1", true),
+        ("dump --topics absent", true),
+        ("check invalid", true),
+        ("check flags", true),
+        ("explain cluster-id-mismatch", false),
+        ("explain node/role-repeated", false),
+        (
+            "feature-dependencies --feature eligible.leader.replicas.version=1",
+            false,
+        ),
+    ] {
+        assert_laid_out(context, line, has_findings);
+    }
+    assert!(
+        layouts(context, "check flags", 60)
+            .on_terminal
+            .contains("--> flags:2")
+    );
+
+    // The table is split, and keeps every cell.
+    let quorum = layouts(context, "quorum n1/d1 n2/d1 n3/d1", 60);
+    let shown = BTreeSet::from_iter(words(&quorum.on_terminal));
+    for cell in quorum.piped.lines().take(4).flat_map(words) {
+        assert!(shown.contains(cell), "{cell}\n{}", quorum.on_terminal);
+    }
+}
+
+fn native_commands(context: &Context) {
+    prepare(context);
+    let format = format!("kafka-storage format -c valid -t {CLUSTER} --kafka-version 4.3.1");
+    for (line, has_findings) in [
+        (&*format, false),
+        ("kafka-storage info -c valid", false),
+        ("repair --finding 00000000 d1 d2", true),
+        ("restore collect kit n1/d1 n1/d2", false),
+        ("restore plan kit", true),
+        ("restore verify absent", true),
+    ] {
+        assert_laid_out(context, line, has_findings);
+    }
+    let mut lines: Vec<String> = [
+        "help",
+        "-h",
+        "--help",
+        "format --help",
+        "restore plan --help",
+        "--log-dir d --node-id 1 -t x",
+        "kafka-storage format -h",
+        "kafka-storage check -h",
+        "kafka-storage repair --help",
+        "kafka-storage format --unknown",
+    ]
+    .map(String::from)
+    .into();
+    let program = krabka_format_cli::command();
+    lines.extend(
+        program
+            .get_subcommands()
+            .map(|command| format!("{} --help", command.get_name())),
+    );
+    for line in lines {
+        for columns in [80, 60] {
+            let Layouts { on_terminal, piped } = layouts(context, &line, columns);
+            assert_eq!(words(&on_terminal), words(&piped), "{line}");
+            let wide = on_terminal
+                .lines()
+                .find(|row| row.chars().count() > columns && row.contains(' '));
+            assert_eq!(wide, None, "{line}, at {columns} columns");
+            assert_examples_are_whole(&on_terminal, &piped);
+        }
+    }
+}
+
+/// Asserts that a shell reads the same commands from the examples of both texts.
+fn assert_examples_are_whole(on_terminal: &str, piped: &str) {
+    let on_terminal = on_terminal.replace("\\\n", "");
+    let piped = piped.replace("\\\n", "");
+    let examples = piped.lines().skip_while(|row| !row.starts_with("Example"));
+    for example in examples.filter(|row| row.contains("  krabka-format ")) {
+        assert!(
+            on_terminal.lines().any(|row| words(row) == words(example)),
+            "{example}\n{on_terminal}"
+        );
+    }
+}
+
+fn data(context: &Context) {
+    prepare(context);
+    for line in [
+        "dump n1/d1/bootstrap.checkpoint",
+        "dump --topics n1/d1",
+        "doctor --json d1 d2",
+        "quorum --json n1/d1",
+        "check --json invalid",
+        "version-mapping",
+    ] {
+        let layouts = layouts(context, line, 60);
+        assert!(!layouts.piped.is_empty(), "{line}");
+        assert_eq!(layouts.on_terminal, layouts.piped, "{line}");
+    }
+}
+
+/// Pastes a repair and its undo commands, which are wider than the terminal.
+fn pasteable(context: &Context) {
+    node_state("lost-found", context.dir());
+    let doctor = format!("doctor {} {}", context.path("d1"), context.path("d2"));
+    let before = layouts(context, &doctor, 60).on_terminal;
+    let mut rows = before.lines();
+    let repair = rows
+        .find_map(|row| row.strip_prefix("    krabka-format "))
+        .unwrap();
+    let repaired = layouts(context, repair, 60).on_terminal;
+    shown_with(context, "1", &doctor, 0);
+    let undo: Vec<&str> = repaired
+        .lines()
+        .filter(|row| row.starts_with("    "))
+        .collect();
+    assert!(paste(context, &undo.join("\n")), "{repaired}");
+    shown_with(context, "1", &doctor, 3);
 }

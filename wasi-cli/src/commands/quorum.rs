@@ -119,7 +119,7 @@ pub(crate) fn run(
     if invocation.json {
         console.print(&render::answer(answer.to_json()));
     } else {
-        console.print_all(&render::description(&answer));
+        console.print_all(&render::description(&answer, console.screen()));
     }
     close(answer.exit_code, console)
 }

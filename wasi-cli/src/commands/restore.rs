@@ -269,10 +269,14 @@ pub(crate) fn run(
     if invocation.json {
         console.print(&render::answer(answer.to_json()));
     } else {
-        console.print_all(&render::kit_answer(&answer));
+        console.print_all(&render::kit_answer(&answer, console.screen()));
     }
     match &answer.error {
-        Some(failure) => end_with(failure.code, &render::kit_refusal(failure), console),
+        Some(failure) => end_with(
+            failure.code,
+            &render::kit_refusal(failure, console.screen()),
+            console,
+        ),
         None => close(answer.exit_code, console),
     }
 }

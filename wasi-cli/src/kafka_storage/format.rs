@@ -192,7 +192,7 @@ pub(super) fn run(arguments: &Arguments, call: &mut Call<'_>) -> Result<ExitCode
         call.console.print_all(&render::findings(&report));
     } else if error.is_none() {
         for line in lines(&request, &report, kafka.dialect) {
-            call.say(line);
+            call.console.print(&render::prose(line));
         }
     }
     Ok(match error {

@@ -35,7 +35,8 @@ pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
         &found.directories,
     );
     if let Some(properties) = found.first.as_ref().and_then(render::meta_properties) {
-        call.say(format!("Found metadata: {properties}"));
+        call.console
+            .print(&render::prose(format!("Found metadata: {properties}")));
         call.say("");
     }
     section(call, "Found problem:", "Found problems:", &found.problems);
@@ -111,7 +112,7 @@ fn section(call: &mut Call<'_>, singular: &str, plural: &str, items: &[String]) 
     }
     call.say(if items.len() == 1 { singular } else { plural });
     for item in items {
-        call.say(format!("  {item}"));
+        call.console.print(&render::prose(format!("  {item}")));
     }
     call.say("");
 }

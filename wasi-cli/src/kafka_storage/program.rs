@@ -21,7 +21,7 @@ pub(crate) const NAME: &str = "kafka-storage";
 
 /// Prints the help or the version, and returns the exit code.
 fn answer(text: String, console: &mut dyn Console) -> u8 {
-    console.print(&render::answer(text));
+    console.print(&render::prose(text));
     close(ExitCode::Success, console).number().min(1)
 }
 

@@ -5,6 +5,7 @@ use std::ffi::OsString;
 use clap::{CommandFactory as _, FromArgMatches as _};
 
 use crate::commands::repair::RepairArguments;
+use crate::console::fitted_to_terminal;
 use crate::form::{Form, Inputs};
 use crate::operands::split_lists;
 use crate::usage::Usage;
@@ -24,7 +25,7 @@ pub(super) fn parse(inputs: &Inputs, form: &dyn Form) -> Option<Result<RepairArg
     } else if inputs.command() != Some("repair") {
         return None;
     }
-    let command = RepairArguments::command()
+    let command = fitted_to_terminal(RepairArguments::command())
         .bin_name("kafka-storage repair")
         .override_usage("kafka-storage repair --finding <ID> [OPTIONS] <DIR>...");
     if let Ok(matches) = command.clone().try_get_matches_from(&words) {

@@ -36,7 +36,7 @@ pub(crate) fn annotations(checked: &Checked) -> Vec<Line> {
         }
     }
     let commands = mistakes.into_iter().filter_map(annotation);
-    commands.map(Line::stdout).collect()
+    commands.map(Line::verbatim).collect()
 }
 
 fn causes(finding: &Finding) -> Vec<Cause<'_>> {
@@ -87,6 +87,8 @@ pub(super) fn without_workflow_command(mut line: Line) -> Line {
         line.text.insert_str(0, "./");
     }
     line.text = line.text.replace("##[", "##\\[");
+    // Wrapping could move `::` to the beginning of a line.
+    line.is_verbatim |= line.text.contains("::");
     line
 }
 

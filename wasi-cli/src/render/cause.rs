@@ -1,71 +1,99 @@
 //! The lines of `doctor` for a log.
 
-use krabka_format_disks::doctor::{Effect, Entry, Examination, Verdict};
+use krabka_format_disks::doctor::{Effect, Entry, Examination};
 use krabka_format_formatter::shown::{Shown, counted};
 
 use super::Line;
-use super::screen::{Weight, wrapped};
+use super::doctor::{headline, painted};
+use super::explained::pointer;
+use super::screen::{Detail, SourceFiles};
+use super::wrap::wrapped;
 use crate::console::Screen;
 
 /// The number of findings that a terminal gets with their details, and by their meaning alone.
 const MOST_IN_FULL: usize = 1;
 const MOST_IN_BRIEF: usize = 3;
 
-/// Returns the verdict, and for each cause its meaning, its line and the next step. On a terminal,
-/// that fits one screen.
+/// Returns the verdict, and for each cause its meaning, its line and the next step.
 pub(crate) fn cause(answer: &Examination, screen: Option<Screen>) -> Vec<Line> {
-    let name = answer.verdict.name();
-    let weight = if answer.verdict == Verdict::Fails {
-        Weight::Fault
-    } else {
-        Weight::Doubt
+    let lines = match screen {
+        Some(screen) => on_screen(answer, screen),
+        None => plain(answer),
     };
-    let mut lines = vec![
-        screen.map_or(name.into(), |it| weight.paint(name, it)),
-        String::new(),
-    ];
-    let laid_out = |indent: &str, text: &str| match screen {
-        Some(screen) => {
-            let text = wrapped(text, screen.width - 4).replace('\n', "\n    ");
-            format!("{indent}{text}")
-        }
-        None => format!("{indent}{}", Shown(text)),
-    };
-    for (position, entry) in answer.findings.iter().enumerate() {
-        if screen.is_some() && position == MOST_IN_FULL + MOST_IN_BRIEF {
-            let more = counted(answer.findings.len() - position, "finding", "findings");
-            lines.push(format!("A pipe, or --json, gets {more} more."));
-            break;
-        }
-        let (effect, code) = (entry.consequence.name(), entry.code);
-        lines.push(laid_out(
-            "",
-            &format!("{effect}: {} [{code}]", entry.message),
-        ));
-        if screen.is_none() || position < MOST_IN_FULL {
-            lines.extend(details(entry).iter().map(|text| laid_out("  ", text)));
-            lines.push(String::new());
-        }
-    }
-    lines.push(laid_out(
-        "",
-        &format!("Not read: {}.", answer.not_read.join("; ")),
-    ));
     lines.into_iter().map(Line::stdout).collect()
 }
 
-fn details(entry: &Entry) -> Vec<String> {
-    let mut details = Vec::new();
-    if let (Some(number), Some(line)) = (entry.line, &entry.kafka_logs) {
-        details.push(format!("Line {number}: {line}"));
+fn plain(answer: &Examination) -> Vec<String> {
+    let mut lines = vec![answer.verdict.name().into(), String::new()];
+    for entry in &answer.findings {
+        let effect = entry.consequence.name();
+        lines.push(format!(
+            "{effect}: {} [{}]",
+            Shown(&entry.message),
+            entry.code
+        ));
+        lines.extend(
+            details(entry)
+                .iter()
+                .map(|text| format!("  {}", Shown(text))),
+        );
+        lines.push(String::new());
     }
+    lines.push(Shown(&not_read(answer)).to_string());
+    lines
+}
+
+/// Shortens the later findings, so that the first cause stays on the screen.
+fn on_screen(answer: &Examination, screen: Screen) -> Vec<String> {
+    let files = SourceFiles::default();
+    let mut lines = vec![painted(answer.verdict, screen), String::new()];
+    let mut entries = answer.findings.iter();
+    for entry in entries.by_ref().take(MOST_IN_FULL) {
+        let mut diagnostic = headline(entry);
+        for (label, text) in [
+            ("log", log_line(entry)),
+            ("remedy", entry.remedy.clone()),
+            ("note", other_codes(entry)),
+        ] {
+            diagnostic
+                .details
+                .extend(text.map(|text| Detail { label, text }));
+        }
+        lines.push(diagnostic.render(&files, screen) + "\n");
+    }
+    let brief = entries.by_ref().take(MOST_IN_BRIEF);
+    lines.extend(brief.map(|entry| headline(entry).render(&files, screen)));
+    if entries.len() > 0 {
+        let more = counted(entries.len(), "more finding", "more findings");
+        lines.push(format!("To see {more}, pipe the output or pass --json."));
+    }
+    lines.push(wrapped(&not_read(answer), screen.width));
+    lines.extend(pointer(answer.findings.iter().map(|entry| entry.code)));
+    lines
+}
+
+fn not_read(answer: &Examination) -> String {
+    format!("Not read: {}.", answer.not_read.join("; "))
+}
+
+fn log_line(entry: &Entry) -> Option<String> {
+    Some(format!(
+        "Line {}: {}",
+        entry.line?,
+        entry.kafka_logs.as_ref()?
+    ))
+}
+
+fn other_codes(entry: &Entry) -> Option<String> {
+    let names: Vec<&str> = entry.other_codes.iter().map(|code| code.name()).collect();
+    (!names.is_empty()).then(|| format!("It may also be {}", names.join(", ")))
+}
+
+fn details(entry: &Entry) -> Vec<String> {
+    let mut details = Vec::from_iter(log_line(entry));
     details.extend(entry.remedy.iter().map(|step| format!("Next: {step}")));
     if entry.remedy.is_some() || entry.consequence == Effect::Fails {
-        let others: Vec<&str> = entry.other_codes.iter().map(|code| code.name()).collect();
-        let others = match &*others {
-            [] => String::new(),
-            others => format!(". It may also be {}", others.join(", ")),
-        };
+        let others = other_codes(entry).map_or_else(String::new, |text| format!(". {text}"));
         details.push(format!(
             "More: krabka-format explain {}{others}",
             entry.code

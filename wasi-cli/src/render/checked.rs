@@ -10,7 +10,8 @@ use super::Line;
 use super::annotations::without_workflow_command;
 use super::explained::rule_pointer;
 use super::note_groups::{NoteGroup, note_groups, short_list};
-use super::screen::{Detail, Diagnostic, SourceFiles, Spot, Weight, wrapped};
+use super::screen::{Detail, Diagnostic, SourceFiles, Spot, Weight};
+use super::wrap::wrapped;
 use crate::console::Screen;
 
 /// With more clusters than this, the clusters with the same verdict share a line.

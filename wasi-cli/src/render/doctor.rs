@@ -9,7 +9,8 @@ use krabka_format_formatter::shown::{Shown, counted};
 
 use super::Line;
 use super::explained::pointer;
-use super::screen::{Detail, Diagnostic, SourceFiles, Weight, wrapped};
+use super::screen::{Detail, Diagnostic, SourceFiles, Weight};
+use super::wrap::wrapped;
 use crate::console::Screen;
 
 /// The maximum number of further paths, and of commands, that an entry prints.
@@ -20,7 +21,7 @@ const MOST_COMMANDS: usize = 20;
 pub(crate) fn examination(answer: &Examination) -> Vec<Line> {
     let mut lines = vec![Line::stdout(answer.verdict.name()), Line::stdout("")];
     lines.extend(in_order(answer).into_iter().flat_map(entry));
-    lines.extend(all_remedies(answer).into_iter().map(Line::stdout));
+    lines.extend(all_remedies(answer));
     lines.extend(answer.assumed.iter().map(assumed).map(Line::stdout));
     lines.push(Line::stdout("Not read:"));
     let not_read = answer.not_read.iter();
@@ -29,7 +30,7 @@ pub(crate) fn examination(answer: &Examination) -> Vec<Line> {
 }
 
 /// Returns the line for all safe remedies, unless a finding has that very line.
-fn all_remedies(answer: &Examination) -> Vec<String> {
+fn all_remedies(answer: &Examination) -> Vec<Line> {
     match &answer.command {
         Some(line)
             if answer
@@ -38,9 +39,9 @@ fn all_remedies(answer: &Examination) -> Vec<String> {
                 .all(|it| it.command != answer.command) =>
         {
             vec![
-                "All safe remedies in one command:".into(),
-                format!("    {line}"),
-                String::new(),
+                Line::stdout("All safe remedies in one command:"),
+                Line::command(line),
+                Line::stdout(""),
             ]
         }
         _ => Vec::new(),
@@ -61,31 +62,30 @@ pub(crate) fn examination_on_screen(
     files: &SourceFiles,
     screen: Screen,
 ) -> Vec<Line> {
-    let verdict = match answer.verdict {
-        Verdict::Starts => answer.verdict.name().into(),
-        Verdict::Unknown => Weight::Doubt.paint(answer.verdict.name(), screen),
-        _ => Weight::Fault.paint(answer.verdict.name(), screen),
-    };
-    let mut lines = vec![verdict.clone(), String::new()];
+    let verdict = painted(answer.verdict, screen);
+    let paragraph = |text: String| Line::stdout(wrapped(&text, screen.width));
+    let mut lines = vec![Line::stdout(&verdict), Line::stdout("")];
     for entry in in_order(answer) {
-        lines.push(entry_on_screen(entry, files, screen));
-        // A command stays on one line, so that it can be copied.
-        lines.extend(commands(entry));
-        lines.push(String::new());
+        lines.extend(entry_on_screen(entry, files, screen));
     }
     lines.extend(all_remedies(answer));
-    lines.extend(
-        answer
-            .assumed
-            .iter()
-            .map(|node| wrapped(&assumed(node), screen.width)),
-    );
-    let not_read = format!("Not read: {}.", answer.not_read.join("; "));
-    lines.push(wrapped(&not_read, screen.width));
-    lines.extend(pointer(answer.findings.iter().map(|entry| entry.code)));
-    lines.push(String::new());
-    lines.push(format!("{verdict}: {}", summary(answer)));
-    lines.into_iter().map(Line::stdout).collect()
+    lines.extend(answer.assumed.iter().map(assumed).map(paragraph));
+    lines.push(paragraph(format!(
+        "Not read: {}.",
+        answer.not_read.join("; ")
+    )));
+    lines.extend(pointer(answer.findings.iter().map(|entry| entry.code)).map(Line::stdout));
+    lines.push(Line::stdout(""));
+    lines.push(Line::stdout(format!("{verdict}: {}", summary(answer))));
+    lines
+}
+
+pub(super) fn painted(verdict: Verdict, screen: Screen) -> String {
+    match verdict {
+        Verdict::Starts => verdict.name().into(),
+        Verdict::Unknown => Weight::Doubt.paint(verdict.name(), screen),
+        _ => Weight::Fault.paint(verdict.name(), screen),
+    }
 }
 
 fn summary(answer: &Examination) -> String {
@@ -106,26 +106,22 @@ fn summary(answer: &Examination) -> String {
     }
 }
 
-fn entry_on_screen(entry: &Entry, files: &SourceFiles, screen: Screen) -> String {
-    let mut diagnostic = Diagnostic {
-        weight: match entry.consequence {
-            _ if entry.ignored => Weight::Note,
-            Effect::Note => Weight::Note,
-            Effect::Unknown => Weight::Doubt,
-            _ => Weight::Fault,
-        },
-        label: if entry.ignored {
-            "ignored"
-        } else {
-            entry.consequence.name()
-        },
-        code: entry.code,
-        title: &entry.message,
-        spot: None,
-        key: None,
-        other: None,
-        details: Vec::new(),
+/// Returns a finding without its details.
+pub(super) fn headline(entry: &Entry) -> Diagnostic<'_> {
+    if entry.ignored {
+        return Diagnostic::new(Weight::Note, "ignored", entry.code, &entry.message);
+    }
+    let weight = match entry.consequence {
+        Effect::Note => Weight::Note,
+        Effect::Unknown => Weight::Doubt,
+        _ => Weight::Fault,
     };
+    Diagnostic::new(weight, entry.consequence.name(), entry.code, &entry.message)
+}
+
+/// Returns the same parts as [`entry`], laid out for a terminal.
+pub(super) fn entry_on_screen(entry: &Entry, files: &SourceFiles, screen: Screen) -> Vec<Line> {
+    let mut diagnostic = headline(entry);
     // A finding about the configuration has its own advice.
     let spot_of = |line: &SourceLine| files.spot(&line.path, line.number);
     if let Some(source) = entry.source()
@@ -151,7 +147,10 @@ fn entry_on_screen(entry: &Entry, files: &SourceFiles, screen: Screen) -> String
             .details
             .extend(text.map(|text| Detail { label, text }));
     }
-    diagnostic.render(files, screen)
+    let mut lines = vec![Line::stdout(diagnostic.render(files, screen))];
+    lines.extend(commands(entry));
+    lines.push(Line::stdout(""));
+    lines
 }
 
 /// Returns the lines of a finding, and an empty line.
@@ -164,6 +163,7 @@ pub(super) fn entry(entry: &Entry) -> Vec<Line> {
     [first]
         .into_iter()
         .chain(details)
+        .chain(commands(entry))
         .chain([Line::stdout("")])
         .collect()
 }
@@ -180,7 +180,6 @@ fn details(entry: &Entry) -> Vec<String> {
     if let Some(remedy) = &entry.remedy {
         lines.push(format!("  Remedy: {remedy}"));
     }
-    lines.extend(commands(entry));
     lines
 }
 
@@ -209,21 +208,25 @@ fn others(entry: &Entry) -> Option<String> {
     })
 }
 
-fn commands(entry: &Entry) -> Vec<String> {
+fn commands(entry: &Entry) -> Vec<Line> {
     let mut commands = entry.command.iter().flat_map(|all| all.lines());
     let listed = commands.by_ref().take(MOST_COMMANDS);
-    let mut lines: Vec<String> = listed.map(|command| format!("    {command}")).collect();
+    let mut lines: Vec<Line> = listed.map(Line::command).collect();
     if commands.next().is_some() {
-        lines.push("  --json has the commands for up to 1000 paths.".into());
+        lines.push(Line::stdout(
+            "  --json has the commands for up to 1000 paths.",
+        ));
     }
     if let Some(line) = &entry.old_records_command {
-        lines.push("  Only if you want those records served:".into());
-        lines.push(format!("    {line}"));
+        lines.push(Line::stdout("  Only if you want those records served:"));
+        lines.push(Line::command(line));
     }
     if let Some(line) = &entry.loss_command {
-        lines.push(format!(
+        // A command that loses records shares a line with its condition, so that nobody pastes it
+        // along with the safe commands.
+        lines.push(Line::verbatim(format!(
             "  Only if you can do without those records: {line}"
-        ));
+        )));
     }
     lines
 }

@@ -9,10 +9,13 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Severity;
 
 use super::Line;
-use super::screen::wrapped;
+use super::wrap::wrapped;
 use crate::console::Screen;
 
-/// Returns the row of `docs/TROUBLESHOOTING.md`, and what its section says.
+/// The page that lists all codes. The links in explanations are relative to it.
+const CATALOGUE: &str = "docs/reference/codes.md";
+
+/// Returns the row of the catalogue, and what its section says.
 pub(crate) fn explained(
     code: Code,
     explanation: &Explanation,
@@ -27,10 +30,7 @@ pub(crate) fn explained(
     if !others.is_empty() {
         paragraphs.push(format!("The same text explains {}.", others.join(", ")));
     }
-    let section = format!(
-        "docs/TROUBLESHOOTING.md has this under \"{}\".",
-        explanation.title
-    );
+    let section = format!("See \"{}\" in {CATALOGUE}.", explanation.title);
     paragraphs.push([&section, explanation.introduction].join(" "));
     page(&paragraphs, screen)
 }
@@ -66,25 +66,37 @@ fn page(paragraphs: &[String], screen: Option<Screen>) -> Vec<Line> {
     vec![Line::stdout(paragraphs.join("\n\n"))]
 }
 
-/// Turns `[TEXT](PAGE)` into `TEXT (docs/PAGE)`.
+/// Turns `[TEXT](LINK)` into `TEXT (PATH)`.
 fn without_links(mut markdown: &str) -> String {
     let mut text = String::new();
-    while let Some((before, target)) = markdown.split_once("](") {
+    while let Some((before, rest)) = markdown.split_once("](")
+        && let Some((link, after)) = rest.split_once(')')
+    {
         let (before, label) = before.rsplit_once('[').unwrap_or(("", before));
-        let page = if target.starts_with('#') {
-            "TROUBLESHOOTING.md"
-        } else {
-            ""
-        };
-        let folder = if target.starts_with("http") {
-            ""
-        } else {
-            "docs/"
-        };
-        text.extend([before, label, " (", folder, page]);
-        markdown = target;
+        text.extend([before, label, " (", &repository_path(link), ")"]);
+        markdown = after;
     }
     text + markdown
+}
+
+/// Resolves a link of the catalogue to a path from the root of the repository. Keeps a URL.
+fn repository_path(link: &str) -> String {
+    if link.contains("://") {
+        return link.into();
+    }
+    if link.starts_with('#') {
+        return format!("{CATALOGUE}{link}");
+    }
+    let mut path: Vec<&str> = CATALOGUE.split('/').collect();
+    path.pop();
+    for component in link.split('/').filter(|component| *component != ".") {
+        if component == ".." {
+            path.pop();
+        } else {
+            path.push(component);
+        }
+    }
+    path.join("/")
 }
 
 /// Returns the line that points to the rules of these findings, or to their codes if one has no rule.
@@ -110,4 +122,24 @@ pub(super) fn pointer(codes: impl Iterator<Item = Code>) -> Option<String> {
         "CODE"
     };
     (!codes.is_empty()).then(|| format!("More: krabka-format explain {code}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn links_become_repository_paths() {
+        for (link, path) in [
+            ("check.md#x", "docs/reference/check.md#x"),
+            ("./check.md", "docs/reference/check.md"),
+            ("../guide/diagnose.md#y", "docs/guide/diagnose.md#y"),
+            ("../../SECURITY.md", "SECURITY.md"),
+            ("#anchor", "docs/reference/codes.md#anchor"),
+            ("https://example.org/a", "https://example.org/a"),
+        ] {
+            let text = without_links(&format!("See [a]({link}) (or [b]({link}))."));
+            assert_eq!(text, format!("See a ({path}) (or b ({path}))."));
+        }
+    }
 }

@@ -11,12 +11,15 @@ mod dry_run;
 mod explained;
 mod features;
 mod info;
+mod narrow_help;
 mod note_groups;
 mod quorum;
 mod repair;
 mod restore;
 mod run;
 mod screen;
+mod terminal;
+mod wrap;
 
 pub(crate) use annotations::annotations;
 pub(crate) use cause::cause;
@@ -25,10 +28,12 @@ pub(crate) use doctor::{examination, examination_on_screen};
 pub(crate) use explained::{explained, explained_rule};
 pub(crate) use features::dependency;
 pub(crate) use info::{info, meta_properties};
+pub(crate) use narrow_help::with_narrow_help;
 pub(crate) use quorum::description;
 pub(crate) use repair::{repaired, unrepaired};
 pub(crate) use restore::{kit_answer, kit_refusal};
 pub(crate) use screen::SourceFiles;
+pub(crate) use terminal::on_terminal;
 
 use std::borrow::Cow;
 use std::fmt::Display;
@@ -56,6 +61,8 @@ pub struct Line {
     code: Option<Code>,
     /// True for an error.
     is_fault: bool,
+    /// True for data and for commands to paste, which are never wrapped.
+    pub(crate) is_verbatim: bool,
 }
 
 /// The two output streams of a program.
@@ -81,6 +88,7 @@ impl Line {
             has_end: false,
             code: None,
             is_fault: false,
+            is_verbatim: false,
         }
     }
 
@@ -103,6 +111,17 @@ impl Line {
 
     fn stdout(text: impl Into<String>) -> Self {
         Self::on(Stream::Stdout, text)
+    }
+
+    fn verbatim(text: impl Into<String>) -> Self {
+        let mut line = Self::stdout(text);
+        line.is_verbatim = true;
+        line
+    }
+
+    /// Creates an indented command, which stays on one line so that it can be pasted.
+    fn command(command: &str) -> Self {
+        Self::verbatim(format!("    {command}"))
     }
 
     fn stderr(text: impl Display) -> Self {
@@ -277,13 +296,13 @@ pub fn whole(report: &Report) -> Vec<Line> {
 
 /// Returns the report as JSON.
 pub fn json(report: &Report) -> Line {
-    Line::stdout(report.to_json())
+    Line::verbatim(report.to_json())
 }
 
 /// Returns a refusal as JSON.
 pub fn refused_json(code: Code, message: String) -> Line {
     let failure = Failure::new(code, message, None);
-    Line::stdout(Refusal::new(failure).to_json())
+    Line::verbatim(Refusal::new(failure).to_json())
 }
 
 /// Returns the line that says why lines of standard output could not be printed.
@@ -309,8 +328,13 @@ pub(crate) fn lost_lines(kind: &ErrorKind, has_formatted: bool) -> Vec<Line> {
     std::iter::once(lost_output(kind)).chain(retry).collect()
 }
 
-/// Returns the line for the answer to a question.
+/// Returns a line of data, such as JSON, which is never wrapped.
 pub(crate) fn answer(text: impl Into<String>) -> Line {
+    Line::verbatim(text)
+}
+
+/// Returns text for standard output that is wrapped on a terminal.
+pub(crate) fn prose(text: impl Into<String>) -> Line {
     Line::stdout(text)
 }
 
@@ -322,6 +346,7 @@ pub(crate) fn dumped(lines: String) -> Line {
         has_end: true,
         code: None,
         is_fault: false,
+        is_verbatim: true,
     }
 }
 
@@ -337,5 +362,9 @@ pub fn diagnosis(diagnosis: &Diagnosis) -> Line {
 
 /// Returns the lines of a guest's output. The guest has rendered them with this module.
 pub fn printed(stream: Stream, text: &str) -> Vec<Line> {
-    text.lines().map(|line| Line::on(stream, line)).collect()
+    let line = |text| Line {
+        stream,
+        ..Line::verbatim(text)
+    };
+    text.lines().map(line).collect()
 }

@@ -1,11 +1,15 @@
 //! The lines of `quorum`.
 
+use krabka_format_disks::doctor::Entry;
 use krabka_format_disks::quorum::{Broker, Description, Recovery, Row};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::shown::{Shown, counted};
 
 use super::Line;
-use super::doctor::entry;
+use super::doctor::{entry, entry_on_screen};
+use super::narrow_help::reflowed;
+use super::screen::SourceFiles;
+use crate::console::Screen;
 
 const COLUMNS: [&str; 9] = [
     "NodeId",
@@ -26,10 +30,15 @@ To restore the cluster, keep all nodes stopped:
   on every node     krabka-format restore apply KIT --node-id N DIR...
   anywhere          krabka-format restore verify KIT";
 
+const LOSSES: &str = "\
+Data that was only on the lost disks is gone. If the cluster ran past that time,
+this includes later topics, settings and records, which no survivor can list.";
+
 /// Returns the table, the voters, the findings, and whether a leader can be elected.
-pub(crate) fn description(answer: &Description) -> Vec<Line> {
-    let mut texts = table(&answer.nodes);
-    texts.push(String::new());
+pub(crate) fn description(answer: &Description, screen: Option<Screen>) -> Vec<Line> {
+    let table = table(&answer.nodes, screen);
+    let mut lines: Vec<Line> = table.into_iter().map(Line::verbatim).collect();
+    let mut texts = Vec::new();
     if let Some(source) = &answer.voters_from {
         texts.push(if answer.dynamic == Some(true) {
             format!("Voters, from {source}:")
@@ -63,9 +72,9 @@ pub(crate) fn description(answer: &Description) -> Vec<Line> {
         ));
     }
     texts.push(String::new());
-    let mut lines: Vec<Line> = texts.into_iter().map(Line::stdout).collect();
-    lines.extend(answer.findings.iter().flat_map(entry));
-    lines.extend(answer.brokers.iter().flat_map(broker));
+    lines.extend(texts.into_iter().map(Line::stdout));
+    lines.extend(findings(&answer.findings, screen));
+    lines.extend(answer.brokers.iter().flat_map(|one| broker(one, screen)));
     lines.extend(answer.not_replayed.iter().map(|path| {
         let path = Shown(path);
         Line::stdout(format!(
@@ -77,11 +86,25 @@ pub(crate) fn description(answer: &Description) -> Vec<Line> {
             "Not compared: single batches. A report shows where each epoch lies, and its first batch.",
         )
     }));
-    lines.extend(verdict(answer));
+    lines.extend(verdict(answer, screen));
     lines
 }
 
-fn verdict(answer: &Description) -> Vec<Line> {
+fn findings(entries: &[Entry], screen: Option<Screen>) -> Vec<Line> {
+    let lines = entries.iter().flat_map(|finding| match screen {
+        Some(screen) => entry_on_screen(finding, &SourceFiles::default(), screen),
+        None => entry(finding),
+    });
+    lines.collect()
+}
+
+/// Returns the lines of a text that is written for 80 columns.
+fn text_block(text: &str, screen: Option<Screen>) -> Vec<Line> {
+    let text = reflowed(text, screen.map_or(usize::MAX, |screen| screen.width));
+    text.lines().map(Line::stdout).collect()
+}
+
+fn verdict(answer: &Description, screen: Option<Screen>) -> Vec<Line> {
     let mut lines = Vec::new();
     let missing = answer.nodes.iter().filter(|row| row.path.is_none()).count();
     let all = answer.voters.len();
@@ -102,14 +125,16 @@ fn verdict(answer: &Description) -> Vec<Line> {
         None if all == 0 => "No given disk has the voters.".into(),
         None => "It is not known whether the given disks can elect a leader.".into(),
     }));
-    lines.extend(answer.recovery.iter().flat_map(recovery));
+    lines.extend(answer.recovery.iter().flat_map(|one| recovery(one, screen)));
     if answer.recovery.is_none() && (has(Code::LeaderLacksRecords) || has(Code::ReplicasDiffer)) {
-        lines.extend(RESTORE.lines().map(Line::stdout));
+        lines.extend(text_block(RESTORE, screen));
     }
     lines
 }
 
-fn table(rows: &[Row]) -> Vec<String> {
+/// Returns the table and an empty line. The columns that do not fit a terminal continue in another
+/// table, which repeats the node ids.
+fn table(rows: &[Row], screen: Option<Screen>) -> Vec<String> {
     fn cell(value: Option<impl ToString>) -> String {
         value.map_or_else(|| "-".into(), |value| value.to_string())
     }
@@ -130,19 +155,44 @@ fn table(rows: &[Row]) -> Vec<String> {
         .into_iter()
         .chain(rows.iter().map(cells))
         .collect();
-    let widths: [usize; 8] =
-        std::array::from_fn(|at| rows.iter().map(|row| row[at].len()).max().unwrap_or(0));
-    let line = |row: &[String; 9]| {
-        let padded = row
-            .iter()
-            .zip(widths)
-            .map(|(cell, width)| format!("{cell:width$}  "));
-        padded.chain([row[8].clone()]).collect()
-    };
-    rows.iter().map(line).collect()
+    let widths: [usize; 9] = std::array::from_fn(|at| {
+        rows.iter()
+            .map(|row| row[at].chars().count())
+            .max()
+            .unwrap_or(0)
+    });
+    let mut lines = Vec::new();
+    for group in column_groups(&widths, screen.map_or(usize::MAX, |screen| screen.columns)) {
+        lines.extend(rows.iter().map(|row| {
+            let padded = group.iter().map(|at| {
+                let width = if Some(at) == group.last() {
+                    0
+                } else {
+                    widths[*at]
+                };
+                format!("{:width$}", row[*at])
+            });
+            padded.collect::<Vec<_>>().join("  ")
+        }));
+        lines.push(String::new());
+    }
+    lines
 }
 
-fn broker(broker: &Broker) -> Vec<Line> {
+/// Distributes the columns over tables of at most `room` characters. Each begins with column 0.
+fn column_groups(widths: &[usize; 9], room: usize) -> Vec<Vec<usize>> {
+    let filled = |group: &[usize]| group.iter().map(|at| widths[*at] + 2).sum::<usize>();
+    let mut groups: Vec<Vec<usize>> = Vec::new();
+    for (at, width) in widths.iter().enumerate().skip(1) {
+        match groups.last_mut() {
+            Some(group) if filled(group) + width <= room => group.push(at),
+            _ => groups.push(vec![0, at]),
+        }
+    }
+    groups
+}
+
+fn broker(broker: &Broker, screen: Option<Screen>) -> Vec<Line> {
     let replicas = counted(broker.replicas, "replica", "replicas");
     let directories = counted(broker.directories, "log directory", "log directories");
     let more = if broker.complete {
@@ -154,11 +204,11 @@ fn broker(broker: &Broker) -> Vec<Line> {
         "Broker {} has {replicas} in {directories}.{more}",
         broker.node_id
     ))];
-    lines.extend(broker.findings.iter().flat_map(entry));
+    lines.extend(findings(&broker.findings, screen));
     lines
 }
 
-fn recovery(recovery: &Recovery) -> Vec<Line> {
+fn recovery(recovery: &Recovery, screen: Option<Screen>) -> Vec<Line> {
     let mut lines = Vec::new();
     if let Some((id, offset)) = recovery.survivor.zip(recovery.at_risk_from) {
         let time = recovery.source_ends_at.as_ref();
@@ -173,13 +223,13 @@ fn recovery(recovery: &Recovery) -> Vec<Line> {
         } else {
             format!("There is no forecast from these disks. {why}")
         }));
-        lines.extend(RESTORE.lines().map(Line::stdout));
+        lines.extend(text_block(RESTORE, screen));
         return lines;
     }
     lines.push(Line::stdout(""));
     if recovery.steps.iter().any(|step| step.command.is_some()) {
-        lines.extend(losses(recovery));
-        lines.extend(RESTORE.lines().map(Line::stdout));
+        lines.extend(losses(recovery, screen));
+        lines.extend(text_block(RESTORE, screen));
         return lines;
     }
     for (step, number) in recovery.steps.iter().zip(1..) {
@@ -188,15 +238,8 @@ fn recovery(recovery: &Recovery) -> Vec<Line> {
     lines
 }
 
-fn losses(recovery: &Recovery) -> Vec<Line> {
-    let mut lines = vec![
-        Line::stdout(
-            "What only the lost disks had is gone. If the cluster ran on after that time,",
-        ),
-        Line::stdout(
-            "that includes later topics, settings and records, which no survivor can name.",
-        ),
-    ];
+fn losses(recovery: &Recovery, screen: Option<Screen>) -> Vec<Line> {
+    let mut lines = text_block(LOSSES, screen);
     for note in &recovery.notes {
         let mut line = Line::stdout(format!("note: {}", note.message));
         line.code = Some(note.code);

@@ -18,21 +18,25 @@ pub(crate) fn repaired(report: &Report) -> Vec<Line> {
     match report.result {
         Outcome::Planned => {
             lines.extend(steps(report, planned));
-            lines.push("Dry run: nothing was changed.".into());
+            lines.push(Line::stdout("Dry run: nothing was changed."));
         }
         Outcome::Repaired => {
             lines.extend(steps(report, done));
             lines.extend(undo(report));
-            lines.push("Run doctor again: one fault can hide another.".into());
+            lines.push(Line::stdout(
+                "Run doctor again: one fault can hide another.",
+            ));
         }
         Outcome::DoneBefore => {
-            lines.push("An earlier run has done this repair. Nothing was changed now.".into());
+            lines.push(Line::stdout(
+                "An earlier run has done this repair. Nothing was changed now.",
+            ));
             lines.extend(steps(report, done));
             lines.extend(undo(report));
         }
         _ => {}
     }
-    lines.into_iter().map(Line::stdout).collect()
+    lines
 }
 
 /// Returns the text of the error that has ended a run.
@@ -46,10 +50,10 @@ pub(crate) fn unrepaired(report: &Report, failure: &Failure) -> String {
     }
 }
 
-fn steps(report: &Report, describe: fn(&RepairStep) -> String) -> Vec<String> {
+fn steps(report: &Report, describe: fn(&RepairStep) -> String) -> Vec<Line> {
     let all = &report.steps;
     if all.len() <= MAX_LISTED_STEPS {
-        return all.iter().map(describe).collect();
+        return all.iter().map(describe).map(Line::stdout).collect();
     }
     let count = |kind| all.iter().filter(|step| step.action == kind).count();
     let summary = format!(
@@ -60,7 +64,11 @@ fn steps(report: &Report, describe: fn(&RepairStep) -> String) -> Vec<String> {
         counted(count(RepairStepKind::Write), "new file", "new files"),
     );
     let examples = all.iter().take(EXAMPLE_STEPS).map(describe);
-    [summary].into_iter().chain(examples).collect()
+    [summary]
+        .into_iter()
+        .chain(examples)
+        .map(Line::stdout)
+        .collect()
 }
 
 fn planned(step: &RepairStep) -> String {
@@ -88,20 +96,20 @@ fn sentence(verb: &str, step: &RepairStep) -> String {
     }
 }
 
-fn undo(report: &Report) -> Vec<String> {
+fn undo(report: &Report) -> Vec<Line> {
     if report.undo.is_empty() {
-        return vec!["A copy needs no undoing.".into()];
+        return vec![Line::stdout("A copy needs no undoing.")];
     }
     if report.steps.len() > MAX_LISTED_STEPS {
         return vec![match &report.undo_file {
-            Some(path) => format!(
+            Some(path) => Line::stdout(format!(
                 "To undo it, before the node starts, run this file with sh from the current directory: {}",
                 Shown(path)
-            ),
-            None => "--json also lists the commands that undo it.".into(),
+            )),
+            None => Line::stdout("--json also lists the commands that undo it."),
         }];
     }
-    let mut lines = vec!["To undo it, before the node starts:".into()];
-    lines.extend(report.undo.iter().map(|line| format!("    {line}")));
+    let mut lines = vec![Line::stdout("To undo it, before the node starts:")];
+    lines.extend(report.undo.iter().map(|line| Line::command(line)));
     lines
 }

@@ -11,7 +11,11 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::shown::Shown;
 use zeroize::Zeroizing;
 
+use super::wrap::{fitted, wrapped};
 use crate::console::Screen;
+
+/// The narrowest column of text beside a label. With less room, the text continues under the label.
+const MIN_COLUMN: usize = 36;
 
 /// The lines of the files that findings may name. They hold no secret.
 #[derive(Debug, Default)]
@@ -100,7 +104,20 @@ impl Weight {
     }
 }
 
-impl Diagnostic<'_> {
+impl<'a> Diagnostic<'a> {
+    pub(super) const fn new(weight: Weight, label: &'a str, code: Code, title: &'a str) -> Self {
+        Self {
+            weight,
+            label,
+            code,
+            title,
+            spot: None,
+            key: None,
+            other: None,
+            details: Vec::new(),
+        }
+    }
+
     /// Makes the first sentence of a message the title. The others say what to write instead.
     pub(super) fn split_off_advice(&mut self) {
         if let Some((title, advice)) = self.title.split_once(". ") {
@@ -118,7 +135,7 @@ impl Diagnostic<'_> {
         let room = screen
             .width
             .saturating_sub(label.len() + code.len() + "[]: ".len());
-        let text = wrapped(self.title.trim_end_matches('.'), room);
+        let text = beside_label(self.title.trim_end_matches('.'), room);
         let title = match self.weight {
             Weight::Fault => Level::ERROR.with_name(label).primary_title(text),
             Weight::Doubt => Level::WARNING.with_name(label).primary_title(text),
@@ -136,14 +153,19 @@ impl Diagnostic<'_> {
             let room = screen
                 .width
                 .saturating_sub(label.len() + "12345 = : ".len());
-            group = group.element(Level::HELP.with_name(*label).message(wrapped(text, room)));
+            group = group.element(
+                Level::HELP
+                    .with_name(*label)
+                    .message(beside_label(text, room)),
+            );
         }
         let renderer = if screen.has_colours {
             Renderer::styled().note(Weight::Note.style())
         } else {
             Renderer::plain()
         };
-        renderer.term_width(screen.width).render(&[group])
+        let text = renderer.term_width(screen.width).render(&[group]);
+        fitted(&text, screen.width)
     }
 
     /// Returns whether a parser has refused the line, so that nothing is known about its value.
@@ -185,6 +207,21 @@ impl Diagnostic<'_> {
     }
 }
 
+/// Wraps a text as a column, if it fits one. Otherwise only escapes it, for [`fitted`] to wrap.
+fn beside_label(text: &str, room: usize) -> String {
+    let column = wrapped(text, room);
+    if room >= MIN_COLUMN
+        && column
+            .lines()
+            .next()
+            .is_none_or(|line| line.chars().count() <= room)
+    {
+        column
+    } else {
+        Shown(text).to_string()
+    }
+}
+
 /// The places of the parts of a line such as `key=value`, `KEY: value` or `- KEY=value`. A line of
 /// flags is one key.
 struct Setting {
@@ -208,24 +245,6 @@ impl Setting {
     }
 }
 
-/// Breaks a text at its blanks, so that its lines fit, and escapes it. A longer word stays whole.
-pub(super) fn wrapped(text: &str, width: usize) -> String {
-    let (mut lines, mut filled) = (String::new(), 0);
-    for word in Shown(text).to_string().split(' ') {
-        let length = word.chars().count();
-        if filled > 0 && filled + 1 + length > width {
-            lines.push('\n');
-            filled = 0;
-        } else if filled > 0 {
-            lines.push(' ');
-            filled += 1;
-        }
-        lines.push_str(word);
-        filled += length;
-    }
-    lines
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -247,11 +266,5 @@ mod tests {
             let setting = Setting::of(line);
             assert_eq!([&line[setting.key], &line[setting.value]], [key, value]);
         }
-    }
-
-    #[test]
-    fn wraps_at_blanks() {
-        assert_eq!(wrapped("ab cd efghijk l", 5), "ab cd\nefghijk\nl");
-        assert_eq!(wrapped("a\u{1b}b", 80), "a\\u{1b}b");
     }
 }

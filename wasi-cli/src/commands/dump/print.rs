@@ -35,6 +35,8 @@ pub(crate) struct Printer<'a> {
     /// The time at which progress is shown next, or `None` if no terminal shows it.
     progress_at_ms: Option<i64>,
     shows_progress: bool,
+    /// True if a terminal shows the verdicts, which are then wrapped.
+    is_on_screen: bool,
     /// The position in the file at the last look at the clock.
     looked_at: u64,
 }
@@ -42,6 +44,7 @@ pub(crate) struct Printer<'a> {
 impl<'a> Printer<'a> {
     pub(crate) fn new(clock: &'a dyn Platform, console: &'a mut dyn Console) -> Self {
         Self {
+            is_on_screen: console.screen().is_some(),
             console,
             clock,
             block: String::new(),
@@ -104,6 +107,11 @@ impl Output for Printer<'_> {
     fn verdict(&mut self, verdict: &Verdict) {
         match &mut self.verdicts {
             Some(verdicts) => verdicts.files.push(verdict.into()),
+            None if self.is_on_screen => {
+                self.flush();
+                self.clear_progress();
+                self.console.print(&render::prose(verdict.to_string()));
+            }
             None => self.line(&verdict.to_string()),
         }
     }

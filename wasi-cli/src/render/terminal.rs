@@ -1,0 +1,39 @@
+//! The layout of any line on a terminal.
+
+use krabka_format_formatter::Code;
+
+use super::narrow_help::reflowed;
+use super::screen::{Diagnostic, SourceFiles, Weight};
+use super::wrap::fitted;
+use super::{Line, Stream};
+use crate::console::Screen;
+use crate::overview::OVERVIEW;
+
+/// Returns the text that a terminal shows, with its last newline.
+pub(crate) fn on_terminal(line: &Line, screen: Screen) -> String {
+    if line.text == OVERVIEW {
+        return reflowed(OVERVIEW, screen.width) + "\n";
+    }
+    let text = line.with_end();
+    if let Some((first, rest)) = text.split_once('\n')
+        && let Some(finding) = finding(line, first)
+    {
+        let finding = finding.render(&SourceFiles::default(), screen);
+        return format!("{finding}\n{}", fitted(rest, screen.width));
+    }
+    if screen.has_colours && line.stream == Stream::Stderr {
+        return fitted(&line.coloured(), screen.width);
+    }
+    fitted(&text, screen.width)
+}
+
+/// Converts a note, a warning or an error to a finding. A usage error keeps the layout of its parser.
+fn finding<'a>(line: &Line, text: &'a str) -> Option<Diagnostic<'a>> {
+    let code = line.code.filter(|code| *code != Code::Usage)?;
+    Some(match text.split_once(": ") {
+        Some(("Note" | "note", title)) => Diagnostic::new(Weight::Note, "note", code, title),
+        Some(("Warning", title)) => Diagnostic::new(Weight::Doubt, "warning", code, title),
+        _ if line.is_fault => Diagnostic::new(Weight::Fault, "error", code, text),
+        _ => return None,
+    })
+}
