@@ -80,10 +80,10 @@ fn clusters(checked: &Checked, layout: CheckLayout) -> Vec<Line> {
     let mut by_verdict = BTreeMap::<&str, Vec<&str>>::new();
     for cluster in &checked.clusters {
         let verdict = match cluster.verdict {
-            Verdict::Sound => "with no fault found",
-            Verdict::Faulty => "with faults",
+            Verdict::Sound => "with no errors found",
+            Verdict::Faulty => "with errors",
             _ if cluster.nodes == 0 && cluster.nodes_in_part == 0 => "not checked",
-            _ => "with gaps",
+            _ => "not fully checked",
         };
         by_verdict.entry(verdict).or_default().push(&cluster.name);
     }
@@ -100,10 +100,10 @@ fn cluster_line(checked: &Checked, cluster: &ClusterVerdict) -> Line {
     let faults = findings.filter(|finding| finding.counts()).count();
     let nodes = checked_nodes(cluster.nodes, cluster.nodes_in_part);
     let verdict = match cluster.verdict {
-        Verdict::Sound => format!("{nodes}, no fault found"),
-        Verdict::Faulty => counted(faults, "fault", "faults"),
+        Verdict::Sound => format!("{nodes}, no errors found"),
+        Verdict::Faulty => counted(faults, "error", "errors"),
         _ if cluster.nodes == 0 && cluster.nodes_in_part == 0 => "not checked".into(),
-        _ => format!("{nodes}, but with gaps"),
+        _ => format!("{nodes}, but not fully"),
     };
     Line::stdout(format!("Cluster {}: {verdict}.", Shown(&cluster.name)))
 }
@@ -153,7 +153,7 @@ pub(crate) fn checked_on_screen(
     let releases: Vec<&str> = checked.releases.iter().map(String::as_str).collect();
     let rules = match &*releases.join(" and ") {
         "" => String::new(),
-        releases => format!(" Judged for {releases}."),
+        releases => format!(" Checked for {releases}."),
     };
     let mut summary = wrapped(&(totals(checked) + &rules), screen.width);
     if errors(checked).next().is_some() {
@@ -208,20 +208,18 @@ fn totals(checked: &Checked) -> String {
     let mut sentences = vec![if error_count > 0 {
         format!(
             "{nodes}: {} and {note_total}.",
-            counted(error_count, "fault", "faults")
+            counted(error_count, "error", "errors")
         )
     } else if !checked.has_looked() {
         "No node was checked.".into()
     } else if is_refused && checked.has_gaps() {
         format!("{nodes}, but --strict needs each node fully checked.")
     } else if is_refused {
-        format!("{nodes}, but --strict does not pass {}.", defects(checked))
+        format!("{nodes}, but --strict fails on {}.", defects(checked))
     } else if ignored > 0 {
-        format!("{nodes}: no other fault found.")
-    } else if is_all {
-        format!("{nodes}: nothing is wrong.")
+        format!("{nodes}: no other errors found.")
     } else {
-        format!("{nodes}: no fault found.")
+        format!("{nodes}: no errors found.")
     }];
     if ignored > 0 {
         sentences.push(format!(
@@ -239,7 +237,7 @@ fn totals(checked: &Checked) -> String {
             sentences.push(format!("{note_total}."));
         }
         if checked.unread_files > 0 {
-            sentences.push("No file of credentials was read.".into());
+            sentences.push("Credential files were not read.".into());
         }
         if !is_all {
             let left_out = checked.not_checked.join("; ");

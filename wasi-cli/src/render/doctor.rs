@@ -93,16 +93,16 @@ fn summary(answer: &Examination) -> String {
     let notes = all
         .filter(|entry| entry.consequence == Effect::Note)
         .count();
-    let faults = counted(answer.findings.len() - notes, "fault", "faults");
+    let faults = counted(answer.findings.len() - notes, "error", "errors");
     let counts = format!("{faults} and {}.", counted(notes, "note", "notes"));
     let Some(node) = &answer.assumed else {
         return counts;
     };
     let broker = node.broker.owner();
     match &node.kafka_version {
-        Some(version) => format!("{counts} Judged for {broker} {version}."),
-        None if node.broker == Layout::Krabka => format!("{counts} Judged for {broker}."),
-        None => format!("{counts} Kafka's version is unknown."),
+        Some(version) => format!("{counts} Checked for {broker} {version}."),
+        None if node.broker == Layout::Krabka => format!("{counts} Checked for {broker}."),
+        None => format!("{counts} The Kafka version is unknown."),
     }
 }
 

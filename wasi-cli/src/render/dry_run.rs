@@ -27,7 +27,7 @@ pub(super) fn lines(report: &Report) -> Vec<Line> {
         lines.push(format!("Cluster id: {}", id(&Shown(cluster_id), *source)));
     }
     if report.layout == Layout::Kafka {
-        lines.push(format!("Layout: that of {}", report.layout.owner()));
+        lines.push(format!("Layout: {}", report.layout.owner()));
     }
     lines.push(quorum(report));
     if cluster_id.is_some() {
@@ -40,13 +40,13 @@ pub(super) fn lines(report: &Report) -> Vec<Line> {
     }
     if cluster_id.is_some() {
         let seeds = run::seeds(&report.seeded);
-        lines.extend(seeds.map(|seeds| format!("To be seeded: {seeds}")));
+        lines.extend(seeds.map(|seeds| format!("To be added: {seeds}")));
         lines.extend(run::restored(report).map(|log| format!("To be restored: {log}")));
         lines.push(conclusion(report.planned()));
     }
     if report.foresight == Some(Foresight::Unknown) {
         lines.push(
-            "Not known here: whether this user may write to the log directories, and whether \
+            "Not checked: whether this user may write to the log directories, and whether \
              there is room for the files."
                 .to_owned(),
         );

@@ -23,12 +23,12 @@ pub(crate) fn explained(
 ) -> Vec<Line> {
     let mut paragraphs = vec![
         format!("{code}: {}", explanation.meaning),
-        format!("What helps: {}", explanation.help),
+        format!("What to do: {}", explanation.help),
     ];
     let others = explanation.codes.iter().filter(|other| **other != code);
     let others: Vec<&str> = others.map(|other| other.name()).collect();
     if !others.is_empty() {
-        paragraphs.push(format!("The same text explains {}.", others.join(", ")));
+        paragraphs.push(format!("This also applies to {}.", others.join(", ")));
     }
     let section = format!("See \"{}\" in {CATALOGUE}.", explanation.title);
     paragraphs.push([&section, explanation.introduction].join(" "));
@@ -49,7 +49,7 @@ pub(crate) fn explained_rule(explanation: &RuleExplanation, screen: Option<Scree
     };
     let paragraphs = [
         format!("{name}: {}", explanation.meaning),
-        format!("What helps: {}", explanation.advice),
+        format!("What to do: {}", explanation.advice),
         format!(
             "For check, this is {severity}. Its code is {code}. To accept it, pass --ignore {name}."
         ),

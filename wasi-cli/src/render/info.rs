@@ -32,9 +32,7 @@ pub(crate) fn info(info: &Info) -> Vec<Line> {
         formatted_with(metadata, &mut lines);
         lines.push(String::new());
         if metadata.started {
-            lines.push(
-                "Whether the node starts was not checked: krabka-format doctor does that.".into(),
-            );
+            lines.push("To check whether the node will start, run krabka-format doctor.".into());
             lines.push(String::new());
         }
     }
@@ -94,7 +92,7 @@ fn formatted_with(metadata: &MetadataInfo, lines: &mut Vec<String>) {
         "Formatted with:".to_owned()
     });
     if let Some(layout) = metadata.layout {
-        lines.push(format!("  Layout: that of {}", layout.owner()));
+        lines.push(format!("  Layout: {}", layout.owner()));
     }
     lines.push(match metadata.dynamic {
         Some(true) => "  Quorum: dynamic (kraft.version 1)".to_owned(),

@@ -78,12 +78,12 @@ pub(crate) fn description(answer: &Description, screen: Option<Screen>) -> Vec<L
     lines.extend(answer.not_replayed.iter().map(|path| {
         let path = Shown(path);
         Line::stdout(format!(
-            "Not read: the topics and settings in the long log of {path}. doctor reads them."
+            "Not read: the topics and settings of {path}, because its log is too long. Run doctor to read them."
         ))
     }));
     lines.extend((!answer.not_compared.is_empty()).then(|| {
         Line::stdout(
-            "Not compared: single batches. A report shows where each epoch lies, and its first batch.",
+            "Not compared: individual batches. A report has only the offsets and the first batch of each epoch.",
         )
     }));
     lines.extend(verdict(answer, screen));
@@ -109,7 +109,7 @@ fn verdict(answer: &Description, screen: Option<Screen>) -> Vec<Line> {
     let missing = answer.nodes.iter().filter(|row| row.path.is_none()).count();
     let all = answer.voters.len();
     let count = format!(
-        "They are those of {} of {all} voters.",
+        "They belong to {} of {all} voters.",
         all.saturating_sub(missing)
     );
     let has = |code| answer.findings.iter().any(|finding| finding.code == code);
@@ -118,11 +118,11 @@ fn verdict(answer: &Description, screen: Option<Screen>) -> Vec<Line> {
             format!("The given disks cannot elect a leader that has all records. {count}")
         }
         Some(true) if has(Code::BrokerWithoutDisk) => {
-            format!("The given disks can elect a leader. {count} Mind the brokers without a disk.")
+            format!("The given disks can elect a leader. {count} See the findings about brokers without a disk.")
         }
         Some(true) => format!("The given disks can elect a leader. {count}"),
         Some(false) => format!("The given disks cannot elect a leader. {count}"),
-        None if all == 0 => "No given disk has the voters.".into(),
+        None if all == 0 => "None of the given disks lists the voters.".into(),
         None => "It is not known whether the given disks can elect a leader.".into(),
     }));
     lines.extend(answer.recovery.iter().flat_map(|one| recovery(one, screen)));

@@ -24,12 +24,12 @@ pub(crate) fn repaired(report: &Report) -> Vec<Line> {
             lines.extend(steps(report, done));
             lines.extend(undo(report));
             lines.push(Line::stdout(
-                "Run doctor again: one fault can hide another.",
+                "Run doctor again: one error can hide another.",
             ));
         }
         Outcome::DoneBefore => {
             lines.push(Line::stdout(
-                "An earlier run has done this repair. Nothing was changed now.",
+                "An earlier run completed this repair. Nothing was changed.",
             ));
             lines.extend(steps(report, done));
             lines.extend(undo(report));
@@ -44,7 +44,7 @@ pub(crate) fn unrepaired(report: &Report, failure: &Failure) -> String {
     let message = &failure.message;
     // A node that has started needs a new judgement.
     if report.result == Outcome::Failed && failure.code != Code::Locked {
-        format!("{message}\nThe repair is not finished. The same command finishes it.")
+        format!("{message}\nThe repair is not finished. Run the same command again to finish it.")
     } else {
         message.clone()
     }
@@ -98,18 +98,20 @@ fn sentence(verb: &str, step: &RepairStep) -> String {
 
 fn undo(report: &Report) -> Vec<Line> {
     if report.undo.is_empty() {
-        return vec![Line::stdout("A copy needs no undoing.")];
+        return vec![Line::stdout(
+            "There is nothing to undo: the repair only made copies.",
+        )];
     }
     if report.steps.len() > MAX_LISTED_STEPS {
         return vec![match &report.undo_file {
             Some(path) => Line::stdout(format!(
-                "To undo it, before the node starts, run this file with sh from the current directory: {}",
+                "To undo the repair before the node starts, run this file with sh from the current directory: {}",
                 Shown(path)
             )),
-            None => Line::stdout("--json also lists the commands that undo it."),
+            None => Line::stdout("--json also lists the commands that undo the repair."),
         }];
     }
-    let mut lines = vec![Line::stdout("To undo it, before the node starts:")];
+    let mut lines = vec![Line::stdout("To undo the repair before the node starts:")];
     lines.extend(report.undo.iter().map(|line| Line::command(line)));
     lines
 }
