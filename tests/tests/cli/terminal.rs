@@ -304,7 +304,7 @@ fn every_command(context: &Context) {
     assert!(
         layouts(context, "check flags", 60)
             .on_terminal
-            .contains("--> flags:2")
+            .contains("--> flags:1")
     );
 
     // The table is split, and keeps every cell.
@@ -390,8 +390,15 @@ fn data(context: &Context) {
     }
 }
 
-/// Pastes a repair and its undo commands, which are wider than the terminal.
+/// A corrected command line, a repair and its undo commands are wider than the terminal.
 fn pasteable(context: &Context) {
+    let typed = format!("-c server.properties -t {CLUSTER}");
+    let tip = layouts(context, &typed, 60).on_terminal;
+    assert!(
+        tip.contains(&format!("krabka-format kafka-storage format {typed}")),
+        "{tip}"
+    );
+
     node_state("lost-found", context.dir());
     let doctor = format!("doctor {} {}", context.path("d1"), context.path("d2"));
     let before = layouts(context, &doctor, 60).on_terminal;

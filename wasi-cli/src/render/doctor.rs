@@ -222,8 +222,6 @@ fn commands(entry: &Entry) -> Vec<Line> {
         lines.push(Line::command(line));
     }
     if let Some(line) = &entry.loss_command {
-        // A command that loses records shares a line with its condition, so that nobody pastes it
-        // along with the safe commands.
         lines.push(Line::verbatim(format!(
             "  Only if you can do without those records: {line}"
         )));

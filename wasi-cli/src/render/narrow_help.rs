@@ -36,7 +36,7 @@ fn paragraphs(text: &str) -> Vec<String> {
     let mut previous = "";
     for line in text.split('\n') {
         match paragraphs.last_mut() {
-            Some(open) if open.ends_with(" \\") => {
+            Some(open) if is_example(open) && open.ends_with(" \\") => {
                 open.pop();
                 open.push_str(line.trim_start());
             }
@@ -69,7 +69,12 @@ fn broken(line: &str, width: usize) -> String {
         return line.into();
     }
     if !is_example(line) {
-        return fill(&phrases(line), width, text_column(line), "");
+        return fill(
+            &phrases(line),
+            width,
+            text_column(line).min(width * 2 / 3),
+            "",
+        );
     }
     let indent = " ".repeat(indentation(line));
     if let Some((label, command)) = line.trim_start().split_once("  ") {
@@ -79,4 +84,21 @@ fn broken(line: &str, width: usize) -> String {
     }
     let words: Vec<&str> = line.split(' ').collect();
     fill(&words, width, indent.len() + 2, " \\")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_backslash_continues_only_an_example() {
+        assert_eq!(
+            reflowed("  krabka-format a \\\n    b", 60),
+            "  krabka-format a b"
+        );
+        assert_eq!(
+            reflowed("End with \\\nto go on", 60),
+            "End with \\\nto go on"
+        );
+    }
 }

@@ -135,7 +135,9 @@ impl<'a> Diagnostic<'a> {
         let room = screen
             .width
             .saturating_sub(label.len() + code.len() + "[]: ".len());
-        let text = beside_label(self.title.trim_end_matches('.'), room);
+        let is_one_sentence = !self.title.contains(". ");
+        let title = self.title.strip_suffix('.').filter(|_| is_one_sentence);
+        let text = beside_label(title.unwrap_or(self.title), room);
         let title = match self.weight {
             Weight::Fault => Level::ERROR.with_name(label).primary_title(text),
             Weight::Doubt => Level::WARNING.with_name(label).primary_title(text),
@@ -191,8 +193,11 @@ impl<'a> Diagnostic<'a> {
         }
         let setting = Setting::of(&line);
         let key = line.get(setting.key.clone()).unwrap_or_default();
-        // The first line also stands for the whole file.
-        let is_meant = spot.line > 1 || self.key == Some(key) || self.title.contains(key);
+        // The first line also stands for the whole file, except in a flag file.
+        let is_flags = (line.starts_with('-') || line.starts_with("krabka-format "))
+            && line.contains("--node-id");
+        let is_meant =
+            spot.line > 1 || is_flags || self.key == Some(key) || self.title.contains(key);
         if key.is_empty() || !is_meant {
             return group.element(annotate_snippets::Origin::path(path));
         }

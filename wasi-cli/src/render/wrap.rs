@@ -11,11 +11,12 @@ pub(super) fn wrapped(text: &str, width: usize) -> String {
 /// and may have colours.
 pub(super) fn fitted(text: &str, width: usize) -> String {
     let fit = |line: &str| {
-        if columns(line) <= width {
+        // Messages indent a command to paste by four spaces.
+        if columns(line) <= width || line.starts_with("    krabka-format ") {
             return line.into();
         }
         let indent = match text_column(line) {
-            column if column == 0 || column > width / 2 => indentation(line) + 2,
+            column if column <= 2 || column > width / 2 => indentation(line) + 2,
             column => column,
         };
         fill(&phrases(line), width, indent, "")
@@ -104,9 +105,16 @@ fn command_length(text: &str) -> usize {
     if !text.starts_with("krabka-format ") {
         return 0;
     }
-    let words = text.split(' ').enumerate();
-    let words = words.take_while(|(position, word)| *position < 2 || word.starts_with('-'));
-    words.map(|(_, word)| word.len() + 1).sum::<usize>() - 1
+    let mut length = 0;
+    let mut previous = "";
+    for word in text.split(' ') {
+        if !word.starts_with('-') && !matches!(previous, "" | "krabka-format" | "-c") {
+            break;
+        }
+        length += word.len() + 1;
+        previous = word;
+    }
+    length - 1
 }
 
 #[cfg(test)]
@@ -128,6 +136,7 @@ mod tests {
             ("    a 123456789", "    a\n 123456789"),
             ("use `rm a b`, ok", "use\n `rm a b`,\n  ok"),
             ("Run: a b c | d e. Ok", "Run:\na b c | d e.\n  Ok"),
+            ("    krabka-format a b", "    krabka-format a b"),
             ("krabka-format a -b c", "krabka-format a -b\n  c"),
             (
                 "tip: krabka-format a 'b  c'",
