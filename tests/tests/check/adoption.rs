@@ -51,5 +51,5 @@ fn annotates_for_github() {
     ran.says(3, "%3A%3Astop,line=2,title=node-id-repeated::");
     assert!(!ran.stdout.contains("\n::stop") && !ran.stderr.contains("\n::stop"));
     let both = home.bash("kafka-storage check --github --json a");
-    both.says(2, "--github does not go with --json");
+    both.says(2, "--github cannot be used with --json");
 }

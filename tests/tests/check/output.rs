@@ -99,13 +99,13 @@ fn explains_a_rule_with_its_own_advice() {
     let claim = explain("container/claim-of-root");
     assert!(
         !claim
-            .says(0, "What helps: Set fsGroup: <uid>")
+            .says(0, "What to do: Set fsGroup: <uid>")
             .stdout
             .contains("Docker")
     );
     let directory = explain("container/directory-of-root");
     assert!(!directory.says(0, "Docker").stdout.contains("fsGroup"));
-    explain("node/role-repeated").says(0, "What helps: List each role once");
+    explain("node/role-repeated").says(0, "What to do: List each role once");
     explain("compose/interpolation-malformed").says(0, "${NAME:-default}");
     explain("cluster/too-few-brokers").says(0, "a note that fails --strict");
 }

@@ -127,7 +127,7 @@ fn only_named(context: &Context) {
     // The sandbox cannot tell whether the links lead to nodes.
     run(context, "check --strict r")
         .assert_code(4)
-        .assert_stderr_contains("this symbolic link");
+        .assert_stderr_contains("this symlink");
     run(
         context,
         "check --strict --ignore inputs/link-not-followed r",
@@ -139,7 +139,7 @@ fn only_named(context: &Context) {
     context.write("r/c/.env", "");
     run(context, "check r/c/compose.yaml")
         .assert_code(4)
-        .assert_stderr_contains("With --sandbox, name its directory");
+        .assert_stderr_contains("With --sandbox, pass the file's directory");
 }
 
 fn variables(context: &Context) {
@@ -163,7 +163,7 @@ fn key_store(context: &Context) {
     context.write("s", [NODE, keys].concat());
     let answer = run(context, "doctor -c s");
     assert!(
-        answer.stdout.contains("does not grant"),
+        answer.stdout.contains("not accessible in the sandbox"),
         "{}",
         answer.stdout
     );

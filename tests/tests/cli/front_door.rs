@@ -169,8 +169,7 @@ fn configured(context: &Context) {
     ];
     for run in runs {
         if context.form() == Form::Sandboxed {
-            run.assert_code(2)
-                .assert_stderr_contains("leave out --sandbox");
+            run.assert_code(2).assert_stderr_contains("omit --sandbox");
         } else {
             run.assert_code(0);
         }

@@ -81,7 +81,7 @@ fn assert_formatted(run: &Run, log_directories: &[&str]) {
         more => format!("{more} log directories"),
     };
     lines.push(format!(
-        "Formatted {count} with cluster id {CLUSTER_ID} (6 seed records)."
+        "Formatted {count} with cluster id {CLUSTER_ID} (6 bootstrap records)."
     ));
     run.assert_code(0).assert_stdout_lines(&lines);
 }
@@ -148,8 +148,8 @@ fn nested_log_directories(context: &Context) {
         .preopened(context.path("two"), "/data/meta")
         .run();
     run.assert_code(3).assert_stdout("").assert_stderr_lines(&[
-        "Log directory /data/meta lies inside log directory /data. No broker starts with both: \
-         use directories that do not contain each other.",
+        "Log directory /data/meta is inside log directory /data. No broker starts with both: \
+         do not nest log directories.",
     ]);
     context.assert_unchanged(&before);
 }
@@ -198,7 +198,7 @@ fn assert_refused(run: &Run, path: &str, preopened: &str) {
             "cannot open {path}: it is not in a preopened directory (preopened: {preopened}); \
              give the runtime a directory above it, e.g. --dir HOST_DIR::GUEST_DIR"
         ),
-        "A retry cannot help until the runtime is given the directory.".to_owned(),
+        "A retry cannot help until the runtime preopens the directory.".to_owned(),
     ]);
 }
 

@@ -372,7 +372,7 @@ fn told_apart(context: &Context) {
     let checked = context.run(&["check", "output"]);
     checked
         .assert_code(4)
-        .assert_stderr_contains("krabka-format doctor reads it");
+        .assert_stderr_contains("Pass it to krabka-format doctor");
     assert_eq!(checked.stderr.lines().count(), 1, "{checked:?}");
     for words in [
         &["output", PROCESSES[0]][..],

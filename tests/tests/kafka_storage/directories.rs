@@ -55,7 +55,10 @@ fn finishes_what_kafkas_tool_left() {
 fn refuses_accidents_and_changes_nothing() {
     for (lines, text) in [
         ("metadata.log.dir=\n", "metadata.log.dir is empty"),
-        ("log.dirs=${DATA}/kafka\n", "no provider has replaced"),
+        (
+            "log.dirs=${DATA}/kafka\n",
+            "no config provider has expanded",
+        ),
         ("log.dirs=d1,old\n", "__cluster_metadata-0"),
     ] {
         let home = node(&[STATIC, lines]);

@@ -72,7 +72,7 @@ fn lets_the_last_override_win() {
     home.bash(&format!("{FORMAT} {overrides} && ls -d a=b"))
         .says(0, "Formatting metadata directory a=b");
     home.bash("kafka-storage info -c server.properties --override 'log.dirs=a=b #x'")
-        .says(1, "Note: --override: log.dirs has a comment");
+        .says(1, "Note: --override: log.dirs has a trailing comment");
     let refused = home.bash(&format!("{FORMAT} --override hunter2"));
     assert!(
         !refused
@@ -153,5 +153,5 @@ fn checks_the_nodes_of_the_compose_example() {
     let repeated = example.replace("KAFKA_NODE_ID: \"3\"", "KAFKA_NODE_ID: \"2\"");
     assert_eq!(check(&repeated).exit, 3);
     let overridden = repeated.replace("--output", "--override node.id=9 --output");
-    check(&overridden).says(0, "this kafka-storage, which has a further flag");
+    check(&overridden).says(0, "this kafka-storage command, which has an extra flag");
 }

@@ -8,7 +8,7 @@ use krabka_format_tests::storage::Home;
 fn gives_kafkas_result_with_a_note() {
     for (line, directory, note) in [
         ("log.dirs=\"data\"", "\"data\"", "quotation marks"),
-        ("log.dirs=data # fast", "data # fast", "a comment"),
+        ("log.dirs=data # fast", "data # fast", "a trailing comment"),
         (r"log.dirs=C:\kafka\data", "C:kafkadata", "Windows"),
         ("log.dirs=dé", "dÃ©", "ISO-8859-1"),
     ] {
@@ -30,7 +30,10 @@ fn names_the_cause_of_an_error() {
     for (bytes, cause) in [
         (format!("\u{feff}{text}").into_bytes(), "byte order mark"),
         ([0xff, 0xfe].into_iter().chain(wide).collect(), "UTF-16"),
-        (format!("{text}node.id=1 # first").into_bytes(), "a comment"),
+        (
+            format!("{text}node.id=1 # first").into_bytes(),
+            "a trailing comment",
+        ),
         (format!("{text}node.id='1'").into_bytes(), "quotation marks"),
         (
             format!(r"{text}log.dirs=C:\users").into_bytes(),

@@ -40,9 +40,13 @@ fn never_guesses() {
         (
             "",
             "",
-            "--release-version or --kafka-version, or set KAFKA_HOME or KAFKA_VERSION",
+            "--kafka-version or --release-version, set KAFKA_HOME or KAFKA_VERSION",
         ),
-        ("jar libs 4.1.1; jar libs 4.3.1;", "", "several releases"),
+        (
+            "jar libs 4.1.1; jar libs 4.3.1;",
+            "",
+            "several Kafka versions",
+        ),
         ("jar libs 5.0.0;", "", "'5.0.0'"),
         ("KAFKA_VERSION=latest", "", "'latest'"),
         ("jar libs 4.1.1;", "-r 4.3", "4.3"),
@@ -76,7 +80,7 @@ fn names_the_release_that_works_for_a_later_kafka() {
         let home = node(&[STATIC]);
         let format = format!("{FORMAT} {flags}");
         home.bash(&format!("{JAR} {before} {format} -g"))
-            .says(1, "give --release-version 4.4");
+            .says(1, "pass --release-version 4.4");
         home.bash(&format!("{format} -r 4.4"))
             .says(0, "with metadata.version 4.4-IV2.");
         home.bash(&format!("{format} -g -f later.version=1"))
@@ -124,7 +128,7 @@ fn doctor_does_not_vouch_for_a_release_that_it_does_not_know() {
 fn check_says_that_it_lacks_the_rules_of_a_later_release() {
     let check = "kafka-storage check server.properties --kafka-version";
     let home = node(&[STATIC]);
-    let words = "whose release this program does not know";
+    let words = "which this krabka-format release does not know";
     home.bash(&format!("{check} 4.5.0")).says(0, words);
     assert!(!home.bash(&format!("{check} 4.4.0")).stdout.contains(words));
 }
@@ -171,7 +175,7 @@ fn adds_no_accident_to_a_formatted_node() {
     ))
     .says(0, "");
     home.bash(&format!("{FORMAT} -g"))
-        .says(1, "no provider has replaced");
+        .says(1, "no config provider has expanded");
     assert!(!home.path().join("${X}").exists());
 }
 

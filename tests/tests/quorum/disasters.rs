@@ -140,7 +140,7 @@ fn counters(context: &Context) {
     assert!(followed.texts.contains("Restart a client only if"));
     let text = quorum(context, &["n3"]).stdout;
     assert!(text.contains("offset 38, at 2026-12-26T21:56:58"), "{text}");
-    assert!(text.contains("which no survivor can name"), "{text}");
+    assert!(text.contains("which no survivor can list"), "{text}");
 }
 
 fn second_restore(context: &Context) {

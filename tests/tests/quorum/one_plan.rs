@@ -51,7 +51,7 @@ fn other_inputs(context: &Context) {
         ("rm reports/*", "reports of no broker."),
         (
             "cp short.json reports/5.json",
-            "another log than that of its plan",
+            "a different log than planned",
         ),
         ("cp short.json reports", "another report of node 5"),
         ("truncate -s 900 reports/5.json", "empty or truncated"),
@@ -75,7 +75,7 @@ fn other_inputs(context: &Context) {
         format!("{command} --earlier-restores=1"),
         command.replace("--reports \"${REPORTS:-$FROM}\"", ""),
     ] {
-        assert_refused(context, &changed, "new", "other-plan", "another log");
+        assert_refused(context, &changed, "new", "other-plan", "a different log");
     }
     // The plan itself, and a second copy of an answer, do no harm.
     let whole = quorum(context, &[&["--json"], &WITH_BROKERS[..]].concat());

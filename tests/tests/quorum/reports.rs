@@ -33,7 +33,7 @@ fn comparable(context: &Context, arguments: &[&str], exit: u8) -> Value {
     }
     for finding in answer["findings"].as_array_mut().unwrap() {
         // These findings name files, which are on the node's machine.
-        let is_own = finding["remedy"].to_string().contains("doctor says more");
+        let is_own = finding["remedy"].to_string().contains("doctor for details");
         if is_own || finding["code"] == "observer-ahead" {
             *finding = json!([finding["code"], finding["consequence"]]);
         }

@@ -48,7 +48,7 @@ pub(crate) struct VersionMappingArguments {
     bin_name = "krabka-format feature-dependencies",
     override_usage = "krabka-format feature-dependencies [OPTIONS] --feature <NAME=LEVEL>...",
     about = "Print the dependencies of a feature level",
-    after_long_help = "Example:\n  krabka-format feature-dependencies --feature \
+    after_long_help = "Example:\n  krabka-format feature-dependencies -f \
                        eligible.leader.replicas.version=1",
     disable_version_flag = true
 )]

@@ -59,8 +59,8 @@ impl Kafka {
 /// of the release before it.
 pub(crate) fn for_later_kafka() -> String {
     format!(
-        "For a newer Kafka, pass --release-version {}, and raise the feature levels with \
-         kafka-features once the cluster runs.",
+        "To format for a newer Kafka, pass --release-version {}, and raise the feature levels \
+         with kafka-features once the cluster runs.",
         KafkaRelease::LATEST.name()
     )
 }

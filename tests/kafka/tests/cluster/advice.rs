@@ -45,12 +45,12 @@ const SENTENCES: [(&str, Step); 23] = [
         Step::CheckTopics,
     ),
     (
-        "Go on only if another node leads it, and krabka-format dump --verify finds that replica \
-         sound",
+        "Continue only if another node leads the partition, and krabka-format dump --verify finds \
+         no errors in that replica",
         Step::CheckReplica,
     ),
     (
-        "Before the start, copy the file from another replica of the topic",
+        "Before starting the node, copy the file from another replica of the topic",
         Step::CopyTopicId,
     ),
     (
@@ -61,7 +61,7 @@ const SENTENCES: [(&str, Step); 23] = [
         "Then move __cluster_metadata-0 out of the log directory",
         Step::DropLog,
     ),
-    ("Then move the file away", Step::DropVote),
+    ("Then move the file aside", Step::DropVote),
     (
         "Unless another node leads each partition of this node, give it a copy of another node's \
          __cluster_metadata-0, without quorum-state: a broker without the log may rename partitions \
@@ -69,12 +69,12 @@ const SENTENCES: [(&str, Step); 23] = [
         Step::CopyLog,
     ),
     (
-        "Format the new disk with --ignore-formatted, in a dynamic quorum also with \
-         --no-initial-controllers, and never with --standalone or --initial-controllers",
+        "Format the new disk with --ignore-formatted (plus --no-initial-controllers in a dynamic \
+         quorum), and never with --standalone or --initial-controllers",
         Step::Format,
     ),
     (
-        "If it is a new disk, wait until the node runs and the other voters have a leader",
+        "If it is a new disk, wait until the node is running and the other voters have a leader",
         Step::Nothing,
     ),
     (
@@ -91,9 +91,9 @@ const SENTENCES: [(&str, Step); 23] = [
         Step::Nothing,
     ),
     ("Check the mount", Step::Nothing),
-    ("If the disk is lost, go on as follows", Step::Nothing),
+    ("If the disk is lost, proceed as follows", Step::Nothing),
     (
-        "For each such node that has lost its disks, go on as follows",
+        "For each such node that has lost its disks, proceed as follows",
         Step::Nothing,
     ),
     (
@@ -109,8 +109,8 @@ const SENTENCES: [(&str, Step); 23] = [
         Step::Nothing,
     ),
     (
-        "If this is the voter's own disk, and only meta.properties was written anew, set \
-         directory.id in that file to the id of the voter set",
+        "If this is the voter's own disk, and only meta.properties was rewritten, set \
+         directory.id in that file to the id in the voter set",
         Step::Nothing,
     ),
 ];

@@ -98,7 +98,7 @@ fn a_log_directory_that_lost_its_marker_is_restored_and_a_nested_directory_preve
         .run(&[&arguments[..], &["--ignore-formatted"]].concat())
         .assert_code(3)
         .assert_stderr_contains(" with 2 partitions of orders. ")
-        .assert_stderr_contains(" shows the id: in the broker's registration, ");
+        .assert_stderr_contains(" shows that id in the broker's registration ");
     let mut copied = context.meta_properties("first");
     let mut ids = shown_directories(&context, "first");
     ids.remove(&copied["directory.id"]);
@@ -116,7 +116,7 @@ fn a_log_directory_that_lost_its_marker_is_restored_and_a_nested_directory_preve
     context
         .run(&["--node-id=2", &nested])
         .assert_code(0)
-        .assert_stderr_contains(&format!("lies inside {second}, a log directory of node 1."));
+        .assert_stderr_contains(&format!("is inside {second}, a log directory of node 1."));
     let log = Node::start(RELEASE, &settings).failed();
     assert!(log.contains("'new' is not in the form of topic-partition"));
 }

@@ -10,10 +10,10 @@ use super::scene::Scene;
 
 /// An extra line that a form may print if its platform can't sync directories (docs/DURABILITY.md).
 const BEST_EFFORT: &str = "Note: directories cannot be synced here. The files are synced, but a \
-                           power failure can undo the last changes of their names.\n";
+                           power failure can undo recent renames.\n";
 
 /// Another extra line, about what a dry run can't check in a foreign runtime (docs/CLI.md).
-const NOT_FORESEEN: &str = "Not known here: whether this user may write to the log directories, \
+const NOT_FORESEEN: &str = "Not checked: whether this user may write to the log directories, \
     and whether there is room for the files.\n";
 
 /// The key before a directory id.

@@ -90,7 +90,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             let help = context.run(&["--help"]);
             help.assert_code(0)
                 .assert_stderr("")
-                .assert_stdout_contains("There is no --config");
+                .assert_stdout_contains("These flags replace the keys");
             for flag in [
                 "--log-dir",
                 "--metadata-log-dir",
@@ -130,7 +130,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 &[
                     "Formatting metadata directory d with metadata.version 4.0-IV3.",
                     &format!(
-                        "Formatted 1 log directory with cluster id {CLUSTER} (2 seed records)."
+                        "Formatted 1 log directory with cluster id {CLUSTER} (2 bootstrap records)."
                     ),
                 ],
             );

@@ -57,7 +57,7 @@ fn format(context: &Context, name: &str) -> Invocation {
 
 /// The line that a dry run prints in a foreign runtime, such as Node.js. There, the guest can't
 /// check permissions and free space.
-const NOT_FORESEEN: &str = "Not known here: whether this user may write to the log directories, \
+const NOT_FORESEEN: &str = "Not checked: whether this user may write to the log directories, \
     and whether there is room for the files.\n";
 
 /// Runs the command as a dry run, which must change nothing, and then for real. Returns the second

@@ -268,7 +268,7 @@ fn usage(suite: Suite) -> Suite {
         })
         .case("help_explains_why_there_is_no_config_flag", |context| {
             help(context)
-                .assert_stdout_contains("There is no --config")
+                .assert_stdout_contains("To format from that file")
                 .assert_stdout_contains("flags replace the keys that kafka-storage reads");
         })
         .case_in(

@@ -39,23 +39,23 @@ fn counted(context: &Context) {
             "Formatting metadata directory {} with metadata.version 4.3-IV0.",
             context.path("d")
         ),
-        "Seeded 2 SCRAM credentials: a (SCRAM-SHA-256), b (SCRAM-SHA-512).".to_owned(),
-        "Seeded 2 access control entries: User:admin, User:admin.".to_owned(),
-        format!("Formatted 1 log directory with cluster id {CLUSTER_ID} (10 seed records)."),
+        "Added 2 SCRAM credentials: a (SCRAM-SHA-256), b (SCRAM-SHA-512).".to_owned(),
+        "Added 2 access control entries: User:admin, User:admin.".to_owned(),
+        format!("Formatted 1 log directory with cluster id {CLUSTER_ID} (10 bootstrap records)."),
     ]);
 }
 
 fn one(context: &Context) {
     let run = format(context, &["-S", &salted("a"), "--add-acl", ACL]);
-    run.assert_stdout_contains("\nSeeded 1 SCRAM credential: a (SCRAM-SHA-256).\n");
-    run.assert_stdout_contains("\nSeeded 1 access control entry: User:admin.\n");
-    run.assert_stdout_contains("(8 seed records)");
+    run.assert_stdout_contains("\nAdded 1 SCRAM credential: a (SCRAM-SHA-256).\n");
+    run.assert_stdout_contains("\nAdded 1 access control entry: User:admin.\n");
+    run.assert_stdout_contains("(8 bootstrap records)");
 }
 
 fn escaped(context: &Context) {
     let acl = ACL.replace("admin", "a\u{1b}[2Jb\nc");
     let run = format(context, &["--add-acl", &acl]);
-    run.assert_stdout_contains("\nSeeded 1 access control entry: User:a");
+    run.assert_stdout_contains("\nAdded 1 access control entry: User:a");
     assert!(!run.stdout.contains('\u{1b}'), "{run}");
     assert_eq!(run.stdout.lines().count(), 3, "{run}");
 }
@@ -64,9 +64,9 @@ fn dry_run(context: &Context) {
     let before = context.tree();
     let arguments = ["-S", &salted("a"), "--add-acl", ACL, "--dry-run"];
     let run = format(context, &arguments);
-    run.assert_stdout_contains("\nTo be seeded: 1 SCRAM credential: a (SCRAM-SHA-256)\n");
-    run.assert_stdout_contains("\nTo be seeded: 1 access control entry: User:admin\n");
-    assert!(!run.stdout.contains("Seeded"), "{run}");
+    run.assert_stdout_contains("\nTo be added: 1 SCRAM credential: a (SCRAM-SHA-256)\n");
+    run.assert_stdout_contains("\nTo be added: 1 access control entry: User:admin\n");
+    assert!(!run.stdout.contains("Added"), "{run}");
     context.assert_unchanged(&before);
 }
 

@@ -75,7 +75,10 @@ impl Base {
     /// Adds a trial that starts no node. If the segment aborts the transaction, brokers lose the user.
     pub(crate) fn open_transaction(mut self) -> Self {
         self.trial("OpenTransaction", |base| {
-            base.assert_refused(&[BEGIN_TRANSACTION, REMOVE_USER], "that is open since")
+            base.assert_refused(
+                &[BEGIN_TRANSACTION, REMOVE_USER],
+                "that has been open since",
+            )
         });
         self
     }

@@ -120,5 +120,5 @@ fn advised(context: &Context) {
         "-S",
         "SCRAM-SHA-256=[name=a,password=p]",
     ];
-    refused_line(context, &line, 2).assert_stderr_contains("there is no --config");
+    refused_line(context, &line, 2).assert_stderr_contains("this command has no --config");
 }

@@ -12,7 +12,7 @@ use super::{FIRST_SEGMENT, FLAGS, command, disks};
 const LIMITS: [&str; 3] = [
     "[directories-not-synced]",
     "[modes-not-set]",
-    "Not known here: ",
+    "Not checked: ",
 ];
 
 /// What a run has printed, and what is then in its directory.
