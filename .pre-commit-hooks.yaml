@@ -1,4 +1,4 @@
-# The hook runs the kafka-storage that is in PATH. docs/CHECK.md has one that installs it.
+# The hook runs the kafka-storage that is in PATH. docs/guide/ci.md has one that installs it.
 - id: kafka-storage-check
   name: check Kafka configurations
   entry: kafka-storage check --each

@@ -1,4 +1,4 @@
-# Builds, tests and packages krabka-format. docs/DEVELOPMENT.md says what each target needs.
+# Builds, tests and packages krabka-format. docs/internals/development.md says what each target needs.
 
 .PHONY: help run unit test lint build
 .PHONY: test-tools test-programs test-kafka test-krabka test-nodes test-platforms check-compatible advisories
@@ -95,7 +95,7 @@ test-kafka: test-tools test-programs
 test-nodes: test-programs
 	TEST_PROFILE=$(TEST_PROFILE) tests/kafka/nodes $(SUITE)
 
-# Takes the files in dist/. PLATFORM and SCENARIO choose a part: see docs/TESTED.md.
+# Takes the files in dist/. PLATFORM and SCENARIO choose a part: see docs/internals/testing.md.
 test-platforms:
 	tests/platforms/run
 
@@ -118,7 +118,7 @@ lint:
 advisories:
 	"$$(scripts/tool cargo-deny)" --workspace --locked check advisories
 
-# docs/RELEASING.md lists the files.
+# docs/internals/releasing.md lists the files.
 dist:
 	packaging/dist $(ARCHITECTURE)
 
@@ -134,8 +134,8 @@ reference:
 	@$(WASM_TARGET)
 	$(CARGO) build $(SHARED) --bin kafka-storage --example flags --example troubleshooting --example rules
 	$(TARGET)/debug/examples/flags > docs/reference/flags.md
-	$(TARGET)/debug/examples/troubleshooting > docs/TROUBLESHOOTING.md
-	$(TARGET)/debug/examples/rules > docs/RULES.md
+	$(TARGET)/debug/examples/troubleshooting > docs/reference/codes.md
+	$(TARGET)/debug/examples/rules > docs/reference/rules.md
 
 bench: build
 	tests/bench/run $(TARGET)/release/krabka-format $(SUITE)

@@ -4,7 +4,7 @@
 #   sed s/kafka-0/kafka-1/ repair-pod.yaml | kubectl create -f -
 #   kubectl cp krabka-format repair-kafka-1:/tmp/krabka-format
 #
-# docs/KUBERNETES.md and docs/RESTORE.md have the steps.
+# docs/guide/kubernetes.md and docs/guide/restore.md have the steps.
 apiVersion: v1
 kind: Pod
 metadata:

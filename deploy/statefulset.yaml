@@ -1,6 +1,6 @@
 # Runs three nodes of krabka, each a controller and a broker. Whenever a pod starts, an init
 # container formats its volume. If the volume is formatted already, this changes nothing. The ordinal
-# of the pod is the node id. docs/KUBERNETES.md lists what to replace.
+# of the pod is the node id. docs/guide/kubernetes.md lists what to replace.
 #
 # Run this once, just before the first apply. After an hour, empty volumes cannot start a new cluster:
 #
@@ -68,7 +68,7 @@ spec:
             - --initial-controllers=0@controller-0.controller:9093:4znU-ou9Taa06bmEJxsjnw,1@controller-1.controller:9093:MvDxzVmcRsaTz33bUuRU6A,2@controller-2.controller:9093:07R5amHmR32VDA6jHkGbTA
             # Later, an empty volume only joins. Two lost volumes would otherwise start a new cluster.
             - --found-until=$(FOUND_UNTIL)
-            # The pod waits until its node is listed here: see "Lost volumes" in docs/KUBERNETES.md.
+            # The pod waits until its node is listed here: see "Lost volumes" in docs/guide/kubernetes.md.
             - --replaced-nodes=$(REPLACED)
             - --add-scram-file=/run/secrets/first-users/scram
           env:

@@ -1,5 +1,5 @@
 # Runs one node of Apache Kafka. Its init container is the WASI program, in crun with WasmEdge.
-# docs/KUBERNETES.md lists what to replace, and what to change for runwasi.
+# docs/guide/kubernetes.md lists what to replace, and what to change for runwasi.
 #
 # Run this once, just before the first apply. After an hour, an empty volume cannot start a new cluster:
 #
@@ -109,7 +109,7 @@ spec:
             - --initial-controllers=0@kafka-0.kafka:9093:4znU-ou9Taa06bmEJxsjnw
             # Later, an empty volume does not start. It would otherwise serve clients an empty cluster.
             - --found-until=$(FOUND_UNTIL)
-            # The pod waits until its node is listed here: see "Lost volumes" in docs/KUBERNETES.md.
+            # The pod waits until its node is listed here: see "Lost volumes" in docs/guide/kubernetes.md.
             - --replaced-nodes=$(REPLACED)
             - --add-scram-file=/run/secrets/first-users/scram
           env:

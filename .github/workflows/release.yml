@@ -6,7 +6,7 @@ permissions:
   contents: write
 jobs:
   release:
-    # docs/RELEASING.md names this system.
+    # docs/internals/releasing.md names this system.
     runs-on: ubuntu-24.04
     timeout-minutes: 120
     steps:

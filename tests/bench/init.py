@@ -14,7 +14,7 @@ WASMTIME = f"{ROOT}/target/runtimes/wasmtime/wasmtime"
 FLAGS = ["--kafka-layout", "--release-version=4.3", "--ignore-formatted"]
 FLAGS += ["--node-id=1", f"--cluster-id={CLUSTER_ID}"]
 WINCH = ["-Ccache=n", "-Ccompiler=winch"]
-# docs/RUNTIMES.md has these options.
+# docs/reference/runtimes.md has these options.
 LEAN = ["-Cnative-unwind-info=n", "-Daddress-map=n"]
 LEAN += ["-Oopt-level=0,regalloc-algorithm=single-pass"]
 

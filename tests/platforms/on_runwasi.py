@@ -178,7 +178,7 @@ def tool_in_own_pod(command: str) -> str:
 
 
 def expect_documented_limits() -> None:
-    """Fails if a limit that KUBERNETES.md lists does not apply to this shim."""
+    """Fails if a limit that docs/guide/kubernetes.md lists does not apply to this shim."""
     expect_in("directories cannot be synced", run("kubectl logs kafka-0 -c format"))
     mode = on_volume(0, "stat -c '%a %u' node/bootstrap.checkpoint").strip()
     expect(mode == "644 1000", f"the credentials' mode and owner are {mode}")
@@ -241,7 +241,7 @@ def component_unsupported() -> None:
     finished = run_pod(template)
     expect(
         finished.code == EXIT_SHIM_ERROR and not finished.log,
-        f"RUNTIMES.md says that the shim cannot start the component: {finished}",
+        f"docs/reference/runtimes.md says that the shim cannot start the component: {finished}",
     )
     errors = "\n".join(re.findall("error running start function.*", containerd_log()))
     expect_in("component imports instance `wasi:cli/exit@", errors)

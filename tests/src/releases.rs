@@ -2,7 +2,7 @@
 //!
 //! A row of `cases.tsv` changes the keys of a sound node (`-KEY` removes one), and adds flags to
 //! `format`. `~` is the node's folder. `differs` lists the versions whose first format this program
-//! answers in another way on purpose, as docs/DIVERGENCES.md says; `*` stands for all.
+//! answers in another way on purpose, as docs/reference/kafka-compatibility.md says; `*` stands for all.
 
 use std::fs;
 use std::path::Path;

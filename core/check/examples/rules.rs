@@ -1,4 +1,4 @@
-//! Prints `docs/RULES.md`: see `make troubleshooting`.
+//! Prints `docs/reference/rules.md`: see `make troubleshooting`.
 
 use std::io::{self, Write as _};
 

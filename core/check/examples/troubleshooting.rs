@@ -1,4 +1,4 @@
-//! Prints `docs/TROUBLESHOOTING.md`: see `make troubleshooting`.
+//! Prints `docs/reference/codes.md`: see `make troubleshooting`.
 
 use std::io::{self, Write as _};
 

@@ -1,4 +1,4 @@
-//! The list of all rules, the look-ups by a rule's name, and `docs/RULES.md`.
+//! The list of all rules, the look-ups by a rule's name, and `docs/reference/rules.md`.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -144,11 +144,11 @@ const HEAD: &str = "\
 <!-- Generated from the rule declarations by `make troubleshooting`. -->
 # Check rules
 
-These are the rules of `krabka-format check`. To [ignore a finding](CHECK.md#accept-a-finding), pass
-`--ignore` its rule name, or its [code](TROUBLESHOOTING.md), which covers a group of rules. Names and codes
+These are the rules of `krabka-format check`. To [ignore a finding](../guide/ci.md#ignore-a-finding), pass
+`--ignore` its rule name, or its [code](codes.md), which covers a group of rules. Names and codes
 are stable across releases. `krabka-format explain RULE` describes a rule and how to fix its finding.
 
-Notes marked \"strict\" make [`--strict`](CHECK.md#make-sure-that-each-node-was-checked) fail.
+Notes marked \"strict\" make [`--strict`](../guide/ci.md#compose-files) fail.
 
 | Rule | Code | Message |
 |---|---|---|

@@ -75,7 +75,7 @@ macro_rules! declare_rules {
 
 pub(crate) use declare_rules;
 
-/// The texts of a rule, with their placeholders, for `docs/RULES.md` and `explain`.
+/// The texts of a rule, with their placeholders, for `docs/reference/rules.md` and `explain`.
 pub(crate) struct Row {
     pub(crate) rule: Rule,
     pub(crate) message: &'static str,

@@ -1,5 +1,5 @@
 //! The interface of commit dbacac2, as aliases and adapters. Nothing else in the crate uses it.
-//! `docs/UPGRADING.md` lists what it cannot offer.
+//! `CHANGELOG.md` lists what it cannot offer.
 #![expect(deprecated, reason = "the deprecated items use each other")]
 
 mod batch;

@@ -29,7 +29,7 @@ pub enum Release {
     V4_1_1,
     /// 4.2.0: the first release that refuses empty items in the lists of a configuration.
     V4_2_0,
-    /// 4.3.1: the release that docs/DIVERGENCES.md is about.
+    /// 4.3.1: the release that docs/reference/kafka-compatibility.md is about.
     V4_3_1,
     /// 4.4.0: the first release with KIP-1170. Its zero checkpoint has the same
     /// form as that of krabka-format.

@@ -1,4 +1,4 @@
-//! Interrupts a format in memory, and checks the invariants of docs/DURABILITY.md.
+//! Interrupts a format in memory, and checks the invariants of docs/internals/durability.md.
 
 mod crash;
 mod expected;

@@ -1,6 +1,6 @@
 //! States of the disk after a crash.
 //!
-//! The fault model is that of docs/DURABILITY.md, with five possible contents for each unsynced
+//! The fault model is that of docs/internals/durability.md, with five possible contents for each unsynced
 //! file:
 //! - Synced data survives. The sync of a file keeps only the bytes of this file, and the sync of a
 //!   directory keeps only the entries of this directory. If directories cannot be synced, the sync

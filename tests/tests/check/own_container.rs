@@ -65,7 +65,7 @@ fn judges_the_user_the_files_and_the_second_run() {
     );
 }
 
-/// docs/RUNTIMES.md has what each image does in crun.
+/// docs/reference/runtimes.md has what each image does in crun.
 #[test]
 fn knows_which_image_works_in_which_runtime() {
     assert_answers(

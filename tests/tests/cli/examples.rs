@@ -54,7 +54,7 @@ fn first_command(context: &Context) {
 }
 
 /// The documents whose examples read a log directory that has been in use.
-const READERS: [&str; 2] = ["docs/CLI.md", "docs/DUMP.md"];
+const READERS: [&str; 2] = ["docs/reference/cli.md", "docs/reference/dump.md"];
 
 fn documents(context: &Context) {
     let repository = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");

@@ -399,7 +399,7 @@ fn told_apart(context: &Context) {
 }
 
 fn explain(context: &Context) {
-    let page = include_str!("../../../docs/TROUBLESHOOTING.md");
+    let page = include_str!("../../../docs/reference/codes.md");
     for code in Code::ALL {
         let mut rows = page.lines().filter(|line| line.starts_with("| `"));
         let row = rows.find(|line| {

@@ -387,7 +387,7 @@ fn pointed_to(context: &Context) {
 fn documents(context: &Context) {
     node_state("partition-metadata-missing", context.dir());
     let printed = doctor(context, &["d1", "d2"]).stdout;
-    let document = include_str!("../../../docs/DOCTOR.md");
+    let document = include_str!("../../../docs/guide/diagnose.md");
     for line in answer_in(document, "doctor d1 d2") {
         let is_of_platform = context.form().is_foreign() && line.starts_with("Assumed");
         assert!(

@@ -26,7 +26,7 @@ const SOUND: [&str; 7] = [
 ];
 
 /// Logs that Kafka reads, but that need more memory than a dump may use
-/// (`docs/DUMP.md`).
+/// (`docs/reference/dump.md`).
 const TOO_LARGE: [(&str, &str); 2] = [
     (
         "large-window",

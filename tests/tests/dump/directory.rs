@@ -28,7 +28,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         )
 }
 
-/// Checks the limit in `docs/DUMP.md`: 100,000 entries.
+/// Checks the limit in `docs/reference/dump.md`: 100,000 entries.
 fn many(context: &Context) {
     context.create("d");
     context.write(&format!("d/{SEGMENT}"), log(EVERY_TYPE));

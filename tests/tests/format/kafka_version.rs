@@ -30,7 +30,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         )
 }
 
-/// Returns whether docs/KAFKA.md names this difference from the tool of a version.
+/// Returns whether docs/reference/kafka-compatibility.md names this difference from the tool of a version.
 fn is_documented(case: &str, version: &str) -> bool {
     let is_of_feature = case.contains(".version-") || case.contains("kraft-");
     is_of_feature && version < "3.9" || (case, version) == ("unstable-4.2", "4.1.1")

@@ -26,7 +26,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         )
 }
 
-/// Checks steps 1 to 3 of `docs/DURABILITY.md`. Before the first rename, each directory that got a
+/// Checks steps 1 to 3 of `docs/internals/durability.md`. Before the first rename, each directory that got a
 /// new directory or file is synced once.
 fn syncs_a_parent_of_several_log_directories_once() {
     let disk = MemoryFilesystem::new().directory("/data");

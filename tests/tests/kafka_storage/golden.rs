@@ -7,7 +7,7 @@ use krabka_format_tests::storage::{Home, Ran, comparable};
 use sha2::{Digest as _, Sha256};
 
 /// The cases in which this program differs on purpose, with its exit code and words.
-/// docs/DIVERGENCES.md has the reasons.
+/// docs/reference/kafka-compatibility.md has the reasons.
 const DIVERGENT: [(&str, i64, &str); 3] = [
     ("16", 1, "a variable that no config provider has expanded"),
     ("24", 0, "Formatting metadata directory"),

@@ -3,7 +3,7 @@
 use krabka_format_tests::releases::{cases, recorded};
 use krabka_format_tests::storage::Home;
 
-/// The versions for which docs/KAFKA.md promises that a restart is also refused as by Kafka.
+/// The versions for which docs/reference/kafka-compatibility.md promises that a restart is also refused as by Kafka.
 const COMPARED: [&str; 7] = [
     "3.9.1", "3.9.2", "4.0.0", "4.1.1", "4.2.0", "4.3.1", "4.4.0",
 ];

@@ -1,5 +1,5 @@
 //! The crashes of the file system in memory. They leave only states that the fault model in
-//! docs/DURABILITY.md allows. An unsynced file has only five possible contents.
+//! docs/internals/durability.md allows. An unsynced file has only five possible contents.
 
 use std::collections::BTreeSet;
 

@@ -29,7 +29,7 @@ const OF_KAFKA: &str = "tests/kafka/tests";
 /// tests belongs to a row of the divergences.
 const CONFORMANCE: &str = "tests/kafka/tests/conformance";
 
-/// The tests of each row of docs/DIVERGENCES.md, by the beginnings of their
+/// The tests of each row of docs/reference/kafka-compatibility.md, by the beginnings of their
 /// names. A dash means that no test compares the row with Kafka.
 const ROWS: &str = "tests/tests/compatibility/divergences/rows.tsv";
 
@@ -46,16 +46,16 @@ pub(crate) fn flag_reference_is_current() {
     assert!(is_current, "run make reference");
 }
 
-/// Checks that docs/TROUBLESHOOTING.md is generated, and has a row for each code, and no other
+/// Checks that docs/reference/codes.md is generated, and has a row for each code, and no other
 /// rows. Codes with the same remedy may share a row.
 pub(crate) fn codes() {
-    let document = text(Path::new("docs/TROUBLESHOOTING.md"));
+    let document = text(Path::new("docs/reference/codes.md"));
     assert!(
         document == krabka_format_core::troubleshooting(),
         "run make reference"
     );
     assert!(
-        text(Path::new("docs/RULES.md")) == krabka_format_check::registry::rule_list(),
+        text(Path::new("docs/reference/rules.md")) == krabka_format_check::registry::rule_list(),
         "run make reference, and rename no rule that a release has"
     );
     let (of_codes, _) = document.split_once("## What Kafka logs").unwrap();
@@ -131,20 +131,29 @@ fn has_heading(path: &Path, name: &str) -> bool {
     lines.any(|line| line.starts_with('#') && named(line.trim_start_matches('#')) == name)
 }
 
-/// Checks that each document that the README names exists, even without a link.
+/// Checks that every page which a message, a comment or a script names exists.
 pub(crate) fn named_documents() {
-    let readme = text(Path::new("README.md"));
-    let words = readme.split(|one: char| !one.is_ascii_alphanumeric() && !"/._-".contains(one));
-    let named: BTreeSet<&str> = words
-        .filter(|word| word.starts_with("docs/"))
-        .map(|word| word.trim_end_matches('.'))
-        .collect();
-    assert!(named.len() > 1, "{named:?}");
-    let missing: Vec<&&str> = named
-        .iter()
-        .filter(|name| !repository().join(name).exists())
-        .collect();
-    assert!(missing.is_empty(), "{missing:?}");
+    let mut count = 0;
+    let mut missing = Vec::new();
+    for file in files() {
+        // Recorded inputs keep the paths of their release.
+        if file.starts_with("tests/data") || file.starts_with("tests/fuzz/corpus") {
+            continue;
+        }
+        let text = text(&file);
+        let words = text.split(|one: char| !one.is_ascii_alphanumeric() && !"/._-".contains(one));
+        let paths = words.map(|word| Path::new(word.trim_end_matches('.')));
+        for page in
+            paths.filter(|path| path.starts_with("docs") && path.extension() == Some("md".as_ref()))
+        {
+            count += 1;
+            if !repository().join(page).exists() {
+                missing.push(format!("{}: {}", file.display(), page.display()));
+            }
+        }
+    }
+    assert!(count > 50, "{count} paths");
+    assert!(missing.is_empty(), "{missing:#?}");
 }
 
 /// Returns the cells of one column of [`ROWS`].
@@ -180,11 +189,12 @@ fn suites(is_one: impl Fn(&Path) -> bool) -> String {
 
 /// Checks that each row of the divergences has cases, and that they exist.
 pub(crate) fn named_cases() {
-    let document = text(Path::new("docs/DIVERGENCES.md"));
-    let topics: Vec<&str> = document
+    let document = text(Path::new("docs/reference/kafka-compatibility.md"));
+    let (_, differences) = document.split_once("\n## Differences\n").unwrap();
+    let topics: Vec<&str> = differences
         .lines()
         .filter_map(|line| line.strip_prefix("| ")?.split(" | ").next())
-        .filter(|topic| *topic != "topic")
+        .filter(|topic| *topic != "Topic")
         .collect();
     assert_eq!(topics, column(0), "the topics of {ROWS}");
     for (topic, cases) in topics.iter().zip(column(1)) {

@@ -43,7 +43,7 @@ fn main() -> ExitCode {
         .plain("links_have_existing_targets", documents::links)
         .plain("the_index_has_every_page", documents::index)
         .plain(
-            "documents_that_the_readme_names_exist",
+            "documents_that_any_file_names_exist",
             documents::named_documents,
         )
         .plain(

@@ -2,7 +2,7 @@
 //! and reports the faults in the log.
 //!
 //! [`Dump`] reads files in turn, and prints each to an [`Output`]. [`Form::Text`] has the lines of
-//! Kafka 4.4's tool; `docs/DUMP.md` lists the differences. [`Dump`] also reads on after a fault
+//! Kafka 4.4's tool; `docs/reference/dump.md` lists the differences. [`Dump`] also reads on after a fault
 //! that ends Kafka's tool in a stack trace.
 //!
 //! The memory of a dump is bounded, except that [`Form::State`] holds the state that it prints.

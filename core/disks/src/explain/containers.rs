@@ -6,7 +6,7 @@ use super::{ExplainedCodes, Section};
 
 pub(super) const CONTAINERS: Section = Section {
     title: "Compose and Kubernetes",
-    introduction: "`check` finds these in [containers](CONFIGURATION.md#containers).",
+    introduction: "`check` finds these in [containers](check.md#containers).",
     rows: &[
         ExplainedCodes {
             codes: &[Code::HostUnknown],
@@ -55,7 +55,7 @@ pub(super) const CONTAINERS: Section = Section {
             codes: &[Code::NotWritable],
             meaning: "The start script or the node cannot write: a mount or the root file system \
                       is read-only, or the container does not run as the [image's \
-                      user](CONFIGURATION.md#the-images).",
+                      user](check.md#images).",
             help: "Run the container as the image's user, and mount a writable volume at the named \
                    path.",
         },
@@ -108,17 +108,17 @@ pub(super) const CONTAINERS: Section = Section {
                       address where the node does not respond, or runs a tool that the image \
                       lacks.",
             help: "Use the host and port of a broker listener, and the tool's [name in that \
-                   image](CONFIGURATION.md#the-images).",
+                   image](check.md#images).",
         },
         ExplainedCodes {
             codes: &[Code::NeverHealthy],
             meaning: "A note: a health check runs a tool that the image lacks, but nothing waits for it.",
-            help: "Use the tool's [name in that image](CONFIGURATION.md#the-images).",
+            help: "Use the tool's [name in that image](check.md#images).",
         },
         ExplainedCodes {
             codes: &[Code::ManifestFile],
             meaning: "Kubernetes rejects the manifest, or it exceeds the \
-                      [limits](CONFIGURATION.md#limits) of `check`.",
+                      [limits](check.md#limits) of `check`.",
             help: "Correct the line.",
         },
         ExplainedCodes {
@@ -157,7 +157,7 @@ pub(super) const CONTAINERS: Section = Section {
             codes: &[Code::FoundingUnguarded],
             meaning: "A note: the init container sets initial controllers at each start, so a \
                       majority of empty volumes bootstraps a new cluster.",
-            help: "Add [`--found-until` and `--replaced-nodes`](KUBERNETES.md#lost-volumes).",
+            help: "Add [`--found-until` and `--replaced-nodes`](../guide/kubernetes.md#lost-volumes).",
         },
         ExplainedCodes {
             codes: &[Code::FormatDiffers],

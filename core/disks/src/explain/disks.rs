@@ -7,8 +7,8 @@ use super::{ExplainedCodes, Section};
 pub(super) const FILES_THAT_DUMP_READS: Section = Section {
     title: "Errors from dump",
     introduction: "`dump` exits with 3 after these errors, or with 0 for some files that are \
-                   [not read](DUMP.md#verdicts).\nIf a node has a corrupt file, [`doctor \
-                   --deep`](DOCTOR.md) prints the remedy. Do not copy a single\nsegment from \
+                   [not read](dump.md#verdicts-of---verify).\nIf a node has a corrupt file, [`doctor \
+                   --deep`](../guide/diagnose.md) prints the remedy. Do not copy a single\nsegment from \
                    another replica: the segments of two replicas can begin at different offsets.",
     rows: &[
         ExplainedCodes {
@@ -50,7 +50,7 @@ pub(super) const FILES_THAT_DUMP_READS: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::LongBatch],
-            meaning: "The batch exceeds the [size limit](DUMP.md#memory) of `dump`.",
+            meaning: "The batch exceeds the [size limit](dump.md#memory-and-size-limits) of `dump`.",
             help: "The length is corrupt, the topic has very large messages, or the file is a \
                    snapshot of a very large cluster.",
         },
@@ -125,7 +125,7 @@ pub(super) const FILES_THAT_DUMP_READS: Section = Section {
         ExplainedCodes {
             codes: &[Code::TooLargeRecords],
             meaning: "A record is too large to be held in memory. With `--state`, the cause can \
-                      also be that compressed batches have [too many records](DUMP.md#memory).",
+                      also be that compressed batches have [too many records](dump.md#memory-and-size-limits).",
             help: "This program cannot verify the record. It has verified the other batches.",
         },
         ExplainedCodes {
@@ -176,13 +176,13 @@ pub(super) const FILES_THAT_DUMP_READS: Section = Section {
         ExplainedCodes {
             codes: &[Code::RecordConflict],
             meaning: "With `--state`: a record [contradicts earlier \
-                      records](DUMP.md#conflicting-records), and Kafka cannot replay it.",
+                      records](dump.md#conflicting-records), and Kafka cannot replay it.",
             help: "Run `dump --state` on the other controllers. Check that the snapshot and the \
                    segments are from the same node.",
         },
         ExplainedCodes {
             codes: &[Code::StateTooLarge],
-            meaning: "The state has [too many partitions](DUMP.md#large-clusters), or the process \
+            meaning: "The state has [too many partitions](dump.md#large-clusters), or the process \
                       gets too little memory. The exit code is 4.",
             help: "Add `--topic`. For more memory, raise `ulimit -v`, or leave out `--sandbox`.",
         },
@@ -208,7 +208,7 @@ pub(super) const FILES_THAT_DUMP_READS: Section = Section {
 
 pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
     title: "Findings from doctor",
-    introduction: "[`doctor`](DOCTOR.md) prints a remedy with each finding. It also uses the \
+    introduction: "[`doctor`](../guide/diagnose.md) prints a remedy with each finding. It also uses the \
                    codes of formatting and of `dump`.",
     rows: &[
         ExplainedCodes {
@@ -231,7 +231,7 @@ pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
         ExplainedCodes {
             codes: &[Code::RecordsElsewhere],
             meaning: "A file or directory contains [records that the node does not \
-                      serve](DOCTOR.md#records-in-the-wrong-place).",
+                      serve](../guide/diagnose.md#misplaced-records).",
             help: "Keep it. If the records can be restored, `doctor` prints the command, with \
                    `--accept-old-records` if they may have been deleted.",
         },
@@ -244,7 +244,7 @@ pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
             codes: &[Code::NotSearched],
             meaning: "A file or directory was not searched for records. It is unreadable, \
                       compressed, or exceeds the [search \
-                      limits](RECOVERY.md#the-search-for-records).",
+                      limits](doctor.md#search-for-misplaced-records).",
             help: "Add `--deep`, run `doctor` as root, or unpack the file in place.",
         },
         ExplainedCodes {
@@ -255,7 +255,7 @@ pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
         ExplainedCodes {
             codes: &[Code::SetAside],
             meaning: "Earlier repairs moved files into the [repair \
-                      folder](DOCTOR.md#the-folder-of-things-set-aside).",
+                      folder](../guide/diagnose.md#the-repair-folder).",
             help: "Remove the repair folder only if the note says that this is safe.",
         },
         ExplainedCodes {
@@ -305,7 +305,7 @@ pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
             codes: &[Code::SeedLost],
             meaning: "Apache Kafka runs on a directory that was formatted for krabka. The \
                       cluster [lacks the bootstrap \
-                      records](FORMAT.md#how-apache-kafka-starts-from-these-files), such as \
+                      records](files.md#running-kafka-on-the-krabka-layout), such as \
                       SCRAM users, ACLs and feature levels.",
             help: "Before the first start, format new directories with `--kafka-version`. After \
                    it, add the records with Kafka's tools.",
@@ -316,7 +316,7 @@ pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
                 Code::RecordNotSupported,
                 Code::SettingRefused,
             ],
-            meaning: "The Kafka version in `--kafka-version` [rejects](UPGRADE-KAFKA.md) a \
+            meaning: "The Kafka version in `--kafka-version` [rejects](../guide/diagnose.md#before-an-upgrade-or-a-downgrade) a \
                       feature level, a metadata record or a stored setting.",
             help: "Stay on the Kafka version that last ran, and follow the finding's steps on \
                    that version.",
@@ -336,8 +336,8 @@ pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
             ],
             meaning: "Metadata records are missing: a snapshot is corrupt or missing, or the \
                       metadata log is truncated or has a gap.",
-            help: "Follow the finding's [steps](DOCTOR.md#a-damaged-node-of-a-cluster). If all \
-                   nodes are stopped, [restore the cluster](RESTORE.md).",
+            help: "Follow the finding's [steps](../guide/restore.md#a-lost-or-damaged-disk). If all \
+                   nodes are stopped, [restore the cluster](../guide/restore.md).",
         },
         ExplainedCodes {
             codes: &[Code::DuplicatePartition, Code::StrayPartition],
@@ -350,7 +350,7 @@ pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
             codes: &[Code::PartitionMissing, Code::DiskMissing],
             meaning: "A replica, or its whole log directory, is missing.",
             help: "Check the mounts. If the data is permanently lost, [keep the node \
-                   down](DOCTOR.md#a-damaged-node-of-a-cluster) until other brokers lead its \
+                   down](../guide/restore.md#a-lost-or-damaged-disk) until other brokers lead its \
                    partitions.",
         },
         ExplainedCodes {
@@ -363,14 +363,14 @@ pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
             meaning: "A partition is stale, ends before its recorded end offset, has missing or \
                       overlapping segments, or has a log start offset beyond its end.",
             help: "Follow the finding. With other replicas, [keep the node \
-                   down](DOCTOR.md#a-damaged-node-of-a-cluster) until they lead.",
+                   down](../guide/restore.md#a-lost-or-damaged-disk) until they lead.",
         },
         ExplainedCodes {
             codes: &[Code::CutAtStart, Code::DamagedBatch],
             meaning: "A batch is corrupt. Kafka either truncates the log there at startup, or \
                       does not notice the corruption.",
             help: "Copy the disk, and follow the finding. With other replicas, [keep the node \
-                   down](DOCTOR.md#a-damaged-node-of-a-cluster) until they lead.",
+                   down](../guide/restore.md#a-lost-or-damaged-disk) until they lead.",
         },
         ExplainedCodes {
             codes: &[Code::WrongIndex],
@@ -401,7 +401,7 @@ pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
 
 pub(super) const WHAT_QUORUM_FINDS: Section = Section {
     title: "Findings from quorum",
-    introduction: "[`quorum`](DOCTOR.md#no-leader-is-elected) also uses the codes of `doctor`.",
+    introduction: "[`quorum`](../guide/diagnose.md#no-leader-is-elected) also uses the codes of `doctor`.",
     rows: &[
         ExplainedCodes {
             codes: &[Code::FoundedSeparately],
@@ -421,7 +421,7 @@ pub(super) const WHAT_QUORUM_FINDS: Section = Section {
             codes: &[Code::EmptyMajority],
             meaning: "The voters with empty logs can elect a leader among themselves. Do not \
                       start them.",
-            help: "[Restore the cluster](RESTORE.md) from the voters that have records.",
+            help: "[Restore the cluster](../guide/restore.md) from the voters that have records.",
         },
         ExplainedCodes {
             codes: &[Code::ReportUnusable],
@@ -441,12 +441,12 @@ pub(super) const WHAT_QUORUM_FINDS: Section = Section {
             meaning: "A note: the disk of a registered broker was not passed, or is empty. \
                       Starting the broker with an empty disk can erase the other replicas.",
             help: "Pass the broker's disk or report too. If the disk is lost, [restore the \
-                   cluster](RESTORE.md) before the broker starts.",
+                   cluster](../guide/restore.md) before the broker starts.",
         },
         ExplainedCodes {
             codes: &[Code::ObserverAhead],
             meaning: "A note: an observer has records that none of the inspected voters has.",
-            help: "Pass the disks of all voters. If they are lost, [a restore](RESTORE.md) can \
+            help: "Pass the disks of all voters. If they are lost, [a restore](../guide/restore.md) can \
                    use the observer's log.",
         },
     ],

@@ -1,4 +1,4 @@
-//! Writes `docs/TROUBLESHOOTING.md` from the table.
+//! Writes `docs/reference/codes.md` from the table.
 
 use alloc::format;
 use alloc::string::String;
@@ -19,7 +19,7 @@ in the `code` field. `krabka-format explain CODE` prints the explanation from th
 const LOGGED: &str = "
 ## What Kafka logs
 
-[`doctor`](DOCTOR.md#start-from-the-log) recognizes these patterns in the log of a failed start. Parts
+[`doctor`](../guide/diagnose.md#read-the-log) recognizes these patterns in the log of a failed start. Parts
 separated by `…` must all occur in the same log entry.
 
 | Patterns | Meaning | Codes |

@@ -6,7 +6,7 @@ use super::{ExplainedCodes, Section};
 
 pub(super) const WHAT_A_LOG_SHOWS: Section = Section {
     title: "Findings from server logs",
-    introduction: "For a [log](DOCTOR.md#start-from-the-log), `doctor` also uses the other codes.",
+    introduction: "For a [log](../guide/diagnose.md#read-the-log), `doctor` also uses the other codes.",
     rows: &[
         ExplainedCodes {
             codes: &[Code::NoCauseInLog],

@@ -194,13 +194,13 @@ pub(super) const THE_SANDBOX: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::SandboxLimit],
-            meaning: "The guest reached a [sandbox limit](SANDBOX.md#bounds).",
+            meaning: "The guest reached a [sandbox limit](../internals/sandbox.md#resource-limits).",
             help: "Pass fewer paths or credentials, or omit `--sandbox`.",
         },
         ExplainedCodes {
             codes: &[Code::SandboxDefect],
             meaning: "The guest made an invalid call, or crashed.",
-            help: "Please report this bug. See the [security policy](../SECURITY.md).",
+            help: "Please report this bug. See the [security policy](../../SECURITY.md).",
         },
     ],
 };

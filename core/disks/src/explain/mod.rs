@@ -51,7 +51,7 @@ pub(super) const SECTIONS: &[Section] = &[
     containers::CONTAINERS,
 ];
 
-/// What `docs/TROUBLESHOOTING.md` says about a code, in Markdown.
+/// What `docs/reference/codes.md` says about a code, in Markdown.
 #[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]

@@ -8,7 +8,7 @@ pub(super) const NOTES: Section = Section {
     title: "Notes",
     introduction: "By default, a note changes neither the exit code nor the files written. With \
                    `--strict`, a format fails\non notes that are \
-                   [warnings](CLI.md#warnings-and---strict), and `check` fails on notes that \
+                   [warnings](format.md#warnings-and---strict), and `check` fails on notes that \
                    something\ndoes not work or was not checked. `info` treats \
                    `metadata-log-elsewhere` and `not-migrated` as errors,\nand exits with 3. \
                    With `--ignore-formatted`, `bootstrap-records` and `files-disagree` are notes \
@@ -18,7 +18,7 @@ pub(super) const NOTES: Section = Section {
             codes: &[Code::ClusterIdRespelled],
             meaning: "The written cluster id is spelled differently than the given or stored one. \
                       Apache Kafka compares ids as text.",
-            help: "Use the [spelling that was written](KAFKA.md#cluster-ids-and-existing-disks) \
+            help: "Use the [spelling that was written](kafka-compatibility.md#cluster-ids) \
                    on all nodes.",
         },
         ExplainedCodes {
@@ -56,7 +56,7 @@ pub(super) const NOTES: Section = Section {
             codes: &[Code::FoundingOver],
             meaning: "The `--found-until` deadline has passed, so an empty directory was \
                       formatted to join the existing quorum.",
-            help: "See [lost volumes](KUBERNETES.md#lost-volumes).",
+            help: "See [lost volumes](../guide/kubernetes.md#lost-volumes).",
         },
         ExplainedCodes {
             codes: &[Code::StartNotChecked],
@@ -163,7 +163,7 @@ pub(super) const NOTES: Section = Section {
         ExplainedCodes {
             codes: &[Code::LogDirectoryUnreadable, Code::NotLookedAt],
             meaning: "The state of a log directory is unknown: it is \
-                      [unreadable](CLI.md#directory-states), or its `meta.properties` is a \
+                      [unreadable](format.md#directory-states), or its `meta.properties` is a \
                       symlink.",
             help: "Repair the file or directory that the message names, then run the command \
                    again.",
@@ -236,7 +236,7 @@ pub(super) const NOTES: Section = Section {
         ExplainedCodes {
             codes: &[Code::NewerFormat],
             meaning: "A file or a record has a newer version or type than this program knows. A \
-                      [newer Kafka](UPGRADE-KAFKA.md#a-kafka-newer-than-this-program) may have \
+                      [newer Kafka](../guide/diagnose.md#a-kafka-newer-than-krabka-format) may have \
                       written it. The verdict of `doctor` is then `unknown`.",
             help: "Keep the file. Use a newer krabka-format, or `doctor --ignore newer-format`.",
         },
@@ -266,7 +266,7 @@ pub(super) const NOTES: Section = Section {
             meaning: "The run writes credentials, and WASI cannot set the mode of a file. The \
                       umask of the runtime decides who can read them.",
             help: "Start the runtime with umask 077, or use `--sandbox`. For pods, see [the \
-                   `.wasm` in a pod](KUBERNETES.md#the-wasm-in-a-pod).",
+                   `.wasm` in a pod](../guide/kubernetes.md#use-the-wasm-as-the-init-container).",
         },
         ExplainedCodes {
             codes: &[Code::ScramFileExposed],
@@ -288,7 +288,7 @@ pub(super) const NOTES: Section = Section {
         ExplainedCodes {
             codes: &[Code::StableInLaterKrabka],
             meaning: "The rejected metadata.version or feature level is stable in a [newer \
-                      krabka](CLI.md#the-version-of-krabka).",
+                      krabka](format.md#krabka-version).",
             help: "If all nodes run that krabka version, pass `--krabka-version` or set \
                    `KRABKA_VERSION`.",
         },
@@ -336,7 +336,7 @@ pub(super) const NOTES: Section = Section {
         ExplainedCodes {
             codes: &[Code::TimeWithoutZone],
             meaning: "`--since` or `--until` has no time zone, and is taken as UTC.",
-            help: "End the [time](DUMP.md#times) with `Z` or an offset.",
+            help: "End the [time](dump.md#time-formats) with `Z` or an offset.",
         },
         ExplainedCodes {
             codes: &[Code::TimeNotMilliseconds],

@@ -6,7 +6,7 @@ use super::{ExplainedCodes, Section};
 
 pub(super) const A_REPAIR: Section = Section {
     title: "Errors from repair",
-    introduction: "A refused [repair](DOCTOR.md#remedies) moves nothing. If the node is running, \
+    introduction: "A refused [repair](../guide/diagnose.md#repair-the-node) moves nothing. If the node is running, \
                    the code is `locked`.",
     rows: &[
         ExplainedCodes {

@@ -6,7 +6,7 @@ use super::{ExplainedCodes, Section};
 
 pub(super) const A_RESTORE: Section = Section {
     title: "Errors and notes from restore",
-    introduction: "A refused [restore](RESTORE.md) changes no log directory.",
+    introduction: "A refused [restore](../guide/restore.md) changes no log directory.",
     rows: &[
         ExplainedCodes {
             codes: &[Code::LeaderLacksRecords, Code::ReplicasDiffer],
@@ -35,7 +35,7 @@ pub(super) const A_RESTORE: Section = Section {
         ExplainedCodes {
             codes: &[Code::NoPlan],
             meaning: "A flag or a node is missing, or the disks allow no safe restore.",
-            help: "See [the refusals](RESTORE.md#refusals).",
+            help: "See [the refusals](restore.md#refusals).",
         },
         ExplainedCodes {
             codes: &[Code::LossNotAccepted],
@@ -154,7 +154,7 @@ pub(super) const A_RESTORE: Section = Section {
         ExplainedCodes {
             codes: &[Code::ReplicasLost],
             meaning: "A note: these partitions have no intact replica left from their ISR.",
-            help: "See [what is lost](RESTORE.md#what-is-lost).",
+            help: "See [what is lost](restore.md#what-is-lost).",
         },
         ExplainedCodes {
             codes: &[Code::ReplicasNotCompared],
@@ -168,7 +168,7 @@ pub(super) const A_RESTORE: Section = Section {
             codes: &[Code::TopicKept, Code::TopicNotKept],
             meaning: "A note: a survivor has partitions that are missing from the source's \
                       metadata.",
-            help: "See [topics that the source lacks](RESTORE.md#topics-that-the-source-lacks).",
+            help: "See [topics that the source lacks](restore.md#topics-missing-from-the-source).",
         },
         ExplainedCodes {
             codes: &[Code::UncleanElectionOff],

@@ -21,7 +21,7 @@ pub(super) const THE_COMMAND_LINE: Section = Section {
         ExplainedCodes {
             codes: &[Code::InvalidCredential, Code::ScramFileInvalid],
             meaning: "A SCRAM credential, or the named line of the file, is malformed.",
-            help: "See [Credentials](CLI.md#credentials).",
+            help: "See [Credentials](format.md#scram-credentials).",
         },
         ExplainedCodes {
             codes: &[Code::ScramFileUnreadable],
@@ -36,7 +36,7 @@ pub(super) const THE_COMMAND_LINE: Section = Section {
         ExplainedCodes {
             codes: &[Code::InvalidAccessControlEntry],
             meaning: "An ACL is malformed.",
-            help: "See the [ACL syntax](CLI.md#access-control-entries).",
+            help: "See the [ACL syntax](format.md#acls).",
         },
         ExplainedCodes {
             codes: &[Code::UnknownRelease, Code::UnknownFeature],
@@ -112,7 +112,7 @@ pub(super) const LOG_DIRECTORIES: Section = Section {
         ExplainedCodes {
             codes: &[Code::NestedLogDirectories],
             meaning: "One log directory is inside another.",
-            help: "Put them side by side. [Kafka has exceptions](KAFKA.md#nested-directories).",
+            help: "Put them side by side. [Kafka has exceptions](kafka-compatibility.md#nested-log-directories).",
         },
         ExplainedCodes {
             codes: &[Code::ForeignDirectory],
@@ -130,7 +130,7 @@ pub(super) const LOG_DIRECTORIES: Section = Section {
         ExplainedCodes {
             codes: &[Code::BrokerDirectory],
             meaning: "The directory holds files of a broker, but no `meta.properties`.",
-            help: "Do not empty it. [Restore the file](DOCTOR.md#remedies).",
+            help: "Do not empty it. [Restore the file](../guide/diagnose.md#repair-the-node).",
         },
         ExplainedCodes {
             codes: &[Code::MetadataLogDirectoryUnreadable],
@@ -160,7 +160,7 @@ pub(super) const LOG_DIRECTORIES: Section = Section {
             meaning: "Two directories have the same directory id: one is a copy of the other. In \
                       `check`, two nodes have the same directory id.",
             help: "If the whole directory is a copy, leave it out of the log directories. If only \
-                   `meta.properties` is, [restore that file](DOCTOR.md#remedies). In `check`, \
+                   `meta.properties` is, [restore that file](../guide/diagnose.md#repair-the-node). In `check`, \
                    give each node its own directory id.",
         },
         ExplainedCodes {
@@ -183,7 +183,7 @@ pub(super) const LOG_DIRECTORIES: Section = Section {
             codes: &[Code::NodeNotReplaced],
             meaning: "A log directory is empty after the `--found-until` deadline, and the node \
                       is not in `--replaced-nodes`. Nothing was written.",
-            help: "Read [lost volumes](KUBERNETES.md#lost-volumes) before you list the node in \
+            help: "Read [lost volumes](../guide/kubernetes.md#lost-volumes) before you list the node in \
                    `--replaced-nodes`.",
         },
         ExplainedCodes {
@@ -276,7 +276,7 @@ pub(super) const NODES_THAT_DO_NOT_FORM_ONE_CLUSTER: Section = Section {
 
 pub(super) const KAFKA_STORAGE: Section = Section {
     title: "kafka-storage",
-    introduction: "[`kafka-storage`](KAFKA.md#in-place-of-kafka-storage) also uses the codes \
+    introduction: "[`kafka-storage`](kafka-compatibility.md#the-drop-in-kafka-storage) also uses the codes \
                    above.",
     rows: &[
         ExplainedCodes {
@@ -297,14 +297,14 @@ pub(super) const KAFKA_STORAGE: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::RefusalWaived],
-            meaning: "A check has failed, but the command [continues](KAFKA.md#at-every-start), \
+            meaning: "A check has failed, but the command [continues](kafka-compatibility.md#restarts-with---ignore-formatted), \
                       since Kafka's tool may accept this, or a rerun does not need it.",
             help: "Fix the problem in the note before you format a new node.",
         },
         ExplainedCodes {
             codes: &[Code::ComposeFile],
             meaning: "Compose rejects the file, or it exceeds the \
-                      [limits](CONFIGURATION.md#limits) of `check`.",
+                      [limits](check.md#limits) of `check`.",
             help: "Correct the line. `docker compose config` shows what Compose reads.",
         },
         ExplainedCodes {
@@ -351,7 +351,7 @@ pub(super) const KAFKA_STORAGE: Section = Section {
         ExplainedCodes {
             codes: &[Code::DefaultPassword, Code::PasswordMissing],
             meaning: "A listener with SASL needs a password that no variable sets. Bitnami's image \
-                      has [a public default, or none](KAFKA.md#bitnamis-passwords).",
+                      has [a public default, or none](kafka-compatibility.md#bitnami-passwords).",
             help: "Set the variable that the note names.",
         },
         ExplainedCodes {

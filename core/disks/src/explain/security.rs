@@ -6,7 +6,7 @@ use super::{ExplainedCodes, Section};
 
 pub(super) const SECURITY_AND_SEVERAL_NODES: Section = Section {
     title: "Security and cluster configuration",
-    introduction: "See the [security rules](CONFIGURATION.md#security) of `check`.",
+    introduction: "See the [security rules](check.md#security-settings) of `check`.",
     rows: &[
         ExplainedCodes {
             codes: &[Code::LoginMissing, Code::LoginNotSeen],
@@ -122,7 +122,7 @@ pub(super) const SECURITY_AND_SEVERAL_NODES: Section = Section {
             meaning: "`doctor`: the configured controller addresses of a dynamic quorum differ \
                       from those in the metadata log.",
             help: "Give the controllers their former addresses, or [restore the \
-                   cluster](RESTORE.md) with `--new-addresses`.",
+                   cluster](../guide/restore.md) with `--new-addresses`.",
         },
     ],
 };

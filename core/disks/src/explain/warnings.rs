@@ -6,7 +6,7 @@ use super::{ExplainedCodes, Section};
 
 pub(super) const WARNINGS: Section = Section {
     title: "Formatting warnings",
-    introduction: "`--strict` fails on these and [other warnings](CLI.md#warnings-and---strict).",
+    introduction: "`--strict` fails on these and [other warnings](format.md#warnings-and---strict).",
     rows: &[
         ExplainedCodes {
             codes: &[Code::StrictRefusal],

@@ -1,4 +1,4 @@
-//! `krabka-format restore`: recovers a stopped cluster. `docs/RESTORE.md` is the operator's guide.
+//! `krabka-format restore`: recovers a stopped cluster. `docs/guide/restore.md` is the operator's guide.
 //!
 //! After a cold start, Kafka may elect a short or empty replica, and the other replicas then
 //! truncate their logs to match. A restore compares the replicas offline and gives every node a

@@ -313,7 +313,7 @@ impl ReplicaSelection {
     }
 }
 
-/// The expected values come from "What is lost" in `docs/RESTORE.md`, and from INV-11.
+/// The expected values come from "What is lost" in `docs/reference/restore.md`, and from INV-11.
 #[cfg(test)]
 mod tests {
     use core::ops::Range;

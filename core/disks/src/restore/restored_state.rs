@@ -221,7 +221,7 @@ fn suspended_value(key: &str, current: Option<i64>) -> Option<i64> {
 mod tests {
     use super::*;
 
-    /// `docs/RESTORE.md`: a suspended setting has 19 digits, and ends with its old value.
+    /// `docs/reference/restore.md`: a suspended setting has 19 digits, and ends with its old value.
     #[test]
     fn suspends_a_limit_once_and_keeps_its_value() {
         for (current, expected) in [

@@ -1,4 +1,4 @@
-//! The JSON files of a kit, as described in `docs/FORMAT.md`.
+//! The JSON files of a kit, as described in `docs/reference/files.md`.
 //!
 //! The ids of reports, plans and receipts are digests of this JSON. Serialised names and the order
 //! of fields must therefore stay the same, or existing kits stop matching their receipts.

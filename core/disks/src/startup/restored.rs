@@ -27,7 +27,7 @@ const CLEANUP_KEYS: [&str; 5] = [
     "retention.ms",
 ];
 
-/// Recognises the values that `docs/FORMAT.md` defines. Other huge values are the operator's own.
+/// Recognises the values that `docs/reference/files.md` defines. Other huge values are the operator's own.
 fn is_suspended(value: &str) -> bool {
     matches!(
         value.parse::<i64>(),

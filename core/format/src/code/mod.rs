@@ -1,7 +1,7 @@
 //! The stable codes: one for each cause of a note, an error or a damaged file.
 //!
 //! The code of an error determines its exit code, and whether a retry can help.
-//! `docs/TROUBLESHOOTING.md` explains the codes.
+//! `docs/reference/codes.md` explains the codes.
 
 use alloc::string::String;
 use core::fmt;

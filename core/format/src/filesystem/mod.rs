@@ -2,7 +2,7 @@
 //!
 //! The crates around the core, called the shells, implement [`Filesystem`] and [`Directory`]. The
 //! core decides which methods to call. Every method documents its result, its errors by kind, and
-//! its guarantees after a crash. `docs/DURABILITY.md` describes the fault model behind these
+//! its guarantees after a crash. `docs/internals/durability.md` describes the fault model behind these
 //! guarantees.
 //!
 //! Names given to [`Directory`] methods are single path components: never

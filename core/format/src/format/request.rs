@@ -174,7 +174,7 @@ impl Settings {
         deferred
     }
 
-    /// Checks the settings, in the order of docs/CLI.md: the release and the features, the voter
+    /// Checks the settings, in the order of docs/reference/format.md: the release and the features, the voter
     /// set, the directory id. Then checks that there is a log directory.
     ///
     /// # Errors

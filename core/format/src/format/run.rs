@@ -50,7 +50,7 @@ pub enum Event<'a> {
 
 /// Carries out a request.
 ///
-/// Every check comes before the first change; `docs/CLI.md` has the order of the checks. `tell` is
+/// Every check comes before the first change; `docs/reference/format.md` has the order of the checks. `tell` is
 /// called for each event when it happens. The report has the same information as the events.
 ///
 /// # Errors

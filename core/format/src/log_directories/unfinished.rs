@@ -3,7 +3,7 @@
 //! Another program may have written a file with one of the formatter's names, so the name is not
 //! enough. The file can't be parsed either, since it may be cut anywhere. After a crash, a file
 //! that wasn't synced is empty, or has a prefix of its content, zeros, or both
-//! (`docs/DURABILITY.md`). So a file is recognised if its first bytes fit one of these cases.
+//! (`docs/internals/durability.md`). So a file is recognised if its first bytes fit one of these cases.
 
 use crate::filesystem::{Directory, ErrorKind, Fault, FsError, ReadFile, fill, join};
 use crate::layout::{BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, ZERO_CHECKPOINT};

@@ -1,4 +1,4 @@
-//! The tables of the grants for log directories (docs/SANDBOX.md), and for files that are
+//! The tables of the grants for log directories (docs/internals/sandbox.md), and for files that are
 //! only read.
 
 use krabka_format_disks::doctor;

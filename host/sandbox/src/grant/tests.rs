@@ -29,7 +29,7 @@ fn allowed(grant: &Grant, name: &str) -> Vec<Operation> {
         .collect()
 }
 
-/// Checks the table of docs/SANDBOX.md, name by name.
+/// Checks the table of docs/internals/sandbox.md, name by name.
 #[test]
 fn each_name_in_a_log_directory_has_its_own_operations() {
     use Operation::{

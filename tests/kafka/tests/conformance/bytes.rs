@@ -1,5 +1,5 @@
 //! Compares the files of both formatters, byte for byte. The tests belong to the rows about written
-//! files in `docs/DIVERGENCES.md`.
+//! files in `docs/reference/kafka-compatibility.md`.
 //!
 //! Kafka's files have random ids and several different times: Kafka reads the
 //! clock for each batch of the zero checkpoint, and once for its header. So the
@@ -361,7 +361,7 @@ fn bytes_of_voters_match_kafka_once_the_voters_are_sorted() {
 }
 
 /// In each quorum mode, both programs write the files that the table in
-/// `docs/DIVERGENCES.md` names for each release. The mode bits of Kafka's zero
+/// `docs/reference/kafka-compatibility.md` names for each release. The mode bits of Kafka's zero
 /// checkpoint also match the table.
 #[test]
 fn bytes_are_in_the_files_that_the_table_says() {

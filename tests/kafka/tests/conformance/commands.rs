@@ -1,4 +1,4 @@
-//! Checks the rows of `docs/DIVERGENCES.md` about ids, voters and credentials in whole runs: exit
+//! Checks the rows of `docs/reference/kafka-compatibility.md` about ids, voters and credentials in whole runs: exit
 //! codes, messages and written files.
 
 use krabka_format_core::ids::Uuid;

@@ -1,5 +1,5 @@
 //! Compares runs with several flags at once, valid and invalid. See the row "the order of checks"
-//! in `docs/DIVERGENCES.md`.
+//! in `docs/reference/kafka-compatibility.md`.
 
 use krabka_format_kafka_tests::node::{Node, Quorum};
 use krabka_format_kafka_tests::release::Release;

@@ -45,7 +45,7 @@ impl Comparison {
     }
 
     /// Compares the result of the product with the right result. The right result follows from
-    /// Kafka's answer and the differences in `docs/DIVERGENCES.md`.
+    /// Kafka's answer and the differences in `docs/reference/kafka-compatibility.md`.
     pub(crate) fn equal<T: Debug + PartialEq>(&mut self, case: impl Display, right: &T, ours: &T) {
         let said = || format!("right: {right:?}\nours:  {ours:?}");
         self.holds(case, right == ours, said);

@@ -37,7 +37,7 @@ const DIFFERENT: [&str; 8] = [
     "metadata.log.segment.bytes",
     "metadata.log.segment.min.bytes",
     "remote.log.storage.system.enable",
-    // These are refused on purpose if they are empty: see docs/DIVERGENCES.md.
+    // These are refused on purpose if they are empty: see docs/reference/kafka-compatibility.md.
     "metadata.log.dir",
     "process.roles",
 ];

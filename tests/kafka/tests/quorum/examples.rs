@@ -30,7 +30,7 @@ fn all_examples() -> Vec<String> {
     let context = Context::new(Form::Native);
     let help = |flag| context.run(&[flag]).stdout;
     let found = [README, &help("--help"), &help("-h")].map(examples);
-    assert_eq!(found.each_ref().map(Vec::len), [3, 3, 1], "{found:?}");
+    assert_eq!(found.each_ref().map(Vec::len), [4, 3, 1], "{found:?}");
     found.concat()
 }
 
@@ -60,6 +60,7 @@ fn format(example: &str, settings: &Settings) {
         .replace("localhost:9093", controller)
         .replace("host1:9093", controller)
         .replace("target/node-1", "$LOG_DIR")
+        .replace("node-4", "$LOG_DIR")
         .replace("/data/node", "$LOG_DIR")
         .replace("-c server.properties", "-c $CONFIG")
         .replace("-t ID -c FILE", "-t $CLUSTER_ID -c $CONFIG");

@@ -37,7 +37,7 @@ impl Case {
         !self.roles().unwrap_or_default().contains("controller")
     }
 
-    /// Returns whether docs/DIVERGENCES.md lists a difference from a release for this case.
+    /// Returns whether docs/reference/kafka-compatibility.md lists a difference from a release for this case.
     fn differs_from(&self, release: Release) -> bool {
         let has_no_role = self
             .roles()

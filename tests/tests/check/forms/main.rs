@@ -83,7 +83,7 @@ fn found(run: &Run) -> Vec<(u64, String)> {
         .collect()
 }
 
-/// Checks the example file of docs/CLI.md.
+/// Checks the example file of docs/reference/check.md.
 fn example(context: &Context) {
     let text = include_str!("../../../../docs/examples/three-controllers.nodes");
     context.write("nodes", text);

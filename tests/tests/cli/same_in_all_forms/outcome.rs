@@ -8,11 +8,11 @@ use krabka_format_tests::tree::Tree;
 use super::rows::DIRECTORY_ID;
 use super::scene::Scene;
 
-/// An extra line that a form may print if its platform can't sync directories (docs/DURABILITY.md).
+/// An extra line that a form may print if its platform can't sync directories (docs/internals/durability.md).
 const BEST_EFFORT: &str = "Note: directories cannot be synced here. The files are synced, but a \
                            power failure can undo recent renames.\n";
 
-/// Another extra line, about what a dry run can't check in a foreign runtime (docs/CLI.md).
+/// Another extra line, about what a dry run can't check in a foreign runtime (docs/reference/format.md).
 const NOT_FORESEEN: &str = "Not checked: whether this user may write to the log directories, \
     and whether there is room for the files.\n";
 

@@ -1,4 +1,4 @@
-//! The rows of docs/DIVERGENCES.md about cluster ids.
+//! The rows of docs/reference/kafka-compatibility.md about cluster ids.
 
 use krabka_format_tests::suite::{Context, Suite};
 

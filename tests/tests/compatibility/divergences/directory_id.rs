@@ -1,4 +1,4 @@
-//! The rows of docs/DIVERGENCES.md about directory ids.
+//! The rows of docs/reference/kafka-compatibility.md about directory ids.
 
 use std::collections::BTreeSet;
 

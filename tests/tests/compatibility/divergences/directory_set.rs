@@ -1,4 +1,4 @@
-//! The rows of docs/DIVERGENCES.md about the list of log directories.
+//! The rows of docs/reference/kafka-compatibility.md about the list of log directories.
 
 use krabka_format_tests::suite::{Context, Suite};
 

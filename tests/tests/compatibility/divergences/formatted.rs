@@ -1,4 +1,4 @@
-//! The rows of docs/DIVERGENCES.md about log directories that are already formatted.
+//! The rows of docs/reference/kafka-compatibility.md about log directories that are already formatted.
 
 use krabka_format_tests::suite::{Context, Suite};
 

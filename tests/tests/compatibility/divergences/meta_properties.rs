@@ -1,4 +1,4 @@
-//! The rows of docs/DIVERGENCES.md about `meta.properties`.
+//! The rows of docs/reference/kafka-compatibility.md about `meta.properties`.
 
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};

@@ -1,4 +1,4 @@
-//! The rows of docs/DIVERGENCES.md that no other suite has. The cases check
+//! The rows of docs/reference/kafka-compatibility.md that no other suite has. The cases check
 //! both the intended differences from `kafka-storage format` and the required
 //! matches.
 //!

@@ -1,4 +1,4 @@
-//! The rows of docs/DIVERGENCES.md about the order of writing, the progress output and the exit
+//! The rows of docs/reference/kafka-compatibility.md about the order of writing, the progress output and the exit
 //! codes.
 
 use krabka_format_tests::golden;

@@ -1,4 +1,4 @@
-//! The rows of docs/DIVERGENCES.md about releases and unstable feature versions.
+//! The rows of docs/reference/kafka-compatibility.md about releases and unstable feature versions.
 
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};

@@ -1,5 +1,5 @@
 //! Disks that are full or read-only, unusable paths, hostile directory trees, and standard output
-//! that fails. If a run fails, a message names the cause. The invariants of docs/DURABILITY.md
+//! that fails. If a run fails, a message names the cause. The invariants of docs/internals/durability.md
 //! hold.
 #![expect(
     clippy::disallowed_methods,

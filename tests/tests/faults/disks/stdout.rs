@@ -1,4 +1,4 @@
-//! Standard output that is full, closed or without a reader (docs/CLI.md).
+//! Standard output that is full, closed or without a reader (docs/reference/cli.md).
 
 use krabka_format_tests::forms::{Form, Stdout};
 use krabka_format_tests::suite::{Context, Suite};

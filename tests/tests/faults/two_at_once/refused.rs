@@ -1,5 +1,5 @@
 //! Refused runs that have a locked log directory. Most of them also have a second reason for the
-//! refusal. Such a run reports only the reason that it finds first, in the order of docs/CLI.md. It
+//! refusal. Such a run reports only the reason that it finds first, in the order of docs/reference/format.md. It
 //! reads all directories, locks the directories that it is to format, and then decides.
 
 use krabka_format_tests::suite::Context;

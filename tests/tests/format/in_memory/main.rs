@@ -2,7 +2,7 @@
 //! steps, and their results after crashes, after faults and on hostile
 //! directory trees.
 //!
-//! The invariants (INV-1 to INV-6) are those of `docs/DURABILITY.md`.
+//! The invariants (INV-1 to INV-6) are those of `docs/internals/durability.md`.
 
 mod at_once;
 mod crash;

@@ -1,4 +1,4 @@
-//! Exit codes, Kafka's texts, and which check comes first (docs/CLI.md, "Order of checks").
+//! Exit codes, Kafka's texts, and which check comes first (docs/reference/format.md, "Order of checks").
 
 use krabka_format_tests::suite::{Context, Suite};
 

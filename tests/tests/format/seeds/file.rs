@@ -11,7 +11,7 @@ use super::support::{
     DYNAMIC, credentials, format, kafka_records, krabka_records, node, refused, salted, users,
 };
 
-/// The maximum number of bytes in a file with credentials (docs/CLI.md).
+/// The maximum number of bytes in a file with credentials (docs/reference/format.md).
 const MOST_BYTES: usize = 1 << 20;
 
 pub(crate) fn cases(suite: Suite) -> Suite {

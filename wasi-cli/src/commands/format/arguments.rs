@@ -178,7 +178,7 @@ pub(crate) struct Arguments {
     #[arg(short = 'q', long, help_heading = "Behaviour")]
     pub(crate) quiet: bool,
 
-    /// Print the result as one JSON object (see docs/JSON.md)
+    /// Print the result as one JSON object (see docs/reference/json.md)
     #[arg(long, help_heading = "Behaviour")]
     pub(crate) json: bool,
 

@@ -26,7 +26,7 @@ pub struct Prepared {
     pub scram_file: Option<Zeroizing<Vec<u8>>>,
 }
 
-/// Checks an invocation, in the order of docs/CLI.md: the settings, then the SCRAM
+/// Checks an invocation, in the order of docs/reference/format.md: the settings, then the SCRAM
 /// credentials and the entries of the access control list. The options may get a note on
 /// the permissions of the file of credentials, which the sandbox's guest cannot check.
 ///

@@ -32,7 +32,7 @@ pub(crate) use content::{Content, Extent, Fingerprint, Look};
 pub(crate) use salvage::SegmentScan;
 pub(crate) use tree::{FoundDirectory, Tree, UnreadEntry};
 
-/// The limits of one search. The texts of [`NotRead`] and docs/RECOVERY.md state them.
+/// The limits of one search. The texts of [`NotRead`] and docs/reference/doctor.md state them.
 const MAX_ENTRIES: usize = 1_000_000;
 const MAX_LEVELS: usize = 16;
 const MAX_BYTES_UNLESS_DEEP: u64 = 4 << 30;

@@ -3,7 +3,7 @@
 //! The lost log may have gone on long after the source, and clients and disks remember what it gave
 //! out. A broker takes a new producer's batch for a repeated one if its id was in use. A client
 //! ignores metadata with an earlier leader epoch. So each counter jumps by more than a cluster uses.
-//! `docs/RESTORE.md` says why the other counters and ids need no jump.
+//! `docs/reference/restore.md` says why the other counters and ids need no jump.
 
 use crate::cluster::inputs::{Fingerprint, Inputs};
 use crate::metadata_log::image::Metadata;

@@ -1,7 +1,7 @@
 //! The plan: a pure function of the request, the survey, entropy and the time. A [`Plan`]
 //! is a value: it can be printed, compared and carried out.
 //!
-//! A plan has four parts, in this order (`docs/DURABILITY.md` has the
+//! A plan has four parts, in this order (`docs/internals/durability.md` has the
 //! reasons):
 //!
 //! 1. missing directories on the paths to the log directories are created, level
@@ -43,7 +43,7 @@ pub use planned::{IdSource, Plan, PlannedDirectory};
 
 /// Creates the plan of a run.
 ///
-/// The checks are in the order of docs/CLI.md: foreign directories, an unreadable metadata log
+/// The checks are in the order of docs/reference/format.md: foreign directories, an unreadable metadata log
 /// directory, formatted directories that disagree, already formatted directories, a metadata log in
 /// a data directory. The last check refuses a requested directory id that another log directory
 /// has.

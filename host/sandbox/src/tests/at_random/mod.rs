@@ -1,6 +1,6 @@
 //! A guest makes random calls on log directories in every state, while somebody else
 //! changes these directories. After each call, the test checks that the disk changed only
-//! as the table of `docs/SANDBOX.md` permits. It also checks that the guest has learned
+//! as the table of `docs/internals/sandbox.md` permits. It also checks that the guest has learned
 //! nothing that it may not read or list.
 //!
 //! `KRABKA_FORMAT_SEED` chooses other calls, and `KRABKA_FORMAT_SEQUENCES` sets the

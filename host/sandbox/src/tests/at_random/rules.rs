@@ -1,4 +1,4 @@
-//! The rules of `docs/SANDBOX.md`, as the permitted differences between two looks at the disk.
+//! The rules of `docs/internals/sandbox.md`, as the permitted differences between two looks at the disk.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;

@@ -54,7 +54,7 @@ struct Damage {
     listed: Option<Listed>,
 }
 
-/// A difference that `docs/DUMP.md` lists.
+/// A difference that `docs/reference/dump.md` lists.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Listed {
     /// The product reports and skips batches with a magic below 2. Kafka's tool

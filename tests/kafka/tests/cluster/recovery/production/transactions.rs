@@ -9,7 +9,7 @@ use serde_json::{Value, json};
 use super::single_node::{SingleNode, assert_stopped};
 use crate::recovery::steps::{self, FINISHED};
 
-/// Returns records that a text format would change or confuse, in the form of docs/RESTORE.md.
+/// Returns records that a text format would change or confuse, in the form of docs/reference/restore.md.
 fn records() -> Vec<Value> {
     let now = UNIX_EPOCH.elapsed().unwrap().as_secs() * 1000;
     let all_bytes = BASE64_STANDARD.encode((0..=u8::MAX).collect::<Vec<_>>());
