@@ -6,7 +6,7 @@
 
 use std::fs;
 
-use krabka_format_kafka_tests::cluster::{Client, Node, ports, tool};
+use krabka_format_kafka_tests::cluster::{Client, Node, ports, tool, until};
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::guide::{self, WORKSTATION};
@@ -28,7 +28,11 @@ fn local_guide(client_address: &str) -> String {
     for address in ["localhost:9093", "c1:9093", "c2:9093", "c3:9093", "b4:9094"] {
         page = page.replace(address, &free_address());
     }
-    page
+    // The controllers' format notes that other machines cannot reach these addresses.
+    page.replace(
+        "--add-scram-file users.scram\n",
+        "--add-scram-file users.scram\n    Note: …127.0.0.1…\n",
+    )
 }
 
 fn start(context: &Context, host: &str, log: &str) -> Node {
@@ -44,6 +48,44 @@ fn start(context: &Context, host: &str, log: &str) -> Node {
         &[context.path(&file)],
         &context.dir().join(host).join(log),
     )
+}
+
+/// Runs the guide's `kafka-metadata-quorum.sh` command for an action.
+fn quorum_tool(context: &Context, page: &str, action: &str) -> String {
+    let mut commands = page
+        .lines()
+        .filter_map(|line| line.strip_prefix("kafka-metadata-quorum.sh "));
+    let command = commands
+        .find(|line| line.contains(action))
+        .expect(action)
+        .replace(
+            "admin.properties",
+            &context.path(&format!("{WORKSTATION}/admin.properties")),
+        )
+        .replace("server.properties", &context.path("c3/absolute.properties"));
+    let arguments: Vec<&str> = command.split(' ').collect();
+    tool::succeed(RELEASE, context.dir(), tool::METADATA_QUORUM, &arguments)
+}
+
+/// Gives the stopped controller 3 a new disk, and makes it a voter again.
+fn replace_controller(context: &Context, page: &str, client: &mut Client, config: &Value) {
+    let directory_id = || context.meta_properties("c3/var/lib/kafka/data")["directory.id"].clone();
+    let page = page.replace("OLD_ID", &directory_id());
+    fs::remove_dir_all(context.path("c3/var")).unwrap();
+    let format = page
+        .split("\n### ")
+        .find(|part| part.starts_with("Format the broker"))
+        .unwrap();
+    guide::follow(context, &format.replace("b4$", "c3$"), "");
+    let _controller = start(context, "c3", "second.log").ready();
+    until("the new observer", || {
+        let quorum = client.call(config, "describeQuorum", json!({})).ok()?;
+        quorum["observers"].get("3").cloned()
+    });
+    quorum_tool(context, &page, "remove-controller");
+    quorum_tool(context, &page, "add-controller");
+    let quorum = client.succeed(config, "describeQuorum", json!({}));
+    assert_eq!(quorum["voters"]["3"], directory_id());
 }
 
 fn produce(client: &mut Client, config: &Value, topic: &str) {
@@ -81,7 +123,7 @@ fn the_single_node_serves_records() {
 }
 
 #[test]
-fn the_cluster_admits_its_user_and_uses_the_added_disk() {
+fn the_cluster_admits_its_user_and_takes_new_disks() {
     let context = Context::new(Form::Native);
     let address = free_address();
     let page = local_guide(&address);
@@ -90,18 +132,13 @@ fn the_cluster_admits_its_user_and_uses_the_added_disk() {
         guide::section(&page, "Three controllers and a broker"),
         "",
     );
-    let _controllers = ["c1", "c2", "c3"]
+    let [_first, _second, third] = ["c1", "c2", "c3"]
         .map(|host| start(&context, host, "first.log"))
         .map(Node::ready);
     let broker = start(&context, "b4", "first.log").ready();
 
     let login = context.path(&format!("{WORKSTATION}/admin.properties"));
-    let describe = page
-        .lines()
-        .find_map(|line| line.strip_prefix("kafka-metadata-quorum.sh "));
-    let describe = describe.unwrap().replace("admin.properties", &login);
-    let arguments: Vec<&str> = describe.split(' ').collect();
-    let quorum = tool::succeed(RELEASE, context.dir(), tool::METADATA_QUORUM, &arguments);
+    let quorum = quorum_tool(&context, &page, "describe");
     let counts = ["Leader", "Follower", "Observer"].map(|role| quorum.matches(role).count());
     assert_eq!(counts, [1, 2, 1], "{quorum}");
 
@@ -123,6 +160,9 @@ fn the_cluster_admits_its_user_and_uses_the_added_disk() {
             .join("b4/var/lib/kafka/disk2/data/after-0")
             .is_dir()
     );
+
+    third.stop();
+    replace_controller(&context, &page, &mut client, &config);
     assert_consumes(&mut client, &config, "before");
     assert_consumes(&mut client, &config, "after");
 }
