@@ -13,7 +13,7 @@ Format a node, here the only controller of a new Kafka cluster:
   krabka-format --kafka-version 4.3.1 --log-dir /data/node --node-id 1 \\
     --standalone --controller-listener host1:9093
 
-      --kafka-version VERSION          Required for Kafka; omit for krabka
+      --kafka-version VERSION          For Kafka; krabka takes --krabka-version
       --log-dir DIR                    Log directories, comma-separated
       --node-id ID                     The node id
   -t, --cluster-id ID                  The same on all nodes; see random-uuid

@@ -1,4 +1,4 @@
-//! Prints `docs/reference/rules.md`: see `make troubleshooting`.
+//! Prints `docs/reference/rules.md`: see `make reference`.
 
 use std::io::{self, Write as _};
 

@@ -1,4 +1,4 @@
-//! Prints `docs/reference/codes.md`: see `make troubleshooting`.
+//! Prints `docs/reference/codes.md`: see `make reference`.
 
 use std::io::{self, Write as _};
 

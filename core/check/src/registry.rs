@@ -141,14 +141,14 @@ register! {
 }
 
 const HEAD: &str = "\
-<!-- Generated from the rule declarations by `make troubleshooting`. -->
+<!-- Generated from the rule declarations by `make reference`. -->
 # Check rules
 
 These are the rules of `krabka-format check`. To [ignore a finding](../guide/ci.md#ignore-a-finding), pass
 `--ignore` its rule name, or its [code](codes.md), which covers a group of rules. Names and codes
 are stable across releases. `krabka-format explain RULE` describes a rule and how to fix its finding.
 
-Notes marked \"strict\" make [`--strict`](../guide/ci.md#compose-files) fail.
+Notes marked \"strict\" make [`--strict`](check.md) fail.
 
 | Rule | Code | Message |
 |---|---|---|

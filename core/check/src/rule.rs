@@ -2,7 +2,7 @@
 //!
 //! To add a rule, declare it with [`declare_rules!`] in the file that has its logic, and list that
 //! file in `registry.rs`. Then add an input to `tests/data/rules`, and run
-//! `make troubleshooting`.
+//! `make reference`.
 
 use alloc::string::ToString as _;
 use core::fmt::Display;

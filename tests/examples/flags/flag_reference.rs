@@ -8,8 +8,8 @@ const INTRODUCTION: &str = "\
 <!-- Generated from the help texts in wasi-cli by `make reference`. -->
 # Flags
 
-Every command and flag of `krabka-format` and `kafka-storage`. [Command line](cli.md) has the exit codes,
-the environment variables and the value formats. `krabka-format help COMMAND` also shows examples.";
+Every command and flag of `krabka-format` and `kafka-storage`. [Command line](cli.md) has the exit codes and
+environment variables. `krabka-format help COMMAND` also shows examples.";
 
 const HIDDEN: &str = "\
 ## Flags hidden from the help

@@ -82,7 +82,7 @@ const NATIVE_COMMANDS: &str = "\
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite
         .case("have_the_exit_code", |context| {
-            check_rows(context, COMMANDS)
+            check_rows(context, COMMANDS);
         })
         .case_in(
             &[Form::Native],

@@ -359,7 +359,8 @@ fn secrets(context: &Context) {
         "x ".repeat(900)
     );
     let run = piped(context, long + &"y".repeat(70_000));
-    run.assert_code(3).assert_stdout_contains("beyond 64 KiB");
+    run.assert_code(3)
+        .assert_stdout_contains("after the first 64 KiB");
     assert!(!run.stdout.contains("hunter"), "{run:?}");
 }
 

@@ -171,7 +171,7 @@ fn refusals(context: &Context) {
         ),
         ("n1 n4 --lost-brokers=9", "does not know them: 9"),
         ("n1 n4 --new-addresses=1@a:1,2@b:1", "It lacks: 3"),
-        ("n1 n4 --new-addresses=1@a:1,2@b:1,9@c:1", "no voters: 9"),
+        ("n1 n4 --new-addresses=1@a:1,2@b:1,9@c:1", "not voters: 9"),
         ("n4 --new-addresses=1@a:1,2@b:1,4@c:1", "which is a broker"),
         (
             "n1 n4 --controller-listener-name=other",

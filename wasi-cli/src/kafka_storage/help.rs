@@ -64,7 +64,9 @@ const fn effect(command: Option<Command>, flag: Flag) -> &'static str {
         Flag::Exclude => "Skip paths that match this .gitignore pattern; repeatable",
         Flag::ComposeFile => "Merge these compose files as docker compose -f does; repeatable",
         Flag::Each => "Check each server.properties separately, not as part of one cluster",
-        Flag::Strict => "Exit with 4 if there is no node, or if one was not fully checked",
+        Flag::Strict => {
+            "Exit with 4 if there is no node, one was not fully checked, or a note says that something does not work"
+        }
         Flag::OutsideName => {
             "Assume that this host, or *.DOMAIN, resolves to a node, although no file defines \
              it; repeatable"

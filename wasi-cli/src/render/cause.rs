@@ -86,7 +86,7 @@ fn log_line(entry: &Entry) -> Option<String> {
 
 fn other_codes(entry: &Entry) -> Option<String> {
     let names: Vec<&str> = entry.other_codes.iter().map(|code| code.name()).collect();
-    (!names.is_empty()).then(|| format!("It may also be {}", names.join(", ")))
+    (!names.is_empty()).then(|| format!("Other possible causes: {}", names.join(", ")))
 }
 
 fn details(entry: &Entry) -> Vec<String> {

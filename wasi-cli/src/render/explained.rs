@@ -136,7 +136,7 @@ mod tests {
             ("../guide/diagnose.md#y", "docs/guide/diagnose.md#y"),
             ("../../SECURITY.md", "SECURITY.md"),
             ("#anchor", "docs/reference/codes.md#anchor"),
-            ("https://example.org/a", "https://example.org/a"),
+            ("https://docs.example/a", "https://docs.example/a"),
         ] {
             let text = without_links(&format!("See [a]({link}) (or [b]({link}))."));
             assert_eq!(text, format!("See a ({path}) (or b ({path}))."));

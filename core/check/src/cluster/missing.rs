@@ -24,7 +24,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: whether the cluster has all its nodes. The number of bootstrap \
-                  servers ({servers}) exceeds the number of controllers in these files \
+                  servers ({servers}) exceeds the number of controller ids in these files \
                   ({controllers}).",
         help: "Pass all files, or --outside-name for each other host.",
     }

@@ -157,7 +157,7 @@ pub(super) const CONTAINERS: Section = Section {
             codes: &[Code::FoundingUnguarded],
             meaning: "A note: the init container sets initial controllers at each start, so a \
                       majority of empty volumes bootstraps a new cluster.",
-            help: "Add [`--found-until` and `--replaced-nodes`](../guide/kubernetes.md#lost-volumes).",
+            help: "Add [`--found-until` and `--replaced-nodes`](../guide/format.md#format-at-every-start).",
         },
         ExplainedCodes {
             codes: &[Code::FormatDiffers],

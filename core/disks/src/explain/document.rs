@@ -9,7 +9,7 @@ use krabka_format_formatter::Code;
 use super::{SECTIONS, Section, causes};
 
 const HEAD: &str = "\
-<!-- Generated from core/disks/src/explain by `make troubleshooting`. -->
+<!-- Generated from core/disks/src/explain by `make reference`. -->
 # Codes
 
 Every error and note has a code. `--codes` appends it to the message in brackets, and `--json` reports it

@@ -214,8 +214,8 @@ pub(crate) fn give_access(user: Option<u32>, within: &str) -> Remedy {
         path: within.into(),
     };
     Remedy::say(
-        "If the node runs as another user, run doctor as that user. Otherwise, chown the files \
-         to this user, as root.",
+        "If the node runs as another user, run doctor as that user. Otherwise, as root, make \
+         this user the owner of the files.",
     )
     .by(user.map(action))
 }

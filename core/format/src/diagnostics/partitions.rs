@@ -135,7 +135,7 @@ pub(crate) fn removal(node: &NodeFacts) -> Option<Finding> {
 
 fn keep_the_directories() -> Remedy {
     Remedy::say(
-        "Do not remove them, although Kafka's message suggests it. Check the mounts and --node-id. Give \
+        "Do not remove them, although Kafka's message suggests it. Check the mounts and the node id. Give \
          a new node new directories, and keep these.",
     )
 }

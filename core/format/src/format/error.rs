@@ -177,7 +177,7 @@ pub enum FormatError {
         "Log directory {} is empty, --found-until has passed, and --replaced-nodes lacks node \
          {node_id}. If the node is new, or other running nodes lead all its partitions, add \
          {node_id} to that list until it is in sync. Otherwise keep it down, since it can erase \
-         the other replicas: see \"Lost volumes\" in docs/guide/kubernetes.md.",
+         the other replicas: see docs/guide/restore.md.",
         Shown(path)
     )]
     NodeNotReplaced {

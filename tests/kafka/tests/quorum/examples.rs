@@ -16,7 +16,7 @@ const DIRECTORY_ID: &str = "MvDxzVmcRsaTz33bUuRU6A";
 fn examples(text: &str) -> Vec<String> {
     let text = text.replace("\\\n", " ");
     let commands = text.lines().filter(|line| {
-        line.contains("--kafka-version 4") || line.contains("krabka-format kafka-storage format -")
+        line.contains("--kafka-version 4") || line.contains("krabka-format kafka-storage format -t")
     });
     let arguments = |line: &str| {
         let mut programs = ["ARGS='", ".wasm ", "krabka-format "].into_iter();

@@ -21,7 +21,7 @@ declare_rules! {
         code: NotChecked,
         severity: Note,
         message: "not checked: the value of {name}, because {variable} is not available.",
-        help: "Set the variable in the environment or in .env.",
+        help: "For Compose, set the variable in the environment or in .env.",
     }
 
     fn variable_not_known(name: &str) {

@@ -26,8 +26,7 @@ problems! {
     old_aside() => AsideName, "is a repair folder with the old name. Kafka before 3.6.1 stops \
                                because of that name",
         logs "is not in the form of topic-partition";
-    aside_removable() => SetAside, "holds files that repairs moved aside. The node has every \
-                                    record in them";
+    aside_removable() => SetAside, "is left from earlier repairs. The node has every record in it";
     aside_with_records(loss: Detail<'_>) => SetAside, "holds files that repairs moved aside. \
                                                        {loss}";
     aside_with_other_node(path: Shown<'_>, owner: Detail<'_>) => SetAside,

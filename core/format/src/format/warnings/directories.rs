@@ -58,7 +58,7 @@ fn new_on_used_node(request: &Request, options: &RunOptions, survey: &Survey) ->
     let warn = |directory: &SurveyedDirectory| {
         let message = format!(
             "{} is not formatted, but the node has already run on {}. If a disk is not mounted, mount \
-             it before the node starts. For a new disk, use --strict --replaced-nodes {node_id}.",
+             it before the node starts. With --strict, a new disk needs --replaced-nodes {node_id}.",
             Shown(&directory.path),
             Shown(&used.path)
         );
