@@ -48,7 +48,8 @@ g --dry-run # and "another`);
   }
 
   assert.deepEqual(await check('--node-id 1 --log-dir "/a'), [
-    'krabka-format check: exit code 2', 'line 1: a quotation mark is not closed\n',
+    'krabka-format check: exit code 2',
+    'line 1: a quotation mark is not closed\n0 nodes checked: 1 error and 0 notes.\n',
   ]);
   assert.deepEqual(requests.filter((url) => !url.startsWith('file:')), []);
 }
