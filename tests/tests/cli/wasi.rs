@@ -81,7 +81,7 @@ fn assert_formatted(run: &Run, log_directories: &[&str]) {
         more => format!("{more} log directories"),
     };
     lines.push(format!(
-        "Formatted {count} with cluster id {CLUSTER_ID} (6 bootstrap records)."
+        "Formatted {count} with cluster id {CLUSTER_ID} (6 seed records)."
     ));
     run.assert_code(0).assert_stdout_lines(&lines);
 }

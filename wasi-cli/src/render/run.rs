@@ -55,8 +55,9 @@ pub(super) fn end(report: &Report) -> Vec<Line> {
             "All of the log directories are already formatted.",
         )];
     }
+    // Programs written for earlier releases match these lines, so they keep the word "seed".
     let mut lines: Vec<Line> = seeds(&report.seeded)
-        .map(|seeds| Line::stdout(format!("Added {seeds}.")))
+        .map(|seeds| Line::stdout(format!("Seeded {seeds}.")))
         .collect();
     lines.extend(restored(report).map(|log| Line::stdout(format!("Restored {log}."))));
     lines.push(Line::stdout(summary(report)));
@@ -76,10 +77,7 @@ fn summary(report: &Report) -> String {
     let directories = counted(report.planned(), "log directory", "log directories");
     let records = match report.seeded.records {
         0 => String::new(),
-        records => format!(
-            " ({})",
-            counted(records, "bootstrap record", "bootstrap records")
-        ),
+        records => format!(" ({})", counted(records, "seed record", "seed records")),
     };
     let id = Shown(report.cluster_id_text.as_deref().unwrap_or_default());
     format!("Formatted {directories} with cluster id {id}{records}.")

@@ -130,7 +130,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
                 &[
                     "Formatting metadata directory d with metadata.version 4.0-IV3.",
                     &format!(
-                        "Formatted 1 log directory with cluster id {CLUSTER} (2 bootstrap records)."
+                        "Formatted 1 log directory with cluster id {CLUSTER} (2 seed records)."
                     ),
                 ],
             );

@@ -280,7 +280,7 @@ fn assert_unreadable(context: &Context, files: &[(&str, &str)]) {
     }
     stdout.push("Formatting metadata directory m with metadata.version 4.3-IV0.".to_owned());
     stdout.push(format!(
-        "Formatted 1 log directory with cluster id {CLUSTER} (6 bootstrap records)."
+        "Formatted 1 log directory with cluster id {CLUSTER} (6 seed records)."
     ));
     stderr.extend(notes(context.form()));
     let set = names.join(",");

@@ -208,7 +208,7 @@ fn written(context: &Context) {
             &[
                 format!("Formatting metadata directory {name} with metadata.version {full_name}."),
                 format!(
-                    "Formatted 1 log directory with cluster id {CLUSTER} ({records} bootstrap {noun})."
+                    "Formatted 1 log directory with cluster id {CLUSTER} ({records} seed {noun})."
                 ),
             ],
         );

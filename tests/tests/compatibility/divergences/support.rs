@@ -113,7 +113,7 @@ pub(crate) fn formatted(count: usize, cluster_id: &str) -> String {
     } else {
         "directories"
     };
-    format!("Formatted {count} log {noun} with cluster id {cluster_id} (6 bootstrap records).")
+    format!("Formatted {count} log {noun} with cluster id {cluster_id} (6 seed records).")
 }
 
 /// Asserts that `text` is an id like those of Kafka's `Uuid.randomUuid`. It must be canonical, of

@@ -203,7 +203,7 @@ fn left_out(context: &Context) {
                 context.path("d")
             ),
             format!(
-                "Formatted 1 log directory with cluster id {} (6 bootstrap records).",
+                "Formatted 1 log directory with cluster id {} (6 seed records).",
                 super::CLUSTER_ID
             ),
         ]);

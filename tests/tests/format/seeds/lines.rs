@@ -39,23 +39,23 @@ fn counted(context: &Context) {
             "Formatting metadata directory {} with metadata.version 4.3-IV0.",
             context.path("d")
         ),
-        "Added 2 SCRAM credentials: a (SCRAM-SHA-256), b (SCRAM-SHA-512).".to_owned(),
-        "Added 2 access control entries: User:admin, User:admin.".to_owned(),
-        format!("Formatted 1 log directory with cluster id {CLUSTER_ID} (10 bootstrap records)."),
+        "Seeded 2 SCRAM credentials: a (SCRAM-SHA-256), b (SCRAM-SHA-512).".to_owned(),
+        "Seeded 2 access control entries: User:admin, User:admin.".to_owned(),
+        format!("Formatted 1 log directory with cluster id {CLUSTER_ID} (10 seed records)."),
     ]);
 }
 
 fn one(context: &Context) {
     let run = format(context, &["-S", &salted("a"), "--add-acl", ACL]);
-    run.assert_stdout_contains("\nAdded 1 SCRAM credential: a (SCRAM-SHA-256).\n");
-    run.assert_stdout_contains("\nAdded 1 access control entry: User:admin.\n");
-    run.assert_stdout_contains("(8 bootstrap records)");
+    run.assert_stdout_contains("\nSeeded 1 SCRAM credential: a (SCRAM-SHA-256).\n");
+    run.assert_stdout_contains("\nSeeded 1 access control entry: User:admin.\n");
+    run.assert_stdout_contains("(8 seed records)");
 }
 
 fn escaped(context: &Context) {
     let acl = ACL.replace("admin", "a\u{1b}[2Jb\nc");
     let run = format(context, &["--add-acl", &acl]);
-    run.assert_stdout_contains("\nAdded 1 access control entry: User:a");
+    run.assert_stdout_contains("\nSeeded 1 access control entry: User:a");
     assert!(!run.stdout.contains('\u{1b}'), "{run}");
     assert_eq!(run.stdout.lines().count(), 3, "{run}");
 }
@@ -66,7 +66,7 @@ fn dry_run(context: &Context) {
     let run = format(context, &arguments);
     run.assert_stdout_contains("\nTo be added: 1 SCRAM credential: a (SCRAM-SHA-256)\n");
     run.assert_stdout_contains("\nTo be added: 1 access control entry: User:admin\n");
-    assert!(!run.stdout.contains("Added"), "{run}");
+    assert!(!run.stdout.contains("Seeded"), "{run}");
     context.assert_unchanged(&before);
 }
 
