@@ -5,11 +5,12 @@ import shlex
 import struct
 import subprocess
 import sys
+import tarfile
 import tempfile
 from pathlib import Path
 
 from doctor import broker, crc32c
-from inputs import ZERO, BigLog
+from inputs import ROOT, ZERO, BigLog
 from timing import Bound, Refused, in_turn, ratio
 
 # The checkpoints of `write_broker` end at this offset.
@@ -32,6 +33,12 @@ def lose_segment(partition: Path, base: int, inode: int) -> None:
     (partition / f"{base:020}.timeindex").write_bytes(struct.pack(">qi", time_ms, last))
 
 
+def record_new_epochs(node: Path, end: int) -> None:
+    """BigLog moves each leadership once. A leader without that epoch counts as an old copy."""
+    for epochs in node.glob("orders-*/leader-epoch-checkpoint"):
+        epochs.write_text(f"0\n2\n0 0\n1 {end}\n")
+
+
 def after_fsck(folder: Path, big_log: BigLog, partitions: int, segments: int) -> str:
     """Writes a broker on which each partition has lost this many segments."""
     node = folder / f"{partitions}x{segments}"
@@ -42,6 +49,7 @@ def after_fsck(folder: Path, big_log: BigLog, partitions: int, segments: int) ->
             inode = number * segments + index
             lose_segment(partition, index * OFFSETS_PER_SEGMENT, inode)
     end = segments * OFFSETS_PER_SEGMENT
+    record_new_epochs(node, end)
     for checkpoint in node.glob("*-offset-checkpoint"):
         text = checkpoint.read_text()
         checkpoint.write_text(text.replace(f" {OFFSETS_PER_SEGMENT}\n", f" {end}\n"))
@@ -72,7 +80,14 @@ def scaling(binary: str, kind: str, few: str, many: str) -> Bound:
 
 
 def printed_lines(binary: str, node: str) -> list[Bound]:
+    record_new_epochs(Path(node), OFFSETS_PER_SEGMENT)
+    # A real segment has a time index, which proves that the rotated file belongs to the partition.
+    with tarfile.open(ROOT / "tests/data/node-states/base.tar.gz") as archive:
+        member = archive.extractfile(f"d2/users-0/{ZERO}.timeindex")
+        assert member
+        time_index = member.read()
     for segment in list(Path(node).glob(f"orders-*/{ZERO}.log")):
+        segment.with_suffix(".timeindex").write_bytes(time_index)
         segment.rename(f"{segment}.1")
     planned = repair(binary, node, "--dry-run")
     done = repair(binary, node)
