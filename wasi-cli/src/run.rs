@@ -37,7 +37,7 @@ pub fn run_init(inputs: &Inputs, form: &mut dyn Form, console: &mut dyn Console)
     let restores = |word: &OsString| word.as_encoded_bytes().starts_with(b"--restore-from");
     let usage = match format::FormatInvocation::parse(inputs) {
         Ok(Some(invocation)) => {
-            return format::run_flags(&invocation, form, console).exit_code;
+            return format::run(&invocation, Vec::new(), form, console).exit_code;
         }
         Err(usage) if !inputs.arguments.iter().any(restores) => usage,
         Ok(None) | Err(_) => Usage::new(

@@ -59,7 +59,6 @@ pub mod log_directories;
 #[doc(hidden)]
 pub mod mask;
 pub mod meta_properties;
-mod ordered;
 pub mod partition_name;
 pub mod records;
 mod retry;

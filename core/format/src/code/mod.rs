@@ -4,7 +4,6 @@
 //! `docs/reference/codes.md` explains the codes.
 
 use alloc::string::String;
-use core::fmt;
 
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -50,7 +49,8 @@ macro_rules! codes {
     ($($variant:ident $name:literal $meaning:expr;)+) => {
         /// The stable code of a cause. Its text, such as `cluster-id-mismatch`, is part of
         /// the interface.
-        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash)]
+        #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, derive_more::Display)]
+        #[display("{}", self.name())]
         #[non_exhaustive]
         pub enum Code {
             $(#[doc = concat!("`", $name, "`")] $variant,)+
@@ -563,13 +563,6 @@ impl Code {
     /// Returns whether this is the code of a refusal. The run then ends before it changes anything.
     pub const fn is_refusal(self) -> bool {
         matches!(self.meaning(), Usage(_) | Directory)
-    }
-}
-
-/// A derived `Display` repeats its call for each code, which takes room in the `.wasm`.
-impl fmt::Display for Code {
-    fn fmt(&self, formatter: &mut fmt::Formatter<'_>) -> fmt::Result {
-        formatter.pad(self.name())
     }
 }
 

@@ -9,7 +9,6 @@ use crate::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, METADATA_PARTITION,
     ZERO_CHECKPOINT, is_unfinished_zero_checkpoint,
 };
-use crate::ordered;
 use crate::records::kafka::snapshot::{Snapshot, SnapshotError, SnapshotRecords};
 use crate::records::krabka::{ManifestFile, read_payloads, record};
 use crate::records::{ControlRecord, MetadataRecord, VoterRecord};
@@ -243,8 +242,9 @@ impl FirstRecords {
         match record {
             ControlRecord::KRaftVersion { level } => self.kraft_version = Some(level),
             ControlRecord::KRaftVoters { voters } => {
-                let voters = voters.into_iter().filter_map(voter).collect();
-                ordered::sort_by(self.voters.insert(voters), |a, b| a.node_id.cmp(&b.node_id));
+                let mut voters: Vec<Voter> = voters.into_iter().filter_map(voter).collect();
+                voters.sort_by_key(|voter| voter.node_id);
+                self.voters = Some(voters);
             }
             _ => {}
         }

@@ -7,6 +7,7 @@ use alloc::vec::Vec;
 
 use super::Consequence::{self, Fails, MayNotStart, NeedsFormat, Unknown};
 use super::Finding;
+use crate::Code;
 use crate::diagnostics::facts::{DirectoryFacts, NodeFacts};
 use crate::diagnostics::problem::{Detail, Problem, problems};
 use crate::diagnostics::remedy::Remedy;
@@ -18,7 +19,6 @@ use crate::log_directories::{
 };
 use crate::meta_properties::{FILE_NAME, MetaProperties};
 use crate::shown::Shown;
-use crate::{Code, ordered};
 
 problems! {
     // `kafka-storage info` prints some of the first four texts too.
@@ -156,9 +156,7 @@ pub fn errors<'a>(
     node_id: NodeId,
 ) -> Vec<EnsembleError> {
     // Java compares strings by UTF-16 units.
-    ordered::sort_by(&mut formatted, |(a, _), (b, _)| {
-        a.encode_utf16().cmp(b.encode_utf16())
-    });
+    formatted.sort_by(|(a, _), (b, _)| a.encode_utf16().cmp(b.encode_utf16()));
     let mut errors = Vec::new();
     let mut seen: BTreeMap<DirectoryId, &str> = BTreeMap::new();
     for (path, properties) in formatted {

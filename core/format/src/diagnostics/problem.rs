@@ -11,9 +11,8 @@ use crate::shown::Shown;
 
 /// Declares the problems that a file finds on a disk. Most texts are printed after a path.
 ///
-/// Each row becomes a function, so that a program contains only the texts that it can print. `logs`
-/// gives a part of the line that Kafka logs. List the file's `LOGGED` in
-/// `core/disks/src/explain/causes/logged.rs`.
+/// Each row becomes a function. `logs` gives a part of the line that Kafka logs. List the file's
+/// `LOGGED` in `core/disks/src/explain/causes/logged.rs`.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! problems {

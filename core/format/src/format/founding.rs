@@ -8,8 +8,8 @@
 use super::error::FormatError;
 use super::options::RunOptions;
 use super::plan::Plan;
+use super::platform::Platform;
 use super::request::{Quorum, Request};
-use super::run::Platform;
 
 impl Request {
     /// Returns the request of a joiner in place of that of a founder, if the time has passed.

@@ -7,11 +7,11 @@
 //! | `request` | the settings, checked against each other |
 //! | `deferred` | the errors that refuse a first format, but not a rerun |
 //! | `restored` | the records that a caller hands in |
-//! | `restoration` | what differs in a run that restores a metadata log |
 //! | `plan` | the steps of a run, as a value |
 //! | `notes` | the notes that a run prints besides its result |
 //! | `warnings` | the likely mistakes that a strict run refuses |
-//! | `run`, `options` | one run, from the request to the report |
+//! | `run`, `options`, `platform` | one run, from the request to the report |
+//! | `host_check` | the checks that the sandbox's guest cannot make |
 //! | `report` | the result of a run, as a value |
 //! | `planned_file`, `remark`, `restore_report` | parts of a report |
 //! | `error` | the reasons why a run fails |
@@ -19,14 +19,15 @@
 mod deferred;
 mod error;
 mod founding;
+mod host_check;
 mod notes;
 mod options;
 mod plan;
 mod planned_file;
+mod platform;
 mod remark;
 mod report;
 mod request;
-mod restoration;
 mod restore_report;
 mod restored;
 mod run;
@@ -35,6 +36,9 @@ pub mod warnings;
 
 pub use crate::log_directories::DirectoryState;
 pub use error::FormatError;
+pub use host_check::check_outside;
+#[doc(hidden)]
+pub use host_check::{FirstSteps, check_outside_with};
 pub use notes::{
     ClusterIdNote, Difference, ListNote, Note, RefusedValue, SeedNote, VoterNote, note_on_refusal,
     notes_on_plan, notes_on_request,
@@ -42,22 +46,21 @@ pub use notes::{
 #[doc(hidden)]
 pub use notes::{note_after_refusal, note_on_syntax};
 #[doc(hidden)]
-pub use notes::{note_on_sample_id, scram_example};
+pub use notes::{note_on_sample_id, notes_on_supplied_log, scram_example};
 pub use options::RunOptions;
-#[doc(hidden)]
-pub use plan::voter_record;
 pub use plan::{IdSource, Plan, PlannedDirectory, PlannedFile, plan};
+#[doc(hidden)]
+pub use plan::{StageLog, voter_record};
+pub use platform::{Event, Platform};
 pub use remark::Remark;
 pub use report::{
     DirectoryReport, FailedRun, Failure, QuorumMode, Refusal, Report, RunResult, SCHEMA, Seeded,
     SeededCredential,
 };
 pub use request::{Quorum, QuorumSettings, Request, Seed, Settings};
-#[doc(hidden)]
-pub use restoration::Restoration;
 pub use restore_report::{
     KeptTopic, LossCause, PartitionLoss, RestoreError, Restored, StrayTopic, UncleanElection,
 };
-pub use run::{Event, Platform, check_outside, run};
+pub use run::run;
 #[doc(hidden)]
-pub use run::{check_outside_restoring, run_restoring};
+pub use run::{Run, StagedCheck};

@@ -22,7 +22,6 @@ use crate::ids::{ClusterId, DirectoryId, NodeId, Uuid};
 use crate::json::{encoded, with_exit_code};
 use crate::layout::{DirectoryKind, Layout, ZERO_CHECKPOINT};
 use crate::log_directories::{DirectoryState, Foresight, State, Survey, Unreadable};
-use crate::ordered;
 use crate::records::MetadataRecord;
 use crate::voters::Voter;
 
@@ -293,15 +292,17 @@ impl Report {
             let written = features
                 .krabka_order()
                 .chain(has_checkpoint.then_some(kraft_version));
-            self.features =
-                ordered::tree(written.map(|(feature, level)| (feature.name().to_owned(), level)));
+            self.features = written
+                .map(|(feature, level)| (feature.name().to_owned(), level))
+                .collect();
         }
         self.voters = plan.voters.iter().flatten().cloned().collect();
         self.seeded = Seeded::of(plan);
         // There may be thousands of directories, so they are looked up in a map.
         let directories = self.directories.iter_mut();
-        let mut by_path: BTreeMap<String, &mut DirectoryReport> =
-            ordered::tree(directories.map(|directory| (directory.path.clone(), directory)));
+        let mut by_path: BTreeMap<String, &mut DirectoryReport> = directories
+            .map(|directory| (directory.path.clone(), directory))
+            .collect();
         for planned in &plan.directories {
             if let Some(directory) = by_path.get_mut(&planned.path) {
                 directory.directory_id = Some(planned.directory_id);
@@ -315,7 +316,7 @@ impl Report {
     pub(super) fn add_remains(&mut self, survey: &Survey) {
         let found = survey.directories.iter();
         let by_path: BTreeMap<&str, &State> =
-            ordered::tree(found.map(|one| (one.path.as_str(), &one.state)));
+            found.map(|one| (one.path.as_str(), &one.state)).collect();
         for directory in &mut self.directories {
             directory.after = match by_path.get(directory.path.as_str()) {
                 Some(state) => DirectoryState::of(state),

@@ -13,7 +13,6 @@ use crate::features::{
 use crate::ids::{DirectoryId, GivenClusterId, InvalidDirectoryId, NodeId};
 use crate::layout::{DirectoryKind, Layout};
 use crate::log_directories::{Nesting, Outer, directory_set};
-use crate::ordered;
 use crate::records::{FeatureLevel, MetadataRecord, ScramMechanism};
 use crate::seed::{AclSpecification, ScramSpecification};
 use crate::voters::{self, ControllerListener, Endpoint, ListenerName, Voter, VoterSet};
@@ -277,6 +276,9 @@ fn take_levels(
         levels.insert(name.clone(), *level);
         false
     });
+    if levels.is_empty() {
+        return Ok(());
+    }
     let mut settings = request.feature_settings.clone();
     let mut fixed = settings.asked();
     // The quorum mode decides the level of kraft.version.
@@ -361,7 +363,7 @@ impl Seed {
     #[doc(hidden)]
     pub fn counting_credentials(&self) -> BTreeMap<(&str, ScramMechanism), &ScramSpecification> {
         let credentials = self.credentials.iter();
-        ordered::tree(credentials.map(|one| (one.whose(), one)))
+        credentials.map(|one| (one.whose(), one)).collect()
     }
 
     /// Returns whether the seed has credentials, either as specifications or as records. If
@@ -496,25 +498,22 @@ impl Request {
         Ok(self)
     }
 
-    /// Sets a seed without records. A program that calls only this lacks the code that checks records.
+    /// Sets a seed without records.
     ///
     /// # Errors
     /// The same as [`check_scram`](Self::check_scram), if there are credentials.
     #[doc(hidden)]
+    #[deprecated(since = "0.6.0", note = "use `with_seed`")]
     pub fn with_users(
-        mut self,
+        self,
         credentials: Vec<ScramSpecification>,
         acls: Vec<AclSpecification>,
     ) -> Result<Self, FormatError> {
-        if !credentials.is_empty() {
-            self.check_scram()?;
-        }
-        self.seed = Seed {
+        self.with_seed(Seed {
             records: Vec::new(),
             credentials,
             acls,
-        };
-        Ok(self)
+        })
     }
 
     /// Lets a rerun do without its credentials file. A run that has to format the metadata log

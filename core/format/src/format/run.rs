@@ -1,5 +1,8 @@
-//! One run, from the request to the report.
+//! One run, from the request to the report: survey, plan, review, apply.
+//!
+//! Only the last step changes anything on disk, so a refused run leaves no trace (INV-4).
 
+use alloc::borrow::Cow;
 use alloc::boxed::Box;
 use alloc::vec::Vec;
 
@@ -9,44 +12,17 @@ use super::notes::{
     notes_on_request,
 };
 use super::options::RunOptions;
-use super::plan::{Plan, plan_with};
+use super::plan::{Plan, StageLog, plan, plan_with_log};
+use super::platform::{Event, Platform};
 use super::report::{FailedRun, Report, RunResult};
 use super::request::Request;
-use super::restoration::Restoration;
 use super::warnings;
 use crate::filesystem::{Durability, Filesystem};
-use crate::ids::Entropy;
 use crate::layout::Layout;
 use crate::log_directories::{
-    Adoption, Journal, Outer, Progress, Survey, SurveyError, Unreadable, Walk, confirm,
-    observe_nested, observe_unmarked_nested, rehearse,
+    Adoption, Journal, Outer, Progress, Survey, SurveyError, Walk, confirm, observe_nested,
+    rehearse,
 };
-
-/// The system that a run uses: entropy, a clock and a file system.
-pub trait Platform: Entropy {
-    /// Returns the file system of the log directories.
-    fn filesystem(&self) -> &dyn Filesystem;
-
-    /// Returns the time, in milliseconds since the epoch.
-    fn now_ms(&self) -> i64;
-}
-
-/// An event of a run, reported when it happens.
-#[derive(Debug, Clone, Copy)]
-pub enum Event<'a> {
-    /// A note.
-    Note(&'a Note),
-    /// A log directory cannot be read, for this reason.
-    Unreadable(&'a Unreadable),
-    /// The log directory of this path is left out, since it cannot be read.
-    Ignored(&'a str),
-    /// The log directory of this path is formatted already, and left as it is.
-    Skipped(&'a str),
-    /// A change of a log directory begins.
-    Progress(&'a Progress),
-    /// The run derives the keys of this number of SCRAM credentials, which may take seconds.
-    DerivingKeys(usize),
-}
 
 /// Carries out a request.
 ///
@@ -61,293 +37,199 @@ pub fn run(
     platform: &mut dyn Platform,
     tell: &mut dyn FnMut(Event<'_>),
 ) -> Result<Report, Box<FailedRun>> {
-    run_restoring(request, options, platform, tell, None)
+    let mut run = Run::start(request, options, platform, tell);
+    let result = format(&mut run, platform);
+    run.finish(result)
 }
 
-/// Carries out a request that may restore a metadata log.
+fn format(run: &mut Run<'_>, platform: &mut dyn Platform) -> Result<(), FormatError> {
+    let survey = run.survey(platform)?;
+    let plan = run.plan(&survey, platform)?;
+    let notes = run.notes_on_plan(&plan, &survey, platform);
+    run.review(&plan, notes, platform)?;
+    run.apply(&plan, &survey, platform)
+}
+
+/// A check of the staged directories, which runs before the first of them is published.
 #[doc(hidden)]
-pub fn run_restoring(
-    request: &Request,
-    options: &RunOptions,
-    platform: &mut dyn Platform,
-    tell: &mut dyn FnMut(Event<'_>),
-    restoration: Option<&mut dyn Restoration>,
-) -> Result<Report, Box<FailedRun>> {
-    let joiner = request.after_founding(options, platform);
-    let mut run = Run::new(joiner.as_ref().unwrap_or(request), options, tell);
-    if let Some(restoration) = restoration {
-        run.restoration = Some(restoration);
-    }
-    run.end(|run| {
-        options.notes.iter().for_each(|note| run.note(note));
-        run.format(platform)
-    })
-}
+pub type StagedCheck<'a> = &'a mut dyn FnMut(&dyn Filesystem) -> Result<(), FormatError>;
 
-/// Checks what a run in a sandbox cannot see from its handles. These are the directories above and
-/// below the log directories, and the processes that have locked a log directory.
-///
-/// If a log directory is locked, or is one level above a node's data, this function makes the same
-/// checks as the run itself, up to the first error. Otherwise, it parses no `meta.properties`.
-///
-/// # Errors
-/// [`FailedRun`], if the run is refused.
-pub fn check_outside(
-    request: &Request,
-    options: &RunOptions,
-    platform: &mut dyn Platform,
-    tell: &mut dyn FnMut(Event<'_>),
-) -> Result<(), Box<FailedRun>> {
-    check_outside_restoring(request, options, platform, tell, None)
-}
-
-/// Does what [`check_outside`] does, for a request that may restore a metadata log.
+/// The steps of a run, and its report so far. A command that adds a step of its own calls them in
+/// the same order as [`run`].
 #[doc(hidden)]
-pub fn check_outside_restoring(
-    request: &Request,
-    options: &RunOptions,
-    platform: &mut dyn Platform,
-    tell: &mut dyn FnMut(Event<'_>),
-    mut restoration: Option<&mut dyn Restoration>,
-) -> Result<(), Box<FailedRun>> {
-    for note in &options.notes {
-        tell(Event::Note(note));
-    }
-    let mut observed = observe_unmarked_nested(
-        platform.filesystem(),
-        request.log_directories(),
-        request.layout(),
-        request.nesting,
-    );
-    let is_free = |survey: &mut Survey| {
-        if let Some(restoration) = &mut restoration {
-            restoration.enter(survey);
-        }
-        let is_hidden_from_guest = survey.foreign().is_some_and(|foreign| {
-            foreign.in_use.is_some() || foreign.log_directory_below().is_some()
-        });
-        !is_hidden_from_guest && claim(survey, options).is_ok()
-    };
-    if observed.as_mut().is_ok_and(is_free) {
-        return Ok(());
-    }
-    let joiner = request.after_founding(options, platform);
-    let mut run = Run::new(joiner.as_ref().unwrap_or(request), options, tell);
-    if let Some(restoration) = restoration {
-        run.restoration = Some(restoration);
-    }
-    let decided = run.end(|run| {
-        // `tell` has received these notes already, so they are only added to the report.
-        for note in &options.notes {
-            run.report.add_note(note);
-        }
-        run.note_request();
-        // Releases the locks, since the next survey takes them again.
-        drop(observed?);
-        let mut survey = run.observe(platform)?;
-        run.decide(&mut survey, platform)?.map(drop)
-    });
-    decided.map(drop)
-}
-
-struct Run<'a> {
-    request: &'a Request,
+#[derive(derive_more::Debug)]
+pub struct Run<'a> {
+    request: Cow<'a, Request>,
     options: &'a RunOptions,
-    tell: &'a mut dyn FnMut(Event<'_>),
+    #[debug(skip)]
+    emit: &'a mut dyn FnMut(Event<'_>),
     report: Report,
-    /// The notes on the text of the cluster id, which hold only if no directory has that text.
-    unless_on_disk: Vec<Note>,
-    restoration: Option<&'a mut dyn Restoration>,
+    /// The lock that would stop the real run. A dry run shows its plan before it ends with this error.
+    lock_conflict: Option<SurveyError>,
 }
 
 impl<'a> Run<'a> {
-    fn new(
+    /// Starts a run, and emits the notes on its input.
+    pub fn start(
         request: &'a Request,
         options: &'a RunOptions,
-        tell: &'a mut dyn FnMut(Event<'_>),
+        platform: &dyn Platform,
+        emit: &'a mut dyn FnMut(Event<'_>),
     ) -> Self {
+        for note in &options.notes {
+            emit(Event::Note(note));
+        }
+        Self::after_input_notes(request, options, platform, emit)
+    }
+
+    /// Starts a run whose caller has already emitted the notes on the input.
+    pub(super) fn after_input_notes(
+        request: &'a Request,
+        options: &'a RunOptions,
+        platform: &dyn Platform,
+        emit: &'a mut dyn FnMut(Event<'_>),
+    ) -> Self {
+        let joiner = request.after_founding(options, platform);
+        let request = joiner.map_or(Cow::Borrowed(request), Cow::Owned);
+        let mut report = Report::new(&request, options.dry_run);
+        report.add_notes_before(&options.notes);
         Self {
             request,
             options,
-            tell,
-            report: Report::new(request, options.dry_run),
-            unless_on_disk: Vec::new(),
-            restoration: None,
+            emit,
+            report,
+            lock_conflict: None,
         }
     }
 
-    fn end(
-        mut self,
-        act: impl FnOnce(&mut Self) -> Result<(), FormatError>,
-    ) -> Result<Report, Box<FailedRun>> {
-        match act(&mut self) {
-            Ok(()) => Ok(self.report),
-            Err(error) => Err(Box::new(self.report.failed(error))),
-        }
-    }
+    /// Step 1: finds the state of each log directory, and locks those that the run may change.
+    pub fn survey(&mut self, platform: &dyn Platform) -> Result<Survey, FormatError> {
+        let (on_cluster_id, on_other_values): (Vec<Note>, Vec<Note>) =
+            notes_on_request(&self.request)
+                .into_iter()
+                .partition(|note| {
+                    self.request.layout == Layout::Kafka && matches!(note, Note::ClusterId(_))
+                });
+        self.note_all(on_other_values);
 
-    fn note(&mut self, note: &Note) {
-        self.report.add_note(note);
-        (self.tell)(Event::Note(note));
-    }
+        let mut survey = observe(&self.request, platform)?;
+        let locked = lock(&mut survey, self.options);
+        self.report.add_survey(&self.request, &survey);
+        if self.options.dry_run {
+            self.lock_conflict = locked.err();
+        } else {
+            locked?;
+        }
 
-    fn note_request(&mut self) {
-        for note in notes_on_request(self.request) {
-            if self.request.layout() == Layout::Kafka && matches!(note, Note::ClusterId(_)) {
-                self.unless_on_disk.push(note);
-            } else {
-                self.note(&note);
-            }
+        // Kafka keeps any text as the cluster id, so a stored text is right however odd it looks.
+        let given_id = self.request.cluster_id();
+        if !given_id.is_some_and(|given| survey.has_cluster_id(&given.text)) {
+            self.note_all(on_cluster_id);
         }
-    }
-
-    fn note_cluster_id(&mut self, survey: &Survey) {
-        let given = self.request.cluster_id();
-        if !given.is_some_and(|given| survey.has_cluster_id(&given.text)) {
-            for note in core::mem::take(&mut self.unless_on_disk) {
-                self.note(&note);
-            }
+        for (_, cause) in survey.unreadable() {
+            self.report.add_unreadable(cause);
+            (self.emit)(Event::Unreadable(cause));
         }
-    }
-
-    fn observe(&mut self, platform: &dyn Platform) -> Result<Survey, SurveyError> {
-        let request = self.request;
-        let mut survey = observe_nested(
-            platform.filesystem(),
-            request.log_directories(),
-            request.layout(),
-            request.nesting,
-        )?;
-        if request.accepts_newer_kafka {
-            survey.accept_newer_versions();
-        }
-        if request.like_kafka_storage {
-            survey.adopt_foreign(Adoption::All);
-        } else if request.nesting.outer != Outer::None {
-            survey.adopt_foreign(Adoption::AroundLogDirectories);
-        }
-        if let Some(restoration) = &mut self.restoration {
-            restoration.enter(&mut survey);
-        }
+        self.note_all(notes_on_newer_versions(&self.request, &survey));
         Ok(survey)
     }
 
-    fn format(&mut self, platform: &mut dyn Platform) -> Result<(), FormatError> {
-        self.note_request();
-        let mut survey = self.observe(platform)?;
-        let planned = self.decide(&mut survey, platform)?;
-        if self.options.dry_run {
-            let plan = planned?;
-            let foresight = rehearse(&plan.steps, &plan.places, &survey)?;
-            self.report.foresight = Some(foresight);
-            self.report.succeeded(RunResult::Planned);
-            return Ok(());
-        }
-        self.carry_out(planned, &survey, platform)
-    }
-
-    /// Locks the log directories, and plans the run. Returns the plan, or the reason why
-    /// there is none.
-    ///
-    /// # Errors
-    /// The directories can't be locked.
-    fn decide(
+    /// Step 2: checks the directories against the request, and decides every byte to write.
+    pub fn plan(
         &mut self,
-        survey: &mut Survey,
+        survey: &Survey,
         platform: &mut dyn Platform,
-    ) -> Result<Result<Plan, FormatError>, FormatError> {
-        let claimed = claim(survey, self.options);
-        self.report.add_survey(self.request, survey);
-        if !self.options.dry_run {
-            claimed.clone()?;
-        }
-        self.note_cluster_id(survey);
-        for (_, cause) in survey.unreadable() {
-            self.report.add_unreadable(cause);
-            (self.tell)(Event::Unreadable(cause));
-        }
-        for note in notes_on_newer_versions(self.request, survey) {
-            self.note(&note);
-        }
-        let now_ms = self.options.source_date_ms;
-        let now_ms = now_ms.unwrap_or_else(|| platform.now_ms());
+    ) -> Result<Plan, FormatError> {
         let credentials = self.request.seed().credentials.len();
         if credentials > 0 {
-            (self.tell)(Event::DerivingKeys(credentials));
+            (self.emit)(Event::DerivingKeys(credentials));
         }
-        let restoration = self.restoration.as_deref_mut();
-        let planned = plan_with(self.request, survey, platform, now_ms, restoration);
-        let planned = planned.and_then(|plan| {
-            self.request.require_named(&plan, self.options, platform)?;
-            self.review(&plan, survey, platform.filesystem())?;
-            self.report.add_plan(self.request, &plan);
-            Ok(plan)
-        });
-        if let Err(FormatError::Ensemble(error)) = &planned
-            && let Some(note) = note_on_other_ids(error, survey)
-        {
-            self.note(&note);
-        }
-        claimed?;
-        Ok(planned)
+        let now_ms = self.now_ms(platform);
+        plan(&self.request, survey, platform, now_ms).map_err(|error| self.refuse(error, survey))
     }
 
-    /// Reports the notes and warnings about a plan.
-    ///
-    /// # Errors
-    /// [`FormatError::Strict`].
-    fn review(
+    /// Step 2 of a run whose caller supplies the metadata log.
+    pub fn plan_with_log(
+        &mut self,
+        survey: &Survey,
+        platform: &mut dyn Platform,
+        stage_log: StageLog<'_>,
+    ) -> Result<Plan, FormatError> {
+        let now_ms = self.now_ms(platform);
+        plan_with_log(&self.request, survey, platform, now_ms, stage_log)
+            .map_err(|error| self.refuse(error, survey))
+    }
+
+    /// Returns the notes and warnings for [`Self::review`], if the plan writes bootstrap records.
+    pub fn notes_on_plan(
+        &self,
+        plan: &Plan,
+        survey: &Survey,
+        platform: &dyn Platform,
+    ) -> Vec<Note> {
+        let mut notes = warnings::on_plan(&self.request, self.options, survey, plan);
+        notes.extend(notes_on_plan(&self.request, survey, plan));
+        notes.extend(note_on_modes(plan, platform.filesystem()));
+        notes
+    }
+
+    /// Step 3: reports the notes on a plan, and applies `--replaced-nodes` and `--strict`.
+    pub fn review(
+        &mut self,
+        plan: &Plan,
+        notes: Vec<Note>,
+        platform: &dyn Platform,
+    ) -> Result<(), FormatError> {
+        self.request.require_named(plan, self.options, platform)?;
+        let reported = self.report.notes.iter().map(|note| note.code);
+        let codes = reported.chain(notes.iter().map(Note::code));
+        let verdict = warnings::enforce(self.options, plan, codes);
+        if self.options.dry_run || verdict.is_err() {
+            // An id that is never written must not be given to other nodes.
+            self.note_all(notes.into_iter().map(Note::of_a_dry_run));
+        } else {
+            self.note_all(notes);
+        }
+        verdict?;
+        self.report.add_plan(&self.request, plan);
+        Ok(())
+    }
+
+    /// Step 4: carries out the plan. A dry run only checks whether its steps could succeed.
+    pub fn apply(
         &mut self,
         plan: &Plan,
         survey: &Survey,
-        filesystem: &dyn Filesystem,
-    ) -> Result<(), FormatError> {
-        let mut notes = warnings::on_plan(self.request, self.options, survey, plan);
-        notes.extend(notes_on_plan(self.request, survey, plan));
-        notes.extend(note_on_modes(plan, filesystem));
-        if let Some(restoration) = &self.restoration {
-            notes.extend(restoration.notes().into_iter().map(Note::Restore));
-        }
-        let reported = self.report.notes.iter().map(|note| note.code);
-        let codes = reported.chain(notes.iter().map(Note::code));
-        let accepted = warnings::enforce(self.options, plan, codes);
-        for mut note in notes {
-            // An id that is never written must not be given to other nodes.
-            if self.options.dry_run || accepted.is_err() {
-                note = note.of_a_dry_run();
-            }
-            self.note(&note);
-        }
-        accepted
-    }
-
-    fn carry_out(
-        &mut self,
-        planned: Result<Plan, FormatError>,
-        survey: &Survey,
         platform: &dyn Platform,
     ) -> Result<(), FormatError> {
-        let confirmed = match &planned {
-            Ok(_) | Err(FormatError::AlreadyFormatted { .. }) => confirm(survey)?,
-            Err(_) => Durability::Durable,
-        };
-        let plan = planned?;
+        self.apply_with_check(plan, survey, platform, &mut |_| Ok(()))
+    }
+
+    /// Step 4 of a run whose caller verifies the staged files.
+    pub fn apply_with_check(
+        &mut self,
+        plan: &Plan,
+        survey: &Survey,
+        platform: &dyn Platform,
+        check: StagedCheck<'_>,
+    ) -> Result<(), FormatError> {
+        if self.options.dry_run {
+            return self.rehearse(plan, survey);
+        }
+        let of_formatted = confirm(survey)?;
         for path in &plan.ignored {
-            (self.tell)(Event::Ignored(path));
+            (self.emit)(Event::Ignored(path));
         }
         for path in &plan.skipped {
-            (self.tell)(Event::Skipped(path));
+            (self.emit)(Event::Skipped(path));
         }
-        let applied = self.apply(&plan, survey, platform)?;
-        let is_durable = [confirmed, applied] == [Durability::Durable; 2];
-        if !is_durable {
-            self.note(&Note::DirectoriesNotSynced);
-        }
-        self.report.durability = Some(if is_durable {
-            Durability::Durable
+        let of_new = self.take_steps(plan, survey, platform, check)?;
+        if of_formatted == Durability::Durable && of_new == Durability::Durable {
+            self.report.durability = Some(Durability::Durable);
         } else {
-            Durability::BestEffort
-        });
+            self.report.durability = Some(Durability::BestEffort);
+            self.note_all([Note::DirectoriesNotSynced]);
+        }
         self.report.succeeded(if plan.directories.is_empty() {
             RunResult::Unchanged
         } else {
@@ -356,46 +238,100 @@ impl<'a> Run<'a> {
         Ok(())
     }
 
-    /// Carries out the steps of a plan. If a step fails, surveys the log directories again, and
-    /// adds their state to the report.
-    fn apply(
+    /// Ends the run with the result of its steps.
+    pub fn finish(self, result: Result<(), FormatError>) -> Result<Report, Box<FailedRun>> {
+        let error = self.lock_conflict.map(FormatError::from).or(result.err());
+        match error {
+            None => Ok(self.report),
+            Some(error) => Err(Box::new(self.report.failed(error))),
+        }
+    }
+
+    fn note_all(&mut self, notes: impl IntoIterator<Item = Note>) {
+        for note in notes {
+            self.report.add_note(&note);
+            (self.emit)(Event::Note(&note));
+        }
+    }
+
+    fn now_ms(&self, platform: &dyn Platform) -> i64 {
+        let fixed = self.options.source_date_ms;
+        fixed.unwrap_or_else(|| platform.now_ms())
+    }
+
+    /// Returns the error that ends a run without a plan.
+    fn refuse(&mut self, error: FormatError, survey: &Survey) -> FormatError {
+        match &error {
+            FormatError::Ensemble(mismatch) => self.note_all(note_on_other_ids(mismatch, survey)),
+            // "Already formatted" has to remain true after a power failure.
+            FormatError::AlreadyFormatted { .. } if !self.options.dry_run => {
+                if let Err(not_synced) = confirm(survey) {
+                    return not_synced.into();
+                }
+            }
+            _ => {}
+        }
+        error
+    }
+
+    fn rehearse(&mut self, plan: &Plan, survey: &Survey) -> Result<(), FormatError> {
+        if let Some(conflict) = self.lock_conflict.take() {
+            return Err(conflict.into());
+        }
+        self.report.foresight = Some(rehearse(&plan.steps, &plan.places, survey)?);
+        self.report.succeeded(RunResult::Planned);
+        Ok(())
+    }
+
+    /// Takes the steps of a plan. After a failed step, the report has the state that is left on disk.
+    fn take_steps(
         &mut self,
         plan: &Plan,
         survey: &Survey,
         platform: &dyn Platform,
+        check: StagedCheck<'_>,
     ) -> Result<Durability, FormatError> {
-        let mut journal = Told {
-            tell: self.tell,
+        let journal = &mut EventJournal {
+            emit: self.emit,
             fail_after: self.options.fail_after.as_deref(),
         };
         let mut walk = Walk::new(&plan.steps, &plan.places, survey);
-        let mut unchecked = self.restoration.as_deref_mut();
-        let taken = loop {
-            if let Some(restoration) = unchecked.take_if(|_| walk.publishes_next())
-                && let Err(error) = restoration.check(platform.filesystem())
-            {
-                break Err(error);
-            }
-            match walk.take_step(&mut journal) {
-                Ok(true) => {}
-                Ok(false) => break Ok(()),
-                Err(error) => break Err(error.into()),
-            }
-        };
+        let result = stage_and_publish(&mut walk, journal, platform.filesystem(), check);
         self.report.changed = walk.has_changed();
-        if taken.is_err() {
-            match self.observe(platform) {
+        if result.is_err() {
+            match observe(&self.request, platform) {
                 Ok(remains) => self.report.add_remains(&remains),
                 Err(_) => self.report.add_unknown_remains(),
             }
         }
-        taken?;
-        Ok(walk.durability())
+        result.map(|()| walk.durability())
     }
 }
 
+/// Reads the state of the log directories, with the request's policy on foreign entries.
+fn observe(request: &Request, platform: &dyn Platform) -> Result<Survey, SurveyError> {
+    let mut survey = observe_nested(
+        platform.filesystem(),
+        request.log_directories(),
+        request.layout(),
+        request.nesting,
+    )?;
+    if request.accepts_newer_kafka {
+        survey.accept_newer_versions();
+    }
+    if request.like_kafka_storage {
+        survey.adopt_foreign(Adoption::All);
+    } else if request.nesting.outer != Outer::None {
+        survey.adopt_foreign(Adoption::AroundLogDirectories);
+    }
+    if request.restores {
+        survey.accept_unfinished_restore();
+    }
+    Ok(survey)
+}
+
 /// Locks the log directories. A dry run only checks that no other process has locked them.
-fn claim(survey: &mut Survey, options: &RunOptions) -> Result<(), SurveyError> {
+pub(super) fn lock(survey: &mut Survey, options: &RunOptions) -> Result<(), SurveyError> {
     if options.dry_run {
         survey.require_unlocked()
     } else {
@@ -403,14 +339,31 @@ fn claim(survey: &mut Survey, options: &RunOptions) -> Result<(), SurveyError> {
     }
 }
 
-struct Told<'a> {
-    tell: &'a mut dyn FnMut(Event<'_>),
+fn stage_and_publish(
+    walk: &mut Walk<'_>,
+    journal: &mut dyn Journal,
+    filesystem: &dyn Filesystem,
+    check: StagedCheck<'_>,
+) -> Result<(), FormatError> {
+    while !walk.publishes_next() {
+        if !walk.take_step(journal)? {
+            return Ok(());
+        }
+    }
+    check(filesystem)?;
+    while walk.take_step(journal)? {}
+    Ok(())
+}
+
+/// Turns the progress of the steps into events.
+struct EventJournal<'a> {
+    emit: &'a mut dyn FnMut(Event<'_>),
     fail_after: Option<&'a str>,
 }
 
-impl Journal for Told<'_> {
+impl Journal for EventJournal<'_> {
     fn begins(&mut self, progress: &Progress) {
-        (self.tell)(Event::Progress(progress));
+        (self.emit)(Event::Progress(progress));
     }
 
     fn fails_after(&self, name: &str) -> bool {

@@ -8,7 +8,6 @@ use alloc::vec::Vec;
 use super::access_control::AccessControlEntry;
 use super::client_quota::ClientQuota;
 use crate::ids::Uuid;
-use crate::ordered;
 use crate::shown::Shown;
 
 /// A metadata record that a formatter can seed.
@@ -207,7 +206,9 @@ impl TopicConfig {
         let overrides = overrides.into_iter();
         Self {
             topic: topic.into(),
-            overrides: ordered::tree(overrides.map(|(name, value)| (name.into(), value.into()))),
+            overrides: overrides
+                .map(|(name, value)| (name.into(), value.into()))
+                .collect(),
         }
     }
 }

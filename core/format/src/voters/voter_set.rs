@@ -13,7 +13,6 @@ use super::host::recorded_host;
 use super::listener_name::ListenerName;
 use crate::Code;
 use crate::ids::Uuid;
-use crate::ordered;
 use crate::shown::Shown;
 
 /// A voter's listener.
@@ -138,7 +137,7 @@ impl VoterSet {
     /// Creates the set of `--standalone`, in which the node is the only voter. The caller
     /// must have generated or checked the directory id of this voter.
     pub fn standalone(voter: Voter) -> Self {
-        Self(ordered::tree([(voter.node_id, voter)]))
+        Self(BTreeMap::from([(voter.node_id, voter)]))
     }
 
     /// Returns the voter with this node id.

@@ -32,37 +32,9 @@ pub(crate) fn run(
     form: &mut dyn Form,
     console: &mut dyn Console,
 ) -> Ended {
-    run_prepared(
-        invocation,
-        prepare(invocation, records, form),
-        form,
-        console,
-    )
-}
-
-/// Runs without records from a caller. The program for init containers then lacks their checks.
-pub(crate) fn run_flags(
-    invocation: &FormatInvocation,
-    form: &mut dyn Form,
-    console: &mut dyn Console,
-) -> Ended {
-    run_prepared(
-        invocation,
-        prepare::prepare_flags(invocation, form),
-        form,
-        console,
-    )
-}
-
-fn run_prepared(
-    invocation: &FormatInvocation,
-    prepared: Result<Prepared, FormatError>,
-    form: &mut dyn Form,
-    console: &mut dyn Console,
-) -> Ended {
     let Prepared {
         request, options, ..
-    } = match prepared {
+    } = match prepare(invocation, records, form) {
         Ok(prepared) => prepared,
         Err(error) => return refuse_invocation(invocation, &error, console).into(),
     };

@@ -3,7 +3,7 @@
 
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::join;
-use krabka_format_formatter::format::{FormatError, Note, Request, RunOptions};
+use krabka_format_formatter::format::{FormatError, Note, Request, RunOptions, Seed};
 use krabka_format_formatter::meta_properties::FILE_NAME;
 use krabka_format_formatter::records::MetadataRecord;
 use krabka_format_formatter::seed::{AclSpecification, ScramSpecification, parse_scram_file};
@@ -40,18 +40,6 @@ pub fn prepare(
     records: Vec<MetadataRecord>,
     files: &dyn InputFiles,
 ) -> Result<Prepared, FormatError> {
-    let mut prepared = prepare_flags(invocation, files)?;
-    let mut seed = prepared.request.seed().clone();
-    seed.records = records;
-    prepared.request = prepared.request.with_seed(seed)?;
-    Ok(prepared)
-}
-
-/// Checks an invocation without records from a caller.
-pub(crate) fn prepare_flags(
-    invocation: &FormatInvocation,
-    files: &dyn InputFiles,
-) -> Result<Prepared, FormatError> {
     let mut request = invocation.settings.clone().check()?;
     if !invocation.scram.is_empty() || invocation.scram_file.is_some() {
         // Like Kafka, this checks the release before any credential is parsed.
@@ -84,7 +72,11 @@ pub(crate) fn prepare_flags(
         let parsed = AclSpecification::parse(text);
         acls.push(parsed.map_err(|cause| FormatError::Acl { number, cause })?);
     }
-    let request = request.with_users(credentials, acls)?;
+    let mut seed = Seed::default();
+    seed.records = records;
+    seed.credentials = credentials;
+    seed.acls = acls;
+    let request = request.with_seed(seed)?;
     let mut options = invocation.options.clone();
     if let Some(path) = &invocation.scram_file
         && files.is_input_file_exposed(path)

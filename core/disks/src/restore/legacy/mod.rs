@@ -23,9 +23,10 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::Filesystem;
 use krabka_format_formatter::format::{
-    Event, FailedRun, Platform, Report, Request, RunOptions, check_outside_restoring, run_restoring,
+    Event, FailedRun, FormatError, Note, Plan, Platform, Report, Request, Run, RunOptions,
+    check_outside_with, notes_on_supplied_log,
 };
-use krabka_format_formatter::log_directories::{State, observe_nested};
+use krabka_format_formatter::log_directories::{State, Survey, observe_nested};
 
 use crate::node::{Holdings, OpenLinked};
 use crate::quorum::holdings_in;
@@ -95,12 +96,44 @@ pub fn run(
         Err(RestoreRefusal::Overtaken)
     };
     let mut staging = Staging::new(&request, restore, log, progress);
-    let mut ended = run_restoring(&request, options, platform, tell, Some(&mut staging));
+    let mut run = Run::start(&request, options, platform, tell);
+    let result = write_log(&mut run, &request, &mut staging, platform);
+    let mut ended = run.finish(result);
     staging.complete(match &mut ended {
         Ok(report) => report,
         Err(failed) => &mut failed.report,
     });
     ended
+}
+
+/// The steps of a format, with the restored log in place of the bootstrap records.
+fn write_log(
+    run: &mut Run<'_>,
+    request: &Request,
+    staging: &mut Staging<'_>,
+    platform: &mut dyn Platform,
+) -> Result<(), FormatError> {
+    let mut survey = run.survey(platform)?;
+    staging.attach_source(&mut survey);
+    let plan = plan(run, &survey, staging, platform)?;
+    let mut notes = notes_on_supplied_log(request, &survey, &plan, platform.filesystem());
+    notes.extend(staging.notes().into_iter().map(Note::Restore));
+    run.review(&plan, notes, platform)?;
+    run.apply_with_check(&plan, &survey, platform, &mut |filesystem| {
+        staging.check(filesystem)
+    })
+}
+
+fn plan(
+    run: &mut Run<'_>,
+    survey: &Survey,
+    staging: &mut Staging<'_>,
+    platform: &mut dyn Platform,
+) -> Result<Plan, FormatError> {
+    staging.refuse_other_format(survey)?;
+    run.plan_with_log(survey, platform, &mut |steps, place, marker| {
+        staging.stage(survey, steps, place, marker)
+    })
 }
 
 /// Does what [`format::check_outside`](krabka_format_formatter::format::check_outside) does, before a restore in a
@@ -119,7 +152,10 @@ pub fn check_outside(
     let request = &request.restoring();
     // The check comes to the log only if a directory was in use a moment ago.
     let staging = &mut Staging::new(request, restore, Err(RestoreRefusal::Overtaken), &|_| {});
-    check_outside_restoring(request, options, platform, tell, Some(staging))
+    check_outside_with(request, options, platform, tell, &mut |run, platform| {
+        let survey = run.survey(platform)?;
+        plan(run, &survey, staging, platform).map(drop)
+    })
 }
 
 /// Returns whether the run may format the metadata log directory.

@@ -7,9 +7,7 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::{Depth, DirectoryFacts, NodeFacts};
 use krabka_format_formatter::filesystem::{Filesystem, Readers, fill, join};
-use krabka_format_formatter::format::{
-    FormatError, PlannedFile, Remark, Report, Request, Restoration,
-};
+use krabka_format_formatter::format::{FormatError, PlannedFile, Remark, Report, Request};
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::layout::METADATA_PARTITION;
 use krabka_format_formatter::log_directories::restoring::COMMENT;
@@ -140,9 +138,9 @@ fn clear(steps: &mut Steps, place: Place, leftovers: &Leftovers) -> Place {
     log
 }
 
-impl Restoration for Staging<'_> {
-    fn enter(&mut self, survey: &mut Survey) {
-        survey.recognise_with(Survey::recognise_restore);
+impl Staging<'_> {
+    /// Gives the survey the directory from which the plan copies the log.
+    pub(super) fn attach_source(&mut self, survey: &mut Survey) {
         let Ok(log) = &mut self.log else {
             return;
         };
@@ -154,14 +152,14 @@ impl Restoration for Staging<'_> {
         });
     }
 
-    fn refuse_other_format(&self, survey: &Survey) -> Result<(), FormatError> {
-        let opened = survey
-            .directories
-            .first()
-            .and_then(|first| first.opened.as_ref());
+    /// Refuses a metadata log directory that is formatted, but not by this restore.
+    pub(super) fn refuse_other_format(&self, survey: &Survey) -> Result<(), FormatError> {
+        let Some(metadata) = survey.directories.first().filter(|first| first.is_marked()) else {
+            return Ok(());
+        };
         let comment = self.comment();
         let mut beginning = alloc::vec![0; comment.len().saturating_add(PLAN_COMMENT.len())];
-        if let Some((_, opened)) = opened
+        if let Some((_, opened)) = &metadata.opened
             && let Ok(mut marker) = opened.directory.open_file(FILE_NAME)
             && fill(marker.as_mut(), &mut beginning).is_ok()
             && let Some(rest) = beginning.strip_prefix(comment.as_slice())
@@ -172,7 +170,9 @@ impl Restoration for Staging<'_> {
         Err(RestoreRefusal::FormattedOtherwise(self.path().into()).into())
     }
 
-    fn stage(
+    /// Adds the steps that stage the metadata log directory with this `meta.properties`, and returns
+    /// its files.
+    pub(super) fn stage(
         &mut self,
         survey: &Survey,
         steps: &mut Steps,
@@ -221,7 +221,8 @@ impl Restoration for Staging<'_> {
         Ok(files)
     }
 
-    fn notes(&self) -> Vec<Remark> {
+    /// Returns the notes of a run that has a plan.
+    pub(super) fn notes(&self) -> Vec<Remark> {
         match &self.log {
             Ok(log) if self.is_staged => [
                 notes::of_outlook(&log.segment.outlook),
@@ -233,7 +234,8 @@ impl Restoration for Staging<'_> {
         }
     }
 
-    fn check(&mut self, filesystem: &dyn Filesystem) -> Result<(), FormatError> {
+    /// Checks the staged log, before any directory is published.
+    pub(super) fn check(&mut self, filesystem: &dyn Filesystem) -> Result<(), FormatError> {
         let (Ok(restored), true) = (&mut self.log, self.is_staged) else {
             return Ok(());
         };

@@ -16,8 +16,6 @@ use super::finalized::FinalizedFeatures;
 use super::krabka_release::KrabkaRelease;
 use super::metadata_version::MetadataVersion;
 
-use crate::ordered;
-
 /// The requested features: the values of `--release-version`, `--feature` and
 /// `--unstable-feature-versions-enable`.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -53,7 +51,7 @@ impl FeatureSettings {
         let named = self.features.iter();
         let by_release = self.release.iter().map(|_| Feature::MetadataVersion);
         let named = named.filter_map(|(name, _)| Feature::from_name(name));
-        ordered::tree(named.chain(by_release))
+        named.chain(by_release).collect()
     }
 }
 
@@ -220,7 +218,7 @@ fn metadata_version_of_level(
 /// Finds the features, and sorts them by name. Repeated features keep their order.
 fn by_name(features: &[(String, i16)]) -> Result<Vec<(Feature, i16)>, FeatureError> {
     let mut named: Vec<_> = features.iter().collect();
-    ordered::sort_by(&mut named, |a, b| a.0.cmp(&b.0));
+    named.sort_by_key(|(name, _)| name);
     named
         .into_iter()
         .map(|(name, level)| {

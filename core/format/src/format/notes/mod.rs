@@ -45,6 +45,8 @@ pub use lists::ListNote;
 pub(super) use on_plan::note_on_modes;
 pub use on_plan::notes_on_plan;
 #[doc(hidden)]
+pub use on_plan::notes_on_supplied_log;
+#[doc(hidden)]
 pub use on_refusal::scram_example;
 pub use on_refusal::{RefusedValue, note_on_refusal};
 #[doc(hidden)]

@@ -5,69 +5,87 @@ use alloc::vec::Vec;
 use super::{Note, cluster_id, differences};
 use crate::Code;
 use crate::diagnostics::partitions::{self, NewLog};
-use crate::diagnostics::{Consequence, Depth, Finding, NodeFacts, bootstrap, placement};
+use crate::diagnostics::{Consequence, Depth, NodeFacts, bootstrap, placement};
 use crate::filesystem::{Filesystem, Readers};
 use crate::format::plan::Plan;
 use crate::format::request::{Quorum, Request};
 use crate::layout::Layout;
-use crate::log_directories::Survey;
+use crate::log_directories::{Kept, Survey};
 
 /// Returns the notes on a plan for these directories, in the order in which they are
 /// printed. Reads files of a formatted metadata log directory.
 pub fn notes_on_plan(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Note> {
     let node = NodeFacts::observe(survey, Depth::Seed);
+    let mut notes = on_values(request, survey, plan);
+    notes.extend(on_directories(request, survey, plan, &node));
+    notes.extend(differences::on_differences(request, &node));
+    add_findings(&mut notes, &node, planned_log(request, survey, plan));
+    notes
+}
+
+/// Returns the notes on a plan whose caller supplies the metadata log. The log has the cluster's own
+/// values, so only the directories are reviewed.
+#[doc(hidden)]
+pub fn notes_on_supplied_log(
+    request: &Request,
+    survey: &Survey,
+    plan: &Plan,
+    filesystem: &dyn Filesystem,
+) -> Vec<Note> {
+    let node = NodeFacts::observe(survey, Depth::Seed);
+    let mut notes = on_directories(request, survey, plan, &node);
+    let planned_log = plan.formats_metadata().then_some(NewLog::Supplied);
+    add_findings(&mut notes, &node, planned_log);
+    notes.extend(note_on_modes(plan, filesystem));
+    notes
+}
+
+fn on_values(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Note> {
     let mut notes = Vec::new();
     notes.extend(request.deferred.notes.iter().cloned().map(Note::Other));
-    let is_late = request.is_late_founder && plan.formats_metadata();
-    notes.extend(is_late.then_some(Note::FoundingOver));
+    if request.is_late_founder && plan.formats_metadata() {
+        notes.push(Note::FoundingOver);
+    }
     notes.extend(cluster_id::spelled_twice(survey, plan));
     notes.extend(cluster_id::generated(request, plan));
-    if survey.formatted().next().is_none() && !request.restores {
+    if survey.formatted().next().is_none() {
         notes.extend(cluster_id::note_on_sample_id(request));
     }
-    notes.extend(placement::misplaced_log(&node).map(Note::MetadataLogElsewhere));
+    // A named release has refused the levels that it does not know.
+    let is_for_any_kafka =
+        request.layout == Layout::Kafka && request.feature_settings.kafka.is_none();
+    if plan.formats_metadata() && is_for_any_kafka {
+        notes.extend(bootstrap::later_levels(&request.features).map(Note::Finding));
+    }
+    notes
+}
+
+fn on_directories(request: &Request, survey: &Survey, plan: &Plan, node: &NodeFacts) -> Vec<Note> {
+    let mut notes = Vec::new();
+    notes.extend(placement::misplaced_log(node).map(Note::MetadataLogElsewhere));
     if request.layout() == Layout::Kafka {
         notes.extend(directories_spelled_twice(survey));
     }
     notes.extend(inside_log_directories(survey, plan));
     notes.extend(not_looked_at(plan));
     notes.extend(placement::linked(survey).map(Note::Finding));
-    // A named release has refused the levels that it does not know.
-    let is_for_any_kafka =
-        request.layout == Layout::Kafka && request.feature_settings.kafka.is_none();
-    if plan.formats_metadata() && is_for_any_kafka && !request.restores {
-        notes.extend(bootstrap::later_levels(&request.features).map(Note::Finding));
-    }
     notes.extend(placement::kept(survey).map(Note::Finding));
-    if !request.restores {
-        notes.extend(differences::on_differences(request, &node));
-    }
-    let has_log = survey
-        .directories
-        .iter()
-        .any(|one| one.kept == Some(crate::log_directories::Kept::MetadataLog));
-    let new_log = if has_log || request.restores {
-        NewLog::Supplied
-    } else {
-        new_log(request)
-    };
-    let new_log = plan.formats_metadata().then(|| new_log.with(&plan.seed));
-    // The notes above have variants of their own for the placement, and know the request.
-    let is_new = |finding: &Finding| {
+    notes
+}
+
+/// Adds the findings of the rules that a format shares with `info` and `doctor`.
+fn add_findings(notes: &mut Vec<Note>, node: &NodeFacts, planned_log: Option<NewLog>) {
+    // The earlier notes have variants of their own for the placement, and know the request.
+    let placement = placement::judge(node).filter(|finding| {
         finding.consequence() != Consequence::Note
             && notes.iter().all(|note| note.code() != finding.code())
-    };
-    let placement = placement::judge(&node).filter(is_new);
+    });
     let files = node.directories.iter().take(1).flat_map(bootstrap::judge);
     let findings = files
         .filter(|finding| finding.code() != Code::TooLarge)
-        .chain(placement);
-    notes.extend(
-        findings
-            .chain(partitions::judge(&node, new_log))
-            .map(Note::Finding),
-    );
-    notes
+        .chain(placement)
+        .chain(partitions::judge(node, planned_log));
+    notes.extend(findings.map(Note::Finding));
 }
 
 /// Returns a note if the plan has a file that only its owner may read, and the platform cannot see
@@ -78,13 +96,18 @@ pub(crate) fn note_on_modes(plan: &Plan, filesystem: &dyn Filesystem) -> Option<
     (has_credentials && !filesystem.sets_modes()).then_some(Note::ModesNotSet)
 }
 
-fn new_log(request: &Request) -> NewLog {
-    match request.quorum() {
+/// Returns where the new metadata log gets its topics, if the plan formats the metadata log directory.
+fn planned_log(request: &Request, survey: &Survey, plan: &Plan) -> Option<NewLog> {
+    let mut directories = survey.directories.iter();
+    let keeps_log = directories.any(|directory| directory.kept == Some(Kept::MetadataLog));
+    let log = match request.quorum() {
+        _ if keeps_log => NewLog::Supplied,
         Quorum::NoInitialControllers => NewLog::Supplied,
         Quorum::Static => NewLog::MayFetch,
         _ if cluster_id::has_other_nodes(request) => NewLog::MayFetch,
         Quorum::Standalone(_) | Quorum::InitialControllers(_) => NewLog::Founds,
-    }
+    };
+    plan.formats_metadata().then(|| log.with(&plan.seed))
 }
 
 /// Returns a note for each log directory that contains a directory that the run formats.

@@ -15,7 +15,6 @@ use crate::filesystem::Readers;
 use crate::format::error::FormatError;
 use crate::format::planned_file::PlannedFile;
 use crate::format::request::{Quorum, Request};
-use crate::format::restoration::Restoration;
 use crate::ids::ClusterId;
 use crate::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, DirectoryKind, Layout,
@@ -23,13 +22,18 @@ use crate::layout::{
 };
 use crate::log_directories::{Leftovers, Place, Progress, State, Steps, Survey, Way};
 use crate::meta_properties::{self, MetaProperties};
-use crate::ordered;
 use crate::records::kafka::snapshot::Timestamps;
 use crate::records::kafka::{self, EncodeError};
 use crate::records::{
     ControlRecord, FeatureLevel, MetadataRecord, VoterEndpoint, VoterRecord, krabka,
 };
 use crate::voters::{Voter, VoterSet};
+
+/// Adds the steps that stage a metadata log directory with this `meta.properties` and a log of the
+/// caller's. Returns the files of the directory.
+#[doc(hidden)]
+pub type StageLog<'a> =
+    &'a mut dyn FnMut(&mut Steps, Place, &[u8]) -> Result<Vec<PlannedFile>, FormatError>;
 
 /// Creates the plan of a run that has passed all checks.
 pub(super) fn lay_out(
@@ -38,7 +42,7 @@ pub(super) fn lay_out(
     ids: &Ids,
     seed: Vec<MetadataRecord>,
     now_ms: i64,
-    mut restoration: Option<&mut (dyn Restoration + '_)>,
+    mut stage_log: Option<StageLog<'_>>,
 ) -> Result<Plan, FormatError> {
     let mut plan = Plan::new(request, survey, ids, seed);
     let mut steps = Steps::default();
@@ -63,9 +67,9 @@ pub(super) fn lay_out(
         });
         let properties = MetaProperties::spelled(&plan.cluster_id_text, request.node_id, chosen.id);
         let marker = properties.write_spelled(now_ms.div_euclid(1000), &plan.cluster_id_text);
-        let files = if let (0, Some(restoration)) = (chosen.index, &mut restoration) {
+        let files = if let Some(stage_log) = stage_log.as_mut().filter(|_| chosen.index == 0) {
             plan.voters = request.voters(chosen.id);
-            restoration.stage(survey, &mut steps, place, &marker)?
+            stage_log(&mut steps, place, &marker)?
         } else {
             // A log that a node has written to has its first records already.
             let has_log = directory.kept == Some(crate::log_directories::Kept::MetadataLog);
@@ -107,8 +111,7 @@ fn cluster_id_text(id: ClusterId, request: &Request, survey: &Survey) -> String 
 /// Publishes the directories, the metadata log directory last, since no node starts without
 /// it.
 fn publish(steps: &mut Steps, mut staged: Vec<(DirectoryKind, Place)>) {
-    let is_late = |kind: DirectoryKind| kind != DirectoryKind::Data;
-    ordered::sort_by(&mut staged, |a, b| is_late(a.0).cmp(&is_late(b.0)));
+    staged.sort_by_key(|(kind, _)| *kind != DirectoryKind::Data);
     for (_, place) in staged {
         steps.publish(
             place,

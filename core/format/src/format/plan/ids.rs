@@ -12,7 +12,6 @@ use crate::ids::{ClusterId, DirectoryId, Entropy, Uuid};
 use crate::layout::Layout;
 use crate::log_directories::{State, Survey};
 use crate::meta_properties::FILE_NAME;
-use crate::ordered;
 
 /// The ids of one run.
 #[derive(Debug)]
@@ -133,7 +132,7 @@ fn metadata_directory_id(
 
 /// Returns the directory ids that a generated id must not repeat.
 fn taken(request: &Request, survey: &Survey) -> BTreeSet<DirectoryId> {
-    let mut taken: BTreeSet<_> = ordered::tree(survey.directory_ids().chain(request.directory_id));
+    let mut taken: BTreeSet<_> = survey.directory_ids().chain(request.directory_id).collect();
     if let Quorum::InitialControllers(voters) = &request.quorum {
         taken.extend(voters.iter().map(|voter| DirectoryId(voter.directory_id)));
     }

@@ -26,11 +26,10 @@ use alloc::vec::Vec;
 
 use super::error::FormatError;
 use super::request::{Request, Seed};
-use super::restoration::Restoration;
 use super::restore_report::RestoreError;
 use crate::Code;
 use crate::diagnostics::identity;
-use crate::ids::{Entropy, EntropyError, Uuid};
+use crate::ids::{ClusterId, Entropy, EntropyError, Uuid};
 use crate::layout::Layout;
 use crate::log_directories::{State, Survey, SurveyedDirectory};
 use crate::records::{AccessControlEntry, MetadataRecord};
@@ -38,7 +37,7 @@ use crate::seed::ScramFileError;
 
 pub use super::planned_file::PlannedFile;
 #[doc(hidden)]
-pub use contents::voter_record;
+pub use contents::{StageLog, voter_record};
 pub use planned::{IdSource, Plan, PlannedDirectory};
 
 /// Creates the plan of a run.
@@ -59,45 +58,48 @@ pub fn plan(
     entropy: &mut dyn Entropy,
     now_ms: i64,
 ) -> Result<Plan, FormatError> {
-    plan_with(request, survey, entropy, now_ms, None)
-}
-
-/// Creates the plan of a run that may restore a metadata log.
-pub(super) fn plan_with(
-    request: &Request,
-    survey: &Survey,
-    entropy: &mut dyn Entropy,
-    now_ms: i64,
-    restoration: Option<&mut (dyn Restoration + '_)>,
-) -> Result<Plan, FormatError> {
-    if request.restores && restoration.is_none() {
+    if request.restores {
         return Err(FormatError::Restore(RestoreError {
             code: Code::Usage,
             message: "This function cannot restore.".into(),
         }));
     }
-    if let Some(restoration) = &restoration
-        && survey.directories.first().is_some_and(is_marked)
-    {
-        restoration.refuse_other_format(survey)?;
-    }
+    let stored_cluster_id = check_directories(request, survey)?;
+    let ids = ids::choose(request, survey, stored_cluster_id, entropy)?;
+    let seed = if ids.directories.iter().any(|chosen| chosen.index == 0) {
+        seed_records(request.seed(), entropy)?
+    } else {
+        Vec::new()
+    };
+    contents::lay_out(request, survey, &ids, seed, now_ms, None)
+}
+
+/// Creates the plan of a run whose caller supplies the metadata log.
+pub(super) fn plan_with_log(
+    request: &Request,
+    survey: &Survey,
+    entropy: &mut dyn Entropy,
+    now_ms: i64,
+    stage_log: StageLog<'_>,
+) -> Result<Plan, FormatError> {
+    let stored_cluster_id = check_directories(request, survey)?;
+    let ids = ids::choose(request, survey, stored_cluster_id, entropy)?;
+    contents::lay_out(request, survey, &ids, Vec::new(), now_ms, Some(stage_log))
+}
+
+/// Refuses directories that the run must not format. Returns the cluster id of the formatted ones.
+fn check_directories(request: &Request, survey: &Survey) -> Result<Option<ClusterId>, FormatError> {
     refuse_deferred(request, survey)?;
     refuse_foreign(request, survey)?;
     if let Some((path, _)) = survey.unreadable_metadata() {
         return Err(FormatError::MetadataLogDirectory { path });
     }
     let requested = ids::requested_cluster_id(request, survey);
-    let kept = identity::verify(survey, requested.as_deref(), request.node_id)?;
+    let stored_cluster_id = identity::verify(survey, requested.as_deref(), request.node_id)?;
     ids::check_metadata_directory_id(request, survey)?;
     refuse_formatted(request, survey)?;
     refuse_second_metadata_log(survey)?;
-    let ids = ids::choose(request, survey, kept, entropy)?;
-    let seed = if ids.directories.iter().any(|chosen| chosen.index == 0) {
-        seed_records(request.seed(), entropy)?
-    } else {
-        Vec::new()
-    };
-    contents::lay_out(request, survey, &ids, seed, now_ms, restoration)
+    Ok(stored_cluster_id)
 }
 
 /// Returns the records that are not feature levels: the caller's records, then a record for each
@@ -140,15 +142,11 @@ fn keep_equal_entries_once(records: &mut Vec<MetadataRecord>) {
     });
 }
 
-fn is_marked(directory: &SurveyedDirectory) -> bool {
-    matches!(directory.state, State::Formatted(_)) || directory.has_linked_marker()
-}
-
 /// Refuses the arguments that only a rerun can do without, if the run would have to write them.
 fn refuse_deferred(request: &Request, survey: &Survey) -> Result<(), FormatError> {
     let metadata = survey.directories.first();
     if let Some(error) = &request.deferred.error
-        && !metadata.is_some_and(is_marked)
+        && !metadata.is_some_and(SurveyedDirectory::is_marked)
     {
         return Err(error.clone().into());
     }
@@ -163,7 +161,7 @@ fn refuse_deferred(request: &Request, survey: &Survey) -> Result<(), FormatError
 fn refuse_foreign(request: &Request, survey: &Survey) -> Result<(), FormatError> {
     let knows_cluster = request.cluster_id.is_some() || survey.formatted().next().is_some();
     let is_restart = request.layout == Layout::Kafka && request.ignore_formatted && knows_cluster;
-    if is_restart && survey.directories.iter().all(is_marked) {
+    if is_restart && survey.directories.iter().all(SurveyedDirectory::is_marked) {
         return Ok(());
     }
     survey

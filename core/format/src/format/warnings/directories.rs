@@ -23,10 +23,10 @@ pub(super) fn check(request: &Request, options: &RunOptions, survey: &Survey) ->
         let Some(kept) = directory.kept else {
             continue;
         };
-        if let Some(warning) = above_the_data(survey, directory) {
+        if let Some(warning) = above_the_data(directory) {
             warnings.push(warning);
         } else if holds_partitions(request, index) {
-            warnings.extend(foreign_subdirectory(survey, directory));
+            warnings.extend(foreign_subdirectory(directory));
         }
         if kept == Kept::MetadataLog && request.seed.has_users() {
             let message = format!(
@@ -71,8 +71,11 @@ fn new_on_used_node(request: &Request, options: &RunOptions, survey: &Survey) ->
         .collect()
 }
 
-fn above_the_data(survey: &Survey, directory: &SurveyedDirectory) -> Option<Note> {
-    let below = join(&directory.path, &survey.log_directory_below(directory)?);
+fn above_the_data(directory: &SurveyedDirectory) -> Option<Note> {
+    let below = join(
+        &directory.path,
+        directory.subdirectories.log_directory.as_ref()?,
+    );
     let message = format!(
         "a node's data is one level below {}, in {}. If that is this node, use that path: Kafka does \
          not look for data there.",
@@ -93,14 +96,15 @@ const fn holds_partitions(request: &Request, index: usize) -> bool {
 
 /// A broker stops on a subdirectory that is not a partition, such as `lost+found`
 /// (`LogManager.loadLogs`).
-fn foreign_subdirectory(survey: &Survey, directory: &SurveyedDirectory) -> Option<Note> {
-    let mut names = survey.other_subdirectories(directory).into_iter();
-    let name = names
-        .find(|name| name != REMOTE_INDEX_CACHE && PartitionName::parse_as_kafka(name).is_none())?;
+fn foreign_subdirectory(directory: &SurveyedDirectory) -> Option<Note> {
+    let mut names = directory.subdirectories.names.iter();
+    let name = names.find(|name| {
+        *name != REMOTE_INDEX_CACHE && PartitionName::parse_as_kafka(name).is_none()
+    })?;
     let message = format!(
         "{} is a directory whose name is not TOPIC-PARTITION, so a broker stops. For a new disk, set \
          log.dirs to a new subdirectory of {}.",
-        Shown(&join(&directory.path, &name)),
+        Shown(&join(&directory.path, name)),
         Shown(&directory.path)
     );
     Some(warning(Code::ForeignName, message))

@@ -27,8 +27,7 @@ pub(super) fn on_plan(
     plan: &Plan,
 ) -> Vec<Note> {
     let mut warnings = Vec::new();
-    // A restore takes its values from the source, and has its own checks of the directories.
-    if plan.directories.is_empty() || request.restores {
+    if plan.directories.is_empty() {
         return warnings;
     }
     // An added directory has to repeat the id of the others, however odd that is.

@@ -6,8 +6,6 @@ use alloc::vec::Vec;
 
 use thiserror::Error;
 
-use crate::ordered;
-
 /// The reason why Java refuses to load a file; the message is Java's.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 #[non_exhaustive]
@@ -30,7 +28,7 @@ pub enum PropertiesError {
 pub fn load(bytes: &[u8]) -> Result<BTreeMap<String, String>, PropertiesError> {
     let pairs = load_with_lines(bytes).map_err(|(_, error)| error)?;
     let pairs = pairs.into_iter().map(|(_, key, value)| (key, value));
-    Ok(ordered::tree(pairs))
+    Ok(pairs.collect())
 }
 
 /// The number of a line, a key and a value.

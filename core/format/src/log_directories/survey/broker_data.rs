@@ -11,7 +11,6 @@ use crate::layout::{
     BROKER_FILES, METADATA_PARTITION, PARTITION_FILES, ZERO_CHECKPOINT, is_aside,
     is_unfinished_zero_checkpoint,
 };
-use crate::ordered;
 use crate::partition_name::PartitionName;
 use crate::shown::{counted, joined};
 
@@ -47,7 +46,7 @@ impl BrokerData {
         let partitions: Vec<PartitionName<'_>> = directories
             .filter_map(|entry| PartitionName::parse(&entry.name))
             .collect();
-        let topics: BTreeSet<&str> = ordered::tree(partitions.iter().map(|name| name.topic));
+        let topics: BTreeSet<&str> = partitions.iter().map(|name| name.topic).collect();
         let metadata_log = entries.iter().any(is_of_metadata_log);
         let is_brokers =
             metadata_log || !partitions.is_empty() || entries.iter().any(is_broker_file);

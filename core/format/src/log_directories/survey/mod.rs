@@ -17,7 +17,6 @@ use crate::layout::{
     BOOTSTRAP_CHECKPOINT, BROKER_LOCK, Layout, METADATA_PARTITION, OLD_MARKER, ZERO_CHECKPOINT,
 };
 use crate::meta_properties::{self, MetaProperties, MetaPropertiesError, ReadError};
-use crate::ordered;
 use crate::shown::Shown;
 
 mod adopt;
@@ -39,6 +38,7 @@ pub use enclosing::EnclosingLogDirectory;
 pub use error::{ForeignDirectory, SurveyError};
 pub use misplaced::{LogRemedy, MisplacedLog};
 pub use nesting::{Nesting, Outer, refuse_nested_paths};
+use subdirectories::Subdirectories;
 pub use unmarked::observe_unmarked;
 pub(crate) use unmarked::observe_unmarked_nested;
 
@@ -57,8 +57,8 @@ pub struct Survey {
     pub(crate) layout: Layout,
     /// The foreign directories that the run formats too.
     adoption: Option<Adoption>,
-    /// Recognises further files of an unfinished run. Only a restore has such.
-    recognise: Option<fn(&mut Self)>,
+    /// True if the files of an unfinished restore count as those of an interrupted run.
+    accepts_unfinished_restore: bool,
     #[doc(hidden)]
     pub source: Option<Source>,
 }
@@ -101,6 +101,8 @@ pub struct SurveyedDirectory {
     pub(crate) holds_metadata_log: bool,
     /// What stays in a foreign directory that counts as empty or interrupted.
     pub(crate) kept: Option<Kept>,
+    /// The subdirectories among the foreign entries.
+    pub(crate) subdirectories: Subdirectories,
     /// The opened directory, or its nearest existing ancestor. `None` if neither could be opened.
     #[doc(hidden)]
     pub opened: Option<(Identity, Opened)>,
@@ -183,20 +185,15 @@ pub enum Unreadable {
 
 impl Survey {
     fn of(found: impl Iterator<Item = Found>, layout: Layout) -> Self {
-        Self {
+        let mut survey = Self {
             directories: found.map(|found| classify(found, layout)).collect(),
             layout,
             adoption: None,
-            recognise: None,
+            accepts_unfinished_restore: false,
             source: None,
-        }
-    }
-
-    /// Applies `recognise` now, and again once the directories are locked.
-    #[doc(hidden)]
-    pub fn recognise_with(&mut self, recognise: fn(&mut Self)) {
-        self.recognise = Some(recognise);
-        recognise(self);
+        };
+        survey.list_subdirectories();
+        survey
     }
 
     /// Returns the path of the metadata log directory and the reason, if it cannot be read.
@@ -255,11 +252,12 @@ impl Survey {
             .iter_mut()
             .try_for_each(|directory| directory.claim(layout))?;
         refuse_unreachable(self)?;
+        self.list_subdirectories();
         if let Some(adoption) = self.adoption {
             self.adopt_foreign(adoption);
         }
-        if let Some(recognise) = self.recognise {
-            recognise(self);
+        if self.accepts_unfinished_restore {
+            self.accept_unfinished_restore();
         }
         self.look_for_leftovers();
         Ok(())
@@ -310,8 +308,8 @@ impl Survey {
             foreign.may_be_unfinished = self.layout == Layout::Krabka
                 && matches!(entries.as_slice(), [entry]
                     if entry.name == BOOTSTRAP_CHECKPOINT && entry.kind == EntryKind::File);
-            if let Some(name) = self.log_directory_below(directory) {
-                foreign.set_log_directory_below(&name);
+            if let Some(name) = &directory.subdirectories.log_directory {
+                foreign.set_log_directory_below(name);
             }
             Some(foreign)
         })
@@ -334,6 +332,12 @@ impl SurveyedDirectory {
             self.state,
             State::Absent | State::Empty | State::Interrupted(_)
         )
+    }
+
+    /// Returns whether the directory is formatted, or has a link in place of `meta.properties`.
+    #[doc(hidden)]
+    pub fn is_marked(&self) -> bool {
+        matches!(self.state, State::Formatted(_)) || self.has_linked_marker()
     }
 
     /// Returns whether `meta.properties` is a symbolic link. No other entry with this name is
@@ -550,6 +554,7 @@ fn classify(found: Found, layout: Layout) -> SurveyedDirectory {
         has_leftover: false,
         holds_metadata_log: false,
         kept: None,
+        subdirectories: Subdirectories::default(),
         opened: opened.ok(),
     }
 }
@@ -633,8 +638,8 @@ pub(crate) fn unmarked_state(
             _ => foreign.push(entry),
         }
     }
-    ordered::sort_by(&mut foreign, Ord::cmp);
-    ordered::sort_by(&mut leftovers.files, Ord::cmp);
+    foreign.sort();
+    leftovers.files.sort();
     Ok(if !foreign.is_empty() {
         State::Foreign {
             entries: foreign,

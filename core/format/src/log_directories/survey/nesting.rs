@@ -10,7 +10,6 @@ use alloc::vec::Vec;
 use super::Found;
 use super::error::SurveyError;
 use crate::filesystem::{Identity, Opened, components};
-use crate::ordered;
 
 /// The position of a log directory in the list of all given log directories.
 type Number = usize;
@@ -168,7 +167,7 @@ fn above_by_name(names: &[Option<Name<'_>>]) -> BTreeMap<Number, Number> {
     let mut numbered: Vec<(&Name, Number)> = numbered
         .filter_map(|(name, number)| Some((name.as_ref()?, number)))
         .collect();
-    ordered::sort_by(&mut numbered, Ord::cmp);
+    numbered.sort();
     let mut found = BTreeMap::new();
     // The paths with which the current path begins, the shortest first.
     let mut outers: Vec<Prefix> = Vec::new();

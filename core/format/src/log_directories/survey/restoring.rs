@@ -96,8 +96,8 @@ pub struct Unfinished {
 
 impl Survey {
     /// Takes the metadata log directory for interrupted if it has only an unfinished restore.
-    #[doc(hidden)]
-    pub fn recognise_restore(&mut self) {
+    pub(crate) fn accept_unfinished_restore(&mut self) {
+        self.accepts_unfinished_restore = true;
         let metadata = self.directories.first();
         if let Some(leftovers) = metadata.and_then(|metadata| self.restore_in(metadata))
             && let Some(metadata) = self.directories.first_mut()

@@ -12,7 +12,6 @@ use crate::format::notes::Note;
 use crate::format::request::{Quorum, Request, Seed};
 use crate::ids::DirectoryId;
 use crate::layout::Layout;
-use crate::ordered;
 use crate::records::MetadataRecord;
 use crate::voters::Voter;
 
@@ -143,8 +142,8 @@ fn other_content(request: &Request, asked: &Asked<'_>, found: &DirectoryFacts) -
 fn other_voters(asked: Option<&[Voter]>, found: &[Voter]) -> Option<Difference> {
     let asked = asked?;
     let key = |voter: &Voter| (voter.node_id, voter.directory_id, voter.endpoint.address());
-    let [found_keys, asked_keys]: [BTreeSet<_>; 2] =
-        [found, asked].map(|voters| ordered::tree(voters.iter().map(key)));
+    let found_keys: BTreeSet<_> = found.iter().map(key).collect();
+    let asked_keys: BTreeSet<_> = asked.iter().map(key).collect();
     if found_keys == asked_keys {
         let name = |voters: &[Voter]| voters.first().map(|voter| voter.endpoint.listener.clone());
         let (found, asked) = (name(found)?, name(asked)?);

@@ -10,7 +10,6 @@ use super::Difference;
 use crate::format::request::Seed;
 use crate::format::restored;
 use crate::ids::Uuid;
-use crate::ordered;
 use crate::records::{MetadataRecord, ScramCredential, krabka};
 use crate::seed::ScramSpecification;
 
@@ -22,7 +21,7 @@ pub(super) fn other_seed(asked: &Seed, found: &[MetadataRecord]) -> Vec<Differen
     // fields are added first.
     let mut found = found.to_vec();
     restored::complete(&mut found).ok();
-    let found: BTreeSet<Vec<u8>> = ordered::tree(found.iter().filter_map(encoded));
+    let found: BTreeSet<Vec<u8>> = found.iter().filter_map(encoded).collect();
     let is_missing = |record: &MetadataRecord| match encoded(record) {
         Some(bytes) => !found.contains(&bytes),
         None => true,

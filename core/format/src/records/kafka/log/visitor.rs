@@ -8,7 +8,7 @@ use super::record::Record;
 #[doc(hidden)]
 pub trait Visitor {
     /// True if the visitor stops at the first fault or compressed batch. Then the reader neither
-    /// searches nor decompresses, and a program without other visitors lacks the code for both.
+    /// searches nor decompresses.
     const IS_STRICT: bool = false;
 
     /// Receives a batch, before its records.

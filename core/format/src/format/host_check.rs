@@ -1,0 +1,81 @@
+//! The checks that the host of the sandbox makes for its guest.
+//!
+//! The guest's handles show neither the directories above and below a log directory, nor the
+//! processes that hold a lock. If one of these refuses the run, the host repeats the first steps of
+//! the run, so that the user gets the same lines as without the sandbox (INV-7).
+
+use alloc::boxed::Box;
+
+use super::error::FormatError;
+use super::options::RunOptions;
+use super::platform::{Event, Platform};
+use super::report::FailedRun;
+use super::request::Request;
+use super::run::{Run, lock};
+use crate::log_directories::observe_unmarked_nested;
+
+/// The steps of a run up to its plan.
+#[doc(hidden)]
+pub type FirstSteps<'a> =
+    &'a mut dyn FnMut(&mut Run<'_>, &mut dyn Platform) -> Result<(), FormatError>;
+
+/// Checks what a run in a sandbox cannot see from its handles. These are the directories above and
+/// below the log directories, and the processes that have locked a log directory.
+///
+/// If a log directory is locked, or is one level above a node's data, this function makes the same
+/// checks as the run itself, up to the first error. Otherwise, it parses no `meta.properties`.
+///
+/// # Errors
+/// [`FailedRun`], if the run is refused.
+pub fn check_outside(
+    request: &Request,
+    options: &RunOptions,
+    platform: &mut dyn Platform,
+    tell: &mut dyn FnMut(Event<'_>),
+) -> Result<(), Box<FailedRun>> {
+    check_outside_with(request, options, platform, tell, &mut |run, platform| {
+        let survey = run.survey(platform)?;
+        let plan = run.plan(&survey, platform)?;
+        let notes = run.notes_on_plan(&plan, &survey, platform);
+        run.review(&plan, notes, platform)
+    })
+}
+
+/// Does what [`check_outside`] does, for a command with steps of its own.
+#[doc(hidden)]
+pub fn check_outside_with(
+    request: &Request,
+    options: &RunOptions,
+    platform: &mut dyn Platform,
+    emit: &mut dyn FnMut(Event<'_>),
+    first_steps: FirstSteps<'_>,
+) -> Result<(), Box<FailedRun>> {
+    for note in &options.notes {
+        emit(Event::Note(note));
+    }
+    if guest_can_decide(request, options, platform) {
+        return Ok(());
+    }
+    let mut run = Run::after_input_notes(request, options, platform, emit);
+    let result = first_steps(&mut run, platform);
+    run.finish(result).map(drop)
+}
+
+/// Returns false if the run has a reason to fail that only the host can see.
+fn guest_can_decide(request: &Request, options: &RunOptions, platform: &dyn Platform) -> bool {
+    let Ok(mut survey) = observe_unmarked_nested(
+        platform.filesystem(),
+        request.log_directories(),
+        request.layout(),
+        request.nesting,
+    ) else {
+        return false;
+    };
+    if request.restores {
+        survey.accept_unfinished_restore();
+    }
+    let is_hidden_from_guest = survey
+        .foreign()
+        .is_some_and(|foreign| foreign.in_use.is_some() || foreign.log_directory_below().is_some());
+    !is_hidden_from_guest && lock(&mut survey, options).is_ok()
+}

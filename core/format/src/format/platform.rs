@@ -1,0 +1,32 @@
+//! What a run needs from its caller, and the events that the run reports back.
+
+use super::notes::Note;
+use crate::filesystem::Filesystem;
+use crate::ids::Entropy;
+use crate::log_directories::{Progress, Unreadable};
+
+/// The system that a run uses: entropy, a clock and a file system.
+pub trait Platform: Entropy {
+    /// Returns the file system of the log directories.
+    fn filesystem(&self) -> &dyn Filesystem;
+
+    /// Returns the time, in milliseconds since the epoch.
+    fn now_ms(&self) -> i64;
+}
+
+/// An event of a run, reported when it happens.
+#[derive(Debug, Clone, Copy)]
+pub enum Event<'a> {
+    /// A note.
+    Note(&'a Note),
+    /// A log directory cannot be read, for this reason.
+    Unreadable(&'a Unreadable),
+    /// The log directory of this path is left out, since it cannot be read.
+    Ignored(&'a str),
+    /// The log directory of this path is formatted already, and left as it is.
+    Skipped(&'a str),
+    /// A change of a log directory begins.
+    Progress(&'a Progress),
+    /// The run derives the keys of this number of SCRAM credentials, which may take seconds.
+    DerivingKeys(usize),
+}
