@@ -14,6 +14,7 @@ mod kafka_disks;
 mod kafka_layout;
 mod kafka_version;
 mod krabka_version;
+mod parallel;
 mod regressions;
 mod report;
 mod reruns;
@@ -36,6 +37,7 @@ fn main() -> ExitCode {
         .group("kafka_layout", &Form::FOREIGN, kafka_layout::cases)
         .group("kafka_version", &Form::FOREIGN, kafka_version::cases)
         .group("krabka_version", &Form::FOREIGN, krabka_version::cases)
+        .group("parallel", &Form::FOREIGN, parallel::cases)
         .group("regressions", &[], regressions::cases)
         .group("report", &[], report::cases)
         .group("reruns", &Form::FOREIGN, reruns::cases)

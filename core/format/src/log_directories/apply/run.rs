@@ -100,7 +100,8 @@ impl<'a> Run<'a> {
             }
             Step::CreateDirectory { parent, name } => {
                 self.require_same_marker(*parent)?;
-                self.on(*parent, name, |directory| directory.create_directory(name))
+                let is_shared = self.settled_by(step).is_some_and(|new| self.is_above(new));
+                self.on(*parent, name, |it| create_directory(it, name, is_shared))
             }
             Step::WriteFile {
                 directory,
@@ -376,5 +377,14 @@ fn changes(step: &Step, error: Option<&StepError>) -> bool {
             )
         }
         _ => false,
+    }
+}
+
+/// Nodes on one machine may be formatted at once, below a shared parent that each of their runs
+/// creates. The next step opens that parent, and follows no link.
+fn create_directory(parent: &dyn Directory, name: &str, is_shared: bool) -> Result<(), Fault> {
+    match parent.create_directory(name) {
+        Err(fault) if is_shared && fault.kind == ErrorKind::AlreadyExists => Ok(()),
+        created => created,
     }
 }
