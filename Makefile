@@ -6,7 +6,7 @@
 
 CARGO ?= cargo
 # The latest release.
-RELEASED := e69b76dc
+RELEASED := bb833c8b
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 # Another choice of packages would give the dependencies other features, and compile them again.
 SHARED := --locked --workspace
@@ -42,7 +42,7 @@ For a release:
 Now and then:
   make test-tools         fetch the external programs that the tests need into target/runtimes
   make test-programs      build the programs that `cargo test` runs
-  make reference          regenerate the reference pages of flags, codes and rules
+  make reference          regenerate the reference pages of flags, codes, warnings and rules
   make bench              measure times and memory, also of Apache Kafka, or one SUITE=…
   make size               list what the .wasm and the binary consist of
   make wasm               copy the guest that the binary embeds to $(TARGET)/krabka-format.wasm
@@ -132,10 +132,11 @@ troubleshooting: reference
 
 reference:
 	@$(WASM_TARGET)
-	$(CARGO) build $(SHARED) --bin kafka-storage --example flags --example troubleshooting --example rules
+	$(CARGO) build $(SHARED) --bin kafka-storage --example flags --example troubleshooting --example rules --example warnings
 	$(TARGET)/debug/examples/flags > docs/reference/flags.md
 	$(TARGET)/debug/examples/troubleshooting > docs/reference/codes.md
 	$(TARGET)/debug/examples/rules > docs/reference/rules.md
+	$(TARGET)/debug/examples/warnings > docs/reference/warnings.md
 
 bench: build
 	tests/bench/run $(TARGET)/release/krabka-format $(SUITE)

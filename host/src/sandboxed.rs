@@ -20,10 +20,11 @@ mod with_guest {
 
     use krabka_format_cli::render::{self, Line, Stream};
     use krabka_format_cli::{
-        Console, Ended, Form, FormatInvocation, Inputs, Invocation, Styled, Usage,
+        Console, Ended, Form, FormatInvocation, Inputs, Invocation, Shared, Styled, Usage,
         prepare_for_sandbox, print_usage, succeed,
     };
     use krabka_format_core::Code;
+    use krabka_format_core::filesystem::Fault;
     use krabka_format_core::format::{Report, RunOptions};
     use krabka_format_sandbox as sandbox;
     use krabka_format_sandbox::{Job, SandboxError, Task};
@@ -49,6 +50,10 @@ mod with_guest {
         console: &mut dyn Console,
     ) -> Ended {
         let ask = |job: Job<'_>, console: &mut dyn Console| answer(inputs, job, caller, console);
+        let read = |shared: Result<Shared, Fault>, console: &mut dyn Console| match shared {
+            Ok(shared) => ask(Job::Read(&shared), console),
+            Err(fault) => Ok(refuse_standard_input(fault, invocation, console)),
+        };
         let ended = match invocation {
             Invocation::Format(_) if has_records => {
                 let usage = Usage::new("--sandbox takes no records from the caller");
@@ -81,16 +86,10 @@ mod with_guest {
             Invocation::Quorum(quorum) => ask(Job::Compare(&quorum.directories), console),
             Invocation::Delegated(_) => Ok(refuse_configuration(invocation, console)),
             Invocation::Configured(configured) => match configured.shared(form) {
-                Some(Ok(shared)) => ask(Job::Read(&shared), console),
-                Some(Err(fault)) => {
-                    let (code, text) = (fault.code(), fault.at("-").to_string());
-                    if invocation.refuses_in_json() {
-                        console.print(&render::refused_json(code, text.clone()));
-                    }
-                    Ok(stopped(code, &text, console))
-                }
+                Some(shared) => read(shared, console),
                 None => Ok(refuse_configuration(invocation, console)),
             },
+            Invocation::InitialControllers(command) => read(command.shared(form), console),
             Invocation::Check(check) => match check.shared(form, console) {
                 Ok(shared) => ask(Job::Read(&shared), console),
                 Err(code) => Ok(code.into()),
@@ -104,6 +103,19 @@ mod with_guest {
             }
             stopped(error.code(), &text, console)
         })
+    }
+
+    fn refuse_standard_input(
+        fault: Fault,
+        invocation: &Invocation,
+        console: &mut dyn Console,
+    ) -> Ended {
+        let code = fault.code();
+        let text = fault.at("-").to_string();
+        if invocation.refuses_in_json() {
+            console.print(&render::refused_json(code, text.clone()));
+        }
+        stopped(code, &text, console)
     }
 
     /// These commands need all variables, or may change the directories that a file names.

@@ -16,6 +16,7 @@ use crate::commands::features::{
 };
 use crate::commands::format::{self, FormatInvocation};
 use crate::commands::info::{InfoArguments, InfoInvocation};
+use crate::commands::initial_controllers::InitialControllersInvocation;
 use crate::commands::query::{JsonQuery, Query};
 use crate::commands::quorum::QuorumInvocation;
 use crate::commands::random_uuid::RandomUuidArguments;
@@ -40,6 +41,7 @@ enum Other {
     Explain(ExplainArguments),
     Dump(DumpArguments),
     RandomUuid(RandomUuidArguments),
+    InitialControllers(InitialControllersInvocation),
     VersionMapping(VersionMappingArguments),
     FeatureDependencies(FeatureDependenciesArguments),
 }
@@ -98,6 +100,9 @@ pub enum Invocation {
     /// Print ids, features or an explanation as JSON.
     #[doc(hidden)]
     JsonQuery(JsonQuery),
+    /// Print a value for `--initial-controllers`.
+    #[doc(hidden)]
+    InitialControllers(InitialControllersInvocation),
 }
 
 /// The parsed command line: the command, and whether the sandbox executes it.
@@ -131,6 +136,7 @@ impl Invocation {
             Self::Check(invocation) => invocation.json,
             Self::Delegated(invocation) => invocation.is_json(),
             Self::Configured(invocation) => invocation.json,
+            Self::InitialControllers(invocation) => invocation.json,
             Self::JsonQuery(_) => true,
             Self::Dump(_)
             | Self::RandomUuid(_)
@@ -160,7 +166,16 @@ impl Typed {
                 sandbox: inputs.has("--sandbox"),
             });
         }
-        let matches = matches(inputs).map_err(styled)?;
+        let matches = match matches(inputs) {
+            Ok(matches) => matches,
+            Err(usage) => {
+                let rerun = format::parse_without_invalid_values(inputs);
+                return Ok(Self {
+                    invocation: Invocation::Format(Box::new(rerun.ok_or_else(|| styled(usage))?)),
+                    sandbox: inputs.has("--sandbox"),
+                });
+            }
+        };
         Ok(Self {
             invocation: invocation(&matches, inputs).map_err(styled)?,
             sandbox: matches.get_flag("sandbox"),
@@ -234,6 +249,9 @@ fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage
         Other::Check(check) => Invocation::Check(check.typed_to(inputs)),
         Other::Explain(arguments) => query(Query::Explain(arguments.subject), arguments.json),
         Other::RandomUuid(arguments) => query(Query::RandomUuid(arguments.count), arguments.json),
+        Other::InitialControllers(arguments) => {
+            Invocation::InitialControllers(arguments.typed_to(inputs))
+        }
         Other::VersionMapping(arguments) => {
             query(Query::Features(arguments.question()), arguments.json)
         }

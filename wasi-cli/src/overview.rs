@@ -28,8 +28,8 @@ Format a node, here the only controller of a new Kafka cluster:
       --dry-run                        Print the plan, and change nothing
 
 Commands: check, doctor, repair, quorum, restore, info, dump, explain,
-          random-uuid, version-mapping, feature-dependencies, kafka-storage
-
+          random-uuid, initial-controllers, version-mapping,
+          feature-dependencies, kafka-storage
 Run krabka-format --help for all flags, or krabka-format help COMMAND.";
 
 /// Returns the first screen, if it is asked for. A run without arguments is still an error.

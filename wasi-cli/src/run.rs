@@ -86,6 +86,7 @@ pub fn execute(
         Invocation::ExplainRule(rule) => explain::run_rule(rule, console).into(),
         Invocation::Explain(code) => explain::run(*code, console).into(),
         Invocation::RandomUuid(count) => random_uuid::run(*count, form, console).into(),
+        Invocation::InitialControllers(invocation) => invocation.run(form, console).into(),
         Invocation::Features(question) => features::run(question, console).into(),
     }
 }

@@ -5,6 +5,7 @@ use std::fmt::Display;
 use clap::Command;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::pasted::{self, NamedCharacter};
 use krabka_format_formatter::shown::{NOT_SHOWN, Shown, looks_like_a_credential};
 
 use crate::form::Inputs;
@@ -78,6 +79,7 @@ impl Usage {
             _ => ExitCode::Usage,
         };
         let advice = habits::advice(&error, inputs);
+        let invisible = invisible_character(&error);
         if inputs.show_secrets() && exit_code == ExitCode::Usage {
             error = without_what_was_typed(&error);
         }
@@ -85,7 +87,14 @@ impl Usage {
         if let Some(advice) = advice {
             error = with_advice(&error, advice);
         }
-        let text = error.to_string();
+        let mut text = error.to_string();
+        if let Some(character) = invisible {
+            let end_of_first_line = text.find('\n').unwrap_or(text.len());
+            text.insert_str(
+                end_of_first_line,
+                &format!(" (the typed text includes {character})"),
+            );
+        }
         let text = text.trim_end();
         Self {
             text: text.strip_prefix("error: ").unwrap_or(text).to_owned(),
@@ -104,15 +113,41 @@ impl Usage {
         ))
     }
 
+    /// Returns the first paragraph, on one line. The other paragraphs may list flags.
+    pub(crate) fn summary(&self) -> String {
+        let lines = self.text.lines().map(str::trim);
+        let first_paragraph: Vec<&str> = lines.take_while(|line| !line.is_empty()).collect();
+        first_paragraph.join(" ")
+    }
+
     /// Creates a usage error with this message.
     pub fn new(message: impl Into<String>) -> Self {
+        Self::bare(format!(
+            "{}\n\nFor more information, try '--help'.",
+            message.into()
+        ))
+    }
+
+    /// Creates a usage error that does not point to the help.
+    pub(crate) fn bare(text: impl Into<String>) -> Self {
         Self {
-            text: format!("{}\n\nFor more information, try '--help'.", message.into()),
+            text: text.into(),
             exit_code: ExitCode::Usage,
             json: false,
             codes: false,
         }
     }
+}
+
+/// Returns a character of the refused word that the message would not show, or only as an escape.
+fn invisible_character(error: &clap::Error) -> Option<NamedCharacter> {
+    let kinds = [
+        ContextKind::InvalidValue,
+        ContextKind::InvalidArg,
+        ContextKind::InvalidSubcommand,
+    ];
+    let mut typed = kinds.into_iter().filter_map(|kind| error.get(kind));
+    typed.find_map(|value| pasted::invisible_character(&value.to_string()))
 }
 
 /// Returns whether an argument has the flag `-S`, alone or after short flags that take no value. An

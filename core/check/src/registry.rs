@@ -3,10 +3,12 @@
 use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
+use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
 use krabka_format_formatter::definitions::near::is_within;
 use krabka_format_formatter::diagnostics::{Rule, Severity};
+use krabka_format_formatter::format::{DeclaredWarning, declared_warnings};
 
 use crate::discovery::selector::Selector;
 use crate::report::result::Finding;
@@ -24,6 +26,7 @@ macro_rules! register {
 // One line for each file that uses `declare_rules!`.
 register! {
     crate::cluster::addresses,
+    crate::cluster::initial_controllers,
     crate::cluster::listeners,
     crate::cluster::missing,
     crate::cluster::replicas,
@@ -106,10 +109,12 @@ register! {
     crate::kubernetes::traps,
     crate::kubernetes::variables,
     crate::properties::dialect,
+    crate::properties::first_voters,
     crate::properties::format::levels,
     crate::properties::format::named,
     crate::properties::format::restart,
     crate::properties::format::settings,
+    crate::properties::hidden_keys,
     crate::properties::fragment,
     crate::properties::identity,
     crate::properties::listeners,
@@ -120,9 +125,11 @@ register! {
     crate::properties::providers,
     crate::properties::quorum,
     crate::properties::release,
+    crate::properties::review,
     crate::properties::security::allowed,
     crate::properties::security::authorizer,
     crate::properties::security::classes,
+    crate::properties::security::first_users,
     crate::properties::security::principals,
     crate::properties::security::sasl,
     crate::properties::security::tls,
@@ -172,7 +179,7 @@ impl Finding {
     pub fn is_defect(&self) -> bool {
         // A finding that was read from JSON has only the name of its rule.
         let rule = self.rule.as_deref().and_then(rule_named);
-        !self.ignored && rule.is_some_and(|rule| rule.severity == Severity::StrictNote)
+        !self.ignored && rule.is_some_and(|rule| rule.severity.is_strict_note())
     }
 }
 
@@ -234,11 +241,72 @@ pub fn rule_list() -> String {
         let text = [row.message, row.help].join(" ");
         let text = text.trim_end().replace("{{", "{").replace("}}", "}");
         let text = text.replace('|', "\\|").replace('`', "'");
-        let is_strict = row.rule.severity == Severity::StrictNote;
+        let is_strict = row.rule.severity.is_strict_note();
         let mark = if is_strict { ", strict" } else { "" };
         format!("| `{name}` | `{}`{mark} | `{text}` |\n", row.rule.code)
     };
     let mut page = String::from(HEAD);
     page.extend(sorted.into_iter().map(line));
+    page
+}
+
+const WARNINGS_HEAD: &str = "\
+<!-- Generated from the declarations of the notes and rules by `make reference`. -->
+# Format warnings
+
+With [`--strict`](format.md#warnings-and---strict), each of these warnings refuses a format that would write.
+`--ignore CODE` accepts it. `krabka-format explain CODE` says what to do.
+
+## Every format
+
+| Code | Cause |
+|---|---|
+";
+
+const WARNINGS_OF_CONFIGURATION: &str = "
+A [finding about the disks](codes.md) is a warning too if the node fails or loses data, such as
+`new-cluster-beside-partitions`. So are the losses that `--restore-from` reports.
+
+## kafka-storage format
+
+`kafka-storage format` has the node's configuration, and examines the planned result as `doctor -c` would. Each
+finding that is `degraded` or worse is a warning, including each error of the [rules](rules.md) about one node. So
+are these notes:
+
+| Code | Rule | Message |
+|---|---|---|
+";
+
+/// Returns the page that lists the warnings of a format.
+#[doc(hidden)]
+pub fn warning_list() -> String {
+    let mut page = String::from(WARNINGS_HEAD);
+    let mut warnings = declared_warnings();
+    warnings.sort_by_key(|warning| warning.code.name());
+    for DeclaredWarning { code, meaning } in warnings {
+        page.extend(["| `", code.name(), "` | ", meaning, " |\n"]);
+    }
+    page.push_str(WARNINGS_OF_CONFIGURATION);
+    let is_warning = |row: &&Row| {
+        matches!(
+            row.rule.severity,
+            Severity::Warning | Severity::FormatWarning
+        )
+    };
+    let mut rows: Vec<&Row> = ROWS.iter().copied().flatten().filter(is_warning).collect();
+    rows.sort_by_key(|row| (row.rule.code.name(), row.rule.name));
+    for row in rows {
+        let Rule { name, code, .. } = row.rule;
+        let meaning = with_readable_placeholders(row.meaning);
+        page.extend([
+            "| `",
+            code.name(),
+            "` | `",
+            name,
+            "` | `",
+            &meaning,
+            "` |\n",
+        ]);
+    }
     page
 }

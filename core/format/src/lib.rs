@@ -60,12 +60,13 @@ pub mod log_directories;
 pub mod mask;
 pub mod meta_properties;
 pub mod partition_name;
+#[doc(hidden)]
+pub mod pasted;
 pub mod records;
 mod retry;
 pub mod seed;
 pub mod shown;
 pub mod text_file;
-mod unexpanded;
 pub mod voters;
 
 pub use code::Code;

@@ -108,7 +108,12 @@ fn check_notes_what_an_edit_has_left_behind() {
     };
     assert_eq!(lines_of("conflict-markers"), [7]);
     assert_eq!(lines_of("repeated-key"), [10, 15, 17]);
-    assert_eq!(home.bash(FORMAT), node(&[STATIC]).bash(FORMAT));
+    let format = home.bash(FORMAT);
+    format.says(
+        0,
+        "Warning: server.properties:7: the file has merge conflict markers",
+    );
+    assert_eq!(format.stdout, node(&[STATIC]).bash(FORMAT).stdout);
 }
 
 /// Reviews a node without the values of `hidden`. The keys of `elsewhere` are not read at all.

@@ -175,7 +175,7 @@ fn each_rule_is_explained_in_words_and_not_only_in_placeholders() {
     );
 }
 
-/// Users write these names into `--ignore` and comments. The table is from `docs/reference/rules.md` of 0.4.0.
+/// Users write these names into `--ignore` and comments. The table is from `docs/reference/rules.md` of the releases.
 #[test]
 fn each_released_rule_keeps_its_name_and_code() {
     let table = golden::text("released/rules.tsv");

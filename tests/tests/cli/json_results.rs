@@ -49,6 +49,10 @@ const COMMANDS: &str = "\
 0 explain explain cluster-id-mismatch
 0 explain explain formatter/no-first-voters
 2 explain explain nothing
+0 initial-controllers initial-controllers 1@c1:9093
+2 initial-controllers initial-controllers
+3 initial-controllers initial-controllers config
+4 initial-controllers initial-controllers absent
 0 random-uuid random-uuid
 2 random-uuid random-uuid --count x
 0 version-mapping version-mapping K

@@ -10,6 +10,7 @@ mod examples;
 mod features;
 mod front_door;
 mod guides;
+mod initial_controllers;
 mod json_results;
 mod same_in_all_forms;
 mod scripts;
@@ -28,6 +29,11 @@ fn main() -> ExitCode {
         .group("examples", &Form::FOREIGN, examples::cases)
         .group("features", &Form::FOREIGN, features::cases)
         .group("front_door", &Form::FOREIGN, front_door::cases)
+        .group(
+            "initial_controllers",
+            &Form::FOREIGN,
+            initial_controllers::cases,
+        )
         .group("json_results", &Form::FOREIGN, json_results::cases)
         .group("same_in_all_forms", &[], same_in_all_forms::cases)
         .group("scripts", &Form::FOREIGN, scripts::cases)

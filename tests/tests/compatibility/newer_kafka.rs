@@ -53,19 +53,17 @@ fn features(context: &Context) {
     for feature in ["mirror.version=1", "group.version=9", "metadata.version=35"] {
         for kafka in [
             "--kafka-version 4.5.0",
+            "--kafka-version 4.3.1",
             "--kafka-layout -f metadata.version=36",
         ] {
             let flags = format!("{IDS} {kafka} -f {feature}");
-            typed(context, &format!("{RERUN} {flags}"))
-                .assert_code(0)
-                .assert_stderr_contains(&format!("Note: --feature {feature} is unknown"));
+            let rerun = typed(context, &format!("{RERUN} {flags}"));
+            assert!(
+                codes(rerun.assert_code(0)).contains(&"refusal-waived"),
+                "{rerun}"
+            );
             typed(context, &format!("-g --log-dir @/new {flags}")).assert_code(5);
         }
-        typed(
-            context,
-            &format!("{RERUN} {IDS} --kafka-version 4.3.1 -f {feature}"),
-        )
-        .assert_code(5);
     }
     context.assert_unchanged(&before);
 }

@@ -15,6 +15,7 @@ mod kafka_layout;
 mod kafka_version;
 mod krabka_version;
 mod parallel;
+mod pasted_text;
 mod regressions;
 mod report;
 mod reruns;
@@ -38,6 +39,7 @@ fn main() -> ExitCode {
         .group("kafka_version", &Form::FOREIGN, kafka_version::cases)
         .group("krabka_version", &Form::FOREIGN, krabka_version::cases)
         .group("parallel", &Form::FOREIGN, parallel::cases)
+        .group("pasted_text", &Form::FOREIGN, pasted_text::cases)
         .group("regressions", &[], regressions::cases)
         .group("report", &[], report::cases)
         .group("reruns", &Form::FOREIGN, reruns::cases)

@@ -9,6 +9,11 @@ const FORMAT: &str = "--kafka-version v4.3.1 --strict -g --node-id 1";
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite
         .case("reruns_do_without_the_credentials_file", credentials_file)
+        .case("reruns_check_only_the_identity", only_the_identity)
+        .case(
+            "reruns_in_krabkas_layout_keep_the_specified_refusals",
+            specified_refusals,
+        )
         .case("reruns_with_other_ids_name_the_next_step", other_ids)
         .case("reruns_with_a_malformed_credential_get_an_example", example)
 }
@@ -32,6 +37,55 @@ fn credentials_file(context: &Context) {
         assert_eq!(codes(run("d").assert_code(0)), ["refusal-waived"]);
         run("new").assert_code(2);
         context.assert_unchanged(&before);
+    }
+}
+
+fn only_the_identity(context: &Context) {
+    typed(context, &format!("{FORMAT} --log-dir @/d")).assert_code(0);
+    let before = context.tree();
+    for invalid in [
+        "-S SCRAM-SHA-256=[name=alice,password=ab,cd]",
+        "-S SCRAM-SHA-256=[name=alice,password=example,iterations=1]",
+        "--add-acl principal=User:alice",
+        "-r 9.9",
+        "-r latest",
+        "-f group.version=9",
+        "-f group.version",
+        "-I 1@c1",
+        "-s --controller-listener c1",
+        "-N --found-until yesterday",
+        "--replaced-nodes 1;2",
+    ] {
+        let run = |path| typed(context, &format!("{FORMAT} {invalid} --log-dir @/{path}"));
+        let rerun = run("d");
+        assert_eq!(codes(rerun.assert_code(0)), ["refusal-waived"], "{rerun}");
+        let first = run("new");
+        assert_ne!(first.code, 0, "{first}");
+        typed(
+            context,
+            &format!("{FORMAT} {invalid} --log-dir @/d -t other"),
+        )
+        .assert_code(3);
+    }
+    typed(context, &format!("{FORMAT} --log-dir @/d --unknown")).assert_code(2);
+    // A new disk needs the guard, although it gets no bootstrap records.
+    typed(
+        context,
+        &format!("{FORMAT} --log-dir @/d,@/new --replaced-nodes 1;2"),
+    )
+    .assert_code(2);
+    context.assert_unchanged(&before);
+}
+
+fn specified_refusals(context: &Context) {
+    let format = "--krabka-version 1.0 -g --node-id 1 --log-dir @/d";
+    typed(context, format).assert_code(0);
+    for (flags, exit) in [
+        ("-r 9.9", 5),
+        ("-I 1@c1", 4),
+        ("--replaced-nodes 1;2 --strict", 0),
+    ] {
+        typed(context, &format!("{format} {flags}")).assert_code(exit);
     }
 }
 

@@ -75,11 +75,11 @@ fn assert_mistake(context: &Context, line: &str, code: &str) {
         refused
             .assert_code(3)
             .assert_stderr_contains(&format!("--ignore {code}. [strict-refusal]"));
-        assert_eq!(warnings(&refused), [code], "{refused}");
+        assert_eq!(warnings(&refused).join(","), code, "{refused}");
     }
     run(&format!("--strict --dry-run --ignore {code}")).assert_code(0);
     context.assert_unchanged(&before);
-    assert_eq!(warnings(run("").assert_code(0)), [code]);
+    assert_eq!(warnings(run("").assert_code(0)).join(","), code);
     run("--strict")
         .assert_code(0)
         .assert_stdout_contains("\"result\":\"unchanged\"");
@@ -184,7 +184,7 @@ fn new_directory(context: &Context) {
     assert_mistake(
         context,
         &format!("{KAFKA} --log-dir @/metadata,@/d2"),
-        "new-directory",
+        "new-directory,metadata-log-missing",
     );
     assert_correct(
         context,

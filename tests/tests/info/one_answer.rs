@@ -68,7 +68,8 @@ fn one_answer(context: &Context, layout: &str, change: &str, code: &str) {
         let mut lines = run.stdout.lines().chain(run.stderr.lines());
         let line = lines.find(|line| line.ends_with(&format!("[{code}]")));
         let line = line.unwrap_or_else(|| panic!("no {code}: {run}"));
-        line.trim().trim_start_matches("Note: ").to_owned()
+        let message = line.trim().trim_start_matches("Note: ");
+        message.trim_start_matches("Warning: ").to_owned()
     };
     let info = said("info @/a @/b", 3);
     assert_eq!(said("dump --verify @/a @/b", 3), info);

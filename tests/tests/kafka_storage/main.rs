@@ -7,6 +7,7 @@
 mod callers;
 mod directories;
 mod environment;
+mod format_lines;
 mod golden;
 mod habits;
 mod release;

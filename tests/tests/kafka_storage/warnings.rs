@@ -1,6 +1,6 @@
 //! The warnings of `kafka-storage format`, and `--strict`.
 
-use krabka_format_tests::combined_node::{DYNAMIC, FORMAT, ID, STATIC, node};
+use krabka_format_tests::combined_node::{FORMAT, ID, STATIC, node};
 use krabka_format_tests::golden::unpack;
 use krabka_format_tests::storage::Home;
 use krabka_format_tests::tree::Tree;
@@ -10,13 +10,14 @@ const USER: &str = "-S 'SCRAM-SHA-256=[name=alice,password=example]'";
 /// Asserts that `--strict` refuses a format without writing, that `--ignore` accepts it, that a plain
 /// run only warns, and that `--strict` then lets the node restart.
 #[track_caller]
-fn assert_mistake(home: &Home, flags: &str, code: &str) {
+fn assert_mistake(home: &Home, flags: &str, codes: &str) {
+    let code = codes.split(',').next().unwrap();
     let run = |more: &str| home.bash(&format!("{FORMAT} -g --codes {flags} {more}"));
     let before = Tree::of(home.path());
     for more in ["--strict", "--strict --dry-run"] {
-        run(more).says(1, &format!("--ignore {code}. [strict-refusal]"));
+        run(more).says(1, &format!("--ignore {codes}. [strict-refusal]"));
     }
-    run(&format!("--strict --ignore {code} --dry-run")).says(0, "Warning: ");
+    run(&format!("--strict --ignore {codes} --dry-run")).says(0, "Warning: ");
     assert_eq!(before.differences(&Tree::of(home.path())), "");
     let report = run("--json").says(0, &format!("[{code}]")).json();
     let notes = report["notes"].as_array().unwrap().iter();
@@ -73,7 +74,7 @@ fn warns_about_a_path_above_the_data() {
         .says(0, "Formatting");
     home.bash(&format!("{FORMAT} --dry-run"))
         .says(0, "in d1/kafka.");
-    assert_mistake(&home, "", "log-directory-below");
+    assert_mistake(&home, "", "log-directory-below,foreign-name");
 }
 
 #[test]
@@ -81,7 +82,7 @@ fn warns_about_credentials_that_no_leader_reads() {
     let broker = "process.roles=broker\nnode.id=4\nlisteners=PLAINTEXT://:9092";
     assert_mistake(&node(&[STATIC, broker]), USER, "credentials-ignored");
     assert_mistake(
-        &node(&[DYNAMIC]),
+        &node(&["controller.quorum.bootstrap.servers=c2:9093"]),
         &format!("-N {USER}"),
         "credentials-ignored",
     );

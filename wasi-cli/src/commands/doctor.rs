@@ -3,8 +3,9 @@
 use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use clap::{Parser, value_parser};
 use krabka_format_check::properties::{Dialect, parse_version};
-use krabka_format_disks::doctor::{Examination, Question, examine};
+use krabka_format_disks::doctor::{self, Examination, Question, examine};
 use krabka_format_formatter::features::{KafkaRelease, KafkaVersion};
+use krabka_format_formatter::format::{Plan, Remark};
 use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::{Code, ExitCode};
 
@@ -228,4 +229,17 @@ pub fn ask(question: &Question, form: &dyn Form, console: &mut dyn Console) -> E
         &open,
         &mut Printer::new(form, console),
     )
+}
+
+/// Returns what `doctor` predicts for the result of a plan, except for the `reported` warnings.
+pub(crate) fn warnings_before_format(
+    question: &Question,
+    plan: &Plan,
+    reported: &[Remark],
+    form: &dyn Form,
+    console: &mut dyn Console,
+) -> Vec<Remark> {
+    let open = |path: &str| form.open_input_file(path);
+    let progress = &mut Printer::new(form, console);
+    doctor::warnings_before_format(question, plan, reported, form.filesystem(), &open, progress)
 }

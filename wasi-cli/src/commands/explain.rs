@@ -92,8 +92,8 @@ pub(crate) fn json(subject: &Subject) -> JsonResult {
         Subject::Rule(explained) => {
             let severity = match explained.rule.severity {
                 Severity::Error | Severity::ErrorAtFirstStart => "error",
-                Severity::StrictNote => "strictNote",
-                Severity::Note => "note",
+                Severity::Warning | Severity::StrictNote => "strictNote",
+                Severity::FormatWarning | Severity::Note => "note",
             };
             vec![
                 ("code", encoded(explained.rule.code.name())),

@@ -11,6 +11,7 @@ pub(crate) mod explain;
 pub(crate) mod features;
 pub(crate) mod format;
 pub(crate) mod info;
+pub(crate) mod initial_controllers;
 mod json_result;
 pub(crate) mod logs;
 mod machine;

@@ -1,16 +1,17 @@
 //! What the host of the sandbox shares with its guest for a command that reads configurations.
 
 use std::collections::BTreeMap;
+use std::path::Path;
 
 use krabka_format_check::compose::implied_files;
 use krabka_format_check::discovery::MOST_FILE_BYTES;
 use krabka_format_check::properties::{
     Entry, JAVA_OPTIONS, Kafka, ParsedConfig, ServerProperties, Sources, parse_version,
 };
-use krabka_format_disks::config_finding::Place;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use zeroize::Zeroizing;
 
+use super::check::flags::configurations;
 use super::configuration::{HOST_VERSION, NodeOptions, release, variable};
 use crate::form::MOST_INPUT_BYTES;
 use crate::form::{Form, Inputs};
@@ -66,6 +67,9 @@ impl Shared {
                     shared.directories.push(path.clone());
                 }
                 read => {
+                    if let Ok(bytes) = &read {
+                        shared.add_configurations(path, bytes, form)?;
+                    }
                     shared.add_file(path, read)?;
                     shared.implied.extend(implied_files(path));
                 }
@@ -90,6 +94,19 @@ impl Shared {
         Ok(shared)
     }
 
+    /// Does the same for a command that reads only these configurations.
+    pub(super) fn for_files<'a>(
+        paths: impl Iterator<Item = &'a String>,
+        inputs: &Inputs,
+        form: &dyn Form,
+    ) -> Result<Self, Fault> {
+        let mut shared = Self::with_variables(&[], inputs, form);
+        for path in paths {
+            shared.add_file(path, form.read_input_file(path, MOST_INPUT_BYTES))?;
+        }
+        Ok(shared)
+    }
+
     fn with_variables(names: &[&'static str], inputs: &Inputs, form: &dyn Form) -> Self {
         let (environment, mut shared) = (form.variables(), Self::default());
         let value = |name: &str| variable(&environment, name);
@@ -99,6 +116,25 @@ impl Shared {
         let installed = release::installed_version(inputs, &value, form).unwrap_or_default();
         shared.variables.insert(HOST_VERSION, installed.into());
         shared
+    }
+
+    /// Adds the configurations that the `kafka-storage format` lines of a flag file name. A repository
+    /// must not be able to give the guest any other file of the machine.
+    fn add_configurations(
+        &mut self,
+        path: &str,
+        bytes: &[u8],
+        form: &dyn Form,
+    ) -> Result<(), Fault> {
+        if !has_extension(path, "nodes") {
+            return Ok(());
+        }
+        for config in configurations(path, bytes, form) {
+            if has_extension(&config, "properties") && form.open_input_file(&config).is_ok() {
+                self.add_file(&config, form.read_input_file(&config, MOST_INPUT_BYTES))?;
+            }
+        }
+        Ok(())
     }
 
     fn add_file(&mut self, path: &str, read: Result<Vec<u8>, Fault>) -> Result<(), Fault> {
@@ -122,17 +158,22 @@ impl Shared {
         let Ok(mut file) = ServerProperties::of_file("", bytes, dialect, self) else {
             return Vec::new();
         };
-        for (key, value) in node
+        for entry in node
             .overrides
             .iter()
-            .filter_map(|pair| pair.split_once('='))
+            .flat_map(|pair| Entry::of_override(pair))
         {
-            let value = Some(Zeroizing::new(value.into()));
-            file.set(Entry::at(Place::Override, key.into(), value));
+            file.set(entry);
         }
         let directories = ParsedConfig::of(&file).into_directories();
         directories.map_or_else(|_| Vec::new(), |found| found.storage.paths())
     }
+}
+
+fn has_extension(path: &str, extension: &str) -> bool {
+    Path::new(path)
+        .extension()
+        .is_some_and(|found| found == extension)
 }
 
 /// A config provider gets no more in the host than it will in the guest.

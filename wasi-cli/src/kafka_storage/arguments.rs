@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 use std::ffi::OsString;
 
-use krabka_format_formatter::shown::{Refused, Shown};
+use krabka_format_formatter::shown::{NOT_SHOWN, Refused, Shown, looks_like_a_credential};
 use zeroize::Zeroizing;
 
 use crate::InputFiles;
@@ -300,7 +300,7 @@ impl Parser<'_> {
                 None if *word == "help" => return self.help(),
                 None => self.command = Some(command(&word)?),
                 Some(Command::Check) => self.named.push(word.to_string()),
-                Some(_) => return Err(unrecognized(&word)),
+                Some(_) => return Err(self.unrecognized(&word)),
             }
             for (flag, _) in self.given.iter().rev().take(word.len()) {
                 match flag {
@@ -414,7 +414,7 @@ impl Parser<'_> {
             let fits = |flag: &Flag| flag.names().0.starts_with(name) && !flag.names().1.is_empty();
             let fitting: Vec<Flag> = flags().filter(fits).collect();
             return match fitting[..] {
-                [] => Err(unrecognized(word)),
+                [] => Err(self.unrecognized(word)),
                 [flag] => self.take(flag, value),
                 _ => {
                     let mut names: Vec<&str> = fitting.iter().map(|flag| flag.names().0).collect();
@@ -430,7 +430,7 @@ impl Parser<'_> {
         let mut letters = word.chars();
         letters.next();
         while let Some(letter) = letters.next() {
-            let flag = find(&format!("-{letter}")).ok_or_else(|| unrecognized(word))?;
+            let flag = find(&format!("-{letter}")).ok_or_else(|| self.unrecognized(word))?;
             if !flag.names().2.is_empty() {
                 return self.take(flag, Some(letters.as_str()).filter(|rest| !rest.is_empty()));
             }
@@ -471,10 +471,22 @@ impl Parser<'_> {
         self.given.push((flag, value));
         Ok(())
     }
-}
 
-fn unrecognized(word: &str) -> String {
-    format!("unrecognized arguments: '{}'", Refused(word))
+    /// A shell splits an unquoted password at a space, so any word after a credential may be a part of
+    /// it. A misspelled flag is shown, without its value.
+    fn unrecognized(&self, word: &str) -> String {
+        let name = word.split('=').next().unwrap_or_default();
+        let is_of_name = |character: char| character.is_ascii_lowercase() || character == '-';
+        let is_long_flag = name.starts_with("--") && name.chars().all(is_of_name);
+        let has_credential = self.given.iter().any(|(flag, _)| *flag == Flag::AddScram);
+        let may_be_secret = has_credential || looks_like_a_credential(word);
+        let shown = match (may_be_secret, is_long_flag) {
+            (false, _) => word,
+            (true, true) => name,
+            (true, false) => NOT_SHOWN,
+        };
+        format!("unrecognized arguments: '{}'", Shown(shown))
+    }
 }
 
 fn command(word: &str) -> Result<Command, String> {

@@ -1,23 +1,25 @@
-//! `kafka-storage format`: the run, and its report in Kafka's words.
-
-use std::collections::BTreeMap;
-use std::fmt::Write as _;
+//! `kafka-storage format`: a format whose settings come from the node's configuration.
+//!
+//! The command has that file, so its review has one more step than a format with flags: `doctor`
+//! examines the planned result, and each of its predictions of a failure is a warning (INV-14).
 
 use krabka_format_check::properties::{
-    Chosen, Dialect, FormatCommand, FormatFlags, NodeConfig, ParsedConfig, QuorumFlag, Refusal,
+    Dialect, FormatCommand, Kafka, NodeConfig, ParsedConfig, Refusal, Review,
 };
-use krabka_format_disks::doctor;
-use krabka_format_formatter::format::{self, FormatError, Remark, Report, Request, RunOptions};
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::filesystem::join;
+use krabka_format_formatter::format::{Event, FormatError, Note, Plan, Remark, Report, Run};
 use krabka_format_formatter::json::{encoded, with_exit_code};
-use krabka_format_formatter::log_directories::DirectoryState;
-use krabka_format_formatter::shown::Shown;
+use krabka_format_formatter::meta_properties::FILE_NAME;
 use krabka_format_formatter::{Code, ExitCode};
 
 use super::arguments::{Arguments, Flag};
-use super::options::ignored;
-use super::{java, missing};
+use super::format_options::{self, flags};
+use super::format_output::{in_kafkas_words, lines};
+use super::missing;
 use crate::commands::configuration::{Call, environment, keys, release};
-use crate::commands::format::{FormatInvocation, Prepared, found_until, parse_warning, prepare};
+use crate::commands::doctor;
+use crate::commands::format::{Prepared, hint, prepare};
 use crate::ending::close;
 use crate::render;
 
@@ -26,95 +28,8 @@ struct Accepted {
     prepared: Prepared,
     /// True if the user gave a release or a feature level.
     has_levels: bool,
-    /// The note on the refusal that does not hold for this run, if there is one.
-    waived: Option<Remark>,
-}
-
-fn flags<'a>(arguments: &'a Arguments, cluster_id: &'a str) -> FormatFlags<'a> {
-    let mut flags = FormatFlags::default();
-    flags.cluster_id = cluster_id;
-    flags.release = arguments.get(Flag::Release);
-    flags.features = arguments.all(Flag::Feature).collect();
-    flags.ignore_formatted = arguments.has(Flag::IgnoreFormatted);
-    flags.adds_scram = arguments.has(Flag::AddScram);
-    flags.quorum = match arguments.get(Flag::InitialControllers) {
-        Some(voters) => QuorumFlag::InitialControllers(voters),
-        None if arguments.has(Flag::Standalone) => QuorumFlag::Standalone,
-        None if arguments.has(Flag::NoInitialControllers) => QuorumFlag::NoInitialControllers,
-        None => QuorumFlag::Absent,
-    };
-    flags
-}
-
-/// Checks the configuration and the flags as the release's tool does.
-fn accept(
-    arguments: &Arguments,
-    call: &Call<'_>,
-    command: &FormatCommand<'_>,
-    config: &NodeConfig,
-) -> Result<Accepted, Refusal> {
-    let Chosen {
-        settings,
-        has_levels,
-        ..
-    } = command.choose(config)?;
-    let scram = arguments.all(Flag::AddScram);
-    let scram_file = arguments.get(Flag::AddScramFile);
-    let mut invocation = FormatInvocation::of(settings, scram, scram_file, call.inputs)
-        .map_err(|usage| Refusal::new(Code::Usage, usage.text).only_ours())?;
-    if arguments.has(Flag::FoundUntil) {
-        found_until::check(&invocation.settings.quorum).map_err(|why| usage(why.into()))?;
-    }
-    limit(arguments, &mut invocation.options)?;
-    let prepared =
-        prepare(&invocation, Vec::new(), call.form).map_err(|error| command.refusal(&error))?;
-    command.check_levels(config, prepared.request.features())?;
-    Ok(Accepted {
-        prepared,
-        has_levels,
-        waived: None,
-    })
-}
-
-fn usage(why: String) -> Refusal {
-    Refusal::new(Code::Usage, why).only_ours()
-}
-
-/// Sets the limits on empty directories.
-fn limit(arguments: &Arguments, options: &mut RunOptions) -> Result<(), Refusal> {
-    if let Some(time) = arguments.get(Flag::FoundUntil) {
-        let parsed = found_until::parse(time);
-        let parsed = parsed.map_err(|why| usage(format!("argument --found-until: {why}")));
-        options.found_until_ms = Some(parsed?);
-    }
-    if let Some(ids) = arguments.get(Flag::ReplacedNodes) {
-        let refuse = |why| usage(format!("argument --replaced-nodes: {why}"));
-        if options.found_until_ms.is_none() && !arguments.has(Flag::Strict) {
-            return Err(refuse("it needs --found-until or --strict"));
-        }
-        options.replaced_nodes = Some(found_until::parse_replaced(ids).map_err(refuse)?.0);
-    }
-    Ok(())
-}
-
-/// Accepts a restart, if the refusal does not hold for it.
-fn waive(
-    command: &FormatCommand<'_>,
-    refusal: &Refusal,
-    reading: &ParsedConfig,
-) -> Option<Accepted> {
-    let settings = command.despite(refusal, reading.storage.as_ref()?)?;
-    let prepared = Prepared {
-        request: settings.check().ok()?,
-        options: RunOptions::default(),
-        scram_file: None,
-    };
-    let waived = Some(refusal.waived("the metadata log directory is formatted already"));
-    Some(Accepted {
-        prepared,
-        has_levels: false,
-        waived,
-    })
+    /// The notes on the refusals that do not hold for this run.
+    waived: Vec<Remark>,
 }
 
 /// Prints what a format without a required flag lacks. A later run reports all other faults.
@@ -134,170 +49,235 @@ pub(super) fn name_missing(arguments: &Arguments, call: &mut Call<'_>) {
 }
 
 pub(super) fn run(arguments: &Arguments, call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
-    let kafka = release::find(call)?;
-    let reading = keys::config(call, kafka.dialect)?;
-    keys::note_refused_values(call, &reading);
-    let cluster_id = environment::required_cluster_id(call, kafka.dialect)?;
-    let command = FormatCommand::new(flags(arguments, &cluster_id), &kafka, call);
-    let config = reading.config.as_ref().map_err(Refusal::clone);
-    let known = reading.config.as_ref().ok();
-    let missing = known.map(|config| missing::list(arguments, &command, Some(config)));
-    let accepted = config
-        .and_then(|config| accept(arguments, call, &command, config))
-        .or_else(|refusal| waive(&command, &refusal, &reading).ok_or(refusal));
-    let Accepted {
-        prepared,
-        has_levels,
-        waived,
-    } = accepted.inspect_err(|_| missing::print(&missing.unwrap_or_default(), call))?;
+    // A rerun can do without a valid --kafka-version.
+    let named = release::find(call);
+    let kafka = named
+        .clone()
+        .unwrap_or_else(|refusal| Kafka::new(Err(refusal)));
+    let configuration = Configuration::read(call, kafka.dialect);
+    let configuration = configuration.map_err(|refusal| named.clone().err().unwrap_or(refusal))?;
+    let accepted = accept(arguments, call, &kafka, named.err(), &configuration.parsed);
+    let mut accepted = accepted.map_err(|refused| {
+        let notes = configuration.notes.iter().map(render::remark);
+        call.console.print_all(&notes.collect::<Vec<_>>());
+        missing::print(&refused.missing_flags, call);
+        refused.refusal
+    })?;
+
+    let options = &mut accepted.prepared.options;
+    let early_notes = configuration.notes.iter().chain(&accepted.waived).cloned();
+    options.notes.splice(..0, early_notes.map(Note::Other));
     let Prepared {
-        request,
-        mut options,
-        ..
-    } = prepared;
-    // A restart whose refusal is waived may still format a data directory.
-    if waived.is_some() && arguments.has(Flag::ReplacedNodes) {
-        limit(arguments, &mut options)?;
+        request, options, ..
+    } = &accepted.prepared;
+    let emit = &mut |_: Event<'_>| ();
+    let mut run = Run::start(request, options, call.form, emit);
+    let result = format(&mut run, call, &kafka, configuration, &accepted.prepared);
+    Ok(match run.finish(result) {
+        Ok(report) => print_result(report, None, &accepted, kafka.dialect, call),
+        Err(failed) => print_result(
+            failed.report,
+            Some(failed.error),
+            &accepted,
+            kafka.dialect,
+            call,
+        ),
+    })
+}
+
+/// The node's configuration. It is read once, since it may come from a pipe.
+struct Configuration {
+    parsed: ParsedConfig,
+    /// The result of all rules, if Kafka's tool accepts the file.
+    review: Option<Review>,
+    /// The notes and warnings that every run prints.
+    notes: Vec<Remark>,
+}
+
+impl Configuration {
+    fn read(call: &Call<'_>, dialect: Dialect) -> Result<Self, Refusal> {
+        let given = keys::given(call, dialect)?;
+        let parsed = ParsedConfig::of(&given.file);
+        let findings = given.findings();
+        let notes = findings.iter().chain(&parsed.value_notes);
+        let notes = notes.map(ConfigFinding::remark).collect();
+        // The review opens key stores and JAAS files, which a restart must not depend on.
+        let may_write = parsed.storage.as_ref().is_some_and(|storage| {
+            let paths = storage.directories();
+            paths
+                .into_iter()
+                .any(|path| call.form.open_input_file(&join(path, FILE_NAME)).is_err())
+        });
+        let review = (may_write && parsed.config.is_ok())
+            .then(|| Review::of(given.file, &keys::surroundings(call)));
+        Ok(Self {
+            parsed,
+            review,
+            notes,
+        })
     }
-    options.dry_run = arguments.has(Flag::DryRun);
-    options.strict = arguments.has(Flag::Strict);
-    options.ignored = ignored(arguments, parse_warning)?;
-    let (mut report, error) = match format::run(&request, &options, call.form, &mut |_| ()) {
-        Ok(report) => (report, None),
-        Err(failed) => (failed.report, Some(failed.error)),
+}
+
+/// The refusal of a command, and the flags that it lacks.
+struct Refused {
+    refusal: Refusal,
+    missing_flags: Vec<&'static str>,
+}
+
+impl From<Refusal> for Refused {
+    fn from(refusal: Refusal) -> Self {
+        let missing_flags = Vec::new();
+        Self {
+            refusal,
+            missing_flags,
+        }
+    }
+}
+
+/// Checks the configuration and the flags as the release's tool does. A rerun continues despite a
+/// refusal, and then checks only the node's identity.
+fn accept(
+    arguments: &Arguments,
+    call: &Call<'_>,
+    kafka: &Kafka,
+    invalid_version: Option<Refusal>,
+    parsed: &ParsedConfig,
+) -> Result<Accepted, Refused> {
+    let cluster_id = environment::required_cluster_id(call, kafka.dialect)?;
+    let command = FormatCommand::new(flags(arguments, &cluster_id), kafka, call);
+    let storage = parsed.storage.as_ref();
+    let mut missing_flags = Vec::new();
+    let identity = || command.identity_settings(storage?);
+    let (refusal, settings) = match (invalid_version, &parsed.config) {
+        (Some(refusal), _) => (refusal, identity()),
+        (None, Err(refusal)) => (
+            refusal.clone(),
+            storage.and_then(|it| command.despite(refusal, it)),
+        ),
+        (None, Ok(config)) => match accept_all_values(arguments, call, &command, config) {
+            Ok(accepted) => return Ok(accepted),
+            Err(refusal) => {
+                missing_flags = missing::list(arguments, &command, Some(config));
+                (refusal, identity())
+            }
+        },
     };
+    let invocation =
+        settings.map(|it| format_options::without_bootstrap(it, arguments, call.inputs));
+    let prepared = invocation
+        .transpose()?
+        .and_then(|it| prepare(&it, Vec::new(), call.form).ok());
+    let Some(prepared) = prepared else {
+        return Err(Refused {
+            refusal,
+            missing_flags,
+        });
+    };
+    Ok(Accepted {
+        prepared,
+        has_levels: false,
+        waived: vec![refusal.waived("the metadata log directory is formatted already")],
+    })
+}
+
+fn accept_all_values(
+    arguments: &Arguments,
+    call: &Call<'_>,
+    command: &FormatCommand<'_>,
+    config: &NodeConfig,
+) -> Result<Accepted, Refusal> {
+    let chosen = command.choose(config)?;
+    let invocation = format_options::invocation(chosen.settings, arguments, call.inputs)?;
+    let prepared = prepare(&invocation, Vec::new(), call.form).map_err(|error| {
+        let mut refusal = command.refusal(&error);
+        if let Some(hint) = hint(&invocation, &error) {
+            refusal.text = format!("{}\n{}", refusal.text, render::note(&hint).text());
+        }
+        refusal
+    })?;
+    command.check_levels(config, prepared.request.features())?;
+    Ok(Accepted {
+        prepared,
+        has_levels: chosen.has_levels,
+        waived: Vec::new(),
+    })
+}
+
+fn format(
+    run: &mut Run<'_>,
+    call: &mut Call<'_>,
+    kafka: &Kafka,
+    configuration: Configuration,
+    prepared: &Prepared,
+) -> Result<(), FormatError> {
+    let survey = run.survey(call.form)?;
+    let plan = run.plan(&survey, call.form)?;
+    let mut notes = run.notes_on_plan(&plan, &survey, call.form);
+    if !plan.directories.is_empty()
+        && let (Ok(config), Some(review)) = (configuration.parsed.config, configuration.review)
+    {
+        let earlier = prepared.options.notes.iter().chain(&notes);
+        let reported: Vec<Remark> = earlier.map(Note::remark).collect();
+        let mut question = config.question_with(review);
+        config.name_kafka(kafka, &mut question);
+        let mut warnings = Vec::from_iter(against_jars(&config, &plan, prepared, call));
+        warnings.extend(doctor::warnings_before_format(
+            &question,
+            &plan,
+            &reported,
+            call.form,
+            call.console,
+        ));
+        notes.extend(warnings.into_iter().map(Note::Other));
+    }
+    run.review(&plan, notes, call.form)?;
+    run.apply(&plan, &survey, call.form)
+}
+
+/// `--kafka-version` counts more than the installed jars, but the node starts with the jars.
+fn against_jars(
+    config: &NodeConfig,
+    plan: &Plan,
+    prepared: &Prepared,
+    call: &Call<'_>,
+) -> Option<Remark> {
+    let named = call
+        .node
+        .kafka_version
+        .as_ref()
+        .filter(|_| plan.formats_metadata())?;
+    let installed = release::of_jars(call)?;
+    config.unsupported_by_installed(prepared.request.features(), named, installed)
+}
+
+fn print_result(
+    mut report: Report,
+    error: Option<FormatError>,
+    accepted: &Accepted,
+    dialect: Dialect,
+    call: &mut Call<'_>,
+) -> ExitCode {
     // After an upgrade, Kafka's own release differs from that of the directories at every start.
     report
         .notes
-        .retain(|note| has_levels || note.code != Code::FeatureLevelDiffers);
-    report.notes.splice(..0, waived);
-    if let Ok(config) = &reading.config
-        && error.is_none()
-        && !report.dry_run
-        && report
-            .notes
-            .iter()
-            .any(|note| note.code == Code::ForeignKept)
-    {
-        let findings = further_findings(call, config, &report);
-        report.notes.extend(findings);
-    }
+        .retain(|note| accepted.has_levels || note.code != Code::FeatureLevelDiffers);
     for note in &report.notes {
         call.console.print(&render::remark(note));
     }
-    if arguments.has(Flag::Json) {
+    if call.is_json {
         let exit_code = call.syntax.exit_code(report.exit_code());
         call.say(with_exit_code(encoded(&report), exit_code));
     } else if report.dry_run {
         call.console.print_all(&render::findings(&report));
     } else if error.is_none() {
-        for line in lines(&request, &report, kafka.dialect) {
+        for line in lines(&accepted.prepared.request, &report, dialect) {
             call.console.print(&render::prose(line));
         }
     }
-    Ok(match error {
-        None => close(ExitCode::Success, call.console),
-        Some(error) => {
-            let text = in_kafkas_words(&error, &report);
-            call.console.print_all(&render::ending(error.code(), &text));
-            report.exit_code()
-        }
-    })
-}
-
-/// Returns what `doctor` finds on a node that was formatted around foreign entries, unless a
-/// warning has said it.
-fn further_findings(call: &mut Call<'_>, config: &NodeConfig, report: &Report) -> Vec<Remark> {
-    let answer = crate::commands::doctor::ask(&config.question(), call.form, call.console);
-    let alarms = answer
-        .findings
-        .iter()
-        .filter(|one| one.consequence != doctor::Effect::Note);
-    let is_warned = |code| {
-        report
-            .notes
-            .iter()
-            .any(|note| note.warning && note.code == code)
+    let Some(error) = error else {
+        return close(ExitCode::Success, call.console);
     };
-    alarms
-        .filter(|finding| !is_warned(finding.code))
-        .map(|one| one.remark("Run kafka-storage doctor for the fix."))
-        .collect()
-}
-
-fn with_state(report: &Report, state: DirectoryState) -> Vec<&str> {
-    let directories = report.directories.iter().filter(|one| one.before == state);
-    java::hashed(directories.map(|one| &*one.path).collect())
-}
-
-/// Returns the error of a run. Of several formatted directories, Kafka names the first in a hash map.
-fn in_kafkas_words(error: &FormatError, report: &Report) -> String {
-    let first = java::first_of_copy(with_state(report, DirectoryState::Formatted));
-    match (error, first) {
-        (FormatError::AlreadyFormatted { .. }, Some(path)) => {
-            FormatError::AlreadyFormatted { path: path.into() }.to_string()
-        }
-        _ => error.to_string(),
-    }
-}
-
-fn lines(request: &Request, report: &Report, dialect: Dialect) -> Vec<String> {
-    let ignored = |path| {
-        format!(
-            "I/O error trying to read log directory {}. Ignoring...",
-            Shown(path)
-        )
-    };
-    let mut lines: Vec<String> = with_state(report, DirectoryState::Unreadable)
-        .into_iter()
-        .map(ignored)
-        .collect();
-    let planned = report.directories.iter().filter(|one| one.is_planned());
-    let planned: BTreeMap<&str, _> = planned.map(|one| (&*one.path, one.role)).collect();
-    if planned.is_empty() {
-        lines.push("All of the log directories are already formatted.".into());
-        return lines;
-    }
-    if dialect.is_since("4.2") {
-        lines.push(bootstrap_metadata(request));
-    }
-    for path in java::hashed(planned.keys().copied().collect()) {
-        let kind = match planned.get(path) {
-            Some(kind) if dialect.is_since("3.9") => format!("{} ", kind.description()),
-            _ => String::new(),
-        };
-        let version = report.metadata_version;
-        lines.push(format!(
-            "Formatting {kind}{} with metadata.version {version}.",
-            Shown(path)
-        ));
-    }
-    lines
-}
-
-/// Returns the first records as Kafka prints them, but without salts and keys.
-fn bootstrap_metadata(request: &Request) -> String {
-    let levels = request.features().kafka_order();
-    let levels = levels
-        .map(|(name, level)| format!("FeatureLevelRecord(name='{name}', featureLevel={level})"));
-    let credentials = request.seed().credentials.iter().map(|one| {
-        let (name, mechanism, iterations) = one.described();
-        format!(
-            "UserScramCredentialRecord(name='{}', mechanism={mechanism}, salt=[hidden], \
-             storedKey=[hidden], serverKey=[hidden], iterations={iterations})",
-            Shown(name)
-        )
-    });
-    let mut line = String::from("Bootstrap metadata: BootstrapMetadata(records=[");
-    for (number, record) in levels.chain(credentials).enumerate() {
-        let comma = if number == 0 { "" } else { ", " };
-        write!(line, "{comma}ApiMessageAndVersion({record} at version 0)").ok();
-    }
-    let level = request.features().metadata_version().feature_level();
-    write!(
-        line,
-        "], metadataVersionLevel={level}, source=format command)"
-    )
-    .ok();
-    line
+    let text = in_kafkas_words(&error, &report);
+    call.console.print_all(&render::ending(error.code(), &text));
+    report.exit_code()
 }

@@ -41,6 +41,8 @@ pub(crate) fn explained_rule(explanation: &RuleExplanation, screen: Option<Scree
     let code = explanation.rule.code;
     let severity = match explanation.rule.severity {
         Severity::Error | Severity::ErrorAtFirstStart => "an error",
+        Severity::Warning => "a note that fails --strict, and a warning of a format",
+        Severity::FormatWarning => "a note, and a warning of a format",
         Severity::StrictNote => "a note that fails --strict",
         Severity::Note if code == Code::NotChecked => {
             "a note, which fails --strict if it leaves a node not fully checked"

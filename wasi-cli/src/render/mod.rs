@@ -194,7 +194,7 @@ pub fn usage(usage: &Usage) -> Line {
 
 /// Returns the line for a note.
 pub fn note(note: &Note) -> Line {
-    let label = label(note.code().is_warning());
+    let label = label(note.is_warning());
     Line::of(note.code(), format_args!("{label} {note}"))
 }
 

@@ -8,10 +8,11 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::fmt;
 
+use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::features::Feature;
 use krabka_format_formatter::format::{
-    Note, Quorum, Request, RunOptions, note_on_sample_id, notes_on_request, warnings,
+    Note, Quorum, Request, RunOptions, note_on_sample_id, notes_on_first_format, notes_on_request,
 };
 use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::log_directories::refuse_nested_paths;
@@ -33,6 +34,12 @@ pub struct CheckedNode {
     /// The options of the run, which say whether it is strict.
     #[doc(hidden)]
     pub options: Option<RunOptions>,
+    /// The errors and warnings about the configuration that a line of `kafka-storage format` names.
+    #[doc(hidden)]
+    pub config_findings: Vec<ConfigFinding>,
+    /// True if that configuration makes the node a static voter, whatever its quorum flag is.
+    #[doc(hidden)]
+    pub is_static_voter: bool,
     /// The name of its pod, which messages have in place of the line.
     pub(crate) name: Option<Arc<str>>,
 }
@@ -45,6 +52,8 @@ impl CheckedNode {
             request,
             has_scram_file: false,
             options: None,
+            config_findings: Vec::new(),
+            is_static_voter: false,
             name: None,
         }
     }
@@ -68,13 +77,30 @@ impl CheckedNode {
     /// Returns the error of a first format that has `--strict` and does not accept this note.
     fn strict_refusal(&self, note: &Note) -> Option<Finding> {
         let code = note.code();
-        self.options.as_ref()?.refuses(code).then(|| {
+        let is_refused = note.is_warning() && self.options.as_ref()?.refuses_warning(code);
+        is_refused.then(|| {
             let message = format!(
                 "the format command uses --strict, and fails on the warning {code}: \
                          {note}"
             );
             self.finding(Code::StrictRefusal, message)
         })
+    }
+
+    /// Reports a finding about the configuration in the line of the command.
+    fn config_finding(&self, found: &ConfigFinding) -> Finding {
+        let places = [Some(found.place()), found.other()];
+        let in_file = places
+            .into_iter()
+            .flatten()
+            .find(|place| place.in_file().is_some());
+        let message = match in_file {
+            Some(place) => format!("{place}: {}", found.text()),
+            None => found.text().into(),
+        };
+        let mut finding = self.finding(found.code(), message);
+        finding.rule = found.rule().map(|rule| rule.name.into());
+        finding
     }
 
     fn release(&self) -> String {
@@ -91,7 +117,8 @@ impl CheckedNode {
 
     /// Returns whether the node joins a quorum that other nodes start.
     fn joins(&self) -> bool {
-        *self.request.quorum() == Quorum::NoInitialControllers
+        let has_flag = *self.request.quorum() == Quorum::NoInitialControllers;
+        has_flag && !self.is_static_voter || self.request.is_known_broker()
     }
 }
 
@@ -100,7 +127,7 @@ impl Checked {
     /// requests. If a run would refuse any line, the nodes are not compared.
     pub fn of(nodes: &[CheckedNode], refused: Vec<Finding>) -> Self {
         let mut findings = refused;
-        findings.extend(nodes.iter().filter_map(later_release));
+        findings.extend(nodes.iter().filter_map(invalid_value));
         findings.extend(nodes.iter().filter_map(nested_log_directories));
         // Any of these faults keeps the nodes from being compared.
         for finding in &mut findings {
@@ -119,13 +146,14 @@ impl Checked {
             Finding::new(line, code, note.to_string())
         };
         for node in nodes {
+            let of_configuration = node.config_findings.iter();
+            findings.extend(of_configuration.map(|found| node.config_finding(found)));
             for note in notes_on_request(&node.request) {
                 let refusal = node.strict_refusal(&note);
                 findings.push(refusal.unwrap_or_else(|| told(node.line, note)));
             }
             if let Some(options) = &node.options {
-                let warnings =
-                    warnings::on_first_format(&node.request, options, node.has_scram_file);
+                let warnings = notes_on_first_format(&node.request, options, node.has_scram_file);
                 findings.extend(warnings.iter().filter_map(|note| node.strict_refusal(note)));
             }
         }
@@ -142,10 +170,11 @@ impl Checked {
     }
 }
 
-/// Returns the fault of a node whose first run would be refused for its release or its features.
-fn later_release(node: &CheckedNode) -> Option<Finding> {
-    let error = node.request.deferred.error.clone()?;
-    Some(Finding::refused(node.line, &error.into()))
+/// Returns the fault of a node whose first run would be refused for a value that a rerun does not need.
+fn invalid_value(node: &CheckedNode) -> Option<Finding> {
+    let invalid_value = node.request.deferred.first_error().cloned();
+    let error = invalid_value.or_else(|| node.request.check_newer_kafka().err())?;
+    Some(Finding::refused(node.line, &error))
 }
 
 /// Returns the fault of a node with a log directory inside another.

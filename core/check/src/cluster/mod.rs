@@ -3,6 +3,7 @@
 
 pub(crate) mod addresses;
 pub(crate) mod flags;
+pub(crate) mod initial_controllers;
 pub(crate) mod listeners;
 pub(crate) mod missing;
 mod node;
@@ -29,6 +30,7 @@ use crate::properties::server_properties::ServerProperties;
 use crate::properties::surroundings::Surroundings;
 use crate::report::result::Checked;
 pub use flags::CheckedNode;
+pub use initial_controllers::{InitialControllers, VoterList};
 pub(crate) use node::ClusterNode;
 pub use outside::OutsideName;
 use report::ClusterReport;
@@ -109,7 +111,7 @@ impl Cluster {
             .iter()
             .any(|found| !found.severity().is_note());
         let suspicions = review.suspicions.into_iter();
-        let at_first_start = suspicions.filter_map(|one| one.judge(History::default()));
+        let at_first_start = suspicions.filter_map(|one| one.judge(&History::default()));
         for found in review.findings.into_iter().chain(at_first_start) {
             self.report.add(&found.in_service(service.as_ref()));
         }

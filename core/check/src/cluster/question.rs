@@ -1,16 +1,12 @@
 //! The question to `doctor` about a node whose configuration is known.
 
 use alloc::format;
-use alloc::vec::Vec;
 
 use krabka_format_disks::doctor::{Configuration, Question};
-use krabka_format_disks::startup::ConfiguredQuorum;
 use krabka_format_disks::startup::release::not_known;
 use krabka_format_formatter::shown::Shown;
-use krabka_format_formatter::voters::reach::Destination;
 
 use crate::cluster::ClusterNode;
-use crate::properties::address::Address;
 use crate::properties::node::NodeConfig;
 use crate::properties::release::Kafka;
 use crate::properties::review::Review;
@@ -30,7 +26,7 @@ impl NodeConfig {
                 .iter()
                 .map(|what| format!("{}", Shown(what)))
                 .collect(),
-            quorum: quorum(self),
+            quorum: self.configured_quorum(),
             unknown_release: None,
         };
         let mut question = self.question();
@@ -44,17 +40,5 @@ impl NodeConfig {
         if let Some(configuration) = &mut question.configuration {
             configuration.unknown_release = kafka.unknown_version().map(not_known);
         }
-    }
-}
-
-fn quorum(config: &NodeConfig) -> ConfiguredQuorum {
-    let own = config.listeners.of_controller().into_iter().next();
-    let own = own.and_then(|own| Some((own.host, u16::try_from(own.port).ok()?)));
-    let servers = config.quorum.bootstrap_servers.iter();
-    let servers: Vec<_> = servers.map(Address::destination).collect();
-    ConfiguredQuorum {
-        is_static: config.quorum.is_static(),
-        own: own.map(|(host, port)| Destination::new(&host, port)),
-        bootstrap_servers: servers,
     }
 }

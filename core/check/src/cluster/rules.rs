@@ -38,7 +38,7 @@ declare_rules! {
 /// nodes is among `nodes`.
 pub(super) fn all(nodes: &[ClusterNode], is_whole_cluster: bool) -> Vec<ConfigFinding> {
     let at_first_start = |suspicions: Vec<Suspicion>| {
-        (suspicions.into_iter()).filter_map(|one| one.judge(History::default()))
+        (suspicions.into_iter()).filter_map(|one| one.judge(&History::default()))
     };
     let mut found: Vec<ConfigFinding> = nodes.iter().flat_map(directories).collect();
     found.extend(repeated_node_ids(nodes));

@@ -248,7 +248,7 @@ impl Collector<'_> {
         self.all.has_configuration |= kind != FileKind::Flags;
         match kind {
             FileKind::Flags => {
-                let mut checked = self.inputs.check_flags(&input.bytes);
+                let mut checked = self.inputs.check_flags(&input.path, &input.bytes);
                 if !input.is_named || !self.request.has_one_path() {
                     checked.name_file(&input.path);
                 }

@@ -97,6 +97,15 @@ pub(crate) struct Mounts {
 }
 
 impl Mounts {
+    /// Returns the text of a file that a `ConfigMap`, a Secret or a Compose config supplies.
+    pub(crate) fn text_at(&self, path: &str) -> Option<&str> {
+        let mounted = self.find(path)?;
+        let MountSource::Texts(texts) = &mounted.mount.source else {
+            return None;
+        };
+        Some(&texts.get(&mounted.below)?.text)
+    }
+
     pub(crate) fn add(&mut self, target: &str, mount: Mount) {
         self.by_target.insert(clean(target), mount);
     }

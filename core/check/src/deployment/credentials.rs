@@ -1,7 +1,9 @@
 //! Whether a container has the file of credentials that its format reads.
 
+use alloc::vec::Vec;
+
 use krabka_format_formatter::diagnostics::{Detail, Problem};
-use krabka_format_formatter::seed::parse_scram_file;
+use krabka_format_formatter::seed::{ScramSpecification, parse_scram_file};
 
 use crate::container::mounts::{Backing, MountSource, Mounts};
 use crate::container::text::Text;
@@ -75,4 +77,12 @@ pub(super) fn judge(path: &Text, mounts: &Mounts) -> Option<Problem> {
         }
         MountSource::NotKnown | MountSource::Path(_) => Some(credentials_not_known()),
     }
+}
+
+/// Returns the credentials in the file of `--add-scram-file`, if these files show them.
+pub(super) fn read(path: &Text, mounts: &Mounts) -> Option<Vec<ScramSpecification>> {
+    let text = mounts.text_at(path.known()?)?;
+    // A pipeline may fill in a sample.
+    let is_final = !text.contains("${");
+    parse_scram_file(text.as_bytes()).ok().filter(|_| is_final)
 }

@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::sync::Arc;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_disks::config_finding::{ConfigFinding, Place, PlannedBootstrap};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::format::{Quorum, Request};
@@ -184,14 +184,6 @@ declare_rules! {
         help: "Pass --initial-controllers.",
     }
 
-    fn voter_is_broker(id: i32) {
-        name: "formatter/voter-is-broker",
-        code: FormatMismatch,
-        severity: Error,
-        message: "the init container makes node {id} a voter, but the node is not a controller.",
-        help: "Format this node with --no-initial-controllers.",
-    }
-
     fn other_listener_name(formatted: &str, name: &str) {
         name: "formatter/other-listener-name",
         code: FormatMismatch,
@@ -225,6 +217,14 @@ pub trait Formatter {
     /// Returns what these arguments format, or `None` if they name another command. The line of the
     /// result is not used.
     fn parse(&self, arguments: &[String]) -> Option<Result<CheckedNode, Finding>>;
+
+    /// Does the same for the arguments of `kafka-storage`. `config` returns the file of `--config`.
+    /// Also returns `None` if the result depends on what only the container has.
+    fn parse_drop_in(
+        &self,
+        arguments: &[String],
+        config: &dyn Fn(&str) -> Option<Vec<u8>>,
+    ) -> Option<Result<CheckedNode, Finding>>;
 }
 
 /// Returns the name of an image without its registry, owner and tag.
@@ -303,6 +303,8 @@ pub(crate) fn user_of_node(node: &Instance) -> Option<u32> {
 pub(crate) struct Format {
     process: Process,
     node: CheckedNode,
+    /// True for `kafka-storage format`, which reads a configuration.
+    is_drop_in: bool,
 }
 
 impl Format {
@@ -316,11 +318,11 @@ impl Format {
         let (place, mut arguments) = (&process.place, Zeroizing::new(Vec::<String>::new()));
         let other_command = || ConfigFinding::new(place, unrecognised_run());
         let mut words = process.words.iter().peekable();
-        if let Some(program) = words.next_if(|_| process.names_program)
-            && program.text.contains("kafka-storage")
-        {
-            return Err(other_command());
-        }
+        let program = words.next_if(|_| process.names_program);
+        let is_drop_in = program.is_some_and(|program| program.text.contains("kafka-storage"))
+            || words
+                .next_if(|first| *first.text == "kafka-storage")
+                .is_some();
         if words.peek().is_some_and(|first| *first.text == "doctor") {
             return Ok(None);
         }
@@ -339,10 +341,22 @@ impl Format {
                 arguments.push(stand_in.into());
             }
         }
-        let parsed = formatter.parse(&arguments).ok_or_else(other_command)?;
+        let parsed = if is_drop_in {
+            let config = |path: &str| Some(process.mounts.text_at(path)?.as_bytes().to_vec());
+            formatter.parse_drop_in(&arguments, &config)
+        } else {
+            formatter.parse(&arguments)
+        };
+        let parsed = parsed.ok_or_else(other_command)?;
         let mut node = parsed.map_err(|refused| as_finding(&refused, place))?;
         node.name = Some(Arc::clone(name));
-        Ok(Some(Self { process, node }))
+        // The node's own configuration gets these rules, with what its container shows.
+        node.config_findings.clear();
+        Ok(Some(Self {
+            process,
+            node,
+            is_drop_in,
+        }))
     }
 
     pub(crate) const fn request(&self) -> &Request {
@@ -468,9 +482,34 @@ impl Format {
             let variable = Variable::at(self.process.place.clone(), String::new(), Some(id.into()));
             reviewed.cluster_id = Some(variable);
         }
+        let joins = *request.quorum() == Quorum::NoInitialControllers;
+        let command = &self.process.place;
+        // With flags, `--strict` does not see the configuration.
+        let options = self.node.options.clone().filter(|_| self.is_drop_in);
+        reviewed.review.judge_deployed_format(
+            &self.bootstrap(),
+            joins,
+            &options.unwrap_or_default(),
+            command,
+        );
         reviewed.generates_cluster_id = false;
         reviewed.review.not_checked.remove(FIRST_VOTERS);
         self.findings(problems)
+    }
+
+    fn bootstrap(&self) -> PlannedBootstrap {
+        let mut bootstrap = PlannedBootstrap::of_request(self.request());
+        if self.node.has_scram_file {
+            // A credential whose variable is not known counts as such a file.
+            let is_in_file = self
+                .flag("--add-scram")
+                .is_none_or(|it| it.known().is_some());
+            let path = self.flag(SCRAM_FILE).filter(|_| is_in_file);
+            let of_file = path.and_then(|path| credentials::read(&path, &self.process.mounts));
+            let both = bootstrap.credentials.zip(of_file);
+            bootstrap.credentials = both.map(|(of_flags, of_file)| [of_flags, of_file].concat());
+        }
+        bootstrap
     }
 
     /// Kafka starts on krabka's layout, but with its own first records. Only a dynamic quorum of 4.4
@@ -528,9 +567,6 @@ impl Format {
             return Some(no_first_voters());
         }
         let own = *self.voters().get(&config.node_id.get())?;
-        if !config.roles.is_controller {
-            return Some(voter_is_broker(config.node_id.get()));
-        }
         let name = config.listeners.of_quorum()?;
         (own.listener != name).then(|| other_listener_name(&own.listener, &name))
     }

@@ -166,6 +166,7 @@ impl Reviewed {
         };
         let found = preparation.judge(launch, config, &self.mounts, place);
         self.review.findings.extend(found);
+        preparation.judge_review(&mut self.review, &self.mounts);
         if preparation.format.is_some() {
             self.first_voters = preparation.first_voters();
             self.review.not_checked.remove(FIRST_VOTERS);

@@ -1,13 +1,15 @@
 //! What a command does to the log directories before its node starts, against the keys of that node.
 
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_disks::config_finding::{ConfigFinding, Place, PlannedBootstrap};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::definitions::near::is_within;
 use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::format::RunOptions;
+use krabka_format_formatter::seed::ScramSpecification;
 use zeroize::Zeroizing;
 
 use super::command::{Launch, StartMethod};
@@ -19,6 +21,7 @@ use crate::container::programs::is_below;
 use crate::container::text::{Text, Variables};
 use crate::images::Variable;
 use crate::properties::node::NodeConfig;
+use crate::properties::review::Review;
 use crate::rule::{Words, declare_rules};
 use crate::shell::Call;
 
@@ -132,8 +135,10 @@ pub(super) struct Format {
     credentials: Option<Text>,
     /// True if this program names first voters without `--found-until`.
     is_unguarded: bool,
-    /// True if `--strict` refuses credentials that would have no effect.
-    refuses_ignored_credentials: bool,
+    /// The values of `--add-scram`.
+    scram: Vec<Text>,
+    /// `--strict` and `--ignore`.
+    options: RunOptions,
 }
 
 /// What the runs of `kafka-storage` in a command do.
@@ -272,6 +277,20 @@ impl Preparation {
         }
     }
 
+    /// Decides the rules of a review that depend on the voters and the users of the format.
+    pub(super) fn judge_review(&self, review: &mut Review, mounts: &Mounts) {
+        let (Some(format), Some(config)) = (&self.format, &review.config) else {
+            return;
+        };
+        let bootstrap = PlannedBootstrap {
+            voter_ports: format.voter_ports(config),
+            credentials: format.known_credentials(mounts),
+            has_access_control_entries: false,
+        };
+        let joins = matches!(format.quorum, Some(VotersFlag::Joins));
+        review.judge_deployed_format(&bootstrap, joins, &format.options, &format.place);
+    }
+
     /// Compares the command with the node. `place` is the line of the command.
     pub(super) fn judge(
         &self,
@@ -295,7 +314,9 @@ impl Preparation {
             problems.extend(format.against_quorum(config));
             let file = format.credentials.as_ref();
             problems.extend(file.and_then(|path| credentials::judge(path, mounts)));
-            if file.is_some() && format.refuses_ignored_credentials && !config.roles.is_controller {
+            let has_credentials = file.is_some() || !format.scram.is_empty();
+            let refuses_credentials = format.options.refuses_warning(Code::CredentialsIgnored);
+            if has_credentials && refuses_credentials && !config.roles.is_controller {
                 problems.push(credentials_on_broker());
             }
             problems.extend(format.is_unguarded.then(founding_unguarded));
@@ -357,6 +378,7 @@ impl Format {
                 .switch(&["--no-initial-controllers", "-N"])
                 .then_some(VotersFlag::Joins)
         };
+        let scram = core::iter::from_fn(|| flags.value(&["--add-scram", "-S"])).collect();
         // Only this program has these flags, and `--from-environment` shows that it runs.
         let (mut credentials, mut is_unguarded) = (None, false);
         let mut options = RunOptions::default();
@@ -368,7 +390,7 @@ impl Format {
             options.strict = flags.switch(&["--strict"]);
             while let Some(list) = flags.value(&["--ignore"]) {
                 for name in list.known().unwrap_or_default().split(',') {
-                    let code = Code::of_format_note(name);
+                    let code = Code::from_name(name);
                     options
                         .ignored
                         .push(code.ok_or("an --ignore value that is not a warning code")?);
@@ -381,8 +403,36 @@ impl Format {
             quorum,
             credentials,
             is_unguarded,
-            refuses_ignored_credentials: options.refuses(Code::CredentialsIgnored),
+            scram,
+            options,
         })
+    }
+
+    fn voter_ports(&self, config: &NodeConfig) -> BTreeMap<i32, u16> {
+        match &self.quorum {
+            None | Some(VotersFlag::Joins) => BTreeMap::new(),
+            Some(VotersFlag::Standalone) => {
+                let own = config.configured_quorum().own;
+                own.map(|own| (config.node_id.get(), own.port))
+                    .into_iter()
+                    .collect()
+            }
+            Some(VotersFlag::Listed(first)) => {
+                let voters = first.voters.iter();
+                voters.map(|(id, address)| (*id, address.port)).collect()
+            }
+        }
+    }
+
+    /// Returns `None` if a credential comes from a place that these files do not show.
+    fn known_credentials(&self, mounts: &Mounts) -> Option<Vec<ScramSpecification>> {
+        let parse = |text: &Text| ScramSpecification::parse(text.known()?).ok();
+        let mut known: Vec<ScramSpecification> =
+            self.scram.iter().map(parse).collect::<Option<_>>()?;
+        if let Some(path) = &self.credentials {
+            known.extend(credentials::read(path, mounts)?);
+        }
+        Some(known)
     }
 
     fn against_quorum(&self, config: &NodeConfig) -> Option<Problem> {

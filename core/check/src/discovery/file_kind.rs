@@ -247,7 +247,13 @@ fn has_flags(line: &[u8]) -> bool {
     let after_dashes = line.strip_prefix(b"--").or(line.strip_prefix(b"-"));
     let is_flag =
         after_dashes.is_some_and(|name| name.first().is_some_and(u8::is_ascii_alphabetic));
-    is_flag || line.starts_with(b"krabka-format ") || line.starts_with(b"format -")
+    let commands: [&[u8]; 4] = [
+        b"krabka-format ",
+        b"format -",
+        b"kafka-storage format ",
+        b"kafka-storage.sh format ",
+    ];
+    is_flag || commands.iter().any(|command| line.starts_with(command))
 }
 
 /// Almost all keys of Kafka have dots, and no capitals.

@@ -85,5 +85,5 @@ pub trait Inputs: Sources + Formatter {
     fn filesystem(&self) -> &dyn Filesystem;
 
     /// Checks a file with the flags of one node in each line.
-    fn check_flags(&self, bytes: &[u8]) -> Checked;
+    fn check_flags(&self, path: &str, bytes: &[u8]) -> Checked;
 }

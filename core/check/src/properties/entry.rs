@@ -3,7 +3,10 @@
 use alloc::string::String;
 
 use krabka_format_disks::config_finding::Place;
+use krabka_format_formatter::Code;
 use zeroize::Zeroizing;
+
+use super::refusal::Refusal;
 
 /// A key and its value, from a file or from a variable.
 #[derive(derive_more::Debug, Clone)]
@@ -21,6 +24,19 @@ pub struct Entry {
 }
 
 impl Entry {
+    /// Parses a value of `--override`. As in `kafka-server-start`, it has no escapes. It may be a secret.
+    pub fn of_override(pair: &str) -> Result<Self, Refusal> {
+        let parts = pair.split_once('=').filter(|(key, _)| !key.is_empty());
+        let refusal =
+            || Refusal::new(Code::Usage, "argument --override: expected KEY=VALUE").only_ours();
+        let (key, value) = parts.ok_or_else(refusal)?;
+        Ok(Self::at(
+            Place::Override,
+            key.into(),
+            Some(Zeroizing::new(value.into())),
+        ))
+    }
+
     /// Creates an entry.
     pub const fn at(place: Place, key: String, value: Option<Zeroizing<String>>) -> Self {
         let line = place.number();

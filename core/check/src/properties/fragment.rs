@@ -57,7 +57,7 @@ fn at_first_start(file: &mut ServerProperties<'_>, is_complete: bool) -> Review 
     };
     let mut review = Review::of_borrowed(file, &surroundings);
     for suspicion in mem::take(&mut review.suspicions) {
-        review.findings.extend(suspicion.judge(History::default()));
+        review.findings.extend(suspicion.judge(&History::default()));
     }
     review
 }

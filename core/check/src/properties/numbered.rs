@@ -58,7 +58,7 @@ impl From<RefusedLine> for Refusal {
 /// Lists findings with their lines. The suspicions count as at a first start.
 pub(crate) fn lines_of(findings: &[ConfigFinding], suspicions: &[Suspicion]) -> Vec<RefusedLine> {
     let suspicions = suspicions.iter().cloned();
-    let judged = suspicions.filter_map(|suspicion| suspicion.judge(History::default()));
+    let judged = suspicions.filter_map(|suspicion| suspicion.judge(&History::default()));
     let all = findings.iter().cloned().chain(judged);
     all.map(RefusedLine::of).collect()
 }

@@ -140,6 +140,16 @@ declare_rules! {
                everything except that subdirectory there.",
     }
 
+    fn default_directory(path: &str) {
+        name: "node/default-directory",
+        code: TemporaryLogDirectory,
+        severity: FormatWarning,
+        message: "log.dirs is not set, so the data goes to {path}, in a temporary directory that \
+                  the system empties.",
+        help: "Set log.dirs to a persistent path, and check the spelling of the key. If the node \
+               has data, stop it and move {path} there first.",
+    }
+
     fn temporary(key: &str, path: &str) {
         name: "node/temporary",
         code: TemporaryLogDirectory,
@@ -167,7 +177,12 @@ pub(crate) fn review(
         if surroundings.container.is_none()
             && let Some(NamedPath { key, path }) = paths().find(|named| is_temporary(named.path))
         {
-            into.add(file.finding(key, temporary(key, path)));
+            let problem = if file.has(key) {
+                temporary(key, path)
+            } else {
+                default_directory(path)
+            };
+            into.add(file.finding(key, problem));
         }
         return;
     };

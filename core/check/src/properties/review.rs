@@ -6,8 +6,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::mem;
 
-use krabka_format_disks::config_finding::{ConfigFinding, Suspicion};
+use krabka_format_disks::config_finding::{ConfigFinding, Place, PlannedBootstrap, Suspicion};
 use krabka_format_formatter::Code;
+use krabka_format_formatter::format::RunOptions;
 
 use super::dialect::Dialect;
 use super::findings::{NeededFiles, NodeFindings};
@@ -18,6 +19,19 @@ use super::server_properties::ServerProperties;
 use super::storage::Storage;
 use super::surroundings::Surroundings;
 use super::{persistence, security, values};
+use crate::rule::{Words, declare_rules};
+
+declare_rules! {
+    fn strict_refusal(code: Words) {
+        name: "formatter/strict-refusal",
+        code: StrictRefusal,
+        severity: Error,
+        message: "the format command uses --strict, and fails on the warning {code}.",
+        help: "Fix the note with that code, or add --ignore {code} to the format command.",
+    }
+}
+
+const VOTER_PORT_RULE: &str = "formatter/voter-port-differs";
 
 /// What the keys of a controller do not show.
 pub(crate) const FIRST_VOTERS: &str = "the initial controllers of a dynamic quorum";
@@ -80,6 +94,9 @@ impl Review {
         if let Some(node) = outline {
             review_beyond_a_format(file, node, surroundings, &mut findings);
         }
+        if let Some(config) = &config {
+            findings.suspicions.extend(config.expected_voters());
+        }
         for note in mem::take(&mut file.slips) {
             findings.add(note);
         }
@@ -95,6 +112,55 @@ impl Review {
             dialect,
             storage,
             needed_files: findings.needed_files,
+        }
+    }
+
+    /// Decides the rules that depend on the format, for a command that has not run. `joins` is true
+    /// for `--no-initial-controllers`.
+    pub fn judge_format(&mut self, bootstrap: &PlannedBootstrap, joins: bool, command: &Place) {
+        let Some(config) = &self.config else {
+            return;
+        };
+        let suspicions = mem::take(&mut self.suspicions);
+        self.findings
+            .extend(config.judge_format(suspicions, bootstrap, command));
+        if joins {
+            self.findings.extend(config.judge_joining(command));
+        }
+    }
+
+    /// Does the same for a format in a container. `options` are those of `kafka-storage format`.
+    pub(crate) fn judge_deployed_format(
+        &mut self,
+        bootstrap: &PlannedBootstrap,
+        joins: bool,
+        options: &RunOptions,
+        command: &Place,
+    ) {
+        self.judge_format(bootstrap, joins, command);
+        // The rules of a deployment compare the voters' ports too, and know which ports are forwarded.
+        let is_about_port = |found: &ConfigFinding| {
+            found
+                .rule()
+                .is_some_and(|rule| rule.name == VOTER_PORT_RULE)
+        };
+        self.findings
+            .retain(|found| !is_about_port(found) || options.refuses_warning(found.code()));
+        self.add_strict_refusals(options, command);
+    }
+
+    /// Adds an error for each note on which this `kafka-storage format --strict` fails.
+    pub fn add_strict_refusals(&mut self, options: &RunOptions, command: &Place) {
+        let is_refused = |found: &&ConfigFinding| {
+            found.severity().is_note()
+                && found.is_format_warning()
+                && options.refuses_warning(found.code())
+        };
+        let refused = self.findings.iter().filter(is_refused);
+        let codes: BTreeSet<Code> = refused.map(ConfigFinding::code).collect();
+        for code in codes {
+            let problem = strict_refusal(Words(code.name()));
+            self.findings.push(ConfigFinding::new(command, problem));
         }
     }
 }

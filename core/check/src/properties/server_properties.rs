@@ -19,7 +19,7 @@ use super::dialect::Dialect;
 use super::entry::Entry;
 use super::providers::{Provider, Sources};
 use super::redaction::Redaction;
-use super::slips;
+use super::{hidden_keys, slips};
 use crate::rule::{Words, declare_rules};
 
 declare_rules! {
@@ -110,7 +110,7 @@ declare_rules! {
     fn quotation_marks(key: &str) {
         name: "reading/quotation-marks",
         code: ValueAsTyped,
-        severity: Note,
+        severity: FormatWarning,
         message: "{key} has quotation marks, which Kafka reads as part of the value.",
         advice: "Remove the quotation marks.",
     }
@@ -118,7 +118,7 @@ declare_rules! {
     fn trailing_comment(key: &str) {
         name: "reading/trailing-comment",
         code: ValueAsTyped,
-        severity: Note,
+        severity: FormatWarning,
         message: "{key} has a trailing comment, which Kafka reads as part of the value.",
         advice: "Move the comment to its own line.",
     }
@@ -126,7 +126,7 @@ declare_rules! {
     fn windows_path(key: &str) {
         name: "reading/windows-path",
         code: ValueAsTyped,
-        severity: Note,
+        severity: FormatWarning,
         message: "{key} has a Windows path, from which Kafka drops each \\.",
         help: "Write / or \\\\.",
     }
@@ -235,12 +235,15 @@ impl<'a> ServerProperties<'a> {
         let pairs = load_with_lines(&bytes).map_err(|(line, error)| {
             ConfigFinding::new(&in_line(line), malformed_escape(&error, line))
         })?;
-        let mut notes = Vec::new();
-        if bytes.starts_with(b"\xef\xbb\xbf") {
-            notes.push(ConfigFinding::new(&whole, byte_order_mark()));
-        }
         let entry = |(line, key, value)| Entry::at(in_line(line), key, Some(Zeroizing::new(value)));
         let entries: Vec<Entry> = pairs.into_iter().map(entry).collect();
+        let mut notes: Vec<ConfigFinding> =
+            entries.iter().filter_map(hidden_keys::in_entry).collect();
+        let hides_first_key = notes.first().is_some_and(|note| note.place().number() == 1);
+        if bytes.starts_with(b"\xef\xbb\xbf") && !hides_first_key {
+            notes.insert(0, ConfigFinding::new(&whole, byte_order_mark()));
+        }
+        notes.extend(hidden_keys::in_mixed_encodings(&bytes, in_line));
         Ok(Self {
             bytes,
             notes: notes.into(),
@@ -309,6 +312,11 @@ impl<'a> ServerProperties<'a> {
     /// Returns the notes on the values that have been read so far.
     pub fn into_findings(self) -> Vec<ConfigFinding> {
         self.notes.into_inner()
+    }
+
+    /// Returns a copy of the same notes.
+    pub fn findings(&self) -> Vec<ConfigFinding> {
+        self.notes.borrow().clone()
     }
 
     /// Removes and returns the same notes.

@@ -32,7 +32,7 @@ declare_rules! {
     fn conflict_markers() {
         name: "reading/conflict-markers",
         code: ConflictMarkers,
-        severity: StrictNote,
+        severity: Warning,
         message: "the file has merge conflict markers, and Kafka reads the lines of both sides.",
         help: "Resolve the conflict.",
     }

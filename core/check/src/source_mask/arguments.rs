@@ -8,7 +8,7 @@ use krabka_format_formatter::mask::known::{Form, is_of_name};
 use krabka_format_formatter::mask::{HIDDEN, value};
 
 /// The words that may come before the flags.
-const COMMANDS: [&str; 14] = [
+const COMMANDS: [&str; 15] = [
     "check",
     "doctor",
     "dump",
@@ -16,6 +16,7 @@ const COMMANDS: [&str; 14] = [
     "format",
     "help",
     "info",
+    "initial-controllers",
     "kafka-storage",
     "krabka-format",
     "quorum",

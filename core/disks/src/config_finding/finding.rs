@@ -1,11 +1,13 @@
 //! The result of a rule about a configuration.
 
 use alloc::boxed::Box;
+use alloc::format;
 use alloc::sync::Arc;
 use core::fmt::Display;
 
 use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::{Consequence, Problem, Rule, Severity};
+use krabka_format_formatter::format::Remark;
 use krabka_format_formatter::mask::Quoting;
 
 use super::place::Place;
@@ -39,8 +41,18 @@ impl ConfigFinding {
         let consequence = match problem.severity() {
             Severity::Error => Consequence::Fails,
             Severity::ErrorAtFirstStart => by_disks,
-            Severity::StrictNote | Severity::Note => Consequence::Note,
+            Severity::Warning | Severity::FormatWarning | Severity::StrictNote | Severity::Note => {
+                Consequence::Note
+            }
         };
+        Self::with_consequence(place, problem, consequence)
+    }
+
+    pub(super) fn with_consequence(
+        place: &Place,
+        problem: Problem,
+        consequence: Consequence,
+    ) -> Self {
         Self(Box::new(Parts {
             problem,
             consequence,
@@ -49,6 +61,11 @@ impl ConfigFinding {
             is_kafkas: true,
             hides_no_node: false,
         }))
+    }
+
+    /// Creates an error of the file with which the node starts nevertheless.
+    pub fn despite_start(place: &Place, problem: Problem) -> Self {
+        Self::with_consequence(place, problem, Consequence::Note)
     }
 
     /// Creates the finding that a file cannot be read.
@@ -61,6 +78,32 @@ impl ConfigFinding {
     pub fn against(mut self, other: Place) -> Self {
         self.0.other = Some(other);
         self
+    }
+
+    /// Reports the finding at another place. Its own place then contradicts that one.
+    #[must_use]
+    pub fn moved_to(mut self, place: &Place) -> Self {
+        self.0.other = Some(core::mem::replace(&mut self.0.place, place.clone()));
+        self
+    }
+
+    /// Returns whether a format that has this configuration warns about the finding (INV-14).
+    pub fn is_format_warning(&self) -> bool {
+        match self.severity() {
+            Severity::Error | Severity::Warning | Severity::FormatWarning => true,
+            Severity::ErrorAtFirstStart => self.0.consequence >= Consequence::Degraded,
+            Severity::StrictNote | Severity::Note => false,
+        }
+    }
+
+    /// Returns the finding as a note or a warning of a format.
+    pub fn remark(&self) -> Remark {
+        let remark = Remark::new(self.code(), format!("{}: {}", self.place(), self.text()));
+        if self.is_format_warning() {
+            remark.into_warning()
+        } else {
+            remark
+        }
     }
 
     /// Marks the refusal of something that Kafka's tool may accept.

@@ -5,75 +5,13 @@ use alloc::boxed::Box;
 use alloc::string::String;
 
 use krabka_format_formatter::diagnostics::{Consequence, Problem};
-use krabka_format_formatter::records::{MetadataRecord, ScramMechanism};
+use krabka_format_formatter::records::ScramMechanism;
 use zeroize::Zeroizing;
 
+use super::bootstrap::Expectation;
 use super::finding::ConfigFinding;
+use super::history::History;
 use super::place::Place;
-use crate::metadata_log::image::Metadata;
-use crate::node::LoadedLog;
-use crate::startup::Start;
-
-/// What the disks of a node show of its cluster. The default is a first start, which no disk shows.
-#[derive(Debug, Clone, Copy, Default)]
-#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
-pub struct History<'a> {
-    has_run: bool,
-    has_other_voters: bool,
-    has_other_brokers: bool,
-    has_access_control_entries: bool,
-    is_sole_voter: bool,
-    users: Option<ScramUsers<'a>>,
-}
-
-/// The place of the users of SCRAM that a sole voter will have.
-#[derive(Debug, Clone, Copy)]
-enum ScramUsers<'a> {
-    InLog(&'a Metadata),
-    Seeded(&'a [MetadataRecord]),
-}
-
-impl ScramUsers<'_> {
-    fn has(self, user: &str, mechanism: ScramMechanism) -> bool {
-        match self {
-            Self::InLog(metadata) => {
-                (metadata.users.get(user)).is_some_and(|own| own.contains_key(mechanism.name()))
-            }
-            Self::Seeded(records) => records.iter().any(|record| {
-                matches!(record, MetadataRecord::ScramCredential(seeded)
-                    if seeded.user == user && seeded.mechanism == mechanism)
-            }),
-        }
-    }
-}
-
-impl<'a> History<'a> {
-    pub(crate) fn of(start: &Start<'a>) -> Self {
-        let has_run = start.log.is_some_and(LoadedLog::has_had_records);
-        let metadata = start.image().map(|image| &image.metadata);
-        Self {
-            has_run,
-            has_other_voters: start.voters.len() > 1,
-            has_other_brokers: metadata.is_some_and(|metadata| metadata.brokers.len() > 1),
-            has_access_control_entries: if has_run {
-                metadata.is_some_and(|metadata| !metadata.access_control.is_empty())
-            } else {
-                let mut seeded = seed(start).into_iter().flatten();
-                seeded.any(|record| matches!(record, MetadataRecord::AccessControlEntry(_)))
-            },
-            is_sole_voter: start.node_id.is_some_and(|id| start.voters == [id]),
-            users: if start.log.is_some_and(LoadedLog::has_begun) {
-                metadata.map(ScramUsers::InLog)
-            } else {
-                seed(start).map(ScramUsers::Seeded)
-            },
-        }
-    }
-}
-
-fn seed<'a>(start: &Start<'a>) -> Option<&'a [MetadataRecord]> {
-    start.node.directories.first()?.bootstrap.records().ok()
-}
 
 /// What a configuration shows, but cannot decide. It is no finding until it is judged.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -95,6 +33,8 @@ pub enum Suspicion {
     TooFewBrokers { place: Place, problem: Problem },
     /// A controller logs in at the voters with SCRAM.
     Scram(Box<ScramLogin>),
+    /// The configuration works only with certain voters or users from the format.
+    Format(Box<Expectation>),
 }
 
 /// The login of a controller at the voters.
@@ -115,7 +55,7 @@ pub struct ScramLogin {
 }
 
 impl ScramLogin {
-    fn judge(self, history: History<'_>) -> Option<ConfigFinding> {
+    fn judge(self, history: &History<'_>) -> Option<ConfigFinding> {
         if history.is_sole_voter {
             let problem = if self.is_user_missing(history) {
                 self.user_missing
@@ -136,7 +76,7 @@ impl ScramLogin {
             .then(|| ConfigFinding::with_history(&self.place, self.between_voters, consequence))
     }
 
-    fn is_user_missing(&self, history: History<'_>) -> bool {
+    fn is_user_missing(&self, history: &History<'_>) -> bool {
         match (history.users, &self.user) {
             (Some(users), Some(user)) => !users.has(user, self.mechanism),
             _ => false,
@@ -145,7 +85,11 @@ impl ScramLogin {
 }
 
 impl Suspicion {
-    pub fn judge(self, history: History<'_>) -> Option<ConfigFinding> {
+    pub fn of_format(expectation: Expectation) -> Self {
+        Self::Format(Box::new(expectation))
+    }
+
+    pub fn judge(self, history: &History<'_>) -> Option<ConfigFinding> {
         match self {
             Self::LockedOut {
                 place,
@@ -161,6 +105,7 @@ impl Suspicion {
             Self::TooFewBrokers { .. } if history.has_other_brokers => None,
             Self::TooFewBrokers { place, problem } => Some(ConfigFinding::new(&place, problem)),
             Self::Scram(login) => login.judge(history),
+            Self::Format(expectation) => expectation.judge(history),
         }
     }
 }
@@ -169,7 +114,7 @@ fn locked_out(
     place: &Place,
     problem: Problem,
     note: Problem,
-    history: History<'_>,
+    history: &History<'_>,
 ) -> ConfigFinding {
     if !history.has_other_voters && history.has_access_control_entries {
         // A sole voter needs no vote, and an entry may let its broker in.
@@ -184,7 +129,7 @@ fn locked_out(
     ConfigFinding::with_history(place, problem, consequence)
 }
 
-fn voter_port(place: &Place, problem: Problem, history: History<'_>) -> ConfigFinding {
+fn voter_port(place: &Place, problem: Problem, history: &History<'_>) -> ConfigFinding {
     // The other voters may reach this one through a forwarded port.
     let consequence = if history.has_other_voters {
         Consequence::Unknown

@@ -13,6 +13,8 @@ use serde::Serialize;
 
 use crate::remedy::command;
 
+use crate::config_finding::ConfigFinding;
+
 /// The verdict on a node, and its reasons. As JSON, it is one object with the names of these fields
 /// in `camelCase`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
@@ -155,6 +157,9 @@ pub struct Entry {
     pub(super) needs_only_a_format: bool,
     #[serde(skip)]
     pub(super) source: Option<Box<Source>>,
+    /// The finding about the configuration, if the entry has one.
+    #[serde(skip)]
+    pub(super) of_configuration: Option<ConfigFinding>,
 }
 
 /// The parts of a message about a line of the configuration, for a terminal that shows the line.
@@ -226,6 +231,7 @@ impl Entry {
             ignored: false,
             needs_only_a_format: false,
             source: None,
+            of_configuration: None,
         }
     }
 
@@ -268,6 +274,7 @@ impl Entry {
             ignored: false,
             needs_only_a_format: finding.consequence() == Consequence::NeedsFormat,
             source: None,
+            of_configuration: None,
         }
     }
 }

@@ -30,7 +30,7 @@ impl Configuration {
         let history = start.map(History::of).unwrap_or_default();
         let suspicions = self.suspicions.iter().cloned();
         let mut found = self.found.clone();
-        found.extend(suspicions.filter_map(|one| one.judge(history)));
+        found.extend(suspicions.filter_map(|one| one.judge(&history)));
         found.sort_by_key(|found| found.place().without_key());
         let mut entries: Vec<Entry> = found.iter().map(entry).collect();
         if let Some(problem) = &self.unknown_release {
@@ -45,6 +45,7 @@ fn entry(finding: &ConfigFinding) -> Entry {
     let message = format!("{}: {}", finding.place(), finding.text());
     Entry {
         source: source(finding).map(Box::new),
+        of_configuration: Some(finding.clone()),
         ..Entry::of_configuration(finding.code(), Effect::of(finding.consequence()), message)
     }
 }

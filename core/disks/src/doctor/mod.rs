@@ -3,10 +3,12 @@
 
 mod answer;
 mod assume;
+mod before_format;
 mod collect;
 mod configuration;
 mod flags;
 mod group;
+mod preview;
 mod repairs;
 mod server_log;
 mod shares;
@@ -24,7 +26,7 @@ use krabka_format_formatter::layout::{
     BROKER_FILES, CLEAN_SHUTDOWN, Layout, PARTITION_FILES, TEMPORARY_MARKER,
 };
 use krabka_format_formatter::log_directories::{
-    Nesting, Outer, Survey, SurveyError, observe_nested,
+    Nesting, Outer, PathSource, Survey, SurveyError, observe_nested,
 };
 
 use crate::metadata_log::{Output, order};
@@ -39,6 +41,8 @@ use repairs::StoppedNode;
 
 pub use crate::node::{OpenLinked, node_user};
 pub use answer::{Assumed, Effect, Entry, Examination, Source, SourceLine, Verdict};
+#[doc(hidden)]
+pub use before_format::warnings_before_format;
 #[doc(hidden)]
 pub use configuration::Configuration;
 #[doc(hidden)]
@@ -151,11 +155,11 @@ pub(crate) fn examine_for_repair(
     let open = OpenNode::open(files, &mut directories);
     let inferred = open.broker_despite_layout();
     let inferred = inferred.unwrap_or_else(|| NodeFacts::broker_of(&directories));
-    let node = open.read(
-        NodeFacts::for_broker(directories, question.broker.or(Some(inferred))),
-        Scope::All,
-        output,
-    );
+    let mut facts = NodeFacts::for_broker(directories, question.broker.or(Some(inferred)));
+    if question.configuration.is_some() {
+        facts.path_source = PathSource::Configuration;
+    }
+    let node = open.read(facts, Scope::All, output);
     let owner = node_user.map(|user| user.owner.user);
     let start = &Start::assume(
         &node,

@@ -161,9 +161,9 @@ pub(super) const CONTAINERS: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::FormatDiffers],
-            meaning: "A note: the format flags differ from the node's configuration. The node \
-                      still starts, and loses no bootstrap records.",
-            help: "Correct the arguments of the init container.",
+            meaning: "A note: the format flags differ from the node's configuration. No \
+                      bootstrap record is lost, but voters with wrong ports elect no leader.",
+            help: "Correct the arguments of the format command.",
         },
     ],
 };

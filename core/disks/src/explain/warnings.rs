@@ -6,7 +6,7 @@ use super::{ExplainedCodes, Section};
 
 pub(super) const WARNINGS: Section = Section {
     title: "Formatting warnings",
-    introduction: "`--strict` fails on these and [other warnings](format.md#warnings-and---strict).",
+    introduction: "`--strict` fails on these and [other warnings](warnings.md).",
     rows: &[
         ExplainedCodes {
             codes: &[Code::StrictRefusal],
@@ -22,8 +22,8 @@ pub(super) const WARNINGS: Section = Section {
         },
         ExplainedCodes {
             codes: &[Code::ClusterIdMalformed],
-            meaning: "The cluster id is empty or `null`, has white space or quotes around it, or contains a \
-                      control character.",
+            meaning: "The cluster id is empty or `null`, has white space or quotes around it, or contains an \
+                      invisible character.",
             help: "Check the variable or the file that supplies it. `krabka-format random-uuid` \
                    generates an id for a new cluster.",
         },
@@ -33,6 +33,32 @@ pub(super) const WARNINGS: Section = Section {
                       `${NAME}` or `{{ name }}`, or a path begins with `~`.",
             help: "In a shell, use double quotes. In Kubernetes, define the variable in `env`, and \
                    write `$(NAME)`. Nothing expands variables in a credentials file.",
+        },
+        ExplainedCodes {
+            codes: &[Code::PastedText],
+            meaning: "A path, a name, a password or a part of an ACL is in quotes, contains an \
+                      invisible or control character, or is a word such as `null`.",
+            help: "Correct the file or the variable that supplies it. The message names the \
+                   character. Kubernetes and `--env-file` do not remove quotes, and a file from \
+                   Windows ends each line with a carriage return.",
+        },
+        ExplainedCodes {
+            codes: &[Code::EntryForNoPrincipal, Code::EntryForNoTopic],
+            meaning: "An ACL has no effect: its principal has no name or a misspelled type, or no \
+                      topic can have the name of its resource.",
+            help: "Write `User:NAME`. For a prefix, write `Topic:PREFIX:Prefixed` without `*`.",
+        },
+        ExplainedCodes {
+            codes: &[Code::ReplacedVoter],
+            meaning: "A node in `--replaced-nodes` is formatted as an initial controller, so it \
+                      votes with an empty log.",
+            help: "Format it with `--no-initial-controllers`, or with a `--found-until` in the past.",
+        },
+        ExplainedCodes {
+            codes: &[Code::ReplacedNodesUnguarded],
+            meaning: "A note: without `--found-until`, `--replaced-nodes` cannot tell a node that \
+                      has lost all its disks from a new one.",
+            help: "Add `--found-until`, or keep such a node from starting by other means.",
         },
         ExplainedCodes {
             codes: &[Code::NewDirectory],

@@ -36,13 +36,24 @@ pub(crate) fn cleanup_not_suspended() -> Remark {
 }
 
 pub(crate) fn of_outlook(outlook: &Outlook) -> Vec<Remark> {
+    with_severity(outlook, core::convert::identity)
+}
+
+/// Returns the same notes for `--restore-from`. In a format, the loss of records is a warning.
+pub(crate) fn of_outlook_in_format(outlook: &Outlook) -> Vec<Remark> {
+    with_severity(outlook, Remark::into_warning)
+}
+
+fn with_severity(outlook: &Outlook, as_loss: fn(Remark) -> Remark) -> Vec<Remark> {
     let mut notes: Vec<Remark> = unseen(&outlook.unseen).into_iter().collect();
     let losses = outlook.losses.iter().map(|group| loss(&group));
-    notes.extend(capped(Code::ReplicasLost, losses, outlook.losses.count()));
+    let losses = capped(Code::ReplicasLost, losses, outlook.losses.count());
+    notes.extend(losses.into_iter().map(as_loss));
     let kept = outlook.kept.iter().map(kept);
     notes.extend(capped(Code::TopicKept, kept, outlook.kept.len()));
     let strays = outlook.strays.iter().map(stray);
-    notes.extend(capped(Code::TopicNotKept, strays, outlook.strays.len()));
+    let strays = capped(Code::TopicNotKept, strays, outlook.strays.len());
+    notes.extend(strays.into_iter().map(as_loss));
     notes
 }
 

@@ -60,6 +60,17 @@ impl ConfiguredQuorum {
         without_voters(log, id).or_else(|| self.without_initial_voters(start))
     }
 
+    /// Returns whether a controller of a dynamic quorum has no other server to ask for the leader.
+    pub fn lists_only_own_address(&self) -> bool {
+        let Some(own) = self.own.as_ref().filter(|_| !self.is_static) else {
+            return false;
+        };
+        let is_own = |server: &Destination| {
+            server == own || server.port == own.port && server.host == "localhost"
+        };
+        self.bootstrap_servers.iter().all(is_own)
+    }
+
     /// A controller that was formatted without voters only observes, until it finds a leader among
     /// its bootstrap servers. If it has no other server to ask, it stops after a minute.
     fn without_initial_voters(&self, start: &Start<'_>) -> Option<Finding> {
@@ -68,14 +79,10 @@ impl ConfiguredQuorum {
         let is_new = metadata.bootstrap.lacks_voters()
             && !start.has_partitions()
             && !start.log.is_some_and(LoadedLog::has_had_records);
-        if self.is_static || !is_new {
+        if self.is_static || !is_new || self.own.is_none() {
             return None;
         }
-        let own = self.own.as_ref()?;
-        let is_own = |server: &Destination| {
-            server == own || server.port == own.port && server.host == "localhost"
-        };
-        Some(if self.bootstrap_servers.iter().all(is_own) {
+        Some(if self.lists_only_own_address() {
             Fails
                 .at(&metadata.path, no_initial_voters())
                 .with(format_with_voters())

@@ -491,6 +491,12 @@ codes! {
     CleanupNotSuspended "cleanup-not-suspended" Note;
     // The registry of an image
     ImageWithdrawn "image-withdrawn" Note;
+    // Further likely mistakes in a format
+    PastedText "pasted-text" Note;
+    ReplacedVoter "replaced-voter" Note;
+    ReplacedNodesUnguarded "replaced-nodes-unguarded" Note;
+    EntryForNoPrincipal "entry-for-no-principal" Note;
+    EntryForNoTopic "entry-for-no-topic" Note;
 }
 
 impl Code {
@@ -502,7 +508,7 @@ impl Code {
     /// Returns the code that a format's `--ignore` names. A refusal cannot be ignored.
     #[doc(hidden)]
     pub fn of_format_note(name: &str) -> Option<Self> {
-        Self::from_name(name).filter(|code| code.is_warning() || code.is_note())
+        Self::from_name(name).filter(|code| matches!(code.meaning(), Note | Finding))
     }
 
     /// Returns the exit code of a run that ends for this cause: [`ExitCode::Success`]
@@ -532,32 +538,6 @@ impl Code {
     /// Returns whether this is the code of a note, after which the run continues.
     pub const fn is_note(self) -> bool {
         matches!(self.meaning(), Note)
-    }
-
-    /// Returns whether a format reports this code as a warning, which `--strict` refuses.
-    pub const fn is_warning(self) -> bool {
-        matches!(
-            self,
-            Self::FormattedFor
-                | Self::ClusterIdMalformed
-                | Self::ClusterIdGenerated
-                | Self::ListAsOneValue
-                | Self::UnexpandedVariable
-                | Self::NewDirectory
-                | Self::InsideLogDirectory
-                | Self::LogDirectoryBelow
-                | Self::LogDirectorySpelledTwice
-                | Self::ForeignName
-                | Self::OwnerMismatch
-                | Self::CredentialsIgnored
-                | Self::CredentialWithoutUser
-                | Self::PrincipalWithoutType
-                | Self::EntryForNoHost
-                | Self::EntryForNoCluster
-                | Self::VotersSameAddress
-                | Self::VoterWithoutHost
-                | Self::VoterWithoutPort
-        )
     }
 
     /// Returns whether this is the code of a refusal. The run then ends before it changes anything.

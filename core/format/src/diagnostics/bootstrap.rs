@@ -10,7 +10,6 @@ use crate::diagnostics::bootstrap_files::{Bootstrap, MetadataLog, Unread};
 use crate::diagnostics::facts::DirectoryFacts;
 use crate::diagnostics::problem::{Detail, Problem, problems};
 use crate::diagnostics::remedy::Remedy;
-use crate::features::{FinalizedFeatures, KafkaRelease};
 use crate::filesystem::join;
 use crate::ids::Uuid;
 use crate::layout::{
@@ -38,8 +37,6 @@ problems! {
         "{records} is missing, and no node reads the copy in {manifest}";
     first_records_missing(file: &str) => FilesDisagree,
         "{file} is missing, so the cluster would start with no users and default features";
-    needs_later_kafka(release: &str, feature: Detail<'_>, level: i16) => NeedsLaterKafka,
-        "Kafka {release} does not start with {feature}={level}. All nodes need a later Kafka.";
 }
 
 /// Judges the files that were looked at, for a node whose roles are not known.
@@ -144,21 +141,11 @@ pub fn found(id: Option<Uuid>) -> String {
     id.map_or("no directory id".into(), |id| format!("directory id {id}"))
 }
 
-/// Looks for a level on which a node of the release of `metadata.version` would stop. The nodes may
-/// run a later Kafka, whose own tool accepts the same flags, so this is a note.
-pub(crate) fn later_levels(features: &FinalizedFeatures) -> Option<Finding> {
-    let kafka = KafkaRelease::named(features.metadata_version().release())?;
-    let mut levels = features.all();
-    let (feature, level) =
-        levels.find(|(feature, level)| *level > kafka.stable_level(*feature).unwrap_or(0))?;
-    Some(Note.of(needs_later_kafka(kafka.name(), &feature, level)))
-}
-
 /// This is safe whether or not a node has run.
 pub fn replace_bootstrap_files() -> Remedy {
     Remedy::say(
-        "To replace the bootstrap files, format a new directory with the same flags, \
-         --cluster-id and --directory-id. Stop the node, back up the old files, and copy in all \
+        "To replace the bootstrap files, format a new directory with krabka-format, with the same \
+         settings, --cluster-id and --directory-id. Stop the node, back up the old files, and copy in all \
          new files except meta.properties.",
     )
 }

@@ -7,7 +7,7 @@ use crate::features::Feature;
 use crate::filesystem::{Directory, Entry, ErrorKind, Fault};
 use crate::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, METADATA_PARTITION,
-    ZERO_CHECKPOINT, is_unfinished_zero_checkpoint,
+    ZERO_CHECKPOINT, is_snapshot_or_segment, is_unfinished_zero_checkpoint,
 };
 use crate::records::kafka::snapshot::{Snapshot, SnapshotError, SnapshotRecords};
 use crate::records::krabka::{ManifestFile, read_payloads, record};
@@ -102,6 +102,8 @@ pub struct Bootstrap {
     pub(crate) lists_manifest: bool,
     /// True if the directory of the metadata log was listed whole, and has no snapshot.
     has_no_snapshot: bool,
+    /// True if a node has started on the metadata log, but has never received a record.
+    pub(crate) has_empty_log: bool,
 }
 
 impl Bootstrap {
@@ -113,6 +115,7 @@ impl Bootstrap {
         manifest: Err(Unread::NotLookedAt),
         lists_manifest: false,
         has_no_snapshot: false,
+        has_empty_log: false,
     };
 
     pub(super) fn read(directory: &dyn Directory, depth: Depth) -> Self {
@@ -132,7 +135,9 @@ impl Bootstrap {
         let partition = directory.open_directory(METADATA_PARTITION);
         let entries = partition.and_then(|partition| {
             found.zero_checkpoint = read(partition.as_ref(), ZERO_CHECKPOINT);
-            partition.list(MAX_ENTRIES)
+            let entries = partition.list(MAX_ENTRIES)?;
+            found.has_empty_log = is_empty_log(partition.as_ref(), &entries);
+            Ok(entries)
         });
         found.has_no_snapshot = entries.as_ref().is_ok_and(|entries| {
             let is_snapshot = |entry: &Entry| entry.name.ends_with(".checkpoint");
@@ -157,6 +162,7 @@ impl Bootstrap {
         let read = core::mem::replace(self, Self::NOT_LOOKED_AT);
         self.log = read.log;
         self.has_no_snapshot = read.has_no_snapshot;
+        self.has_empty_log = read.has_empty_log;
         self.zero_checkpoint = read.zero_checkpoint.map(|file| FirstRecords {
             records: Vec::new(),
             bytes: None,
@@ -195,6 +201,29 @@ impl Bootstrap {
             _ => None,
         }
     }
+
+    /// Returns the first voters, also if a node has started but never had a leader.
+    pub fn voters_before_first_record(&self) -> Option<&[Voter]> {
+        match &self.zero_checkpoint {
+            Ok(file) if self.has_empty_log => Some(file.voters.as_deref().unwrap_or(&[])),
+            _ => self.first_voters(),
+        }
+    }
+}
+
+/// Returns whether a metadata log has only an empty first segment, and no later snapshot.
+fn is_empty_log(partition: &dyn Directory, entries: &[Entry]) -> bool {
+    const FIRST_SEGMENT: &str = "00000000000000000000.log";
+    let mut with_records = entries
+        .iter()
+        .map(|entry| entry.name.as_str())
+        .filter(|name| is_snapshot_or_segment(name) && *name != ZERO_CHECKPOINT);
+    entries.len() < MAX_ENTRIES
+        && with_records.next() == Some(FIRST_SEGMENT)
+        && with_records.next().is_none()
+        && partition
+            .open_file(FIRST_SEGMENT)
+            .is_ok_and(|file| file.size() == 0)
 }
 
 fn metadata_log(mut entries: Vec<Entry>) -> MetadataLog {

@@ -9,7 +9,7 @@ use crate::ids::Uuid;
 use crate::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, Layout, METADATA_PARTITION,
 };
-use crate::log_directories::{BrokerData, MOST_ENTRIES, State, Survey, state_of};
+use crate::log_directories::{BrokerData, MOST_ENTRIES, PathSource, State, Survey, state_of};
 use crate::meta_properties::{FILE_NAME, MetaProperties};
 
 /// The log directories of one node.
@@ -19,6 +19,8 @@ pub struct NodeFacts {
     pub broker: Layout,
     /// The directories, the metadata log directory first.
     pub directories: Vec<DirectoryFacts>,
+    /// Where the user has named the directories.
+    pub path_source: PathSource,
 }
 
 /// One log directory.
@@ -60,6 +62,7 @@ impl NodeFacts {
         Self {
             broker: survey.layout,
             directories: directories.collect(),
+            path_source: survey.path_source,
         }
     }
 
@@ -86,6 +89,7 @@ impl NodeFacts {
         Self {
             broker,
             directories,
+            path_source: PathSource::Flags,
         }
     }
 
@@ -100,6 +104,18 @@ impl NodeFacts {
     /// then may advice say to empty one.
     pub(crate) fn is_unused(&self) -> bool {
         self.directories.iter().all(|directory| directory.is_unused)
+    }
+
+    /// Returns whether the node has started, but has neither a metadata record nor a partition.
+    pub(crate) fn has_only_failed_to_start(&self) -> bool {
+        let metadata = self.directories.first();
+        let lacks_partitions = |directory: &DirectoryFacts| {
+            let data = directory.broker_data.as_ref();
+            directory.properties().is_some()
+                && data.is_none_or(|data| data.partitions == 0 && !data.more)
+        };
+        metadata.is_some_and(|metadata| metadata.bootstrap.has_empty_log)
+            && self.directories.iter().all(lacks_partitions)
     }
 }
 

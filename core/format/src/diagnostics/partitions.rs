@@ -2,7 +2,7 @@
 
 use alloc::format;
 
-use super::Consequence::{Degraded, Note};
+use super::Consequence::{self, Degraded, Note};
 use super::Finding;
 use crate::diagnostics::bootstrap_files::Unread;
 use crate::diagnostics::facts::{DirectoryFacts, NodeFacts};
@@ -105,10 +105,23 @@ impl<'a> Orphans<'a> {
 /// Judges partitions that no metadata log knows, for a node whose roles and voters are not known. It
 /// may have come to be a broker, or may be about to join a quorum.
 pub fn judge(node: &NodeFacts, planned: Option<NewLog>) -> Option<Finding> {
+    judge_with(node, planned, Note)
+}
+
+/// Judges them for a format that writes. Its node is about to start, and may then set them aside.
+pub(crate) fn judge_before_format(node: &NodeFacts, planned: Option<NewLog>) -> Option<Finding> {
+    judge_with(node, planned, Degraded)
+}
+
+fn judge_with(
+    node: &NodeFacts,
+    planned: Option<NewLog>,
+    without_log: Consequence,
+) -> Option<Finding> {
     let orphans = Orphans::of(node, planned)?;
     let consequence = match orphans.cause {
         Cause::NotMigrated => Degraded,
-        Cause::NewCluster | Cause::LogMissing => Note,
+        Cause::NewCluster | Cause::LogMissing => without_log,
     };
     let remedy = orphans.remedy(node, false);
     Some(consequence.at(orphans.holder, orphans.problem).with(remedy))

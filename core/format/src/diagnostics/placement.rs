@@ -14,9 +14,8 @@ problems! {
         "has a meta.properties that is a symlink, so its ids are not checked.";
     log_elsewhere(misplaced: Detail<'_>) => MetadataLogElsewhere, "{misplaced}",
         logs "Found unexpected metadata location";
-    records_elsewhere(data: Shown<'_>) => DataDirectory,
-        "was formatted as a data directory, but {data} has the bootstrap records: pass \
-         --metadata-log-dir {data}.";
+    records_elsewhere(data: Shown<'_>, advice: &str) => DataDirectory,
+        "was formatted as a data directory, but {data} has the bootstrap records: {advice}.";
     like_a_data_directory() => DataDirectory,
         "was formatted as a data directory, so a controller would bootstrap the cluster with \
          defaults and no users.";
@@ -50,6 +49,7 @@ pub fn misplaced_log(node: &NodeFacts) -> Option<MisplacedLog> {
         path: misplaced.path.clone(),
         metadata: metadata.path.clone(),
         remedy,
+        path_source: node.path_source,
     })
 }
 
@@ -69,7 +69,13 @@ pub fn judge(node: &NodeFacts) -> Option<Finding> {
         .filter(|first| first.is_like_data())?;
     let mut all = node.directories.iter();
     Some(match all.find(|directory| directory.layout.is_some()) {
-        Some(seeded) => Degraded.at(&metadata.path, records_elsewhere(Shown(&seeded.path))),
+        Some(seeded) => {
+            let advice = node.path_source.name_metadata_log_directory(&seeded.path);
+            Degraded.at(
+                &metadata.path,
+                records_elsewhere(Shown(&seeded.path), &advice),
+            )
+        }
         // Kafka 4.4 formats a broker like this.
         None => Note.at(&metadata.path, like_a_data_directory()),
     })

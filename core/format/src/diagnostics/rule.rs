@@ -9,7 +9,13 @@ pub enum Severity {
     Error,
     /// An error for `check`, which assumes a new cluster. For `doctor`, the node's disks decide.
     ErrorAtFirstStart,
-    /// A note that fails `--strict`. The nodes may start, but something certainly does not work, or
+    /// A note that fails `check --strict`, and a warning of a format: it predicts a failed start, lost
+    /// records or a failed login.
+    Warning,
+    /// A note that passes `check --strict`, but a warning of a format: a new node would get a value
+    /// that is plainly not the intended one. A node that has run with the value may have to keep it.
+    FormatWarning,
+    /// A note that fails `check --strict`. The nodes may start, but something certainly does not work, or
     /// data misses its volume.
     StrictNote,
     /// The check passes. With the code `NotChecked`, the note marks its node as not fully checked,
@@ -19,7 +25,12 @@ pub enum Severity {
 
 impl Severity {
     pub const fn is_note(self) -> bool {
-        matches!(self, Self::StrictNote | Self::Note)
+        !matches!(self, Self::Error | Self::ErrorAtFirstStart)
+    }
+
+    /// Returns whether this is a note that fails `check --strict`.
+    pub const fn is_strict_note(self) -> bool {
+        matches!(self, Self::Warning | Self::StrictNote)
     }
 }
 

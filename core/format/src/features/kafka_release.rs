@@ -1,5 +1,6 @@
 //! What a release of Apache Kafka knows.
 
+use super::finalized::FinalizedFeatures;
 use super::{Feature, FeatureError, MetadataVersion};
 
 /// A minor release of Apache Kafka, from 3.3 on.
@@ -66,6 +67,21 @@ impl KafkaRelease {
         testing
             .and_then(MetadataVersion::from_feature_level)
             .unwrap_or(self.stable)
+    }
+
+    /// Returns the first of these feature levels on which a node of this release stops.
+    pub fn unsupported_level(
+        self,
+        features: &FinalizedFeatures,
+        unstable: bool,
+    ) -> Option<(Feature, i16)> {
+        let highest = |feature| match feature {
+            Feature::MetadataVersion => Some(self.latest(unstable).feature_level()),
+            _ if unstable => self.highest_level(feature),
+            _ => self.stable_level(feature),
+        };
+        let mut levels = features.all();
+        levels.find(|(feature, level)| *level > highest(*feature).unwrap_or(0))
     }
 
     /// Parses the value of `--release-version`. An unstable version needs its whole name.

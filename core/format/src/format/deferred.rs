@@ -1,108 +1,105 @@
-//! Errors that refuse a first format, but not a rerun.
+//! The rule for reruns: an invalid value that the run would not write is only a note.
 //!
-//! An init container repeats its command at every start, also after Kafka was upgraded or the
-//! credentials file was removed. Only a new metadata log directory stores feature levels and
-//! credentials, so an error in them must not stop a node that is formatted already.
+//! An init container repeats its command at every start, also after a password was rotated, a
+//! variable was removed or Kafka was upgraded. On a formatted node, only the identity counts: the
+//! directories, the node id and the cluster id. So the error of any other value waits for the plan,
+//! which knows what the run writes.
 
-use alloc::format;
-use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::remark::Remark;
-use crate::Code;
-use crate::features::{
-    Feature, FeatureError, FeatureSettings, KafkaRelease, QuorumKind, resolve_for_kafka,
-};
-use crate::shown::Refused;
+use super::error::FormatError;
+use crate::layout::Layout;
+use crate::seed::ScramError;
 
-/// The arguments that a rerun does without.
-#[derive(Debug, Clone, Default)]
+/// The runs for which a value matters.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum NeededFor {
+    /// Runs that format the metadata log directory: feature levels, voters, credentials and ACLs.
+    Bootstrap,
+    /// Runs that format any directory, such as the guards against a lost disk.
+    AnyDirectory,
+}
+
+/// The error of an invalid value, for which the request has a default instead.
+#[derive(Debug, Clone)]
+pub(super) struct InvalidValue {
+    pub(super) error: FormatError,
+    pub(super) needed_for: NeededFor,
+}
+
+/// The invalid values of a request, in the order of their checks.
+#[derive(Debug, Clone)]
 #[doc(hidden)]
 pub struct Deferred {
-    /// The refusal of the release or the features, for a run that has to write them.
-    #[doc(hidden)]
-    pub error: Option<FeatureError>,
-    /// True if the credentials file is gone.
-    pub(super) lacks_scram_file: bool,
-    /// True if a known `metadata.version` replaces the requested one.
-    pub(super) replaces_version: bool,
-    /// The notes of a rerun.
-    pub(super) notes: Vec<Remark>,
+    /// False without `--ignore-formatted`: such a run either writes or is refused.
+    may_be_rerun: bool,
+    layout: Layout,
+    pub(super) values: Vec<InvalidValue>,
 }
 
 impl Deferred {
-    /// Replaces a release that is newer than the known ones.
-    pub(super) fn newer_release(&mut self, settings: &mut FeatureSettings, quorum: QuorumKind) {
-        if settings
-            .release
-            .as_deref()
-            .is_some_and(KafkaRelease::is_later)
-            && let Err(error @ FeatureError::UnknownRelease { .. }) =
-                resolve_for_kafka(settings, quorum)
-        {
-            self.error.get_or_insert(error);
-            self.replace_version(settings);
+    pub(super) const fn new(may_be_rerun: bool, layout: Layout) -> Self {
+        Self {
+            may_be_rerun,
+            layout,
+            values: Vec::new(),
         }
     }
 
-    /// Removes the features and levels that only a newer Kafka can have.
-    pub(super) fn newer_features(&mut self, settings: &mut FeatureSettings, quorum: QuorumKind) {
-        if !settings
-            .features
-            .iter()
-            .any(|(name, level)| is_newer(name, *level))
-        {
-            return;
+    /// Keeps the error of a value for the plan.
+    ///
+    /// # Errors
+    /// The same error, if it refuses every run of this command line.
+    pub fn add(&mut self, error: FormatError, needed_for: NeededFor) -> Result<(), FormatError> {
+        if !self.may_be_rerun || self.layout == Layout::Krabka && is_in_specification(&error) {
+            return Err(error);
         }
-        let Err(error) = resolve_for_kafka(settings, quorum) else {
-            return;
-        };
-        self.error.get_or_insert(error);
-        for (name, level) in core::mem::take(&mut settings.features) {
-            if !is_newer(&name, level) {
-                settings.features.push((name, level));
-                continue;
-            }
-            if name == Feature::MetadataVersion.name() {
-                self.replace_version(settings);
-            }
-            self.note(format!(
-                "--feature {}={level} is unknown to this program",
-                Refused(&name)
-            ));
+        self.values.push(InvalidValue { error, needed_for });
+        Ok(())
+    }
+
+    /// Returns a value that only the bootstrap records need, or `None` if its error is deferred.
+    ///
+    /// # Errors
+    /// As for [`Self::add`].
+    pub fn check<T>(&mut self, value: Result<T, FormatError>) -> Result<Option<T>, FormatError> {
+        match value {
+            Ok(value) => Ok(Some(value)),
+            Err(error) => self.add(error, NeededFor::Bootstrap).map(|()| None),
         }
     }
 
-    /// Does without a credentials file. The note has neither the path nor the cause, since the
-    /// sandbox's guest sees neither.
-    pub(super) fn scram_file(&mut self) {
-        self.lacks_scram_file = true;
-        self.note("--add-scram-file is missing, unreadable or empty".into());
+    /// Returns the error that refuses a first format.
+    pub fn first_error(&self) -> Option<&FormatError> {
+        self.values.first().map(|value| &value.error)
     }
 
-    fn replace_version(&mut self, settings: &mut FeatureSettings) {
-        let known = settings.kafka.unwrap_or(KafkaRelease::LATEST);
-        settings.release = Some(known.name().into());
-        self.replaces_version = true;
-    }
-
-    fn note(&mut self, mut message: String) {
-        message.push_str(
-            ". Continuing, since the metadata log directory is already formatted. An empty one \
-             would be refused.",
-        );
-        self.notes.push(Remark::new(Code::RefusalWaived, message));
+    /// Refuses a run that needs one of the invalid values.
+    pub(super) fn refuse(
+        &self,
+        formats_metadata: bool,
+        formats_any: bool,
+    ) -> Result<(), FormatError> {
+        let needed = self.values.iter().find(|value| match value.needed_for {
+            NeededFor::Bootstrap => formats_metadata,
+            NeededFor::AnyDirectory => formats_any,
+        });
+        needed.map_or(Ok(()), |value| Err(value.error.clone()))
     }
 }
 
-/// Returns whether a feature is unknown, or a level is not yet stable in the latest known Kafka.
-fn is_newer(name: &str, level: i16) -> bool {
-    let latest = KafkaRelease::LATEST;
-    match Feature::from_name(name) {
-        None => true,
-        Some(Feature::MetadataVersion) => level > latest.latest(false).feature_level(),
-        Some(feature) => latest
-            .stable_level(feature)
-            .is_some_and(|stable| level > stable),
-    }
+/// Returns whether krabka's specification names this refusal. It makes no exception for a rerun.
+const fn is_in_specification(error: &FormatError) -> bool {
+    matches!(
+        error,
+        FormatError::Feature(_)
+            | FormatError::ScramUnsupported
+            | FormatError::Voters(_)
+            | FormatError::VoterDirectoryId { .. }
+            | FormatError::Scram {
+                cause: ScramError::TooFewIterations { .. },
+                ..
+            }
+    )
 }

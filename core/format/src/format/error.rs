@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::restore_report::RestoreError;
-use crate::features::FeatureError;
+use crate::features::{FeatureError, KafkaRelease};
 use crate::filesystem::FsError;
 use crate::ids::{DirectoryId, EntropyError, InvalidClusterId, InvalidDirectoryId, NodeId};
 use crate::log_directories::{
@@ -236,6 +236,23 @@ pub enum FormatError {
         /// The codes of the warnings, each once.
         codes: Vec<Code>,
     },
+    /// The command line has an invalid value that this run needs. A rerun may do without it.
+    #[error("{message}")]
+    #[non_exhaustive]
+    Argument {
+        /// The code of the cause.
+        code: Code,
+        /// The text of the error.
+        message: String,
+    },
+    /// The node may bootstrap a cluster, but the default feature levels of its Kafka are not known.
+    #[error(
+        "The node's Kafka is newer than this program knows. To bootstrap a cluster, pass \
+         --release-version {}, and raise the feature levels with kafka-features once the cluster \
+         runs.",
+        KafkaRelease::LATEST.name()
+    )]
+    NewerKafka,
 }
 
 impl From<&FormatError> for ExitCode {
@@ -269,6 +286,12 @@ impl From<AclError> for FormatError {
 }
 
 impl FormatError {
+    /// Creates the error of a value that the command line's own parser has refused.
+    #[doc(hidden)]
+    pub const fn argument(code: Code, message: String) -> Self {
+        Self::Argument { code, message }
+    }
+
     /// Returns the stable code of the cause. It determines the exit code, and whether a
     /// retry can help.
     pub fn code(&self) -> Code {
@@ -305,6 +328,8 @@ impl FormatError {
             Self::Step(error) => error.code(),
             Self::Restore(error) => error.code,
             Self::Strict { .. } => Code::StrictRefusal,
+            Self::Argument { code, .. } => *code,
+            Self::NewerKafka => Code::UnknownRelease,
         }
     }
 

@@ -5,11 +5,11 @@
 //! | module | owns |
 //! |---|---|
 //! | `request` | the settings, checked against each other |
-//! | `deferred` | the errors that refuse a first format, but not a rerun |
+//! | `deferred` | the invalid values that a rerun does not need |
 //! | `restored` | the records that a caller hands in |
 //! | `plan` | the steps of a run, as a value |
-//! | `notes` | the notes that a run prints besides its result |
-//! | `warnings` | the likely mistakes that a strict run refuses |
+//! | `notes` | the notes and warnings that a run prints besides its result |
+//! | `strict` | the refusal of a run that has warnings |
 //! | `run`, `options`, `platform` | one run, from the request to the report |
 //! | `host_check` | the checks that the sandbox's guest cannot make |
 //! | `report` | the result of a run, as a value |
@@ -31,10 +31,11 @@ mod request;
 mod restore_report;
 mod restored;
 mod run;
-#[doc(hidden)]
-pub mod warnings;
+mod strict;
 
 pub use crate::log_directories::DirectoryState;
+#[doc(hidden)]
+pub use deferred::{Deferred, NeededFor};
 pub use error::FormatError;
 pub use host_check::check_outside;
 #[doc(hidden)]
@@ -44,9 +45,12 @@ pub use notes::{
     notes_on_plan, notes_on_request,
 };
 #[doc(hidden)]
-pub use notes::{note_after_refusal, note_on_syntax};
+pub use notes::{
+    DeclaredWarning, declared_warnings, note_after_refusal, note_on_refused_text, note_on_syntax,
+    notes_on_first_format,
+};
 #[doc(hidden)]
-pub use notes::{note_on_sample_id, notes_on_supplied_log, scram_example};
+pub use notes::{note_on_sample_id, notes_on_supplied_log};
 pub use options::RunOptions;
 pub use plan::{IdSource, Plan, PlannedDirectory, PlannedFile, plan};
 #[doc(hidden)]

@@ -26,7 +26,7 @@ pub struct RunOptions {
     /// If this is set, the only nodes whose empty directories are formatted after that time. At
     /// any time, these nodes get no warning about a new directory.
     pub replaced_nodes: Option<Vec<NodeId>>,
-    /// True if a [warning](Code::is_warning) refuses the run before anything is written. A run that
+    /// True if a [warning](Note::is_warning) refuses the run before anything is written. A run that
     /// has nothing to format is never refused for a warning.
     pub strict: bool,
     /// The warnings that a strict run accepts. They are still reported.
@@ -34,9 +34,9 @@ pub struct RunOptions {
 }
 
 impl RunOptions {
-    /// Returns whether a note with this code refuses a run that would write.
+    /// Returns whether a warning with this code refuses a run that would write.
     #[doc(hidden)]
-    pub fn refuses(&self, code: Code) -> bool {
-        self.strict && code.is_warning() && !self.ignored.contains(&code)
+    pub fn refuses_warning(&self, code: Code) -> bool {
+        self.strict && !self.ignored.contains(&code)
     }
 }

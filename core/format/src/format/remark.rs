@@ -29,4 +29,12 @@ impl Remark {
             warning: false,
         }
     }
+
+    /// Makes the remark a warning of a format.
+    #[doc(hidden)]
+    #[must_use]
+    pub const fn into_warning(mut self) -> Self {
+        self.warning = true;
+        self
+    }
 }

@@ -338,12 +338,12 @@ impl Report {
 
     /// Adds a note.
     pub(super) fn add_note(&mut self, note: &Note) {
-        self.notes.push(remark(note));
+        self.notes.push(note.remark());
     }
 
     /// Adds notes from before this report began. They become the first notes.
     pub fn add_notes_before(&mut self, notes: &[Note]) {
-        self.notes.splice(..0, notes.iter().map(remark));
+        self.notes.splice(..0, notes.iter().map(Note::remark));
     }
 
     /// Adds the reason why a log directory cannot be read.
@@ -400,14 +400,6 @@ impl Report {
     pub fn exit_code(&self) -> ExitCode {
         let error = self.error.as_ref();
         error.map_or(ExitCode::Success, |error| error.exit_code)
-    }
-}
-
-fn remark(note: &Note) -> Remark {
-    Remark {
-        code: note.code(),
-        message: note.to_string(),
-        warning: note.code().is_warning(),
     }
 }
 

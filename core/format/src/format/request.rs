@@ -1,14 +1,15 @@
 //! The request: the settings of one run, checked against each other.
 
 use alloc::collections::{BTreeMap, BTreeSet};
-use alloc::string::String;
+use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use super::deferred::Deferred;
+use super::deferred::{Deferred, NeededFor};
 use super::error::FormatError;
 use super::restored;
 use crate::features::{
-    self, Feature, FeatureError, FeatureSettings, FinalizedFeatures, MetadataVersion, QuorumKind,
+    self, Feature, FeatureError, FeatureSettings, FinalizedFeatures, KafkaRelease, MetadataVersion,
+    QuorumKind,
 };
 use crate::ids::{DirectoryId, GivenClusterId, InvalidDirectoryId, NodeId};
 use crate::layout::{DirectoryKind, Layout};
@@ -70,6 +71,9 @@ pub struct Settings {
     /// True if the node runs a version of Apache Kafka that this program knows.
     #[doc(hidden)]
     pub is_kafka_known: bool,
+    /// True if the node runs a newer Kafka, and `features` has the defaults of the newest known one.
+    #[doc(hidden)]
+    pub is_kafka_newer: bool,
 }
 
 /// The requested kind of quorum (KIP-853).
@@ -133,6 +137,7 @@ impl Settings {
             restores: false,
             is_initial_controller: None,
             is_kafka_known: false,
+            is_kafka_newer: false,
         }
     }
 
@@ -160,21 +165,46 @@ impl Settings {
         self.layout == Layout::Kafka && self.ignore_formatted && !self.is_kafka_known
     }
 
-    /// Takes the release and the features of a newer Kafka out of the settings of a rerun.
-    fn defer_newer_levels(&mut self) -> Deferred {
-        let mut deferred = Deferred::default();
-        if self.layout == Layout::Kafka && self.ignore_formatted {
-            deferred.newer_release(&mut self.features, self.quorum.kind());
+    /// Resolves the feature levels. In place of invalid ones, a rerun continues with the defaults.
+    fn check_features(
+        &mut self,
+        deferred: &mut Deferred,
+    ) -> Result<FinalizedFeatures, FormatError> {
+        let quorum = self.quorum.kind();
+        if let Some(features) =
+            deferred.check(resolve_features(&self.features, quorum, self.layout))?
+        {
+            return Ok(features);
         }
-        // `kafka-storage format` words this refusal as Kafka does, and then waives it itself.
-        if self.accepts_newer_kafka() && !self.like_kafka_storage {
-            deferred.newer_features(&mut self.features, self.quorum.kind());
-        }
-        deferred
+        let kafka = self.features.kafka.unwrap_or(KafkaRelease::LATEST);
+        self.features = FeatureSettings::default();
+        self.features.default_version = Some(kafka.latest(false));
+        resolve_features(&self.features, quorum, self.layout)
+    }
+
+    /// Parses the voters. In place of an invalid list, a rerun continues without voters.
+    fn check_quorum(&self, deferred: &mut Deferred) -> Result<Quorum, FormatError> {
+        let listener_name = self.listener_name();
+        Ok(match &self.quorum {
+            QuorumSettings::Static => Quorum::Static,
+            QuorumSettings::Standalone(listener) => {
+                Quorum::Standalone(listener.endpoint(&listener_name))
+            }
+            QuorumSettings::InitialControllers(text) => {
+                let voters = voters::parse_initial_controllers(text, &listener_name);
+                let voters = deferred.check(voters.map_err(FormatError::from))?;
+                voters.map_or(Quorum::NoInitialControllers, Quorum::InitialControllers)
+            }
+            QuorumSettings::NoInitialControllers => Quorum::NoInitialControllers,
+        })
     }
 
     /// Checks the settings, in the order of docs/reference/format.md: the release and the features, the voter
     /// set, the directory id. Then checks that there is a log directory.
+    ///
+    /// With `ignore_formatted` in Kafka's layout, the run may find its directories formatted, and then
+    /// needs neither feature levels nor voters. So errors in these values are returned by the run,
+    /// and only if it would write them.
     ///
     /// # Errors
     /// The first [`FormatError::Feature`], [`FormatError::ReleaseRequired`],
@@ -189,40 +219,30 @@ impl Settings {
         }
         let nesting = self.nesting();
         let accepts_newer_kafka = self.accepts_newer_kafka();
-        let deferred = self.defer_newer_levels();
-        let (quorum_kind, asked_features) = (self.quorum.kind(), self.features.asked());
-        let features = resolve_features(&self.features, quorum_kind, self.layout)?;
+        let mut deferred = Deferred::new(self.ignore_formatted, self.layout);
+        let features = self.check_features(&mut deferred)?;
+        let quorum = self.check_quorum(&mut deferred)?;
         let listener_name = self.listener_name();
         let unrecorded_endpoint = self
             .unrecorded_controller_listener
             .map(|listener| listener.endpoint(&listener_name));
-        let quorum = match self.quorum {
-            QuorumSettings::Static => Quorum::Static,
-            QuorumSettings::Standalone(listener) => {
-                Quorum::Standalone(listener.endpoint(&listener_name))
-            }
-            QuorumSettings::InitialControllers(text) => {
-                let voters = voters::parse_initial_controllers(&text, &listener_name)?;
-                Quorum::InitialControllers(voters)
-            }
-            QuorumSettings::NoInitialControllers => Quorum::NoInitialControllers,
-        };
         let has_voters = matches!(
             quorum,
             Quorum::Standalone(_) | Quorum::InitialControllers(_)
         );
-        let request = Request {
+        let mut request = Request {
             log_directories: directory_set(self.metadata_log_directory, self.log_directories),
             nesting,
             node_id: self.node_id,
             cluster_id: self.cluster_id,
             directory_id: self.directory_id,
             features,
-            asked_features,
+            asked_features: self.features.asked(),
             deferred,
             accepts_newer_kafka,
+            is_kafka_newer: self.is_kafka_newer,
             feature_settings: self.features,
-            quorum_kind,
+            quorum_kind: self.quorum.kind(),
             quorum,
             unrecorded_endpoint,
             names_listener: self.controller_listener_name.is_some(),
@@ -276,9 +296,6 @@ fn take_levels(
         levels.insert(name.clone(), *level);
         false
     });
-    if levels.is_empty() {
-        return Ok(());
-    }
     let mut settings = request.feature_settings.clone();
     let mut fixed = settings.asked();
     // The quorum mode decides the level of kraft.version.
@@ -392,6 +409,8 @@ pub struct Request {
     pub deferred: Deferred,
     /// True if a `meta.properties` of a newer Kafka counts as formatted.
     pub(super) accepts_newer_kafka: bool,
+    /// See [`Settings::is_kafka_newer`].
+    pub(super) is_kafka_newer: bool,
     /// The features as the settings have them, without the levels of the seed.
     pub(super) feature_settings: FeatureSettings,
     pub(super) quorum_kind: QuorumKind,
@@ -470,6 +489,12 @@ impl Request {
         self.layout
     }
 
+    /// Returns whether the node's configuration shows that it is only a broker.
+    #[doc(hidden)]
+    pub fn is_known_broker(&self) -> bool {
+        self.is_initial_controller == Some(false)
+    }
+
     /// Returns whether the first records have more than the defaults.
     #[doc(hidden)]
     pub fn has_chosen_records(&self) -> bool {
@@ -516,11 +541,32 @@ impl Request {
         })
     }
 
-    /// Lets a rerun do without its credentials file. A run that has to format the metadata log
-    /// directory is refused.
+    /// Refuses to bootstrap a cluster with other feature levels than the defaults of its Kafka. A node
+    /// that only joins never uses its bootstrap records.
+    ///
+    /// # Errors
+    /// [`FormatError::NewerKafka`].
     #[doc(hidden)]
-    pub fn defer_scram_file(&mut self) {
-        self.deferred.scram_file();
+    pub fn check_newer_kafka(&self) -> Result<(), FormatError> {
+        let is_voter = match self.quorum {
+            Quorum::Static | Quorum::Standalone(_) => true,
+            Quorum::InitialControllers(_) => self.listed_voter().is_some(),
+            Quorum::NoInitialControllers => false,
+        };
+        if self.is_kafka_newer && self.is_initial_controller.unwrap_or(is_voter) {
+            return Err(FormatError::NewerKafka);
+        }
+        Ok(())
+    }
+
+    /// Returns the text with which a new node stores a cluster id. In krabka's layout, it has the
+    /// canonical spelling. In Kafka's layout, the flag form converts only a hyphenated UUID.
+    pub(super) fn new_cluster_id_text(&self, given: &GivenClusterId) -> String {
+        match self.layout {
+            Layout::Krabka => given.id.to_string(),
+            Layout::Kafka if self.like_kafka_storage || self.restores => given.text.clone(),
+            Layout::Kafka => given.kafka_text(),
+        }
     }
 
     /// Checks that the metadata log may hold SCRAM credentials: from
@@ -606,16 +652,20 @@ impl Request {
         self.directory_id.or_else(|| self.listed_directory_id())
     }
 
-    fn check_directory_id(&self) -> Result<(), FormatError> {
+    fn check_directory_id(&mut self) -> Result<(), FormatError> {
         match (self.directory_id, self.listed_directory_id()) {
             (Some(given), _) if given.is_reserved() => {
                 Err(InvalidDirectoryId::Reserved(given).into())
             }
-            (Some(given), Some(listed)) if given != listed => Err(FormatError::VoterDirectoryId {
-                given,
-                listed,
-                node_id: self.node_id,
-            }),
+            (Some(given), Some(listed)) if given != listed => {
+                let node_id = self.node_id;
+                let error = FormatError::VoterDirectoryId {
+                    given,
+                    listed,
+                    node_id,
+                };
+                self.deferred.add(error, NeededFor::Bootstrap)
+            }
             _ => Ok(()),
         }
     }
@@ -624,7 +674,6 @@ impl Request {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use alloc::string::ToString as _;
 
     use crate::Code;
     use crate::ids::Uuid;

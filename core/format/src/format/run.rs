@@ -8,20 +8,19 @@ use alloc::vec::Vec;
 
 use super::error::FormatError;
 use super::notes::{
-    Note, note_on_modes, note_on_other_ids, notes_on_newer_versions, notes_on_plan,
-    notes_on_request,
+    Note, note_on_other_ids, notes_on_newer_versions, notes_on_request, review_plan,
 };
 use super::options::RunOptions;
 use super::plan::{Plan, StageLog, plan, plan_with_log};
 use super::platform::{Event, Platform};
 use super::report::{FailedRun, Report, RunResult};
 use super::request::Request;
-use super::warnings;
+use super::strict;
 use crate::filesystem::{Durability, Filesystem};
 use crate::layout::Layout;
 use crate::log_directories::{
-    Adoption, Journal, Outer, Progress, Survey, SurveyError, Walk, confirm, observe_nested,
-    rehearse,
+    Adoption, Journal, Outer, PathSource, Progress, Survey, SurveyError, SurveyedDirectory, Walk,
+    confirm, observe_nested, rehearse,
 };
 
 /// Carries out a request.
@@ -103,6 +102,9 @@ impl<'a> Run<'a> {
     }
 
     /// Step 1: finds the state of each log directory, and locks those that the run may change.
+    ///
+    /// # Errors
+    /// A directory cannot be observed or locked.
     pub fn survey(&mut self, platform: &dyn Platform) -> Result<Survey, FormatError> {
         let (on_cluster_id, on_other_values): (Vec<Note>, Vec<Note>) =
             notes_on_request(&self.request)
@@ -135,13 +137,17 @@ impl<'a> Run<'a> {
     }
 
     /// Step 2: checks the directories against the request, and decides every byte to write.
+    ///
+    /// # Errors
+    /// The directories contradict the request, or the run needs an invalid value.
     pub fn plan(
         &mut self,
         survey: &Survey,
         platform: &mut dyn Platform,
     ) -> Result<Plan, FormatError> {
         let credentials = self.request.seed().credentials.len();
-        if credentials > 0 {
+        let metadata = survey.directories.first();
+        if credentials > 0 && metadata.is_some_and(SurveyedDirectory::is_new) {
             (self.emit)(Event::DerivingKeys(credentials));
         }
         let now_ms = self.now_ms(platform);
@@ -149,6 +155,9 @@ impl<'a> Run<'a> {
     }
 
     /// Step 2 of a run whose caller supplies the metadata log.
+    ///
+    /// # Errors
+    /// As for [`Self::plan`].
     pub fn plan_with_log(
         &mut self,
         survey: &Survey,
@@ -167,13 +176,19 @@ impl<'a> Run<'a> {
         survey: &Survey,
         platform: &dyn Platform,
     ) -> Vec<Note> {
-        let mut notes = warnings::on_plan(&self.request, self.options, survey, plan);
-        notes.extend(notes_on_plan(&self.request, survey, plan));
-        notes.extend(note_on_modes(plan, platform.filesystem()));
-        notes
+        review_plan(
+            &self.request,
+            self.options,
+            survey,
+            plan,
+            platform.filesystem(),
+        )
     }
 
     /// Step 3: reports the notes on a plan, and applies `--replaced-nodes` and `--strict`.
+    ///
+    /// # Errors
+    /// One of these two flags refuses the plan.
     pub fn review(
         &mut self,
         plan: &Plan,
@@ -181,9 +196,10 @@ impl<'a> Run<'a> {
         platform: &dyn Platform,
     ) -> Result<(), FormatError> {
         self.request.require_named(plan, self.options, platform)?;
-        let reported = self.report.notes.iter().map(|note| note.code);
-        let codes = reported.chain(notes.iter().map(Note::code));
-        let verdict = warnings::enforce(self.options, plan, codes);
+        let earlier = self.report.notes.iter().filter(|note| note.warning);
+        let new = notes.iter().filter(|note| note.is_warning());
+        let warnings = earlier.map(|note| note.code).chain(new.map(Note::code));
+        let verdict = strict::enforce(self.options, plan, warnings);
         if self.options.dry_run || verdict.is_err() {
             // An id that is never written must not be given to other nodes.
             self.note_all(notes.into_iter().map(Note::of_a_dry_run));
@@ -196,6 +212,9 @@ impl<'a> Run<'a> {
     }
 
     /// Step 4: carries out the plan. A dry run only checks whether its steps could succeed.
+    ///
+    /// # Errors
+    /// A step has failed.
     pub fn apply(
         &mut self,
         plan: &Plan,
@@ -206,6 +225,9 @@ impl<'a> Run<'a> {
     }
 
     /// Step 4 of a run whose caller verifies the staged files.
+    ///
+    /// # Errors
+    /// A step or the check has failed.
     pub fn apply_with_check(
         &mut self,
         plan: &Plan,
@@ -239,6 +261,9 @@ impl<'a> Run<'a> {
     }
 
     /// Ends the run with the result of its steps.
+    ///
+    /// # Errors
+    /// The error of `result`, with the report.
     pub fn finish(self, result: Result<(), FormatError>) -> Result<Report, Box<FailedRun>> {
         let error = self.lock_conflict.map(FormatError::from).or(result.err());
         match error {
@@ -320,6 +345,7 @@ fn observe(request: &Request, platform: &dyn Platform) -> Result<Survey, SurveyE
         survey.accept_newer_versions();
     }
     if request.like_kafka_storage {
+        survey.path_source = PathSource::Configuration;
         survey.adopt_foreign(Adoption::All);
     } else if request.nesting.outer != Outer::None {
         survey.adopt_foreign(Adoption::AroundLogDirectories);

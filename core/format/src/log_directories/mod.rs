@@ -36,6 +36,6 @@ pub use survey::{
     observe_unmarked,
 };
 #[doc(hidden)]
-pub use survey::{MadeFile, Source};
+pub use survey::{MadeFile, PathSource, Source};
 #[doc(hidden)]
 pub use survey::{Nesting, Outer, observe_nested, refuse_nested_paths};

@@ -6,6 +6,7 @@ use alloc::vec::Vec;
 use super::scram::{ScramError, ScramSpecification};
 use crate::Code;
 use crate::java::text as java_text;
+use crate::pasted::{self, NamedCharacter};
 use crate::text_file::{EncodingError, EncodingFault, TextFile};
 
 /// The reason why a file of SCRAM specifications is refused. The error names the line, but
@@ -39,6 +40,22 @@ pub enum ScramFileFault {
     /// The line cannot be decoded.
     #[error(transparent)]
     Encoding(EncodingFault),
+    /// The specification is refused, and its line has a character that an editor does not show.
+    #[error("{cause}. The line includes {}.", NamedCharacter(*character))]
+    #[non_exhaustive]
+    InvisibleCharacter {
+        /// The reason for the refusal.
+        cause: ScramError,
+        /// The character.
+        character: char,
+    },
+    /// A specification continues in the next line.
+    #[error(
+        "{}. A line break splits the credential: does a secret in it end with a newline or a \
+         carriage return?",
+        ScramError::NoClosingBracket
+    )]
+    LineBreak,
 }
 
 impl ScramFileError {
@@ -64,22 +81,35 @@ pub fn parse_scram_file(text: &[u8]) -> Result<Vec<ScramSpecification>, ScramFil
         let fault = ScramFileFault::Encoding(fault);
         ScramFileError::Line { line, fault }
     })?;
-    let specifications: Vec<_> = file
-        .lines()
-        .filter_map(|(line, text)| {
-            // A password may have a zero byte, so only a refused line is blamed on its encoding.
-            parse_line(text)
-                .map_err(|fault| {
-                    EncodingFault::of_line(text).map_or(fault, ScramFileFault::Encoding)
-                })
-                .map_err(|fault| ScramFileError::Line { line, fault })
-                .transpose()
-        })
-        .collect::<Result<_, _>>()?;
+    let mut specifications = Vec::new();
+    let mut lines = file.lines();
+    while let Some((line, text)) = lines.next() {
+        match parse_line(text) {
+            Ok(parsed) => specifications.extend(parsed),
+            Err(fault) => {
+                let next_line = lines.next().map(|(_, text)| text);
+                let fault = likely_cause(fault, text, next_line.unwrap_or_default());
+                return Err(ScramFileError::Line { line, fault });
+            }
+        }
+    }
     if specifications.is_empty() {
         return Err(ScramFileError::Empty);
     }
     Ok(specifications)
+}
+
+/// Returns the fault that explains why a line is refused.
+fn likely_cause(fault: ScramFileFault, line: &[u8], next_line: &[u8]) -> ScramFileFault {
+    // A password may have a zero byte, so only a refused line is blamed on its encoding.
+    if let Some(encoding) = EncodingFault::of_line(line) {
+        return ScramFileFault::Encoding(encoding);
+    }
+    let is_cut = fault == ScramError::NoClosingBracket.into();
+    if is_cut && matches!(next_line.first(), Some(b']' | b',' | b'"')) {
+        return ScramFileFault::LineBreak;
+    }
+    fault
 }
 
 /// Parses a line. Returns `None` for a blank line or a comment.
@@ -89,7 +119,15 @@ fn parse_line(text: &[u8]) -> Result<Option<ScramSpecification>, ScramFileFault>
     if text.is_empty() || text.starts_with('#') {
         return Ok(None);
     }
-    Ok(Some(ScramSpecification::parse(text)?))
+    let parsed = ScramSpecification::parse(text);
+    parsed
+        .map(Some)
+        .map_err(|cause| match pasted::invisible_character(text) {
+            Some(NamedCharacter(character)) => {
+                ScramFileFault::InvisibleCharacter { cause, character }
+            }
+            None => cause.into(),
+        })
 }
 
 #[cfg(test)]
@@ -146,7 +184,8 @@ mod tests {
             // A specification ends with its line, even after a backslash or in open quotes.
             (
                 "SCRAM-SHA-256=[name=\"a\\\n\",password=p]".into(),
-                "line 1: Expected configuration string to end with ]",
+                "line 1: Expected configuration string to end with ]. A line break splits the \
+                 credential: does a secret in it end with a newline or a carriage return?",
             ),
         ] {
             assert_eq!(parse(&text).unwrap_err().to_string(), message, "{text:?}");

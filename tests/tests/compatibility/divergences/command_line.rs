@@ -90,7 +90,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             let help = context.run(&["--help"]);
             help.assert_code(0)
                 .assert_stderr("")
-                .assert_stdout_contains("These flags replace the keys");
+                .assert_stdout_contains("--config is not supported");
             for flag in [
                 "--log-dir",
                 "--metadata-log-dir",

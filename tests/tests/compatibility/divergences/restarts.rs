@@ -74,11 +74,10 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             run.assert_code(5).assert_stderr_contains("4.4-IV2");
             context.assert_unchanged(&before);
             for_kafka(context, "-r 4.1 --log-dir a").assert_code(0);
-            for release in ["4.5", "4.10.1", "5.0-IV1"] {
-                let run = assert_restarts(context, &format!("-r {release} --log-dir a"));
-                assert!(!run.stderr.contains("metadata.version"), "{run}");
+            for release in ["4.5", "4.10.1", "5.0-IV1", "2.8"] {
+                assert_restarts(context, &format!("-r {release} --log-dir a"))
+                    .assert_stderr_contains("An empty one would be refused.");
             }
-            for_kafka(context, "-g -r 2.8 --log-dir a").assert_code(5);
         })
         .case(
             "kafka_disks_get_a_note_on_levels_of_a_later_kafka",

@@ -187,6 +187,7 @@ fn standard_input(context: &Context) {
     ]);
     let run = dashed.clone().stdin(vec![b'#'; MOST_BYTES + 1]).run();
     run.assert_code(2).assert_stderr_lines(&[
+        "Note: a credentials file may have at most 1 MiB.",
         "--add-scram-file: cannot read standard input: the file is too large",
     ]);
     context.assert_unchanged(&before);

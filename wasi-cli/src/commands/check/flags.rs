@@ -7,12 +7,13 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::text_file::{EncodingFault, TextFile};
 
 use crate::InputFiles;
-use crate::commands::format::{FormatInvocation, prepare};
+use crate::commands::format::first_format;
 use crate::commands::restore_from;
 use crate::form::Inputs;
+use crate::kafka_storage::format_line::{LineContext, check_line, config_path, drop_in_arguments};
 
 /// Checks a file of command lines.
-pub(super) fn checked(bytes: &[u8], files: &dyn InputFiles) -> Checked {
+pub(super) fn checked(bytes: &[u8], context: &LineContext<'_>) -> Checked {
     let undecoded = |line, fault: EncodingFault| {
         Checked::of(
             &[],
@@ -43,8 +44,11 @@ pub(super) fn checked(bytes: &[u8], files: &dyn InputFiles) -> Checked {
         if words.is_empty() {
             continue;
         }
-        let words = masked_arguments(&words);
-        match node(&words, line, files) {
+        let checked = match drop_in_arguments(&words) {
+            Some(arguments) => check_line(arguments, line, context).map_err(|finding| *finding),
+            None => node(&masked_arguments(&words), line, context.files),
+        };
+        match checked {
             Ok(node) => nodes.push(node),
             Err(finding) => refused.push(finding),
         }
@@ -58,6 +62,28 @@ pub(super) fn checked(bytes: &[u8], files: &dyn InputFiles) -> Checked {
         ));
     }
     Checked::of(&nodes, refused)
+}
+
+/// Returns the configurations that the lines of a flag file name. A relative path begins at the flag
+/// file.
+pub(crate) fn configurations(path: &str, bytes: &[u8], files: &dyn InputFiles) -> Vec<String> {
+    let Ok(file) = TextFile::decode(bytes) else {
+        return Vec::new();
+    };
+    let of_line = |(_, text): (usize, Vec<u8>)| {
+        let words = shlex::split(str::from_utf8(&text).ok()?)?;
+        let config = config_path(drop_in_arguments(&words)?, files)?;
+        Some(beside(path, &config))
+    };
+    lines(&file).into_iter().filter_map(of_line).collect()
+}
+
+/// Resolves a path that a file names.
+pub(super) fn beside(file: &str, path: &str) -> String {
+    match file.rsplit_once('/') {
+        Some((folder, _)) if !path.starts_with('/') => format!("{folder}/{path}"),
+        _ => path.into(),
+    }
 }
 
 /// The state of a shell that reads a line. The next line may continue this line.
@@ -146,29 +172,7 @@ pub(super) fn node(
             let why = "the command does not format log directories";
             return Err(Finding::new(line, Code::Usage, why));
         }
-        Err(usage) => {
-            // Only the first paragraph is kept, on one line. The other paragraphs may list flags.
-            let lines = usage.text.lines().map(str::trim);
-            let lines: Vec<&str> = lines.take_while(|line| !line.is_empty()).collect();
-            return Err(Finding::new(line, Code::Usage, lines.join(" ")));
-        }
+        Err(usage) => return Err(Finding::new(line, Code::Usage, usage.summary())),
     };
-    let has_scram_file = invocation.scram_file.is_some();
-    let invocation = FormatInvocation {
-        scram_file: None,
-        ..invocation
-    };
-    let refused = |error| Finding::refused(line, &error);
-    if has_scram_file {
-        // A run checks the release before it parses the access control entries.
-        let request = invocation.settings.clone().check().map_err(refused)?;
-        request.check_scram().map_err(refused)?;
-    }
-    let request = prepare(&invocation, Vec::new(), files)
-        .map_err(refused)?
-        .request;
-    let mut node = CheckedNode::new(line, request);
-    node.has_scram_file = has_scram_file;
-    node.options = Some(invocation.options);
-    Ok(node)
+    first_format(invocation, line, files).map_err(|error| Finding::refused(line, &error))
 }

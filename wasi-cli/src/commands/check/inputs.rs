@@ -6,9 +6,10 @@ use std::collections::BTreeSet;
 use krabka_format_check::cluster::CheckedNode;
 use krabka_format_check::deployment::format::Formatter;
 use krabka_format_check::discovery::{Inputs, MOST_FILE_BYTES};
-use krabka_format_check::properties::Sources;
+use krabka_format_check::properties::{Kafka, Sources};
 use krabka_format_check::report::{Checked, Finding};
 use krabka_format_check::source_mask::masked_arguments;
+use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Filesystem};
 use zeroize::Zeroizing;
 
@@ -16,10 +17,12 @@ use super::flags;
 use crate::commands::configuration::Call;
 use crate::commands::shared::WITHHELD_VARIABLES;
 use crate::form::MOST_INPUT_BYTES;
+use crate::kafka_storage::format_line::{LineContext, check_line};
 use crate::render::SourceFiles;
 
 pub(super) struct CheckInputs<'a, 'c> {
     call: &'a Call<'c>,
+    kafka: &'a Kafka,
     /// The named files, for a terminal. A pipe cannot be read again.
     sources: RefCell<SourceFiles>,
     /// The variables that the host of the sandbox has, but does not share.
@@ -27,14 +30,24 @@ pub(super) struct CheckInputs<'a, 'c> {
 }
 
 impl<'a, 'c> CheckInputs<'a, 'c> {
-    pub(super) fn new(call: &'a Call<'c>) -> Self {
+    pub(super) fn new(call: &'a Call<'c>, kafka: &'a Kafka) -> Self {
         let sources = RefCell::default();
         let names = call.variable(WITHHELD_VARIABLES).unwrap_or_default();
         let withheld = names.split_whitespace().map(String::from).collect();
         Self {
             call,
+            kafka,
             sources,
             withheld,
+        }
+    }
+
+    fn line_context<'l>(&'l self, config: &'l dyn Fn(&str) -> Option<Vec<u8>>) -> LineContext<'l> {
+        LineContext {
+            kafka: self.kafka,
+            config,
+            sources: self,
+            files: self.call.form,
         }
     }
 
@@ -84,8 +97,9 @@ impl Inputs for CheckInputs<'_, '_> {
         self.call.form.filesystem()
     }
 
-    fn check_flags(&self, bytes: &[u8]) -> Checked {
-        flags::checked(bytes, self.call.form)
+    fn check_flags(&self, path: &str, bytes: &[u8]) -> Checked {
+        let config = |name: &str| self.file(&flags::beside(path, name)).ok();
+        flags::checked(bytes, &self.line_context(&config))
     }
 }
 
@@ -116,5 +130,16 @@ impl Formatter for CheckInputs<'_, '_> {
             return None;
         }
         Some(flags::node(&words, 1, self.call.form))
+    }
+
+    fn parse_drop_in(
+        &self,
+        arguments: &[String],
+        config: &dyn Fn(&str) -> Option<Vec<u8>>,
+    ) -> Option<Result<CheckedNode, Finding>> {
+        match check_line(arguments, 1, &self.line_context(config)) {
+            Err(finding) if finding.code == Code::NotChecked => None,
+            checked => Some(checked.map_err(|finding| *finding)),
+        }
     }
 }

@@ -1,6 +1,6 @@
 //! `check` in both programs: its flags, its I/O and its output. The core has the command itself.
 
-mod flags;
+pub(crate) mod flags;
 mod inputs;
 
 use clap::Parser;
@@ -113,6 +113,8 @@ A flag file has the format flags of one node per line, in shell syntax:
     --standalone --controller-listener c1:9093
   --kafka-version 4.3.1 --node-id 2 --log-dir /data -t 5L6g3nShT-eMCtK--X86sw \\
     --no-initial-controllers
+A line may also be a kafka-storage format command. Its --config is relative to
+the flag file.
 
 Exit codes:
   0  no errors found
@@ -208,7 +210,8 @@ pub fn verdict(
         form,
         console: &mut Vec::new(),
     };
-    let answer = command::run(request, &release::find(call)?, &CheckInputs::new(call));
+    let kafka = release::find(call)?;
+    let answer = command::run(request, &kafka, &CheckInputs::new(call, &kafka));
     let first_path = request.paths.first().map_or("-", String::as_str);
     let refusal = |fault: Fault| Refusal::new(fault.code(), fault.at(first_path));
     answer.map(|answer| answer.checked).map_err(refusal)
@@ -230,7 +233,7 @@ pub(crate) fn answer(
 ) -> Result<ExitCode, Refusal> {
     let kafka = release::find(call)?;
     let first_path = request.paths.first().map_or("-", String::as_str);
-    let inputs = CheckInputs::new(call);
+    let inputs = CheckInputs::new(call, &kafka);
     let answer = match command::run(request, &kafka, &inputs) {
         Ok(answer) => answer,
         Err(fault) => return Ok(refuse_unread(first_path, fault, call.is_json, call.console)),

@@ -48,10 +48,14 @@ pub(crate) struct Given<'a> {
 }
 
 impl Given<'_> {
-    /// Returns the lines of the notes on the variables, and on the values that have been read.
+    /// Returns the notes on the variables, and on the values that have been read.
+    pub(crate) fn findings(&self) -> Vec<ConfigFinding> {
+        [self.notes.clone(), self.file.findings()].concat()
+    }
+
+    /// Returns the lines of the same notes.
     pub(crate) fn into_notes(self) -> Vec<Line> {
-        let notes = self.notes.into_iter().chain(self.file.into_findings());
-        notes.map(|note| line(&note)).collect()
+        self.findings().iter().map(line).collect()
     }
 }
 
@@ -70,12 +74,7 @@ pub(crate) fn given<'a>(call: &'a Call<'_>, dialect: Dialect) -> Result<Given<'a
     };
     let usage = |text: String| Refusal::new(Code::Usage, text).only_ours();
     for pair in &call.node.overrides {
-        // As in `kafka-server-start`, the value has no escapes. It may be a secret.
-        let parts = pair.split_once('=').filter(|(key, _)| !key.is_empty());
-        let (key, value) =
-            parts.ok_or_else(|| usage("argument --override: expected KEY=VALUE".into()))?;
-        let value = Some(Zeroizing::new(value.into()));
-        file.set(Entry::at(Place::Override, key.into(), value));
+        file.set(Entry::of_override(pair)?);
     }
     if let Some(key) = file.unresolved() {
         return Err(usage(format!(
@@ -118,18 +117,11 @@ pub(crate) fn reviewed(
 }
 
 /// Returns what `doctor` knows about a node beside its keys. It runs where the node does.
-fn surroundings(call: &Call<'_>) -> Surroundings {
+pub(crate) fn surroundings(call: &Call<'_>) -> Surroundings {
     let options = JAVA_OPTIONS.into_iter().filter_map(call.variables);
     let options = Zeroizing::new(options.collect::<Vec<String>>());
     let mut surroundings = Surroundings::default();
     surroundings.java_options = Some(Zeroizing::new(options.join(" ")));
     surroundings.reads_files = true;
     surroundings
-}
-
-/// Prints a note for each value that Kafka refuses.
-pub(crate) fn note_refused_values(call: &mut Call<'_>, reading: &ParsedConfig) {
-    for note in &reading.value_notes {
-        call.console.print(&line(note));
-    }
 }

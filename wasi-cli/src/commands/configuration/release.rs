@@ -24,14 +24,25 @@ const NOT_KNOWN: &str = "Cannot tell which Kafka this is for, and a metadata.ver
 
 /// Finds the Kafka. Fails if the user has named a release that does not exist.
 pub(crate) fn find(call: &Call<'_>) -> Result<Kafka, Refusal> {
-    let found = match call.node.kafka_version.as_deref() {
-        Some(given) if matches!(given.parse(), Ok(NamedKafka::Later(_))) => {
-            parse_version(given, "--kafka-version")
-        }
-        Some(given) => Ok(parse_version(given, "--kafka-version")?),
-        None => installed(call),
-    };
-    Ok(Kafka::new(found))
+    match call.node.kafka_version.as_deref() {
+        Some(given) => named(given),
+        None => Ok(Kafka::new(installed(call))),
+    }
+}
+
+/// Parses the value of `--kafka-version`. A later version than the known ones is no error.
+pub(crate) fn named(version: &str) -> Result<Kafka, Refusal> {
+    match parse_version(version, "--kafka-version") {
+        Err(refusal) if !matches!(version.parse(), Ok(NamedKafka::Later(_))) => Err(refusal),
+        found => Ok(Kafka::new(found)),
+    }
+}
+
+/// Returns the Kafka of the installed jars, if they are those of one known release.
+pub(crate) fn of_jars(call: &Call<'_>) -> Option<Dialect> {
+    Jars::find(call.inputs, call.variables, call.form)?
+        .dialect()
+        .ok()
 }
 
 fn installed(call: &Call<'_>) -> Result<Dialect, Refusal> {

@@ -95,7 +95,7 @@ pub(crate) struct Arguments {
     pub(crate) standalone: bool,
 
     /// Bootstrap a dynamic quorum with these controllers, each as `ID@HOST:PORT:DIRECTORY_ID`;
-    /// repeatable or comma-separated
+    /// repeatable or comma-separated. The command initial-controllers generates the list
     #[arg(
         short = 'I',
         long,
@@ -152,7 +152,7 @@ pub(crate) struct Arguments {
     #[arg(long, hide = true)]
     pub(crate) kafka_layout: bool,
 
-    /// Skip directories that are already formatted
+    /// Skip directories that are already formatted. If that is all of them, only the ids are checked
     #[arg(short = 'g', long, help_heading = "Behaviour")]
     pub(crate) ignore_formatted: bool,
 
@@ -197,7 +197,7 @@ pub(crate) struct Arguments {
 pub(crate) struct NegativeNumber(pub(crate) i128);
 
 /// The names of the other commands.
-const OTHER_COMMANDS: [&str; 13] = [
+const OTHER_COMMANDS: [&str; 14] = [
     "info",
     "doctor",
     "repair",
@@ -206,6 +206,7 @@ const OTHER_COMMANDS: [&str; 13] = [
     "check",
     "dump",
     "random-uuid",
+    "initial-controllers",
     "explain",
     "version-mapping",
     "feature-dependencies",
@@ -247,18 +248,30 @@ pub(crate) fn matches(
     more_flags: fn(Command) -> Command,
     inputs: &Inputs,
 ) -> Result<ArgMatches, Usage> {
-    let (mut command, words): (_, Vec<_>) = match without_verb(&inputs.arguments) {
-        Some(flags) => (more_flags(Arguments::command()), flags.collect()),
-        None => (command, inputs.arguments.iter().collect()),
+    let command = match without_verb(&inputs.arguments) {
+        Some(_) => more_flags(Arguments::command()),
+        None => command,
     };
-    if inputs.names_kafka() {
-        // Kafka takes any text as a cluster id.
-        command = command.mut_arg("cluster_id", |flag| {
-            flag.value_parser(GivenClusterId::parse_for_kafka)
-        });
-    }
-    let matches = command.try_get_matches_from(words);
+    let matches = for_target(command, inputs).try_get_matches_from(format_words(inputs));
     matches.map_err(|error| Usage::of_clap(error, inputs))
+}
+
+/// Adapts the parser to the broker that the arguments name: Kafka takes any text as a cluster id.
+pub(super) fn for_target(command: Command, inputs: &Inputs) -> Command {
+    if !inputs.names_kafka() {
+        return command;
+    }
+    command.mut_arg("cluster_id", |flag| {
+        flag.value_parser(GivenClusterId::parse_for_kafka)
+    })
+}
+
+/// Returns the words that clap parses.
+pub(super) fn format_words(inputs: &Inputs) -> Vec<&OsString> {
+    match without_verb(&inputs.arguments) {
+        Some(flags) => flags.collect(),
+        None => inputs.arguments.iter().collect(),
+    }
 }
 
 /// Returns the command line without the verb `format`, or `None` if it does not begin with
@@ -276,7 +289,7 @@ fn without_verb(arguments: &[OsString]) -> Option<impl Iterator<Item = &OsString
 }
 
 /// Parses a value of `--ignore`.
-pub(crate) fn parse_warning(name: &str) -> Result<Code, &'static str> {
+pub(super) fn parse_warning(name: &str) -> Result<Code, &'static str> {
     Code::of_format_note(name).ok_or("it must be the code of a warning, which --codes shows")
 }
 

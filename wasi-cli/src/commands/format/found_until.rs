@@ -1,7 +1,7 @@
 //! The values of `--found-until` and `--replaced-nodes`, which both programs take.
 
 use krabka_format_disks::dump::parse_zoned_time;
-use krabka_format_formatter::format::QuorumSettings;
+use krabka_format_formatter::format::{QuorumSettings, Settings};
 use krabka_format_formatter::ids::NodeId;
 
 /// Parses the time. Without a zone, it could be off by more hours than a first start takes.
@@ -12,10 +12,12 @@ pub(crate) fn parse(text: &str) -> Result<i64, &'static str> {
     )
 }
 
-/// Refuses the flag where it could only seem to protect the quorum.
-pub(crate) fn check(quorum: &QuorumSettings) -> Result<(), &'static str> {
-    match quorum {
-        QuorumSettings::Static => Err(
+/// Refuses the flag where it could only seem to protect the quorum. A broker has no vote, so the flag
+/// protects it in any quorum.
+pub(crate) fn check(settings: &Settings) -> Result<(), &'static str> {
+    let is_broker = settings.is_initial_controller == Some(false);
+    match settings.quorum {
+        QuorumSettings::Static if !is_broker => Err(
             "--found-until needs a dynamic quorum. In a static quorum, a controller with an \
              empty disk can always vote",
         ),

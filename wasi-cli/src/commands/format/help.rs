@@ -48,5 +48,6 @@ Exit codes:
   4  I/O error, another run is active, or invalid initial controllers
   5  invalid metadata.version, feature level or quorum mode
 
-These flags replace the keys that kafka-storage reads from server.properties.
+--config is not supported, since krabka does not read server.properties.
+These flags replace the keys that kafka-storage reads from that file.
 To format from that file, see krabka-format kafka-storage format --help.";

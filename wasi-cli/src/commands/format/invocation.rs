@@ -4,8 +4,10 @@ use std::ffi::OsStr;
 use std::mem;
 
 use clap::{ArgMatches, FromArgMatches as _};
+use krabka_format_check::properties::Refusal;
 use krabka_format_disks::restore::legacy::Restore;
-use krabka_format_formatter::format::{QuorumSettings, RunOptions, Settings};
+use krabka_format_formatter::features::KafkaRelease;
+use krabka_format_formatter::format::{NeededFor, QuorumSettings, RunOptions, Settings};
 use krabka_format_formatter::ids::NegativeNodeId;
 use krabka_format_formatter::java::properties::LAST_SECOND;
 use krabka_format_formatter::layout::Layout;
@@ -13,6 +15,7 @@ use krabka_format_formatter::shown::{Refused, Shown};
 
 use super::arguments::{Arguments, NegativeNumber, command_alone, matches, parse_warning};
 use super::found_until;
+use super::rerun::{InvalidArgument, parse_without_invalid_values};
 use super::secret::SecretText;
 use crate::commands::directories::{log_directories, metadata_log_directory};
 use crate::form::Inputs;
@@ -38,26 +41,57 @@ pub struct FormatInvocation {
     /// The restore, if the run writes a survivor's log.
     #[doc(hidden)]
     pub restore: Option<Restore>,
+    /// The refused values. Each is an error unless the run turns out not to need it.
+    pub(crate) invalid_arguments: Vec<InvalidArgument>,
 }
 
 impl FormatInvocation {
     /// Creates the invocation of `kafka-storage`, which has settings from another source.
-    pub(crate) fn of<'a>(
-        settings: Settings,
-        scram: impl Iterator<Item = &'a str>,
-        scram_file: Option<&str>,
-        inputs: &Inputs,
-    ) -> Result<Self, Usage> {
-        Ok(Self {
+    pub(crate) fn of_settings(settings: Settings, inputs: &Inputs) -> Result<Self, Usage> {
+        let mut invocation = Self {
             settings,
-            options: options(inputs)?,
+            options: RunOptions::default(),
             json: false,
             quiet: false,
-            scram: scram.map(SecretText::new).collect(),
-            scram_file: scram_file.map(Into::into),
+            scram: Vec::new(),
+            scram_file: None,
             acls: Vec::new(),
             restore: None,
-        })
+            invalid_arguments: Vec::new(),
+        };
+        let fail_after = inputs.fail_after.as_ref();
+        invocation.options.fail_after = fail_after.map(|name| name.to_string_lossy().into_owned());
+        if let Some(text) = &inputs.source_date_epoch {
+            let parsed = source_date_ms(text);
+            invocation.options.source_date_ms =
+                invocation.defer(parsed, NeededFor::AnyDirectory)?;
+        }
+        Ok(invocation)
+    }
+
+    pub(crate) fn set_credentials<'a>(
+        &mut self,
+        scram: impl Iterator<Item = &'a str>,
+        scram_file: Option<&str>,
+    ) {
+        self.scram = scram.map(SecretText::new).collect();
+        self.scram_file = scram_file.map(Into::into);
+    }
+
+    /// Returns a valid value. The error of an invalid one is kept for the run, if that may be a rerun.
+    pub(crate) fn defer<T>(
+        &mut self,
+        value: Result<T, Usage>,
+        needed_for: NeededFor,
+    ) -> Result<Option<T>, Usage> {
+        match value {
+            Err(usage) if self.settings.ignore_formatted => {
+                self.invalid_arguments
+                    .push(InvalidArgument { usage, needed_for });
+                Ok(None)
+            }
+            value => value.map(Some),
+        }
     }
 
     /// Returns whether `--quiet` has an effect. It has none with `--json` and on a dry run.
@@ -68,40 +102,65 @@ impl FormatInvocation {
     /// Parses a command line without knowing the flags of other commands. Returns `None` if it
     /// names another command.
     pub(crate) fn parse(inputs: &Inputs) -> Result<Option<Self>, Usage> {
-        let matches = matches(command_alone(), std::convert::identity, inputs)?;
+        let matches = match matches(command_alone(), std::convert::identity, inputs) {
+            Ok(matches) => matches,
+            Err(usage) => return parse_without_invalid_values(inputs).map(Some).ok_or(usage),
+        };
         let formats = matches.subcommand().is_none();
         formats.then(|| Self::new(&matches, inputs)).transpose()
     }
 
     pub(crate) fn new(matches: &ArgMatches, inputs: &Inputs) -> Result<Self, Usage> {
+        Self::with_invalid(matches, inputs, Vec::new())
+    }
+
+    /// Creates the invocation of a command line from which these values were taken out.
+    pub(super) fn with_invalid(
+        matches: &ArgMatches,
+        inputs: &Inputs,
+        invalid_arguments: Vec<InvalidArgument>,
+    ) -> Result<Self, Usage> {
         let mut arguments =
             Arguments::from_arg_matches(matches).map_err(|error| Usage::of_clap(error, inputs))?;
-        let mut options = options(inputs)?;
-        options.dry_run = arguments.dry_run;
-        options.strict = arguments.strict;
+        let mut invocation = Self::of_settings(settings(&arguments, inputs)?, inputs)?;
+        invocation.invalid_arguments.splice(..0, invalid_arguments);
+        invocation.json = arguments.json;
+        invocation.quiet = arguments.quiet;
+        invocation.scram = mem::take(&mut arguments.add_scram);
+        invocation.scram_file = arguments.add_scram_file.take();
+        invocation.acls = mem::take(&mut arguments.add_acl);
+        invocation.set_options(&arguments)?;
+        if let Some(kafka) = &arguments.kafka_version {
+            let usage = |refusal: Refusal| Usage::new(refusal.text);
+            kafka.apply(&mut invocation.settings).map_err(usage)?;
+            let checked = kafka.check_bootstrap(&invocation.settings).map_err(usage);
+            invocation.defer(checked, NeededFor::Bootstrap)?;
+        }
+        Ok(invocation)
+    }
+
+    fn set_options(&mut self, arguments: &Arguments) -> Result<(), Usage> {
+        self.options.dry_run = arguments.dry_run;
+        self.options.strict = arguments.strict;
         for name in &arguments.ignore {
             let refused = |why| Usage::value(&Refused(name).to_string(), "--ignore <CODE>", why);
-            options.ignored.push(parse_warning(name).map_err(refused)?);
+            let code = self.defer(
+                parse_warning(name).map_err(refused),
+                NeededFor::AnyDirectory,
+            )?;
+            self.options.ignored.extend(code);
         }
-        options.found_until_ms = arguments.found_until;
-        options.replaced_nodes = arguments.replaced_nodes.take().map(|nodes| nodes.0);
+        self.options.found_until_ms = arguments.found_until;
+        self.options.replaced_nodes = arguments.replaced_nodes.clone().map(|nodes| nodes.0);
         if arguments.found_until.is_some() {
-            found_until::check(&quorum(&arguments)).map_err(Usage::new)?;
+            let checked = found_until::check(&self.settings).map_err(Usage::new);
+            self.defer(checked, NeededFor::AnyDirectory)?;
         }
-        Ok(Self {
-            options,
-            json: arguments.json,
-            quiet: arguments.quiet,
-            scram: mem::take(&mut arguments.add_scram),
-            scram_file: arguments.add_scram_file.take(),
-            acls: mem::take(&mut arguments.add_acl),
-            restore: None,
-            settings: settings(arguments)?,
-        })
+        Ok(())
     }
 }
 
-fn settings(arguments: Arguments) -> Result<Settings, Usage> {
+fn settings(arguments: &Arguments, inputs: &Inputs) -> Result<Settings, Usage> {
     // The node id is checked before the other arguments.
     let node_id = match &arguments.node_id {
         Ok(node_id) => *node_id,
@@ -114,25 +173,32 @@ fn settings(arguments: Arguments) -> Result<Settings, Usage> {
         }
     };
     let mut settings = Settings::new(log_directories(&arguments.log_dir)?, node_id);
-    settings.quorum = quorum(&arguments);
+    settings.quorum = quorum(arguments);
     if !arguments.standalone {
-        settings.unrecorded_controller_listener = arguments.controller_listener;
+        settings
+            .unrecorded_controller_listener
+            .clone_from(&arguments.controller_listener);
     }
-    settings.metadata_log_directory = metadata_log_directory(arguments.metadata_log_dir)?;
-    settings.cluster_id = arguments.cluster_id;
+    settings.metadata_log_directory = metadata_log_directory(arguments.metadata_log_dir.clone())?;
+    settings.cluster_id.clone_from(&arguments.cluster_id);
     settings.directory_id = arguments.directory_id;
-    settings.features.release = arguments.release_version;
-    settings.features.features = arguments.feature;
+    settings
+        .features
+        .release
+        .clone_from(&arguments.release_version);
+    settings.features.features.clone_from(&arguments.feature);
     settings.features.unstable = arguments.unstable_feature_versions_enable;
     settings.features.krabka = arguments.krabka_version;
-    settings.controller_listener_name = arguments.controller_listener_name;
+    settings
+        .controller_listener_name
+        .clone_from(&arguments.controller_listener_name);
     settings.ignore_formatted = arguments.ignore_formatted;
     if arguments.kafka_layout {
         settings.layout = Layout::Kafka;
-    }
-    if let Some(kafka) = arguments.kafka_version {
-        let applied = kafka.apply(&mut settings);
-        applied.map_err(|refusal| Usage::new(refusal.text))?;
+    } else if arguments.kafka_version.is_none() && inputs.has_flag("--kafka-version") {
+        // The version was refused. A rerun still has to read the directories as Kafka does.
+        settings.layout = Layout::Kafka;
+        settings.features.default_version = Some(KafkaRelease::LATEST.latest(false));
     }
     Ok(settings)
 }
@@ -144,7 +210,10 @@ fn quorum(arguments: &Arguments) -> QuorumSettings {
     ) {
         (voters @ [_, ..], _) => QuorumSettings::InitialControllers(voters.join(",")),
         (_, Some(listener)) if arguments.standalone => QuorumSettings::Standalone(listener.clone()),
-        _ if arguments.no_initial_controllers => QuorumSettings::NoInitialControllers,
+        // Only a rerun gets here with `--standalone`, if its listener was refused.
+        _ if arguments.no_initial_controllers || arguments.standalone => {
+            QuorumSettings::NoInitialControllers
+        }
         _ => QuorumSettings::Static,
     }
 }
@@ -161,14 +230,4 @@ fn source_date_ms(text: &OsStr) -> Result<i64, Usage> {
                 Shown(&text.to_string_lossy()),
             ))
         })
-}
-
-/// Returns the options that the environment sets.
-fn options(inputs: &Inputs) -> Result<RunOptions, Usage> {
-    let mut options = RunOptions::default();
-    let source_date = inputs.source_date_epoch.as_deref();
-    options.source_date_ms = source_date.map(source_date_ms).transpose()?;
-    let fail_after = inputs.fail_after.as_ref();
-    options.fail_after = fail_after.map(|name| name.to_string_lossy().into_owned());
-    Ok(options)
 }

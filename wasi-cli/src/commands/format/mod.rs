@@ -6,25 +6,28 @@ mod help;
 mod invocation;
 mod krabka_version;
 mod prepare;
+mod rerun;
 mod secret;
 
 use krabka_format_disks::restore::legacy;
 use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::features::FeatureError;
 use krabka_format_formatter::format::{
-    self, Event, FailedRun, FormatError, Report, note_on_refusal,
+    self, Event, FailedRun, FormatError, Note, QuorumSettings, Report, note_on_refusal,
 };
 use krabka_format_formatter::records::MetadataRecord;
 
 use crate::console::{Console, Stdout, Styled};
-use crate::ending::{Ended, close, refuse};
-use crate::form::Form;
+use crate::ending::{Ended, close, print_usage, refuse};
+use crate::form::{Form, MOST_INPUT_BYTES};
 use crate::render;
+use crate::usage::Usage;
 
-pub(crate) use arguments::{
-    command, command_alone, matches, may_name_another_command, parse_warning,
-};
+pub(crate) use arguments::{command, command_alone, matches, may_name_another_command};
 pub use invocation::FormatInvocation;
+pub(crate) use prepare::first_format;
 pub use prepare::{Prepared, prepare};
+pub(crate) use rerun::parse_without_invalid_values;
 
 pub(crate) fn run(
     invocation: &FormatInvocation,
@@ -133,11 +136,23 @@ pub(super) fn refuse_invocation(
     error: &FormatError,
     console: &mut dyn Console,
 ) -> ExitCode {
+    if let FormatError::Argument { .. } = error
+        && let Some(invalid) = invocation.invalid_arguments.first()
+    {
+        let json = invocation.json;
+        return print_usage(
+            &Usage {
+                json,
+                ..invalid.usage.clone()
+            },
+            console,
+        );
+    }
     if invocation.json {
         console.print(&render::refused_json(error.code(), error.to_string()));
     }
-    let on_value = note_on_refusal(&invocation.settings, error);
-    for note in on_value.into_iter().chain(format::note_on_syntax(error)) {
+    let on_value = note_on_refusal(&invocation.settings, error).into_iter();
+    for note in on_value.chain(hint(invocation, error)) {
         console.print(&render::note(&note));
     }
     let exit_code = refuse(error, console);
@@ -145,4 +160,26 @@ pub(super) fn refuse_invocation(
         console.print(&render::note(&note));
     }
     exit_code
+}
+
+/// Returns a note on what is wrong with a refused value, if the error does not show it.
+pub(crate) fn hint(invocation: &FormatInvocation, error: &FormatError) -> Option<Note> {
+    let index = |number: &usize| number.saturating_sub(1);
+    let settings = &invocation.settings;
+    let refused_text = match (error, &settings.quorum) {
+        (FormatError::Scram { number, .. }, _) => invocation
+            .scram
+            .get(index(number))
+            .map(secret::SecretText::reveal),
+        (FormatError::Acl { number, .. }, _) => {
+            invocation.acls.get(index(number)).map(String::as_str)
+        }
+        (FormatError::Voters(_), QuorumSettings::InitialControllers(list)) => Some(list.as_str()),
+        (FormatError::Feature(FeatureError::UnknownRelease { given, .. }), _) => {
+            Some(given.as_str())
+        }
+        _ => None,
+    };
+    let on_text = refused_text.and_then(format::note_on_refused_text);
+    on_text.or_else(|| format::note_on_syntax(error, MOST_INPUT_BYTES))
 }

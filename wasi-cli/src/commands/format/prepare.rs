@@ -1,9 +1,11 @@
 //! The conversion of an invocation to a request: it checks the settings, and reads and
 //! parses the records that seed the metadata log.
 
-use krabka_format_formatter::Code;
+use krabka_format_check::cluster::CheckedNode;
 use krabka_format_formatter::filesystem::join;
-use krabka_format_formatter::format::{FormatError, Note, Request, RunOptions, Seed};
+use krabka_format_formatter::format::{
+    FormatError, NeededFor, Note, Request, RunOptions, Seed, Settings,
+};
 use krabka_format_formatter::meta_properties::FILE_NAME;
 use krabka_format_formatter::records::MetadataRecord;
 use krabka_format_formatter::seed::{AclSpecification, ScramSpecification, parse_scram_file};
@@ -30,8 +32,11 @@ pub struct Prepared {
 /// credentials and the entries of the access control list. The options may get a note on
 /// the permissions of the file of credentials, which the sandbox's guest cannot check.
 ///
+/// With `--ignore-formatted` on a formatted node, an invalid value is left to the run, which may not
+/// need it.
+///
 /// # Errors
-/// The errors of [`Settings::check`](krabka_format_formatter::format::Settings::check), and
+/// The errors of [`Settings::check`], and
 /// [`FormatError::ScramUnsupported`], [`FormatError::Scram`],
 /// [`FormatError::ScramFile`], [`FormatError::ScramFileContent`],
 /// [`FormatError::Acl`], and those of [`Request::with_seed`].
@@ -40,42 +45,37 @@ pub fn prepare(
     records: Vec<MetadataRecord>,
     files: &dyn InputFiles,
 ) -> Result<Prepared, FormatError> {
-    let mut request = invocation.settings.clone().check()?;
-    if !invocation.scram.is_empty() || invocation.scram_file.is_some() {
-        // Like Kafka, this checks the release before any credential is parsed.
-        request.check_scram()?;
-    }
-    let mut credentials = Vec::new();
-    for (number, text) in (1..).zip(&invocation.scram) {
-        let parsed = ScramSpecification::parse(text.reveal());
-        credentials.push(parsed.map_err(|cause| FormatError::Scram { number, cause })?);
-    }
-    let mut scram_file = None;
-    if let Some(path) = &invocation.scram_file {
-        let parsed = read_scram_file(path, files).and_then(|bytes| {
-            let path = shown_path(path).to_owned();
-            parse_scram_file(scram_file.insert(bytes))
-                .map_err(|cause| FormatError::ScramFileContent { path, cause })
-        });
-        match parsed {
-            Ok(parsed) => credentials.extend(parsed),
-            Err(error) if is_gone(&error) && is_rerun(invocation, &request, files) => {
-                request.defer_scram_file();
-                // The sandbox's guest gets an empty file, and so makes the same decision.
-                scram_file = Some(Zeroizing::default());
-            }
-            Err(error) => return Err(error),
-        }
-    }
-    let mut acls = Vec::new();
-    for (number, text) in (1..).zip(&invocation.acls) {
-        let parsed = AclSpecification::parse(text);
-        acls.push(parsed.map_err(|cause| FormatError::Acl { number, cause })?);
-    }
+    let is_rerun = || is_rerun(&invocation.settings, files);
+    let mut request = check_settings(invocation, &is_rerun)?;
     let mut seed = Seed::default();
     seed.records = records;
-    seed.credentials = credentials;
-    seed.acls = acls;
+    let mut scram_file = None;
+    let mut errors = Vec::new();
+    let has_credentials = !invocation.scram.is_empty() || invocation.scram_file.is_some();
+    // Like Kafka, this checks the release before any credential is parsed.
+    if has_credentials && let Err(error) = request.check_scram() {
+        errors.push(error);
+    } else {
+        seed.credentials = parse_credentials(invocation, &mut errors);
+        // A first format ends at its first error, without waiting for standard input.
+        if let Some(path) = invocation
+            .scram_file
+            .as_ref()
+            .filter(|_| errors.is_empty() || is_rerun())
+        {
+            // In place of an unreadable file, the sandbox's guest gets an empty one.
+            let bytes = scram_file.insert(Zeroizing::default());
+            match read_credentials(path, files, bytes) {
+                Ok(credentials) => seed.credentials.extend(credentials),
+                Err(error) => errors.push(error),
+            }
+        }
+    }
+    seed.acls = parse_acls(invocation, &mut errors);
+    for error in errors {
+        request.deferred.add(error, NeededFor::Bootstrap)?;
+        refuse_first_format(&request, &is_rerun)?;
+    }
     let request = request.with_seed(seed)?;
     let mut options = invocation.options.clone();
     if let Some(path) = &invocation.scram_file
@@ -91,31 +91,107 @@ pub fn prepare(
     })
 }
 
-/// Returns whether the credentials were removed or locked away, as is common after the first start.
-fn is_gone(error: &FormatError) -> bool {
-    matches!(
-        error.code(),
-        Code::ScramFileUnreadable | Code::ScramFileEmpty
-    )
+/// Checks an invocation as `check` does: for empty directories, and without its credentials file.
+pub(crate) fn first_format(
+    mut invocation: FormatInvocation,
+    line: usize,
+    files: &dyn InputFiles,
+) -> Result<CheckedNode, FormatError> {
+    let has_scram_file = invocation.scram_file.take().is_some();
+    if has_scram_file {
+        // A run checks the release before it parses the access control entries.
+        check_settings(&invocation, &|| false)?.check_scram()?;
+    }
+    let request = prepare(&invocation, Vec::new(), files)?.request;
+    // The machine of the check may have a formatted directory at the same path.
+    refuse_first_format(&request, &|| false)?;
+    let mut node = CheckedNode::new(line, request);
+    node.has_scram_file = has_scram_file;
+    node.options = Some(invocation.options);
+    Ok(node)
 }
 
-/// Returns whether the run will leave the metadata log directory as it is. A first format thus
-/// reports a missing file before it looks at any directory. The plan checks this again.
-fn is_rerun(invocation: &FormatInvocation, request: &Request, files: &dyn InputFiles) -> bool {
+fn check_settings(
+    invocation: &FormatInvocation,
+    is_rerun: &dyn Fn() -> bool,
+) -> Result<Request, FormatError> {
+    if let Some(first) = invocation.invalid_arguments.first().filter(|_| !is_rerun()) {
+        return Err(first.error());
+    }
+    let mut request = invocation.settings.clone().check()?;
+    refuse_first_format(&request, is_rerun)?;
+    for argument in &invocation.invalid_arguments {
+        request
+            .deferred
+            .add(argument.error(), argument.needed_for)?;
+    }
+    Ok(request)
+}
+
+/// A first format reports an invalid value before it looks at any directory. For a rerun, the plan
+/// decides.
+fn refuse_first_format(request: &Request, is_rerun: &dyn Fn() -> bool) -> Result<(), FormatError> {
+    match request.deferred.first_error() {
+        Some(error) if !is_rerun() => Err(error.clone()),
+        _ => Ok(()),
+    }
+}
+
+/// Returns whether the run will leave the metadata log directory as it is.
+fn is_rerun(settings: &Settings, files: &dyn InputFiles) -> bool {
+    let mut paths = settings
+        .metadata_log_directory
+        .iter()
+        .chain(&settings.log_directories);
+    let metadata = paths.find(|path| !path.is_empty());
     let is_formatted = |path: &String| files.open_input_file(&join(path, FILE_NAME)).is_ok();
-    invocation.settings.ignore_formatted
-        && request.log_directories().first().is_some_and(is_formatted)
+    settings.ignore_formatted && metadata.is_some_and(is_formatted)
 }
 
-/// Reads the file of credentials.
-fn read_scram_file(path: &str, files: &dyn InputFiles) -> Result<Zeroizing<Vec<u8>>, FormatError> {
-    let shown = match path {
+fn parse_credentials(
+    invocation: &FormatInvocation,
+    errors: &mut Vec<FormatError>,
+) -> Vec<ScramSpecification> {
+    let mut credentials = Vec::new();
+    for (number, text) in (1..).zip(&invocation.scram) {
+        match ScramSpecification::parse(text.reveal()) {
+            Ok(credential) => credentials.push(credential),
+            Err(cause) => errors.push(FormatError::Scram { number, cause }),
+        }
+    }
+    credentials
+}
+
+fn parse_acls(
+    invocation: &FormatInvocation,
+    errors: &mut Vec<FormatError>,
+) -> Vec<AclSpecification> {
+    let mut acls = Vec::new();
+    for (number, text) in (1..).zip(&invocation.acls) {
+        match AclSpecification::parse(text) {
+            Ok(entry) => acls.push(entry),
+            Err(cause) => errors.push(FormatError::Acl { number, cause }),
+        }
+    }
+    acls
+}
+
+/// Reads the file of credentials into `bytes`, and parses it.
+fn read_credentials(
+    path: &str,
+    files: &dyn InputFiles,
+    bytes: &mut Zeroizing<Vec<u8>>,
+) -> Result<Vec<ScramSpecification>, FormatError> {
+    let source = match path {
         "-" => "standard input",
         path => shown_path(path),
     };
     let read = files.read_input_file(path, MOST_INPUT_BYTES);
-    read.map(Zeroizing::new)
-        .map_err(|fault| FormatError::ScramFile(fault.at(shown)))
+    *bytes = Zeroizing::new(read.map_err(|fault| FormatError::ScramFile(fault.at(source)))?);
+    parse_scram_file(bytes).map_err(|cause| FormatError::ScramFileContent {
+        path: shown_path(path).to_owned(),
+        cause,
+    })
 }
 
 /// Returns the path of a file of credentials for messages. A path with an equals sign is

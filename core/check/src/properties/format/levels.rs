@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::{Detail, Problem};
 use krabka_format_formatter::features::{Feature, FeatureError, FinalizedFeatures};
-use krabka_format_formatter::format::{FormatError, scram_example};
+use krabka_format_formatter::format::FormatError;
 use krabka_format_formatter::shown::Refused;
 
 use super::command::FormatCommand;
@@ -129,10 +129,7 @@ impl FormatCommand<'_> {
             let worded = in_words_of(self.kafka.dialect, cause);
             return worded.map_or_else(|| Refusal::new(code, error), Refusal::from);
         }
-        let refusal = match scram_example(error) {
-            Some(example) => Refusal::new(code, format_args!("{error}. {example}")),
-            None => Refusal::new(code, error),
-        };
+        let refusal = Refusal::new(code, error);
         match code {
             Code::ScramUnsupported | Code::NoVoters | Code::RepeatedVoter => refusal,
             // The grammars of voters and credentials are stricter than Kafka's.

@@ -4,11 +4,14 @@ use alloc::string::String;
 use core::str::FromStr;
 
 use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::features::{Feature, KafkaRelease, QuorumKind, resolve_for_kafka};
-use krabka_format_formatter::format::Settings;
+use krabka_format_formatter::features::{
+    Feature, FinalizedFeatures, KafkaRelease, QuorumKind, resolve_for_kafka,
+};
+use krabka_format_formatter::format::{QuorumSettings, Remark, Settings};
 use krabka_format_formatter::layout::Layout;
 
 use crate::properties::dialect::Dialect;
+use crate::properties::node::NodeConfig;
 use crate::properties::refusal::Refusal;
 use crate::properties::release::{dialect_of, for_later_kafka, without_tag_prefix};
 use crate::rule::{Words, declare_rules};
@@ -22,6 +25,15 @@ declare_rules! {
                   --kafka-version.",
         help: "{advice}",
         advice: "Upgrade krabka-format, or format with Kafka's own tool.",
+    }
+
+    fn version_not_installed(named: &str, installed: Words, level: Detail<'_>) {
+        name: "command/version-not-installed",
+        code: NeedsLaterKafka,
+        severity: Warning,
+        message: "--kafka-version is {named}, but the installed jars are those of Kafka \
+                  {installed}, which does not start with {level}.",
+        help: "Pass --kafka-version {installed}, or upgrade Kafka first.",
     }
 
     fn only_static_quorum(release: Words) {
@@ -58,43 +70,64 @@ impl FromStr for NamedKafka {
 }
 
 impl NamedKafka {
-    /// Gives the settings the layout, the defaults and the limits of this Kafka.
-    pub fn apply(self, settings: &mut Settings) -> Result<(), Refusal> {
+    /// Gives the settings the layout, the defaults and the cluster id of this Kafka.
+    ///
+    /// # Errors
+    /// This Kafka cannot store the cluster id.
+    pub fn apply(&self, settings: &mut Settings) -> Result<(), Refusal> {
         settings.layout = Layout::Kafka;
-        let has_version = settings
-            .features
-            .asked()
-            .contains(&Feature::MetadataVersion);
-        match self {
-            Self::Known(dialect) => hold_to(dialect, settings),
-            Self::Later(_) if has_version => Ok(()),
-            // A restart after an upgrade writes no level. A run that has to write one refuses this.
-            Self::Later(version) if settings.ignore_formatted => {
-                settings.features.release = Some(version);
-                Ok(())
+        let features = &mut settings.features;
+        let Self::Known(dialect) = self else {
+            settings.is_kafka_newer = !features.asked().contains(&Feature::MetadataVersion);
+            features.default_version = Some(KafkaRelease::LATEST.latest(false));
+            return Ok(());
+        };
+        settings.is_kafka_known = true;
+        features.kafka = Some(dialect.release);
+        features.default_version = Some(dialect.default_version(features.unstable));
+        if let Some(given) = &mut settings.cluster_id
+            && !dialect.compares_ids()
+        {
+            *given = dialect.cluster_id(&given.kafka_text())?;
+        }
+        Ok(())
+    }
+
+    /// Checks the bootstrap records of the applied settings against the limits of this Kafka.
+    pub fn check_bootstrap(&self, settings: &Settings) -> Result<(), Refusal> {
+        let quorum = settings.quorum.kind();
+        let Self::Known(dialect) = self else {
+            // With `--ignore-formatted`, the plan decides, since the run may be a restart.
+            let joins = matches!(settings.quorum, QuorumSettings::NoInitialControllers);
+            if settings.is_kafka_newer && !settings.ignore_formatted && !joins {
+                return Err(version_later(&for_later_kafka()).into());
             }
-            Self::Later(_) => Err(version_later(&for_later_kafka()).into()),
+            return Ok(());
+        };
+        if quorum == QuorumKind::Dynamic && !dialect.is_since("3.9") {
+            return Err(only_static_quorum(Words(dialect.release.name())).into());
+        }
+        match resolve_for_kafka(&settings.features, quorum) {
+            Ok(levels) => dialect.check_levels(&levels, settings.log_directories.len()),
+            // `Settings::check` reports this with its own code and note.
+            Err(_) => Ok(()),
         }
     }
 }
 
-fn hold_to(dialect: Dialect, settings: &mut Settings) -> Result<(), Refusal> {
-    let quorum = settings.quorum.kind();
-    if quorum == QuorumKind::Dynamic && !dialect.is_since("3.9") {
-        return Err(only_static_quorum(Words(dialect.release.name())).into());
-    }
-    if let Some(given) = &mut settings.cluster_id
-        && !dialect.compares_ids()
-    {
-        *given = dialect.cluster_id(&given.kafka_text())?;
-    }
-    settings.is_kafka_known = true;
-    let features = &mut settings.features;
-    features.kafka = Some(dialect.release);
-    features.default_version = Some(dialect.default_version(features.unstable));
-    match resolve_for_kafka(features, quorum) {
-        Ok(levels) => dialect.check_levels(&levels, settings.log_directories.len()),
-        // `Settings::check` reports this with its own code and note.
-        Err(_) => Ok(()),
+impl NodeConfig {
+    /// Returns a warning if the `installed` Kafka stops on the levels of a format for the `named` one.
+    pub fn unsupported_by_installed(
+        &self,
+        features: &FinalizedFeatures,
+        named: &str,
+        installed: Dialect,
+    ) -> Option<Remark> {
+        let (feature, level) = installed
+            .release
+            .unsupported_level(features, self.is_unstable)?;
+        let installed = Words(installed.release.name());
+        let problem = version_not_installed(named, installed, &feature.at(level));
+        Some(Remark::new(problem.code(), problem.text().into()).into_warning())
     }
 }

@@ -1,8 +1,6 @@
 //! `format --ignore-formatted` on a node that is formatted already. A start script runs it at every
-//! start, so a refusal stops a node that would run. Only the directories and their ids count then,
-//! unless Kafka's own tool is known to refuse too.
+//! start, so a refusal stops a node that would run. Only the directories and their ids count then.
 
-use krabka_format_formatter::Code;
 use krabka_format_formatter::format::Settings;
 use krabka_format_formatter::ids::{GivenClusterId, NodeId};
 
@@ -22,19 +20,20 @@ declare_rules! {
     }
 }
 
-/// The refusals of `--add-scram-file`. No script that was written for Kafka's tool has this flag.
-const OF_OUR_FLAGS: [Code; 3] = [
-    Code::ScramFileUnreadable,
-    Code::ScramFileEmpty,
-    Code::ScramFileInvalid,
-];
-
 impl FormatCommand<'_> {
-    /// Returns the settings with which a run continues despite a refusal. They write no metadata.
+    /// Returns the settings with which a run continues despite the refusal of its configuration. If
+    /// this version of Kafka is known to refuse the file too, the node cannot start anyway.
     pub fn despite(&self, refusal: &Refusal, storage: &Storage) -> Option<Settings> {
-        let stands =
-            refusal.is_certain_of(self.kafka.dialect) || OF_OUR_FLAGS.contains(&refusal.code);
-        if stands || storage.is_legacy || !self.flags.ignore_formatted {
+        if refusal.is_certain_of(self.kafka.dialect) {
+            return None;
+        }
+        self.identity_settings(storage)
+    }
+
+    /// Returns the settings of a rerun that checks only the directories and their ids. They write no
+    /// metadata. Returns `None` if the run is no rerun.
+    pub fn identity_settings(&self, storage: &Storage) -> Option<Settings> {
+        if storage.is_legacy || !self.flags.ignore_formatted {
             return None;
         }
         let stored = self.disks.ids(&storage.metadata_log_dir)?;
@@ -71,7 +70,7 @@ impl FormatCommand<'_> {
         self.disks.ids(&storage.metadata_log_dir)
     }
 
-    /// Refuses ids that differ from the stored ones, in a way that [`Self::despite`] waives. Scripts
+    /// Refuses ids that differ from the stored ones, in a way that [`Self::identity_settings`] waives. Scripts
     /// for Kafka before 3.7 may draw a new cluster id at every start.
     pub(super) fn compare_unread_ids(
         &self,

@@ -5,6 +5,7 @@
 pub(crate) mod allowed;
 pub(crate) mod authorizer;
 pub(crate) mod classes;
+pub(crate) mod first_users;
 mod jaas;
 mod jaas_file;
 mod java_options;
@@ -65,6 +66,7 @@ fn review_with_defaults(
     if let Some(listener) = between_brokers.filter(|listener| listener.protocol.has_sasl()) {
         settle(sasl::review_between_brokers(&listener, into), into);
     }
+    settle(first_users::review(listeners, into), into);
     let mut jaas_file = None;
     for listener in listeners {
         if listener.protocol.has_sasl() {

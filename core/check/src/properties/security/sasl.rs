@@ -27,7 +27,7 @@ declare_rules! {
     fn no_mechanism(listener: &str) {
         name: "security/no-mechanism",
         code: ListenerUnusable,
-        severity: StrictNote,
+        severity: Warning,
         message: "the listener {listener} has no SASL mechanism, so nobody can log in.",
         help: "List one in sasl.enabled.mechanisms.",
     }
@@ -55,7 +55,7 @@ declare_rules! {
     fn listener_lacks_own_mechanism(listener: &str, own: &str, enabled: &str) {
         name: "security/own-mechanism-not-enabled",
         code: ListenerUnusable,
-        severity: StrictNote,
+        severity: Warning,
         message: "the listener {listener} lacks the mechanism {own}, which this node uses to log \
                   in to the controllers.",
         help: "Set sasl.mechanism.controller.protocol to one of {enabled}.",
@@ -64,7 +64,7 @@ declare_rules! {
     fn own_login_incomplete(listener: &str) {
         name: "security/own-login-incomplete",
         code: ListenerUnusable,
-        severity: StrictNote,
+        severity: Warning,
         message: "the listener {listener} is used between nodes, but its login entry lacks \
             username or password.",
         help: "Set both username and password.",
@@ -73,7 +73,7 @@ declare_rules! {
     fn own_login_not_accepted(listener: &str) {
         name: "security/own-login-not-accepted",
         code: ListenerUnusable,
-        severity: StrictNote,
+        severity: Warning,
         message: "the listener {listener} refuses this node's own login.",
         help: "Add user_NAME=\"PASSWORD\" to the login entry, with the values of its username and \
             password.",
@@ -83,7 +83,7 @@ declare_rules! {
     fn scram_user_missing(listener: &str, mechanism: &str) {
         name: "security/scram-user-missing",
         code: ListenerUnusable,
-        severity: StrictNote,
+        severity: Warning,
         message: "the listener {listener} refuses this node's own login, since the cluster has \
                   no {mechanism} credential for the username of its login entry.",
         help: "For a new cluster, format with --add-scram. Otherwise, use PLAIN on this listener \
@@ -177,7 +177,7 @@ declare_rules! {
     }
 }
 
-const ENABLED: &str = "sasl.enabled.mechanisms";
+pub(super) const ENABLED: &str = "sasl.enabled.mechanisms";
 const TO_QUORUM: &str = "sasl.mechanism.controller.protocol";
 const TO_BROKERS: &str = "sasl.mechanism.inter.broker.protocol";
 const SERVICE: &str = "sasl.kerberos.service.name";
@@ -318,7 +318,7 @@ pub(super) fn review_between_brokers(
     Ok(())
 }
 
-fn enabled_mechanisms(listener: &ListenerSettings<'_>) -> Result<Vec<String>, Unknown> {
+pub(super) fn enabled_mechanisms(listener: &ListenerSettings<'_>) -> Result<Vec<String>, Unknown> {
     let list = listener.text(ENABLED)?.unwrap_or_else(|| KERBEROS.into());
     let items = list.split(',').map(trim).filter(|item| !item.is_empty());
     Ok(items.map(Into::into).collect())
@@ -330,13 +330,13 @@ fn own_mechanism_key(listener: &ListenerSettings<'_>) -> Option<&'static str> {
     listener.leads_to_quorum.then_some(TO_QUORUM).or(to_brokers)
 }
 
-fn own_mechanism(listener: &ListenerSettings<'_>) -> Result<Option<String>, Unknown> {
+pub(super) fn own_mechanism(listener: &ListenerSettings<'_>) -> Result<Option<String>, Unknown> {
     let read = |key| Ok(text(listener.file, key)?.unwrap_or_else(|| KERBEROS.into()));
     own_mechanism_key(listener).map(read).transpose()
 }
 
 /// Only a key with both prefixes counts on a server (`JaasContext.loadServerContext`).
-fn login_key(listener: &ListenerSettings<'_>, mechanism: &str) -> String {
+pub(super) fn login_key(listener: &ListenerSettings<'_>, mechanism: &str) -> String {
     let mechanism = mechanism.to_lowercase();
     format!("{}{mechanism}.sasl.jaas.config", listener.prefix)
 }
@@ -391,8 +391,14 @@ pub(super) fn own_user(listener: &ListenerSettings<'_>) -> Option<Zeroizing<Stri
     Some(Zeroizing::new(entry.option("username")?.into()))
 }
 
+/// Returns the password of that user, if a key shows it.
+pub(super) fn own_password(listener: &ListenerSettings<'_>) -> Option<Zeroizing<String>> {
+    let entry = own_entry(listener).ok()??;
+    Some(Zeroizing::new(entry.option("password")?.into()))
+}
+
 /// Returns whether a class of the user's may find or check the credentials.
-fn has_own_classes(listener: &ListenerSettings<'_>) -> bool {
+pub(super) fn has_own_classes(listener: &ListenerSettings<'_>) -> bool {
     listener.file.keys().any(|key| {
         let is_in_scope = key.starts_with(&listener.prefix) || key.starts_with("sasl.");
         is_in_scope && key.contains("sasl.") && key.rsplit('.').next() == Some("class")

@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::filesystem::Fault;
 use krabka_format_formatter::mask::Secret;
@@ -128,11 +128,19 @@ impl<'a> ListenerSettings<'a> {
         text(self.file, &self.key(general))
     }
 
-    /// Returns a finding in the place of a key, or else in the one that secures the listener.
+    /// Returns a finding at [`Self::place`].
     pub(super) fn finding(&self, general: &str, problem: Problem) -> ConfigFinding {
-        let key = self.key(general);
-        let mut keys = [key.as_str(), PROTOCOL_MAP].into_iter();
-        let key = keys.find(|key| self.file.has(key)).unwrap_or(LISTENERS);
-        self.file.finding(key, problem)
+        self.file.finding(&self.given_key(general), problem)
+    }
+
+    /// Returns the place of a key, or else that of the key which secures the listener.
+    pub(super) fn place(&self, general: &str) -> Place {
+        self.file.places.of(&self.given_key(general))
+    }
+
+    fn given_key(&self, general: &str) -> String {
+        let mut keys = [self.key(general), PROTOCOL_MAP.into()].into_iter();
+        keys.find(|key| self.file.has(key))
+            .unwrap_or(LISTENERS.into())
     }
 }

@@ -32,7 +32,7 @@ declare_rules! {
     fn refused_at_start(fault: &Problem) {
         name: "values/refused-at-start",
         code: ValueRefused,
-        severity: StrictNote,
+        severity: Warning,
         message: "Kafka refuses this value, so the node will not start: {fault}",
         advice: "Correct the value before you start the node.",
     }

@@ -225,7 +225,7 @@ impl Staging<'_> {
     pub(super) fn notes(&self) -> Vec<Remark> {
         match &self.log {
             Ok(log) if self.is_staged => [
-                notes::of_outlook(&log.segment.outlook),
+                notes::of_outlook_in_format(&log.segment.outlook),
                 notes::of_settings(&log.segment.restored.unclean_elections),
                 [notes::cleanup_not_suspended()].into(),
             ]

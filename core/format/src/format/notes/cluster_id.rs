@@ -4,10 +4,8 @@ use alloc::borrow::ToOwned as _;
 use alloc::format;
 use alloc::string::{String, ToString as _};
 
-use derive_more::Display;
-
 use super::Note;
-use crate::Code;
+use super::declare::{declare_notes, note_enum};
 use crate::format::plan::{IdSource, Plan};
 use crate::format::request::{Quorum, Request};
 use crate::ids::{ClusterId, GivenClusterId, NotAnId};
@@ -31,73 +29,78 @@ const SAMPLES: [&str; 10] = [
     "Nk018hRAQFytWskYqtQduw",
 ];
 
-/// A note about the id of the cluster.
-#[derive(Debug, Clone, PartialEq, Eq, Display)]
-#[non_exhaustive]
-pub enum ClusterIdNote {
-    /// The id is not written in the spelling in which it was given.
-    #[display(
-        "cluster id {} is written as {id}. Kafka compares cluster ids as text: format all Kafka \
-         nodes with {id}. This node will not join nodes that kafka-storage formatted with the \
-         given text.",
-        Shown(&given.text),
-        id = given.id
-    )]
-    Respelled {
-        /// The id, and its text.
-        given: GivenClusterId,
-    },
-    /// The formatted directories have another spelling of the id than the new ones.
-    #[display(
-        "the cluster id is {found} in the formatted directories, but {written} in the new ones. \
-         Kafka does not start with two spellings: for Kafka, set cluster.id={found} in the new \
-         meta.properties files."
-    )]
-    SpelledTwice {
-        /// The text in the formatted directories.
-        found: String,
-        /// The text in the new directories.
-        written: String,
-    },
-    /// The id is generated, and the other nodes need the same id.
-    #[display(
-        "without --cluster-id, {}: nodes of different clusters cannot form a quorum.",
-        others_need(*id)
-    )]
-    Generated {
-        /// The id. `None` in a dry run.
-        id: Option<ClusterId>,
-    },
-    /// A new cluster gets an id that many other clusters have.
-    #[display(
-        "cluster id {id} is a sample from documentation, so many clusters have it. For a new \
-         cluster, generate one with krabka-format random-uuid."
-    )]
-    Sample {
-        /// The id.
-        id: ClusterId,
-    },
-    /// A new node gets a text that spells no id.
+note_enum! {
+    /// A note about the id of the cluster.
+    #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
     #[non_exhaustive]
-    #[display(
-        "the cluster id is written as given, and every node needs the same text. If you meant a \
-         UUID: {cause}."
-    )]
-    Text {
-        /// The reason why the text is no id.
-        cause: NotAnId,
-    },
+    pub enum ClusterIdNote {
+        /// The id is not written in the spelling in which it was given.
+        #[note(Note, ClusterIdRespelled)]
+        #[display(
+            "cluster id {} is written as {id}. Kafka compares cluster ids as text: format all Kafka \
+             nodes with {id}. This node will not join nodes that kafka-storage formatted with the \
+             given text.",
+            Shown(&given.text),
+            id = given.id
+        )]
+        Respelled {
+            /// The id, and its text.
+            given: GivenClusterId,
+        },
+        /// The formatted directories spell the cluster id differently from the new ones, which
+        /// stops Kafka.
+        #[note(Warning, ClusterIdRespelled)]
+        #[display(
+            "the cluster id is {found} in the formatted directories, but {written} in the new ones. \
+             Kafka does not start with two spellings: for Kafka, set cluster.id={found} in the new \
+             meta.properties files."
+        )]
+        SpelledTwice {
+            /// The text in the formatted directories.
+            found: String,
+            /// The text in the new directories.
+            written: String,
+        },
+        /// `--cluster-id` is missing, although the quorum has other nodes.
+        #[note(Warning, ClusterIdGenerated)]
+        #[display(
+            "without --cluster-id, {}: nodes of different clusters cannot form a quorum.",
+            others_need(*id)
+        )]
+        Generated {
+            /// The id. `None` in a dry run.
+            id: Option<ClusterId>,
+        },
+        /// A new cluster gets an id that many other clusters have.
+        #[note(Note, ClusterIdSample)]
+        #[display(
+            "cluster id {id} is a sample from documentation, so many clusters have it. For a new \
+             cluster, generate one with krabka-format random-uuid."
+        )]
+        Sample {
+            /// The id.
+            id: ClusterId,
+        },
+        /// A new node gets a text that spells no id.
+        #[note(Note, ClusterIdText)]
+        #[non_exhaustive]
+        #[display(
+            "the cluster id is written as given, and every node needs the same text. If you meant a \
+             UUID: {cause}."
+        )]
+        Text {
+            /// The reason why the text is no id.
+            cause: NotAnId,
+        },
+    }
 }
 
-impl ClusterIdNote {
-    pub(super) const fn code(&self) -> Code {
-        match self {
-            Self::Respelled { .. } | Self::SpelledTwice { .. } => Code::ClusterIdRespelled,
-            Self::Generated { .. } => Code::ClusterIdGenerated,
-            Self::Sample { .. } => Code::ClusterIdSample,
-            Self::Text { .. } => Code::ClusterIdText,
-        }
-    }
+declare_notes! {
+    /// A new cluster gets a sample id in another spelling, which Kafka's layout keeps.
+    #[note(Note, ClusterIdSample)]
+    fn sample_as_typed(text: Shown<'_>) =
+        "cluster id {text} is a sample from documentation, so many clusters have it. For a new \
+         cluster, generate one with krabka-format random-uuid.";
 }
 
 fn others_need(id: Option<ClusterId>) -> String {
@@ -170,9 +173,17 @@ pub(crate) fn has_other_nodes(request: &Request) -> bool {
 /// existing cluster keeps its id, and needs no note.
 #[doc(hidden)]
 pub fn note_on_sample_id(request: &Request) -> Option<Note> {
-    let id = request.cluster_id()?.id;
-    let is_sample = SAMPLES.contains(&id.to_string().as_str());
-    is_sample.then_some(Note::ClusterId(ClusterIdNote::Sample { id }))
+    let given = request.cluster_id()?;
+    let id = given.id;
+    if !SAMPLES.contains(&id.to_string().as_str()) {
+        return None;
+    }
+    let stored = request.new_cluster_id_text(given);
+    Some(if stored == id.to_string() {
+        Note::ClusterId(ClusterIdNote::Sample { id })
+    } else {
+        sample_as_typed(Shown(&stored))
+    })
 }
 
 #[cfg(test)]

@@ -3,74 +3,69 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use derive_more::Display;
-
 use super::Note;
-use crate::Code;
+use super::declare::note_enum;
 use crate::format::request::Request;
 use crate::seed::is_mistaken_for_comma;
 use crate::shown::{Refused, Shown};
 
-/// A note about a value that looks like a list, but counts as one thing.
-#[derive(Debug, Clone, PartialEq, Eq, Display)]
-#[non_exhaustive]
-pub enum ListNote {
-    /// The path of a log directory looks like several paths.
+note_enum! {
+    /// A note about a value that looks like a list, but counts as one thing.
+    #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
     #[non_exhaustive]
-    #[display(
-        "'{}' is treated as one log directory. Separate multiple --log-dir paths with commas.",
-        Shown(path)
-    )]
-    Paths {
-        /// The path.
-        path: String,
-    },
-    /// The principal or the resource of an access control entry looks like more than a name.
-    #[non_exhaustive]
-    #[display(
-        "'{}' of --add-acl number {number} is treated as one literal name. Pass one --add-acl \
-         per name, without surrounding spaces.",
-        Refused(name)
-    )]
-    Names {
-        /// The position of the entry on the command line, from 1.
-        number: usize,
-        /// The principal, or the name of the resource.
-        name: String,
-    },
-    /// A credential has different values for one key.
-    #[non_exhaustive]
-    #[display(
-        "the SCRAM credential of {} repeats '{key}', and only the last value counts. Give each \
-         credential its own --add-scram, or its own line in the file.",
-        Refused(user)
-    )]
-    CredentialKey {
-        /// The user.
-        user: String,
-        /// The key.
-        key: &'static str,
-    },
-    /// An access control entry has different values for one key.
-    #[non_exhaustive]
-    #[display(
-        "--add-acl number {number} repeats '{key}', and only the last value counts. Pass one \
-         --add-acl per value."
-    )]
-    EntryKey {
-        /// The position of the entry on the command line, from 1.
-        number: usize,
-        /// The key.
-        key: &'static str,
-    },
-}
-
-impl ListNote {
-    pub(super) const fn code(&self) -> Code {
-        match self {
-            Self::Paths { .. } | Self::Names { .. } => Code::ListAsOneValue,
-            Self::CredentialKey { .. } | Self::EntryKey { .. } => Code::KeyRepeated,
-        }
+    pub enum ListNote {
+        /// The path of a log directory looks like several paths.
+        #[note(Warning, ListAsOneValue)]
+        #[non_exhaustive]
+        #[display(
+            "'{}' is treated as one log directory. Separate multiple paths with commas.",
+            Shown(path)
+        )]
+        Paths {
+            /// The path.
+            path: String,
+        },
+        /// The principal or the resource of an ACL looks like several names.
+        #[note(Warning, ListAsOneValue)]
+        #[non_exhaustive]
+        #[display(
+            "'{}' of --add-acl number {number} is treated as one literal name. Pass one --add-acl \
+             per name, without surrounding spaces.",
+            Refused(name)
+        )]
+        Names {
+            /// The position of the entry on the command line, from 1.
+            number: usize,
+            /// The principal, or the name of the resource.
+            name: String,
+        },
+        /// A credential has different values for one key.
+        #[note(Warning, KeyRepeated)]
+        #[non_exhaustive]
+        #[display(
+            "the SCRAM credential of {} repeats '{key}', and only the last value counts. Give each \
+             credential its own --add-scram, or its own line in the file.",
+            Refused(user)
+        )]
+        CredentialKey {
+            /// The user.
+            user: String,
+            /// The key.
+            key: &'static str,
+        },
+        /// An ACL has different values for one key.
+        #[note(Warning, KeyRepeated)]
+        #[non_exhaustive]
+        #[display(
+            "--add-acl number {number} repeats '{key}', and only the last value counts. Pass one \
+             --add-acl per value."
+        )]
+        EntryKey {
+            /// The position of the entry on the command line, from 1.
+            number: usize,
+            /// The key.
+            key: &'static str,
+        },
     }
 }
 
@@ -103,5 +98,14 @@ pub(super) fn on_lists(request: &Request) -> Vec<Note> {
 fn looks_like_paths(path: &str) -> bool {
     let is_separator = |one| is_mistaken_for_comma(one) || one == ':' || one == ',';
     let is_path = |part: &str| part.trim_start_matches(['.', '~']).starts_with('/');
-    path.contains(['\n', '\r']) || path.split(is_separator).skip(1).any(is_path)
+    let after_drive = without_drive_letter(path);
+    let is_later_path = |part: &str| is_path(part) || part.starts_with('\\');
+    path.contains(['\n', '\r']) || after_drive.split(is_separator).skip(1).any(is_later_path)
+}
+
+/// The colon of `C:/kafka` separates no list.
+fn without_drive_letter(path: &str) -> &str {
+    let after_letter = path.strip_prefix(|first: char| first.is_ascii_alphabetic());
+    let after_colon = after_letter.and_then(|rest| rest.strip_prefix(':'));
+    after_colon.unwrap_or(path)
 }

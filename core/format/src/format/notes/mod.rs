@@ -4,19 +4,20 @@
 //!
 //! | module | owns |
 //! |---|---|
+//! | `declare`, `catalog` | how a note gets its code and severity, and the list of all notes |
 //! | `on_request` | the notes that need only the request |
 //! | `on_survey` | the notes about the stored `meta.properties` |
 //! | `on_plan` | the notes that also need the survey and the plan |
 //! | `on_refusal` | the facts that Kafka's refusals leave out |
-//! | `cluster_id`, `voters`, `seed`, `lists`, `differences` | the notes about these subjects, and their texts |
+//! | `arguments`, `cluster_id`, `voters`, `seed`, `lists`, `directories`, `differences` | the notes about these subjects, and their texts |
 //! | `listed` | names in a sentence |
 
 use alloc::format;
-use alloc::string::String;
+use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
+use core::fmt::Arguments;
 
-use derive_more::Display;
-
+use super::remark::Remark;
 use crate::features::KrabkaRelease;
 use crate::layout::Layout;
 use crate::log_directories::{EnclosingLogDirectory, MisplacedLog};
@@ -24,8 +25,12 @@ use crate::shown::{Shown, noun};
 use crate::voters::{Endpoint, ListenerName};
 use crate::{Code, Finding};
 
+mod arguments;
+mod catalog;
 mod cluster_id;
+mod declare;
 mod differences;
+mod directories;
 mod listed;
 mod lists;
 mod on_plan;
@@ -35,22 +40,24 @@ mod on_survey;
 mod seed;
 mod voters;
 
+#[doc(hidden)]
+pub use catalog::{DeclaredWarning, declared_warnings};
 pub use cluster_id::ClusterIdNote;
-pub(crate) use cluster_id::has_other_nodes;
 #[doc(hidden)]
 pub use cluster_id::note_on_sample_id;
+use declare::{NoteKind, Severity, note_enum};
 pub use differences::Difference;
 use listed::Listed;
 pub use lists::ListNote;
-pub(super) use on_plan::note_on_modes;
 pub use on_plan::notes_on_plan;
 #[doc(hidden)]
 pub use on_plan::notes_on_supplied_log;
-#[doc(hidden)]
-pub use on_refusal::scram_example;
+pub(super) use on_plan::review_plan;
 pub use on_refusal::{RefusedValue, note_on_refusal};
 #[doc(hidden)]
-pub use on_refusal::{note_after_refusal, note_on_syntax};
+pub use on_refusal::{note_after_refusal, note_on_refused_text, note_on_syntax};
+#[doc(hidden)]
+pub use on_request::notes_on_first_format;
 pub use on_request::notes_on_request;
 pub(super) use on_survey::{note_on_other_ids, notes_on_newer_versions};
 pub use seed::SeedNote;
@@ -58,195 +65,231 @@ pub use voters::VoterNote;
 
 const EMPTY_IT: &str = " If the node has never started, empty the directory to reformat it.";
 
-/// A note, with one variant for each cause. Its text is one line, without "Note: ".
-#[derive(Debug, Clone, PartialEq, Eq, Display)]
-#[non_exhaustive]
-pub enum Note {
-    /// About the id of the cluster.
-    ClusterId(ClusterIdNote),
-    /// About the voters that are recorded.
-    Voters(VoterNote),
-    /// About the credentials and the access control entries that are seeded.
-    Seed(SeedNote),
-    /// The quorum mode does not record the address of the controller listener.
-    #[display(
-        "--controller-listener {endpoint} has no effect without --standalone. Omit it, or pass \
-         --standalone if this node is the only voter."
-    )]
-    ControllerListenerUnused {
-        /// The address.
-        endpoint: Endpoint,
-    },
-    /// The quorum mode does not record the name of the controller listener.
-    #[display(
-        "--controller-listener-name {} has no effect, since no voter is recorded. Omit it, or \
-         pass --standalone or --initial-controllers.",
-        Shown(name.as_str())
-    )]
-    ControllerListenerNameUnused {
-        /// The name.
-        name: ListenerName,
-    },
-    /// A data directory holds a metadata log.
-    MetadataLogElsewhere(MisplacedLog),
-    /// Two spellings of one log directory were given, and Kafka's broker does not start with both.
-    #[display(
-        "{} and {} are the same log directory. A Kafka broker does not start with both \
-         spellings: use only one in log.dirs and metadata.log.dir.",
-        Shown(first),
-        Shown(second)
-    )]
-    LogDirectorySpelledTwice {
-        /// The first spelling.
-        first: String,
-        /// The second spelling.
-        second: String,
-    },
-    /// All readable directories are formatted already, but others cannot be read.
-    #[display(
-        "{} cannot be read, so it is not known whether {} formatted.",
-        Listed(paths),
-        noun(paths.len(), "it is", "they are")
-    )]
-    NotLookedAt {
-        /// The directories that cannot be read.
-        paths: Vec<String>,
-    },
-    /// The request differs from the content of a formatted metadata log directory.
-    #[display(
-        "{} was formatted {difference}{}",
-        Shown(path),
-        if difference.needs_a_format() { EMPTY_IT } else { "" }
-    )]
-    Difference {
-        /// The directory.
-        path: String,
-        /// The difference.
-        difference: Difference,
-    },
-    /// The request has records to seed, but the metadata log directory is formatted
-    /// already. Its first records are not known.
-    #[display(
-        "the metadata log directory is already formatted, so the given credentials, ACLs and \
-         records have no effect."
-    )]
-    SeedWithoutEffect,
-    /// A directory to be formatted is inside a log directory.
-    #[display(
-        "a directory to be formatted is inside {path}, {}. A Kafka broker on {path} does not \
-         start if a subdirectory is not a partition. A node on the new directory starts empty: \
-         to keep the existing data, use {path} itself.",
-        outer.node_id
-            .map_or("a node's log directory".into(), |id| format!("a log directory of node {id}")),
-        path = Shown(&outer.path)
-    )]
-    InsideLogDirectory {
-        /// The enclosing log directory.
-        outer: EnclosingLogDirectory,
-    },
-    /// A directory was not synced. Either the platform cannot sync directories, or this user may
-    /// not open the directory.
-    #[display(
-        "directories cannot be synced here. The files are synced, but a power failure can undo \
-         recent renames."
-    )]
-    DirectoriesNotSynced,
-    /// Every user of the machine can read the file of credentials.
-    #[display(
-        "every user of this machine can read the credentials in {}. Run chmod 600 on it.",
-        Shown(path)
-    )]
-    ScramFileExposed {
-        /// The path, as it was given.
-        path: String,
-    },
-    /// The value of the command line that was refused.
-    Refused(RefusedValue),
-    /// The node may not start, or may lose data.
-    Finding(Finding),
-    /// A [`Difference`](Self::Difference) that only a new format would end, in log directories that
-    /// may hold data.
+note_enum! {
+    /// A note, with one variant for each cause. Its text is one line, without "Note: ".
+    #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
     #[non_exhaustive]
-    #[display(
-        "{} was formatted {difference} Keep it: the log directories may hold data.",
-        Shown(path)
-    )]
-    DifferenceBesideData {
-        /// The directory.
-        path: String,
-        /// The difference.
-        difference: Difference,
-    },
-    /// About a value that looks like a list.
-    List(ListNote),
-    /// The run formats a node that joins, since the time for founding has passed.
-    #[display(
-        "--found-until has passed, so this node joins the quorum with a new directory id and \
-         cannot vote yet. If it replaces a lost disk and the other nodes are down, run \
-         krabka-format quorum on their disks before it starts."
-    )]
-    FoundingOver,
-    /// The run writes credentials, and the platform cannot set the mode of a file.
-    #[display(
-        "file modes cannot be set here, so other users may be able to read the credentials in the \
-         metadata log directory. Start the runtime with umask 077. A pod cannot set a umask: mount \
-         the volume only in containers that may read credentials, or format with the native image."
-    )]
-    ModesNotSet,
-    /// About a restore.
-    #[display("{}", _0.message)]
-    Restore(super::remark::Remark),
-    /// The broker that a first format was for.
-    #[display("{}", formatted_for(*_0))]
-    FormattedFor(Layout),
-    /// A later krabka accepts the refused release or feature level.
-    #[display(
-        "this format is for krabka: for Apache Kafka, pass --kafka-version. 4.4 is stable in \
-         krabka {} and later. If all nodes run such a version, set --krabka-version or \
-         KRABKA_VERSION.",
-        KrabkaRelease::FIRST_WITH_4_4
-    )]
-    StableInLaterKrabka,
-    /// A voter lacks its directory id.
-    #[display(
-        "each voter needs a directory id, as in ID@HOST:PORT:DIRECTORY_ID. krabka-format random-uuid \
-         prints a new one."
-    )]
-    VoterWithoutDirectoryId,
-    /// A note or a warning that has only a code and a message.
-    #[display("{}", _0.message)]
-    Other(super::remark::Remark),
+    pub enum Note {
+        /// The quorum mode does not record the address of the controller listener.
+        #[note(Note, ControllerListenerUnused)]
+        #[display(
+            "--controller-listener {endpoint} has no effect without --standalone. Omit it, or pass \
+             --standalone if this node is the only voter."
+        )]
+        ControllerListenerUnused {
+            /// The address.
+            endpoint: Endpoint,
+        },
+        /// The quorum mode does not record the name of the controller listener.
+        #[note(Note, ControllerListenerNameUnused)]
+        #[display(
+            "--controller-listener-name {} has no effect, since no voter is recorded. Omit it, or \
+             pass --standalone or --initial-controllers.",
+            Shown(name.as_str())
+        )]
+        ControllerListenerNameUnused {
+            /// The name.
+            name: ListenerName,
+        },
+        /// A data directory holds a metadata log, which stops the node.
+        #[note(Warning, MetadataLogElsewhere)]
+        MetadataLogElsewhere(MisplacedLog),
+        /// Two paths lead to the same directory, which stops a Kafka broker.
+        #[note(Warning, LogDirectorySpelledTwice)]
+        #[display(
+            "{} and {} are the same log directory. A Kafka broker does not start with both \
+             spellings: use only one in log.dirs and metadata.log.dir.",
+            Shown(first),
+            Shown(second)
+        )]
+        LogDirectorySpelledTwice {
+            /// The first spelling.
+            first: String,
+            /// The second spelling.
+            second: String,
+        },
+        /// All readable directories are formatted already, but others cannot be read.
+        #[note(Note, NotLookedAt)]
+        #[display(
+            "{} cannot be read, so it is not known whether {} formatted.",
+            Listed(paths),
+            noun(paths.len(), "it is", "they are")
+        )]
+        NotLookedAt {
+            /// The directories that cannot be read.
+            paths: Vec<String>,
+        },
+        /// The request has records to seed, but the metadata log directory is formatted
+        /// already. Its first records are not known.
+        #[note(Note, SeedWithoutEffect)]
+        #[display(
+            "the metadata log directory is already formatted, so the given credentials, ACLs and \
+             records have no effect."
+        )]
+        SeedWithoutEffect,
+        /// The path is inside a log directory that is not part of this run.
+        #[note(Warning, InsideLogDirectory)]
+        #[display(
+            "a directory to be formatted is inside {path}, {}. A Kafka broker on {path} does not \
+             start if a subdirectory is not a partition. A node on the new directory starts empty: \
+             to keep the existing data, use {path} itself.",
+            outer.node_id
+                .map_or("a node's log directory".into(), |id| format!("a log directory of node {id}")),
+            path = Shown(&outer.path)
+        )]
+        InsideLogDirectory {
+            /// The enclosing log directory.
+            outer: EnclosingLogDirectory,
+        },
+        /// A directory was not synced. Either the platform cannot sync directories, or this user may
+        /// not open the directory.
+        #[note(Note, DirectoriesNotSynced)]
+        #[display(
+            "directories cannot be synced here. The files are synced, but a power failure can undo \
+             recent renames."
+        )]
+        DirectoriesNotSynced,
+        /// Every user of the machine can read the file of credentials.
+        #[note(Note, ScramFileExposed)]
+        #[display(
+            "every user of this machine can read the credentials in {}. Run chmod 600 on it.",
+            Shown(path)
+        )]
+        ScramFileExposed {
+            /// The path, as it was given.
+            path: String,
+        },
+        /// The run formats a node that joins, since the time for founding has passed.
+        #[note(Note, FoundingOver)]
+        #[display(
+            "--found-until has passed, so this node joins the quorum with a new directory id and \
+             cannot vote yet. If it replaces a lost disk and the other nodes are down, run \
+             krabka-format quorum on their disks before it starts."
+        )]
+        FoundingOver,
+        /// The run writes credentials, and the platform cannot set the mode of a file.
+        #[note(Note, ModesNotSet)]
+        #[display(
+            "file modes cannot be set here, so other users may be able to read the credentials in the \
+             metadata log directory. Start the runtime with umask 077. A pod cannot set a umask: mount \
+             the volume only in containers that may read credentials, or format with the native image."
+        )]
+        ModesNotSet,
+        /// A new node is formatted without `--kafka-version`, `--kafka-layout` or
+        /// `--krabka-version`.
+        #[note(Warning, FormattedFor)]
+        #[display("{}", formatted_for(*_0))]
+        FormattedFor(Layout),
+        /// A later krabka accepts the refused release or feature level.
+        #[note(Note, StableInLaterKrabka)]
+        #[display(
+            "this format is for krabka: for Apache Kafka, pass --kafka-version. 4.4 is stable in \
+             krabka {} and later. If all nodes run such a version, set --krabka-version or \
+             KRABKA_VERSION.",
+            KrabkaRelease::FIRST_WITH_4_4
+        )]
+        StableInLaterKrabka,
+        /// A voter lacks its directory id.
+        #[note(Note, RefusedValue)]
+        #[display(
+            "each voter needs a directory id, as in ID@HOST:PORT:DIRECTORY_ID. krabka-format \
+             initial-controllers generates the list."
+        )]
+        VoterWithoutDirectoryId,
+    }
+    wrapping {
+        /// About the id of the cluster.
+        ClusterId(ClusterIdNote),
+        Self::ClusterId(note) => note.kind();
+
+        /// About the voters that are recorded.
+        Voters(VoterNote),
+        Self::Voters(note) => note.kind();
+
+        /// About the credentials and the access control entries that are seeded.
+        Seed(SeedNote),
+        Self::Seed(note) => note.kind();
+
+        /// The request differs from the content of a formatted metadata log directory.
+        #[display(
+            "{} was formatted {difference}{}",
+            Shown(path),
+            if difference.needs_a_format() { EMPTY_IT } else { "" }
+        )]
+        Difference {
+            /// The directory.
+            path: String,
+            /// The difference.
+            difference: Difference,
+        },
+        Self::Difference { difference, .. } => difference.kind();
+
+        /// The value of the command line that was refused.
+        Refused(RefusedValue),
+        Self::Refused(value) => value.kind();
+
+        /// A finding of the rules that a format shares with `info` and `doctor`.
+        Finding(Finding),
+        Self::Finding(finding) => NoteKind::of_finding(finding);
+
+        /// A [`Difference`](Self::Difference) that only a new format would end, in log directories that
+        /// may hold data.
+        #[non_exhaustive]
+        #[display(
+            "{} was formatted {difference} Keep it: the log directories may hold data.",
+            Shown(path)
+        )]
+        DifferenceBesideData {
+            /// The directory.
+            path: String,
+            /// The difference.
+            difference: Difference,
+        },
+        Self::DifferenceBesideData { difference, .. } => difference.kind();
+
+        /// About a value that looks like a list.
+        List(ListNote),
+        Self::List(note) => note.kind();
+
+        /// About a restore.
+        #[display("{}", _0.message)]
+        Restore(Remark),
+        Self::Restore(remark) => NoteKind::of_remark(remark);
+
+        /// A note or a warning that has only a code and a message.
+        #[display("{}", _0.message)]
+        Other(Remark),
+        Self::Other(remark) => NoteKind::of_remark(remark);
+    }
 }
 
 impl Note {
     /// Returns the stable code of the cause.
     pub const fn code(&self) -> Code {
-        match self {
-            Self::ClusterId(note) => note.code(),
-            Self::Voters(note) => note.code(),
-            Self::Seed(note) => note.code(),
-            Self::List(note) => note.code(),
-            Self::FoundingOver => Code::FoundingOver,
-            Self::ControllerListenerUnused { .. } => Code::ControllerListenerUnused,
-            Self::ControllerListenerNameUnused { .. } => Code::ControllerListenerNameUnused,
-            Self::MetadataLogElsewhere(_) => Code::MetadataLogElsewhere,
-            Self::LogDirectorySpelledTwice { .. } => Code::LogDirectorySpelledTwice,
-            Self::NotLookedAt { .. } => Code::NotLookedAt,
-            Self::Finding(finding) => finding.code(),
-            Self::Difference { difference, .. } | Self::DifferenceBesideData { difference, .. } => {
-                difference.code()
-            }
-            Self::SeedWithoutEffect => Code::SeedWithoutEffect,
-            Self::InsideLogDirectory { .. } => Code::InsideLogDirectory,
-            Self::DirectoriesNotSynced => Code::DirectoriesNotSynced,
-            Self::Restore(remark) | Self::Other(remark) => remark.code,
-            Self::FormattedFor(_) => Code::FormattedFor,
-            Self::StableInLaterKrabka => Code::StableInLaterKrabka,
-            Self::VoterWithoutDirectoryId => Code::RefusedValue,
-            Self::ModesNotSet => Code::ModesNotSet,
-            Self::ScramFileExposed { .. } => Code::ScramFileExposed,
-            Self::Refused(value) => value.code(),
+        self.kind().code
+    }
+
+    /// Returns whether this is a warning, which refuses a strict run that would write.
+    pub const fn is_warning(&self) -> bool {
+        matches!(self.kind().severity, Severity::Warning)
+    }
+
+    /// Returns the note as a report has it.
+    #[doc(hidden)]
+    pub fn remark(&self) -> Remark {
+        Remark {
+            code: self.code(),
+            message: self.to_string(),
+            warning: self.is_warning(),
         }
+    }
+
+    fn of_kind(kind: NoteKind, message: Arguments<'_>) -> Self {
+        Self::Other(Remark {
+            code: kind.code,
+            message: alloc::fmt::format(message),
+            warning: kind.severity == Severity::Warning,
+        })
     }
 
     /// Returns the note for a dry run. It does not name a generated id, since every run

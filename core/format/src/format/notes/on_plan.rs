@@ -1,25 +1,130 @@
 //! The notes that need the survey and the plan.
 
+use alloc::format;
+use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use super::{Note, cluster_id, differences};
+use super::declare::declare_notes;
+use super::differences::Passwords;
+use super::{Note, arguments, cluster_id, differences, directories};
 use crate::Code;
 use crate::diagnostics::partitions::{self, NewLog};
-use crate::diagnostics::{Consequence, Depth, NodeFacts, bootstrap, placement};
+use crate::diagnostics::{
+    Consequence, Depth, Finding, MetadataLog, NodeFacts, bootstrap, placement,
+};
+use crate::features::{Feature, KafkaRelease};
 use crate::filesystem::{Filesystem, Readers};
+use crate::format::deferred::NeededFor;
+use crate::format::error::FormatError;
+use crate::format::options::RunOptions;
 use crate::format::plan::Plan;
 use crate::format::request::{Quorum, Request};
 use crate::layout::Layout;
 use crate::log_directories::{Kept, Survey};
+use crate::seed::ScramFileError;
+use crate::shown::Shown;
+
+declare_notes! {
+    /// A rerun has an invalid value, but does not need it.
+    #[note(Note, RefusalWaived)]
+    fn invalid_value(error: Shown<'_>, reason: &str) =
+        "{error}. Continuing, since {reason} already formatted. An empty one would be refused.";
+
+    /// A feature level needs a later Kafka than the metadata.version does, and no `--kafka-version`
+    /// says that the nodes run one.
+    #[note(Warning, NeedsLaterKafka)]
+    fn needs_later_kafka(release: &str, feature: Feature, level: i16) =
+        "Kafka {release} does not start with {feature}={level}. All nodes need a later Kafka: name \
+         it with --kafka-version.";
+
+    /// A node that only joins is formatted for an older Kafka than it runs.
+    #[note(Note, NewerFormat)]
+    fn joiner_of_newer_kafka(version: &str) =
+        "the node's Kafka is newer than this program knows, so it is formatted with \
+         metadata.version {version}. That is safe: a node that joins takes the feature levels from \
+         its cluster.";
+}
 
 /// Returns the notes on a plan for these directories, in the order in which they are
 /// printed. Reads files of a formatted metadata log directory.
 pub fn notes_on_plan(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Note> {
     let node = NodeFacts::observe(survey, Depth::Seed);
+    on_result(request, survey, plan, &node, Passwords::Compare)
+}
+
+/// Returns all notes of a run on its plan, in the order in which they are printed.
+pub(crate) fn review_plan(
+    request: &Request,
+    options: &RunOptions,
+    survey: &Survey,
+    plan: &Plan,
+    filesystem: &dyn Filesystem,
+) -> Vec<Note> {
+    let node = NodeFacts::observe(survey, Depth::Seed);
+    // Once a node has run, its passwords are in the metadata log, where they may have changed.
+    let metadata = node.directories.first();
+    let has_run = metadata.is_some_and(|it| it.bootstrap.log == Ok(MetadataLog::Written));
+    let passwords = if has_run && !options.dry_run {
+        Passwords::Skip
+    } else {
+        Passwords::Compare
+    };
+    let mut notes = on_writes(request, options, survey, plan, &node);
+    notes.extend(on_result(request, survey, plan, &node, passwords));
+    notes.extend(note_on_modes(plan, filesystem));
+    notes
+}
+
+/// Checks only what the plan writes, so a restart costs nothing.
+fn on_writes(
+    request: &Request,
+    options: &RunOptions,
+    survey: &Survey,
+    plan: &Plan,
+    node: &NodeFacts,
+) -> Vec<Note> {
+    let mut notes = Vec::new();
+    if plan.directories.is_empty() {
+        return notes;
+    }
+    let has_formatted_directory = survey.formatted().next().is_some();
+    // An added directory has to repeat the id of the others, however odd that is.
+    if !has_formatted_directory {
+        notes.extend(arguments::cluster_id(request));
+    }
+    if plan.formats_metadata() {
+        notes.extend(arguments::bootstrap(request, options, false));
+        notes.extend(arguments::replaced_nodes(
+            request,
+            options,
+            has_formatted_directory,
+        ));
+    }
+    for directory in &plan.directories {
+        notes.extend(arguments::path(&directory.path));
+    }
+    notes.extend(directories::check(request, options, survey, node));
+    notes
+}
+
+/// Checks the node as the run leaves it.
+fn on_result(
+    request: &Request,
+    survey: &Survey,
+    plan: &Plan,
+    node: &NodeFacts,
+    passwords: Passwords,
+) -> Vec<Note> {
     let mut notes = on_values(request, survey, plan);
-    notes.extend(on_directories(request, survey, plan, &node));
-    notes.extend(differences::on_differences(request, &node));
-    add_findings(&mut notes, &node, planned_log(request, survey, plan));
+    notes.extend(on_directories(request, survey, plan, node));
+    notes.extend(differences::on_differences(request, node, passwords));
+    let planned_log = planned_log(request, survey, plan);
+    let orphans = if plan.directories.is_empty() {
+        partitions::judge(node, planned_log)
+    } else {
+        partitions::judge_before_format(node, planned_log)
+    };
+    add_findings(&mut notes, node, orphans);
     notes
 }
 
@@ -35,14 +140,25 @@ pub fn notes_on_supplied_log(
     let node = NodeFacts::observe(survey, Depth::Seed);
     let mut notes = on_directories(request, survey, plan, &node);
     let planned_log = plan.formats_metadata().then_some(NewLog::Supplied);
-    add_findings(&mut notes, &node, planned_log);
+    add_findings(&mut notes, &node, partitions::judge(&node, planned_log));
     notes.extend(note_on_modes(plan, filesystem));
     notes
 }
 
 fn on_values(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Note> {
     let mut notes = Vec::new();
-    notes.extend(request.deferred.notes.iter().cloned().map(Note::Other));
+    for value in &request.deferred.values {
+        let reason = match value.needed_for {
+            NeededFor::Bootstrap => "the metadata log directory is",
+            NeededFor::AnyDirectory => "every log directory is",
+        };
+        let error = error_text(&value.error);
+        notes.push(invalid_value(Shown(error.trim_end_matches('.')), reason));
+    }
+    if request.is_kafka_newer && plan.formats_metadata() {
+        let version = request.features.metadata_version();
+        notes.push(joiner_of_newer_kafka(version.name()));
+    }
     if request.is_late_founder && plan.formats_metadata() {
         notes.push(Note::FoundingOver);
     }
@@ -55,9 +171,32 @@ fn on_values(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Note> {
     let is_for_any_kafka =
         request.layout == Layout::Kafka && request.feature_settings.kafka.is_none();
     if plan.formats_metadata() && is_for_any_kafka {
-        notes.extend(bootstrap::later_levels(&request.features).map(Note::Finding));
+        notes.extend(later_level(request));
     }
     notes
+}
+
+/// Names the flag of an invalid value, if Kafka's message does not. The guest of the sandbox sees
+/// neither the path of a credentials file nor why it cannot be read, and must print the same (INV-7).
+fn error_text(error: &FormatError) -> String {
+    match error {
+        FormatError::ScramFile(_)
+        | FormatError::ScramFileContent {
+            cause: ScramFileError::Empty,
+            ..
+        } => "--add-scram-file is missing, unreadable or empty".into(),
+        FormatError::ScramFileContent { cause, .. } => format!("--add-scram-file: {cause}"),
+        FormatError::Scram { number, cause } => format!("--add-scram number {number}: {cause}"),
+        FormatError::Voters(cause) => format!("--initial-controllers: {cause}"),
+        other => other.to_string(),
+    }
+}
+
+/// Looks for a level on which a node of the release of `metadata.version` would stop.
+fn later_level(request: &Request) -> Option<Note> {
+    let kafka = KafkaRelease::named(request.features.metadata_version().release())?;
+    let (feature, level) = kafka.unsupported_level(&request.features, false)?;
+    Some(needs_later_kafka(kafka.name(), feature, level))
 }
 
 fn on_directories(request: &Request, survey: &Survey, plan: &Plan, node: &NodeFacts) -> Vec<Note> {
@@ -74,7 +213,7 @@ fn on_directories(request: &Request, survey: &Survey, plan: &Plan, node: &NodeFa
 }
 
 /// Adds the findings of the rules that a format shares with `info` and `doctor`.
-fn add_findings(notes: &mut Vec<Note>, node: &NodeFacts, planned_log: Option<NewLog>) {
+fn add_findings(notes: &mut Vec<Note>, node: &NodeFacts, orphans: Option<Finding>) {
     // The earlier notes have variants of their own for the placement, and know the request.
     let placement = placement::judge(node).filter(|finding| {
         finding.consequence() != Consequence::Note
@@ -84,13 +223,13 @@ fn add_findings(notes: &mut Vec<Note>, node: &NodeFacts, planned_log: Option<New
     let findings = files
         .filter(|finding| finding.code() != Code::TooLarge)
         .chain(placement)
-        .chain(partitions::judge(node, planned_log));
+        .chain(orphans);
     notes.extend(findings.map(Note::Finding));
 }
 
 /// Returns a note if the plan has a file that only its owner may read, and the platform cannot see
 /// to that.
-pub(crate) fn note_on_modes(plan: &Plan, filesystem: &dyn Filesystem) -> Option<Note> {
+fn note_on_modes(plan: &Plan, filesystem: &dyn Filesystem) -> Option<Note> {
     let mut files = plan.directories.iter().flat_map(|planned| &planned.files);
     let has_credentials = files.any(|file| file.readers == Readers::Owner);
     (has_credentials && !filesystem.sets_modes()).then_some(Note::ModesNotSet)

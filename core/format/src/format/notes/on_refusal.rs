@@ -5,84 +5,101 @@ use alloc::borrow::ToOwned as _;
 use alloc::format;
 use alloc::string::String;
 
-use derive_more::Display;
-
 use super::Note;
-use crate::Code;
+use super::declare::{declare_notes, note_enum};
 use crate::features::{self, Feature, FeatureError, KafkaRelease, KrabkaRelease, MetadataVersion};
+use crate::filesystem::ErrorKind;
 use crate::format::error::FormatError;
-use crate::format::remark::Remark;
 use crate::format::request::{QuorumSettings, Settings};
 use crate::layout::Layout;
+use crate::pasted::{self, NamedCharacter};
 use crate::seed::{ScramError, ScramFileError, ScramFileFault};
 use crate::shown::{Refused, Shown, looks_like_a_credential};
 use crate::voters::{VoterError, refused_voter};
 
-/// The value of the command line that was refused.
-#[derive(Debug, Clone, PartialEq, Eq, Display)]
-#[non_exhaustive]
-pub enum RefusedValue {
-    /// A value that is shown.
-    #[display("the refused value is '{}' of {flag}.", Refused(value))]
-    Of {
-        /// The flag.
-        flag: &'static str,
-        /// The value of the flag.
-        value: String,
-    },
-    /// A value that may hold a secret. Only its position among the values of the flag is
-    /// shown.
-    #[display("the refused value is number {number} of {flag}.")]
-    Nth {
-        /// The flag.
-        flag: &'static str,
-        /// The position, from 1.
-        number: usize,
-    },
-    /// A value that is not stable yet.
-    #[display(
-        "{flag} {} is not stable yet. --unstable-feature-versions-enable allows it: check that \
-         the nodes accept it too.",
-        Refused(value)
-    )]
-    Unstable {
-        /// The flag.
-        flag: &'static str,
-        /// The value of the flag.
-        value: String,
-    },
-    /// A value that needs a later release.
-    #[display("{} needs --release-version {release} or later.", Shown(what))]
-    NeedsRelease {
-        /// The flag, with its value. A value that may hold a secret is left out.
-        what: String,
-        /// The first release that supports the value.
-        release: MetadataVersion,
-    },
-    /// A value that the Kafka of `--kafka-version` does not have.
-    #[display(
-        "Kafka {release} (--kafka-version) does not support {flag} {}.",
-        Refused(value)
-    )]
+note_enum! {
+    /// The value of the command line that was refused.
+    #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
     #[non_exhaustive]
-    NotOfKafka {
-        /// The flag.
-        flag: &'static str,
-        /// The value of the flag.
-        value: String,
-        /// The release of that Kafka.
-        release: &'static str,
-    },
+    pub enum RefusedValue {
+        /// A value that is shown.
+        #[note(Note, RefusedValue)]
+        #[display("the refused value is '{}' of {flag}.", Refused(value))]
+        Of {
+            /// The flag.
+            flag: &'static str,
+            /// The value of the flag.
+            value: String,
+        },
+        /// A value that may hold a secret. Only its position among the values of the flag is
+        /// shown.
+        #[note(Note, RefusedValue)]
+        #[display("the refused value is number {number} of {flag}.")]
+        Nth {
+            /// The flag.
+            flag: &'static str,
+            /// The position, from 1.
+            number: usize,
+        },
+        /// A value that is not stable yet.
+        #[note(Note, RefusedUnstableValue)]
+        #[display(
+            "{flag} {} is not stable yet. --unstable-feature-versions-enable allows it: check that \
+             the nodes accept it too.",
+            Refused(value)
+        )]
+        Unstable {
+            /// The flag.
+            flag: &'static str,
+            /// The value of the flag.
+            value: String,
+        },
+        /// A value that needs a later release.
+        #[note(Note, RefusedForTheRelease)]
+        #[display("{} needs --release-version {release} or later.", Shown(what))]
+        NeedsRelease {
+            /// The flag, with its value. A value that may hold a secret is left out.
+            what: String,
+            /// The first release that supports the value.
+            release: MetadataVersion,
+        },
+        /// A value that the Kafka of `--kafka-version` does not have.
+        #[note(Note, RefusedValue)]
+        #[display(
+            "Kafka {release} (--kafka-version) does not support {flag} {}.",
+            Refused(value)
+        )]
+        #[non_exhaustive]
+        NotOfKafka {
+            /// The flag.
+            flag: &'static str,
+            /// The value of the flag.
+            value: String,
+            /// The release of that Kafka.
+            release: &'static str,
+        },
+    }
 }
 
-impl RefusedValue {
-    pub(super) const fn code(&self) -> Code {
-        match self {
-            Self::Of { .. } | Self::Nth { .. } | Self::NotOfKafka { .. } => Code::RefusedValue,
-            Self::Unstable { .. } => Code::RefusedUnstableValue,
-            Self::NeedsRelease { .. } => Code::RefusedForTheRelease,
-        }
-    }
+declare_notes! {
+    /// The correct syntax of a refused value.
+    #[note(Note, RefusedValue)]
+    fn syntax(example: &str) = "{example}";
+
+    /// The limit of a refused file.
+    #[note(Note, RefusedValue)]
+    fn file_limit(mebibytes: usize) = "a credentials file may have at most {mebibytes} MiB.";
+
+    /// A refused value has a character that the user cannot see.
+    #[note(Note, RefusedValue)]
+    fn invisible(character: NamedCharacter) = "the refused value includes {character}.";
+}
+
+/// Returns a note if the text of a refused value has a character that the user cannot see. The text
+/// may be a secret.
+#[doc(hidden)]
+pub fn note_on_refused_text(text: &str) -> Option<Note> {
+    pasted::invisible_character(text).map(invisible)
 }
 
 /// Returns the note on refused settings, or on refused credentials and access control
@@ -108,19 +125,21 @@ pub fn note_on_refusal(settings: &Settings, error: &FormatError) -> Option<Note>
     Some(Note::Refused(refused))
 }
 
-/// Returns the correct syntax, if Kafka's message only names a missing colon or equals sign.
+/// Returns the correct syntax, if Kafka's message only names a missing colon or equals sign, or the
+/// limit that a credentials file exceeds.
 #[doc(hidden)]
-pub fn note_on_syntax(error: &FormatError) -> Option<Note> {
+pub fn note_on_syntax(error: &FormatError, max_file_bytes: usize) -> Option<Note> {
     match error {
         FormatError::Voters(VoterError::NoColonAfterPort) => Some(Note::VoterWithoutDirectoryId),
-        _ => scram_example(error)
-            .map(|text| Note::Other(Remark::new(Code::RefusedValue, text.into()))),
+        FormatError::ScramFile(error) if error.fault.kind == ErrorKind::FileTooLarge => {
+            Some(file_limit(max_file_bytes >> 20))
+        }
+        _ => scram_example(error).map(syntax),
     }
 }
 
 /// Returns an example for a bare password, and for a password that a comma has split.
-#[doc(hidden)]
-pub fn scram_example(error: &FormatError) -> Option<&'static str> {
+fn scram_example(error: &FormatError) -> Option<&'static str> {
     let (FormatError::Scram { cause, .. }
     | FormatError::ScramFileContent {
         cause:

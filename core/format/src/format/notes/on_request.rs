@@ -2,7 +2,8 @@
 
 use alloc::vec::Vec;
 
-use super::{Note, cluster_id, lists, seed, voters};
+use super::{ClusterIdNote, Note, arguments, cluster_id, lists, seed, voters};
+use crate::format::options::RunOptions;
 use crate::format::request::Request;
 
 /// Returns the notes on a valid request, in the order in which they are printed.
@@ -14,6 +15,29 @@ pub fn notes_on_request(request: &Request) -> Vec<Note> {
     notes.extend(controller_listener_unused(request));
     notes.extend(seed::on_seed(request));
     notes.extend(lists::on_lists(request));
+    notes
+}
+
+/// Returns the further notes that a first format gets from its arguments alone. `has_scram_file` is
+/// true if the arguments name a credentials file that was not read.
+#[doc(hidden)]
+pub fn notes_on_first_format(
+    request: &Request,
+    options: &RunOptions,
+    has_scram_file: bool,
+) -> Vec<Note> {
+    let mut notes = Vec::from_iter(arguments::cluster_id(request));
+    if request.cluster_id().is_none() && cluster_id::has_other_nodes(request) {
+        notes.push(Note::ClusterId(ClusterIdNote::Generated { id: None }));
+    }
+    notes.extend(arguments::bootstrap(request, options, has_scram_file));
+    // With a deadline, the clock decides whether a replaced node becomes a voter.
+    if options.found_until_ms.is_none() {
+        notes.extend(arguments::replaced_nodes(request, options, false));
+    }
+    for path in request.log_directories() {
+        notes.extend(arguments::path(path));
+    }
     notes
 }
 

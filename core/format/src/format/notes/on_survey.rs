@@ -1,16 +1,33 @@
 //! The notes about the `meta.properties` that a run finds. A refused run prints them too.
 
-use alloc::format;
 use alloc::vec::Vec;
 
 use super::Note;
-use crate::Code;
+use super::declare::declare_notes;
 use crate::diagnostics::partitions::removal;
 use crate::diagnostics::{Depth, NodeFacts};
-use crate::format::remark::Remark;
 use crate::format::request::Request;
 use crate::log_directories::{EnsembleError, State, Survey, SurveyedDirectory};
 use crate::shown::Shown;
+
+declare_notes! {
+    /// A newer Kafka has written a `meta.properties`.
+    #[note(Note, NewerFormat)]
+    fn newer_version(path: Shown<'_>, outcome: &str) =
+        "{path} has a newer version of meta.properties than this program knows. {outcome}";
+
+    /// The next step after the refusal of a stored cluster id.
+    #[note(Note, RefusedValue)]
+    fn other_cluster_id() =
+        "check the mounts and --cluster-id. If this is the node's disk, pass the stored id. Do not \
+         edit or delete meta.properties.";
+
+    /// The next step after the refusal of a stored node id.
+    #[note(Note, RefusedValue)]
+    fn other_node_id() =
+        "check the mounts and the node id. Do not remove data, although Kafka's message suggests \
+         it: this may be another node's disk.";
+}
 
 /// Returns a note for each directory whose `meta.properties` has a newer version.
 pub(crate) fn notes_on_newer_versions(request: &Request, survey: &Survey) -> Vec<Note> {
@@ -25,11 +42,7 @@ pub(crate) fn notes_on_newer_versions(request: &Request, survey: &Survey) -> Vec
                  --ignore-formatted."
             }
         };
-        let message = format!(
-            "{} has a newer version of meta.properties than this program knows. {outcome}",
-            Shown(&directory.path)
-        );
-        Note::Other(Remark::new(Code::NewerFormat, message))
+        newer_version(Shown(&directory.path), outcome)
     };
     let directories = survey.directories.iter();
     directories
@@ -41,19 +54,12 @@ pub(crate) fn notes_on_newer_versions(request: &Request, survey: &Survey) -> Vec
 /// Returns the next step after a refusal of the stored ids. Kafka's message has none for a cluster
 /// id, and advises removing all data for a node id.
 pub(crate) fn note_on_other_ids(error: &EnsembleError, survey: &Survey) -> Option<Note> {
-    let message = match error {
-        EnsembleError::ClusterId { .. } => {
-            "check the mounts and --cluster-id. If this is the node's disk, pass the stored id. \
-             Do not edit or delete meta.properties."
-        }
+    match error {
+        EnsembleError::ClusterId { .. } => Some(other_cluster_id()),
         EnsembleError::NodeId { .. } => {
-            if let Some(finding) = removal(&NodeFacts::observe(survey, Depth::Names)) {
-                return Some(Note::Finding(finding));
-            }
-            "check the mounts and the node id. Do not remove data, although Kafka's message suggests \
-             it: this may be another node's disk."
+            let on_data = removal(&NodeFacts::observe(survey, Depth::Names));
+            Some(on_data.map_or_else(other_node_id, Note::Finding))
         }
-        _ => return None,
-    };
-    Some(Note::Other(Remark::new(Code::RefusedValue, message.into())))
+        _ => None,
+    }
 }

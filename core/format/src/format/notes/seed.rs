@@ -6,14 +6,14 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::net::{IpAddr, Ipv6Addr};
 
-use derive_more::Display;
-
 use super::Note;
-use crate::Code;
-use crate::format::request::Request;
+use super::declare::{declare_notes, note_enum};
+use crate::format::options::RunOptions;
+use crate::format::request::{Quorum, Request};
 use crate::ids::Uuid;
+use crate::pasted::{self, Field};
 use crate::records::{AccessControlEntry, PatternType, ResourceType};
-use crate::shown::Shown;
+use crate::shown::{Refused, Shown};
 use crate::voters::recorded_host;
 
 /// The name of Kafka's only resource of type cluster (`Resource.CLUSTER_NAME`).
@@ -25,89 +25,112 @@ const FIRST_WITH_RANGES: i16 = 32;
 
 const ANY_ADDRESS: &str = "a client's IP address, or * for all clients";
 
-/// A note about a credential or an access control entry.
-#[derive(Debug, Clone, PartialEq, Eq, Display)]
-#[non_exhaustive]
-pub enum SeedNote {
-    /// A credential is for a user without a name.
-    #[display("a SCRAM credential has an empty user name, so no client can use it. Set name=USER.")]
-    NoUser,
-    /// The principal of an entry has no type.
-    #[display(
-        "the principal '{}' of --add-acl number {number} has no type, and Kafka's authorizer \
-         fails on it. Use TYPE:NAME, such as User:alice.",
-        Shown(principal)
-    )]
-    NoPrincipalType {
-        /// The position of the entry on the command line, from 1.
-        number: usize,
-        /// The principal.
-        principal: String,
-    },
-    /// The host of an entry is neither `*` nor an IP address as Java spells it.
-    #[display(
-        "the host '{}' of --add-acl number {number} matches no client. Use {}.",
-        Shown(host),
-        spelled.as_ref().map_or(ANY_ADDRESS.into(), |one| format!("{one}, as Kafka spells it"))
-    )]
-    NoClientAddress {
-        /// The position of the entry on the command line, from 1.
-        number: usize,
-        /// The host.
-        host: String,
-        /// Java's spelling, if the host is an IP address.
-        spelled: Option<String>,
-    },
-    /// The host of an entry is a range of addresses, and the `metadata.version` allows brokers that
-    /// do not support ranges (KIP-1276).
-    #[display(
-        "the host '{}' of --add-acl number {number} is an address range, which matches no client \
-         before Kafka 4.4. Use single addresses, or * for all clients.",
-        Shown(host)
-    )]
-    AddressRange {
-        /// The position of the entry on the command line, from 1.
-        number: usize,
-        /// The range, such as `10.0.0.0/8`.
-        host: String,
-    },
-    /// The resource of an entry has an empty name. Kafka's own tools refuse such an entry.
-    #[display(
-        "the resource of --add-acl number {number} has no name, so it matches {}. Use a name, or \
-         * for all resources of the type.",
-        if *pattern_type == PatternType::Literal { "nothing" } else { "every resource of the type" }
-    )]
-    NoResource {
-        /// The position of the entry on the command line, from 1.
-        number: usize,
-        /// The pattern type. An empty prefix matches every name, and an empty literal matches none.
-        pattern_type: PatternType,
-    },
-    /// An entry is about a cluster that Kafka does not know.
-    #[display(
-        "the resource 'Cluster:{}' of --add-acl number {number} has no effect. Use \
-         Cluster:{CLUSTER}, whatever the cluster id.",
-        Shown(name)
-    )]
-    OtherCluster {
-        /// The position of the entry on the command line, from 1.
-        number: usize,
-        /// The name of the resource.
-        name: String,
-    },
+note_enum! {
+    /// A note about a credential or an access control entry.
+    #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
+    #[non_exhaustive]
+    pub enum SeedNote {
+        /// A credential is for a user without a name.
+        #[note(Warning, CredentialWithoutUser)]
+        #[display("a SCRAM credential has an empty user name, so no client can use it. Set name=USER.")]
+        NoUser,
+        /// The principal of an ACL has no type.
+        #[note(Warning, PrincipalWithoutType)]
+        #[display(
+            "the principal '{}' of --add-acl number {number} has no type, and Kafka's authorizer \
+             fails on it. Use TYPE:NAME, such as User:alice.",
+            Shown(principal)
+        )]
+        NoPrincipalType {
+            /// The position of the entry on the command line, from 1.
+            number: usize,
+            /// The principal.
+            principal: String,
+        },
+        /// The host of an ACL is neither `*` nor an IP address as Java spells it.
+        #[note(Warning, EntryForNoHost)]
+        #[display(
+            "the host '{}' of --add-acl number {number} matches no client. Use {}.",
+            Shown(host),
+            spelled.as_ref().map_or(ANY_ADDRESS.into(), |one| format!("{one}, as Kafka spells it"))
+        )]
+        NoClientAddress {
+            /// The position of the entry on the command line, from 1.
+            number: usize,
+            /// The host.
+            host: String,
+            /// Java's spelling, if the host is an IP address.
+            spelled: Option<String>,
+        },
+        /// The host of an ACL is an address range, which matches no client before Kafka 4.4
+        /// (KIP-1276).
+        #[note(Warning, EntryForAddressRange)]
+        #[display(
+            "the host '{}' of --add-acl number {number} is an address range, which matches no client \
+             before Kafka 4.4. Use single addresses, or * for all clients.",
+            Shown(host)
+        )]
+        AddressRange {
+            /// The position of the entry on the command line, from 1.
+            number: usize,
+            /// The range, such as `10.0.0.0/8`.
+            host: String,
+        },
+        /// The resource of an ACL has an empty name, which matches everything as a prefix, and
+        /// otherwise nothing.
+        #[note(Warning, EntryWithoutResource)]
+        #[display(
+            "the resource of --add-acl number {number} has no name, so it matches {}. Use a name, or \
+             * for all resources of the type.",
+            if *pattern_type == PatternType::Literal { "nothing" } else { "every resource of the type" }
+        )]
+        NoResource {
+            /// The position of the entry on the command line, from 1.
+            number: usize,
+            /// The pattern type. An empty prefix matches every name, and an empty literal matches none.
+            pattern_type: PatternType,
+        },
+        /// An ACL names a cluster other than `kafka-cluster`.
+        #[note(Warning, EntryForNoCluster)]
+        #[display(
+            "the resource 'Cluster:{}' of --add-acl number {number} has no effect. Use \
+             Cluster:{CLUSTER}, whatever the cluster id.",
+            Shown(name)
+        )]
+        OtherCluster {
+            /// The position of the entry on the command line, from 1.
+            number: usize,
+            /// The name of the resource.
+            name: String,
+        },
+    }
 }
 
-impl SeedNote {
-    pub(super) const fn code(&self) -> Code {
-        match self {
-            Self::NoUser => Code::CredentialWithoutUser,
-            Self::NoPrincipalType { .. } => Code::PrincipalWithoutType,
-            Self::NoClientAddress { .. } => Code::EntryForNoHost,
-            Self::AddressRange { .. } => Code::EntryForAddressRange,
-            Self::NoResource { .. } => Code::EntryWithoutResource,
-            Self::OtherCluster { .. } => Code::EntryForNoCluster,
-        }
-    }
+declare_notes! {
+    /// The principal of an ACL has an empty name, or spells `User` in another case.
+    #[note(Warning, EntryForNoPrincipal)]
+    fn no_principal(principal: Refused<'_>, number: usize) =
+        "the principal '{principal}' of --add-acl number {number} matches no client. Use User:NAME, \
+         or User:* for all users.";
+
+    /// An ACL names a topic or a prefix that no topic can have, such as `orders*`.
+    #[note(Warning, EntryForNoTopic)]
+    fn no_topic(name: Refused<'_>, number: usize) =
+        "the resource '{name}' of --add-acl number {number} matches no topic: topic names have only \
+         letters, digits, '.', '_' and '-'. Use Topic:PREFIX:Prefixed for a prefix, or Topic:* for \
+         all topics.";
+
+    /// A later credential replaces an earlier one of the same user.
+    #[note(Warning, CredentialsIgnored)]
+    fn credential_replaced(user: Shown<'_>, mechanism: &str) =
+        "user '{user}' has several {mechanism} credentials, and only the last one takes effect.";
+
+    /// Credentials or ACLs are given to a node that is not an initial controller.
+    #[note(Warning, CredentialsIgnored)]
+    fn not_an_initial_controller() =
+        "the SCRAM credentials and ACLs of this format have no effect: a cluster takes them only \
+         from its initial controllers. Pass them on those nodes, or use kafka-configs and \
+         kafka-acls once the cluster runs.";
 }
 
 /// Returns the notes about the seed of a request, in the order in which they are printed.
@@ -115,37 +138,109 @@ pub(super) fn on_seed(request: &Request) -> Vec<Note> {
     let mut notes = Vec::new();
     let seed = request.seed();
     if seed.credentials.iter().any(|one| one.whose().0.is_empty()) {
-        notes.push(SeedNote::NoUser);
+        notes.push(Note::Seed(SeedNote::NoUser));
     }
-    for (number, entry) in (1..).zip(&seed.acls) {
-        let entry = entry.with_id(Uuid::ZERO);
-        if !entry.principal.contains(':') {
-            notes.push(SeedNote::NoPrincipalType {
-                number,
-                principal: entry.principal.clone(),
-            });
-        }
-        if !is_range(&entry.host) {
-            notes.extend(no_client_address(number, &entry.host));
-        } else if request.features().metadata_version().feature_level() < FIRST_WITH_RANGES {
-            notes.push(SeedNote::AddressRange {
-                number,
-                host: entry.host.clone(),
-            });
-        }
-        if entry.resource_name.is_empty() {
-            notes.push(SeedNote::NoResource {
-                number,
-                pattern_type: entry.pattern_type,
-            });
-        } else if entry.resource_type == ResourceType::Cluster && !is_of_the_cluster(&entry) {
-            notes.push(SeedNote::OtherCluster {
-                number,
-                name: entry.resource_name,
-            });
+    for (number, specification) in (1..).zip(&seed.acls) {
+        let entry = specification.with_id(Uuid::ZERO);
+        let looks_like_list = specification
+            .overrun_names()
+            .any(|name| name == entry.resource_name);
+        notes.extend(on_principal(number, &entry.principal));
+        notes.extend(on_host(number, &entry.host, request).map(Note::Seed));
+        notes.extend(on_resource(number, &entry).map(Note::Seed));
+        if !looks_like_list && matches_no_topic(&entry) {
+            notes.push(no_topic(Refused(&entry.resource_name), number));
         }
     }
-    notes.into_iter().map(Note::Seed).collect()
+    notes
+}
+
+/// Returns the warnings about credentials and ACLs that never reach the cluster. `has_scram_file` is
+/// true if the arguments name a credentials file that was not read.
+pub(super) fn without_effect(
+    request: &Request,
+    options: &RunOptions,
+    has_scram_file: bool,
+) -> Vec<Note> {
+    let mut warnings = Vec::new();
+    let effective = request.seed.counting_credentials();
+    for credential in &request.seed.credentials {
+        let (user, mechanism) = credential.whose();
+        if effective.get(&(user, mechanism)) != Some(&credential) {
+            warnings.push(credential_replaced(Shown(user), mechanism.name()));
+        }
+    }
+    if (has_scram_file || request.seed.has_users()) && !may_bootstrap(request, options) {
+        warnings.push(not_an_initial_controller());
+    }
+    warnings
+}
+
+/// Returns whether these arguments may format the cluster's first leader. Only that node copies its
+/// bootstrap records to the metadata log.
+fn may_bootstrap(request: &Request, options: &RunOptions) -> bool {
+    if let Some(is_initial_controller) = request.is_initial_controller {
+        return is_initial_controller;
+    }
+    // With `--found-until`, the initial controllers and later nodes share one command line.
+    match request.quorum {
+        Quorum::Static | Quorum::Standalone(_) => true,
+        Quorum::InitialControllers(_) => {
+            request.listed_voter().is_some() || options.found_until_ms.is_some()
+        }
+        Quorum::NoInitialControllers => request.is_late_founder,
+    }
+}
+
+/// The authorizer compares the type and the name of a principal as text (`KafkaPrincipal`).
+fn on_principal(number: usize, principal: &str) -> Option<Note> {
+    let Some((kind, name)) = principal.split_once(':') else {
+        let principal = principal.into();
+        return Some(Note::Seed(SeedNote::NoPrincipalType { number, principal }));
+    };
+    let is_misspelled = kind != "User" && kind.eq_ignore_ascii_case("User");
+    (kind.is_empty() || name.is_empty() || is_misspelled)
+        .then(|| no_principal(Refused(principal), number))
+}
+
+fn on_host(number: usize, host: &str, request: &Request) -> Option<SeedNote> {
+    if !is_range(host) {
+        return no_client_address(number, host);
+    }
+    let level = request.features().metadata_version().feature_level();
+    let named_kafka = request.feature_settings.kafka;
+    let has_ranges = level >= FIRST_WITH_RANGES || named_kafka.is_some_and(|it| it.is_since("4.4"));
+    (!has_ranges).then(|| SeedNote::AddressRange {
+        number,
+        host: host.into(),
+    })
+}
+
+fn on_resource(number: usize, entry: &AccessControlEntry) -> Option<SeedNote> {
+    if entry.resource_name.is_empty() {
+        return Some(SeedNote::NoResource {
+            number,
+            pattern_type: entry.pattern_type,
+        });
+    }
+    let is_other_cluster =
+        entry.resource_type == ResourceType::Cluster && !is_of_the_cluster(entry);
+    is_other_cluster.then(|| SeedNote::OtherCluster {
+        number,
+        name: entry.resource_name.clone(),
+    })
+}
+
+/// `*` is a wildcard only as a whole literal name (`StandardAuthorizerData`). Pasted text has a
+/// warning of its own.
+fn matches_no_topic(entry: &AccessControlEntry) -> bool {
+    let name = &entry.resource_name;
+    let is_legal = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
+    let is_wildcard = name == "*" && entry.pattern_type == PatternType::Literal;
+    entry.resource_type == ResourceType::Topic
+        && !is_wildcard
+        && !name.bytes().all(is_legal)
+        && pasted::find(name, Field::Name).is_none()
 }
 
 /// Returns whether the host of an entry is a range of addresses, such as `10.0.0.0/8`

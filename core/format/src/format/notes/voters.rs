@@ -1,104 +1,105 @@
 //! The notes about voters that are recorded, but look wrong. Kafka records them too, but the
 //! quorum may never form.
 
+use alloc::boxed::Box;
 use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use derive_more::Display;
-
 use super::Note;
+use super::declare::note_enum;
 use super::listed::Listed;
-use crate::Code;
 use crate::format::request::{Quorum, Request};
 use crate::ids::{DirectoryId, NodeId};
+use crate::log_directories::Outer;
 use crate::shown::Shown;
 use crate::voters::{Endpoint, Voter, VoterSet, is_host, is_own_machine};
 
-/// A note about the voters that are recorded.
-#[derive(Debug, Clone, PartialEq, Eq, Display)]
-#[non_exhaustive]
-pub enum VoterNote {
-    /// Several voters have the same directory id.
-    #[display(
-        "voters {} of --initial-controllers have the same directory id {directory_id}. Use each \
-         voter's own id.",
-        Listed(voters)
-    )]
-    SameDirectoryId {
-        /// The node ids of these voters.
-        voters: Vec<String>,
-        /// The directory id.
-        directory_id: DirectoryId,
-    },
-    /// Several voters have the same address.
-    #[display(
-        "voters {} of --initial-controllers have the same address {endpoint}. Use each \
-         controller's own address.",
-        Listed(voters)
-    )]
-    SameAddress {
-        /// The node ids of these voters.
-        voters: Vec<String>,
-        /// The address.
-        endpoint: Endpoint,
-    },
-    /// This node is not one of the voters.
-    #[display(
-        "node {node_id} is not in --initial-controllers. Add it, or pass \
-         --no-initial-controllers if it is a broker or joins the quorum later."
-    )]
-    NotAVoter {
-        /// The id of this node.
-        node_id: NodeId,
-    },
-    /// A voter has an address by which each machine reaches only itself. This node is not the only
-    /// voter.
-    #[display(
-        "--initial-controllers has {}. Other machines cannot reach such an address. Unless all \
-         nodes run on one machine, use hosts that every node can resolve.",
-        Listed(voters)
-    )]
-    OwnMachine {
-        /// Each voter, and its host.
-        voters: Vec<String>,
-    },
-    /// The host of a voter is neither a host name nor an IP address.
-    #[display(
-        "voter {node_id} of {flag} has the host '{}', which is neither a host name nor an IP \
-         address. No node can reach it: correct the host.",
-        Shown(host)
-    )]
-    NoHost {
-        /// The flag that has the host.
-        flag: &'static str,
-        /// The node id of the voter.
-        node_id: i32,
-        /// The host.
-        host: String,
-    },
-    /// The port of a voter is 0.
-    #[display(
-        "voter {node_id} of --initial-controllers has port 0. Use the port that its controller \
-         listens on."
-    )]
-    NoPort {
-        /// The node id of the voter.
-        node_id: i32,
-    },
-}
-
-impl VoterNote {
-    pub(super) const fn code(&self) -> Code {
-        match self {
-            Self::SameDirectoryId { .. } => Code::VotersSameDirectoryId,
-            Self::SameAddress { .. } => Code::VotersSameAddress,
-            Self::NotAVoter { .. } => Code::VotersWithoutThisNode,
-            Self::OwnMachine { .. } => Code::VotersOnOwnMachine,
-            Self::NoHost { .. } => Code::VoterWithoutHost,
-            Self::NoPort { .. } => Code::VoterWithoutPort,
-        }
+note_enum! {
+    /// A note about the voters that are recorded.
+    #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
+    #[non_exhaustive]
+    pub enum VoterNote {
+        /// Several voters have the same directory id, with which only one of them can register as a
+        /// broker.
+        #[note(Warning, VotersSameDirectoryId)]
+        #[display(
+            "voters {} of --initial-controllers have the same directory id {directory_id}. Use each \
+             voter's own id.",
+            Listed(voters)
+        )]
+        SameDirectoryId {
+            /// The node ids of these voters.
+            voters: Vec<String>,
+            /// The directory id.
+            directory_id: DirectoryId,
+        },
+        /// Several voters have the same address.
+        #[note(Warning, VotersSameAddress)]
+        #[display(
+            "voters {} of --initial-controllers have the same address {endpoint}. Use each \
+             controller's own address.",
+            Listed(voters)
+        )]
+        SameAddress {
+            /// The node ids of these voters.
+            voters: Vec<String>,
+            /// The address.
+            endpoint: Endpoint,
+        },
+        /// This node is not one of the voters.
+        #[note(Note, VotersWithoutThisNode)]
+        #[display(
+            "node {node_id} is not in --initial-controllers. Add it, or pass \
+             --no-initial-controllers if it is a broker or joins the quorum later."
+        )]
+        NotAVoter {
+            /// The id of this node.
+            node_id: NodeId,
+        },
+        /// A voter has an address by which each machine reaches only itself. This node is not the only
+        /// voter.
+        #[note(Note, VotersOnOwnMachine)]
+        #[display(
+            "--initial-controllers has {}. Other machines cannot reach such an address. Unless all \
+             nodes run on one machine, use hosts that every node can resolve.",
+            Listed(voters)
+        )]
+        OwnMachine {
+            /// Each voter, and its host.
+            voters: Vec<String>,
+        },
+        /// The host of a voter is neither a host name nor an IP address.
+        #[note(Warning, VoterWithoutHost)]
+        #[display(
+            "voter {node_id} of {flag} has the host '{}', which is neither a host name nor an IP \
+             address. No node can reach it: correct the host.",
+            Shown(host)
+        )]
+        NoHost {
+            /// The flag that has the host.
+            flag: &'static str,
+            /// The node id of the voter.
+            node_id: i32,
+            /// The host.
+            host: String,
+        },
+        /// The port of a voter is 0.
+        #[note(Warning, VoterWithoutPort)]
+        #[display(
+            "voter {node_id} of --initial-controllers has port 0. Use the port that its controller \
+             listens on."
+        )]
+        NoPort {
+            /// The node id of the voter.
+            node_id: i32,
+        },
+        /// Several voters have the same directory id, but this node does not register that directory
+        /// as a broker's.
+        #[note(Note, VotersSameDirectoryId)]
+        #[display("{_0}")]
+        SameUnregisteredDirectoryId(Box<Self>),
     }
 }
 
@@ -108,23 +109,35 @@ pub(super) fn on_voters(request: &Request) -> Vec<Note> {
         Quorum::Static | Quorum::NoInitialControllers => Vec::new(),
         Quorum::Standalone(endpoint) => {
             let node_id = request.node_id().get();
-            let note = no_host("--controller-listener", node_id, endpoint);
+            let source = if request.like_kafka_storage {
+                "the controller listener"
+            } else {
+                "--controller-listener"
+            };
+            let note = no_host(source, node_id, endpoint);
             note.into_iter().collect()
         }
-        Quorum::InitialControllers(voters) => on_initial_controllers(voters, request.node_id()),
+        Quorum::InitialControllers(voters) => on_initial_controllers(voters, request),
     };
     notes.into_iter().map(Note::Voters).collect()
 }
 
-fn on_initial_controllers(voters: &VoterSet, node_id: NodeId) -> Vec<VoterNote> {
+fn on_initial_controllers(voters: &VoterSet, request: &Request) -> Vec<VoterNote> {
+    let node_id = request.node_id();
     let mut notes = Vec::new();
-    if voters.get(node_id.get()).is_none() {
+    // Scripts pass one list to all nodes. A node that is known to be a broker does not belong in it.
+    if voters.get(node_id.get()).is_none() && !request.is_known_broker() {
         notes.push(VoterNote::NotAVoter { node_id });
     }
     for (directory_id, same) in shared(voters, |voter| voter.directory_id) {
-        notes.push(VoterNote::SameDirectoryId {
+        let note = VoterNote::SameDirectoryId {
             voters: node_ids(&same),
             directory_id: DirectoryId(directory_id),
+        };
+        // A broker registers the metadata log directory only if it also holds partitions.
+        notes.push(match request.nesting.outer {
+            Outer::None => note,
+            Outer::Metadata | Outer::All => VoterNote::SameUnregisteredDirectoryId(note.into()),
         });
     }
     for (_, same) in shared(voters, |voter| voter.endpoint.address()) {

@@ -1,7 +1,7 @@
 //! The choice of the cluster id and of the directory ids.
 
 use alloc::collections::BTreeSet;
-use alloc::string::{String, ToString as _};
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::planned::IdSource;
@@ -30,21 +30,14 @@ pub(super) struct Chosen {
     pub(super) source: IdSource,
 }
 
-/// Returns the text of the requested cluster id. In krabka's layout, it has the canonical spelling.
-/// In Kafka's layout, a hyphenated UUID is converted, unless a formatted directory has that text.
+/// Returns the text of the requested cluster id. Kafka compares ids as text, so a text that a formatted
+/// directory has is never converted.
 pub(super) fn requested_cluster_id(request: &Request, survey: &Survey) -> Option<String> {
     let given = request.cluster_id.as_ref()?;
-    Some(match request.layout {
-        Layout::Krabka => given.id.to_string(),
-        Layout::Kafka
-            if request.like_kafka_storage
-                || request.restores
-                || survey.has_cluster_id(&given.text) =>
-        {
-            given.text.clone()
-        }
-        Layout::Kafka => given.kafka_text(),
-    })
+    if request.layout == Layout::Kafka && survey.has_cluster_id(&given.text) {
+        return Some(given.text.clone());
+    }
+    Some(request.new_cluster_id_text(given))
 }
 
 /// Checks that a formatted metadata log directory has the id in `--directory-id`, since its id is

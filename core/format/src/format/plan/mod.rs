@@ -33,7 +33,6 @@ use crate::ids::{ClusterId, Entropy, EntropyError, Uuid};
 use crate::layout::Layout;
 use crate::log_directories::{State, Survey, SurveyedDirectory};
 use crate::records::{AccessControlEntry, MetadataRecord};
-use crate::seed::ScramFileError;
 
 pub use super::planned_file::PlannedFile;
 #[doc(hidden)]
@@ -89,7 +88,6 @@ pub(super) fn plan_with_log(
 
 /// Refuses directories that the run must not format. Returns the cluster id of the formatted ones.
 fn check_directories(request: &Request, survey: &Survey) -> Result<Option<ClusterId>, FormatError> {
-    refuse_deferred(request, survey)?;
     refuse_foreign(request, survey)?;
     if let Some((path, _)) = survey.unreadable_metadata() {
         return Err(FormatError::MetadataLogDirectory { path });
@@ -98,7 +96,11 @@ fn check_directories(request: &Request, survey: &Survey) -> Result<Option<Cluste
     let stored_cluster_id = identity::verify(survey, requested.as_deref(), request.node_id)?;
     ids::check_metadata_directory_id(request, survey)?;
     refuse_formatted(request, survey)?;
-    refuse_second_metadata_log(survey)?;
+    // Strimzi moves a metadata log with Kafka's tool: it formats first, and then deletes the old log.
+    if !request.like_kafka_storage {
+        refuse_second_metadata_log(survey)?;
+    }
+    refuse_needed_values(request, survey)?;
     Ok(stored_cluster_id)
 }
 
@@ -142,16 +144,14 @@ fn keep_equal_entries_once(records: &mut Vec<MetadataRecord>) {
     });
 }
 
-/// Refuses the arguments that only a rerun can do without, if the run would have to write them.
-fn refuse_deferred(request: &Request, survey: &Survey) -> Result<(), FormatError> {
-    let metadata = survey.directories.first();
-    if let Some(error) = &request.deferred.error
-        && !metadata.is_some_and(SurveyedDirectory::is_marked)
-    {
-        return Err(error.clone().into());
-    }
-    if request.deferred.lacks_scram_file && metadata.is_some_and(SurveyedDirectory::is_new) {
-        return Err(ScramFileError::Empty.into());
+/// Refuses the values that only a rerun can do without, if the run would need them.
+fn refuse_needed_values(request: &Request, survey: &Survey) -> Result<(), FormatError> {
+    let directories = &survey.directories;
+    let formats_metadata = directories.first().is_some_and(SurveyedDirectory::is_new);
+    let formats_any = directories.iter().any(SurveyedDirectory::is_new);
+    request.deferred.refuse(formats_metadata, formats_any)?;
+    if formats_metadata {
+        request.check_newer_kafka()?;
     }
     Ok(())
 }

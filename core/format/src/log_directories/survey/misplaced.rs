@@ -1,5 +1,6 @@
 //! A metadata log outside of the metadata log directory.
 
+use alloc::format;
 use alloc::string::String;
 use core::fmt;
 
@@ -19,6 +20,27 @@ pub struct MisplacedLog {
     pub metadata: String,
     /// The change after which a node starts.
     pub remedy: LogRemedy,
+    pub(crate) path_source: PathSource,
+}
+
+/// Where the user has named the log directories. Advice must name what that command reads.
+#[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum PathSource {
+    #[default]
+    Flags,
+    /// The keys of a `server.properties`.
+    Configuration,
+}
+
+impl PathSource {
+    /// Returns the advice to make a directory the metadata log directory.
+    pub(crate) fn name_metadata_log_directory(self, path: &str) -> String {
+        match self {
+            Self::Flags => format!("pass --metadata-log-dir {}", Shown(path)),
+            Self::Configuration => format!("set metadata.log.dir={}", Shown(path)),
+        }
+    }
 }
 
 /// The change after which only the metadata log directory holds a metadata log.
@@ -47,6 +69,7 @@ impl Survey {
             path: misplaced.path.clone(),
             metadata: metadata.path.clone(),
             remedy: LogRemedy::NameIt,
+            path_source: self.path_source,
         })
     }
 }
@@ -75,11 +98,12 @@ impl fmt::Display for MisplacedLog {
             write!(f, "{metadata} and {path} both hold a metadata log")?;
         }
         f.write_str(". No node starts with these directories: ")?;
+        let name_it = self.path_source.name_metadata_log_directory(&self.path);
         match &self.remedy {
-            LogRemedy::NameIt => write!(f, "pass --metadata-log-dir {path}."),
+            LogRemedy::NameIt => write!(f, "{name_it}."),
             LogRemedy::Remove(unused) => {
                 if *unused == self.metadata {
-                    write!(f, "pass --metadata-log-dir {path}, and ")?;
+                    write!(f, "{name_it}, and ")?;
                 }
                 let log = join(unused, METADATA_PARTITION);
                 write!(f, "remove {}, to which no node has written.", Shown(&log))

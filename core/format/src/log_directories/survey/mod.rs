@@ -36,7 +36,7 @@ pub use broker_data::BrokerData;
 pub use directory_state::DirectoryState;
 pub use enclosing::EnclosingLogDirectory;
 pub use error::{ForeignDirectory, SurveyError};
-pub use misplaced::{LogRemedy, MisplacedLog};
+pub use misplaced::{LogRemedy, MisplacedLog, PathSource};
 pub use nesting::{Nesting, Outer, refuse_nested_paths};
 use subdirectories::Subdirectories;
 pub use unmarked::observe_unmarked;
@@ -55,6 +55,7 @@ pub struct Survey {
     /// The layout of the run. It decides which unfinished files the run removes, and whether
     /// `meta.properties` is judged as krabka or as Kafka judges it.
     pub(crate) layout: Layout,
+    pub(crate) path_source: PathSource,
     /// The foreign directories that the run formats too.
     adoption: Option<Adoption>,
     /// True if the files of an unfinished restore count as those of an interrupted run.
@@ -188,6 +189,7 @@ impl Survey {
         let mut survey = Self {
             directories: found.map(|found| classify(found, layout)).collect(),
             layout,
+            path_source: PathSource::Flags,
             adoption: None,
             accepts_unfinished_restore: false,
             source: None,

@@ -20,8 +20,8 @@ use crate::ids::{Entropy, EntropyError};
 use crate::java::base64 as java_base64;
 use crate::java::base64::Alphabet;
 use crate::java::number::parse_i32;
+use crate::pasted::{self, Artifact, Field};
 use crate::records::{ScramCredential, ScramMechanism};
-use crate::unexpanded;
 use components::{Components, split_components, split_mechanism};
 
 /// The keys of a specification.
@@ -166,13 +166,28 @@ impl FromStr for ScramSpecification {
 
 impl ScramSpecification {
     /// Returns the user and the mechanism. A cluster has one credential for each pair.
-    pub(crate) fn whose(&self) -> (&str, ScramMechanism) {
+    #[doc(hidden)]
+    pub fn whose(&self) -> (&str, ScramMechanism) {
         (&self.user, self.mechanism)
     }
 
-    /// Returns whether the password contains a variable reference that was not expanded.
-    pub(crate) fn has_unexpanded_password(&self) -> bool {
-        matches!(&self.secret, Secret::Password(password, _) if unexpanded::in_password(password))
+    /// Returns what pasting or templating has left in the password.
+    pub(crate) fn artifact_in_password(&self) -> Option<Artifact> {
+        match &self.secret {
+            Secret::Password(password, _) => pasted::find(password, Field::Password),
+            Secret::SaltedPassword(..) => None,
+        }
+    }
+
+    /// Returns whether a client can log in with this password.
+    #[doc(hidden)]
+    pub fn accepts_password(&self, password: &str) -> bool {
+        match &self.secret {
+            Secret::Password(own, _) => **own == password,
+            Secret::SaltedPassword(salted, salt) => {
+                *salted == keys::salt_password(self.mechanism, password, salt, self.iterations)
+            }
+        }
     }
 
     /// Returns the first key that was given with different values.
@@ -204,6 +219,19 @@ impl ScramSpecification {
                 keys::derive_keys(self.mechanism, salted_password)
             }
         }
+    }
+}
+
+impl ScramCredential {
+    /// Returns whether a client can log in with this password. Returns `None` if the iterations are
+    /// outside Kafka's range, since a damaged number could take hours.
+    #[doc(hidden)]
+    pub fn accepts_password(&self, password: &str) -> Option<bool> {
+        let is_in_range = (LEAST_ITERATIONS..=MOST_ITERATIONS).contains(&self.iterations);
+        is_in_range.then(|| {
+            let salted = keys::salt_password(self.mechanism, password, &self.salt, self.iterations);
+            keys::derive_keys(self.mechanism, &salted).stored == self.stored_key
+        })
     }
 }
 

@@ -173,7 +173,10 @@ fn different(context: &Context) {
 /// directory is given up. A node would start with the default feature levels.
 fn data(context: &Context) {
     run(context, &["m", "d"], &["-r3.9", "-s", LISTENER, ALICE]).assert_code(0);
-    let expected: &[&str] = &["as a data directory", "--metadata-log-dir"];
+    let expected: &[&str] = &[
+        "as a data directory",
+        "make that directory the metadata log directory",
+    ];
     for flags in [
         &["-r3.9"][..],
         &["-N"],

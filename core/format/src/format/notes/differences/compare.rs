@@ -5,19 +5,35 @@ use alloc::string::ToString;
 use alloc::vec::Vec;
 
 use super::Difference;
+pub(in crate::format::notes) use super::seed::Passwords;
 use super::seed::other_seed;
 use crate::diagnostics::{DirectoryFacts, NodeFacts};
 use crate::features::Feature;
 use crate::format::notes::Note;
+use crate::format::notes::declare::declare_notes;
 use crate::format::request::{Quorum, Request, Seed};
 use crate::ids::DirectoryId;
 use crate::layout::Layout;
 use crate::records::MetadataRecord;
+use crate::shown::Shown;
 use crate::voters::Voter;
+
+declare_notes! {
+    /// The stored voters differ from the requested ones, and the quorum has never had a leader.
+    #[note(Note, VotersDiffer)]
+    fn voters_after_failed_start(path: Shown<'_>, difference: &Difference) =
+        "{path} was formatted {difference} The node has started, but its metadata log has no \
+         record yet. If no node of this cluster has ever served clients, stop all nodes, move their \
+         log directories aside, and format them again with the correct voters.";
+}
 
 /// Returns the notes on a metadata log directory that is formatted already, in the order in
 /// which they are printed.
-pub(in crate::format::notes) fn on_differences(request: &Request, node: &NodeFacts) -> Vec<Note> {
+pub(in crate::format::notes) fn on_differences(
+    request: &Request,
+    node: &NodeFacts,
+    passwords: Passwords,
+) -> Vec<Note> {
     let first = node.directories.first();
     let Some((metadata, properties)) = first.zip(first.and_then(DirectoryFacts::properties)) else {
         return Vec::new();
@@ -30,14 +46,16 @@ pub(in crate::format::notes) fn on_differences(request: &Request, node: &NodeFac
     differences.extend(other_layout(request.layout(), metadata.layout));
     let mut is_seed_unknown = false;
     if !metadata.is_like_data() {
-        differences.extend(other_content(request, &asked, metadata));
+        differences.extend(other_content(request, &asked, metadata, passwords));
         is_seed_unknown = metadata.bootstrap.records().is_err() && !asked.seed.is_empty();
     } else if !asked.is_nothing() {
         differences.push(Difference::DataDirectory);
     }
     let told = |difference: Difference| {
         let path = metadata.path.clone();
-        if difference.needs_a_format() && !node.is_unused() {
+        if matches!(difference, Difference::Voters { .. }) && node.has_only_failed_to_start() {
+            voters_after_failed_start(Shown(&path), &difference)
+        } else if difference.needs_a_format() && !node.is_unused() {
             Note::DifferenceBesideData { path, difference }
         } else {
             Note::Difference { path, difference }
@@ -78,10 +96,6 @@ impl<'a> Asked<'a> {
             // The quorum mode decides the level of kraft.version.
             features: features
                 .filter(|feature| *feature != Feature::KRaftVersion)
-                // The level of a later release is not known.
-                .filter(|feature| {
-                    *feature != Feature::MetadataVersion || !request.deferred.replaces_version
-                })
                 .collect(),
             seed: request.seed(),
         }
@@ -109,14 +123,23 @@ fn other_layout(asked: Layout, found: Option<Layout>) -> Option<Difference> {
     Some(Difference::Layout { found, asked })
 }
 
-fn other_content(request: &Request, asked: &Asked<'_>, found: &DirectoryFacts) -> Vec<Difference> {
+fn other_content(
+    request: &Request,
+    asked: &Asked<'_>,
+    found: &DirectoryFacts,
+    passwords: Passwords,
+) -> Vec<Difference> {
     let mut differences = Vec::new();
     // Where a broker has run, a missing log does not show what was formatted.
     let may_be_lost = found.broker_data.is_some() && !found.holds_metadata_log();
     if asked.joins_later && found.is_static() && !may_be_lost {
         differences.push(Difference::StaticQuorum);
     }
-    if let Some(voters) = found.bootstrap.first_voters().filter(|_| !may_be_lost) {
+    if let Some(voters) = found
+        .bootstrap
+        .voters_before_first_record()
+        .filter(|_| !may_be_lost)
+    {
         let difference = other_voters(asked.voters.as_deref(), voters);
         let is_default = |difference: &Difference| {
             matches!(difference, Difference::ListenerName { .. }) && !request.names_listener
@@ -134,7 +157,7 @@ fn other_content(request: &Request, asked: &Asked<'_>, found: &DirectoryFacts) -
         differences.extend(other_voters(asked.voters.as_deref(), &[]));
     }
     if let Ok(records) = found.bootstrap.records() {
-        differences.extend(other_seed(asked.seed, records));
+        differences.extend(other_seed(asked.seed, records, passwords));
     }
     differences
 }

@@ -13,9 +13,24 @@ use crate::ids::Uuid;
 use crate::records::{MetadataRecord, ScramCredential, krabka};
 use crate::seed::ScramSpecification;
 
+/// Whether a run compares the requested passwords with the stored keys. Each comparison derives a key,
+/// which takes seconds in a WASI interpreter.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(in crate::format::notes) enum Passwords {
+    Compare,
+    Skip,
+}
+
 /// Finds the requested records that the directory does not have.
-pub(super) fn other_seed(asked: &Seed, found: &[MetadataRecord]) -> Vec<Difference> {
-    let mut differences = other_credentials(asked, found);
+pub(super) fn other_seed(
+    asked: &Seed,
+    found: &[MetadataRecord],
+    passwords: Passwords,
+) -> Vec<Difference> {
+    let mut differences = other_credentials(asked, found, passwords);
+    if asked.acls.is_empty() && asked.records.is_empty() {
+        return differences;
+    }
     // Records are compared in krabka's encoding, which leaves out the generated ids of access
     // control entries. Kafka's encoding leaves out some fields of krabka's encoding. So these
     // fields are added first.
@@ -50,7 +65,11 @@ fn encoded(record: &MetadataRecord) -> Option<Vec<u8>> {
 
 /// Compares the credentials. If a user has several credentials for one mechanism, only the last one
 /// counts. This applies to the request and to the directory.
-fn other_credentials(asked: &Seed, found: &[MetadataRecord]) -> Vec<Difference> {
+fn other_credentials(
+    asked: &Seed,
+    found: &[MetadataRecord],
+    passwords: Passwords,
+) -> Vec<Difference> {
     let credential = |specification: &ScramSpecification| -> Option<&ScramCredential> {
         let credentials = found.iter().rev().filter_map(|record| match record {
             MetadataRecord::ScramCredential(credential) => Some(credential),
@@ -66,6 +85,7 @@ fn other_credentials(asked: &Seed, found: &[MetadataRecord]) -> Vec<Difference> 
         let user = format!("{user} ({})", mechanism.name());
         match credential(specification) {
             None => missing.push(user),
+            Some(_) if passwords == Passwords::Skip => {}
             Some(credential) if !specification.made(credential) => other.push(user),
             Some(_) => {}
         }

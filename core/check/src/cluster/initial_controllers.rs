@@ -1,0 +1,274 @@
+//! `krabka-format initial-controllers`: the value of `--initial-controllers`, from the controllers'
+//! configurations or addresses. A format stores that list for good, so files that disagree are refused.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::format;
+use alloc::string::{String, ToString as _};
+use alloc::vec::Vec;
+
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::Code;
+use krabka_format_formatter::diagnostics::Detail;
+use krabka_format_formatter::format::Remark;
+use krabka_format_formatter::ids::{Entropy, NodeId, Uuid};
+use krabka_format_formatter::pasted;
+use krabka_format_formatter::shown::{Refused, Shown};
+use krabka_format_formatter::voters::reach::{Destination, is_host};
+use krabka_format_formatter::voters::{ListenerName, VoterSet, parse_initial_controllers};
+
+use super::node::{ClusterNode, controllers};
+use super::rules;
+use crate::properties::address::Address;
+use crate::properties::keys::{BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
+use crate::properties::node::NodeConfig;
+use crate::properties::refusal::Refusal;
+use crate::properties::server_properties::ServerProperties;
+use crate::rule::declare_rules;
+
+declare_rules! {
+    fn static_quorum() {
+        name: "initial-controllers/static-quorum",
+        code: QuorumModesMixed,
+        severity: Error,
+        message: "controller.quorum.voters defines a static quorum, which takes no \
+                  --initial-controllers.",
+        help: "For a dynamic quorum, replace the key with controller.quorum.bootstrap.servers.",
+    }
+
+    fn host_unknown(listener: &str) {
+        name: "initial-controllers/host-unknown",
+        code: ServerProperties,
+        severity: Error,
+        message: "the listener {listener} has no host at which other nodes reach this controller.",
+        help: "Add the listener to advertised.listeners, or pass ID@HOST:PORT instead of this file.",
+    }
+
+    fn servers_differ(other: Detail<'_>) {
+        name: "initial-controllers/servers-differ",
+        code: VoterSetsDiffer,
+        severity: Error,
+        message: "controller.quorum.bootstrap.servers lists other controllers than {other}.",
+        help: "Give all controllers the same list, and pass only the files of one cluster.",
+    }
+}
+
+/// The controllers that the operands of the command name.
+#[derive(Debug, Default)]
+pub struct InitialControllers {
+    nodes: Vec<ClusterNode>,
+    addresses: Vec<ControllerAddress>,
+    notes: Vec<Remark>,
+}
+
+/// The voters, and the notes on the operands.
+#[derive(Debug)]
+pub struct VoterList {
+    pub voters: VoterSet,
+    pub notes: Vec<Remark>,
+}
+
+#[derive(Debug)]
+struct ControllerAddress {
+    node_id: NodeId,
+    host: String,
+    port: u16,
+    /// The operand, for messages.
+    source: String,
+}
+
+impl InitialControllers {
+    /// Returns whether an operand is a value instead of a file.
+    pub fn is_value(operand: &str) -> bool {
+        let is_id = |id: &str| id.bytes().all(|byte| byte.is_ascii_digit());
+        let Some((id, address)) = operand.split_once('@') else {
+            return false;
+        };
+        // A value may lack its port or have a mistyped id, but a file name rarely has either shape.
+        (is_id(id) || address.contains(':')) && !operand.contains('/')
+    }
+
+    /// Adds `ID@HOST:PORT`, or a comma-separated list of such values.
+    pub fn add_values(&mut self, list: &str) -> Result<(), Refusal> {
+        for value in list.split(',').map(|value| value.trim_matches(' ')) {
+            let address = ControllerAddress::parse(value).ok_or_else(|| malformed(value))?;
+            self.addresses.push(address);
+        }
+        Ok(())
+    }
+
+    /// Adds the configuration of a node. That of a broker is only compared with the others.
+    pub fn add_file(&mut self, path: &str, file: &ServerProperties<'_>) -> Result<(), Refusal> {
+        let config = NodeConfig::read(file).map_err(|found| refusal(&found))?;
+        if config.quorum.is_static() {
+            return Err(refusal(&file.finding(VOTERS, static_quorum())));
+        }
+        match config.listeners.of_controller().first() {
+            Some(own) if config.roles.is_controller => {
+                let port = u16::try_from(own.port).ok().filter(|port| *port != 0);
+                let Some(port) = port.filter(|_| is_host(&own.host)) else {
+                    return Err(refusal(&file.finding(LISTENERS, host_unknown(&own.name))));
+                };
+                self.addresses.push(ControllerAddress {
+                    node_id: config.node_id,
+                    host: own.host.clone(),
+                    port,
+                    source: Shown(path).to_string(),
+                });
+            }
+            _ => {
+                let text = format!("{} is a broker, so it is not in the list.", Shown(path));
+                self.notes
+                    .push(Remark::new(Code::VotersWithoutThisNode, text));
+            }
+        }
+        self.nodes.push(ClusterNode::alone(config));
+        Ok(())
+    }
+
+    /// Compares the controllers, and gives each a new directory id.
+    pub fn finish(mut self, entropy: &mut dyn Entropy) -> Result<VoterList, Refusal> {
+        if self.addresses.is_empty() {
+            let text = "no file has the controller role. Pass the controllers' server.properties.";
+            return Err(Refusal::new(Code::NoFirstVoter, text));
+        }
+        let between_files = rules::all(&self.nodes, false).into_iter();
+        let mut errors = between_files.filter(|found| !found.severity().is_note());
+        if let Some(error) = errors.next().or_else(|| other_servers(&self.nodes)) {
+            return Err(refusal(&error));
+        }
+        self.refuse_repeated()?;
+        self.notes.extend(self.unlisted_servers());
+
+        let mut directory_ids = Vec::new();
+        let mut entries = Vec::new();
+        for address in &self.addresses {
+            let id = Uuid::generate(entropy, &|id| directory_ids.contains(id));
+            let id = id.map_err(|error| Refusal::new(Code::NoEntropy, error))?;
+            directory_ids.push(id);
+            entries.push(format!("{address}:{id}"));
+        }
+        // The format's own parser has the last word on the list.
+        let voters = parse_initial_controllers(&entries.join(","), &ListenerName::default());
+        Ok(VoterList {
+            voters: voters.map_err(|error| Refusal::new(error.code(), error))?,
+            notes: self.notes,
+        })
+    }
+
+    fn refuse_repeated(&self) -> Result<(), Refusal> {
+        let mut by_id = BTreeMap::new();
+        let mut by_address = BTreeMap::new();
+        for address in &self.addresses {
+            let source = &address.source;
+            if let Some(earlier) = by_id.insert(address.node_id, source) {
+                let id = address.node_id;
+                let text = format!(
+                    "{earlier} and {source} both have node id {id}. Give each controller its own id."
+                );
+                return Err(Refusal::new(Code::NodeIdRepeated, text));
+            }
+            let destination = address.destination();
+            if let Some(earlier) = by_address.insert(destination.clone(), source) {
+                let text = format!(
+                    "{earlier} and {source} both have the address {destination}. Give each controller its own address."
+                );
+                return Err(Refusal::new(Code::VoterAddressRepeated, text));
+            }
+        }
+        Ok(())
+    }
+
+    /// A bootstrap server may be a load balancer, or a controller that joins later. It may also be a
+    /// controller whose file was forgotten.
+    fn unlisted_servers(&self) -> Vec<Remark> {
+        let listed: BTreeSet<Destination> = self
+            .addresses
+            .iter()
+            .map(ControllerAddress::destination)
+            .collect();
+        let servers: BTreeSet<Destination> =
+            controllers(&self.nodes).flat_map(servers_of).collect();
+        let note = |server: &Destination| {
+            let text = format!(
+                "controller.quorum.bootstrap.servers has {server}, which is not in the list. If it \
+                 is an initial controller, pass its file too."
+            );
+            Remark::new(Code::NotChecked, text)
+        };
+        servers.difference(&listed).map(note).collect()
+    }
+}
+
+impl ControllerAddress {
+    fn parse(value: &str) -> Option<Self> {
+        let (node_id, address) = value.split_once('@')?;
+        let (host, port) = address.rsplit_once(':')?;
+        let in_brackets = host
+            .strip_prefix('[')
+            .and_then(|rest| rest.strip_suffix(']'));
+        let host = in_brackets.or(Some(host).filter(|host| !host.contains(':')))?;
+        let is_reachable = is_host(host) && !matches!(host, "0.0.0.0" | "::");
+        Some(Self {
+            node_id: NodeId::new(node_id.parse().ok()?).ok()?,
+            host: is_reachable.then(|| host.into())?,
+            port: port.parse().ok().filter(|port| *port != 0)?,
+            source: Shown(value).to_string(),
+        })
+    }
+
+    fn destination(&self) -> Destination {
+        Destination::new(&self.host, self.port)
+    }
+}
+
+impl core::fmt::Display for ControllerAddress {
+    fn fmt(&self, f: &mut core::fmt::Formatter<'_>) -> core::fmt::Result {
+        let Self {
+            node_id,
+            host,
+            port,
+            ..
+        } = self;
+        if host.contains(':') {
+            write!(f, "{node_id}@[{host}]:{port}")
+        } else {
+            write!(f, "{node_id}@{host}:{port}")
+        }
+    }
+}
+
+fn malformed(value: &str) -> Refusal {
+    let invisible = pasted::invisible_character(value);
+    let cause = invisible.map_or(String::new(), |found| format!(" It includes {found}."));
+    let text = format!(
+        "'{}' is not ID@HOST:PORT, as in 1@c1:9093 or 1@[fd00::1]:9093. Use the host at which other \
+         nodes reach the controller, and no directory id.{cause}",
+        Refused(value)
+    );
+    Refusal::new(Code::Usage, text)
+}
+
+fn refusal(found: &ConfigFinding) -> Refusal {
+    Refusal::new(found.code(), found.remark().message)
+}
+
+fn servers_of(node: &ClusterNode) -> BTreeSet<Destination> {
+    let servers = node.config.quorum.bootstrap_servers.iter();
+    servers.map(Address::destination).collect()
+}
+
+/// Each controller may leave its own address out of its list.
+fn other_servers(nodes: &[ClusterNode]) -> Option<ConfigFinding> {
+    let with_own = |node: &ClusterNode| {
+        let mut servers = servers_of(node);
+        servers.extend(node.config.configured_quorum().own);
+        servers
+    };
+    let first = controllers(nodes).next()?;
+    let differs = |node: &&ClusterNode| {
+        servers_of(node) != servers_of(first) && with_own(node) != with_own(first)
+    };
+    let other = controllers(nodes).find(differs)?;
+    let problem = servers_differ(&first.place(BOOTSTRAP_SERVERS));
+    Some(other.finding(BOOTSTRAP_SERVERS, problem))
+}

@@ -1,0 +1,105 @@
+//! The rules that compare a configuration with the voters and users of a format. They apply until the
+//! metadata log has its first record: afterwards, the cluster may have changed both.
+
+use alloc::collections::BTreeSet;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use krabka_format_formatter::diagnostics::{Consequence, Problem};
+use krabka_format_formatter::records::ScramMechanism;
+use zeroize::Zeroizing;
+
+use super::finding::ConfigFinding;
+use super::history::{History, ScramUsers};
+use super::place::Place;
+
+/// What a configuration expects of the format, and the problem if the format differs.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Expectation {
+    pub place: Place,
+    pub expected: Expected,
+    pub problem: Problem,
+}
+
+/// A condition on the voters or the users of a format.
+#[derive(derive_more::Debug, Clone, PartialEq, Eq)]
+pub enum Expected {
+    /// If the format records voters, they have these node ids.
+    Voters(BTreeSet<i32>),
+    /// The format does not make this node a voter.
+    NoVoter { node_id: i32 },
+    /// If the format makes this node a voter, it records one of these ports.
+    VoterPort { node_id: i32, ports: Vec<i32> },
+    /// The format has a credential for this login. No message has a part of a login entry.
+    #[debug("Credential")]
+    Credential {
+        mechanism: ScramMechanism,
+        /// `None` if a JAAS file has the user. Then any user may be the right one.
+        user: Option<Zeroizing<String>>,
+    },
+    /// If the format has a credential for this login, it has this password.
+    #[debug("Password")]
+    Password {
+        mechanism: ScramMechanism,
+        user: Zeroizing<String>,
+        password: Zeroizing<String>,
+    },
+    /// Each user of the format has a credential for one of these mechanisms.
+    Mechanisms(Vec<ScramMechanism>),
+}
+
+impl Expectation {
+    pub(super) fn judge(self, history: &History<'_>) -> Option<ConfigFinding> {
+        let consequence = match self.expected {
+            // Each node starts, but they do not form one cluster.
+            Expected::Voters(_) => Consequence::Degraded,
+            // A leader may correct the recorded address, if the other voters can elect one.
+            Expected::VoterPort { .. } => Consequence::MayNotStart,
+            Expected::NoVoter { .. } => Consequence::Fails,
+            // The node starts, and only logins fail.
+            Expected::Credential { .. } | Expected::Password { .. } | Expected::Mechanisms(_) => {
+                Consequence::Note
+            }
+        };
+        let is_unmet = !self.expected.holds(history);
+        is_unmet.then(|| ConfigFinding::with_consequence(&self.place, self.problem, consequence))
+    }
+}
+
+impl Expected {
+    fn holds(&self, history: &History<'_>) -> bool {
+        let voter_ports = &history.first_voter_ports;
+        let users = history.bootstrap_users();
+        match self {
+            Self::Voters(ids) => voter_ports.is_empty() || voter_ports.keys().eq(ids),
+            Self::NoVoter { node_id } => !voter_ports.contains_key(node_id),
+            // A sole voter elects itself, and then records its own address.
+            Self::VoterPort { .. } if history.is_sole_voter => true,
+            Self::VoterPort { node_id, ports } => voter_ports
+                .get(node_id)
+                .is_none_or(|port| ports.contains(&i32::from(*port))),
+            Self::Credential { mechanism, user } => users.is_none_or(|users| match user {
+                Some(user) => users.has(user, *mechanism),
+                None => users
+                    .of_bootstrap()
+                    .iter()
+                    .any(|it| it.mechanism == *mechanism),
+            }),
+            Self::Password {
+                mechanism,
+                user,
+                password,
+            } => users.is_none_or(|users| !users.rejects(user, *mechanism, password)),
+            Self::Mechanisms(enabled) => users.is_none_or(|users| can_all_log_in(users, enabled)),
+        }
+    }
+}
+
+fn can_all_log_in(users: ScramUsers<'_>, enabled: &[ScramMechanism]) -> bool {
+    let credentials = users.of_bootstrap();
+    let usable = credentials
+        .iter()
+        .filter(|it| enabled.contains(&it.mechanism));
+    let can_log_in: BTreeSet<&str> = usable.map(|it| it.user).collect();
+    credentials.iter().all(|it| can_log_in.contains(it.user))
+}

@@ -1,0 +1,197 @@
+//! What is known about a node's cluster beside its configuration: from its disks, or from the format
+//! that will write them.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::vec::Vec;
+
+use krabka_format_formatter::format::{Quorum, Request};
+use krabka_format_formatter::records::{MetadataRecord, ScramCredential, ScramMechanism};
+use krabka_format_formatter::seed::ScramSpecification;
+
+use crate::metadata_log::image::Metadata;
+use crate::node::LoadedLog;
+use crate::startup::Start;
+
+/// The bootstrap values of a format command that has not run.
+#[derive(Debug, Clone, Default)]
+pub struct PlannedBootstrap {
+    /// The port of each initial controller, by node id. Empty without `--standalone` or
+    /// `--initial-controllers`.
+    pub voter_ports: BTreeMap<i32, u16>,
+    /// `None` if the command reads credentials that are not known.
+    pub credentials: Option<Vec<ScramSpecification>>,
+    pub has_access_control_entries: bool,
+}
+
+impl PlannedBootstrap {
+    pub fn of_request(request: &Request) -> Self {
+        let voter_ports = match request.quorum() {
+            Quorum::Standalone(own) => [(request.node_id().get(), own.port)].into(),
+            Quorum::InitialControllers(voters) => voters
+                .iter()
+                .map(|voter| (voter.node_id, voter.endpoint.port))
+                .collect(),
+            Quorum::Static | Quorum::NoInitialControllers => BTreeMap::new(),
+        };
+        Self {
+            voter_ports,
+            credentials: Some(request.seed().credentials.clone()),
+            has_access_control_entries: !request.seed().acls.is_empty(),
+        }
+    }
+}
+
+/// What is known about a node's cluster. The default is a first start after an unknown format.
+#[derive(Debug, Clone, Default)]
+#[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
+pub struct History<'a> {
+    pub(super) has_run: bool,
+    pub(super) has_other_voters: bool,
+    pub(super) has_other_brokers: bool,
+    pub(super) has_access_control_entries: bool,
+    pub(super) is_voter: bool,
+    pub(super) is_sole_voter: bool,
+    /// The port of each initial controller, until the metadata log has its first record.
+    pub(super) first_voter_ports: BTreeMap<i32, u16>,
+    pub(super) users: Option<ScramUsers<'a>>,
+}
+
+impl<'a> History<'a> {
+    pub(crate) fn of(start: &Start<'a>) -> Self {
+        let has_run = start.log.is_some_and(LoadedLog::has_had_records);
+        let metadata = start.image().map(|image| &image.metadata);
+        let bootstrap = start.node.directories.first().map(|it| &it.bootstrap);
+        let seed = bootstrap.and_then(|files| files.records().ok());
+        let first_voters = bootstrap.and_then(|files| files.voters_before_first_record());
+        Self {
+            has_run,
+            has_other_voters: start.voters.len() > 1,
+            has_other_brokers: metadata.is_some_and(|metadata| metadata.brokers.len() > 1),
+            has_access_control_entries: if has_run {
+                metadata.is_some_and(|metadata| !metadata.access_control.is_empty())
+            } else {
+                let mut seeded = seed.into_iter().flatten();
+                seeded.any(|record| matches!(record, MetadataRecord::AccessControlEntry(_)))
+            },
+            is_voter: start.node_id.is_some_and(|id| start.voters.contains(&id)),
+            is_sole_voter: start.node_id.is_some_and(|id| start.voters == [id]),
+            first_voter_ports: first_voters
+                .into_iter()
+                .flatten()
+                .map(|voter| (voter.node_id, voter.endpoint.port))
+                .collect(),
+            users: if start.log.is_some_and(LoadedLog::has_begun) {
+                metadata.map(ScramUsers::InLog)
+            } else {
+                seed.map(ScramUsers::Seeded)
+            },
+        }
+    }
+
+    /// Describes the first start after a format. `static_voters` are those of the configuration.
+    pub fn planned(
+        bootstrap: &'a PlannedBootstrap,
+        node_id: i32,
+        static_voters: &BTreeSet<i32>,
+    ) -> Self {
+        // The voters of the zero checkpoint count more than those of the configuration.
+        let recorded: BTreeSet<i32> = bootstrap.voter_ports.keys().copied().collect();
+        let voters = if recorded.is_empty() {
+            static_voters
+        } else {
+            &recorded
+        };
+        let is_voter = voters.contains(&node_id);
+        Self {
+            has_run: false,
+            has_other_voters: voters.len() > 1,
+            has_other_brokers: false,
+            has_access_control_entries: bootstrap.has_access_control_entries,
+            is_voter,
+            is_sole_voter: is_voter && voters.len() == 1,
+            first_voter_ports: bootstrap.voter_ports.clone(),
+            users: bootstrap.credentials.as_deref().map(ScramUsers::Requested),
+        }
+    }
+
+    /// Returns the users with which this node would bootstrap its cluster. Any other node gets the
+    /// users from the leader.
+    pub(super) fn bootstrap_users(&self) -> Option<ScramUsers<'a>> {
+        let is_bootstrap = |users: &ScramUsers<'_>| !matches!(users, ScramUsers::InLog(_));
+        self.users
+            .filter(is_bootstrap)
+            .filter(|_| self.is_voter && !self.has_run)
+    }
+}
+
+/// The SCRAM users of a cluster, wherever they are at present.
+#[derive(Debug, Clone, Copy)]
+pub(super) enum ScramUsers<'a> {
+    InLog(&'a Metadata),
+    Seeded(&'a [MetadataRecord]),
+    Requested(&'a [ScramSpecification]),
+}
+
+/// A user's credential for one mechanism.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct UserMechanism<'a> {
+    pub(super) user: &'a str,
+    pub(super) mechanism: ScramMechanism,
+}
+
+impl<'a> ScramUsers<'a> {
+    pub(super) fn has(self, user: &str, mechanism: ScramMechanism) -> bool {
+        match self {
+            Self::InLog(metadata) => {
+                (metadata.users.get(user)).is_some_and(|own| own.contains_key(mechanism.name()))
+            }
+            Self::Seeded(_) | Self::Requested(_) => {
+                let is_it = |it: &UserMechanism<'_>| it.user == user && it.mechanism == mechanism;
+                self.of_bootstrap().iter().any(is_it)
+            }
+        }
+    }
+
+    /// Lists the credentials of bootstrap records.
+    pub(super) fn of_bootstrap(self) -> Vec<UserMechanism<'a>> {
+        match self {
+            Self::InLog(_) => Vec::new(),
+            Self::Seeded(records) => seeded_credentials(records)
+                .map(|credential| UserMechanism {
+                    user: &credential.user,
+                    mechanism: credential.mechanism,
+                })
+                .collect(),
+            Self::Requested(specifications) => specifications
+                .iter()
+                .map(ScramSpecification::whose)
+                .map(|(user, mechanism)| UserMechanism { user, mechanism })
+                .collect(),
+        }
+    }
+
+    /// Returns true only if the user's bootstrap credential is known to have another password. Of
+    /// several credentials, the last one counts.
+    pub(super) fn rejects(self, user: &str, mechanism: ScramMechanism, password: &str) -> bool {
+        let is_accepted = match self {
+            Self::InLog(_) => None,
+            Self::Seeded(records) => seeded_credentials(records)
+                .rfind(|credential| credential.user == user && credential.mechanism == mechanism)
+                .and_then(|credential| credential.accepts_password(password)),
+            Self::Requested(specifications) => specifications
+                .iter()
+                .rfind(|specification| specification.whose() == (user, mechanism))
+                .map(|specification| specification.accepts_password(password)),
+        };
+        is_accepted == Some(false)
+    }
+}
+
+fn seeded_credentials(
+    records: &[MetadataRecord],
+) -> impl DoubleEndedIterator<Item = &ScramCredential> {
+    records.iter().filter_map(|record| match record {
+        MetadataRecord::ScramCredential(credential) => Some(credential),
+        _ => None,
+    })
+}

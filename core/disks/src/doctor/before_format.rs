@@ -1,0 +1,61 @@
+//! The warnings of `kafka-storage format`: what `doctor` would say after the format (INV-14).
+
+use alloc::vec::Vec;
+
+use krabka_format_formatter::filesystem::Filesystem;
+use krabka_format_formatter::format::{Plan, Remark};
+
+use super::answer::{Effect, Entry};
+use super::preview::Preview;
+use super::{OpenLinked, Question, examine};
+use crate::metadata_log::Output;
+
+/// Examines the node as `plan` would leave it. Returns a warning for each prediction that the node
+/// fails or loses data, unless one of the `reported` warnings has said it.
+#[doc(hidden)]
+pub fn warnings_before_format(
+    question: &Question,
+    plan: &Plan,
+    reported: &[Remark],
+    filesystem: &dyn Filesystem,
+    open_linked: OpenLinked<'_>,
+    output: &mut dyn Output,
+) -> Vec<Remark> {
+    let answer = examine(
+        question,
+        &Preview::new(plan, filesystem),
+        open_linked,
+        output,
+    );
+    let entries = answer.findings.iter();
+    entries
+        .filter_map(|entry| warning(entry, reported))
+        .collect()
+}
+
+fn warning(entry: &Entry, reported: &[Remark]) -> Option<Remark> {
+    let mut reported = reported.iter().filter(|remark| remark.warning);
+    if let Some(finding) = &entry.of_configuration {
+        // A code covers many rules about a configuration, so only the text identifies one.
+        let is_new = !reported.any(|remark| remark.message.ends_with(finding.text()));
+        return (is_new && finding.is_format_warning()).then(|| finding.remark());
+    }
+    let is_prediction = !matches!(entry.consequence, Effect::Note | Effect::Unknown);
+    if !is_prediction || reported.any(|remark| remark.code == entry.code) {
+        return None;
+    }
+    // A command would refer to files that do not exist yet.
+    let commands = [
+        &entry.command,
+        &entry.loss_command,
+        &entry.old_records_command,
+    ];
+    let has_command = commands.into_iter().any(Option::is_some);
+    let remedy = entry.remedy.as_deref().filter(|_| !has_command);
+    let advice = remedy.unwrap_or("Run kafka-storage doctor for the fix.");
+    let mut warning = entry.remark(advice).into_warning();
+    warning
+        .message
+        .insert_str(0, "after this format, doctor would report: ");
+    Some(warning)
+}

@@ -1,0 +1,316 @@
+//! The file system as a plan would leave it, so that `doctor` can examine a format before it writes.
+//!
+//! The planned files lie over the real directories. Nothing can be changed through this view.
+
+use alloc::boxed::Box;
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::rc::Rc;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use krabka_format_formatter::filesystem::{
+    Access, Directory, Durability, Entry, EntryKind, ErrorKind, Fault, Filesystem, Holder,
+    Identity, Lock, Opened, Operation, ReadFile, Readers, Room, clean,
+};
+use krabka_format_formatter::format::Plan;
+use krabka_format_formatter::layout::{METADATA_PARTITION, ZERO_CHECKPOINT};
+use krabka_format_formatter::log_directories::{Progress, Step};
+use krabka_format_formatter::meta_properties::{FILE_NAME, TEMPORARY_FILE_NAME};
+
+/// A file system with the result of a plan.
+#[derive(derive_more::Debug)]
+#[debug("Preview {{ .. }}")]
+pub(super) struct Preview<'a> {
+    real: &'a dyn Filesystem,
+    /// The changes of each planned log directory, by its cleaned path.
+    changes: BTreeMap<String, Rc<Changes>>,
+}
+
+/// What a plan changes in one directory.
+#[derive(Debug, Default)]
+struct Changes {
+    /// The identity of the directory if the plan creates it.
+    inode: u64,
+    files: BTreeMap<String, Rc<[u8]>>,
+    removed: BTreeSet<String>,
+    metadata_log: Option<Rc<Self>>,
+}
+
+impl<'a> Preview<'a> {
+    pub(super) fn new(plan: &Plan, real: &'a dyn Filesystem) -> Self {
+        // The steps that stage a directory follow its announcement.
+        let groups = plan
+            .steps
+            .chunk_by(|_, next| !matches!(next, Step::Announce(_)));
+        let mut changes = BTreeMap::new();
+        // No real file system uses the highest inode numbers.
+        let inodes = (0..=u64::MAX).rev().step_by(2);
+        for (steps, inode) in groups.zip(inodes) {
+            if let [
+                Step::Announce(Progress::Formatting { path, .. }),
+                staging @ ..,
+            ] = steps
+            {
+                changes.insert(clean(path), Rc::new(Changes::of(staging, inode)));
+            }
+        }
+        Self { real, changes }
+    }
+}
+
+impl Changes {
+    fn of(staging: &[Step], inode: u64) -> Self {
+        let mut changes = Self {
+            inode,
+            ..Self::default()
+        };
+        let mut zero_checkpoint = BTreeMap::new();
+        let mut removes_metadata_log = false;
+        for step in staging {
+            match step {
+                Step::WriteFile { name, bytes, .. } => {
+                    let (files, name) = match name.as_str() {
+                        ZERO_CHECKPOINT => (&mut zero_checkpoint, ZERO_CHECKPOINT),
+                        TEMPORARY_FILE_NAME => (&mut changes.files, FILE_NAME),
+                        other => (&mut changes.files, other),
+                    };
+                    files.insert(name.into(), bytes.as_slice().into());
+                }
+                Step::RemoveFile { name, .. } => drop(changes.removed.insert(name.clone())),
+                Step::RemoveDirectory { .. } => removes_metadata_log = true,
+                _ => {}
+            }
+        }
+        if !zero_checkpoint.is_empty() {
+            changes.metadata_log = Some(Rc::new(Self {
+                inode: inode.saturating_sub(1),
+                files: zero_checkpoint,
+                removed: changes.removed.clone(),
+                metadata_log: None,
+            }));
+        } else if removes_metadata_log {
+            changes.removed.insert(METADATA_PARTITION.into());
+        }
+        changes
+    }
+
+    fn kind_of(&self, name: &str) -> Option<EntryKind> {
+        if name == METADATA_PARTITION && self.metadata_log.is_some() {
+            return Some(EntryKind::Directory);
+        }
+        self.files.contains_key(name).then_some(EntryKind::File)
+    }
+}
+
+impl Filesystem for Preview<'_> {
+    fn open(&self, path: &str) -> Result<Opened, Fault> {
+        let mut opened = self.real.open(path)?;
+        let Some(changes) = self.changes.get(&clean(path)) else {
+            return Ok(opened);
+        };
+        let nearest = opened.directory.identity()?;
+        let exists = opened.missing.is_empty();
+        if !exists {
+            opened.above.push(nearest);
+        }
+        let directory = PlannedDirectory {
+            real: exists.then_some(opened.directory),
+            device: nearest.device,
+            changes: Rc::clone(changes),
+        };
+        Ok(Opened::new(
+            Box::new(directory),
+            path,
+            Vec::new(),
+            opened.above,
+        ))
+    }
+
+    fn sets_modes(&self) -> bool {
+        self.real.sets_modes()
+    }
+}
+
+#[derive(Debug)]
+struct PlannedDirectory {
+    /// `None` if the plan creates the directory.
+    real: Option<Box<dyn Directory>>,
+    device: u64,
+    changes: Rc<Changes>,
+}
+
+impl PlannedDirectory {
+    /// Returns the real directory, unless the plan creates it, or removes or writes this entry.
+    fn keeping(&self, name: &str) -> Option<&dyn Directory> {
+        let is_kept = !self.changes.removed.contains(name) && self.changes.kind_of(name).is_none();
+        self.real.as_deref().filter(|_| is_kept)
+    }
+
+    fn existing(&self, name: &str) -> Result<&dyn Directory, Fault> {
+        let not_found = || Fault::new(Operation::Open, ErrorKind::NotFound);
+        self.keeping(name).ok_or_else(not_found)
+    }
+}
+
+fn read_only<T>(operation: Operation) -> Result<T, Fault> {
+    Err(Fault::new(operation, ErrorKind::ReadOnly))
+}
+
+impl Directory for PlannedDirectory {
+    fn identity(&self) -> Result<Identity, Fault> {
+        let of_new = Identity {
+            device: self.device,
+            inode: self.changes.inode,
+        };
+        self.real
+            .as_ref()
+            .map_or(Ok(of_new), |real| real.identity())
+    }
+
+    fn lookup(&self, name: &str) -> Result<Option<EntryKind>, Fault> {
+        match self.keeping(name) {
+            Some(real) => real.lookup(name),
+            None => Ok(self.changes.kind_of(name)),
+        }
+    }
+
+    fn list(&self, most: usize) -> Result<Vec<Entry>, Fault> {
+        let names = self.changes.files.keys().map(String::as_str);
+        let planned = names.chain([METADATA_PARTITION]).filter_map(|name| {
+            let kind = self.changes.kind_of(name)?;
+            let name = name.into();
+            Some(Entry { name, kind })
+        });
+        let mut entries: Vec<Entry> = planned.collect();
+        if let Some(real) = &self.real {
+            let listed = real.list(most.saturating_add(self.changes.removed.len()))?;
+            entries.extend(
+                listed
+                    .into_iter()
+                    .filter(|it| self.keeping(&it.name).is_some()),
+            );
+        }
+        entries.truncate(most);
+        Ok(entries)
+    }
+
+    fn open_directory(&self, name: &str) -> Result<Box<dyn Directory>, Fault> {
+        match &self.changes.metadata_log {
+            Some(changes) if name == METADATA_PARTITION => Ok(Box::new(Self {
+                real: self
+                    .real
+                    .as_ref()
+                    .and_then(|real| real.open_directory(name).ok()),
+                device: self.device,
+                changes: Rc::clone(changes),
+            })),
+            _ => self.existing(name)?.open_directory(name),
+        }
+    }
+
+    fn open_parent(&self) -> Option<Box<dyn Directory>> {
+        self.real.as_ref()?.open_parent()
+    }
+
+    fn open_file(&self, name: &str) -> Result<Box<dyn ReadFile>, Fault> {
+        match self.changes.files.get(name) {
+            Some(bytes) => Ok(Box::new(PlannedFile {
+                bytes: Rc::clone(bytes),
+                position: 0,
+            })),
+            None => self.existing(name)?.open_file(name),
+        }
+    }
+
+    fn read(&self, name: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> {
+        match self.changes.files.get(name) {
+            Some(bytes) if bytes.len() > most_bytes => {
+                Err(Fault::new(Operation::Read, ErrorKind::FileTooLarge))
+            }
+            Some(bytes) => Ok(bytes.to_vec()),
+            None => self.existing(name)?.read(name, most_bytes),
+        }
+    }
+
+    fn create_directory(&self, _: &str) -> Result<(), Fault> {
+        read_only(Operation::Create)
+    }
+
+    fn create_file(&self, _: &str, _: &[u8], _: Readers) -> Result<(), Fault> {
+        read_only(Operation::Create)
+    }
+
+    fn rename_replacing(&self, _: &str, _: &str) -> Result<(), Fault> {
+        read_only(Operation::Rename)
+    }
+
+    fn rename_exclusively(&self, _: &str, _: &str) -> Result<(), Fault> {
+        read_only(Operation::Rename)
+    }
+
+    fn remove_file(&self, _: &str) -> Result<(), Fault> {
+        read_only(Operation::Remove)
+    }
+
+    fn remove_directory(&self, _: &str) -> Result<(), Fault> {
+        read_only(Operation::Remove)
+    }
+
+    fn sync_file(&self, _: &str) -> Result<(), Fault> {
+        read_only(Operation::Sync)
+    }
+
+    fn sync(&self) -> Result<Durability, Fault> {
+        read_only(Operation::Sync)
+    }
+
+    fn sync_parent(&self) -> Result<Durability, Fault> {
+        read_only(Operation::Sync)
+    }
+
+    fn lock(&self) -> Result<Lock, Fault> {
+        Ok(Lock::Unsupported)
+    }
+
+    /// The format itself holds this lock, and releases it before the node starts.
+    fn locked_by(&self) -> Option<Holder> {
+        None
+    }
+
+    fn file_locked_by(&self, name: &str) -> Option<Holder> {
+        self.keeping(name)?.file_locked_by(name)
+    }
+
+    fn room(&self) -> Result<Option<Room>, Fault> {
+        self.real.as_ref().map_or(Ok(None), |real| real.room())
+    }
+
+    fn access(&self, name: Option<&str>) -> Option<Access> {
+        match name {
+            Some(name) => self.keeping(name)?.access(Some(name)),
+            None => self.real.as_ref()?.access(None),
+        }
+    }
+}
+
+#[derive(Debug)]
+struct PlannedFile {
+    bytes: Rc<[u8]>,
+    position: usize,
+}
+
+impl ReadFile for PlannedFile {
+    fn size(&self) -> u64 {
+        u64::try_from(self.bytes.len()).unwrap_or(u64::MAX)
+    }
+
+    fn read(&mut self, buffer: &mut [u8]) -> Result<usize, Fault> {
+        let unread = self.bytes.get(self.position..).unwrap_or_default();
+        for (target, byte) in buffer.iter_mut().zip(unread) {
+            *target = *byte;
+        }
+        let length = buffer.len().min(unread.len());
+        self.position = self.position.saturating_add(length);
+        Ok(length)
+    }
+}

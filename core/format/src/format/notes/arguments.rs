@@ -1,0 +1,165 @@
+//! The warnings about values that a run stores although their author has not meant them.
+
+use alloc::format;
+use alloc::vec::Vec;
+
+use super::declare::declare_notes;
+use super::{Note, seed};
+use crate::format::options::RunOptions;
+use crate::format::request::{Quorum, Request};
+use crate::ids::{DirectoryId, Uuid};
+use crate::layout::Layout;
+use crate::pasted::{self, Artifact, Field};
+use crate::shown::Refused;
+
+declare_notes! {
+    /// The cluster id is empty, or is pasted text.
+    #[note(Warning, ClusterIdMalformed)]
+    fn cluster_id_malformed(id: Refused<'_>, problem: &str) =
+        "the cluster id '{id}' {problem} It is stored exactly as given, and the node then refuses \
+         any other id.";
+
+    /// An id, a path, a name or a password contains a variable or a template that nothing has
+    /// expanded, or a path starts with `~`.
+    #[note(Warning, UnexpandedVariable)]
+    fn unexpanded(subject: &str, value: Refused<'_>) =
+        "{subject} '{value}' looks like an unexpanded variable, and is used literally. Check the \
+         quoting, and that the variable is set.";
+
+    /// A path, a name or a password is in quotes, contains an invisible or control character, or
+    /// is a word such as `null`.
+    #[note(Warning, PastedText)]
+    fn pasted_text(subject: &str, value: Refused<'_>, artifact: Artifact) =
+        "{subject} '{value}' {artifact}, and is used exactly as given. Correct the file or the \
+         variable that supplies it.";
+
+    /// A node in `--replaced-nodes` becomes an initial controller again, so it votes with an empty
+    /// log.
+    #[note(Warning, ReplacedVoter)]
+    fn replaced_voter(node_id: i32, flag: &str) =
+        "node {node_id} is in --replaced-nodes, but {flag} gives its empty disk a vote, so it can \
+         elect a leader that lacks the cluster's metadata. Format a replacement with \
+         --no-initial-controllers, or with a --found-until in the past.";
+
+    /// `--replaced-nodes` cannot protect a node whose disks are all empty.
+    #[note(Note, ReplacedNodesUnguarded)]
+    fn replaced_nodes_without_deadline() =
+        "without --found-until, --replaced-nodes guards only a node that still has a used disk. A \
+         node whose disks are all empty, like this one, is formatted as a new node.";
+}
+
+/// Checks the cluster id. Kafka stores any text, and afterwards refuses the id that was meant.
+pub(super) fn cluster_id(request: &Request) -> Option<Note> {
+    let text = &request.cluster_id()?.text;
+    if text.trim().is_empty() {
+        let problem = "is empty. Is its variable set?";
+        return Some(cluster_id_malformed(Refused(text), problem));
+    }
+    // The characters of a generated id are random, and may look like a placeholder.
+    if Uuid::parse(text).is_ok() {
+        return None;
+    }
+    Some(match pasted::find(text, Field::Name)? {
+        Artifact::Template => unexpanded("the cluster id", Refused(text)),
+        artifact => cluster_id_malformed(Refused(text), &format!("{artifact}.")),
+    })
+}
+
+/// Checks the path of a directory that the run formats.
+pub(super) fn path(path: &str) -> Option<Note> {
+    let artifact = pasted::find(path, Field::Path)?;
+    Some(warning("the path", path, artifact))
+}
+
+/// Checks the values that only a new metadata log directory stores.
+pub(super) fn bootstrap(
+    request: &Request,
+    options: &RunOptions,
+    has_scram_file: bool,
+) -> Vec<Note> {
+    let mut warnings = Vec::new();
+    // Apache Kafka starts on krabka's layout, so nothing else reveals this mistake.
+    if request.layout == Layout::Krabka && request.feature_settings.krabka.is_none() {
+        warnings.push(Note::FormattedFor(Layout::Krabka));
+    }
+    warnings.extend(listener_name(request));
+    warnings.extend(credentials(request));
+    warnings.extend(access_control_entries(request));
+    warnings.extend(seed::without_effect(request, options, has_scram_file));
+    warnings
+}
+
+/// Checks `--replaced-nodes` in a run that formats the metadata log directory.
+pub(super) fn replaced_nodes(
+    request: &Request,
+    options: &RunOptions,
+    has_formatted_directory: bool,
+) -> Option<Note> {
+    let is_replaced = options.replaced_nodes.as_ref()?.contains(&request.node_id);
+    let voter_flag = match request.quorum {
+        Quorum::Standalone(_) => Some("--standalone"),
+        Quorum::InitialControllers(_) => request.listed_voter().map(|_| "--initial-controllers"),
+        Quorum::Static | Quorum::NoInitialControllers => None,
+    };
+    if is_replaced {
+        return voter_flag.map(|flag| replaced_voter(request.node_id.get(), flag));
+    }
+    let is_unguarded = options.found_until_ms.is_none() && !has_formatted_directory;
+    is_unguarded.then(replaced_nodes_without_deadline)
+}
+
+/// `voter-without-host` reports a host with pasted text.
+fn listener_name(request: &Request) -> Option<Note> {
+    let voters = request.voters(DirectoryId(Uuid::ZERO))?;
+    // All voters have the same listener name.
+    let voter = voters.iter().next()?;
+    name("the listener name", &voter.endpoint.listener)
+}
+
+fn credentials(request: &Request) -> Vec<Note> {
+    let mut warnings = Vec::new();
+    for credential in &request.seed.credentials {
+        let (user, _) = credential.whose();
+        warnings.extend(name("the SCRAM user", user));
+        if let Some(artifact) = credential.artifact_in_password() {
+            warnings.push(warning("the password of", user, artifact));
+        }
+    }
+    warnings
+}
+
+fn access_control_entries(request: &Request) -> Vec<Note> {
+    let mut warnings = Vec::new();
+    for specification in &request.seed.acls {
+        let entry = specification.with_id(Uuid::ZERO);
+        let principal_name = entry.principal.split_once(':').map(|(_, name)| name);
+        let fields = [
+            (&entry.principal, principal_name),
+            (&entry.host, None),
+            (&entry.resource_name, None),
+        ];
+        for (value, part) in fields {
+            let in_part = || pasted::find(part?, Field::Name);
+            let artifact = pasted::find(value, Field::Name).or_else(in_part);
+            // `list-as-one-value` reports the spaces around a name.
+            let is_reported = specification.overrun_names().any(|name| name == value);
+            if let Some(artifact) = artifact.filter(|it| *it != Artifact::Space || !is_reported) {
+                warnings.push(warning("the --add-acl value", value, artifact));
+            }
+        }
+    }
+    warnings
+}
+
+fn name(subject: &str, value: &str) -> Option<Note> {
+    let artifact = pasted::find(value, Field::Name)?;
+    Some(warning(subject, value, artifact))
+}
+
+/// `shown` is the value, or the user whose password it is.
+fn warning(subject: &str, shown: &str, artifact: Artifact) -> Note {
+    match artifact {
+        Artifact::Template => unexpanded(subject, Refused(shown)),
+        other => pasted_text(subject, Refused(shown), other),
+    }
+}

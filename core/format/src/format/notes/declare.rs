@@ -1,0 +1,145 @@
+//! How a note is declared. The severity and the code stand directly above the message:
+//!
+//! ```text
+//! /// What the note means. For a warning, this sentence is its row in the manual.
+//! #[note(Warning, VoterWithoutPort)]
+//! ```
+//!
+//! A note is a `Warning` if it predicts a failed start, lost records, a failed login, or an ACL that
+//! is wider or weaker than typed, or if a stored value is plainly not the intended one (INV-14).
+//! Otherwise it is a `Note`. A declaration without either does not compile.
+
+use crate::diagnostics::Consequence;
+use crate::format::remark::Remark;
+use crate::{Code, Finding};
+
+/// Whether `--strict` refuses a note.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(super) enum Severity {
+    Note,
+    Warning,
+}
+
+/// The code and the severity of a note.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct NoteKind {
+    pub(super) code: Code,
+    pub(super) severity: Severity,
+}
+
+impl NoteKind {
+    /// The rule of a finding states its consequence for the node.
+    pub(super) const fn of_finding(finding: &Finding) -> Self {
+        let severity = match finding.consequence() {
+            Consequence::Degraded | Consequence::MayNotStart | Consequence::Fails => {
+                Severity::Warning
+            }
+            Consequence::Note | Consequence::NeedsFormat | Consequence::Unknown => Severity::Note,
+        };
+        let code = finding.code();
+        Self { code, severity }
+    }
+
+    pub(super) const fn of_remark(remark: &Remark) -> Self {
+        let severity = if remark.warning {
+            Severity::Warning
+        } else {
+            Severity::Note
+        };
+        let code = remark.code;
+        Self { code, severity }
+    }
+}
+
+/// A declared note, without its values.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Declaration {
+    pub(super) kind: NoteKind,
+    pub(super) meaning: &'static str,
+}
+
+macro_rules! note_kind {
+    ($severity:ident, $code:ident) => {
+        $crate::format::notes::declare::NoteKind {
+            code: $crate::Code::$code,
+            severity: $crate::format::notes::declare::Severity::$severity,
+        }
+    };
+}
+
+/// Declares a public enum with one note for each variant. The variants after `wrapping` hold other
+/// notes, and say where their kind comes from.
+macro_rules! note_enum {
+    (
+        $(#[$attribute:meta])*
+        pub enum $name:ident {
+            $(
+                $(#[doc = $meaning:literal])+
+                #[note($severity:ident, $code:ident)]
+                $(#[$variant_attribute:meta])*
+                $variant:ident $({ $($fields:tt)* })? $(($field:ty))?,
+            )+
+        }
+        $(wrapping {
+            $(
+                $(#[$wrapper_attribute:meta])*
+                $wrapper:ident $wrapped:tt, $pattern:pat => $kind:expr;
+            )+
+        })?
+    ) => {
+        $(#[$attribute])*
+        pub enum $name {
+            $(
+                $(#[doc = $meaning])+
+                $(#[$variant_attribute])*
+                $variant $({ $($fields)* })? $(($field))?,
+            )+
+            $($($(#[$wrapper_attribute])* $wrapper $wrapped,)+)?
+        }
+
+        impl $name {
+            pub(in crate::format::notes) const DECLARED: &[$crate::format::notes::declare::Declaration] = &[$(
+                $crate::format::notes::declare::Declaration {
+                    kind: $crate::format::notes::declare::note_kind!($severity, $code),
+                    meaning: concat!($($meaning),+),
+                },
+            )+];
+
+            pub(in crate::format::notes) const fn kind(&self) -> $crate::format::notes::declare::NoteKind {
+                match self {
+                    $(Self::$variant { .. } => {
+                        $crate::format::notes::declare::note_kind!($severity, $code)
+                    })+
+                    $($($pattern => $kind,)+)?
+                }
+            }
+        }
+    };
+}
+
+/// Declares the notes of a file that need no public variant. Each becomes a function that returns a
+/// `Note::Other`. List the file's `DECLARED` in `catalog.rs`.
+macro_rules! declare_notes {
+    ($(
+        $(#[doc = $meaning:literal])+
+        #[note($severity:ident, $code:ident)]
+        $visibility:vis fn $function:ident($($parameter:ident: $kind:ty),* $(,)?) = $message:literal;
+    )+) => {
+        $(
+            $(#[doc = $meaning])+
+            $visibility fn $function($($parameter: $kind),*) -> $crate::format::notes::Note {
+                let kind = $crate::format::notes::declare::note_kind!($severity, $code);
+                $crate::format::notes::Note::of_kind(kind, format_args!($message))
+            }
+        )+
+
+        pub(in crate::format::notes) const DECLARED: &[$crate::format::notes::declare::Declaration] = &[$(
+            $crate::format::notes::declare::Declaration {
+                kind: $crate::format::notes::declare::note_kind!($severity, $code),
+                meaning: concat!($($meaning),+),
+            },
+        )+];
+    };
+}
+
+pub(super) use {declare_notes, note_enum, note_kind};

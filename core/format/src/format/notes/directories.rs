@@ -1,0 +1,151 @@
+//! The warnings that follow from the state of the log directories.
+
+use alloc::vec::Vec;
+
+use super::Note;
+use super::declare::declare_notes;
+use crate::diagnostics::{MetadataLog, NodeFacts};
+use crate::filesystem::{VolumeOwner, join};
+use crate::format::options::RunOptions;
+use crate::format::request::Request;
+use crate::ids::NodeId;
+use crate::layout::REMOTE_INDEX_CACHE;
+use crate::log_directories::{Kept, Outer, Survey, SurveyedDirectory};
+use crate::partition_name::PartitionName;
+use crate::shown::Shown;
+
+declare_notes! {
+    /// A node that has already run gets a new directory, so a disk may not be mounted.
+    /// `--replaced-nodes` accepts it.
+    #[note(Warning, NewDirectory)]
+    fn new_directory(path: Shown<'_>, used: Shown<'_>, node_id: NodeId) =
+        "{path} is not formatted, but the node has already run on {used}. If a disk is not mounted, \
+         mount it before the node starts. With --strict, a new disk needs --replaced-nodes {node_id}.";
+
+    /// The path is one level above a node's data.
+    #[note(Warning, LogDirectoryBelow)]
+    fn data_below(path: Shown<'_>, below: Shown<'_>) =
+        "a node's data is one level below {path}, in {below}. If that is this node, use that path: \
+         Kafka does not look for data there.";
+
+    /// The directory contains `lost+found`, or another subdirectory that stops a broker.
+    #[note(Warning, ForeignName)]
+    fn not_a_partition(subdirectory: Shown<'_>, path: Shown<'_>) =
+        "{subdirectory} is a directory whose name is not TOPIC-PARTITION, so a broker stops. For a \
+         new disk, set log.dirs to a new subdirectory of {path}.";
+
+    /// Credentials are given for a directory that already has a metadata log.
+    #[note(Warning, CredentialsIgnored)]
+    fn credentials_beside_log(path: Shown<'_>) =
+        "the SCRAM credentials of this format have no effect, since {path} already has a metadata \
+         log. Use kafka-configs once the cluster runs.";
+
+    /// The volume's owner is neither root nor the current user, or root formats a volume that has an
+    /// `fsGroup`.
+    #[note(Warning, OwnerMismatch)]
+    fn owner_mismatch(path: Shown<'_>, owner: VolumeOwner) =
+        "the volume of {path} belongs to {owner}, who cannot write the files of this format. Run the \
+         format as the node's user, or chown the new directories before the node starts.";
+
+    /// One of the log directories cannot be read, so it is left out.
+    #[note(Warning, NotLookedAt)]
+    fn unreadable(path: Shown<'_>) =
+        "{path} cannot be read, so it is not formatted, and the node cannot use it. Fix the cause \
+         above, or remove the directory from the list.";
+}
+
+/// Checks the directories of a run that formats at least one of them.
+pub(super) fn check(
+    request: &Request,
+    options: &RunOptions,
+    survey: &Survey,
+    node: &NodeFacts,
+) -> Vec<Note> {
+    let mut warnings = new_on_used_node(request, options, survey, node);
+    for (index, directory) in survey.directories.iter().enumerate() {
+        // Only `kafka-storage format` formats a directory that has other entries.
+        let Some(kept) = directory.kept else {
+            continue;
+        };
+        if let Some(warning) = above_the_data(directory) {
+            warnings.push(warning);
+        } else if holds_partitions(request, index) {
+            warnings.extend(foreign_subdirectory(directory));
+        }
+        if kept == Kept::MetadataLog && request.seed.has_users() {
+            warnings.push(credentials_beside_log(Shown(&directory.path)));
+        }
+    }
+    warnings.extend(other_owner(survey));
+    // Every run prints the cause, in the one line that the specification gives such a directory.
+    if options.strict {
+        let left_out = survey.unreadable();
+        warnings.extend(left_out.map(|(directory, _)| unreadable(Shown(&directory.path))));
+    }
+    warnings
+}
+
+/// The mount point of an unmounted disk looks like a new disk, so only the operator can tell them
+/// apart. File names show whether the node has run: the metadata log is not read.
+fn new_on_used_node(
+    request: &Request,
+    options: &RunOptions,
+    survey: &Survey,
+    node: &NodeFacts,
+) -> Vec<Note> {
+    let node_id = request.node_id;
+    let replaced = options.replaced_nodes.as_deref().unwrap_or_default();
+    if replaced.contains(&node_id) {
+        return Vec::new();
+    }
+    let Some(used) = node.directories.iter().find(|directory| {
+        directory.broker_data.is_some() || directory.bootstrap.log == Ok(MetadataLog::Written)
+    }) else {
+        return Vec::new();
+    };
+    let directories = survey.directories.iter();
+    directories
+        .filter(|directory| directory.is_new())
+        .map(|directory| new_directory(Shown(&directory.path), Shown(&used.path), node_id))
+        .collect()
+}
+
+fn above_the_data(directory: &SurveyedDirectory) -> Option<Note> {
+    let below = join(
+        &directory.path,
+        directory.subdirectories.log_directory.as_ref()?,
+    );
+    Some(data_below(Shown(&directory.path), Shown(&below)))
+}
+
+/// Returns whether a broker loads partitions from the log directory with this index.
+const fn holds_partitions(request: &Request, index: usize) -> bool {
+    match request.nesting.outer {
+        Outer::None => true,
+        Outer::Metadata => index > 0,
+        Outer::All => false,
+    }
+}
+
+/// A broker stops on a subdirectory that is not a partition, such as `lost+found`
+/// (`LogManager.loadLogs`).
+fn foreign_subdirectory(directory: &SurveyedDirectory) -> Option<Note> {
+    let mut names = directory.subdirectories.names.iter();
+    let name = names.find(|name| {
+        *name != REMOTE_INDEX_CACHE && PartitionName::parse_as_kafka(name).is_none()
+    })?;
+    let subdirectory = join(&directory.path, name);
+    Some(not_a_partition(
+        Shown(&subdirectory),
+        Shown(&directory.path),
+    ))
+}
+
+/// Formatted directories count too: their owner is the node's user, even if an added disk still
+/// belongs to root.
+fn other_owner(survey: &Survey) -> Option<Note> {
+    survey.directories.iter().find_map(|directory| {
+        let (_, opened) = directory.opened.as_ref()?;
+        Some(owner_mismatch(Shown(&directory.path), opened.other_owner?))
+    })
+}

@@ -1,0 +1,116 @@
+//! Finds what pasting, saving or templating has left in a value: surrounding quotes, invisible
+//! characters, and references that nothing has expanded. Kafka stores all of these as they are.
+//!
+//! No result holds more of the value than one quote or invisible character, so a password can be
+//! checked too.
+
+mod characters;
+mod templates;
+#[cfg(test)]
+mod tests;
+
+use alloc::borrow::Cow;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+pub use characters::NamedCharacter;
+use characters::is_quote;
+
+/// What jq, Python, JavaScript and Go templates print for a missing value.
+const MISSING_VALUES: [&str; 5] = ["null", "None", "undefined", "<nil>", "<no value>"];
+
+/// The kind of a value. It decides which characters the user may have meant.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Field {
+    /// An id, a host, a user, or a part of an ACL.
+    Name,
+    Path,
+    /// A generated password may have any printable character in any place.
+    Password,
+}
+
+/// Something in a value that its author has not meant. The text fits after the value's name.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
+pub enum Artifact {
+    #[display("looks like an unexpanded variable or template")]
+    Template,
+    #[display("stands for a missing value")]
+    MissingValue,
+    #[display("is in quotes: it includes {_0}")]
+    Quote(NamedCharacter),
+    #[display("includes {_0}")]
+    Invisible(NamedCharacter),
+    #[display("begins or ends with a space")]
+    Space,
+}
+
+/// Returns the first artifact in a value.
+pub fn find(text: &str, field: Field) -> Option<Artifact> {
+    let text = match field {
+        Field::Password => Cow::Borrowed(text),
+        Field::Name | Field::Path => as_saved(text),
+    };
+    if MISSING_VALUES.contains(&&*text) {
+        return Some(Artifact::MissingValue);
+    }
+    if templates::has_reference(&text, field) {
+        return Some(Artifact::Template);
+    }
+    if let Some(character) = invisible_character(&text) {
+        return Some(Artifact::Invisible(character));
+    }
+    if let Some(quote) = surrounding_quote(&text, field) {
+        return Some(Artifact::Quote(NamedCharacter(quote)));
+    }
+    // A password keeps such a space only if the user has put it in double quotes.
+    let has_space = text.starts_with(' ') || text.ends_with(' ');
+    (has_space && field != Field::Password).then_some(Artifact::Space)
+}
+
+/// Returns the first character that an editor does not show, or shows as an ordinary space.
+pub fn invisible_character(text: &str) -> Option<NamedCharacter> {
+    text.chars()
+        .find(|character| characters::is_invisible(*character))
+        .map(NamedCharacter)
+}
+
+/// Undoes Java's reading of a UTF-8 properties file as ISO-8859-1, so that a message can name the
+/// character that the editor has saved. Returns any other text unchanged.
+pub fn as_saved(text: &str) -> Cow<'_, str> {
+    if text.is_ascii() {
+        return text.into();
+    }
+    let bytes: Option<Vec<u8>> = text.chars().map(|one| u8::try_from(one).ok()).collect();
+    let decoded = bytes.and_then(|bytes| String::from_utf8(bytes).ok());
+    decoded.map_or(text.into(), Cow::Owned)
+}
+
+fn surrounding_quote(text: &str, field: Field) -> Option<char> {
+    match field {
+        Field::Name => opening_quote(text).or_else(|| closing_quote(text)),
+        // A variable with quotes may have supplied one component. A name may end in an apostrophe.
+        Field::Path => opening_quote(text)
+            .or_else(|| closing_quote(text).filter(|quote| *quote != '\''))
+            .or_else(|| text.split('/').find_map(enclosing_quote)),
+        Field::Password => enclosing_quote(text),
+    }
+}
+
+fn enclosing_quote(text: &str) -> Option<char> {
+    let has_content = text.chars().nth(2).is_some();
+    let opening = opening_quote(text).filter(|_| has_content)?;
+    let closing = closing_quote(text)?;
+    // Typographic quotes come in pairs of different characters.
+    (opening == closing || !opening.is_ascii()).then_some(opening)
+}
+
+/// A quote may be escaped for a shell or for JSON.
+fn opening_quote(text: &str) -> Option<char> {
+    let first = text.trim_start_matches('\\').chars().next();
+    first.filter(|character| is_quote(*character))
+}
+
+fn closing_quote(text: &str) -> Option<char> {
+    let last = text.chars().next_back();
+    last.filter(|character| is_quote(*character))
+}

@@ -1,0 +1,142 @@
+//! Recognises references that no shell, Kubernetes or template engine has expanded.
+
+use super::Field;
+
+/// The text before and after a reference.
+#[derive(Clone, Copy)]
+struct Delimiters {
+    open: &'static str,
+    close: &'static str,
+}
+
+const fn delimiters(open: &'static str, close: &'static str) -> Delimiters {
+    Delimiters { open, close }
+}
+
+/// Delimiters around any expression, which are unlikely to occur in a generated password.
+const DISTINCTIVE: [Delimiters; 5] = [
+    // Kubernetes, Azure Pipelines, and command substitution
+    delimiters("$(", ")"),
+    // Shells, Terraform, GitHub Actions
+    delimiters("${", "}"),
+    // Helm, Jinja, Ansible
+    delimiters("{{", "}}"),
+    delimiters("{%", "%}"),
+    // ERB and EPP, in Puppet and Chef
+    delimiters("<%", "%>"),
+];
+
+/// Further delimiters around any expression.
+const LESS_DISTINCTIVE: [Delimiters; 4] = [
+    // Hiera
+    delimiters("%{", "}"),
+    // Ruby, Octopus
+    delimiters("#{", "}"),
+    // BOSH, Concourse
+    delimiters("((", "))"),
+    // Nomad packs, Consul templates
+    delimiters("[[", "]]"),
+];
+
+/// Delimiters around the name of a placeholder. They also occur in ordinary values.
+const AROUND_NAMES: [Delimiters; 4] = [
+    // cmd.exe
+    delimiters("%", "%"),
+    // Autoconf, CMake, Maven
+    delimiters("@", "@"),
+    // Scripts that run sed
+    delimiters("__", "__"),
+    // Documentation
+    delimiters("<", ">"),
+];
+
+pub(super) fn has_reference(text: &str, field: Field) -> bool {
+    match field {
+        Field::Name => in_name(text),
+        // Only a shell expands a leading `~`.
+        Field::Path => text.starts_with('~') || in_name(text),
+        Field::Password => in_password(text),
+    }
+}
+
+fn in_name(text: &str) -> bool {
+    let mut after_dollars = text.split('$').skip(1);
+    let has = |pair: &Delimiters| pair.contents(text).any(is_expression);
+    // A shorter name may be a percent-encoded character, or an abbreviation.
+    let has_placeholder = |pair: &Delimiters| {
+        pair.contents(text)
+            .any(|name| is_upper_case_name(name) && name.len() > 3)
+    };
+    after_dollars.any(|rest| rest.starts_with(starts_identifier))
+        || DISTINCTIVE.iter().chain(&LESS_DISTINCTIVE).any(has)
+        || AROUND_NAMES.iter().any(has_placeholder)
+        || text.split('/').any(is_documentation_placeholder)
+        || is_backquoted(text)
+}
+
+/// Real passwords often contain `$` and brackets, so most forms count only as the whole password.
+fn in_password(password: &str) -> bool {
+    let is_variable =
+        |name: &str| is_identifier(name) && name.contains('_') || is_upper_case_name(name);
+    let has = |pair: &Delimiters| pair.contents(password).any(is_expression);
+    let is_all = |pair: &Delimiters| pair.enclosed(password).is_some_and(is_expression);
+    let is_placeholder = |pair: &Delimiters| pair.enclosed(password).is_some_and(is_variable);
+    DISTINCTIVE.iter().any(has)
+        || LESS_DISTINCTIVE.iter().any(is_all)
+        || AROUND_NAMES.iter().any(is_placeholder)
+        || is_documentation_placeholder(password)
+        || is_backquoted(password)
+        || password.strip_prefix('$').is_some_and(is_variable)
+}
+
+impl Delimiters {
+    /// Returns the text between each pair of delimiters.
+    fn contents(self, text: &str) -> impl Iterator<Item = &str> {
+        let after_openings = text.match_indices(self.open).filter_map(move |(at, _)| {
+            let rest = text.get(at..)?.strip_prefix(self.open)?;
+            // The search ends at the next opening, so the time is linear in the length of the text.
+            let end = rest.find(self.open).filter(|_| self.open != self.close);
+            rest.get(..end.unwrap_or(rest.len()))
+        });
+        after_openings.filter_map(move |rest| Some(rest.split_once(self.close)?.0))
+    }
+
+    /// Returns the content of a text that is one reference.
+    fn enclosed(self, text: &str) -> Option<&str> {
+        text.strip_prefix(self.open)?.strip_suffix(self.close)
+    }
+}
+
+/// Returns whether a text is like `<cluster-id>` or `<your password>`.
+fn is_documentation_placeholder(text: &str) -> bool {
+    let is_of_words =
+        |character: char| character.is_ascii_alphabetic() || " -_".contains(character);
+    let content = delimiters("<", ">").enclosed(text);
+    content.is_some_and(|words| is_expression(words) && words.chars().all(is_of_words))
+}
+
+fn is_backquoted(text: &str) -> bool {
+    let content = delimiters("`", "`").enclosed(text);
+    content.is_some_and(is_expression)
+}
+
+/// Returns whether the content of a reference begins like a variable, a command or a template field.
+fn is_expression(content: &str) -> bool {
+    content
+        .trim_start_matches([' ', '.', '/', '-', '<', '=', '@', '$', ':'])
+        .starts_with(starts_identifier)
+}
+
+fn is_upper_case_name(name: &str) -> bool {
+    is_identifier(name) && !name.bytes().any(|byte| byte.is_ascii_lowercase())
+}
+
+fn is_identifier(name: &str) -> bool {
+    let continues_identifier =
+        |character: char| character.is_ascii_alphanumeric() || character == '_';
+    name.starts_with(starts_identifier) && name.chars().all(continues_identifier)
+}
+
+const fn starts_identifier(character: char) -> bool {
+    character.is_ascii_alphabetic() || character == '_'
+}

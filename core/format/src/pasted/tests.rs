@@ -1,0 +1,164 @@
+use alloc::format;
+use alloc::string::ToString as _;
+
+use super::*;
+
+const FIELDS: [Field; 3] = [Field::Name, Field::Path, Field::Password];
+
+#[test]
+fn finds_the_references_of_each_tool() {
+    for text in [
+        "$(PW)",
+        "${PW}",
+        "${PW:-default}",
+        "${env:PW}",
+        "$PW",
+        "$admin_password",
+        "prefix-$(POD_NAME)",
+        "$(cat /run/secrets/admin)",
+        "`cat secret`",
+        "{{ .Values.password }}",
+        "{{password}}",
+        "{{ $id }}",
+        "${{ secrets.PW }}",
+        "<%= @cluster_id %>",
+        "<%= $id -%>",
+        "{% raw %}",
+        "%{::hostname}",
+        "#{node_id}",
+        "((admin_password))",
+        "[[ .id ]]",
+        "%CLUSTER_ID%",
+        "@CLUSTER_ID@",
+        "__CLUSTER_ID__",
+        "<CLUSTER_ID>",
+        "<your password>",
+    ] {
+        for field in FIELDS {
+            assert_eq!(find(text, field), Some(Artifact::Template), "{text}");
+        }
+    }
+}
+
+#[test]
+fn finds_quotes_of_each_kind() {
+    for text in [
+        "\"abc\"",
+        "'abc'",
+        "\\\"abc\\\"",
+        "“abc”",
+        "‘abc’",
+        "„abc“",
+        "«abc»",
+        "「abc」",
+        "`1bc`",
+    ] {
+        for field in FIELDS {
+            let found = find(text, field);
+            assert!(matches!(found, Some(Artifact::Quote(_))), "{text}");
+        }
+    }
+    assert!(find("/data/\"kafka\"/1", Field::Path).is_some());
+    assert!(find("\"/data", Field::Path).is_some());
+    assert!(find("admin'", Field::Name).is_some());
+}
+
+#[test]
+fn names_an_invisible_character_in_any_place() {
+    for (character, name) in [
+        ('\r', "a carriage return (U+000D)"),
+        ('\n', "a newline (U+000A)"),
+        ('\u{a0}', "a non-breaking space (U+00A0)"),
+        ('\u{200b}', "a zero-width space (U+200B)"),
+        ('\u{feff}', "a byte order mark (U+FEFF)"),
+        ('\u{3000}', "a Unicode space (U+3000)"),
+        ('\u{2060}', "an invisible character (U+2060)"),
+    ] {
+        for text in [
+            format!("{character}ab"),
+            format!("a{character}b"),
+            format!("ab{character}"),
+        ] {
+            for field in FIELDS {
+                let found = find(&text, field).unwrap();
+                assert_eq!(found.to_string(), format!("includes {name}"));
+            }
+        }
+    }
+}
+
+#[test]
+fn names_the_saved_character_in_a_value_that_java_has_read() {
+    let read = |text: &str| text.bytes().map(char::from).collect::<String>();
+    let found = find(&read("/data\u{200b}"), Field::Path);
+    assert_eq!(found, Some(Artifact::Invisible(NamedCharacter('\u{200b}'))));
+    assert_eq!(find(&read("/data/日本"), Field::Path), None);
+}
+
+#[test]
+fn accepts_passwords_with_special_characters() {
+    for password in [
+        "pa$$word",
+        "$ecret123",
+        "x$Yz",
+        "$2b$12$abc",
+        "x7$Kq_2$(9z!m{{R",
+        "a$(b",
+        "${",
+        "$()",
+        "{{}}",
+        "~x",
+        "$",
+        "`",
+        "\"",
+        "\"open",
+        "it's",
+        "'a\"",
+        "a#{b}c",
+        "x%ABCD%",
+        "<a1b>",
+        " two words ",
+        "pässwörd",
+    ] {
+        assert_eq!(find(password, Field::Password), None, "{password}");
+    }
+}
+
+#[test]
+fn accepts_ordinary_names() {
+    for name in [
+        "app@example.org",
+        "CN=O'Brien OU=Sales",
+        "__consumer_offsets",
+        "host$@EXAMPLE.COM",
+        "fe80:0:0:0:0:0:0:1%eth0",
+        "*",
+        "Jürgen",
+    ] {
+        assert_eq!(find(name, Field::Name), None, "{name}");
+    }
+}
+
+#[test]
+fn tells_paths_with_references_from_literal_paths() {
+    for path in [
+        "~",
+        "~/kafka",
+        "~kafka/data",
+        "/data/$node/log",
+        "/data/<node-id>",
+    ] {
+        assert_eq!(find(path, Field::Path), Some(Artifact::Template), "{path}");
+    }
+    for path in [
+        "/data/~old",
+        "./~",
+        "/mnt/c$/kafka",
+        "/data (1)",
+        "/{a}",
+        "/users'",
+        "/a%20b%20c",
+    ] {
+        assert_eq!(find(path, Field::Path), None, "{path}");
+    }
+}

@@ -1,0 +1,102 @@
+//! The model-labelled commands of `tests/data/format-lines`, and the same commands under `check`.
+
+use krabka_format_tests::combined_node::{DYNAMIC, FORMAT, STATIC, node};
+use krabka_format_tests::golden;
+use krabka_format_tests::storage::{Home, Ran};
+
+/// The answers of the rows whose column `why` describes them.
+fn assert_described(name: &str, ran: &Ran) {
+    let text = match name {
+        // Real clusters of such nodes work: see tests/kafka/tests/starts/strict.rs.
+        "own-voter-entry-localhost-others-remote" => {
+            "Note: --initial-controllers has voter 1 at localhost"
+        }
+        "one-directory-id-for-all-voters" => {
+            "Note: voters 1, 2 and 3 of --initial-controllers have the same"
+        }
+        "empty-replaced-nodes-guards-nothing" => {
+            "Note: without --found-until, --replaced-nodes guards only"
+        }
+        "new-metadata-volume-drop-in" => "set metadata.log.dir=",
+        "corrected-voters-after-failed-start" => "was formatted with the voters 1@c1:9092:",
+        "sample-id-note-prints-other-id" => "cluster id MkU3OEVBNTcwNTJENDM2Qk is a sample",
+        "windows-drive" => "C:/kafka/data",
+        _ => panic!("{name} has no expected text"),
+    };
+    ran.says(0, text);
+}
+
+#[test]
+fn each_row_has_its_answer() {
+    let table = golden::text("format-lines/cases.tsv");
+    for row in table.lines().skip(1) {
+        let [name, command, answer, why, _basis] = row.split('\t').collect::<Vec<_>>()[..] else {
+            panic!("{row}");
+        };
+        let ran = Home::bare().bash(command);
+        match answer {
+            "pass" => assert_eq!(ran.exit, 0, "{name}: {why}: {ran:#?}"),
+            "refuse" => assert!(
+                ran.exit != 0 && ran.stderr.contains("Warning: "),
+                "{name}: {why}: {ran:#?}"
+            ),
+            _ => assert_described(name, &ran),
+        }
+    }
+}
+
+#[test]
+fn check_reads_the_configuration_beside_a_flag_file() {
+    let home = node(&[STATIC]);
+    home.bash("mkdir nodes; mv server.properties nodes")
+        .says(0, "");
+    for (flags, exit, text) in [
+        ("--kafka-version 4.3.1 --strict", 0, "1 node checked"),
+        (
+            "--kafka-version 4.3.1 --standalone",
+            2,
+            "controller.quorum.voters",
+        ),
+        (
+            "--kafka-version 4.3.1 -c absent",
+            4,
+            "needs the file absent",
+        ),
+    ] {
+        home.write("nodes/cluster.nodes", format!("{FORMAT} {flags}\n"));
+        home.bash("krabka-format check nodes/cluster.nodes")
+            .says(exit, text);
+    }
+}
+
+/// The drop-in replacement takes these values from the configuration.
+#[test]
+fn no_advice_names_a_flag_that_the_command_lacks() {
+    let flags = [
+        "--log-dir",
+        "--metadata-log-dir",
+        "--node-id",
+        "--controller-listener",
+        "--kafka-layout",
+    ];
+    for preparation in [
+        "mkdir -p d1/lost+found",
+        "mkdir -p d1/orders-0; touch d1/orders-0/00000000000000000000.log",
+        "mkdir -p d1; echo version=x >d1/meta.properties",
+        "mkdir -p d2/__cluster_metadata-0; echo x >d2/__cluster_metadata-0/00000000000000000000.log",
+        "FORMAT -s --override log.dirs=d1/kafka",
+        "FORMAT -s --override log.dirs=d2",
+        "FORMAT -s --override node.id=2",
+        "FORMAT -s -t other",
+        "echo 'log.dirs=d1;d2' >>server.properties",
+        "echo 'log.dirs=d1,d1/inner' >>server.properties",
+        "echo 'log.dirs=d1,./d1' >>server.properties",
+    ] {
+        let home = node(&[DYNAMIC, "log.dirs=d1,d2\n"]);
+        home.bash(&preparation.replace("FORMAT", FORMAT))
+            .says(0, "");
+        let ran = home.bash(&format!("{FORMAT} -s -g --strict --dry-run"));
+        let named = flags.iter().find(|flag| ran.stderr.contains(**flag));
+        assert_eq!(named, None, "{preparation}: {ran:#?}");
+    }
+}

@@ -1,0 +1,80 @@
+//! Values that the parser refuses, but that a rerun on a formatted node does not need. The run decides
+//! whether such a value is an error or a note. Unknown flags and missing values are always errors.
+
+use clap::error::{ContextKind, ErrorKind};
+use clap::{Command, value_parser};
+use krabka_format_formatter::Code;
+use krabka_format_formatter::format::{FormatError, NeededFor};
+
+use super::arguments::{self, for_target};
+use super::invocation::FormatInvocation;
+use crate::form::Inputs;
+use crate::usage::Usage;
+
+/// A refused value of a command line with `--ignore-formatted`.
+#[derive(Debug, Clone)]
+pub(crate) struct InvalidArgument {
+    pub(crate) usage: Usage,
+    pub(crate) needed_for: NeededFor,
+}
+
+impl InvalidArgument {
+    pub(crate) fn error(&self) -> FormatError {
+        FormatError::argument(Code::Usage, self.usage.summary())
+    }
+}
+
+/// Returns the runs that need a flag which clap parses, or `None` if every run needs it.
+fn needed_for(flag_id: &str, inputs: &Inputs) -> Option<NeededFor> {
+    match flag_id {
+        "found_until" | "replaced_nodes" => Some(NeededFor::AnyDirectory),
+        "kafka_version" | "krabka_version" => Some(NeededFor::Bootstrap),
+        // krabka's specification refuses these values on every run.
+        "feature" | "controller_listener" | "controller_listener_name" => {
+            inputs.names_kafka().then_some(NeededFor::Bootstrap)
+        }
+        _ => None,
+    }
+}
+
+/// Parses a format with `--ignore-formatted` that clap has refused, without the invalid values.
+/// Returns `None` if the command line has any other fault.
+pub(crate) fn parse_without_invalid_values(inputs: &Inputs) -> Option<FormatInvocation> {
+    let words = arguments::format_words(inputs);
+    let mut command = for_target(arguments::command(), inputs);
+    let mut invalid_ids = Vec::new();
+    let mut invalid_arguments = Vec::new();
+    // Each round takes one flag's value as plain text, so that flag cannot fail again.
+    let mut matches = loop {
+        let error = match command.clone().try_get_matches_from(&words) {
+            Ok(matches) => break matches,
+            Err(error) => error,
+        };
+        let id = refused_flag(&error, &command)?;
+        invalid_arguments.push(InvalidArgument {
+            needed_for: needed_for(&id, inputs)?,
+            usage: Usage::of_clap(error, inputs),
+        });
+        command = command.mut_arg(&id, |flag| flag.value_parser(value_parser!(String)));
+        invalid_ids.push(id);
+    };
+    for id in &invalid_ids {
+        matches.try_clear_id(id).ok()?;
+    }
+    let invocation = FormatInvocation::with_invalid(&matches, inputs, invalid_arguments).ok()?;
+    invocation.settings.ignore_formatted.then_some(invocation)
+}
+
+/// Returns the id of the flag whose value parser has failed.
+fn refused_flag(error: &clap::Error, command: &Command) -> Option<String> {
+    if error.kind() != ErrorKind::ValueValidation {
+        return None;
+    }
+    // clap names the flag as `--flag <VALUE>`.
+    let named = error.get(ContextKind::InvalidArg)?.to_string();
+    let long = named.strip_prefix("--")?.split(' ').next()?;
+    let flag = command
+        .get_arguments()
+        .find(|flag| flag.get_long() == Some(long))?;
+    Some(flag.get_id().to_string())
+}

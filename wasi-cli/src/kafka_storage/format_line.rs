@@ -1,0 +1,167 @@
+//! A `kafka-storage format` command that `check` has found in a flag file or a manifest.
+
+use std::ffi::OsString;
+
+use krabka_format_check::cluster::CheckedNode;
+use krabka_format_check::properties::{
+    Disks, Entry, FormatCommand, Kafka, ParsedConfig, Refusal, Review, ServerProperties, Sources,
+    StoredIds, Surroundings,
+};
+use krabka_format_check::report::Finding;
+use krabka_format_disks::config_finding::{ConfigFinding, Place, PlannedBootstrap};
+use krabka_format_formatter::Code;
+use krabka_format_formatter::format::FormatError;
+use krabka_format_formatter::shown::Refused;
+
+use super::arguments::{self, Arguments, Command, Flag, Parsed};
+use super::format_options;
+use crate::InputFiles;
+use crate::commands::configuration::release;
+use crate::commands::format::first_format;
+use crate::form::Inputs;
+
+/// What `check` knows beside the command.
+pub(crate) struct LineContext<'a> {
+    /// The Kafka of a command without `--kafka-version`.
+    pub(crate) kafka: &'a Kafka,
+    /// Returns the file of `--config`, or `None` if it is not among the checked files.
+    pub(crate) config: &'a dyn Fn(&str) -> Option<Vec<u8>>,
+    pub(crate) sources: &'a dyn Sources,
+    pub(crate) files: &'a dyn InputFiles,
+}
+
+/// `check` judges a first format, and reads no log directory.
+struct EmptyDisks;
+
+impl Disks for EmptyDisks {
+    fn ids(&self, _: &str) -> Option<StoredIds> {
+        None
+    }
+
+    fn metadata_level(&self, _: &str) -> Option<i16> {
+        None
+    }
+}
+
+/// Returns the words after the program, if they are a command of `kafka-storage`.
+pub(crate) fn drop_in_arguments(words: &[String]) -> Option<&[String]> {
+    let words = match words {
+        [first, rest @ ..] if first == "krabka-format" => rest,
+        all => all,
+    };
+    let (program, arguments) = words.split_first()?;
+    let name = program.rsplit('/').next()?;
+    matches!(name, "kafka-storage" | "kafka-storage.sh").then_some(arguments)
+}
+
+/// Returns the value of `--config` of a command.
+pub(crate) fn config_path(words: &[String], files: &dyn InputFiles) -> Option<String> {
+    parse(words, files)
+        .ok()?
+        .get(Flag::Config)
+        .map(String::from)
+}
+
+/// Checks the arguments of `kafka-storage` as a first format would. A finding with the code
+/// `NotChecked` means that the result depends on something that `check` does not have.
+pub(crate) fn check_line(
+    words: &[String],
+    line: usize,
+    context: &LineContext<'_>,
+) -> Result<CheckedNode, Box<Finding>> {
+    let checked = parse(words, context.files).and_then(|it| checked_node(&it, line, context));
+    checked.map_err(|refusal| Finding::new(line, refusal.code, refusal.text).into())
+}
+
+fn not_checked(what: impl std::fmt::Display) -> Refusal {
+    let text = format!("not checked: this kafka-storage command, which needs {what}.");
+    Refusal::new(Code::NotChecked, text)
+}
+
+fn parse(words: &[String], files: &dyn InputFiles) -> Result<Arguments, Refusal> {
+    if words.iter().any(|word| word.starts_with('@')) {
+        return Err(not_checked("an argument file"));
+    }
+    let program = OsString::from(super::NAME);
+    let inputs = Inputs {
+        arguments: [program]
+            .into_iter()
+            .chain(words.iter().map(Into::into))
+            .collect(),
+        ..Inputs::default()
+    };
+    let parsed = arguments::parse(&inputs.arguments, files);
+    inputs.wipe();
+    match parsed {
+        Parsed::Command(arguments) if arguments.command == Command::Format => Ok(arguments),
+        Parsed::Incomplete(_, text) | Parsed::Refused(_, text) => {
+            Err(Refusal::new(Code::Usage, text))
+        }
+        Parsed::Command(_) | Parsed::Help(_) | Parsed::Version => {
+            Err(not_checked("the verb format"))
+        }
+    }
+}
+
+fn checked_node(
+    arguments: &Arguments,
+    line: usize,
+    context: &LineContext<'_>,
+) -> Result<CheckedNode, Refusal> {
+    let kafka = match arguments.get(Flag::KafkaVersion) {
+        Some(version) => release::named(version)?,
+        None => context.kafka.clone(),
+    };
+    let file = properties(arguments, &kafka, context)?;
+    let config = ParsedConfig::of(&file).config?;
+    let cluster_id = arguments.get(Flag::ClusterId).unwrap_or_default();
+    let command = FormatCommand::new(
+        format_options::flags(arguments, cluster_id),
+        &kafka,
+        &EmptyDisks,
+    );
+    let chosen = command
+        .choose(&config)
+        .map_err(|refusal| match refusal.code {
+            // The command finds the installed Kafka where it runs.
+            Code::ReleaseRequired => not_checked("--kafka-version"),
+            _ => refusal,
+        })?;
+    let invocation = format_options::invocation(chosen.settings, arguments, &Inputs::default())?;
+    let refused = |error: FormatError| command.refusal(&error);
+    let mut node = first_format(invocation, line, context.files).map_err(refused)?;
+    command.check_levels(&config, node.request.features())?;
+
+    let mut bootstrap = PlannedBootstrap::of_request(&node.request);
+    bootstrap.credentials.take_if(|_| node.has_scram_file);
+    let command_line = Place::Numbered(line);
+    let mut review = Review::of(file, &Surroundings::default());
+    review.judge_format(
+        &bootstrap,
+        arguments.has(Flag::NoInitialControllers),
+        &command_line,
+    );
+    if let Some(options) = &node.options {
+        review.add_strict_refusals(options, &command_line);
+    }
+    review.findings.retain(ConfigFinding::is_format_warning);
+    node.config_findings = review.findings;
+    node.is_static_voter = config.is_static_voter();
+    Ok(node)
+}
+
+fn properties<'a>(
+    arguments: &Arguments,
+    kafka: &Kafka,
+    context: &LineContext<'a>,
+) -> Result<ServerProperties<'a>, Refusal> {
+    let path = arguments.get(Flag::Config);
+    let path = path.ok_or_else(|| not_checked("the variables of its container"))?;
+    let missing = || not_checked(format_args!("the file {}", Refused(path)));
+    let bytes = (context.config)(path).ok_or_else(missing)?;
+    let mut file = ServerProperties::of_file(path, bytes, kafka.dialect, context.sources)?;
+    for pair in arguments.all(Flag::Override) {
+        file.set(Entry::of_override(pair)?);
+    }
+    Ok(file)
+}

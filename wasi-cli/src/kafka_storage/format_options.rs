@@ -1,0 +1,101 @@
+//! Turns the arguments of `kafka-storage format` into the invocation of a format.
+
+use krabka_format_check::properties::{FormatFlags, QuorumFlag, Refusal};
+use krabka_format_formatter::Code;
+use krabka_format_formatter::format::{NeededFor, RunOptions, Settings};
+
+use super::arguments::{Arguments, Flag};
+use super::options::ignored;
+use crate::commands::format::{FormatInvocation, found_until};
+use crate::form::Inputs;
+use crate::usage::Usage;
+
+/// Returns the flags that Kafka's own tool has.
+pub(super) fn flags<'a>(arguments: &'a Arguments, cluster_id: &'a str) -> FormatFlags<'a> {
+    let mut flags = FormatFlags::default();
+    flags.cluster_id = cluster_id;
+    flags.release = arguments.get(Flag::Release);
+    flags.features = arguments.all(Flag::Feature).collect();
+    flags.ignore_formatted = arguments.has(Flag::IgnoreFormatted);
+    flags.adds_scram = arguments.has(Flag::AddScram);
+    flags.quorum = match arguments.get(Flag::InitialControllers) {
+        Some(voters) => QuorumFlag::InitialControllers(voters),
+        None if arguments.has(Flag::Standalone) => QuorumFlag::Standalone,
+        None if arguments.has(Flag::NoInitialControllers) => QuorumFlag::NoInitialControllers,
+        None => QuorumFlag::Absent,
+    };
+    flags
+}
+
+/// Returns the invocation with these settings, and with the credentials and options of the arguments.
+pub(super) fn invocation(
+    settings: Settings,
+    arguments: &Arguments,
+    inputs: &Inputs,
+) -> Result<FormatInvocation, Refusal> {
+    let quorum_has_guard = found_until::check(&settings);
+    let mut invocation = without_bootstrap(settings, arguments, inputs)?;
+    invocation.set_credentials(
+        arguments.all(Flag::AddScram),
+        arguments.get(Flag::AddScramFile),
+    );
+    if arguments.has(Flag::FoundUntil) {
+        let guarded = quorum_has_guard.map_err(Usage::bare);
+        invocation
+            .defer(guarded, NeededFor::AnyDirectory)
+            .map_err(refusal)?;
+    }
+    Ok(invocation)
+}
+
+/// Returns the invocation of a rerun, which needs no credentials.
+pub(super) fn without_bootstrap(
+    settings: Settings,
+    arguments: &Arguments,
+    inputs: &Inputs,
+) -> Result<FormatInvocation, Refusal> {
+    let has_guard = arguments.has(Flag::FoundUntil) || arguments.has(Flag::Strict);
+    if arguments.has(Flag::ReplacedNodes) && !has_guard {
+        let text = "argument --replaced-nodes: it needs --found-until or --strict";
+        return Err(refusal(Usage::bare(text)));
+    }
+    let mut invocation = FormatInvocation::of_settings(settings, inputs).map_err(refusal)?;
+    invocation.options.dry_run = arguments.has(Flag::DryRun);
+    invocation.options.strict = arguments.has(Flag::Strict);
+    for set_option in [set_deadline, set_replaced_nodes, set_ignored] {
+        let set = set_option(arguments, &mut invocation.options);
+        invocation
+            .defer(set, NeededFor::AnyDirectory)
+            .map_err(refusal)?;
+    }
+    Ok(invocation)
+}
+
+fn set_deadline(arguments: &Arguments, options: &mut RunOptions) -> Result<(), Usage> {
+    let parsed = arguments.get(Flag::FoundUntil).map(found_until::parse);
+    let refused = |why| Usage::bare(format!("argument --found-until: {why}"));
+    options.found_until_ms = parsed.transpose().map_err(refused)?;
+    Ok(())
+}
+
+fn set_replaced_nodes(arguments: &Arguments, options: &mut RunOptions) -> Result<(), Usage> {
+    let parsed = arguments
+        .get(Flag::ReplacedNodes)
+        .map(found_until::parse_replaced);
+    let refused = |why| Usage::bare(format!("argument --replaced-nodes: {why}"));
+    options.replaced_nodes = parsed.transpose().map_err(refused)?.map(|nodes| nodes.0);
+    Ok(())
+}
+
+/// The warnings include the findings of `doctor`, which may have any code.
+fn set_ignored(arguments: &Arguments, options: &mut RunOptions) -> Result<(), Usage> {
+    let parse = |name: &str| {
+        Code::from_name(name).ok_or("it must be the code of a warning, which --codes shows")
+    };
+    options.ignored = ignored(arguments, parse).map_err(|refused| Usage::bare(refused.text))?;
+    Ok(())
+}
+
+fn refusal(usage: Usage) -> Refusal {
+    Refusal::new(Code::Usage, usage.text).only_ours()
+}

@@ -1,0 +1,89 @@
+//! The result of `kafka-storage format`, in the words of Kafka's tool.
+
+use std::collections::BTreeMap;
+use std::fmt::Write as _;
+
+use krabka_format_check::properties::Dialect;
+use krabka_format_formatter::format::{FormatError, Report, Request};
+use krabka_format_formatter::log_directories::DirectoryState;
+use krabka_format_formatter::shown::Shown;
+
+use super::java;
+
+fn with_state(report: &Report, state: DirectoryState) -> Vec<&str> {
+    let directories = report.directories.iter().filter(|one| one.before == state);
+    java::hashed(directories.map(|one| &*one.path).collect())
+}
+
+/// Returns the error of a run. Of several formatted directories, Kafka names the first in a hash map.
+pub(super) fn in_kafkas_words(error: &FormatError, report: &Report) -> String {
+    let first = java::first_of_copy(with_state(report, DirectoryState::Formatted));
+    match (error, first) {
+        (FormatError::AlreadyFormatted { .. }, Some(path)) => {
+            FormatError::AlreadyFormatted { path: path.into() }.to_string()
+        }
+        _ => error.to_string(),
+    }
+}
+
+/// Returns the lines of a successful run.
+pub(super) fn lines(request: &Request, report: &Report, dialect: Dialect) -> Vec<String> {
+    let ignored = |path| {
+        format!(
+            "I/O error trying to read log directory {}. Ignoring...",
+            Shown(path)
+        )
+    };
+    let mut lines: Vec<String> = with_state(report, DirectoryState::Unreadable)
+        .into_iter()
+        .map(ignored)
+        .collect();
+    let planned = report.directories.iter().filter(|one| one.is_planned());
+    let planned: BTreeMap<&str, _> = planned.map(|one| (&*one.path, one.role)).collect();
+    if planned.is_empty() {
+        lines.push("All of the log directories are already formatted.".into());
+        return lines;
+    }
+    if dialect.is_since("4.2") {
+        lines.push(bootstrap_metadata(request));
+    }
+    for path in java::hashed(planned.keys().copied().collect()) {
+        let kind = match planned.get(path) {
+            Some(kind) if dialect.is_since("3.9") => format!("{} ", kind.description()),
+            _ => String::new(),
+        };
+        let version = report.metadata_version;
+        lines.push(format!(
+            "Formatting {kind}{} with metadata.version {version}.",
+            Shown(path)
+        ));
+    }
+    lines
+}
+
+/// Returns the first records as Kafka prints them, but without salts and keys.
+fn bootstrap_metadata(request: &Request) -> String {
+    let levels = request.features().kafka_order();
+    let levels = levels
+        .map(|(name, level)| format!("FeatureLevelRecord(name='{name}', featureLevel={level})"));
+    let credentials = request.seed().credentials.iter().map(|one| {
+        let (name, mechanism, iterations) = one.described();
+        format!(
+            "UserScramCredentialRecord(name='{}', mechanism={mechanism}, salt=[hidden], \
+             storedKey=[hidden], serverKey=[hidden], iterations={iterations})",
+            Shown(name)
+        )
+    });
+    let mut line = String::from("Bootstrap metadata: BootstrapMetadata(records=[");
+    for (number, record) in levels.chain(credentials).enumerate() {
+        let comma = if number == 0 { "" } else { ", " };
+        write!(line, "{comma}ApiMessageAndVersion({record} at version 0)").ok();
+    }
+    let level = request.features().metadata_version().feature_level();
+    write!(
+        line,
+        "], metadataVersionLevel={level}, source=format command)"
+    )
+    .ok();
+    line
+}
