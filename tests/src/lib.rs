@@ -16,6 +16,7 @@
 //! - [`command_line`] and [`doctor`] run commands in a case of a suite.
 //! - [`storage`] runs the program `kafka-storage` from a shell, often on a [`combined_node`].
 //! - [`starts`] has configurations, and what real nodes did with them.
+//! - [`format_cases`] combines roles, quorum flags, users and disks into small clusters.
 //! - [`kept_logs`] keeps the logs of real nodes, and asks `doctor` about them.
 //! - [`releases`] has the recorded answers of that program in each release of Kafka.
 //! - [`tools`] reports a test whose external program is missing.
@@ -45,6 +46,7 @@ pub mod combined_node;
 pub mod command_line;
 pub mod doctor;
 pub mod dumped;
+pub mod format_cases;
 pub mod formatter;
 pub mod forms;
 pub mod fuzz;

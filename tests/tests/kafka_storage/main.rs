@@ -12,5 +12,6 @@ mod golden;
 mod habits;
 mod release;
 mod releases;
+mod strict_property;
 mod voters;
 mod warnings;

@@ -11,4 +11,5 @@ mod containers;
 mod jaas;
 mod java_options;
 mod logs;
+mod strict;
 mod table;

@@ -1,0 +1,268 @@
+//! Real clusters judge `--strict` (INV-14), in a pairwise table of roles, quorum flags, voters, SASL
+//! settings, disk states and Kafka versions. A cluster works if it has one leader, accepts the login,
+//! and has kept its records.
+
+use std::collections::BTreeMap;
+use std::env;
+use std::time::{Duration, Instant};
+
+use krabka_format_kafka_tests::cluster::{Client, Host, Phase, ports, until};
+use krabka_format_kafka_tests::release::Release;
+use krabka_format_tests::format_cases::{Case, Cluster, HOST, LOGIN, Member, Quorum, Roles, Sasl};
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+/// A cluster without a leader waits for ever. A sound one is ready within a few seconds.
+const PATIENCE: Duration = Duration::from_secs(40);
+
+/// Kafka puts the two topics into different log directories.
+const TOPICS: [&str; 2] = ["orders", "payments"];
+
+/// Why a cluster does not work.
+type Failure = String;
+
+/// The JVMs of one release.
+struct Judge {
+    host: Host,
+    client: Client,
+    _directory: TempDir,
+}
+
+impl Judge {
+    fn new(release: Release) -> Self {
+        let directory = tempfile::tempdir().unwrap();
+        Self {
+            host: Host::new(release, &directory.path().join("host.log")),
+            client: Client::start(release, directory.path()),
+            _directory: directory,
+        }
+    }
+
+    fn start(&mut self, cluster: &Cluster) -> Result<(), Failure> {
+        for member in &cluster.members {
+            let text = cluster.configuration(member) + "log.cleaner.enable=false\n";
+            let pairs = text.lines().filter_map(|line| line.split_once('='));
+            let settings: BTreeMap<String, String> = pairs
+                .map(|(key, value)| (key.into(), value.into()))
+                .collect();
+            self.host.start(&settings);
+        }
+        let started = Instant::now();
+        until("the end of the start", || match self.host.phase() {
+            Phase::Ready => Some(Ok(())),
+            Phase::Ended => Some(Err("a node exits".into())),
+            Phase::Starting => {
+                (started.elapsed() > PATIENCE).then(|| Err("a node never gets ready".into()))
+            }
+        })
+    }
+
+    fn call(
+        &mut self,
+        cluster: &Cluster,
+        broker: &Member,
+        call: &str,
+        members: Value,
+    ) -> Result<Value, Failure> {
+        let mut config = json!({"bootstrap.servers": format!("{HOST}:{}", broker.broker_port)});
+        if cluster.case.sasl != Sasl::Plaintext {
+            config["security.protocol"] = json!("SASL_PLAINTEXT");
+            config["sasl.mechanism"] = json!("SCRAM-SHA-512");
+            config["sasl.jaas.config"] = json!(LOGIN);
+        }
+        let answer = self.client.call(&config, call, members);
+        answer.map_err(|refusal| format!("{call}: {}", refusal.error))
+    }
+
+    /// Runs the cluster once, and writes a record to each topic.
+    fn first_run(&mut self, cluster: &Cluster) -> Result<(), Failure> {
+        self.start(cluster)?;
+        let broker = brokers(cluster).next().unwrap();
+        for topic in TOPICS {
+            self.call(
+                cluster,
+                broker,
+                "createTopic",
+                json!({"topic": topic, "assignment": [[broker.id]]}),
+            )?;
+            self.call(
+                cluster,
+                broker,
+                "produce",
+                json!({"topic": topic, "values": [topic]}),
+            )?;
+        }
+        Ok(())
+    }
+
+    fn examine(&mut self, cluster: &Cluster) -> Result<(), Failure> {
+        self.start(cluster)?;
+        let mut leaders = Vec::new();
+        for broker in brokers(cluster) {
+            leaders
+                .push(self.call(cluster, broker, "describeQuorum", json!({}))?["leader"].clone());
+        }
+        leaders.dedup();
+        if leaders.len() != 1 {
+            return Err(format!("{} leaders", leaders.len()));
+        }
+        let broker = brokers(cluster).next().unwrap();
+        for topic in TOPICS
+            .into_iter()
+            .filter(|_| cluster.case.disks.have_history())
+        {
+            let records = self.call(
+                cluster,
+                broker,
+                "consume",
+                json!({"topic": topic, "count": 1}),
+            )?;
+            if records != json!([topic]) {
+                return Err("records are lost".into());
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns `None` if Kafka's tool refuses the format too, so that there is nothing to start.
+    fn row(&mut self, case: Case) -> Option<Row> {
+        let mut cluster = Cluster::new(case, ports::free);
+        let mut earlier_failure = None;
+        let mut passes_strict = true;
+        if case.disks.have_history() {
+            // A restart is never refused, so a mistake of the first format counts there.
+            passes_strict = format_all(&cluster, true);
+            format_all(&cluster, false).then_some(())?;
+            earlier_failure = self.first_run(&cluster).err();
+            self.stop(earlier_failure.is_none());
+        }
+        cluster.change_disks();
+        cluster.write_flag_file();
+        let passes_check = cluster.home.bash("krabka-format check cluster.nodes").exit == 0;
+        passes_strict &= format_all(&cluster, true);
+        format_all(&cluster, false).then_some(())?;
+        let failure = earlier_failure.or_else(|| self.examine(&cluster).err());
+        let log = self.host.log();
+        let exception = log.lines().find(|line| line.contains("Exception: "));
+        if let (Some(_), Some(line)) = (&failure, exception) {
+            println!("  {}", line.chars().take(200).collect::<String>());
+        }
+        self.host.kill();
+        Some(Row {
+            case,
+            passes_strict,
+            passes_check,
+            failure,
+        })
+    }
+
+    fn stop(&mut self, is_running: bool) {
+        if is_running {
+            self.host.stop();
+        } else {
+            self.host.kill();
+        }
+    }
+}
+
+fn brokers(cluster: &Cluster) -> impl Iterator<Item = &Member> {
+    cluster.members.iter().filter(|member| member.is_broker)
+}
+
+/// Formats each node, and returns whether all commands have succeeded.
+fn format_all(cluster: &Cluster, is_strict: bool) -> bool {
+    let run = |member| {
+        cluster
+            .home
+            .bash(&cluster.format_command(member, is_strict))
+    };
+    cluster
+        .members
+        .iter()
+        .map(run)
+        .filter(|ran| ran.exit != 0)
+        .count()
+        == 0
+}
+
+#[derive(Debug)]
+struct Row {
+    case: Case,
+    passes_strict: bool,
+    /// Whether `check` accepts the commands of all nodes together.
+    passes_check: bool,
+    failure: Option<Failure>,
+}
+
+impl Row {
+    fn is_missed(&self) -> bool {
+        self.passes_strict && self.failure.is_some()
+    }
+
+    /// Returns whether each node's format would be sound in some other cluster.
+    /// docs/reference/format.md states these limits.
+    fn needs_other_nodes(&self) -> bool {
+        let Case {
+            roles,
+            quorum,
+            sasl,
+            ..
+        } = self.case;
+        let lacks_brokers_user = matches!(
+            sasl,
+            Sasl::NoUser | Sasl::OtherMechanism | Sasl::OtherPassword
+        );
+        match roles {
+            Roles::OneCombined => false,
+            Roles::ControllerAndBroker => lacks_brokers_user,
+            Roles::ThreeCombined => {
+                matches!(quorum, Quorum::AllStandalone | Quorum::AllJoin)
+            }
+        }
+    }
+
+    fn is_refused_wrongly(&self) -> bool {
+        !self.passes_strict && self.failure.is_none()
+    }
+}
+
+#[test]
+#[ignore = "starts about fifty clusters: make test-nodes SUITE=starts"]
+fn strict_refuses_the_formats_whose_cluster_fails_and_no_others() {
+    let chosen = env::var("KRABKA_FORMAT_CASES").unwrap_or_default();
+    let mut cases = Case::pairwise(&Release::FETCHED.map(Release::version));
+    cases.retain(|case| {
+        chosen
+            .split(',')
+            .any(|word| case.labels().join(" ").contains(word))
+    });
+    let mut rows = Vec::new();
+    for release in Release::FETCHED {
+        let mut judge = Judge::new(release);
+        for case in cases.iter().filter(|case| case.kafka == release.version()) {
+            let name = case.labels().join(" ");
+            let Some(row) = judge.row(*case) else {
+                println!("{name}: refused without --strict too");
+                continue;
+            };
+            let result = row.failure.as_deref().unwrap_or("works");
+            println!(
+                "{name}: strict passes {}, check passes {}, {result}",
+                row.passes_strict, row.passes_check
+            );
+            rows.push(row);
+        }
+    }
+    let failing = rows.iter().filter(|row| row.failure.is_some()).count();
+    let missed: Vec<&Row> = rows.iter().filter(|row| row.is_missed()).collect();
+    let refused: Vec<&Row> = rows.iter().filter(|row| row.is_refused_wrongly()).collect();
+    println!(
+        "--strict passes {} of {failing} clusters that fail, and refuses {} of {} that work",
+        missed.len(),
+        refused.len(),
+        rows.len() - failing
+    );
+    let mut wrong = refused;
+    wrong.extend(missed.into_iter().filter(|row| !row.needs_other_nodes()));
+    assert!(wrong.is_empty(), "{wrong:#?}");
+}
