@@ -3,11 +3,13 @@
 import json
 import os
 import shutil
+import tarfile
+from collections.abc import Sequence
 from pathlib import Path
 from statistics import median
 
 import released
-from inputs import CLUSTER_ID, KAFKAS_RERUN, ROOT, kafkas_format
+from inputs import CLUSTER_ID, KAFKAS_RERUN, ROOT, ZERO, kafkas_format
 from timing import Bound, call, in_turn, ratio
 
 WASMTIME = f"{ROOT}/target/runtimes/wasmtime/wasmtime"
@@ -19,7 +21,7 @@ LEAN = ["-Cnative-unwind-info=n", "-Daddress-map=n"]
 LEAN += ["-Oopt-level=0,regalloc-algorithm=single-pass"]
 
 
-def in_crun(bundle: Path, module: Path) -> list[str]:
+def in_crun(bundle: Path, module: Path, flags: Sequence[str] = ()) -> list[str]:
     """Returns the command that runs the init image's one file, with a volume in the bundle."""
     for name in ("root", "data"):
         (bundle / name).mkdir(parents=True)
@@ -30,7 +32,7 @@ def in_crun(bundle: Path, module: Path) -> list[str]:
         "annotations": {"module.wasm.image/variant": "compat-smart"},
         "root": {"path": "root", "readonly": True},
         "process": {
-            "args": ["/krabka-format.wasm", *FLAGS, "--log-dir=/data/node"],
+            "args": ["/krabka-format.wasm", *FLAGS, *flags, "--log-dir=/data/node"],
             "env": ["KRABKA_FORMAT_TRAP=1"],
             "cwd": "/",
             "user": {"uid": 0, "gid": 0},
@@ -46,10 +48,47 @@ def in_crun(bundle: Path, module: Path) -> list[str]:
     return [f"{ROOT}/packaging/crun", str(bundle)]
 
 
-def run(_binary: str, folder: Path) -> list[Bound]:
+def run(binary: str, folder: Path) -> list[Bound]:
     call([f"{ROOT}/scripts/test-tools"])
     call([f"{ROOT}/packaging/dist-wasm", str(folder)])
-    return measure(folder, released.init_module())
+    return measure(folder, released.init_module()) + with_credentials(binary, folder)
+
+
+def write_used_node(binary: str, volume: Path) -> None:
+    """Formats a node with ten credentials, and gives it the metadata log of a real node."""
+    users = (f"SCRAM-SHA-512=[name=user{n},password=example]\n" for n in range(10))
+    (volume / "users").write_text("".join(users))
+    (volume / "users").chmod(0o600)
+    call(
+        [binary, *FLAGS, f"--log-dir={volume}/node", f"--add-scram-file={volume}/users"]
+    )
+    segment = f"__cluster_metadata-0/{ZERO}.log"
+    with tarfile.open(ROOT / "tests/data/node-states/base.tar.gz") as archive:
+        archive.extract(f"d1/{segment}", volume, filter="data")
+    shutil.copytree(volume / "d1", volume / "node", dirs_exist_ok=True)
+
+
+def with_credentials(binary: str, folder: Path) -> list[Bound]:
+    """A rerun on a node that has run must not hash the passwords."""
+    (module,) = folder.glob("*-init.wasm")
+    with_file = ["--add-scram-file=/data/users"]
+    in_container = {
+        "crun, ten credentials": in_crun(folder / "ten", module, with_file),
+        "crun, none": in_crun(folder / "none", module),
+    }
+    for bundle in ("ten", "none"):
+        write_used_node(binary, folder / bundle / "data")
+    volume = folder / "ten/data"
+    rerun = [binary, *FLAGS, f"--log-dir={volume}/node"]
+    native = {
+        "native, ten credentials": [*rerun, f"--add-scram-file={volume}/users"],
+        "native, none": rerun,
+    }
+    costs = in_turn(native, 41, median) | in_turn(in_container, 11, median)
+    return [
+        ratio(costs, f"{form}, ten credentials", f"{form}, none", "<=", 1.2)
+        for form in ("native", "crun")
+    ]
 
 
 def measure(folder: Path, old_module: Path) -> list[Bound]:
