@@ -9,7 +9,9 @@ use serde_json::Value;
 use crate::golden;
 
 /// The released commits that have schemas.
-const RELEASES: [&str; 5] = ["7f3c32c", "838b5b4f", "e6c78285", "c13163f3", "e69b76dc"];
+const RELEASES: [&str; 6] = [
+    "7f3c32c", "838b5b4f", "e6c78285", "c13163f3", "e69b76dc", "bb833c8b",
+];
 
 /// One file with a schema, compiled.
 struct Schema {

@@ -24,6 +24,9 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case("released_directories_of_e69b76dc_open_whole", |context| {
             all_open_whole(context, "released/e69b76dc.tar.gz", 9);
         })
+        .case("released_directories_of_bb833c8b_open_whole", |context| {
+            all_open_whole(context, "released/bb833c8b.tar.gz", 11);
+        })
         .case_in(
             &[Form::Native],
             "only this form repairs",
@@ -40,13 +43,39 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             &[Form::Native],
             "only this form repairs",
             "released_repair_of_e69b76dc_is_finished",
-            |context| repair_of_e69b76dc(context, "interrupted", &["repaired", "done-before"]),
+            |context| {
+                repair_of_partitions(
+                    context,
+                    "e69b76dc",
+                    "interrupted",
+                    &["repaired", "done-before"],
+                );
+            },
         )
         .case_in(
             &[Form::Native],
             "only this form repairs",
             "released_repair_of_e69b76dc_was_done_before",
-            |context| repair_of_e69b76dc(context, "finished", &["done-before"]),
+            |context| repair_of_partitions(context, "e69b76dc", "finished", &["done-before"]),
+        )
+        .case_in(
+            &[Form::Native],
+            "only this form repairs",
+            "released_repair_of_bb833c8b_is_finished",
+            |context| {
+                repair_of_partitions(
+                    context,
+                    "bb833c8b",
+                    "interrupted",
+                    &["repaired", "done-before"],
+                );
+            },
+        )
+        .case_in(
+            &[Form::Native],
+            "only this form repairs",
+            "released_repair_of_bb833c8b_was_done_before",
+            |context| repair_of_partitions(context, "bb833c8b", "finished", &["done-before"]),
         )
 }
 
@@ -67,14 +96,17 @@ fn repair_of_c13163f3(context: &Context, state: &str, results: &[&str]) {
 
 /// Runs the saved command once for each result. It renames two partition directories, and must leave
 /// the same files as the release did, apart from the undo script.
-fn repair_of_e69b76dc(context: &Context, state: &str, results: &[&str]) {
-    unpack("released/e69b76dc.tar.gz", context.dir());
-    shell(&format!("cp -a e69b76dc-repair/{state}/* ."), context.dir());
+fn repair_of_partitions(context: &Context, release: &str, state: &str, results: &[&str]) {
+    unpack(&format!("released/{release}.tar.gz"), context.dir());
+    shell(
+        &format!("cp -a {release}-repair/{state}/* ."),
+        context.dir(),
+    );
     for result in results {
         run_saved_repair(context, result);
         for directory in ["d1", "d2"] {
             let compare =
-                format!("diff -r -x undo.sh e69b76dc-repair/finished/{directory} {directory}");
+                format!("diff -r -x undo.sh {release}-repair/finished/{directory} {directory}");
             shell(&compare, context.dir());
         }
     }

@@ -1,16 +1,18 @@
-//! Restores that 0.4.0 planned, began or finished must end with the files that 0.4.0 wrote.
+//! Restores that a release planned, began or finished must end with the files that it wrote.
 
 use krabka_format_tests::golden::unpack;
 use krabka_format_tests::storage::Home;
 
 use crate::Site;
 
+const RELEASES: [&str; 2] = ["e69b76dc", "bb833c8b"];
+
 /// Unpacks the kit and the nodes in the given state, and the finished restore as `expected`.
-fn released_site(state: &str) -> Site {
+fn released_site(release: &str, state: &str) -> Site {
     let site = Site(Home::of("4.3.1"));
-    unpack("released/e69b76dc.tar.gz", site.0.path());
+    unpack(&format!("released/{release}.tar.gz"), site.0.path());
     site.shell(&format!(
-        "cp -a e69b76dc-kit/{state}/* .; mv e69b76dc-kit/finished expected"
+        "cp -a {release}-kit/{state}/* .; mv {release}-kit/finished expected"
     ));
     site
 }
@@ -27,39 +29,47 @@ fn apply_and_compare(site: &Site) {
 }
 
 #[test]
-fn applies_a_kit_that_e69b76dc_planned() {
-    apply_and_compare(&released_site("planned"));
+fn applies_a_kit_that_a_release_planned() {
+    for release in RELEASES {
+        apply_and_compare(&released_site(release, "planned"));
+    }
 }
 
 #[test]
-fn finishes_a_restore_that_e69b76dc_began() {
-    let site = released_site("interrupted");
-    site.refuses("verify kit", "step-missing", "nodes 1, 2");
-    apply_and_compare(&site);
+fn finishes_a_restore_that_a_release_began() {
+    for release in RELEASES {
+        let site = released_site(release, "interrupted");
+        site.refuses("verify kit", "step-missing", "nodes 1, 2");
+        apply_and_compare(&site);
+    }
 }
 
 #[test]
-fn leaves_a_restore_that_e69b76dc_finished_unchanged() {
-    let site = released_site("finished");
-    let before = site.files();
-    site.shell("restore verify kit");
-    apply_and_compare(&site);
-    assert_eq!(site.files(), before);
+fn leaves_a_restore_that_a_release_finished_unchanged() {
+    for release in RELEASES {
+        let site = released_site(release, "finished");
+        let before = site.files();
+        site.shell("restore verify kit");
+        apply_and_compare(&site);
+        assert_eq!(site.files(), before);
+    }
 }
 
 #[test]
-fn undoes_a_restore_that_e69b76dc_finished() {
-    released_site("finished").shell(
-        "for id in 0 2; do
-            restore apply kit --undo --node-id $id n$id
-            diff -r -x __cluster_metadata-999 e69b76dc-kit/planned/n$id n$id
-        done",
-    );
+fn undoes_a_restore_that_a_release_finished() {
+    for release in RELEASES {
+        released_site(release, "finished").shell(&format!(
+            "for id in 0 2; do
+                restore apply kit --undo --node-id $id n$id
+                diff -r -x __cluster_metadata-999 {release}-kit/planned/n$id n$id
+            done"
+        ));
+    }
 }
 
 #[test]
 fn absent_nodes_need_a_new_plan_in_a_kit_of_e69b76dc() {
-    let site = released_site("planned");
+    let site = released_site("e69b76dc", "planned");
     site.shell("apply 0 2");
     site.refuses("verify kit --absent-nodes 1", "step-missing", "--undo");
     site.shell(
