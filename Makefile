@@ -116,7 +116,7 @@ lint:
 
 # Needs the network: an old database would miss the advisories that matter.
 advisories:
-	"$$(scripts/tool cargo-deny)" --workspace --locked check advisories
+	scripts/advisories
 
 # docs/internals/releasing.md lists the files.
 dist:
