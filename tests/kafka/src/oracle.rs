@@ -2,6 +2,7 @@
 //! `java/Oracle.java`, which answers the questions. The Java process ends with
 //! the test process.
 
+use std::collections::BTreeMap;
 use std::error::Error;
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::process::{Child, ChildStdin, Stdio};
@@ -117,10 +118,15 @@ impl fmt::Display for Thrown {
 /// Returns the oracle of a release. The first question starts it, and all tests
 /// of the process share it.
 fn oracle(release: Release) -> &'static Mutex<Oracle> {
-    // The latest release is the last variant. `EVERY` lacks those that only answer questions.
-    const RELEASES: usize = Release::EVERY[Release::EVERY.len() - 1] as usize + 1;
-    static ORACLES: [OnceLock<Mutex<Oracle>>; RELEASES] = [const { OnceLock::new() }; RELEASES];
-    ORACLES[release as usize].get_or_init(|| Mutex::new(Oracle::start(release)))
+    static ORACLES: Mutex<BTreeMap<Release, &OnceLock<Mutex<Oracle>>>> =
+        Mutex::new(BTreeMap::new());
+    let mut oracles = ORACLES.lock().expect("no test panics with this lock");
+    let oracle = *oracles
+        .entry(release)
+        .or_insert_with(|| Box::leak(Box::default()));
+    // Another release need not wait for this JVM.
+    drop(oracles);
+    oracle.get_or_init(|| Mutex::new(Oracle::start(release)))
 }
 
 /// A JVM that answers questions. The JVM ends when its standard input ends. So

@@ -1,44 +1,45 @@
 //! The releases of Apache Kafka that the tests use.
 
+use std::cmp::Ordering;
 use std::path::{Path, PathBuf};
 use std::process::Command;
 use std::{env, fmt};
 
 /// A release of Apache Kafka, whose jars are in `target/kafka/<version>`.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Release {
-    /// 3.5.2: the first release whose values are checked.
-    V3_5_2,
-    /// 3.6.2: the last release without directory ids.
-    V3_6_2,
-    /// 3.7.2: the first release whose tool compares the ids of formatted directories.
-    V3_7_2,
-    /// 3.8.1: the first release with `--feature`.
-    V3_8_1,
-    /// 3.9.0: the only version that advertises 0.0.0.0 for a controller, and so refuses it.
-    V3_9_0,
-    /// 3.9.1: a patch release of 3.9. 3.9 is the last minor release that runs on Java 11, and the
-    /// first with a dynamic quorum.
-    V3_9_1,
-    /// 3.9.2: a patch release that refuses `controller.quorum.voters` beside `--standalone`.
-    V3_9_2,
-    /// 4.0.0: the first release that ignores `inter.broker.protocol.version`.
-    V4_0_0,
-    /// 4.1.1: a release that has no `ZooKeeper` mode, and does not have
-    /// KIP-1170 yet.
-    V4_1_1,
-    /// 4.2.0: the first release that refuses empty items in the lists of a configuration.
-    V4_2_0,
-    /// 4.3.1: the release that docs/reference/kafka-compatibility.md is about.
-    V4_3_1,
-    /// 4.4.0: the first release with KIP-1170. Its zero checkpoint has the same
-    /// form as that of krabka-format.
-    V4_4_0,
-}
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct Release(&'static str);
 
 impl Release {
+    /// 3.5.2: the first release whose values are checked.
+    pub const V3_5_2: Self = Self("3.5.2");
+    /// 3.6.2: the last release without directory ids.
+    pub const V3_6_2: Self = Self("3.6.2");
+    /// 3.7.2: the first release whose tool compares the ids of formatted directories.
+    pub const V3_7_2: Self = Self("3.7.2");
+    /// 3.8.1: the first release with `--feature`.
+    pub const V3_8_1: Self = Self("3.8.1");
+    /// 3.9.0: the only version that advertises 0.0.0.0 for a controller, and so refuses it.
+    pub const V3_9_0: Self = Self("3.9.0");
+    /// 3.9.1: a patch release of 3.9. 3.9 is the last minor release that runs on Java 11, and the
+    /// first with a dynamic quorum.
+    pub const V3_9_1: Self = Self("3.9.1");
+    /// 3.9.2: a patch release that refuses `controller.quorum.voters` beside `--standalone`.
+    pub const V3_9_2: Self = Self("3.9.2");
+    /// 4.0.0: the first release that ignores `inter.broker.protocol.version`.
+    pub const V4_0_0: Self = Self("4.0.0");
+    /// 4.1.1: a release that has no `ZooKeeper` mode, and does not have
+    /// KIP-1170 yet.
+    pub const V4_1_1: Self = Self("4.1.1");
+    /// 4.2.0: the first release that refuses empty items in the lists of a configuration.
+    pub const V4_2_0: Self = Self("4.2.0");
+    /// 4.3.1: the release that docs/reference/kafka-compatibility.md is about.
+    pub const V4_3_1: Self = Self("4.3.1");
+    /// 4.4.0: the first release with KIP-1170. Its zero checkpoint has the same
+    /// form as that of krabka-format.
+    pub const V4_4_0: Self = Self("4.4.0");
+
     /// The releases that `scripts/kafka` fetches by default, and so all that a test may use unless
-    /// it is ignored. That script reads this line, and the variants above.
+    /// it is ignored. That script reads this line, and the constants above.
     pub const FETCHED: [Self; 3] = [Self::V3_9_1, Self::V4_3_1, Self::V4_4_0];
 
     /// The releases whose classes the tests of single answers ask, the oldest first.
@@ -60,20 +61,19 @@ impl Release {
 
     /// Returns the version, as in the names of Kafka's artifacts.
     pub const fn version(self) -> &'static str {
-        match self {
-            Self::V3_5_2 => "3.5.2",
-            Self::V3_6_2 => "3.6.2",
-            Self::V3_7_2 => "3.7.2",
-            Self::V3_8_1 => "3.8.1",
-            Self::V3_9_0 => "3.9.0",
-            Self::V3_9_1 => "3.9.1",
-            Self::V3_9_2 => "3.9.2",
-            Self::V4_0_0 => "4.0.0",
-            Self::V4_1_1 => "4.1.1",
-            Self::V4_2_0 => "4.2.0",
-            Self::V4_3_1 => "4.3.1",
-            Self::V4_4_0 => "4.4.0",
-        }
+        self.0
+    }
+
+    /// Returns any release, also one that has no constant yet.
+    pub fn named(version: &str) -> Self {
+        Self(String::from(version).leak())
+    }
+
+    fn numbers(self) -> Vec<u16> {
+        let numbers = self.0.split('.').map(str::parse);
+        numbers
+            .collect::<Result<_, _>>()
+            .expect("a version has numbers")
     }
 
     /// Creates a command that runs Java with this release's classes.
@@ -108,6 +108,18 @@ impl Release {
             jars.display()
         );
         jars
+    }
+}
+
+impl Ord for Release {
+    fn cmp(&self, other: &Self) -> Ordering {
+        self.numbers().cmp(&other.numbers())
+    }
+}
+
+impl PartialOrd for Release {
+    fn partial_cmp(&self, other: &Self) -> Option<Ordering> {
+        Some(self.cmp(other))
     }
 }
 

@@ -327,7 +327,7 @@ fn pair(first: impl AsRef<OsStr>, between: &str, second: &OsStr) -> OsString {
 fn named_paths(arguments: &[OsString]) -> Vec<String> {
     let texts: Vec<&str> = arguments.iter().filter_map(|one| one.to_str()).collect();
     match texts.split_first() {
-        Some((&("dump" | "info" | "check"), rest)) => dumped_paths(rest),
+        Some((&("dump" | "info" | "check" | "initial-controllers"), rest)) => dumped_paths(rest),
         _ => log_directories(arguments),
     }
 }

@@ -89,7 +89,7 @@ fn same(context: &Context) {
         ("check flags s", 3),
         ("check s absent", 4),
         ("doctor -c s --kafka-version 4.3.1 --codes", 0),
-        ("doctor -c s --kafka-version 4.5.0", 4),
+        ("doctor -c s --kafka-version 4.99.0", 4),
         (
             "doctor -c s --override node.id=2 --override controller.quorum.voters=2@a:9093 --json",
             3,

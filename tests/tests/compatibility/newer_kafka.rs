@@ -9,7 +9,7 @@ const DISKS: [&str; 3] = ["meta-properties-2", "quorum-state-2", "record-type-30
 const RERUN: &str = "--strict -g --log-dir @/d";
 const IDS: &str = "--node-id 1 -t 4L6g3nShT-eMCtK--X86sw";
 const NEWER_OR_UNNAMED: [&str; 3] = [
-    "--kafka-version 4.5.0",
+    "--kafka-version 4.99.0",
     "--kafka-version v5.0.0",
     "--kafka-layout -r 4.3",
 ];
@@ -52,7 +52,7 @@ fn features(context: &Context) {
     let before = context.tree();
     for feature in ["mirror.version=1", "group.version=9", "metadata.version=35"] {
         for kafka in [
-            "--kafka-version 4.5.0",
+            "--kafka-version 4.99.0",
             "--kafka-version 4.3.1",
             "--kafka-layout -f metadata.version=36",
         ] {
@@ -187,7 +187,7 @@ fn kafka_storage(context: &Context) {
         let before = context.tree();
         for flags in [
             "",
-            "--kafka-version 4.5.0",
+            "--kafka-version 4.99.0",
             "--kafka-version v4.5.0 -f mirror.version=1",
         ] {
             typed(context, &format!("{format} 4L6g3nShT-eMCtK--X86sw {flags}")).assert_code(0);

@@ -177,7 +177,7 @@ fn release_4_4(context: &Context) {
         ("--kafka-layout -r4.4.0 -f share.version=2", 0),
         ("--kafka-layout -f metadata.version=33", 0),
         ("--kafka-layout -f metadata.version=34", 5),
-        ("--kafka-layout -r4.5", 5),
+        ("--kafka-layout -r4.99", 5),
         ("--kafka-layout -r4.3 -f share.version=2", 5),
         ("-r4.4", 5),
     ] {

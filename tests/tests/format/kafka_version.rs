@@ -121,7 +121,7 @@ fn refusals(context: &Context) {
 fn upgrade(context: &Context) {
     format(context, "--kafka-version 5.0.0 -r 4.1").assert_code(0);
     let before = context.tree();
-    for version in ["4.1.1 --kafka-layout", "8.1.0", "4.3.1", "4.5.0", "5.0.0"] {
+    for version in ["4.1.1 --kafka-layout", "8.1.0", "4.3.1", "4.99.0", "5.0.0"] {
         let run = format(context, &format!("-g --kafka-version={version}"));
         assert_eq!(codes(run.assert_code(0)), [""; 0], "{version}");
     }

@@ -10,6 +10,7 @@ mod environment;
 mod format_lines;
 mod golden;
 mod habits;
+mod newer_version;
 mod release;
 mod releases;
 mod strict_property;

@@ -1,5 +1,6 @@
 //! Which Kafka the program stands in for. The versions are those of each release's own tool.
 
+use krabka_format_core::features::KafkaRelease;
 use krabka_format_tests::combined_node::{COMBINED, FORMAT, ID, STATIC, node};
 use krabka_format_tests::storage::Home;
 use serde_json::json;
@@ -72,17 +73,18 @@ fn restarts_and_adds_a_disk_without_a_release() {
 
 #[test]
 fn names_the_release_that_works_for_a_later_kafka() {
+    let newest = KafkaRelease::LATEST.name();
     for (before, flags) in [
-        ("jar libs 4.5.0;", ""),
-        ("jar libs 4.5.0;", "-r 4.5"),
+        ("jar libs 4.99.0;", ""),
+        ("jar libs 4.99.0;", "-r 4.99"),
         ("", "--kafka-version 5.0.1 -r 5.0"),
     ] {
         let home = node(&[STATIC]);
         let format = format!("{FORMAT} {flags}");
         home.bash(&format!("{JAR} {before} {format} -g"))
-            .says(1, "pass --release-version 4.4");
-        home.bash(&format!("{format} -r 4.4"))
-            .says(0, "with metadata.version 4.4-IV2.");
+            .says(1, &format!("pass --release-version {newest}"));
+        home.bash(&format!("{format} -r {newest}"))
+            .says(0, &format!("with metadata.version {newest}-IV"));
         home.bash(&format!("{format} -g -f later.version=1"))
             .says(0, "already formatted");
         home.bash(&format!("{format} -g -t other"))
@@ -110,8 +112,20 @@ fn doctor_does_not_vouch_for_a_release_that_it_does_not_know() {
             3,
             "level-not-supported",
         ),
-        ("", "--kafka-version 4.5.0", "unknown", 4, "unknown-release"),
-        ("", "--kafka-version 8.5.0", "unknown", 4, "unknown-release"),
+        (
+            "",
+            "--kafka-version 4.99.0",
+            "unknown",
+            4,
+            "unknown-release",
+        ),
+        (
+            "",
+            "--kafka-version 8.99.0",
+            "unknown",
+            4,
+            "unknown-release",
+        ),
         ("jar libs 5.0.0;", "", "unknown", 4, "unknown-release"),
         ("KAFKA_VERSION=latest", "", "unknown", 4, "unknown-release"),
     ] {
@@ -122,15 +136,6 @@ fn doctor_does_not_vouch_for_a_release_that_it_does_not_know() {
         assert_eq!(answer["verdict"], verdict, "{ran:#?}");
         assert_eq!(answer["findings"][0]["code"], code, "{ran:#?}");
     }
-}
-
-#[test]
-fn check_says_that_it_lacks_the_rules_of_a_later_release() {
-    let check = "kafka-storage check server.properties --kafka-version";
-    let home = node(&[STATIC]);
-    let words = "which this krabka-format release does not know";
-    home.bash(&format!("{check} 4.5.0")).says(0, words);
-    assert!(!home.bash(&format!("{check} 4.4.0")).stdout.contains(words));
 }
 
 #[test]

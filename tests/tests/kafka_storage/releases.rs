@@ -1,12 +1,17 @@
-//! The recorded answers of the tools of ten releases, in `tests/data/kafka-releases`.
+//! The recorded answers of Kafka's tools, in `tests/data/kafka-releases`.
 
+use std::collections::BTreeSet;
+
+use krabka_format_core::features::KafkaRelease;
 use krabka_format_tests::releases::{cases, recorded};
 use krabka_format_tests::storage::Home;
 
-/// The versions for which docs/reference/kafka-compatibility.md promises that a restart is also refused as by Kafka.
-const COMPARED: [&str; 7] = [
-    "3.9.1", "3.9.2", "4.0.0", "4.1.1", "4.2.0", "4.3.1", "4.4.0",
-];
+/// Returns whether the manual promises that a restart of this version is also refused as by Kafka.
+fn is_compared(version: &str) -> bool {
+    let numbers: Vec<u16> = version.split('.').map(|it| it.parse().unwrap()).collect();
+    let release = KafkaRelease::new(numbers[0], numbers[1]).unwrap();
+    release.tool().compared_patches.contains(&numbers[2])
+}
 
 /// The cases that these versions refuse, but whose restart continues. Credentials have another
 /// grammar, 4.1.1 fails by accident, and Kafka 3.x has versions that are not in the table of levels.
@@ -25,10 +30,16 @@ fn slow_formats_and_restarts_as_each_release_did() {
         for version in &row.versions {
             let home = Home::of(version);
             let ours = case.play(|arguments| home.run(arguments));
-            let is_exact = COMPARED.contains(&&**version) && !is_waived(&case.name, version);
+            let is_exact = is_compared(version) && !is_waived(&case.name, version);
             let fits = |kafkas, ours| kafkas == ours || kafkas != 0 && !is_exact;
+            // `info` shows that Kafka accepts the configuration, so only a flag has stopped its restart.
+            let restart = if kafkas.info == 0 && kafkas.first == "refused" {
+                0
+            } else {
+                kafkas.restart
+            };
             if (ours.first != kafkas.first) != case.differs_from(version)
-                || !fits(kafkas.restart, ours.restart)
+                || !fits(restart, ours.restart)
                 || !fits(kafkas.info, ours.info)
             {
                 differences.push(format!(
@@ -40,7 +51,29 @@ fn slow_formats_and_restarts_as_each_release_did() {
         }
     }
     assert!(differences.is_empty(), "{}", differences.join("\n"));
-    assert_eq!(count, cases().len() * 10);
+    assert_eq!(count, cases().len() * recorded_versions().len());
+}
+
+fn recorded_versions() -> BTreeSet<String> {
+    recorded()
+        .into_iter()
+        .flat_map(|row| row.versions)
+        .collect()
+}
+
+#[test]
+fn each_compared_version_has_recorded_answers() {
+    let versions = recorded_versions();
+    assert!(!KafkaRelease::LATEST.tool().compared_patches.is_empty());
+    for release in KafkaRelease::all() {
+        for patch in release.tool().compared_patches {
+            let version = format!("{}.{patch}", release.name());
+            assert!(
+                versions.contains(&version),
+                "run tests/kafka/definitions {version}"
+            );
+        }
+    }
 }
 
 /// Without jars, the program cannot know which release runs the node.

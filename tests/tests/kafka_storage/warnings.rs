@@ -93,7 +93,7 @@ fn warns_about_credentials_that_no_leader_reads() {
 
 #[test]
 fn warns_about_a_new_directory_also_if_a_refusal_is_waived() {
-    for waived in ["", "--kafka-version 4.5 --feature mirror.version=1"] {
+    for waived in ["", "--kafka-version 4.99 --feature mirror.version=1"] {
         let home = Home::of("4.3.1");
         unpack("node-states/base.tar.gz", home.path());
         let flags = format!("-t gTBb85_WRXu6oQgq-brTQw -s --override log.dirs=d1,d2,d3 {waived}");

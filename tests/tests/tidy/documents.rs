@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 
 use krabka_format_core::Code;
+use krabka_format_core::features::KafkaRelease;
 
 use super::repository;
 use super::tree::{documents, files, text};
@@ -110,6 +111,14 @@ pub(crate) fn index() {
         .filter(|page| *page != Path::new("README.md"))
         .collect();
     assert_eq!(linked, pages);
+}
+
+/// Checks the one sentence of the manual that names the known Kafka versions.
+pub(crate) fn known_versions() {
+    let oldest = KafkaRelease::OLDEST.name();
+    let newest = KafkaRelease::LATEST.name();
+    let page = text(Path::new("docs/reference/kafka-compatibility.md"));
+    assert!(page.contains(&format!("krabka-format knows Kafka {oldest} to {newest}.")));
 }
 
 /// Returns whether a document has a heading with this anchor on GitHub.

@@ -38,6 +38,10 @@ fn main() -> ExitCode {
             "the_flag_reference_is_current",
             documents::flag_reference_is_current,
         )
+        .plain(
+            "the_manual_names_the_known_kafka_versions",
+            documents::known_versions,
+        )
         .plain("every_code_is_explained", documents::codes)
         .plain("only_the_renderers_create_lines", tree::lines)
         .plain("links_have_existing_targets", documents::links)

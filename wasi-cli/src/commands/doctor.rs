@@ -2,14 +2,12 @@
 
 use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use clap::{Parser, value_parser};
-use krabka_format_check::properties::{Dialect, parse_version};
 use krabka_format_disks::doctor::{self, Examination, Question, examine};
-use krabka_format_formatter::features::{KafkaRelease, KafkaVersion};
 use krabka_format_formatter::format::{Plan, Remark};
 use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::{Code, ExitCode};
 
-use super::configuration::{ConfigurationArguments, NodeOptions};
+use super::configuration::{ConfigurationArguments, NodeOptions, release};
 use super::directories::DirectoryArguments;
 use super::dump::Printer;
 use super::logs;
@@ -91,12 +89,6 @@ pub(crate) fn ignored_code(name: &str) -> Result<Code, &'static str> {
     Code::from_name(name).ok_or("there is no such code: --json shows the code of each finding")
 }
 
-pub(super) fn kafka_version(text: &str) -> Result<KafkaVersion, String> {
-    let version = parse_version(text, "").ok().and_then(Dialect::version);
-    let latest = KafkaRelease::LATEST.name();
-    version.ok_or_else(|| format!("this program supports Kafka 3.3 to {latest}"))
-}
-
 const LONG_END: &str = "\
 Reports whether a node will start, what data it would lose, and how to fix it.
 Pass all log directories of one node, or its configuration, and run as the
@@ -152,20 +144,18 @@ impl DoctorInvocation {
         let mut question = Question::default();
         (question.paths, question.metadata_holds_partitions) = arguments.directories.paths()?;
         question.roles = (!arguments.roles.is_empty()).then(|| (has("broker"), has("controller")));
-        // With a configuration, a later release is no error: the verdict is `unknown`.
+        question.broker = arguments.broker;
         if let Some(text) = &arguments.kafka_version {
             let refused = |why| Usage::value(text, "--kafka-version <VERSION>", why);
-            question.kafka = Some(kafka_version(text).map_err(refused)?);
-        }
-        question.broker = match (arguments.broker, question.kafka) {
-            (Some(Layout::Krabka), Some(_)) => {
+            let kafka = release::parse_flag(text).map_err(refused)?;
+            if arguments.broker == Some(Layout::Krabka) {
                 return Err(Usage::new(
                     "--kafka-version cannot be used with --broker krabka",
                 ));
             }
-            (None, Some(_)) => Some(Layout::Kafka),
-            (broker, _) => broker,
-        };
+            kafka.name_in(&mut question);
+            question.broker = Some(Layout::Kafka);
+        }
         question.node_id = arguments.node_id;
         question.cluster_id = arguments.cluster_id;
         question.is_deep = arguments.deep;
@@ -194,7 +184,11 @@ pub(crate) fn run(
     allowed.paths.clone_from(paths);
     // The patterns cover every Kafka version, so the version does not change the answer.
     allowed.kafka = invocation.question.kafka;
-    allowed.broker = allowed.kafka.map(|_| Layout::Kafka);
+    allowed
+        .unknown_release
+        .clone_from(&invocation.question.unknown_release);
+    let names_kafka = allowed.kafka.is_some() || allowed.unknown_release.is_some();
+    allowed.broker = names_kafka.then_some(Layout::Kafka);
     if invocation.question != allowed {
         let usage = Usage::new("with a server log, doctor accepts only --json and --kafka-version");
         return print_usage(&Usage { json, ..usage }, console);

@@ -1,16 +1,16 @@
 //! `krabka-format version-mapping` and `feature-dependencies`, as `kafka-storage` has them.
 
 use clap::{ArgAction, Parser};
-use krabka_format_check::properties::Refusal;
+use krabka_format_check::properties::{Kafka, Refusal};
 use krabka_format_formatter::features::{
-    Dependency, DependencyError, Feature, FeatureError, KafkaRelease, KafkaVersion,
-    MetadataVersion, feature_dependency, version_mapping,
+    Dependency, DependencyError, Feature, FeatureError, KafkaRelease, MetadataVersion,
+    feature_dependency, version_mapping,
 };
 use krabka_format_formatter::json::{encoded, object};
 use krabka_format_formatter::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
 
-use super::doctor::kafka_version;
+use super::configuration::release;
 use super::json_result::JsonResult;
 use crate::console::Console;
 use crate::ending::{close, end_with};
@@ -33,8 +33,8 @@ pub(crate) struct VersionMappingArguments {
 
     /// The Kafka version, such as 4.3.1. Sets the default metadata.version, and omits features that
     /// this version lacks
-    #[arg(long, value_name = "VERSION", value_parser = kafka_version)]
-    pub(crate) kafka_version: Option<KafkaVersion>,
+    #[arg(long, value_name = "VERSION", value_parser = release::parse_flag)]
+    pub(crate) kafka_version: Option<Kafka>,
 
     /// Print one JSON object
     #[arg(long)]
@@ -58,8 +58,8 @@ pub(crate) struct FeatureDependenciesArguments {
     pub(crate) feature: Vec<String>,
 
     /// The Kafka version, such as 4.3.1. Rejects features and levels that this version lacks
-    #[arg(long, value_name = "VERSION", value_parser = kafka_version)]
-    pub(crate) kafka_version: Option<KafkaVersion>,
+    #[arg(long, value_name = "VERSION", value_parser = release::parse_flag)]
+    pub(crate) kafka_version: Option<Kafka>,
 
     /// Print one JSON object
     #[arg(long)]
@@ -90,14 +90,21 @@ pub enum FeatureQuestion {
         /// The levels, each as `NAME=LEVEL`.
         features: Vec<String>,
     },
+    /// The default levels of a Kafka that is newer than the known ones.
+    #[doc(hidden)]
+    Refused(Refusal),
 }
 
 impl VersionMappingArguments {
     pub(crate) fn question(&self) -> FeatureQuestion {
         let release = self.release_version.clone();
-        match self.kafka_version {
-            Some(version) => FeatureQuestion::KafkaLevels {
-                kafka: version.release,
+        match &self.kafka_version {
+            Some(Kafka {
+                why_not_known: Some(refusal),
+                ..
+            }) if release.is_none() => FeatureQuestion::Refused(refusal.clone()),
+            Some(kafka) => FeatureQuestion::KafkaLevels {
+                kafka: kafka.dialect.release,
                 release,
             },
             None => FeatureQuestion::Levels(release),
@@ -108,9 +115,9 @@ impl VersionMappingArguments {
 impl FeatureDependenciesArguments {
     pub(crate) fn question(&self) -> FeatureQuestion {
         let features = self.feature.clone();
-        match self.kafka_version {
-            Some(version) => FeatureQuestion::KafkaDependencies {
-                kafka: version.release,
+        match &self.kafka_version {
+            Some(kafka) => FeatureQuestion::KafkaDependencies {
+                kafka: kafka.dialect.release,
                 features,
             },
             None => FeatureQuestion::Dependencies(features),
@@ -130,6 +137,7 @@ pub(super) fn print(
     console: &mut dyn Console,
 ) -> Result<ExitCode, Refusal> {
     match question {
+        FeatureQuestion::Refused(refusal) => Err(refusal.clone()),
         FeatureQuestion::Levels(release) => {
             print_levels(None, release.as_deref(), is_json, console)
         }
@@ -153,12 +161,12 @@ fn metadata_version(
     match (kafka, release) {
         (Some(kafka), _) => kafka.version(release.unwrap_or(kafka.latest(false).name()), true),
         (None, None) => Ok(MetadataVersion::LATEST_PRODUCTION),
-        (None, Some(given)) => {
-            MetadataVersion::from_release(given, true).ok_or_else(|| FeatureError::UnknownRelease {
+        (None, Some(given)) => MetadataVersion::LATEST_TESTING
+            .find_release(given)
+            .ok_or_else(|| FeatureError::UnknownRelease {
                 given: given.to_owned(),
                 latest: MetadataVersion::LATEST_TESTING,
-            })
-        }
+            }),
     }
 }
 

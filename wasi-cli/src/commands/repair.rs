@@ -4,13 +4,12 @@ use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use clap::{ArgGroup, Parser, value_parser};
 use krabka_format_disks::doctor::Question;
 use krabka_format_disks::repair::{self, FindingId, Request};
-use krabka_format_formatter::features::KafkaVersion;
 use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::{Code, ExitCode};
 
-use super::configuration::{ConfigurationArguments, NodeOptions};
+use super::configuration::{ConfigurationArguments, NodeOptions, release};
 use super::directories::DirectoryArguments;
-use super::doctor::{ignored_code, kafka_version};
+use super::doctor::ignored_code;
 use super::machine;
 use crate::console::Console;
 use crate::ending::{close, end_with, print_usage};
@@ -85,8 +84,8 @@ pub(crate) struct RepairArguments {
     broker: Option<Layout>,
 
     /// The Kafka version that the node will run
-    #[arg(short = 'k', long, value_name = "VERSION", value_parser = kafka_version, help_heading = AS_DOCTOR)]
-    kafka_version: Option<KafkaVersion>,
+    #[arg(short = 'k', long, value_name = "VERSION", value_parser = |text: &str| release::parse_flag(text).map(|_| String::from(text)), help_heading = AS_DOCTOR)]
+    kafka_version: Option<String>,
 
     /// The roles of the node
     #[arg(short = 'r', long, conflicts_with = "configuration", value_name = "ROLES", value_delimiter = ',',
@@ -143,7 +142,7 @@ impl RepairArguments {
     pub(crate) fn configured(&self) -> Option<NodeOptions> {
         Some(NodeOptions {
             is_deep: self.deep,
-            kafka_version: self.kafka_version.map(KafkaVersion::name),
+            kafka_version: self.kafka_version.clone(),
             cluster_id: self.cluster_id.clone(),
             ignored: self.ignore.clone(),
             ..self.configuration.node()?
@@ -179,8 +178,13 @@ impl RepairInvocation {
         if !arguments.roles.is_empty() {
             question.roles = Some((has("broker"), has("controller")));
         }
-        question.kafka = arguments.kafka_version;
-        question.broker = arguments.broker.or(question.kafka.map(|_| Layout::Kafka));
+        question.broker = arguments.broker;
+        if let Some(version) = &arguments.kafka_version {
+            release::parse_flag(version)
+                .map_err(Usage::new)?
+                .name_in(&mut question);
+            question.broker.get_or_insert(Layout::Kafka);
+        }
         question.node_id = arguments.node_id;
         question.cluster_id = arguments.cluster_id;
         question.voters = arguments.voters;

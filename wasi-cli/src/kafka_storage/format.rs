@@ -74,14 +74,8 @@ pub(super) fn run(arguments: &Arguments, call: &mut Call<'_>) -> Result<ExitCode
     let mut run = Run::start(request, options, call.form, emit);
     let result = format(&mut run, call, &kafka, configuration, &accepted.prepared);
     Ok(match run.finish(result) {
-        Ok(report) => print_result(report, None, &accepted, kafka.dialect, call),
-        Err(failed) => print_result(
-            failed.report,
-            Some(failed.error),
-            &accepted,
-            kafka.dialect,
-            call,
-        ),
+        Ok(report) => print_result(report, None, &accepted, &kafka, call),
+        Err(failed) => print_result(failed.report, Some(failed.error), &accepted, &kafka, call),
     })
 }
 
@@ -254,7 +248,7 @@ fn print_result(
     mut report: Report,
     error: Option<FormatError>,
     accepted: &Accepted,
-    dialect: Dialect,
+    kafka: &Kafka,
     call: &mut Call<'_>,
 ) -> ExitCode {
     // After an upgrade, Kafka's own release differs from that of the directories at every start.
@@ -270,14 +264,18 @@ fn print_result(
     } else if report.dry_run {
         call.console.print_all(&render::findings(&report));
     } else if error.is_none() {
-        for line in lines(&accepted.prepared.request, &report, dialect) {
+        for line in lines(&accepted.prepared.request, &report, kafka.dialect) {
             call.console.print(&render::prose(line));
         }
     }
     let Some(error) = error else {
         return close(ExitCode::Success, call.console);
     };
-    let text = in_kafkas_words(&error, &report);
+    let text = match (&error, &kafka.why_not_known) {
+        // That text names the version, and where it was found.
+        (FormatError::NewerKafka, Some(refusal)) => refusal.text.clone(),
+        _ => in_kafkas_words(&error, &report),
+    };
     call.console.print_all(&render::ending(error.code(), &text));
     report.exit_code()
 }

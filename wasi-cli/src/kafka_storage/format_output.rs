@@ -44,12 +44,14 @@ pub(super) fn lines(request: &Request, report: &Report, dialect: Dialect) -> Vec
         lines.push("All of the log directories are already formatted.".into());
         return lines;
     }
-    if dialect.is_since("4.2") {
+    if dialect.tool().prints_bootstrap_metadata {
         lines.push(bootstrap_metadata(request));
     }
     for path in java::hashed(planned.keys().copied().collect()) {
         let kind = match planned.get(path) {
-            Some(kind) if dialect.is_since("3.9") => format!("{} ", kind.description()),
+            Some(kind) if dialect.tool().prints_directory_kind => {
+                format!("{} ", kind.description())
+            }
             _ => String::new(),
         };
         let version = report.metadata_version;

@@ -145,6 +145,12 @@ impl Checked {
             };
             Finding::new(line, code, note.to_string())
         };
+        let mut of_newer_kafka = nodes.iter().filter(|node| node.request.is_kafka_newer);
+        findings.extend(of_newer_kafka.next().map(|node| {
+            let text = "not checked: whether the Kafka of this format accepts it, since that version \
+                        is newer than the known ones.";
+            node.finding(Code::NotChecked, text)
+        }));
         for node in nodes {
             let of_configuration = node.config_findings.iter();
             findings.extend(of_configuration.map(|found| node.config_finding(found)));

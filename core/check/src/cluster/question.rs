@@ -27,7 +27,6 @@ impl NodeConfig {
                 .map(|what| format!("{}", Shown(what)))
                 .collect(),
             quorum: self.configured_quorum(),
-            unknown_release: None,
         };
         let mut question = self.question();
         question.configuration = Some(configuration);
@@ -36,9 +35,16 @@ impl NodeConfig {
 
     /// Adds the Kafka that is to start to the result of [`Self::question_with`].
     pub fn name_kafka(&self, kafka: &Kafka, question: &mut Question) {
+        kafka.name_in(question);
         question.kafka = self.kafka_version(kafka.dialect);
-        if let Some(configuration) = &mut question.configuration {
-            configuration.unknown_release = kafka.unknown_version().map(not_known);
-        }
+    }
+}
+
+impl Kafka {
+    /// Adds this Kafka to a question. A version that is not known makes the verdict `unknown`.
+    #[doc(hidden)]
+    pub fn name_in(&self, question: &mut Question) {
+        question.kafka = self.dialect.version();
+        question.unknown_release = self.unknown_version().map(not_known);
     }
 }

@@ -17,7 +17,7 @@ use crate::discovery::comments::Comments;
 use crate::discovery::input::{Input, InputResult};
 use crate::discovery::request::{Inputs, Program, Request};
 use crate::discovery::unread::alone;
-use crate::discovery::walk::nothing_found;
+use crate::discovery::walk::{nothing_found, version_unknown};
 use crate::properties::dialect::Dialect;
 use crate::properties::release::Kafka;
 use crate::properties::server_properties::ServerProperties;
@@ -66,13 +66,17 @@ pub fn run(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result<Answ
         parts.push(alone(&note.without_node()));
         files.has_configuration = true;
     }
+    // Only a node whose image names no release gets the rules of `kafka`.
+    let uses_dialect = |part: &Checked| part.releases.contains(&dialect.in_words());
+    if let Some(version) = kafka
+        .unknown_version()
+        .filter(|_| parts.iter().any(uses_dialect))
+    {
+        let gap = ConfigFinding::new(&Place::file(first_path), version_unknown(&version));
+        parts.push(alone(&gap));
+    }
     let mut checked = Checked::joined(parts);
     checked.gitignored_paths = files.gitignored_paths;
-    if files.has_configuration && kafka.unknown_version().is_some() {
-        let what = "the rules of the requested Kafka version, which this krabka-format release \
-                    does not know";
-        checked.not_checked.push(what.into());
-    }
     accept(&mut checked, request, files.comments, inputs);
     let needs_a_node = request.is_strict || request.program == Program::KrabkaFormat;
     let is_green = !checked.has_gaps() && !checked.findings.iter().any(Finding::is_defect);

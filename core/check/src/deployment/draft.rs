@@ -78,7 +78,7 @@ impl ConfigDraft {
             && self
                 .voters_file
                 .is_some_and(|path| text("KAFKA_INITIAL_CONTROLLERS_FILE") == Some(path));
-        let needed = if is_dynamic != dialect.is_since("4.0") {
+        let needed = if is_dynamic != dialect.is_at_least(4, 0) {
             "an image that matches the chart's version, since the images format differently from \
              4.0 on"
         } else if is_dynamic == config.quorum.is_static() {

@@ -8,6 +8,7 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::{ConfigFinding, Place, PlannedBootstrap};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::features::ZeroCheckpointRecords;
 use krabka_format_formatter::format::{Quorum, Request};
 use krabka_format_formatter::ids::GivenClusterId;
 use krabka_format_formatter::layout::Layout;
@@ -519,7 +520,8 @@ impl Format {
         if request.layout() == Layout::Kafka {
             return None;
         }
-        let may_keep_seed = dialect.is_since("4.4") && !self.voters().is_empty();
+        let records = dialect.release.node().zero_checkpoint_records;
+        let may_keep_seed = records == ZeroCheckpointRecords::Logged && !self.voters().is_empty();
         let is_seeded = self.node.has_scram_file || request.has_chosen_records();
         if is_seeded && !may_keep_seed {
             return Some(seed_for_krabka());

@@ -22,6 +22,8 @@ use super::index::NameIndex;
 use super::patterns::Patterns;
 use super::request::Inputs;
 use crate::container::files::unreadable;
+use krabka_format_formatter::diagnostics::Detail;
+
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -33,6 +35,14 @@ declare_rules! {
                   or --exclude were skipped.",
         advice: "Check the path and the --exclude patterns. Pass a file directly if .gitignore \
                  excludes it.",
+    }
+
+    pub(crate) fn version_unknown(fact: Detail<'_>) {
+        name: "inputs/version-unknown",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: the rules that depend on the Kafka version. {fact}",
+        advice: "Upgrade krabka-format, or pass a known version to --kafka-version.",
     }
 
     fn link_not_followed() {

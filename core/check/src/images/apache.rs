@@ -106,7 +106,7 @@ fn write(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
 fn default_node(shell: &mut Shell<'_>) {
     shipped::add(shell, &DEFAULT_NODE);
     // Only the file of 3.9 advertises its controller.
-    if shell.dialect.release.name() == "3.9" {
+    if shell.dialect.release.numbers() == (3, 9) {
         let both = "PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093";
         shell.set(keys::ADVERTISED, known(both), "");
     }
@@ -115,7 +115,7 @@ fn default_node(shell: &mut Shell<'_>) {
 /// Returns the key of a variable (`KafkaDockerWrapper.getServerConfigsFromEnv`). Before 4.0, the
 /// prefix is also removed from the middle of a name.
 fn key(name: &str, dialect: Dialect) -> String {
-    if dialect.is_since("4.0") {
+    if dialect.is_at_least(4, 0) {
         key_without_prefix(name.strip_prefix(PREFIX).unwrap_or(name))
     } else {
         key_without_prefix(&name.replace(PREFIX, ""))

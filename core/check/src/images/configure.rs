@@ -166,7 +166,7 @@ pub(super) const FOR_SASL: &str = " for an advertised listener with SASL_ in its
 pub(super) fn static_quorum(shell: &mut Shell<'_>) {
     let last = |key| shell.written(key);
     let is_controller = last(keys::ROLES).is_some_and(|roles| roles.contains("controller"));
-    let is_dynamic = last(keys::VOTERS) == Some("") && shell.dialect.is_since("3.9");
+    let is_dynamic = last(keys::VOTERS) == Some("") && shell.dialect.release.has_dynamic_quorum();
     if is_controller && is_dynamic && shell.result.is_complete {
         shell.refuse(
             "KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS",

@@ -89,7 +89,7 @@ enum Utility {
 }
 
 pub(super) fn run(shell: &mut Shell<'_>, image: Image) -> Result<(), ConfigFinding> {
-    let utility = if image == Image::ConfluentLocal || shell.dialect.is_since("4.1") {
+    let utility = if image == Image::ConfluentLocal || shell.dialect.is_at_least(4, 1) {
         Utility::Ub
     } else {
         Utility::Dub
@@ -138,10 +138,10 @@ fn check_ports(shell: &mut Shell<'_>, image: Image) {
 fn check_derived_listeners(shell: &mut Shell<'_>) {
     let is_broker = shell.is_filled(ROLES) && !configure::is_only_controller(shell);
     let derives = is_broker && shell.is_empty(LISTENERS) && shell.is_given(ADVERTISED);
-    if !derives || !shell.dialect.is_known || !shell.dialect.is_since("4.1") {
+    if !derives || !shell.dialect.is_known || !shell.dialect.is_at_least(4, 1) {
         return;
     }
-    if !shell.dialect.is_since("4.3") {
+    if !shell.dialect.is_at_least(4, 3) {
         shell.refuse(LISTENERS, listeners_without_names());
     } else if shell.runs_itself() {
         shell.note(LISTENERS, some_builds_need(LISTENERS));
@@ -150,15 +150,15 @@ fn check_derived_listeners(shell: &mut Shell<'_>) {
 
 /// Checks the variables that `KRaft` needs since 7.4, or those that `ZooKeeper` needs before 8.0.
 fn check_mode(shell: &mut Shell<'_>, utility: Utility) {
-    if shell.dialect.is_since("4.0") {
+    if shell.dialect.is_at_least(4, 0) {
         shell.ensure(ROLES, "");
-    } else if !shell.dialect.is_since("3.4") {
+    } else if !shell.dialect.is_at_least(3, 4) {
         shell.ensure(ZOOKEEPER, " before 7.4");
     } else if shell.is_empty(ROLES) {
         shell.ensure(ZOOKEEPER, " or KAFKA_PROCESS_ROLES");
     }
     // The image sets the variable to the empty text, which is enough for `ub` and for Kafka's tool.
-    if utility == Utility::Dub && shell.is_filled(ROLES) && shell.dialect.is_since("3.4") {
+    if utility == Utility::Dub && shell.is_filled(ROLES) && shell.dialect.is_at_least(3, 4) {
         shell.ensure(CLUSTER_ID, "");
     }
     let is_broker = shell.text(ROLES).is_some() && !configure::is_only_controller(shell);
@@ -189,7 +189,7 @@ fn derive(shell: &mut Shell<'_>, image: Image) -> Result<(), ConfigFinding> {
         shell.default("KAFKA_CONFLUENT_BALANCER_ENABLE", "true");
         let map = shell.text(PROTOCOL_MAP).unwrap_or_default();
         let has_tls = map.contains("CONTROLLER:SSL") || map.contains("CONTROLLER:SASL_SSL");
-        if has_tls && shell.dialect.is_since("4.0") {
+        if has_tls && shell.dialect.is_at_least(4, 0) {
             uses_tls = Some(true);
         }
     }

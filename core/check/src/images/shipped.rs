@@ -25,12 +25,12 @@ const SINCE_4_0: [(&str, &str); 3] = [
 
 /// Adds the shipped keys, and then those of the image.
 pub(super) fn add(shell: &mut Shell<'_>, own: &[(&str, &str)]) {
-    let later: &[_] = if shell.dialect.is_since("4.0") {
+    let later: &[_] = if shell.dialect.is_at_least(4, 0) {
         &SINCE_4_0
     } else {
         &[]
     };
-    let threads = if shell.dialect.is_since("4.1") {
+    let threads = if shell.dialect.is_at_least(4, 1) {
         "2"
     } else {
         "1"

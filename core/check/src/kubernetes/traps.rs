@@ -216,7 +216,7 @@ const fn lacks_majority(voters: usize, absent: usize) -> bool {
 
 /// Brokers of 3.5, 3.9 and 4.3 open their port only once they are registered. Older ones were not tried.
 fn opens_late(member: &Member) -> bool {
-    member.dialect.is_since("3.5")
+    member.dialect.is_at_least(3, 5)
 }
 
 fn publishes_unready(service: &KubernetesObject) -> bool {

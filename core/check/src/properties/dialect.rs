@@ -1,11 +1,13 @@
-//! The points in which the tools of Kafka's releases differ (`StorageTool`, `KafkaConfig`).
+//! The version of Kafka whose rules apply to a configuration. `KafkaRelease` has their differences.
 
 use alloc::format;
 use alloc::string::String;
 
-use krabka_format_formatter::definitions::Definitions;
+use krabka_format_formatter::definitions::{Definitions, Scope};
 use krabka_format_formatter::diagnostics::Problem;
-use krabka_format_formatter::features::{KafkaRelease, KafkaVersion, MetadataVersion};
+use krabka_format_formatter::features::{
+    ConfigBehavior, KafkaRelease, KafkaVersion, MetadataVersion, Patches, ToolBehavior,
+};
 
 use crate::rule::declare_rules;
 
@@ -26,11 +28,6 @@ declare_rules! {
         advice: "Pass --kafka-version, or choose a value that all versions accept.",
     }
 }
-
-/// The versions whose refusals the tests compare with this program's.
-const COMPARED: [&str; 7] = [
-    "3.9.1", "3.9.2", "4.0.0", "4.1.1", "4.2.0", "4.3.1", "4.4.0",
-];
 
 /// The rules of one version of Kafka's tool.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -82,16 +79,40 @@ impl Dialect {
         }
     }
 
-    /// Returns whether the release is `first`, or a later one.
+    /// Returns whether the release is the one with the name `first`, or a later one.
     pub fn is_since(self, first: &str) -> bool {
         self.release.is_since(first)
     }
 
+    /// Returns whether the release has at least these numbers. That dates a change in a vendor's image.
+    pub(crate) fn is_at_least(self, major: u16, minor: u16) -> bool {
+        self.release.numbers() >= (major, minor)
+    }
+
+    /// Returns what the release's `kafka-storage` does.
+    pub fn tool(self) -> &'static ToolBehavior {
+        self.release.tool()
+    }
+
+    pub(crate) fn config(self) -> &'static ConfigBehavior {
+        self.release.config()
+    }
+
+    /// Returns whether this version is among the patches, or `None` if its missing number decides.
+    pub(crate) fn is_among(self, patches: Patches) -> Option<bool> {
+        patches.include(self.patch)
+    }
+
+    /// Returns whether the version defines a broker key. Kafka ignores other keys.
+    pub(crate) fn has_key(self, key: &str) -> bool {
+        let definitions = self.definitions();
+        definitions.is_some_and(|all| all.get(Scope::Broker, key).is_some())
+    }
+
     /// Returns whether it is certain that this version refuses what the program refuses in its name.
     pub(crate) fn is_compared(self) -> bool {
-        let version = |patch| format!("{}.{patch}", self.release.name());
-        self.patch
-            .is_some_and(|patch| COMPARED.contains(&&*version(patch)))
+        let compared = self.tool().compared_patches;
+        self.patch.is_some_and(|patch| compared.contains(&patch))
     }
 
     /// Returns whether this is known to be Apache's own build of its release.
@@ -99,50 +120,27 @@ impl Dialect {
         self.is_known && !self.is_of_vendor
     }
 
-    /// Returns whether the version is 3.9.1 or a later one, unless that is not known.
-    pub(crate) fn is_since_3_9_1(self) -> Option<bool> {
-        match self.release.name() {
-            "3.9" => self.patch.map(|patch| patch >= 1),
-            _ => Some(self.is_since("4.0")),
-        }
-    }
-
-    /// Returns whether the quorum is dynamic exactly if `controller.quorum.voters` is empty. In
-    /// earlier versions, it is dynamic exactly if a flag says so.
+    /// Without its third number, the version is taken for the release's first one.
     pub(crate) fn has_quorum_in_config(self) -> bool {
-        let patch = self.patch.unwrap_or(0);
-        match self.release.name() {
-            "3.9" | "4.0" => patch >= 2,
-            "4.1" => patch >= 1,
-            _ => self.is_since("4.2"),
-        }
+        self.is_among(self.tool().takes_quorum_from_config) == Some(true)
     }
 
-    /// Returns whether the lists of listeners and directories have `ConfigDef`'s type `LIST`, which
-    /// drops repeated items and refuses empty ones. Earlier, they are texts, whose empty items are
-    /// dropped.
     pub(crate) fn has_typed_lists(self) -> bool {
-        self.is_since("4.2")
+        self.config().has_typed_lists
     }
 
-    /// Returns whether any text may come before the host of a controller (`Utils.HOST_PORT_PATTERN`).
-    /// Otherwise, only a protocol may. A 3.9 without its third number gets the wider pattern, since a
-    /// wrong refusal stops a node.
+    /// A version without its third number gets the wider pattern, since a wrong refusal stops a node.
     pub(crate) fn skips_anything_before_a_host(self) -> bool {
-        match self.release.name() {
-            "3.9" => self.patch != Some(0),
-            _ => !self.is_since("3.8"),
-        }
+        self.is_among(self.config().skips_anything_before_a_host) != Some(false)
     }
 
-    /// Returns whether the cluster id is a text that is compared with the formatted directories.
-    /// Earlier, it is a UUID, and `--ignore-formatted` does not read `meta.properties`.
     pub(crate) fn compares_ids(self) -> bool {
-        self.is_since("3.7")
+        self.tool().compares_ids
     }
 
-    /// Returns the default of `--release-version`. Before 3.9, it is always the stable version.
+    /// Returns the default of `--release-version`.
     pub(crate) fn default_version(self, is_unstable: bool) -> MetadataVersion {
-        self.release.latest(is_unstable && self.is_since("3.9"))
+        self.release
+            .latest(is_unstable && self.tool().defaults_to_unstable)
     }
 }

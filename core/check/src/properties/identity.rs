@@ -105,7 +105,7 @@ impl Roles {
 /// Returns whether the file is that of a broker with `ZooKeeper`, which Kafka has before 4.0.
 pub(crate) fn is_legacy(file: &ServerProperties<'_>) -> bool {
     let has_roles = matches!(file.text(ROLES), Ok(Some(roles)) if !roles.is_empty());
-    let may_be_legacy = !file.dialect.is_known || !file.dialect.is_since("4.0");
+    let may_be_legacy = !file.dialect.is_known || file.dialect.config().has_zookeeper_mode;
     may_be_legacy && !has_roles && !file.is_unknown(ROLES) && file.has(ZOOKEEPER)
 }
 
@@ -141,7 +141,7 @@ pub(crate) fn check_same_ids(
     if broker_id.is_none_or(|id| id == node_id.get()) {
         return Ok(());
     }
-    let problem = if file.dialect.is_known && file.dialect.is_since("4.4") {
+    let problem = if file.dialect.is_known && file.dialect.config().rewords_id_conflict {
         ids_differ_since_4_4()
     } else {
         ids_differ()

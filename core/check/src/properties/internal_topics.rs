@@ -2,6 +2,8 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_formatter::features::Feature;
+
 use super::server_properties::ServerProperties;
 
 /// A number of replicas that such a topic needs.
@@ -37,8 +39,7 @@ impl Replication {
             3,
             "transactions",
         );
-        // From 3.7 on, Kafka lowers a minimum to the number of replicas (`Partition.effectiveMinIsr`).
-        let in_sync = if file.dialect.is_since("3.7") {
+        let in_sync = if file.dialect.release.node().lowers_min_isr {
             None
         } else {
             read("transaction.state.log.min.isr", 2, "transactions")
@@ -49,7 +50,12 @@ impl Replication {
             3,
             "share groups",
         );
-        let shares = shares.filter(|shares| !shares.is_default && file.dialect.is_since("4.1"));
+        let has_share_groups = file
+            .dialect
+            .release
+            .highest_level(Feature::ShareVersion)
+            .is_some();
+        let shares = shares.filter(|shares| !shares.is_default && has_share_groups);
         let topics = read(
             "default.replication.factor",
             1,

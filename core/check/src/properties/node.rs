@@ -59,7 +59,8 @@ impl NodeConfig {
         }
         // `ConfigDef.parse` checks each value by itself, in the order in which the keys are defined.
         let broker_id = identity::broker_id(file)?;
-        let is_unstable = file.dialect.is_since("3.8") && file.flag(UNSTABLE_VERSIONS)?;
+        let is_unstable =
+            file.dialect.config().has_unstable_versions && file.flag(UNSTABLE_VERSIONS)?;
         let roles = Roles::read(file)?;
         let node_id = identity::node_id(file, broker_id)?;
         let controller_names = listeners::controller_names(file)?;
@@ -78,10 +79,10 @@ impl NodeConfig {
             node_id: Some(node_id),
             is_broker: roles.is_broker,
         };
-        let protocol_version = if file.dialect.is_since("4.0") {
-            None
-        } else {
+        let protocol_version = if file.dialect.config().has_zookeeper_mode {
             file.text(PROTOCOL_VERSION)?
+        } else {
+            None
         };
         let listeners = Listeners::read(file, controller_names)?;
         quorum.check_reachable(file)?;

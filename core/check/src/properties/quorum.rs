@@ -167,7 +167,7 @@ impl QuorumConfig {
         if self.is_static() {
             return Ok(());
         }
-        file.require(VOTERS, file.dialect.is_since("3.9"), no_voters)?;
+        file.require(VOTERS, file.dialect.release.has_dynamic_quorum(), no_voters)?;
         let has_servers = !self.bootstrap_servers.is_empty();
         file.require(VOTERS, has_servers, no_controllers)
     }
@@ -206,7 +206,7 @@ impl QuorumConfig {
 }
 
 fn joins_by_itself(file: &ServerProperties<'_>) -> Result<bool, ConfigFinding> {
-    Ok(file.dialect.is_since("4.2") && file.flag(AUTO_JOIN)?)
+    Ok(file.dialect.has_key(AUTO_JOIN) && file.flag(AUTO_JOIN)?)
 }
 
 /// Reads the entries `ID@HOST:PORT` (`QuorumConfig.parseVoterConnections`).
@@ -230,7 +230,7 @@ fn voters(file: &ServerProperties<'_>) -> Result<BTreeMap<i32, Address>, ConfigF
 /// Reads the entries `HOST:PORT` (`QuorumConfig.parseBootstrapServer`).
 fn bootstrap_servers(file: &ServerProperties<'_>) -> Result<Vec<Address>, ConfigFinding> {
     // Earlier releases ignore the key, as they do any that they do not know.
-    if !file.dialect.is_since("3.8") {
+    if !file.dialect.has_key(BOOTSTRAP_SERVERS) {
         return Ok(Vec::new());
     }
     let parse = |entry: &String| {

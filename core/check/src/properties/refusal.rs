@@ -21,6 +21,8 @@ pub struct Refusal {
     pub text: String,
     /// False if Kafka's tool may accept what is refused.
     is_kafkas: bool,
+    /// True if the cause is a Kafka version after the known ones.
+    is_about_newer_kafka: bool,
 }
 
 impl Refusal {
@@ -30,6 +32,7 @@ impl Refusal {
             code,
             text: text.to_string(),
             is_kafkas: true,
+            is_about_newer_kafka: false,
         }
     }
 
@@ -38,6 +41,18 @@ impl Refusal {
     pub fn only_ours(mut self) -> Self {
         self.is_kafkas = false;
         self
+    }
+
+    #[must_use]
+    pub(super) fn about_newer_kafka(mut self) -> Self {
+        self.is_about_newer_kafka = true;
+        self
+    }
+
+    /// Returns whether the cause is a Kafka version after the known ones.
+    #[doc(hidden)]
+    pub fn is_about_newer_kafka(&self) -> bool {
+        self.is_about_newer_kafka
     }
 
     /// Returns the note of a command that continues nevertheless.
@@ -56,7 +71,8 @@ impl Refusal {
             self.code,
             Code::UnknownRelease | Code::UnknownMetadataVersion
         );
-        self.is_kafkas && dialect.is_compared() && (!is_of_version || dialect.is_since("4.0"))
+        let may_know_version = is_of_version && dialect.release.node().reads_levels_before_3_3_iv3;
+        self.is_kafkas && dialect.is_compared() && !may_know_version
     }
 }
 

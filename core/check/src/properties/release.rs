@@ -43,6 +43,13 @@ impl Kafka {
         }
     }
 
+    /// Returns whether the version is after the known ones.
+    pub(crate) fn is_newer(&self) -> bool {
+        self.why_not_known
+            .as_ref()
+            .is_some_and(Refusal::is_about_newer_kafka)
+    }
+
     /// Says which version is named and where, if that is no known release.
     pub fn unknown_version(&self) -> Option<&str> {
         let refusal = self.why_not_known.as_ref()?;
@@ -69,7 +76,12 @@ pub(crate) fn for_later_kafka() -> String {
 pub fn parse_version(version: &str, source: &str) -> Result<Dialect, Refusal> {
     dialect_of(without_tag_prefix(version)).ok_or_else(|| {
         let latest = KafkaRelease::LATEST.name();
-        version_unknown(source, version, latest, &for_later_kafka()).into()
+        let refusal = Refusal::from(version_unknown(source, version, latest, &for_later_kafka()));
+        if KafkaRelease::is_later(without_tag_prefix(version)) {
+            refusal.about_newer_kafka()
+        } else {
+            refusal
+        }
     })
 }
 

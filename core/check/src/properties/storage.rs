@@ -173,7 +173,7 @@ impl Storage {
 
     /// Checks that a broker cordons only its own log directories (KIP-1066, from 4.3 on).
     pub(crate) fn check_cordoned(&self, file: &ServerProperties<'_>) -> Result<(), ConfigFinding> {
-        if !file.dialect.is_since("4.3") {
+        if !file.dialect.has_key(CORDONED_LOG_DIRS) {
             return Ok(());
         }
         let key = CORDONED_LOG_DIRS;

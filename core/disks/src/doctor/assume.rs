@@ -68,7 +68,7 @@ pub(super) fn not_read(question: &Question, start: &Start<'_>) -> Vec<String> {
         ),
         (configuration.is_some(), "the other nodes"),
         (
-            !is_krabka && question.kafka.is_none(),
+            !is_krabka && question.kafka.is_none() && question.unknown_release.is_none(),
             "whether your Kafka version accepts these disks (pass --kafka-version)",
         ),
         (

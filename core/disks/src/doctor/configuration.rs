@@ -5,8 +5,6 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::Problem;
-
 use super::answer::{Effect, Entry, Source, SourceLine};
 use crate::config_finding::{ConfigFinding, History, Place, Suspicion};
 use crate::startup::{ConfiguredQuorum, Start};
@@ -20,8 +18,6 @@ pub struct Configuration {
     pub suspicions: Vec<Suspicion>,
     pub not_checked: Vec<String>,
     pub quorum: ConfiguredQuorum,
-    /// The problem that the node's Kafka is named, but is none of the known releases.
-    pub unknown_release: Option<Problem>,
 }
 
 impl Configuration {
@@ -32,12 +28,7 @@ impl Configuration {
         let mut found = self.found.clone();
         found.extend(suspicions.filter_map(|one| one.judge(&history)));
         found.sort_by_key(|found| found.place().without_key());
-        let mut entries: Vec<Entry> = found.iter().map(entry).collect();
-        if let Some(problem) = &self.unknown_release {
-            let (code, message) = (problem.code(), problem.text().into());
-            entries.push(Entry::of_configuration(code, Effect::Unknown, message));
-        }
-        entries
+        found.iter().map(entry).collect()
     }
 }
 

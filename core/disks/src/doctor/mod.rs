@@ -19,7 +19,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::{Depth, Finding, NodeFacts, identity};
+use krabka_format_formatter::diagnostics::{Depth, Finding, NodeFacts, Problem, identity};
 use krabka_format_formatter::features::KafkaVersion;
 use krabka_format_formatter::filesystem::Filesystem;
 use krabka_format_formatter::layout::{
@@ -81,6 +81,26 @@ pub struct Question {
     /// What the rules of `check` say, if the node's configuration was read.
     #[doc(hidden)]
     pub configuration: Option<Configuration>,
+    /// The problem that the node's Kafka is named, but is none of the known releases.
+    #[doc(hidden)]
+    pub unknown_release: Option<Problem>,
+}
+
+impl Question {
+    /// Returns the entries that concern the configuration and the Kafka version, not the disks.
+    fn entries(&self, start: Option<&Start<'_>>) -> Vec<Entry> {
+        let configuration = self.configuration.as_ref();
+        let mut entries = configuration.map_or_else(Vec::new, |it| it.entries(start));
+        if let Some(problem) = &self.unknown_release {
+            let message = problem.text().into();
+            entries.push(Entry::of_configuration(
+                problem.code(),
+                Effect::Unknown,
+                message,
+            ));
+        }
+        entries
+    }
 }
 
 /// Returns whether the rules of a start read a file with this name. [`examine`] also searches others.
@@ -178,12 +198,12 @@ pub(crate) fn examine_for_repair(
     for finding in findings {
         found.add(&finding);
     }
-    if let Some(configuration) = &question.configuration {
-        if let Some(finding) = configuration.quorum.judge(start) {
-            found.add(&Guarded::without_actions(finding));
-        }
-        found.put_entries_first(configuration.entries(Some(start)));
+    if let Some(configuration) = &question.configuration
+        && let Some(finding) = configuration.quorum.judge(start)
+    {
+        found.add(&Guarded::without_actions(finding));
     }
+    found.put_entries_first(question.entries(Some(start)));
     let stopped_node = StoppedNode::of(question, start, Needed::of(question, &node, inferred));
     let offered = stopped_node.map(|stopped_node| found.prescribe(&stopped_node, filesystem));
     let assumed = assume::told(question, start);
@@ -213,8 +233,8 @@ fn ended(question: &Question, finding: &Finding) -> Examined {
     let mut found = Collector::default();
     found.add(&Guarded::without_actions(finding.clone()));
     let mut not_read = Vec::from(["the content of the log directories".into()]);
+    found.put_entries_first(question.entries(None));
     if let Some(configuration) = &question.configuration {
-        found.put_entries_first(configuration.entries(None));
         not_read.extend_from_slice(&configuration.not_checked);
     }
     Examined {

@@ -82,8 +82,10 @@ fn homes(start: &Start<'_>, name: &str) -> Vec<usize> {
 }
 
 fn stale(start: &Start<'_>, disk: usize, name: &str, when: &str) -> Finding {
-    let is_since_4_1 = start.kafka.map(|kafka| kafka.release.is_since("4.1"));
-    let (consequence, release) = match (start.metadata_level(), is_since_4_1) {
+    let is_affected = start
+        .kafka
+        .map(|kafka| kafka.release.node().cleaner_dies_on_duplicate);
+    let (consequence, release) = match (start.metadata_level(), is_affected) {
         (Some(LEVEL_OF_4_1..), _) | (_, Some(true)) => (Degraded, "The"),
         (_, Some(false)) => (Note, "In Kafka 4.1 and later, the"),
         (_, None) => (start.for_a_start(Unknown), "In Kafka 4.1 and later, the"),

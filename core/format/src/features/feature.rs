@@ -98,8 +98,8 @@ impl Feature {
         !matches!(self, Self::MetadataVersion | Self::KrabkaVersion)
     }
 
-    /// Returns the levels that a node supports, with or without
-    /// `unstable.feature.versions.enable`.
+    /// Returns the levels that a krabka node supports, with or without
+    /// `unstable.feature.versions.enable`. Those of Apache Kafka depend on its release.
     pub const fn levels(self, unstable: bool) -> RangeInclusive<i16> {
         match self {
             Self::MetadataVersion => {

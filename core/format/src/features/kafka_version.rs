@@ -28,34 +28,6 @@ pub enum Support {
     TooNew,
 }
 
-/// A version of a type of metadata record that Kafka 3.6 lacks.
-struct LaterRecord {
-    api_key: i16,
-    version: i16,
-    since: &'static str,
-}
-
-const fn later(api_key: i16, version: i16, since: &'static str) -> LaterRecord {
-    LaterRecord {
-        api_key,
-        version,
-        since,
-    }
-}
-
-/// From `MetadataRecordType` of each release.
-const LATER_RECORDS: [LaterRecord; 9] = [
-    later(0, 3, "3.7"),
-    later(0, 4, "4.3"),
-    later(3, 1, "3.7"),
-    later(5, 1, "3.7"),
-    later(17, 2, "3.7"),
-    later(17, 3, "4.3"),
-    later(27, 0, "3.7"),
-    later(28, 0, "4.0"),
-    later(29, 0, "4.4"),
-];
-
 impl KafkaVersion {
     /// Creates the version of a release whose configuration is not known.
     pub const fn new(release: KafkaRelease, patch: Option<u16>) -> Self {
@@ -78,20 +50,14 @@ impl KafkaVersion {
     #[doc(hidden)]
     pub fn support(self, name: &str, level: i16) -> Support {
         let release = self.release;
-        let (stable, highest) = match Feature::from_name(name) {
-            Some(Feature::MetadataVersion) => {
-                if level < MetadataVersion::MINIMUM.feature_level() && release.is_since("4.0") {
-                    return Support::TooOld;
-                }
-                let latest = |unstable| Some(release.latest(unstable).feature_level());
-                (latest(false), latest(true))
-            }
-            Some(feature) => (
-                release.stable_level(feature),
-                release.highest_level(feature),
-            ),
-            None => (None, None),
-        };
+        let feature = Feature::from_name(name);
+        let is_too_old = level < MetadataVersion::MINIMUM.feature_level()
+            && !release.node().reads_levels_before_3_3_iv3;
+        if feature == Some(Feature::MetadataVersion) && is_too_old {
+            return Support::TooOld;
+        }
+        let stable = feature.and_then(|feature| release.stable_level(feature));
+        let highest = feature.and_then(|feature| release.highest_level(feature));
         if level <= stable.unwrap_or(0) {
             Support::Supported
         } else if level > highest.unwrap_or(0) {
@@ -106,19 +72,22 @@ impl KafkaVersion {
     /// Returns the first release that reads a metadata record, if this one does not.
     #[doc(hidden)]
     pub fn lacks_record(self, api_key: i16, version: i16) -> Option<&'static str> {
-        let mut rows = LATER_RECORDS.iter();
-        let row = rows.rfind(|row| row.api_key == api_key && row.version <= version)?;
-        (!self.release.is_since(row.since)).then_some(row.since)
+        if self.release.reads_record(api_key, version) {
+            return None;
+        }
+        let mut later = KafkaRelease::all().filter(|release| *release > self.release);
+        let first = later.find(|release| release.reads_record(api_key, version))?;
+        Some(first.name())
     }
 
     /// Returns whether the node looks up the `metadata.version` of `bootstrap.checkpoint` at every
-    /// start, if that is known. Since KAFKA-19192, only a new cluster does.
+    /// start, if that is known.
     #[doc(hidden)]
     pub fn checks_bootstrap_version(self) -> Option<bool> {
-        match self.release.name() {
-            "4.0" => self.patch.map(|patch| patch == 0),
-            _ => Some(!self.release.is_since("4.0")),
-        }
+        self.release
+            .node()
+            .checks_bootstrap_version
+            .include(self.patch)
     }
 }
 

@@ -8,57 +8,66 @@ use derive_more::Display;
 use serde::de::Error as _;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
+use super::recorded_versions::{TABLE, VersionRow};
 use crate::shown::Refused;
 
-/// A metadata.version, from 3.3-IV3 (level 7) to 4.5-IV0 (level 34). Versions are ordered
-/// by level.
+/// A metadata.version, from 3.3-IV3 (level 7) to [`Self::LATEST_TESTING`]. Versions are ordered by
+/// level.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Display, derive_more::Debug)]
 #[display("{}", self.name())]
 #[debug("{} ({})", self.name(), self.feature_level())]
 pub struct MetadataVersion(&'static VersionRow);
 
-/// A row of the table. Rows are ordered by their first field, which is unique.
-#[derive(PartialEq, Eq, PartialOrd, Ord, Hash)]
-struct VersionRow {
-    level: i16,
-    name: &'static str,
-    did_metadata_change: bool,
-}
-
 impl MetadataVersion {
     /// The lowest version that a cluster can be formatted with.
-    pub const MINIMUM: Self = Self(&TABLE[0]);
+    pub const MINIMUM: Self = Self(TABLE.first().expect("the table has rows"));
 
-    /// The latest version that is stable: 4.3-IV0.
-    pub const LATEST_PRODUCTION: Self = Self(&TABLE[23]);
+    /// The default of a format that names neither a Kafka nor a krabka version: 4.3-IV0. New Kafka
+    /// releases do not change it.
+    pub const LATEST_PRODUCTION: Self = Self::at_most(30);
 
     /// The latest version that Kafka 4.3 knows: 4.4-IV0, which is not stable in Kafka 4.3.
-    pub const LATEST_IN_KAFKA_4_3: Self = Self(&TABLE[24]);
+    pub const LATEST_IN_KAFKA_4_3: Self = Self::at_most(31);
 
-    /// The latest version that is stable in Kafka 4.4: 4.4-IV2.
-    pub(super) const STABLE_IN_KAFKA_4_4: Self = Self(&TABLE[26]);
+    /// The latest version that is stable in krabka 1.1.6: 4.4-IV2.
+    pub(super) const STABLE_IN_KRABKA: Self = Self::at_most(33);
 
-    /// The latest version, stable or not: 4.5-IV0.
-    pub const LATEST_TESTING: Self = Self(&TABLE[27]);
+    /// The latest version that krabka knows: 4.5-IV0.
+    const TESTING_IN_KRABKA: Self = Self::at_most(34);
+
+    /// The latest version that the newest known Kafka release has, stable or not.
+    pub const LATEST_TESTING: Self = Self::at_most(i16::MAX);
 
     /// The first version with SCRAM credentials in the metadata log: 3.5-IV2.
-    pub const SCRAM: Self = Self(&TABLE[4]);
+    pub const SCRAM: Self = Self::at_most(11);
 
-    /// Returns the latest version that a node supports, with or without
+    /// Returns the highest known version whose level is at most `level`, or else the lowest one.
+    pub(super) const fn at_most(level: i16) -> Self {
+        let mut rows = TABLE;
+        while let [earlier @ .., last] = rows {
+            if last.level <= level {
+                return Self(last);
+            }
+            rows = earlier;
+        }
+        Self::MINIMUM
+    }
+
+    /// Returns the latest version that a format supports if it names no Kafka, with or without
     /// `unstable.feature.versions.enable`. This version is also the default.
     pub const fn latest(unstable: bool) -> Self {
         if unstable {
-            Self::LATEST_TESTING
+            Self::TESTING_IN_KRABKA
         } else {
             Self::LATEST_PRODUCTION
         }
     }
 
     /// Returns the latest version that messages about feature levels mention, if this is the latest
-    /// supported one.
+    /// one that krabka supports.
     pub(super) fn end_of_known(self) -> Self {
         if self > Self::LATEST_PRODUCTION {
-            Self::LATEST_TESTING
+            Self::TESTING_IN_KRABKA
         } else {
             Self::LATEST_IN_KAFKA_4_3
         }
@@ -72,7 +81,7 @@ impl MetadataVersion {
             .filter(move |version| *version <= self)
     }
 
-    /// Finds the version with this feature level. The levels are 7 to 34.
+    /// Finds the version with this feature level.
     pub fn from_feature_level(level: i16) -> Option<Self> {
         TABLE.iter().find(|row| row.level == level).map(Self)
     }
@@ -95,7 +104,7 @@ impl MetadataVersion {
             .rfind(|version| version.name() == key || version.release() == key)
     }
 
-    /// Returns the feature level, 7 to 34.
+    /// Returns the feature level.
     pub const fn feature_level(self) -> i16 {
         self.0.level
     }
@@ -130,7 +139,9 @@ impl FromStr for MetadataVersion {
     /// Parses a release as [`from_release`](Self::from_release) does. Releases that are not
     /// stable yet are accepted too.
     fn from_str(text: &str) -> Result<Self, UnknownRelease> {
-        Self::from_release(text, true).ok_or_else(|| UnknownRelease(text.into()))
+        Self::LATEST_TESTING
+            .find_release(text)
+            .ok_or_else(|| UnknownRelease(text.into()))
     }
 }
 
@@ -158,45 +169,6 @@ fn release_key(text: &str) -> &str {
     has_more.unwrap_or(text)
 }
 
-static TABLE: [VersionRow; 28] = [
-    row(7, "3.3-IV3", true),
-    row(8, "3.4-IV0", true),
-    row(9, "3.5-IV0", false),
-    row(10, "3.5-IV1", false),
-    row(11, "3.5-IV2", true),
-    row(12, "3.6-IV0", false),
-    row(13, "3.6-IV1", true),
-    row(14, "3.6-IV2", true),
-    row(15, "3.7-IV0", true),
-    row(16, "3.7-IV1", false),
-    row(17, "3.7-IV2", true),
-    row(18, "3.7-IV3", false),
-    row(19, "3.7-IV4", false),
-    row(20, "3.8-IV0", false),
-    row(21, "3.9-IV0", false),
-    row(22, "4.0-IV0", false),
-    row(23, "4.0-IV1", true),
-    row(24, "4.0-IV2", false),
-    row(25, "4.0-IV3", false),
-    row(26, "4.1-IV0", false),
-    row(27, "4.1-IV1", false),
-    row(28, "4.2-IV0", false),
-    row(29, "4.2-IV1", false),
-    row(30, "4.3-IV0", true),
-    row(31, "4.4-IV0", false),
-    row(32, "4.4-IV1", true),
-    row(33, "4.4-IV2", true),
-    row(34, "4.5-IV0", false),
-];
-
-const fn row(level: i16, name: &'static str, did_metadata_change: bool) -> VersionRow {
-    VersionRow {
-        level,
-        name,
-        did_metadata_change,
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
@@ -209,7 +181,8 @@ mod tests {
             (MetadataVersion::SCRAM, 11, "3.5-IV2"),
             (MetadataVersion::LATEST_PRODUCTION, 30, "4.3-IV0"),
             (MetadataVersion::LATEST_IN_KAFKA_4_3, 31, "4.4-IV0"),
-            (MetadataVersion::LATEST_TESTING, 34, "4.5-IV0"),
+            (MetadataVersion::STABLE_IN_KRABKA, 33, "4.4-IV2"),
+            (MetadataVersion::latest(true), 34, "4.5-IV0"),
         ] {
             assert_eq!(version.feature_level(), level);
             assert_eq!(version.to_string(), name);

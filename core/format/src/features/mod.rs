@@ -5,11 +5,13 @@ mod argument;
 mod error;
 mod feature;
 mod finalized;
-mod kafka_release;
 mod kafka_version;
 mod krabka_release;
 mod metadata_version;
 mod queries;
+#[rustfmt::skip]
+mod recorded_versions;
+mod releases;
 mod resolve;
 
 pub use argument::{FeatureArgumentError, parse_feature_argument};
@@ -17,14 +19,17 @@ pub use error::FeatureError;
 pub use feature::Feature;
 pub use finalized::{FinalizedFeatures, bootstrap_levels};
 #[doc(hidden)]
-pub use kafka_release::KafkaRelease;
-#[doc(hidden)]
 pub use kafka_version::KafkaVersion;
 #[doc(hidden)]
 pub use kafka_version::Support;
 pub use krabka_release::{InvalidKrabkaRelease, KrabkaRelease};
 pub use metadata_version::{MetadataVersion, UnknownRelease};
 pub use queries::{Dependency, DependencyError, feature_dependency, version_mapping};
+#[doc(hidden)]
+pub use releases::{
+    ConfigBehavior, FeatureFlag, KafkaRelease, NodeBehavior, Patches, ToolBehavior,
+    ZeroCheckpointRecords,
+};
 #[doc(hidden)]
 pub use resolve::resolve_for_kafka;
 pub use resolve::{FeatureSettings, QuorumKind, resolve};

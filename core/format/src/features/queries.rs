@@ -5,33 +5,14 @@ use alloc::string::{String, ToString as _};
 
 use super::feature::Feature;
 use super::metadata_version::MetadataVersion;
+use super::releases::KafkaRelease;
 use crate::Code;
 use crate::java::text::trim;
 use crate::shown::{NOT_SHOWN, Refused, Shown, looks_like_a_credential};
 
-/// The features of Kafka except `metadata.version`, in the order of Kafka's
-/// `Feature.PRODUCTION_FEATURES`.
-const KAFKAS: [Feature; 6] = [
-    Feature::KRaftVersion,
-    Feature::TransactionVersion,
-    Feature::GroupVersion,
-    Feature::EligibleLeaderReplicasVersion,
-    Feature::ShareVersion,
-    Feature::StreamsVersion,
-];
-
-/// The first `metadata.version` for which Kafka lists kraft.version 1: 3.9-IV0.
-const DYNAMIC_QUORUM_SINCE: i16 = 21;
-
 /// Lists the features of Kafka except `metadata.version`, each with its level in a release.
 pub fn version_mapping(version: MetadataVersion) -> impl Iterator<Item = (Feature, i16)> {
-    KAFKAS.into_iter().map(move |feature| {
-        let level = match feature {
-            Feature::KRaftVersion => i16::from(version.feature_level() >= DYNAMIC_QUORUM_SINCE),
-            feature => feature.default_level(version),
-        };
-        (feature, level)
-    })
+    KafkaRelease::LATEST.mapped_levels(version)
 }
 
 /// The reason why the dependency of a feature cannot be found. The texts are Kafka's, but control
@@ -124,7 +105,8 @@ pub fn feature_dependency(text: &str) -> Result<Dependency, DependencyError> {
             None => Err(DependencyError::MetadataVersion(level)),
         };
     }
-    if feature.levels(true).contains(&level) {
+    let highest = KafkaRelease::LATEST.highest_level(feature);
+    if level >= 0 && Some(level) <= highest {
         Ok((feature, level, feature.dependency(level)))
     } else {
         Err(DependencyError::Level { feature, level })

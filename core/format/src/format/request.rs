@@ -71,7 +71,8 @@ pub struct Settings {
     /// True if the node runs a version of Apache Kafka that this program knows.
     #[doc(hidden)]
     pub is_kafka_known: bool,
-    /// True if the node runs a newer Kafka, and `features` has the defaults of the newest known one.
+    /// True if the node runs a newer Kafka. Unless `features` names a metadata.version, it has the
+    /// defaults of the newest known release.
     #[doc(hidden)]
     pub is_kafka_newer: bool,
 }
@@ -410,7 +411,8 @@ pub struct Request {
     /// True if a `meta.properties` of a newer Kafka counts as formatted.
     pub(super) accepts_newer_kafka: bool,
     /// See [`Settings::is_kafka_newer`].
-    pub(super) is_kafka_newer: bool,
+    #[doc(hidden)]
+    pub is_kafka_newer: bool,
     /// The features as the settings have them, without the levels of the seed.
     pub(super) feature_settings: FeatureSettings,
     pub(super) quorum_kind: QuorumKind,
@@ -553,10 +555,14 @@ impl Request {
             Quorum::InitialControllers(_) => self.listed_voter().is_some(),
             Quorum::NoInitialControllers => false,
         };
-        if self.is_kafka_newer && self.is_initial_controller.unwrap_or(is_voter) {
+        if self.has_defaults_of_older_kafka() && self.is_initial_controller.unwrap_or(is_voter) {
             return Err(FormatError::NewerKafka);
         }
         Ok(())
+    }
+
+    pub(super) fn has_defaults_of_older_kafka(&self) -> bool {
+        self.is_kafka_newer && !self.asked_features.contains(&Feature::MetadataVersion)
     }
 
     /// Returns the text with which a new node stores a cluster id. In krabka's layout, it has the

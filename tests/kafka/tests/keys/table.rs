@@ -1,4 +1,4 @@
-//! The committed table of keys is what its script writes.
+//! The committed tables of levels and keys are what their script writes.
 
 use std::fs;
 use std::process::Command;
@@ -16,18 +16,24 @@ fn assert_current<const N: usize>(releases: [Release; N]) {
         "{}",
         String::from_utf8_lossy(&output.stderr)
     );
-    let committed = fs::read(repository().join("core/format/src/definitions/table.tsv")).unwrap();
+    let files = [
+        "features/releases/recorded.rs",
+        "features/recorded_versions.rs",
+        "definitions/table.tsv",
+    ];
+    let read = |file| fs::read(repository().join("core/format/src").join(file)).unwrap();
+    let committed = files.map(read).concat();
     assert!(output.stdout == committed, "run tests/kafka/definitions");
 }
 
 #[test]
-fn has_the_keys_of_the_usual_releases() {
+fn has_the_levels_and_keys_of_the_usual_releases() {
     assert_current(USUAL);
 }
 
 #[test]
 #[ignore = "needs the releases of make test-nodes SUITE=keys"]
-fn has_the_keys_of_the_other_releases() {
+fn has_the_levels_and_keys_of_the_other_releases() {
     assert_current(OTHERS);
     assert_current(EARLY);
 }

@@ -1,6 +1,7 @@
-//! Keeps `tests/data/kafka-releases/answers.tsv` true. With `KRABKA_FORMAT_RECORD=1`, the test
-//! of all releases writes the file.
+//! Keeps `tests/data/kafka-releases/answers.tsv` true. With versions in `KRABKA_FORMAT_RECORD`, as
+//! `tests/kafka/definitions` sets it, the test of all releases writes their answers to the file.
 
+use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::{env, fs};
 
@@ -27,12 +28,22 @@ fn assert_recorded(releases: &[Release]) {
     assert_eq!(count, cases().len() * releases.len());
 }
 
-fn record() {
+fn record(asked: &[Release]) {
+    let rows = recorded();
     let mut table = String::from("case\tversions\trestart\tinfo\tfirst\n");
     for case in cases() {
+        let mut answers = BTreeMap::new();
+        for row in rows.iter().filter(|row| row.case.name == case.name) {
+            let releases = row.versions.iter().map(|version| Release::named(version));
+            answers.extend(releases.map(|release| (release, row.answer.clone())));
+        }
+        answers.extend(
+            asked
+                .iter()
+                .map(|release| (*release, answer(&case, *release))),
+        );
         let mut groups: Vec<(Answer, Vec<&str>)> = Vec::new();
-        for release in Release::EVERY {
-            let found = answer(&case, release);
+        for (release, found) in answers {
             match groups.iter_mut().find(|(answer, _)| *answer == found) {
                 Some((_, versions)) => versions.push(release.version()),
                 None => groups.push((found, vec![release.version()])),
@@ -62,8 +73,8 @@ fn kafka_3_9_1_answers_as_recorded() {
 #[test]
 #[ignore = "make test-nodes SUITE=releases"]
 fn every_release_answers_as_recorded() {
-    if env::var_os("KRABKA_FORMAT_RECORD").is_some() {
-        record();
+    if let Ok(versions) = env::var("KRABKA_FORMAT_RECORD") {
+        record(&versions.split(' ').map(Release::named).collect::<Vec<_>>());
     } else {
         assert_recorded(&Release::EVERY);
     }

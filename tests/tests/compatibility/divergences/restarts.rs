@@ -70,11 +70,11 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         })
         .case("kafka_disks_restart_with_a_later_release", |context| {
             let before = context.tree();
-            let run = for_kafka(context, "-g -r 4.5 --log-dir a");
+            let run = for_kafka(context, "-g -r 4.99 --log-dir a");
             run.assert_code(5).assert_stderr_contains("4.4-IV2");
             context.assert_unchanged(&before);
             for_kafka(context, "-r 4.1 --log-dir a").assert_code(0);
-            for release in ["4.5", "4.10.1", "5.0-IV1", "2.8"] {
+            for release in ["4.99", "4.10.1", "5.0-IV1", "2.8"] {
                 assert_restarts(context, &format!("-r {release} --log-dir a"))
                     .assert_stderr_contains("An empty one would be refused.");
             }

@@ -3,8 +3,9 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_check::properties::{Dialect, Kafka, NamedKafka, Refusal, parse_version};
+use krabka_format_check::properties::{Dialect, Kafka, Refusal, parse_version};
 use krabka_format_formatter::Code;
+use krabka_format_formatter::features::KafkaRelease;
 use krabka_format_formatter::filesystem::join;
 use krabka_format_formatter::shown::Shown;
 
@@ -33,9 +34,15 @@ pub(crate) fn find(call: &Call<'_>) -> Result<Kafka, Refusal> {
 /// Parses the value of `--kafka-version`. A later version than the known ones is no error.
 pub(crate) fn named(version: &str) -> Result<Kafka, Refusal> {
     match parse_version(version, "--kafka-version") {
-        Err(refusal) if !matches!(version.parse(), Ok(NamedKafka::Later(_))) => Err(refusal),
+        Err(refusal) if !refusal.is_about_newer_kafka() => Err(refusal),
         found => Ok(Kafka::new(found)),
     }
+}
+
+/// Parses that value for clap.
+pub(crate) fn parse_flag(version: &str) -> Result<Kafka, String> {
+    let oldest = KafkaRelease::OLDEST.name();
+    named(version).map_err(|_| format!("it must be a version of Apache Kafka from {oldest} on"))
 }
 
 /// Returns the Kafka of the installed jars, if they are those of one known release.

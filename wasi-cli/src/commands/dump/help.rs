@@ -6,8 +6,8 @@ pub(crate) const ABOUT: &str = "Print a metadata log, like `kafka-dump-log`";
 
 pub(crate) const LONG_END: &str = "\
 Reads segments, snapshots and whole log directories. The output matches
-kafka-dump-log of Kafka 4.4. Corrupt data is reported on standard error with its
-position, and reading continues after it.
+kafka-dump-log of the newest known Kafka. Corrupt data is reported on standard
+error with its position, and reading continues after it.
 
 Examples:
   A single file, which can be a segment or a snapshot:

@@ -133,7 +133,10 @@ impl FormatInvocation {
         if let Some(kafka) = &arguments.kafka_version {
             let usage = |refusal: Refusal| Usage::new(refusal.text);
             kafka.apply(&mut invocation.settings).map_err(usage)?;
-            let checked = kafka.check_bootstrap(&invocation.settings).map_err(usage);
+            let has_deadline = invocation.options.found_until_ms.is_some();
+            let checked = kafka
+                .check_bootstrap(&invocation.settings, has_deadline)
+                .map_err(usage);
             invocation.defer(checked, NeededFor::Bootstrap)?;
         }
         Ok(invocation)

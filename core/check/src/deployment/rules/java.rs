@@ -234,7 +234,7 @@ impl<'a> Jvm<'a> {
 /// Kafka 4 needs Java 17, and Apache's image has never had an earlier one.
 fn earliest_java(subject: &Subject<'_>) -> u16 {
     let image = subject.reference.map(|reference| reference.image);
-    if image == Some(Image::Apache) || subject.review.dialect.is_since("4.0") {
+    if image == Some(Image::Apache) || subject.review.dialect.is_at_least(4, 0) {
         17
     } else {
         11

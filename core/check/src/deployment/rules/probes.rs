@@ -100,7 +100,7 @@ fn deciding_program(command: &str) -> Option<&str> {
 fn utility_presence(subject: &Subject<'_>, program: &str) -> Option<Presence> {
     let reference = subject.reference?;
     let is_minimal = match reference.release {
-        Release::Known(dialect) => Some(dialect.is_since("4.1")),
+        Release::Known(dialect) => Some(dialect.is_at_least(4, 1)),
         _ => None,
     };
     presence(program, reference.image, is_minimal)

@@ -171,7 +171,7 @@ fn refused_user(subject: &Subject<'_>) -> Option<ConfigFinding> {
             let user = reference.traits().user;
             let name = user.name?;
             // Some builds of Confluent's 8.x have the number in place of the name.
-            if reference.image != Image::Apache && subject.review.dialect.is_since("4.0") {
+            if reference.image != Image::Apache && subject.review.dialect.is_at_least(4, 0) {
                 user_not_known()
             } else {
                 named_user_refused(Words(name), &user.uid)

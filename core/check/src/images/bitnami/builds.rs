@@ -22,13 +22,11 @@ impl Builds {
         let Some(version) = dialect.version() else {
             return Self::Between;
         };
-        match version.name().as_str() {
-            "3.5.0" | "3.5.1" => Self::Early,
-            "3.9" | "3.9.0" => Self::Static,
-            _ if dialect.is_since("4.1") => Self::Dynamic,
-            _ if dialect.is_since("3.9") => Self::Between,
-            _ if dialect.is_since("3.5") => Self::Static,
-            _ => Self::Early,
+        match (version.release.numbers(), version.patch) {
+            ((3, ..=4), _) | ((3, 5), Some(0 | 1)) => Self::Early,
+            ((3, ..=8), _) | ((3, 9), None | Some(0)) => Self::Static,
+            ((3, 9) | (4, 0), _) => Self::Between,
+            _ => Self::Dynamic,
         }
     }
 }

@@ -81,7 +81,7 @@ pub(super) fn check_quorum(shell: &mut Shell<'_>) {
 /// The script adds `--standalone` or `--initial-controllers`, unless `KAFKA_KRAFT_VERSION` is 0. Not
 /// every build of 4.1 reads that variable.
 fn check_flags(shell: &mut Shell<'_>) {
-    let has_choice = shell.dialect.is_since("4.2");
+    let has_choice = shell.dialect.is_at_least(4, 2);
     let has_voters = shell.is_filled(VOTERS);
     match shell.text(KRAFT_VERSION) {
         Some("0") if has_choice => shell.ensure(VOTERS, " if KAFKA_KRAFT_VERSION is 0"),

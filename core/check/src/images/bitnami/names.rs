@@ -165,7 +165,7 @@ pub(super) fn resolve(shell: &mut Shell<'_>) {
         "KAFKA_INITIAL_CONTROLLERS_COMMAND",
         INITIAL_CONTROLLERS,
     );
-    if !shell.dialect.is_known || !shell.dialect.is_since("4.0") {
+    if !shell.dialect.is_known || !shell.dialect.is_at_least(4, 0) {
         command(shell, "BROKER_ID_COMMAND", BROKER_ID);
         command(shell, "KAFKA_BROKER_ID_COMMAND", BROKER_ID);
     }
@@ -173,7 +173,7 @@ pub(super) fn resolve(shell: &mut Shell<'_>) {
         command(shell, "NODE_ID_COMMAND", NODE_ID);
     }
     // If a build of 4.0 starts without voters, it is one with this default.
-    if builds == Builds::Dynamic || shell.dialect.is_since("4.0") && shell.is_empty(VOTERS) {
+    if builds == Builds::Dynamic || shell.dialect.is_at_least(4, 0) && shell.is_empty(VOTERS) {
         shell.default(BOOTSTRAP_SERVERS, OWN_CONTROLLER);
     }
 }

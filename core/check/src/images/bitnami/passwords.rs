@@ -48,9 +48,9 @@ impl Defaults {
     fn of(dialect: Dialect) -> Self {
         if !dialect.is_known {
             Self::NotKnown
-        } else if dialect.is_since("4.3") {
+        } else if dialect.is_at_least(4, 3) {
             Self::Dropped
-        } else if dialect.is_since("4.2") {
+        } else if dialect.is_at_least(4, 2) {
             Self::NotKnown
         } else {
             Self::Present

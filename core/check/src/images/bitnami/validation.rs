@@ -38,7 +38,7 @@ const ZOOKEEPER: &str = "KAFKA_CFG_ZOOKEEPER_CONNECT";
 const MIGRATION: &str = "KAFKA_CFG_ZOOKEEPER_METADATA_MIGRATION_ENABLE";
 
 pub(super) fn check(shell: &mut Shell<'_>) {
-    if shell.dialect.is_since("4.0") {
+    if shell.dialect.is_at_least(4, 0) {
         shell.ensure(ROLES, "");
     } else if shell.is_empty(ZOOKEEPER) {
         shell.ensure(ROLES, " or KAFKA_CFG_ZOOKEEPER_CONNECT");

@@ -97,8 +97,7 @@ impl Dialect {
             };
             return Err(Refusal::new(error.code(), error));
         }
-        // Only these tools call `KafkaConfig.validateWithMetadataVersion`.
-        let checks_directories = matches!(self.release.name(), "3.7" | "3.8");
+        let checks_directories = self.tool().checks_directory_count;
         let has_several = data_directories > 1;
         if checks_directories && has_several && version.find_release(DIRECTORY_IDS).is_none() {
             return Err(several_directories(&version, Words(DIRECTORY_IDS)).into());

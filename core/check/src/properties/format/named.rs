@@ -9,6 +9,7 @@ use krabka_format_formatter::features::{
 };
 use krabka_format_formatter::format::{QuorumSettings, Remark, Settings};
 use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::voters::{ListenerName, parse_initial_controllers};
 
 use crate::properties::dialect::Dialect;
 use crate::properties::node::NodeConfig;
@@ -78,7 +79,7 @@ impl NamedKafka {
         settings.layout = Layout::Kafka;
         let features = &mut settings.features;
         let Self::Known(dialect) = self else {
-            settings.is_kafka_newer = !features.asked().contains(&Feature::MetadataVersion);
+            settings.is_kafka_newer = true;
             features.default_version = Some(KafkaRelease::LATEST.latest(false));
             return Ok(());
         };
@@ -94,17 +95,22 @@ impl NamedKafka {
     }
 
     /// Checks the bootstrap records of the applied settings against the limits of this Kafka.
-    pub fn check_bootstrap(&self, settings: &Settings) -> Result<(), Refusal> {
+    /// `has_deadline` is true with `--found-until`.
+    pub fn check_bootstrap(&self, settings: &Settings, has_deadline: bool) -> Result<(), Refusal> {
         let quorum = settings.quorum.kind();
         let Self::Known(dialect) = self else {
-            // With `--ignore-formatted`, the plan decides, since the run may be a restart.
-            let joins = matches!(settings.quorum, QuorumSettings::NoInitialControllers);
-            if settings.is_kafka_newer && !settings.ignore_formatted && !joins {
+            // The plan decides about a run that may be a restart, or may be too late to bootstrap.
+            let is_certain = !settings.ignore_formatted && !has_deadline;
+            let has_version = settings
+                .features
+                .asked()
+                .contains(&Feature::MetadataVersion);
+            if is_certain && !has_version && is_initial_controller(settings) {
                 return Err(version_later(&for_later_kafka()).into());
             }
             return Ok(());
         };
-        if quorum == QuorumKind::Dynamic && !dialect.is_since("3.9") {
+        if quorum == QuorumKind::Dynamic && !dialect.release.has_dynamic_quorum() {
             return Err(only_static_quorum(Words(dialect.release.name())).into());
         }
         match resolve_for_kafka(&settings.features, quorum) {
@@ -112,6 +118,18 @@ impl NamedKafka {
             // `Settings::check` reports this with its own code and note.
             Err(_) => Ok(()),
         }
+    }
+}
+
+/// Without a quorum flag, the node may be a voter of a static quorum.
+fn is_initial_controller(settings: &Settings) -> bool {
+    match &settings.quorum {
+        QuorumSettings::NoInitialControllers => false,
+        QuorumSettings::InitialControllers(list) => {
+            let voters = parse_initial_controllers(list, &ListenerName::default());
+            voters.map_or(true, |voters| voters.get(settings.node_id.get()).is_some())
+        }
+        _ => true,
     }
 }
 

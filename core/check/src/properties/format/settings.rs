@@ -8,7 +8,7 @@ use core::fmt::Display;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::features::{
-    Feature, KafkaRelease, MetadataVersion, parse_feature_argument,
+    Feature, FeatureFlag, KafkaRelease, MetadataVersion, parse_feature_argument,
 };
 use krabka_format_formatter::format::{QuorumSettings, Settings};
 use krabka_format_formatter::ids::{GivenClusterId, Uuid};
@@ -146,17 +146,18 @@ impl FormatCommand<'_> {
         self.choose_quorum(config, &mut settings)?;
         let has_levels = release.is_some() || !features.is_empty();
         let version = if features.contains_key(Feature::MetadataVersion.name()) {
-            // Before 3.9, `--feature` counts more than the configuration. Later, they conflict.
-            if self.kafka.dialect.is_since("3.9") {
-                release
-            } else {
-                None
-            }
+            // Either the two conflict, or `--feature` overrides the configuration.
+            release.filter(|_| self.reads_all_features())
+        } else if release.is_none() && self.is_new_node_of_newer_kafka(config) {
+            // The plan refuses these defaults unless the node only joins its cluster.
+            settings.features.default_version = Some(KafkaRelease::LATEST.latest(false));
+            None
         } else {
             Some(release.map_or_else(|| self.default_version(config), Ok)?)
         };
         settings.features.kafka = Some(self.kafka.dialect.release);
         settings.is_kafka_known = self.kafka.dialect.is_known;
+        settings.is_kafka_newer = self.kafka.is_newer();
         settings.features.release = version.map(|version| version.name().into());
         settings.features.features = features.into_iter().collect();
         self.compare_unread_ids(&config.storage, &settings)?;
@@ -171,7 +172,7 @@ impl FormatCommand<'_> {
     #[doc(hidden)]
     pub fn lacks_quorum_flag(&self, config: Option<&NodeConfig>) -> bool {
         self.flags.quorum == QuorumFlag::Absent
-            && config.map_or(self.kafka.dialect.is_since("3.9"), |config| {
+            && config.map_or(self.kafka.dialect.release.has_dynamic_quorum(), |config| {
                 config.roles.is_controller && !config.quorum.is_static()
             })
     }
@@ -197,25 +198,29 @@ impl FormatCommand<'_> {
     /// Refuses the flags that came after the release. Its nodes stop on what these flags write.
     fn refuse_later_flags(&self) -> Result<(), Refusal> {
         let (flags, dialect) = (&self.flags, self.kafka.dialect);
-        let refuse_before = |first: &str, flag: &'static str| -> Result<(), Refusal> {
-            if dialect.is_since(first) {
+        let is_dynamic = dialect.release.has_dynamic_quorum();
+        let require = |exists: bool, flag: &'static str| -> Result<(), Refusal> {
+            if exists {
                 return Ok(());
             }
             Err(flag_too_new(Words(flag), dialect.release.name()).into())
         };
         if flags.adds_scram {
-            refuse_before("3.5", "--add-scram")?;
+            require(dialect.tool().has_add_scram, "--add-scram")?;
         }
         if !flags.features.is_empty() {
-            refuse_before("3.8", "--feature")?;
+            require(
+                dialect.tool().feature_flag != FeatureFlag::Absent,
+                "--feature",
+            )?;
         }
         match flags.quorum {
             QuorumFlag::Absent => {}
-            QuorumFlag::Standalone => refuse_before("3.9", "--standalone")?,
-            QuorumFlag::InitialControllers(_) => refuse_before("3.9", "--initial-controllers")?,
-            QuorumFlag::NoInitialControllers => refuse_before("3.9", "--no-initial-controllers")?,
+            QuorumFlag::Standalone => require(is_dynamic, "--standalone")?,
+            QuorumFlag::InitialControllers(_) => require(is_dynamic, "--initial-controllers")?,
+            QuorumFlag::NoInitialControllers => require(is_dynamic, "--no-initial-controllers")?,
         }
-        if !dialect.is_since("3.9") && flags.release.is_some() && !flags.features.is_empty() {
+        if !self.reads_all_features() && flags.release.is_some() && !flags.features.is_empty() {
             return Err(release_and_feature().into());
         }
         Ok(())
@@ -239,13 +244,20 @@ impl FormatCommand<'_> {
         })
     }
 
+    fn is_new_node_of_newer_kafka(&self, config: &NodeConfig) -> bool {
+        self.kafka.is_newer() && !self.is_formatted(&config.storage.metadata_log_dir)
+    }
+
+    fn reads_all_features(&self) -> bool {
+        self.kafka.dialect.tool().feature_flag == FeatureFlag::AllFeatures
+    }
+
     /// Returns the levels of `--feature`, by name.
     fn given_features(&self) -> Result<BTreeMap<String, i16>, Refusal> {
         let arguments = self.flags.features.iter().copied();
         let levels: Result<BTreeMap<_, _>, _> = arguments.map(parse_feature_argument).collect();
         let mut levels = levels.map_err(usage)?;
-        // The tool of 3.8 has no other feature, and skips the names that it does not know.
-        if !self.kafka.dialect.is_since("3.9") {
+        if !self.reads_all_features() {
             levels.retain(|name, _| name == Feature::MetadataVersion.name());
         }
         Ok(levels)

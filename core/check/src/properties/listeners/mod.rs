@@ -323,7 +323,7 @@ impl Listeners {
         roles: Roles,
     ) -> Result<(), ConfigFinding> {
         let is_apart = !roles.is_only_controller()
-            || !file.dialect.is_since("4.0")
+            || !file.dialect.config().checks_inter_broker_on_controller
             || !file.has(INTER_BROKER)
             || !self.controller_names.contains(&self.inter_broker(file)?);
         file.require(INTER_BROKER, is_apart, inter_broker_of_controller)

@@ -137,9 +137,9 @@ impl Listener {
     }
 }
 
-/// Returns `controller.listener.names`. Before 4.1, Kafka only cuts the text at its commas.
+/// Returns `controller.listener.names`.
 pub(crate) fn controller_names(file: &ServerProperties<'_>) -> Result<Vec<String>, ConfigFinding> {
-    let names = if file.dialect.is_since("4.1") {
+    let names = if file.dialect.config().trims_controller_names {
         file.filled_list(CONTROLLER_NAMES)?.unwrap_or_default()
     } else {
         let text = file.text(CONTROLLER_NAMES)?.unwrap_or_default();

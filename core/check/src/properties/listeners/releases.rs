@@ -42,9 +42,6 @@ declare_rules! {
     }
 }
 
-/// The first release that is compared with these rules.
-const FIRST_COMPARED: &str = "3.5";
-
 impl Listeners {
     /// Returns a fault, or a note if the node's build may have the later rules.
     pub(crate) fn refusal_of_earlier_release(
@@ -53,10 +50,12 @@ impl Listeners {
         roles: Roles,
     ) -> Option<ConfigFinding> {
         let dialect = file.dialect;
-        let (key, refusal, version) = match dialect.is_since_3_9_1() {
+        let has_current_rules = dialect.is_among(dialect.config().has_current_listener_rules);
+        let (key, refusal, version) = match has_current_rules {
             Some(true) => return None,
-            _ if !dialect.is_since(FIRST_COMPARED) => return None,
-            _ if dialect.is_since("3.9") => {
+            // Only the releases with recorded keys are compared with these rules.
+            _ if dialect.definitions().is_none() => return None,
+            _ if dialect.release.has_dynamic_quorum() => {
                 let name = &self.controller_on_every_interface()?.name;
                 let refusal = controller_not_routable(&not_routable(), name);
                 (LISTENERS, refusal, "3.9.0")
@@ -72,7 +71,7 @@ impl Listeners {
                 (ADVERTISED, refusal, dialect.release.name())
             }
         };
-        if dialect.is_apaches() && dialect.is_since_3_9_1().is_some() {
+        if dialect.is_apaches() && has_current_rules.is_some() {
             return Some(file.finding(key, refusal));
         }
         Some(file.finding(key, refused_by_some(version, &refusal)))

@@ -93,8 +93,8 @@ pub(super) fn review_module(
     surroundings: &Surroundings,
 ) -> Option<ConfigFinding> {
     let dialect = file.dialect;
-    // From 4.2 on, a list of allowed modules takes the place of the other list.
-    let allowed = if dialect.is_since("4.2") {
+    let behavior = dialect.config();
+    let allowed = if behavior.has_allowed_login_modules {
         Property::list(ALLOWED_MODULES, surroundings)
     } else {
         Property::NotSet
@@ -106,9 +106,9 @@ pub(super) fn review_module(
     let disallowed = Property::list(DISALLOWED_MODULES, surroundings);
     // `None` if the third number of the version decides.
     let is_refused = match disallowed {
-        Property::Set(_) => Some(dialect.is_since("3.4") && disallowed.has(module)),
-        _ if module == LDAP => dialect.is_since_3_9_1(),
-        _ => Some(dialect.is_since("3.4") && module == JNDI),
+        Property::Set(_) => Some(behavior.disallows_jndi_login && disallowed.has(module)),
+        _ if module == LDAP => dialect.is_among(behavior.disallows_ldap_login),
+        _ => Some(behavior.disallows_jndi_login && module == JNDI),
     };
     let is_seen = |property| !matches!(property, Property::NotKnown);
     let is_certain = is_refused.is_some() && is_seen(allowed) && is_seen(disallowed);
@@ -123,10 +123,10 @@ pub(super) fn review_urls(
     into: &mut NodeFindings,
 ) -> Result<(), Unknown> {
     let (file, allowed) = (listener.file, Property::list(ALLOWED_URLS, surroundings));
-    // Kafka 3.9.1 has the property too, but allows each URL without it.
+    let behavior = file.dialect.config();
     let is_limited = match allowed {
-        Property::Set(_) => file.dialect.is_since_3_9_1() == Some(true),
-        Property::NotKnown | Property::NotSet => file.dialect.is_since("4.0"),
+        Property::Set(_) => file.dialect.is_among(behavior.has_allowed_urls) == Some(true),
+        Property::NotKnown | Property::NotSet => behavior.allows_no_url_by_default,
     };
     if !is_limited {
         return Ok(());

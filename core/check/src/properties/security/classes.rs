@@ -62,7 +62,7 @@ declare_rules! {
 const TABLE: &str = include_str!("classes.tsv");
 
 /// The first release whose jars are compared with the table.
-const FIRST_COMPARED: &str = "3.6";
+const FIRST_COMPARED: (u16, u16) = (3, 6);
 
 const ZOOKEEPER_AUTHORIZER: &str = "kafka.security.authorizer.AclAuthorizer";
 
@@ -201,7 +201,10 @@ fn review_other(file: &ServerProperties<'_>, key: &str, name: &str, into: &mut N
     }
     into.leave_out(format!("the class {}", file.printable(name)));
     let is_among_plugins = is_loaded(key) || key.ends_with("reporters");
-    if is_in_kafkas_package(name) && is_among_plugins && file.dialect.is_since(FIRST_COMPARED) {
+    if is_in_kafkas_package(name)
+        && is_among_plugins
+        && file.dialect.release.numbers() >= FIRST_COMPARED
+    {
         into.add(file.finding(key, class_unknown(key, name)));
     }
 }

@@ -125,7 +125,7 @@ pub(super) fn check(rules: &mut Rules<'_>) {
         for rule in &RULES {
             rule.apply(prefix, rules);
         }
-        if rules.is_since("4.0") {
+        if rules.behavior().checks_heartbeat_within_session {
             HEARTBEAT_WITHIN_SESSION.apply(prefix, rules);
         }
     }
@@ -196,8 +196,7 @@ fn check_protocols(rules: &mut Rules<'_>) {
 fn check_share_groups(rules: &mut Rules<'_>) {
     let key = "group.share.assignors";
     if let Some(mut assignors) = rules.items(key) {
-        // From Kafka 4.2 on, `ConfigDef` drops repeated items.
-        if rules.is_since("4.2") {
+        if rules.behavior().has_typed_lists {
             assignors.sort_unstable();
             assignors.dedup();
         }

@@ -48,7 +48,7 @@ declare_rules! {
 }
 
 /// The earliest release whose rules a node may have, unless it is known to be older.
-const FIRST_ASSUMED: &str = "3.9";
+const FIRST_ASSUMED: (u16, u16) = (3, 9);
 
 /// Applies the rules. A line that `into` has refused already gets no second fault.
 pub(crate) fn review(
@@ -117,7 +117,7 @@ impl KeyRefusal {
         }
         // Without a version, `--strict` must not pass what only Kafka 3.x accepts.
         let releases = Definitions::of_all_releases().map(Definitions::release);
-        let mut current = releases.filter(|release| release.is_since("4.0"));
+        let mut current = releases.filter(|release| !release.config().has_zookeeper_mode);
         if !dialect.is_known && current.all(|release| self.releases.contains(&release.name())) {
             return refused_by_kafka_4(&self.problem);
         }
@@ -141,7 +141,7 @@ fn verdicts(given: &GivenSettings<'_>, own: Definitions) -> Vec<KeyRefusal> {
     } else {
         let is_near = |other: &Definitions| {
             let other = other.release();
-            other.is_since(FIRST_ASSUMED) || other.is_since(own.release().name())
+            other.numbers() >= FIRST_ASSUMED || other >= own.release()
         };
         let near = Definitions::of_all_releases().filter(is_near);
         near.map(|release| release.with_patch(None)).collect()

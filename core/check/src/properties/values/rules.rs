@@ -8,6 +8,7 @@ use core::fmt;
 
 use krabka_format_formatter::definitions::{Definitions, InvalidValue, Scope};
 use krabka_format_formatter::diagnostics::{Detail, Problem};
+use krabka_format_formatter::features::ConfigBehavior;
 use krabka_format_formatter::java::text::trim;
 
 use super::given::GivenSettings;
@@ -99,8 +100,8 @@ impl<'a> Rules<'a> {
             .collect()
     }
 
-    pub(super) fn is_since(&self, first: &str) -> bool {
-        self.definitions.release().is_since(first)
+    pub(super) fn behavior(&self) -> &'static ConfigBehavior {
+        self.definitions.release().config()
     }
 
     pub(super) fn has(&self, key: &str) -> bool {

@@ -54,13 +54,16 @@ fn check_legacy_name(
         return None;
     }
     let consequence = match start.kafka {
-        Some(kafka) if kafka.release.is_since("3.7") => return None,
-        Some(kafka) if kafka.release.is_since("3.6") => match kafka.patch {
-            Some(0) => Fails,
-            Some(2..) => return None,
-            Some(1) | None => Unknown,
-        },
-        Some(_) => Fails,
+        Some(kafka) => {
+            let ignores = kafka.release.node().ignores_old_repair_folder;
+            // The patch version before the first one that is known to start was not tried.
+            let next_patch = kafka.patch.map(|patch| patch.saturating_add(1));
+            match (ignores.include(kafka.patch), ignores.include(next_patch)) {
+                (Some(true), _) => return None,
+                (Some(false), Some(false)) => Fails,
+                _ => Unknown,
+            }
+        }
         None if start.metadata_level() >= Some(LEVEL_OF_3_7) => return None,
         None => Unknown,
     };

@@ -1,17 +1,14 @@
 //! What Apache Kafka makes of the records that were seeded for krabka. No release reads
-//! `bootstrap.records.bin`. The zero checkpoint of a dynamic quorum has a copy:
-//!
-//! | release | what happens to the copy |
-//! |---|---|
-//! | from 4.4 | the first leader writes it to the log (KIP-1170) |
-//! | 4.3 | nothing: the cluster begins with the release's `metadata.version` alone |
-//! | before 4.3 | the node loads it like any snapshot, so it never reaches the log |
+//! `bootstrap.records.bin`. The zero checkpoint of a dynamic quorum has a copy, whose fate depends on
+//! the release: see [`ZeroCheckpointRecords`].
 
 mod lost;
 
 use krabka_format_formatter::diagnostics::Consequence::{Degraded, Unknown};
 use krabka_format_formatter::diagnostics::{Detail, DirectoryFacts, Finding, Unread, problems};
-use krabka_format_formatter::features::{Feature, KafkaVersion, MetadataVersion};
+use krabka_format_formatter::features::{
+    Feature, KafkaVersion, MetadataVersion, ZeroCheckpointRecords,
+};
 use krabka_format_formatter::filesystem::join;
 use krabka_format_formatter::layout::{BOOTSTRAP_RECORDS, Layout};
 use krabka_format_formatter::records::{FeatureLevel, MetadataRecord};
@@ -94,9 +91,10 @@ impl Seed<'_> {
     fn before_first_start(&self, kafka: Option<KafkaVersion>) -> Option<Finding> {
         let default = kafka.map(|kafka| kafka.release.latest(false));
         let lost = Lost::with_defaults(self.records, default);
-        let finding = match kafka {
-            Some(kafka) if self.is_dynamic && kafka.release.is_since("4.4") => return None,
-            Some(kafka) if self.is_dynamic && !kafka.release.is_since("4.3") => {
+        let copy = kafka.map(|kafka| kafka.release.node().zero_checkpoint_records);
+        let finding = match copy {
+            Some(ZeroCheckpointRecords::Logged) if self.is_dynamic => return None,
+            Some(ZeroCheckpointRecords::LoadedLocally) if self.is_dynamic => {
                 Degraded.at(self.path, seed_not_logged())
             }
             Some(_) if lost.is_empty() => return None,

@@ -15,6 +15,7 @@ use super::feature::Feature;
 use super::finalized::FinalizedFeatures;
 use super::krabka_release::KrabkaRelease;
 use super::metadata_version::MetadataVersion;
+use super::releases::KafkaRelease;
 
 /// The requested features: the values of `--release-version`, `--feature` and
 /// `--unstable-feature-versions-enable`.
@@ -27,9 +28,10 @@ pub struct FeatureSettings {
     pub features: Vec<(String, i16)>,
     /// True if versions that are not stable yet may be used.
     pub unstable: bool,
-    /// The Kafka whose levels count, in Kafka's layout. By default, those of 4.3 and 4.4 count.
+    /// The Kafka whose levels count, in Kafka's layout. By default, those of the newest known
+    /// release count.
     #[doc(hidden)]
-    pub kafka: Option<super::KafkaRelease>,
+    pub kafka: Option<KafkaRelease>,
     /// The lowest krabka that the nodes run, in krabka's layout. From 1.1.6 on, release 4.4 is
     /// stable, and the default.
     pub krabka: Option<KrabkaRelease>,
@@ -89,43 +91,62 @@ pub fn resolve(
 ) -> Result<FinalizedFeatures, FeatureError> {
     let mut latest = MetadataVersion::latest(settings.unstable);
     if settings.names_krabka_with_4_4() {
-        latest = latest.max(MetadataVersion::STABLE_IN_KAFKA_4_4);
+        latest = latest.max(MetadataVersion::STABLE_IN_KRABKA);
     }
-    resolve_up_to(latest, settings, quorum)
+    let limits = Limits {
+        latest,
+        known: latest.end_of_known(),
+        kafka: None,
+    };
+    resolve_within(&limits, settings, quorum)
 }
 
-/// Resolves the settings for nodes of Apache Kafka, for which release 4.4 is stable too.
+/// Resolves the settings for nodes of Apache Kafka.
 #[doc(hidden)]
 pub fn resolve_for_kafka(
     settings: &FeatureSettings,
     quorum: QuorumKind,
 ) -> Result<FinalizedFeatures, FeatureError> {
-    let latest =
-        MetadataVersion::latest(settings.unstable).max(MetadataVersion::STABLE_IN_KAFKA_4_4);
-    let latest = settings
-        .kafka
-        .map_or(latest, |kafka| kafka.latest(settings.unstable));
-    resolve_up_to(latest, settings, quorum)
+    let kafka = settings.kafka.unwrap_or(KafkaRelease::LATEST);
+    let limits = Limits {
+        latest: kafka.latest(settings.unstable),
+        known: kafka.latest(true),
+        kafka: Some(kafka),
+    };
+    resolve_within(&limits, settings, quorum)
 }
 
-fn resolve_up_to(
+/// The levels that the nodes of a cluster support.
+struct Limits {
+    /// The highest metadata.version that the settings allow.
     latest: MetadataVersion,
+    /// The highest one that a message mentions.
+    known: MetadataVersion,
+    /// The release whose defaults count. `None` for krabka.
+    kafka: Option<KafkaRelease>,
+}
+
+fn resolve_within(
+    limits: &Limits,
     settings: &FeatureSettings,
     quorum: QuorumKind,
 ) -> Result<FinalizedFeatures, FeatureError> {
-    let metadata_version = metadata_version(settings, latest)?;
+    let metadata_version = metadata_version(settings, limits)?;
     let given = by_name(&settings.features)?;
-    // The levels that came with 4.4 need that release: a node of 4.3 does not start with them.
-    let is_of_4_4 = metadata_version > MetadataVersion::LATEST_PRODUCTION;
+    // If no broker is named, the metadata.version shows whether the nodes may be as old as 4.3.
+    let needs_later_nodes = metadata_version > MetadataVersion::LATEST_PRODUCTION;
     let names_broker = settings.kafka.is_some() || settings.names_krabka_with_4_4();
-    let unstable = settings.unstable || is_of_4_4 || names_broker;
+    let allows_all_levels = settings.unstable || needs_later_nodes || names_broker;
     // As in Kafka, the level of kraft.version is checked after the quorum mode. So a static quorum
     // refuses an unknown level with the same error as level 1.
-    for (feature, level) in given.iter().filter(|one| one.0 != Feature::KRaftVersion) {
-        check_level(*feature, *level, unstable)?;
+    for &(feature, level) in given.iter().filter(|one| one.0 != Feature::KRaftVersion) {
+        let of_kafka = limits.kafka.and_then(|kafka| kafka.highest_level(feature));
+        if !(allows_all_levels && level >= 0 && Some(level) <= of_kafka) {
+            check_level(feature, level, allows_all_levels)?;
+        }
     }
     let mut levels = without_repeats(given)?;
-    if let Some(kafka) = settings.kafka {
+    if let Some(kafka) = limits.kafka {
         hold_to(kafka, metadata_version, settings.unstable, &mut levels)?;
     }
     let kraft_version = kraft_version(levels.get(&Feature::KRaftVersion).copied(), quorum)?;
@@ -137,7 +158,7 @@ fn resolve_up_to(
 
 /// Refuses the levels that a release of Kafka does not know, and adds its defaults.
 fn hold_to(
-    kafka: super::KafkaRelease,
+    kafka: KafkaRelease,
     version: MetadataVersion,
     unstable: bool,
     levels: &mut BTreeMap<Feature, i16>,
@@ -175,8 +196,9 @@ fn hold_to(
 /// Finds the metadata.version that the release or a feature sets, or else the default.
 fn metadata_version(
     settings: &FeatureSettings,
-    latest: MetadataVersion,
+    limits: &Limits,
 ) -> Result<MetadataVersion, FeatureError> {
+    let latest = limits.latest;
     let release = settings.release.as_deref().map(|given| {
         latest
             .find_release(given)
@@ -192,10 +214,7 @@ fn metadata_version(
             if release.is_some() {
                 return Err(FeatureError::ReleaseAndMetadataVersion);
             }
-            let known = settings
-                .kafka
-                .map_or(latest.end_of_known(), |kafka| kafka.latest(true));
-            version = metadata_version_of_level(*level, latest, known)?;
+            version = metadata_version_of_level(*level, latest, limits.known)?;
         }
     }
     Ok(version)

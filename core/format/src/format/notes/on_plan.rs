@@ -155,7 +155,7 @@ fn on_values(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Note> {
         let error = error_text(&value.error);
         notes.push(invalid_value(Shown(error.trim_end_matches('.')), reason));
     }
-    if request.is_kafka_newer && plan.formats_metadata() {
+    if request.has_defaults_of_older_kafka() && plan.formats_metadata() {
         let version = request.features.metadata_version();
         notes.push(joiner_of_newer_kafka(version.name()));
     }

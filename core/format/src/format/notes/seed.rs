@@ -209,7 +209,8 @@ fn on_host(number: usize, host: &str, request: &Request) -> Option<SeedNote> {
     }
     let level = request.features().metadata_version().feature_level();
     let named_kafka = request.feature_settings.kafka;
-    let has_ranges = level >= FIRST_WITH_RANGES || named_kafka.is_some_and(|it| it.is_since("4.4"));
+    let has_ranges = level >= FIRST_WITH_RANGES
+        || named_kafka.is_some_and(|it| it.node().matches_address_ranges);
     (!has_ranges).then(|| SeedNote::AddressRange {
         number,
         host: host.into(),

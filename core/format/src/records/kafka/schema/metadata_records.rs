@@ -1,6 +1,5 @@
-//! The metadata records of Kafka 4.4.0, in all versions
-//! (`metadata/src/main/resources/common/metadata/*.json`). Kafka 4.3.1 has the
-//! same records, except `UnregisterControllerRecord`.
+//! The metadata records of the newest known Kafka release, in all versions
+//! (`metadata/src/main/resources/common/metadata/*.json`).
 
 use super::table::{Field, StructSchema, Schema, field, part, record};
 use super::table::Default::{Int, Null, True};

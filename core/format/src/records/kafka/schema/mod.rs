@@ -145,7 +145,7 @@ impl Message {
         self.schema.api_key
     }
 
-    /// Returns whether Kafka 4.4.0 has this version of the message.
+    /// Returns whether the newest known Kafka has this version of the message.
     pub const fn has_known_version(&self) -> bool {
         0 <= self.version && self.version <= self.schema.highest
     }

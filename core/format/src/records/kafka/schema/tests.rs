@@ -294,3 +294,18 @@ fn the_debug_form_shows_no_key_material() {
     let shown = format!("{message:?}");
     assert!(!shown.contains("66"), "{shown}");
 }
+
+#[test]
+fn the_schemas_are_those_of_the_newest_release() {
+    for api_key in 0..100 {
+        let mut schemas = metadata_records::ALL.iter();
+        let schema = schemas.find(|schema| schema.api_key == api_key);
+        let highest = schema.map_or(-1, |schema| schema.highest);
+        let reads = |version| crate::features::KafkaRelease::LATEST.reads_record(api_key, version);
+        assert!(highest < 0 || reads(highest), "type {api_key}");
+        assert!(
+            !reads(highest + 1),
+            "metadata_records.rs lacks a version of type {api_key}"
+        );
+    }
+}
