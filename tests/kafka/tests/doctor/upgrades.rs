@@ -6,9 +6,7 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use krabka_format_kafka_tests::cluster::{Client, Host, Phase, Settings, tool, until};
-use krabka_format_kafka_tests::release::Release::{
-    self, V3_6_2, V3_8_1, V3_9_1, V4_0_0, V4_1_1, V4_2_0, V4_3_1, V4_4_0,
-};
+use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::storage::Home;
 use serde_json::{Value, json};
 
@@ -96,7 +94,7 @@ impl Site {
         arguments.extend(["-c", "node-1.properties"]);
         arguments.extend(trial.flags.split_whitespace());
         tool::succeed(trial.from, home.path(), tool::STORAGE, &arguments);
-        let client = Client::start(V4_3_1, home.path());
+        let client = Client::start(Release::V4_3_1, home.path());
         Self {
             home,
             settings,
@@ -258,7 +256,7 @@ fn run(trial: &Trial) {
 
 #[test]
 fn a_small_segment_stops_the_upgrade_until_it_is_raised() {
-    let upgrade = trial(V3_9_1, V4_4_0, "").after(SMALL_SEGMENTS);
+    let upgrade = trial(Release::V3_9_1, Release::V4_4_0, "").after(SMALL_SEGMENTS);
     run(&upgrade.gives(SETTING).mended());
 }
 
@@ -273,32 +271,32 @@ macro_rules! trials {
 }
 
 trials! {
-    plain_upgrade: trial(V3_9_1, V4_3_1, "");
-    small_segments_on_4_0: trial(V3_9_1, V4_0_0, "").after(SMALL_SEGMENTS);
-    small_segments_on_4_1: trial(V3_9_1, V4_1_1, "").after(SMALL_SEGMENTS).gives(SETTING);
-    small_segments_as_the_default: trial(V3_9_1, V4_3_1, "")
+    plain_upgrade: trial(Release::V3_9_1, Release::V4_3_1, "");
+    small_segments_on_4_0: trial(Release::V3_9_1, Release::V4_0_0, "").after(SMALL_SEGMENTS);
+    small_segments_on_4_1: trial(Release::V3_9_1, Release::V4_1_1, "").after(SMALL_SEGMENTS).gives(SETTING);
+    small_segments_as_the_default: trial(Release::V3_9_1, Release::V4_3_1, "")
         .after(&[Change::Broker("log.segment.bytes", "4000")]).gives(SETTING);
-    removed_setting: trial(V3_9_1, V4_3_1, "")
+    removed_setting: trial(Release::V3_9_1, Release::V4_3_1, "")
         .after(&[Change::Topic("message.downconversion.enable", "false")]);
-    born_too_early: trial(V3_9_1, V4_3_1, "-r 3.3-IV0").gives(LEVEL).mended();
-    raised_without_a_snapshot: trial(V3_9_1, V4_4_0, "-r 3.3-IV0")
+    born_too_early: trial(Release::V3_9_1, Release::V4_3_1, "-r 3.3-IV0").gives(LEVEL).mended();
+    raised_without_a_snapshot: trial(Release::V3_9_1, Release::V4_4_0, "-r 3.3-IV0")
         .after(&[Change::Level(VERSION, 21, "UPGRADE")]).gives(RECORD).mended();
-    old_bootstrap_file_on_4_0: trial(V3_9_1, V4_0_0, "-r 3.3-IV0")
+    old_bootstrap_file_on_4_0: trial(Release::V3_9_1, Release::V4_0_0, "-r 3.3-IV0")
         .after(&[Change::Level(VERSION, 21, "UPGRADE")]).gives(RECORD).mended();
-    two_disks_of_3_6: Trial { disks: &["d1", "d2"], ..trial(V3_6_2, V3_9_1, "") };
-    back_at_the_new_level: trial(V4_3_1, V4_1_1, "").gives(LEVEL);
-    back_at_the_old_level: trial(V4_3_1, V3_9_1, "-r 3.9");
-    back_from_4_4_at_the_old_level: trial(V4_4_0, V4_1_1, "-r 4.1");
-    back_from_4_4_at_the_new_level: trial(V4_4_0, V4_3_1, "").gives(LEVEL);
-    back_with_a_later_feature: trial(V4_3_1, V4_0_0, "-r 4.0 -f streams.version=1").gives(LEVEL);
-    back_with_a_feature_turned_off: trial(V4_3_1, V4_0_0, "-r 4.0")
+    two_disks_of_3_6: Trial { disks: &["d1", "d2"], ..trial(Release::V3_6_2, Release::V3_9_1, "") };
+    back_at_the_new_level: trial(Release::V4_3_1, Release::V4_1_1, "").gives(LEVEL);
+    back_at_the_old_level: trial(Release::V4_3_1, Release::V3_9_1, "-r 3.9");
+    back_from_4_4_at_the_old_level: trial(Release::V4_4_0, Release::V4_1_1, "-r 4.1");
+    back_from_4_4_at_the_new_level: trial(Release::V4_4_0, Release::V4_3_1, "").gives(LEVEL);
+    back_with_a_later_feature: trial(Release::V4_3_1, Release::V4_0_0, "-r 4.0 -f streams.version=1").gives(LEVEL);
+    back_with_a_feature_turned_off: trial(Release::V4_3_1, Release::V4_0_0, "-r 4.0")
         .after(&[
             Change::Level("streams.version", 1, "UPGRADE"),
             Change::Level("streams.version", 0, "SAFE_DOWNGRADE"),
         ])
         .gives(RECORD).mended();
-    back_after_lowering_the_level: trial(V4_2_0, V4_1_1, "-r 4.1")
+    back_after_lowering_the_level: trial(Release::V4_2_0, Release::V4_1_1, "-r 4.1")
         .after(&[Change::Level(VERSION, 29, "UPGRADE")]).gives(LEVEL).mended();
-    back_with_a_new_bootstrap_file: trial(V4_1_1, V4_0_0, "").gives(LEVEL).mended();
-    back_with_a_dynamic_quorum: trial(V3_9_1, V3_8_1, "--standalone").gives(LEVEL);
+    back_with_a_new_bootstrap_file: trial(Release::V4_1_1, Release::V4_0_0, "").gives(LEVEL).mended();
+    back_with_a_dynamic_quorum: trial(Release::V3_9_1, Release::V3_8_1, "--standalone").gives(LEVEL);
 }
