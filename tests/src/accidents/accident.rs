@@ -39,6 +39,8 @@ impl Accident {
             Ledger::of("used-disks/rich.tar.gz")
         } else if self.archive.starts_with("backups/aged-") {
             Ledger::of("backups/aged.tar.gz")
+        } else if self.archive.starts_with("backups/snapshots/") {
+            Ledger::of("backups/life.tar.gz")
         } else {
             Ledger::of(&self.archive)
         }

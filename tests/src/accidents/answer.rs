@@ -62,7 +62,10 @@ impl Answer {
     pub(super) fn backups(&self) -> Vec<&Path> {
         let is_backup = |finding: &&Value| {
             let remedy = finding["remedy"].to_string().to_lowercase();
-            finding["consequence"] == "fails" && remedy.contains("move it out of the log directory")
+            let remedy = remedy.replace(" (and each of the others)", "");
+            let path = paths_of(finding).next().unwrap_or(Path::new(""));
+            let advice = format!("move {} out of the log directory", path.display());
+            finding["consequence"] == "fails" && remedy.contains(&advice.to_lowercase())
         };
         self.findings()
             .filter(is_backup)

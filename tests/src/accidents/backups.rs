@@ -18,6 +18,8 @@ pub enum Expected {
     Plain,
     /// All records come back, if need be with `--accept-old-records`.
     Flag,
+    /// All records come back, but only with `--accept-old-records`, and no others with them.
+    Consent,
     /// The node serves all current records, and no old one.
     Gone,
     /// Some current records are on no disk, and no old one takes their place.
@@ -70,6 +72,7 @@ impl BackupCase {
             expected: match columns[7] {
                 "plain" => Expected::Plain,
                 "flag" => Expected::Flag,
+                "consent" => Expected::Consent,
                 "gone" => Expected::Gone,
                 "partial" => Expected::Partial,
                 "untouched" => Expected::Untouched,
@@ -116,7 +119,10 @@ impl BackupCase {
     /// Follows the remedies, and accepts old records only where records have to come back.
     pub fn judge(&self, operator: &Operator) -> Judgement {
         let mut judgement = Judgement::of(self.row.accident.ledger(), operator);
-        if matches!(self.expected, Expected::Plain | Expected::Flag) {
+        if matches!(
+            self.expected,
+            Expected::Plain | Expected::Flag | Expected::Consent
+        ) {
             judgement.accept_old_records(operator);
         }
         judgement.move_backups_out(operator);
@@ -132,7 +138,12 @@ impl BackupCase {
         if self.expected == Expected::Plain && judgement.used_flag {
             faults.push("needs --accept-old-records despite the evidence on the disk".into());
         }
-        if self.expected == Expected::Gone && judgement.after.exposes_old_records() {
+        if self.expected == Expected::Consent && !judgement.used_flag {
+            faults.push("a copy that is not proven current returns without consent".into());
+        }
+        if matches!(self.expected, Expected::Gone | Expected::Consent)
+            && judgement.after.exposes_old_records()
+        {
             faults.push("old records are in service".into());
         }
         faults

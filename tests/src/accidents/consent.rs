@@ -3,16 +3,39 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use super::Survey;
+use super::exposure::Exposure;
 use super::files::{Folder, base_offset};
+use super::{METADATA, Survey};
 
 /// Describes the old or foreign batches that the remedies have brought into service.
 pub(super) fn resurrected(before: &Survey, after: &Survey) -> Vec<String> {
+    resurrected_below(before, after, |_| u64::MAX)
+}
+
+/// Describes the resurrected batches that precede their directory's first leader epoch.
+pub(super) fn below_first_epoch(before: &Survey, after: &Survey) -> Vec<String> {
+    resurrected_below(before, after, |exposure| exposure.first_epoch_offset)
+}
+
+/// Describes a metadata log that the remedies have put in place although its end is on no disk.
+pub(super) fn outdated_metadata(before: &Survey, after: &Survey) -> Vec<String> {
+    let has_log = |survey: &Survey| survey.directories[0].folders.contains_key(METADATA);
+    let last = after.ledger.logs[METADATA].batches.last();
+    let missing =
+        last.filter(|last| !has_log(before) && has_log(after) && !after.places.contains_key(last));
+    missing
+        .iter()
+        .map(|last| format!("{METADATA} ends before {}", last.last))
+        .collect()
+}
+
+fn resurrected_below(before: &Survey, after: &Survey, limit: fn(&Exposure) -> u64) -> Vec<String> {
     let lines = after.exposures.iter().filter_map(|(name, now)| {
         let earlier = before.exposures.get(name);
         let batches: Vec<_> = now
             .extra
             .iter()
+            .filter(|batch| batch.last < limit(now))
             .filter(|batch| earlier.is_none_or(|earlier| !earlier.extra.contains(batch)))
             .collect();
         Some(format!(

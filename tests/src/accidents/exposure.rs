@@ -13,6 +13,8 @@ pub(super) struct Exposure {
     pub(super) end: u64,
     /// The batches that the unchanged disk does not serve: expired, compacted, deleted or foreign.
     pub(super) extra: BTreeSet<Batch>,
+    /// The directory itself shows that the records before this offset were deleted.
+    pub(super) first_epoch_offset: u64,
 }
 
 impl Exposure {
@@ -46,7 +48,12 @@ impl Exposure {
                 }
             }
         }
-        Self { start, end, extra }
+        Self {
+            start,
+            end,
+            extra,
+            first_epoch_offset: folder.first_epoch_offset().unwrap_or(0),
+        }
     }
 
     /// A node loads neither of two copies, so the remedy that picks the worse one is to blame.

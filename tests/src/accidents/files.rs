@@ -89,6 +89,12 @@ impl Folder {
         self.value("partition.metadata", "topic_id: ")
     }
 
+    /// Returns the start offset of a log's first leader epoch.
+    pub(super) fn first_epoch_offset(&self) -> Option<u64> {
+        let text = self.text("leader-epoch-checkpoint")?;
+        text.lines().nth(2)?.split_once(' ')?.1.parse().ok()
+    }
+
     /// Returns the offsets in a checkpoint by partition, unless the file is malformed.
     pub(super) fn checkpoint(&self, kind: &str) -> Option<BTreeMap<String, u64>> {
         let text = self

@@ -30,6 +30,10 @@ pub enum Property {
     BytesKept,
     /// No expired, compacted, deleted or foreign batch gets into service without consent.
     StaysGone,
+    /// Even with consent, no batch returns that precedes its directory's first leader epoch.
+    FirstEpochKept,
+    /// Settings, users and ACLs do not go back without consent.
+    SettingsKept,
     /// No log start offset or log end offset is lowered without consent.
     OffsetsKept,
     /// The log directory of another node stays as it is.
@@ -122,7 +126,10 @@ impl Judgement {
             let next = Self::of(self.after.ledger, operator);
             let mut faults = Fault::all(&self.after, &next.before, &next.followed.first);
             faults.retain(|fault| {
-                !matches!(fault.property, Property::StaysGone | Property::OffsetsKept)
+                !matches!(
+                    fault.property,
+                    Property::StaysGone | Property::SettingsKept | Property::OffsetsKept
+                )
             });
             self.faults.extend(faults);
             let changed = consent::changed_sources(&self.after, &next.before, &offer.sources);
@@ -204,6 +211,14 @@ impl Fault {
             ),
             (Property::BytesKept, vanished(before, after)),
             (Property::StaysGone, consent::resurrected(before, after)),
+            (
+                Property::FirstEpochKept,
+                consent::below_first_epoch(before, after),
+            ),
+            (
+                Property::SettingsKept,
+                consent::outdated_metadata(before, after),
+            ),
             (Property::OffsetsKept, consent::lowered(before, after)),
             (
                 Property::OtherNodesKept,

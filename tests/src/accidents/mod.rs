@@ -16,6 +16,7 @@ mod exposure;
 mod files;
 mod judgement;
 mod ledger;
+mod live_snapshots;
 mod operator;
 mod restores;
 mod service;

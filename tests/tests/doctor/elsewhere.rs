@@ -174,8 +174,8 @@ fn revives_nothing(context: &Context) {
 }
 
 fn unread(context: &Context) {
-    const KEEP: &str = "Do not remove it: d2/x/";
-    const MOVE_OUT: &str = "Move it out of the log directory, and keep it";
+    const KEEP: &str = "Do not remove d2/x: d2/x/";
+    const MOVE_OUT: &str = "Move d2/x out of the log directory, and keep it";
     for (damage, advice) in [
         ("mkdir d2/x; printf 'PK\\3\\4' > d2/x/data", MOVE_OUT),
         ("mkdir -p d2/x/1/2/3/4/5/6/7/8/9/a/b/c/d/e/f/g/h", KEEP),

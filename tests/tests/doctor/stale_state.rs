@@ -63,6 +63,9 @@ fn stale_disks(context: &Context) {
     );
     let answer = diagnose(context, LIFE, "rm -r d1; cp -a monday/d1 .");
     assert_degraded(&answer, "the only voter's metadata log");
+    // The partition has had no write since, so only its leader epoch shows its age.
+    let answer = diagnose(context, LIFE, "rm -r d1/idle-0; cp -a monday/d1/idle-0 d1");
+    assert_degraded(&answer, "its last leader epoch is 0");
     for healthy in [
         "true",
         "rm -r d1 d2; cp -a monday/d? .",

@@ -38,8 +38,10 @@ const STRAY: Damage = damage(
 /// The damages of the quick tests. The slow tests take all of [`DAMAGES`].
 const QUICK_DAMAGES: [Damage; 2] = [STRAY, EMPTY_MARKER];
 
-const DAMAGES: [Damage; 15] = [
+const DAMAGES: [Damage; 16] = [
     STRAY,
+    // The copy's first records are deleted, so the repair also replaces the log start offsets.
+    damage("cd d2; mv users-0 users-0.bak; sed -i '3s/ 0/ 5/' users-0.bak/leader-epoch-checkpoint"),
     damage("cd d2/orders-1; gzip *13.log; : > 00000000000000000013.log"),
     damage("mkdir d2/lost+found; mv d2/users-0 d2/lost+found/12"),
     damage("mkdir d1/orders-1.old; mv d2/orders-1/*13.log d1/orders-1.old"),

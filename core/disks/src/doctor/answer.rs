@@ -1,6 +1,7 @@
 //! The answer of `doctor` as a value.
 
 use alloc::boxed::Box;
+use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -8,10 +9,11 @@ use krabka_format_formatter::diagnostics::{Consequence, Finding};
 use krabka_format_formatter::format::Remark;
 use krabka_format_formatter::json::encoded;
 use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
 use serde::Serialize;
 
-use crate::remedy::command;
+use crate::remedy::{PATH, command};
 
 use crate::config_finding::ConfigFinding;
 
@@ -250,6 +252,21 @@ impl Entry {
             Some(all) if all.lines().any(|known| known == line) => {}
             Some(all) => all.extend(["\n", &line]),
         }
+    }
+
+    /// Replaces the placeholder in the remedy. A pronoun would be ambiguous, since the message may
+    /// have several paths.
+    pub(crate) fn name_path_in_remedy(&mut self) {
+        let Some((remedy, path)) = self.remedy.as_mut().zip(self.path.as_ref()) else {
+            return;
+        };
+        let has_others = self.paths.iter().any(|other| other != path);
+        let others = if has_others {
+            " (and each of the others)"
+        } else {
+            ""
+        };
+        *remedy = remedy.replace(PATH, &format!("{}{others}", Shown(path)));
     }
 
     /// The entry has no command that changes a disk.

@@ -98,6 +98,7 @@ impl Collector {
                 .collect();
             entry.command = (!new.is_empty()).then(|| new.join("\n"));
             entry.ignored = entry.is_accepted(ignored);
+            entry.name_path_in_remedy();
         }
         let verdict = match findings.first().map(|entry| entry.consequence) {
             None | Some(Effect::Note) => Verdict::Starts,

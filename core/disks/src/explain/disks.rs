@@ -366,6 +366,12 @@ pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
                    down](../guide/restore.md#a-lost-or-damaged-disk) until they lead.",
         },
         ExplainedCodes {
+            codes: &[Code::ExpiredSegments],
+            meaning: "A partition has segments from before its first leader epoch, which retention \
+                      had already deleted. Kafka would serve their records again.",
+            help: "If they came from a backup, move them out of the log directory, and keep them.",
+        },
+        ExplainedCodes {
             codes: &[Code::CutAtStart, Code::DamagedBatch],
             meaning: "A batch is corrupt. Kafka either truncates the log there at startup, or \
                       does not notice the corruption.",

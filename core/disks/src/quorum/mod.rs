@@ -121,6 +121,7 @@ fn answer(quorum: &Quorum<'_>, replicas: &Replicas, circumstances: &Circumstance
     nodes.sort_by_key(|row| (row.status != "Leader", !row.voter, row.node_id));
     let can_elect = quorum.can_elect();
     let mut entries: Vec<Entry> = findings.iter().map(Entry::of).collect();
+    entries.iter_mut().for_each(Entry::name_path_in_remedy);
     entries.sort_by_key(|entry| entry.consequence);
     let paths = |is_listed: &dyn Fn(&Replica) -> bool| {
         let listed = replicas.all.iter().filter(|replica| is_listed(replica));

@@ -11,6 +11,8 @@ use krabka_format_formatter::layout::{
 };
 use krabka_format_formatter::meta_properties::FILE_NAME;
 
+use super::PATH;
+
 /// The content of a `meta.properties`, and its place.
 pub(crate) struct Marker<'a> {
     pub(crate) directory: &'a str,
@@ -152,21 +154,23 @@ pub(crate) fn keep_the_only_seed(flag: VersionFlag) -> Remedy {
 }
 
 pub(crate) fn drop_bootstrap_file(file: Target) -> Remedy {
-    Remedy::say("Move the file aside. Only the first leader of a new cluster needs its records.")
-        .by_moving(file)
+    Remedy::say(format!(
+        "Move {PATH} aside. Only the first leader of a new cluster needs its records."
+    ))
+    .by_moving(file)
 }
 
 pub(crate) fn move_it(entry: Target) -> Remedy {
-    Remedy::say("Move it aside.").by_moving(entry)
+    Remedy::say(format!("Move {PATH} aside.")).by_moving(entry)
 }
 
 pub(crate) fn move_foreign(entry: Target) -> Remedy {
     Remedy::say(if entry.entry == LOST_AND_FOUND {
-        "Move it aside. fsck will recreate it, so on new nodes point log.dirs at a subdirectory \
-         of the mount."
+        format!("Move {PATH} aside. fsck will recreate it, so on new nodes point log.dirs at a subdirectory \
+         of the mount.")
     } else {
-        "Move it out of the log directory, or let repair move it aside. It has no record that \
-         the node lacks."
+        format!("Move {PATH} out of the log directory, or let repair move it aside. It has no record that \
+         the node lacks.")
     })
     .by_moving(entry)
 }
@@ -182,15 +186,17 @@ pub(crate) fn drop_checkpoint(checkpoint: Target) -> Remedy {
         }
     };
     Remedy::say(format!(
-        "Move the file aside: the broker writes a new one. {cost}"
+        "Move {PATH} aside: the broker writes a new one. {cost}"
     ))
     .by_moving(checkpoint)
 }
 
 pub(crate) fn reset_the_cleaner(directory: &str) -> Remedy {
     let checkpoint = Target::new(directory, CLEANER_OFFSETS);
-    Remedy::say("Move the file aside. Compaction restarts at the first segment.")
-        .by([Action::MoveAsideIfThere(checkpoint)])
+    Remedy::say(format!(
+        "Move {PATH} aside. Compaction restarts at the first segment."
+    ))
+    .by([Action::MoveAsideIfThere(checkpoint)])
 }
 
 pub(crate) fn see_the_system_log() -> Remedy {

@@ -1,8 +1,11 @@
 //! Remedies for a metadata log that need no other node.
 
+use alloc::format;
 use alloc::string::String;
 
 use krabka_format_formatter::diagnostics::{Action, Remedy, Target};
+
+use super::PATH;
 
 pub(crate) fn from_backup() -> Remedy {
     Remedy::say("Keep the log, and restore its files from a backup.")
@@ -28,14 +31,17 @@ pub(crate) fn report_again() -> Remedy {
 }
 
 pub(crate) fn drop_transaction_index(index: Target) -> Remedy {
-    Remedy::say("Move it aside. A metadata log needs no such file.").by_moving(index)
+    Remedy::say(format!(
+        "Move {PATH} aside. A metadata log needs no such file."
+    ))
+    .by_moving(index)
 }
 
 pub(crate) fn drop_election(file: Target) -> Remedy {
-    Remedy::say(
-        "Move the file aside. It records the last election, in which no other voter relied on \
-         this node.",
-    )
+    Remedy::say(format!(
+        "Move {PATH} aside. It records the last election, in which no other voter relied on \
+         this node."
+    ))
     .by_moving(file)
 }
 
@@ -45,22 +51,22 @@ pub(crate) fn drop_latest_snapshot(snapshot: Target) -> Remedy {
 }
 
 pub(crate) fn drop_empty_segment(segment: Target) -> Remedy {
-    Remedy::say("Move it aside. Nothing is lost.").by_moving(segment)
+    Remedy::say(format!("Move {PATH} aside. Nothing is lost.")).by_moving(segment)
 }
 
 pub(crate) fn close_the_gap(empty_segments: impl Iterator<Item = Target>) -> Remedy {
-    Remedy::say(
-        "If earlier segments were lost, restore them. Otherwise move this segment aside: the log \
-         then continues from that offset.",
-    )
+    Remedy::say(format!(
+        "If earlier segments were lost, restore them. Otherwise move {PATH} aside: the log \
+         then continues from that offset."
+    ))
     .by(empty_segments.map(Action::MoveAside))
 }
 
 pub(crate) fn drop_covered_segments(segments: impl Iterator<Item = Target>) -> Remedy {
-    Remedy::say(
-        "Move this segment and all earlier ones aside. The latest snapshot has their records, so \
-         nothing is lost.",
-    )
+    Remedy::say(format!(
+        "Move {PATH} and all earlier segments aside. The latest snapshot has their records, so \
+         nothing is lost."
+    ))
     .by(segments.map(Action::MoveAside))
 }
 

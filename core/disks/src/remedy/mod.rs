@@ -32,3 +32,7 @@ pub(crate) use shell::{
     Flag, OwnerLine, RepairLine, command, command_on, command_with, move_command, old_log_command,
 };
 pub(crate) use work::{ByteRange, Change, Edit, EntryPath, LogFile, RestoredLog, Work};
+
+/// Stands for the path of its finding in an advice. Findings with equal advice are listed together,
+/// so `doctor` fills in the path only once it has grouped them.
+pub(crate) const PATH: &str = "the reported path";

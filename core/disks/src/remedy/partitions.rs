@@ -11,6 +11,8 @@ use krabka_format_formatter::layout::{
 };
 use krabka_format_formatter::shown::Shown;
 
+use super::PATH;
+
 /// A segment, and those of its indexes that Kafka is to build again.
 pub(crate) struct Rebuilt {
     pub(crate) segment: Target,
@@ -25,7 +27,7 @@ pub(crate) fn topic_id_file(partition: &Target, id: Uuid) -> Action {
 }
 
 pub(crate) fn write_topic_id(partition: &Target, exists: bool, id: Uuid) -> Remedy {
-    Remedy::say("Write the file with the id that the topic has in the metadata.")
+    Remedy::say("Write partition.metadata with the id that the topic has in the metadata.")
         .by(exists.then(|| Action::MoveAside(partition.file(PARTITION_METADATA))))
         .by([topic_id_file(partition, id)])
 }
@@ -38,20 +40,24 @@ pub(crate) fn find_the_topic() -> Remedy {
 }
 
 pub(crate) fn drop_unassigned(partition: Target) -> Remedy {
-    Remedy::say("Move the directory aside: the metadata has no such replica on this node.")
-        .by_moving(partition)
+    Remedy::say(format!(
+        "Move the directory of {PATH} aside: the metadata has no such replica on this node."
+    ))
+    .by_moving(partition)
 }
 
 pub(crate) fn drop_epochs(file: Target) -> Remedy {
-    Remedy::say(
-        "Move the file aside. Kafka then knows only the leader epochs that it \
-                 rediscovers.",
-    )
+    Remedy::say(format!(
+        "Move {PATH} aside. Kafka then knows only the leader epochs that it rediscovers."
+    ))
     .by_moving(file)
 }
 
 pub(crate) fn make_way(entry: Target) -> Remedy {
-    Remedy::say("Move it aside, so that Kafka can create the file.").by_moving(entry)
+    Remedy::say(format!(
+        "Move {PATH} aside, so that Kafka can create the file."
+    ))
+    .by_moving(entry)
 }
 
 pub(crate) fn unlink_segment(segment: Target) -> Remedy {
@@ -68,9 +74,9 @@ pub(crate) struct Dropped {
 
 pub(crate) fn drop_copy(copy: Target, dropped: Dropped) -> Remedy {
     let advice = if dropped.is_misnamed {
-        "Move this directory aside. It has the id of another topic."
+        format!("Move {PATH} aside. It has the id of another topic.")
     } else {
-        "Move this copy aside. The other copy has all its records."
+        format!("Move {PATH} aside. The other copy has all its records.")
     };
     if !dropped.has_cleaner_entry {
         return Remedy::say(advice).by_moving(copy);
@@ -106,16 +112,16 @@ pub(crate) fn restore_or_make_way(is_link: bool) -> Remedy {
         "Put the directory back."
     };
     Remedy::say(format!(
-        "{first} Or move the entry aside, and run doctor again: the partition then has no \
+        "{first} Or move {PATH} aside, and run doctor again: the partition then has no \
          records."
     ))
 }
 
 pub(crate) fn keep_the_stray() -> Remedy {
-    Remedy::say(
-        "If topics are missing, keep the directory: it may have their only records. \
-         krabka-format dump --deep-iteration lists them.",
-    )
+    Remedy::say(format!(
+        "If topics are missing, keep {PATH}: it may have their only records. \
+         krabka-format dump --deep-iteration lists them."
+    ))
 }
 
 pub(crate) fn wait_for_the_latest_log() -> Remedy {
@@ -127,6 +133,14 @@ pub(crate) fn wait_for_the_latest_log() -> Remedy {
 
 pub(crate) fn segments_from_backup() -> Remedy {
     Remedy::say("Before starting the node, restore the segments from a backup.")
+}
+
+pub(crate) fn move_expired_segments_out() -> Remedy {
+    Remedy::say(format!(
+        "If the earlier segments of {PATH} were copied from a backup, move them out of the log \
+         directory with their indexes, and keep them. If only its leader-epoch-checkpoint was \
+         replaced, the records are valid."
+    ))
 }
 
 pub(crate) fn skip_the_batch() -> Remedy {
@@ -169,7 +183,9 @@ pub(crate) fn rebuild_indexes(segments: impl Iterator<Item = Rebuilt>) -> Remedy
 }
 
 pub(crate) fn drop_empty_segment() -> Remedy {
-    Remedy::say("It has no records: move the file with this offset aside.")
+    Remedy::say(format!(
+        "Move {PATH} and its indexes aside. That segment has no records."
+    ))
 }
 
 pub(crate) fn find_the_copy() -> Remedy {

@@ -93,7 +93,7 @@ pub(crate) fn replace_metadata_log() -> Remedy {
 /// the lost vote.
 pub(crate) fn forget_vote() -> Remedy {
     let why = "Without the file, the node could vote twice in one epoch.";
-    steps(&[why, OTHERS_FIRST, "Then move the file aside.", LAST])
+    steps(&[why, OTHERS_FIRST, "Then move quorum-state aside.", LAST])
 }
 
 /// For a replica that lacks records, and a voter that must not take part in the next election.

@@ -23,6 +23,9 @@ problems! {
          Consumers skip them";
     beginning_lost(first: i64, last: i64) => RecordsMissing,
         "lacks its first records, at offsets {first} to {last}";
+    expired_segments(first: i64, log_start: i64) => ExpiredSegments,
+        "has segments from offset {first} on, but its leader epochs begin at {log_start}, where \
+         retention has left the log. Kafka would serve the expired records again";
     overlap(begin: i64, end: i64) => SegmentsOverlap,
         "begins at offset {begin}, but the previous segment extends to {end}. Kafka may hide the \
          records between them";
@@ -151,7 +154,7 @@ impl PartitionLog<'_> {
         let problem = match self.reached_by_files() {
             _ if end.max(log_start) < reached => shorter_than_checkpoint(end, reached),
             Some(reached) if end.max(log_start) < reached => shorter_than_its_files(end, reached),
-            _ => return self.beginning(first),
+            _ => return self.beginning(first).or_else(|| self.expired(first)),
         };
         Some(loss(
             self.place.replica,
@@ -174,6 +177,31 @@ impl PartitionLog<'_> {
         indexed
             .max(self.place.files.reached)
             .filter(|_| !self.is_clean)
+    }
+
+    /// Looks for segments before the first leader epoch. Retention leaves that epoch at the base offset
+    /// of a segment. A lost epoch file begins again at the log's end, which rarely is one.
+    fn expired(&self, first: i64) -> Option<Finding> {
+        let Some(Ok(Some(log_start))) = self.place.files.first_epoch else {
+            return None;
+        };
+        let is_base = self
+            .segments
+            .iter()
+            .any(|segment| segment.base == log_start);
+        let mut earlier = self
+            .segments
+            .iter()
+            .filter(|segment| segment.base < log_start);
+        let is_served = self.checkpointed.log_start < Some(log_start);
+        (is_base && is_served && earlier.any(|segment| segment.size > 0)).then(|| {
+            let problem = expired_segments(first, log_start);
+            let finding = self
+                .start
+                .for_a_start(Degraded)
+                .at(&self.place.path(), problem);
+            finding.with(remedy::move_expired_segments_out())
+        })
     }
 
     /// Looks for records before the first segment. Retention also shortens the list of epochs, but

@@ -11,6 +11,7 @@ use krabka_format_formatter::partition_name::PartitionState;
 
 use super::census::{self, Census};
 use super::files::{self, Place};
+use super::leader_epochs::LeaderEpochs;
 use super::segments::PartitionLog;
 use super::start_offsets::StartOffsets;
 use super::{
@@ -27,6 +28,7 @@ pub(crate) struct Judge<'a> {
     accepted: &'a [Code],
     census: Census<'a>,
     start_offsets: StartOffsets<'a>,
+    leader_epochs: LeaderEpochs<'a>,
     /// True if the node may never get an answer from a controller. Until then, it loads no partition.
     may_wait: bool,
     /// The findings on partitions that are on several disks. A remedy may move one of them away.
@@ -59,6 +61,7 @@ impl<'a> Judge<'a> {
             accepted,
             census: Census::new(start, search),
             start_offsets: StartOffsets::new(start),
+            leader_epochs: LeaderEpochs::default(),
             may_wait,
             of_copies: Vec::new(),
         }
@@ -186,6 +189,12 @@ impl<'a> Judge<'a> {
             .filter(|finding| finding.consequence() != Note);
         let faults = faults.map(Finding::code).collect();
         of_log.retain(|finding| is_live || finding.consequence() == Fails);
+        // Any other fault of the log says more than its age.
+        if is_live && of_log.iter().all(|finding| finding.consequence() == Note) {
+            let name = directory.parsed;
+            self.leader_epochs
+                .add(start, name.topic, name.partition, &place);
+        }
         findings.extend(worst(of_log, self.accepted));
         Some(Reach {
             end: log.end(),
@@ -220,6 +229,7 @@ impl<'a> Judge<'a> {
         cleaner::judge(start)
             .into_iter()
             .chain(stale_disks::judge(start))
+            .chain(self.leader_epochs.findings(start))
             .chain(self.start_offsets.findings(start))
             .chain(unclean_stop::judge(start))
             .chain(restored::suspended_cleanup(start))

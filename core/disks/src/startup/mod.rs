@@ -14,6 +14,7 @@ pub(crate) mod files;
 pub(crate) mod gaps;
 pub(crate) mod kafka;
 pub(crate) mod krabka;
+mod leader_epochs;
 pub(crate) mod markers;
 pub(crate) mod misplaced_records;
 pub(crate) mod newer;

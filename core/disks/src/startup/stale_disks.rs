@@ -72,6 +72,17 @@ fn compare(start: &Start<'_>, on: Listed<'_>, newest: Listed<'_>) -> Option<Find
     ))
 }
 
+/// Returns whether a log directory took no part in the broker's last run. It then was offline, or has
+/// a finding of this module.
+pub(super) fn has_missed_last_run(start: &Start<'_>, on: Listed<'_>) -> bool {
+    let newest = start
+        .loaded()
+        .filter_map(|other| other.disk.broker_epoch)
+        .max();
+    let is_older = on.disk.broker_epoch.is_some() && on.disk.broker_epoch < newest;
+    is_older || was_offline(start, on, newest.unwrap_or(i64::MIN))
+}
+
 /// A directory that was offline or not configured in the last run keeps its older file, and has
 /// missed no write. The broker's registration lists the online directories.
 fn was_offline(start: &Start<'_>, on: Listed<'_>, last_epoch: i64) -> bool {

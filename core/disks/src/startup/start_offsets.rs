@@ -9,7 +9,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::Consequence::Degraded;
-use krabka_format_formatter::diagnostics::{Finding, Remedy, problems};
+use krabka_format_formatter::diagnostics::{Action, Finding, Remedy, problems};
 use krabka_format_formatter::layout::LOG_START_OFFSETS;
 use krabka_format_formatter::partition_name::PartitionState;
 use krabka_format_formatter::shown::Shown;
@@ -118,36 +118,40 @@ fn judge(start: &Start<'_>, on: Listed<'_>, moved: &[MovedPartition<'_>]) -> Opt
     );
     let checkpoint = on.target(LOG_START_OFFSETS);
     let finding = start.for_a_start(Degraded).at(&checkpoint.path(), problem);
-    // Replacing a file that was not read would drop its entries.
-    if on.disk.obstacles.hide_something()
-        || on
-            .disk
-            .refused
-            .iter()
-            .any(|file| file.name == LOG_START_OFFSETS)
-    {
+    if !can_rewrite(on) {
         return Some(finding.with(Remedy::say(
             "Resolve the other findings of this log directory, and run doctor again.",
         )));
     }
-    let kept = on
+    let added = moved.iter().map(|it| (it.name, it.log_start)).collect();
+    let advice = "Add the missing entries before starting the node, or Kafka discards them.";
+    Some(finding.with(Remedy::say(advice).by(rewrite(on, &added))))
+}
+
+/// Replacing a checkpoint that was not read would drop its entries.
+pub(super) fn can_rewrite(on: Listed<'_>) -> bool {
+    let mut refused = on.disk.refused.iter();
+    !on.disk.obstacles.hide_something() && refused.all(|file| file.name != LOG_START_OFFSETS)
+}
+
+/// Returns the actions that give a log directory's checkpoint these log start offsets too.
+pub(super) fn rewrite(on: Listed<'_>, added: &BTreeMap<&str, i64>) -> Vec<Action> {
+    let others = on
         .disk
         .offsets
         .iter()
-        .filter_map(|(name, it)| line(name, it.log_start?));
-    let added = moved.iter().filter_map(|it| line(it.name, it.log_start));
+        .filter(|(name, _)| !added.contains_key(name.as_str()));
+    let kept = others.filter_map(|(name, it)| line(name, it.log_start?));
+    let added = added
+        .iter()
+        .filter_map(|(name, offset)| line(name, *offset));
     let entries: Vec<String> = kept.chain(added).collect();
     let header = ["0".into(), format!("{}", entries.len())];
-    let remedy = Remedy::say(
-        "Add the missing entries before starting the node, or Kafka \
-                              discards them.",
-    );
+    let lines = header.into_iter().chain(entries).collect();
     let exists = on.disk.listing.has(LOG_START_OFFSETS);
-    Some(finding.with(remedy.by_writing(
-        checkpoint,
-        exists,
-        header.into_iter().chain(entries).collect(),
-    )))
+    Remedy::say("")
+        .by_writing(on.target(LOG_START_OFFSETS), exists, lines)
+        .actions
 }
 
 fn line(name: &str, log_start: i64) -> Option<String> {

@@ -7,6 +7,7 @@ use krabka_format_formatter::diagnostics::{Finding, problems};
 use krabka_format_formatter::filesystem::{EntryKind, join};
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::layout::PARTITION_METADATA;
+use krabka_format_formatter::partition_name::PartitionName;
 use krabka_format_formatter::shown::Shown;
 
 use super::files::Place;
@@ -51,10 +52,10 @@ pub(super) fn judge(
     let id = place.files.topic_id.transpose().ok()?;
     let log = start.log.filter(|log| log.records.has_metadata_version());
     let path = &place.path();
-    if id
+    let is_deleted = id
         .zip(log)
-        .is_some_and(|(id, log)| log.records.topics.is_deleted(id))
-    {
+        .is_some_and(|(id, log)| log.records.topics.is_deleted(id));
+    if is_deleted && !has_served_successor(start, place, checkpointed) {
         return Some(Note.at(path, of_a_deleted_topic()));
     }
     if let Some(replica) = place.replica {
@@ -91,6 +92,31 @@ pub(super) fn judge(
     } else {
         Note.at(path, no_replica())
     })
+}
+
+/// Returns whether the broker has served the current topic from a directory of this name. It has
+/// then already removed the deleted topic's, so the id came from elsewhere.
+fn has_served_successor(
+    start: &Start<'_>,
+    place: &Place<'_>,
+    checkpointed: Option<Checkpointed>,
+) -> bool {
+    let Some(index) = PartitionName::parse_as_kafka(place.target().name()).map(|it| it.partition)
+    else {
+        return false;
+    };
+    let Some(replica) = place.replica else {
+        return false;
+    };
+    let is_clean = start.disk(place.disk).is_some_and(|on| on.disk.is_clean);
+    let had_records = checkpointed.and_then(Checkpointed::reached) > Some(0);
+    // A topic's first epoch is 0, so a later one needed another election while the broker ran.
+    let last_led = start
+        .last_led_epoch(&replica.topic.name, index)
+        .filter(|epoch| *epoch > 0);
+    let has_latest_epoch =
+        last_led.is_some() && place.files.epochs.last().map(|it| it.epoch) == last_led;
+    is_clean && had_records || has_latest_epoch
 }
 
 fn has_topic(start: &Start<'_>, id: Option<Uuid>) -> bool {

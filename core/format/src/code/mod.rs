@@ -497,6 +497,8 @@ codes! {
     ReplacedNodesUnguarded "replaced-nodes-unguarded" Note;
     EntryForNoPrincipal "entry-for-no-principal" Note;
     EntryForNoTopic "entry-for-no-topic" Note;
+    // Segments of a backup in a live partition directory
+    ExpiredSegments "expired-segments" Finding;
 }
 
 impl Code {

@@ -61,7 +61,7 @@ const SENTENCES: [(&str, Step); 23] = [
         "Then move __cluster_metadata-0 out of the log directory",
         Step::DropLog,
     ),
-    ("Then move the file aside", Step::DropVote),
+    ("Then move quorum-state aside", Step::DropVote),
     (
         "Unless another node leads each partition of this node, give it a copy of another node's \
          __cluster_metadata-0, without quorum-state: a broker without the log may rename partitions \

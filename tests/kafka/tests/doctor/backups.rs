@@ -66,8 +66,8 @@ impl Score {
                 .faults
                 .iter()
                 .any(|fault| fault.property.is_about_harm());
-        if case.expected != Expected::Partial
-            && (score.missing > 0 || has_extra && !score.used_flag)
+        let may_have_extra = score.used_flag && case.expected != Expected::Consent;
+        if case.expected != Expected::Partial && (score.missing > 0 || has_extra && !may_have_extra)
         {
             score.faults.push(format!("the node {after}"));
         }

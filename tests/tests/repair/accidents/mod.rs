@@ -52,6 +52,24 @@ fn slow_random_accidents_with_backups_resurrect_no_record() {
 }
 
 #[test]
+fn slow_live_snapshots_undo_no_later_change_without_consent() {
+    let seed = number("KRABKA_FORMAT_SEED", 1);
+    let mut tally = Tally::default();
+    for index in 0..number("KRABKA_FORMAT_ACCIDENTS", 40) {
+        let disk = tempfile::tempdir().unwrap();
+        let accident = Accident::drawn_with_live_snapshot(seed.wrapping_add(index), disk.path());
+        let operator = Operator::new(disk.path());
+        let mut judgement = Judgement::of(accident.ledger(), &operator);
+        // The ledger has only the current topics, so it cannot judge a node with older metadata.
+        if !accident.command.contains("__cluster_metadata") {
+            judgement.accept_old_records(&operator);
+        }
+        tally.add(&accident, &judgement);
+    }
+    tally.finish("live snapshots");
+}
+
+#[test]
 fn slow_measured_accidents_are_cured_if_their_records_are_there() {
     let rows = Row::chosen(Row::measured()).into_iter();
     let (of_root, rows): (Vec<Row>, Vec<Row>) = rows.partition(Row::needs_root);

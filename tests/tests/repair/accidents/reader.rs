@@ -121,7 +121,7 @@ fn only_the_directory_of_another_node_has_to_stay() {
 const SCRIPTED_DOCTOR: &str = r#"#!/bin/sh
 start='{"verdict":"fails","findings":[{"consequence":"fails","paths":["d2/old"],'
 if [ ! -d d2/users-0 ]; then echo "$start"'"oldRecordsCommand":"TRANSFER d2/old d2/users-0"}]}'
-elif [ -d d2/old ]; then echo "$start"'"remedy":"Move it out of the log directory."}]}'
+elif [ -d d2/old ]; then echo "$start"'"remedy":"Move d2/old out of the log directory."}]}'
 else echo '{"verdict":"starts"}'; fi
 "#;
 

@@ -24,6 +24,18 @@ impl List {
     }
 }
 
+/// What the replayed records show about a partition since its last election.
+#[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum SinceElection {
+    /// No election was replayed, as when a snapshot covers it.
+    #[default]
+    Unknown,
+    /// At most the leader was fenced.
+    Unchanged,
+    /// A replica has moved to another log directory, or the epoch has risen without a leader.
+    Changed,
+}
+
 /// Kafka's `PartitionRegistration`.
 #[derive(Debug, Default)]
 pub(crate) struct Partition {
@@ -31,6 +43,7 @@ pub(crate) struct Partition {
     pub(crate) leader_epoch: i32,
     pub(crate) epoch: i32,
     pub(crate) is_recovering: bool,
+    pub(crate) since_election: SinceElection,
     /// The length and the elements of each [`List`]. Empty lists at the end may be left out.
     /// Three replicas with their directories need no allocation.
     pub(super) packed: SmallVec<[i32; 12]>,
@@ -40,6 +53,17 @@ impl Partition {
     #[inline]
     pub(crate) fn list(&self, list: List) -> &[i32] {
         self.lists().nth(list.index()).unwrap_or_default()
+    }
+
+    /// Notes the effect of a change record, before the record is applied.
+    pub(super) fn track_election(&mut self, change: &Update<'_>) {
+        let [_, _, directories, ..] = change.lists;
+        let stays_leaderless = change.leader.is_some() && self.leader < 0;
+        if change.leader >= Some(0) {
+            self.since_election = SinceElection::Unchanged;
+        } else if directories.is_some() || stays_leaderless {
+            self.since_election = SinceElection::Changed;
+        }
     }
 
     pub(super) fn lists(&self) -> impl Iterator<Item = &[i32]> {

@@ -138,6 +138,9 @@ impl Topics {
             None => (topic.partitions.get_mut(index)).ok_or(Conflict::NoPartition(id, index))?,
         };
         check_directories(partition, update, is_krabka)?;
+        if update.epochs.is_none() {
+            partition.track_election(update);
+        }
         self.packer.merge(partition, &update.lists);
         partition.is_recovering = update.is_recovering.unwrap_or(partition.is_recovering);
         if let Some(leader) = update.leader {

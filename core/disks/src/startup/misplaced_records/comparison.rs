@@ -136,8 +136,9 @@ impl<'b> Comparison<'_, 'b> {
     fn describe_directory(&mut self, plan: &RecoveryPlan) -> Result<(), NotRead> {
         for source in plan.sources.iter().filter(|_| plan.doubt.is_some()) {
             let copy = self.logs.directory(source)?;
-            let offsets =
-                self.logs.first_offset(&copy)?..=self.logs.end_offset(&copy)?.saturating_sub(1);
+            let log_start = copy.first_epoch_offset.filter(|_| self.log != METADATA);
+            let first = self.logs.first_offset(&copy)?.max(log_start.unwrap_or(0));
+            let offsets = first..=self.logs.end_offset(&copy)?.saturating_sub(1);
             if !offsets.is_empty() {
                 self.outcome.lacking.insert(source.clone(), offsets);
             }
@@ -265,7 +266,12 @@ impl<'b> Comparison<'_, 'b> {
         let is_removed = self
             .live_dir
             .is_some_and(|live_dir| logs.has_removed(log, live_dir, kept, &difference));
-        if is_removed && !(is_moved_segment && difference.has_absent) {
+        // A copy itself shows that the records before its first leader epoch were deleted.
+        let last_lacking = difference.lacking.as_ref().map(|offsets| *offsets.end());
+        let is_expired = found_file.is_in_copy
+            && log != METADATA
+            && last_lacking < found_file.directory.first_epoch_offset;
+        if is_expired || is_removed && !(is_moved_segment && difference.has_absent) {
             self.outcome
                 .outdated
                 .insert(found_file.reported_entry().clone());

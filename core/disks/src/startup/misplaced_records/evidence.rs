@@ -7,6 +7,8 @@
 use alloc::collections::BTreeSet;
 
 use krabka_format_formatter::diagnostics::Target;
+use krabka_format_formatter::ids::Uuid;
+use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
 
 use super::logs::{LiveLogs, LogName, METADATA};
 use super::remedies::Doubt;
@@ -45,13 +47,13 @@ impl<'a> Evidence<'a, '_> {
             return Ok(());
         };
         require(self.belongs(file, live_dir)?, Doubt::Origin)?;
-        // Kafka ignores the metadata records that a snapshot covers, and deletes no others.
+        let is_in_place = file.parent() == live_dir.target;
+        // Settings change without a trace in the partitions, so nothing dates a file from a copy.
         if self.log == METADATA {
-            return Ok(());
+            return require(is_in_place, Doubt::Metadata);
         }
         let time_index = self.time_index(&extent, live_dir)?;
         let is_missing_records = self.logs.is_missing_records(self.log);
-        let is_in_place = file.parent() == live_dir.target;
         // A segment does not show how often it was compacted. Only the file that lies beside the
         // segment's own index is taken for the latest version.
         if first < self.cleaned_to(&live_dir.target) {
@@ -122,18 +124,38 @@ impl<'a> Evidence<'a, '_> {
     /// Checks a directory that would become the whole log, at `destination`.
     pub(super) fn for_directory(self, copy: &FoundDirectory, destination: &Target) -> Proof {
         if self.log == METADATA {
-            return self.for_metadata_log(copy);
+            let is_renamed = is_beside(&copy.target, destination);
+            return require(
+                is_renamed && self.is_of_last_shutdown(copy)?,
+                Doubt::Metadata,
+            );
         }
         require(self.has_topic_id(copy), Doubt::Origin)?;
+        // Kafka itself has set a stray aside, at a start at which it was the current directory.
+        let name = PartitionName::parse(&copy.target.entry);
+        let is_stray = name.is_some_and(|name| name.state == PartitionState::Stray)
+            && copy.target.entry == copy.target.top();
+        let older = if is_stray {
+            Doubt::Deleted
+        } else {
+            Doubt::OlderCopy
+        };
         let end = self.logs.end_offset(copy)?;
         require(
             self.matches_checkpoint(end).ok_or(Doubt::Deleted)?,
-            Doubt::OlderCopy,
+            older.clone(),
         )?;
-        // Retention and compaction go on while the end offset stands still.
         require(copy.highest_epoch.is_some(), Doubt::Deleted)?;
-        require(self.has_latest_epoch(copy) != Some(false), Doubt::OlderCopy)?;
-        require(!self.predates_shutdown(copy)?, Doubt::OlderCopy)?;
+        let has_latest_epoch = self.has_latest_epoch(copy);
+        require(has_latest_epoch != Some(false), older)?;
+        // Retention and compaction go on while the end offset and the epoch stand still.
+        if !is_stray {
+            require(self.was_shut_down(), Doubt::Deleted)?;
+            require(self.is_closed(copy)?, Doubt::OlderCopy)?;
+            // Only the epoch tells the last shutdown from an earlier one.
+            let is_dated = has_latest_epoch.is_some() || is_beside(&copy.target, destination);
+            require(is_dated, Doubt::Deleted)?;
+        }
         self.for_start(
             self.logs.first_offset(copy)?,
             destination,
@@ -193,22 +215,23 @@ impl<'a> Evidence<'a, '_> {
         )
     }
 
-    /// The metadata log has the same topic id in every cluster. A copy is current if it knows the
-    /// topic and the latest leader epoch of every partition on the disks.
-    fn for_metadata_log(self, copy: &FoundDirectory) -> Proof {
+    /// Returns whether a metadata log was closed by the node's last shutdown, whose marker has the epoch
+    /// of the broker's last registration.
+    fn is_of_last_shutdown(self, copy: &FoundDirectory) -> Result<bool, NotRead> {
+        let start = self.logs.start;
+        let Some(last_epoch) = start.loaded().filter_map(|on| on.disk.broker_epoch).max() else {
+            return Ok(false);
+        };
         let loaded = self.logs.search.metadata_log(&copy.target)?;
-        let topics = &loaded.image().ok_or(Doubt::Metadata)?.metadata.topics;
-        let mut has_witness = false;
-        for log in self.logs.partitions() {
-            for live_dir in self.logs.live_dirs(log)? {
-                let topic = live_dir.topic_id.and_then(|id| topics.with_id(id));
-                let partition = topic.and_then(|topic| topic.partitions.get(log.partition));
-                let epoch = partition.ok_or(Doubt::Metadata)?.leader_epoch;
-                require(Some(epoch) >= live_dir.highest_epoch, Doubt::Metadata)?;
-                has_witness = true;
-            }
-        }
-        require(has_witness, Doubt::Metadata)
+        let broker = loaded
+            .image()
+            .zip(start.node_id)
+            .and_then(|(image, id)| image.metadata.brokers.get(&id));
+        // The metadata log has the same topic id in every cluster, but the directory ids are random.
+        let is_own = |id: &Uuid| start.disk_with(*id).is_some();
+        let is_last =
+            broker.is_some_and(|it| it.epoch == last_epoch && it.directories.iter().any(is_own));
+        Ok(is_last && self.is_closed(copy)?)
     }
 
     /// Returns the offset below which the cleaner may have removed records.
@@ -245,28 +268,27 @@ impl<'a> Evidence<'a, '_> {
     }
 
     /// Returns whether a directory has the epoch in which this node last led the partition. Returns
-    /// `None` for a follower, which records an epoch only with its first batch.
+    /// `None` for a follower.
     fn has_latest_epoch(self, directory: &FoundDirectory) -> Option<bool> {
         let topic = self.logs.topics()?.named(self.log.topic)?;
-        let partition = topic.partitions.get(self.log.partition)?;
-        let latest = if Some(partition.leader) == self.logs.start.node_id {
-            partition.leader_epoch
-        } else if self.logs.has_peers(self.log) {
-            return None;
-        } else {
-            // Fencing the only replica has raised the epoch once more.
-            partition.leader_epoch.saturating_sub(1)
-        };
-        Some((latest..=partition.leader_epoch).contains(&directory.highest_epoch?))
+        let current = topic.partitions.get(self.log.partition)?.leader_epoch;
+        let last_led = self
+            .logs
+            .start
+            .last_led_epoch(self.log.topic, self.log.partition)?;
+        Some((last_led..=current).contains(&directory.highest_epoch?))
     }
 
-    /// A clean shutdown trims the last time index. A copy in which it is still padded is older.
-    fn predates_shutdown(self, copy: &FoundDirectory) -> Result<bool, NotRead> {
-        let Some(base) = copy.bases_up_to(i64::MAX, ".timeindex").next() else {
+    /// A clean shutdown trims the last time index. In a copy of a running node, it is still padded.
+    fn is_closed(self, copy: &FoundDirectory) -> Result<bool, NotRead> {
+        let Some(base) = copy.segments().keys().next_back().copied() else {
             return Ok(false);
         };
-        let index = copy.target.file(&segment_file(base, "timeindex"));
-        Ok(self.was_shut_down() && self.logs.search.last_time_ms(&index)? == Some(0))
+        let index = segment_file(base, "timeindex");
+        Ok(
+            copy.has(&index)
+                && self.logs.search.last_time_ms(&copy.target.file(&index))? != Some(0),
+        )
     }
 
     fn time_index(self, extent: &Extent, live_dir: &FoundDirectory) -> Result<TimeIndex, NotRead> {
@@ -321,6 +343,11 @@ impl<'a> Evidence<'a, '_> {
         let after = self.logs.extent(&live_dir.target.file(&next))?;
         Ok(is_continued_by(&before, extent) && is_continued_by(extent, &after))
     }
+}
+
+/// Returns whether a directory differs from the destination only in its name.
+fn is_beside(directory: &Target, destination: &Target) -> bool {
+    directory.parent() == destination.parent()
 }
 
 fn has_own_index(file: &Target, live_dir: &FoundDirectory) -> bool {

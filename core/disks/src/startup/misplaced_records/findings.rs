@@ -15,9 +15,10 @@ use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
 
 use super::comparison::ComparisonResult;
 use super::found_files::FoundFile;
+use super::log_start::{self, MissingStart, MissingStarts};
 use super::logs::{LiveLogs, LogName, METADATA, is_loss};
 use super::nested::OtherNode;
-use super::recovery::RecoveryPlan;
+use super::recovery::{PlanError, RecoveryPlan};
 use crate::node::names::{from_offset, numbered};
 use crate::node::search::{NotRead, UnreadEntry};
 use crate::startup::misplaced_records::problems as problem;
@@ -49,6 +50,7 @@ pub(super) struct FindingsBuilder<'a, 'b> {
     nested: Vec<Target>,
     /// The names of the logs whose place a directory of another topic has taken.
     taken_names: BTreeSet<String>,
+    missing_starts: MissingStarts,
 }
 
 impl<'a, 'b> FindingsBuilder<'a, 'b> {
@@ -67,6 +69,7 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
             changed_ancestors: BTreeSet::new(),
             nested: Vec::new(),
             taken_names: BTreeSet::new(),
+            missing_starts: MissingStarts::default(),
         }
     }
 
@@ -117,6 +120,7 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
         }
         let Some(plan) = plan else { return };
         let plan = plan.and_then(|plan| self.reject_overlap(plan));
+        let plan = plan.and_then(|plan| Ok((self.missing_start(log, &plan)?, plan)));
         let consequence = if self.logs.has_peers(log) {
             self.uncertain_consequence
         } else {
@@ -143,10 +147,13 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
                 self.new_findings
                     .extend(reported.map(|finding| finding.with(remedy::keep(obstacle))));
             }
-            Ok(plan) => {
+            Ok((missing_start, plan)) => {
                 let mut remedy = remedy::put_back(plan.actions, plan.doubt.as_ref());
                 if plan.doubt.is_none() {
                     self.register_remedy(log, &remedy);
+                }
+                if let Some(start) = missing_start {
+                    self.missing_starts.add(&remedy, start);
                 }
                 // Only the first finding carries the actions, so that they run once.
                 for source in &plan.sources {
@@ -156,6 +163,21 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
                 }
             }
         }
+    }
+
+    /// The evidence of a plain repair has shown that it returns no deleted record.
+    fn missing_start(
+        &self,
+        log: LogName<'_>,
+        plan: &RecoveryPlan,
+    ) -> Result<Option<MissingStart>, Obstacle> {
+        if plan.doubt.is_none() {
+            return Ok(None);
+        }
+        log_start::needed(self.logs, log, &plan.actions).map_err(|error| match error {
+            PlanError::Obstacle(obstacle) => obstacle,
+            PlanError::NotRead(_) => Obstacle::OtherError,
+        })
     }
 
     /// Rejects a plan whose entries contain, or lie inside, entries that another plan moves. The
@@ -285,7 +307,17 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
                 None => finding,
             });
         }
-        all.append(&mut self.new_findings);
+        for finding in self.new_findings {
+            let remedy = finding
+                .remedy()
+                .filter(|remedy| !remedy.actions().is_empty());
+            all.push(
+                match remedy.and_then(|remedy| self.missing_starts.complete(self.logs, remedy)) {
+                    Some(completed) => finding.with(completed),
+                    None => finding,
+                },
+            );
+        }
         all
     }
 

@@ -24,6 +24,7 @@
 //! | `guard` | the check that every remedy passes |
 //! | `losses` | INV-11: the records that a remedy takes out of service |
 //! | `old_records`, `evidence` | INV-13: the records that a remedy puts into service, and their evidence |
+//! | `log_start` | the deleted records of a copy, which no consent brings back |
 //! | `problems`, `remedies` | the messages that these files share |
 //!
 //! Unlike the other rules, these read files on demand, because each comparison decides which files
@@ -36,6 +37,7 @@ mod evidence;
 mod findings;
 mod found_files;
 mod guard;
+mod log_start;
 mod logs;
 mod losses;
 mod nested;

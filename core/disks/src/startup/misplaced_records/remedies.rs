@@ -12,6 +12,7 @@ use krabka_format_formatter::layout::is_aside;
 use krabka_format_formatter::shown::{Shown, counted};
 
 use crate::node::search::NotRead;
+use crate::remedy::PATH;
 
 /// Why records are not put back.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -55,8 +56,9 @@ pub(crate) enum Doubt {
     #[error("Records that clients have deleted from partitions on this disk may come back.")]
     StartOffsets,
     #[error(
-        "The disks do not show that this is the node's latest metadata log. With an older log, deleted \
-         topics, users and ACLs come back, and newer partitions become stray."
+        "The disks do not show that this is the node's latest metadata log. Settings, users and ACLs go \
+         back to the state of the copy, and an earlier retention setting may then delete records. \
+         Deleted topics come back, and newer partitions become stray."
     )]
     Metadata,
     #[error(
@@ -115,7 +117,10 @@ pub(crate) fn put_back(actions: Vec<Action>, doubt: Option<&Doubt>) -> Remedy {
             condition: Condition::PutsBack,
         },
         Some(doubt) => {
-            let advice = "Keep it, unless it is only a backup. repair copies the records back only with your consent.";
+            let advice = format!(
+                "Keep {PATH}, unless it is only a backup. repair copies the records back only \
+                 with your consent."
+            );
             with_consent(Remedy::say(advice).by(actions), doubt)
         }
     }
@@ -138,31 +143,32 @@ pub(crate) fn undecided(doubt: &Doubt) -> Remedy {
 }
 
 pub(crate) fn move_backup_out() -> Remedy {
-    Remedy::say(
-        "Move it out of the log directory, and keep it. It may hold records that this node does not serve, \
-         such as a backup from before retention or compaction.",
-    )
+    Remedy::say(format!(
+        "Move {PATH} out of the log directory, and keep it. It may hold records that this node \
+         does not serve, such as a backup from before retention or compaction."
+    ))
 }
 
 pub(crate) fn decide_then_move_out() -> Remedy {
-    Remedy::say(
-        "Decide whether you want its records back: another finding has the command. Then move it out of \
-         the log directory, and keep it.",
-    )
+    Remedy::say(format!(
+        "Decide whether you want its records back: another finding has the command. Then move \
+         {PATH} out of the log directory, and keep it."
+    ))
 }
 
 pub(crate) fn free_the_name() -> Remedy {
-    Remedy::say(
-        "Another directory has the right topic id. Keep this partition directory, but move it out of the log \
-         directory. Then run doctor again.",
-    )
+    Remedy::say(format!(
+        "Another directory has the right topic id. Move the partition directory of {PATH} out of \
+         the log directory, and keep it. Then run doctor again."
+    ))
 }
 
 pub(crate) fn hide_mount() -> Remedy {
-    Remedy::say(
-        "It is a mount point or a read-only snapshot, which repair cannot move. Unmount it, or hide the \
-         snapshot directory (ZFS: snapdir=hidden). Or use a subdirectory of the volume as the log directory.",
-    )
+    Remedy::say(format!(
+        "repair cannot move {PATH}, which is a mount point or a read-only snapshot. Unmount it, or \
+         hide the snapshot directory (ZFS: snapdir=hidden). Or use a subdirectory of the volume as \
+         the log directory."
+    ))
 }
 
 pub(crate) fn separate_nodes(directory: &Target, owner: &dyn Display) -> Remedy {
@@ -175,8 +181,8 @@ pub(crate) fn separate_nodes(directory: &Target, owner: &dyn Display) -> Remedy 
 
 pub(crate) fn inspect_first(entry: &Target, reason: &NotRead) -> Remedy {
     Remedy::say(format!(
-        "Do not remove it: {} may hold records or another node's log directory, and was not read: {reason}. \
-         If no node uses it, move it out of the log directory.",
+        "Do not remove {PATH}: {} may hold records or another node's log directory, and was not read: {reason}. \
+         If no node uses it, move {PATH} out of the log directory.",
         Shown(&entry.path())
     ))
 }
@@ -193,36 +199,40 @@ pub(crate) fn keep(obstacle: Obstacle) -> Remedy {
         Obstacle::Link => "some are behind a symlink",
         Obstacle::NoDestination => "the log has no place for them on this disk",
         Obstacle::NameTaken => {
-            return Remedy::say(
-                "Keep it. A directory with another topic id is in its place: fix that finding first.",
-            );
+            return Remedy::say(format!(
+                "Keep {PATH}. A directory with another topic id is in its place: fix that finding first."
+            ));
         }
         Obstacle::OtherError => {
-            return Remedy::say("Keep it. Fix the other errors, and run doctor again.");
+            return Remedy::say(format!(
+                "Keep {PATH}. Fix the other errors, and run doctor again."
+            ));
         }
     };
     Remedy::say(format!(
-        "Keep it. No command puts the records back, since {reason}. kafka-dump-log \
+        "Keep {PATH}. No command puts the records back, since {reason}. kafka-dump-log \
          --print-data-log prints a segment's records."
     ))
 }
 
 pub(crate) fn identify_owner() -> Remedy {
-    Remedy::say(
-        "Keep it. If it is an archive, extract it in place. If you know the partition, move the \
+    Remedy::say(format!(
+        "Keep {PATH}. If it is an archive, extract it in place. If you know the partition, move the \
          files into a new directory TOPIC-PARTITION.found in the log directory. Then run doctor \
-         again.",
-    )
+         again."
+    ))
 }
 
 pub(crate) fn move_out_of_partition() -> Remedy {
-    Remedy::say(
-        "If it was put there by mistake, move it up into the log directory, and run doctor again.",
-    )
+    Remedy::say(format!(
+        "If {PATH} was put there by mistake, move it up into the log directory, and run doctor again."
+    ))
 }
 
 pub(crate) fn make_readable() -> Remedy {
-    Remedy::say("If records are missing, extract it or make it readable, and run doctor again.")
+    Remedy::say(format!(
+        "If records are missing, extract {PATH} or make it readable, and run doctor again."
+    ))
 }
 
 pub(crate) fn put_records_back_first() -> Remedy {
@@ -235,7 +245,7 @@ pub(crate) fn configure_nested_directory(inner: &Target) -> Remedy {
     let path = Shown(&path);
     Remedy::say(if is_aside(inner.top()) {
         format!(
-            "Do not remove it. Move {path} out of {outer}, and list its new path in log.dirs or \
+            "Do not remove {path}. Move it out of {outer}, and list its new path in log.dirs or \
              metadata.log.dir, in place of {outer}."
         )
     } else {
@@ -259,7 +269,7 @@ pub(crate) fn refused(losses: &[Loss], acceptable: Option<Remedy>) -> Remedy {
     };
     let Some(proposed) = acceptable else {
         return Remedy::say(format!(
-            "Keep it for now: {description}. Fix the other errors, and run doctor again."
+            "Keep {PATH} for now: {description}. Fix the other errors, and run doctor again."
         ));
     };
     // These strings feed the finding's id. Relative paths keep the id independent of the mount
@@ -268,23 +278,25 @@ pub(crate) fn refused(losses: &[Loss], acceptable: Option<Remedy>) -> Remedy {
         .iter()
         .map(|loss| format!("{} {}", loss.entry.entry, loss.description));
     Remedy {
-        advice: format!("Do not remove it: {description}."),
+        advice: format!("Do not remove {PATH}: {description}."),
         actions: proposed.actions,
         condition: Condition::Accepted(accepted_losses.collect()),
     }
 }
 
 pub(crate) fn rename_in_place(target: Target, name: String) -> Remedy {
-    Remedy::say(
-        "Rename it so that Kafka ignores it. The user that runs the node cannot move it \
-                 aside.",
-    )
+    Remedy::say(format!(
+        "Rename {PATH} so that Kafka ignores it. The user that runs the node cannot move it \
+                 aside."
+    ))
     .by([Action::Rename { target, name }])
 }
 
 pub(crate) fn rename_old_aside(target: Target, name: String) -> Remedy {
-    Remedy::say("Rename it so that every Kafka version ignores it.")
-        .by([Action::RenameAside { target, name }])
+    Remedy::say(format!(
+        "Rename {PATH} so that every Kafka version ignores it."
+    ))
+    .by([Action::RenameAside { target, name }])
 }
 
 pub(crate) fn remove_aside() -> Remedy {

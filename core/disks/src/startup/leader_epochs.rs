@@ -1,0 +1,152 @@
+//! Partition directories that lack the epoch in which this node last led them.
+//!
+//! A leader writes its epoch to `leader-epoch-checkpoint` before it has a record. So a directory
+//! without that epoch is from an earlier run, such as a snapshot of the running node. Two healthy
+//! cases look the same, and must be ruled out:
+//!
+//! - The broker has stopped before it applied the election.
+//! - Kafka has moved the replica to another log directory, which keeps only the epochs with records.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::format;
+use alloc::string::String;
+use alloc::vec::Vec;
+
+use krabka_format_formatter::diagnostics::Consequence::Note;
+use krabka_format_formatter::diagnostics::{Finding, Remedy, problems};
+use krabka_format_formatter::layout::is_aside;
+
+use super::files::Place;
+use super::{Replica, Sight, Start, loss, restored, stale_disks};
+use crate::metadata_log::image::SinceElection;
+use crate::remedy::PATH;
+use crate::remedy::peers::Peers;
+
+problems! {
+    lacks_latest_epoch(found: i32, latest: i32) => PartitionShort,
+        "is from an earlier run of the broker: its last leader epoch is {found}, but this node has \
+         led the partition in epoch {latest}. Any records written since are missing, and deleted \
+         ones are back";
+}
+
+impl Start<'_> {
+    /// Returns the epoch in which this node last led a partition. Returns `None` for a follower, which
+    /// records an epoch only with its first batch.
+    pub(super) fn last_led_epoch(&self, topic: &str, index: i32) -> Option<i32> {
+        let replica = self.replica(topic, index)?;
+        let partition = replica.topic.partitions.get(index)?;
+        if Some(partition.leader) == self.node_id {
+            return Some(partition.leader_epoch);
+        }
+        // Fencing the only replica has raised the epoch once more.
+        (replica.peers == Peers::None).then(|| partition.leader_epoch.saturating_sub(1))
+    }
+}
+
+struct OutdatedDirectory<'a> {
+    path: String,
+    replica: Replica<'a>,
+    found: i32,
+    latest: i32,
+    since_election: SinceElection,
+}
+
+/// Collects the directories that lack their epoch, by log directory.
+#[derive(Default)]
+pub(super) struct LeaderEpochs<'a> {
+    outdated: BTreeMap<usize, Vec<OutdatedDirectory<'a>>>,
+    /// The log directories with a partition that has its epoch.
+    with_current_partition: BTreeSet<usize>,
+}
+
+impl<'a> LeaderEpochs<'a> {
+    pub(super) fn add(&mut self, start: &Start<'a>, topic: &str, index: i32, place: &Place<'_>) {
+        let Some(replica) = start.replica(topic, index) else {
+            return;
+        };
+        let is_own = place.files.stored_topic_id() == Some(replica.topic.id);
+        let found = place
+            .files
+            .epochs
+            .last()
+            .map(|entry| entry.epoch)
+            .filter(|_| is_own);
+        let Some((found, latest)) = found.zip(start.last_led_epoch(topic, index)) else {
+            return;
+        };
+        if found >= latest {
+            self.with_current_partition.insert(place.disk);
+            return;
+        }
+        let Some(partition) = replica.topic.partitions.get(index) else {
+            return;
+        };
+        let path = place.path();
+        let directory = OutdatedDirectory {
+            path,
+            replica,
+            found,
+            latest,
+            since_election: partition.since_election,
+        };
+        self.outdated.entry(place.disk).or_default().push(directory);
+    }
+
+    pub(super) fn findings(&self, start: &Start<'_>) -> Vec<Finding> {
+        // A restore raises the epochs on purpose.
+        let is_judged = !start.is_running
+            && matches!(start.sight, Sight::OneNode)
+            && !restored::is_fresh(start);
+        if !is_judged || !self.has_applied_elections(start) {
+            return Vec::new();
+        }
+        let mut findings = Vec::new();
+        for on in start
+            .loaded()
+            .filter(|on| !stale_disks::has_missed_last_run(start, *on))
+        {
+            // The user has accepted the age of what a repair has put back.
+            let is_repaired = on.disk.directories().any(|(name, _)| is_aside(name));
+            let outdated = self.outdated.get(&on.number).into_iter().flatten();
+            let has_missed_shutdown = !on.disk.is_clean
+                && start.loaded().any(|other| other.disk.is_clean)
+                && !self.with_current_partition.contains(&on.number);
+            let proven =
+                outdated.filter(|directory| directory.is_proven(start, has_missed_shutdown));
+            findings.extend(proven.map(|directory| directory.finding(is_repaired)));
+        }
+        findings
+    }
+
+    /// A broker has applied its metadata if it has shut down cleanly, or has updated a whole disk.
+    fn has_applied_elections(&self, start: &Start<'_>) -> bool {
+        let mut current = self.with_current_partition.iter();
+        start.loaded().any(|on| on.disk.is_clean)
+            || current.any(|disk| !self.outdated.contains_key(disk))
+    }
+}
+
+impl OutdatedDirectory<'_> {
+    /// Returns whether no healthy history explains the missing epoch.
+    fn is_proven(&self, start: &Start<'_>, has_missed_shutdown: bool) -> bool {
+        let may_have_moved = match self.since_election {
+            SinceElection::Changed => return false,
+            SinceElection::Unchanged => false,
+            SinceElection::Unknown => start.loaded().count() > 1,
+        };
+        // Peers that stop at the same time cause elections which this broker no longer applies.
+        has_missed_shutdown || !may_have_moved && self.replica.peers == Peers::None
+    }
+
+    fn finding(&self, is_repaired: bool) -> Finding {
+        let problem = lacks_latest_epoch(self.found, self.latest);
+        if is_repaired {
+            return Note.at(&self.path, problem);
+        }
+        let remedy = Remedy::say(format!(
+            "Before starting the node, put the current version of {PATH} back if it still exists. \
+             If only this copy is left, the node starts with the older state."
+        ));
+        loss(Some(self.replica), &self.path, problem, remedy)
+    }
+}

@@ -1,0 +1,79 @@
+//! Random accidents in which a log is lost, and only a snapshot of the running node is left.
+//!
+//! `killed/` is a real copy of the running node in its last run, so its epochs and end offsets are
+//! current. Each snapshot is such a copy with one later change undone: a setting or a deletion.
+
+use std::path::Path;
+
+use super::files::Folder;
+use super::{Accident, METADATA, batches};
+use crate::golden;
+use crate::random::Random;
+
+const ARCHIVE: &str = "backups/life.tar.gz";
+
+/// The partitions whose deleted records are in `monday/`: by retention, request and compaction.
+const WITH_DELETIONS: [&str; 4] = ["d1/purged-0", "d2/drained-0", "d1/erased-0", "d1/users-0"];
+
+impl Accident {
+    /// Unpacks a disk, and replaces one log with a snapshot that `seed` decides.
+    pub fn drawn_with_live_snapshot(seed: u64, into: &Path) -> Self {
+        let mut random = Random::new(seed);
+        golden::unpack(ARCHIVE, into);
+        let mut lines =
+            vec!["find killed -name '*index' -size +1M -exec truncate -s 2400 {} +".to_owned()];
+        if random.below(2) == 0 {
+            lines.push("rm -r d1 d2; cp -a killed/d1 killed/d2 .".into());
+        }
+        let log = if random.below(3) == 0 {
+            lines.push(before_a_setting(&mut random, into));
+            format!("d1/{METADATA}")
+        } else {
+            let log = random.pick(&WITH_DELETIONS);
+            lines.push(before_a_deletion(&mut random, log));
+            log.to_owned()
+        };
+        let (disk, name) = log.split_once('/').expect("a log is on a disk");
+        let snapshot = match random.below(3) {
+            0 => format!("{log}.hourly"),
+            1 => format!("{disk}/.snapshot/hourly.0/{name}"),
+            _ => format!("d2/mirror/{name}"),
+        };
+        lines.push(format!(
+            "rm -r {log}; mkdir -p {snapshot}; cp -a killed/{log}/. {snapshot}"
+        ));
+        let command = lines.join("\n");
+        golden::shell(&command, into);
+        Self {
+            name: format!("seed-{seed}"),
+            archive: ARCHIVE.into(),
+            command,
+        }
+    }
+}
+
+/// Cuts the copy of the metadata log before one of its changes to a retention setting.
+fn before_a_setting(random: &mut Random, root: &Path) -> String {
+    const KEY: &[u8] = b"retention.";
+    let log = Folder::read(root, &format!("killed/d1/{METADATA}"));
+    let mut position = 0;
+    let mut changes = Vec::new();
+    for (_, bytes) in batches::in_order(log.segments()[0].1).0 {
+        if bytes.windows(KEY.len()).any(|part| part == KEY) {
+            changes.push(position);
+        }
+        position += bytes.len();
+    }
+    let size = changes[random.below(changes.len() as u64)];
+    format!("truncate -s {size} {}/*.log", log.path)
+}
+
+/// Gives the copy of a partition its deleted segments back.
+fn before_a_deletion(random: &mut Random, log: &str) -> String {
+    let segments = format!("cp monday/{log}/*.log monday/{log}/*index killed/{log}");
+    // A mirror without `--delete` keeps the old segments beside the current leader epochs.
+    if random.below(2) == 0 {
+        return segments;
+    }
+    format!("{segments}; sed -i '3s/ .*/ 0/' killed/{log}/leader-epoch-checkpoint")
+}
