@@ -16,6 +16,8 @@ use crate::node::{Holdings, Replica};
 /// It rises with each release that writes other bytes for the same inputs. The test
 /// `restore_writes_the_bytes_of_its_version` fails on such a change.
 const SEGMENT_VERSION: u32 = 2;
+/// The same for the records that only the segment of a kit has.
+const KIT_SEGMENT_VERSION: u32 = 2;
 
 pub(crate) struct Inputs<'a> {
     pub(crate) source: &'a Replica,
@@ -66,6 +68,9 @@ fn add_holdings(digest: &mut Sha256, holdings: &Holdings) {
     for id in &holdings.directories {
         digest.update(id.as_bytes());
     }
+    for (partition, start) in &holdings.log_starts {
+        digest.update(format!("{partition} {start}\n"));
+    }
     let mut replicas = Vec::new();
     for topic in &holdings.topics {
         for length in [topic.name.len(), topic.replicas.len()] {
@@ -94,7 +99,10 @@ impl Fingerprint {
 
     /// Adds what only the segment of a kit depends on.
     pub(crate) fn of_kit(self, holds_cleanup: bool) -> Self {
-        Self(self.0.chain_update(format!("kit {holds_cleanup}\n")))
+        Self(
+            self.0
+                .chain_update(format!("kit {KIT_SEGMENT_VERSION} {holds_cleanup}\n")),
+        )
     }
 
     /// Returns a number that depends on the inputs, and on what it is for.

@@ -185,6 +185,8 @@ impl<'a, E> TopicWalk<'a, E> {
             held.extend(share.topic.replicas.iter().map(|replica| Held {
                 partition: replica.partition,
                 node_id: share.node_id,
+                log_start:
+                    holdings.map_or(0, |all| all.log_start(&share.topic.name, replica.partition)),
                 end: replica.end(),
                 directory: holdings.and_then(|all| all.directory_of(replica)),
                 is_whole: replica.is_whole,

@@ -16,6 +16,7 @@ pub(crate) type Answers<'a> = BTreeMap<i32, &'a Holdings>;
 pub(crate) struct Held {
     pub(crate) partition: i32,
     pub(crate) node_id: i32,
+    pub(crate) log_start: i64,
     pub(crate) end: LogEnd,
     pub(crate) directory: Option<Uuid>,
     pub(crate) is_whole: bool,

@@ -1,13 +1,14 @@
 //! The replicas that the log directories of one broker hold, and where each ends. Like a summary,
 //! this has no record, and goes to other machines as JSON.
 
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::ids::Uuid;
 use serde::{Deserialize, Serialize};
 
-use super::LogEnd;
+use super::{LogEnd, partition_key};
 
 /// The epoch of a log without any batch (`RecordBatch.NO_PARTITION_LEADER_EPOCH`).
 pub(crate) const NO_EPOCH: i32 = -1;
@@ -24,6 +25,9 @@ pub(crate) struct Holdings {
     /// The highest leader epoch in any batch or checkpoint that was read.
     pub(crate) leader_epoch: i32,
     pub(crate) topics: Vec<HeldTopic>,
+    /// The log start offsets above zero, by partition directory name. Only a kit has them.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) log_starts: BTreeMap<String, i64>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -106,6 +110,16 @@ impl Holdings {
             topic.replicas.shrink_to_fit();
             topic.high_watermarks = Vec::new();
         }
+    }
+
+    /// Returns the offset below which a replica is known to have deleted its records on purpose.
+    pub(crate) fn log_start(&self, topic: &str, partition: i32) -> i64 {
+        // Spares `--restore-from` an allocation for each replica.
+        if self.log_starts.is_empty() {
+            return 0;
+        }
+        let key = partition_key(topic, partition);
+        self.log_starts.get(&key).copied().unwrap_or(0)
     }
 
     /// Returns the id of a replica's log directory, if that has one.

@@ -3,6 +3,7 @@
 //! Only errors that a restore is known to fix are tolerated. Any other error refuses the node, so a
 //! new rule in `doctor` cannot let an unreliable replica into a plan.
 
+use alloc::collections::BTreeMap;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -80,6 +81,7 @@ pub(super) fn scan_replicas(
     require_all_directories(start, directories)?;
     let mut census = Census::new(start, true);
     let search = Search::new(&open, files, true);
+    let mut log_starts = BTreeMap::new();
     let mut read_error = None;
     let mut blocking_error = None;
     let mut has_findings = false;
@@ -97,6 +99,7 @@ pub(super) fn scan_replicas(
         if let Some(reach) = &mut reach
             && location.parsed.state == PartitionState::Live
         {
+            log_starts.extend(log_start(facts, reach).map(|start| (location.name.into(), start)));
             match replica_details(&search, location, facts, reach) {
                 Ok(details) if details == ReplicaDetails::default() => {}
                 Ok(details) => drop(report.details.insert(location.name.into(), details)),
@@ -113,18 +116,32 @@ pub(super) fn scan_replicas(
         return Err(error);
     }
     report.holdings = census.finish();
+    report.holdings.log_starts = log_starts;
     if !report.holdings.is_complete {
         return Err(KitError::Unfit(
             "A partition cannot be read, or has only a -future directory".into(),
         ));
     }
-    report.is_clean = start
-        .listed()
-        .all(|log_dir| log_dir.disk.is_clean || !log_dir.disk.has_partitions());
+    report.is_clean = is_clean(start);
     if has_findings || has_strangers {
         check_misplaced_records(paths, report, machine)?;
     }
     Ok(start.log.is_some_and(|log| log.election().is_some()))
+}
+
+fn is_clean(start: &Start<'_>) -> bool {
+    start
+        .listed()
+        .all(|log_dir| log_dir.disk.is_clean || !log_dir.disk.has_partitions())
+}
+
+/// Returns the first offset that Kafka serves, if it has deleted earlier ones. Kafka then also trims
+/// the leader epochs, which an accidental loss of segments does not.
+fn log_start(facts: &PartitionFacts, reach: &Reach) -> Option<i64> {
+    let first_base = facts.segments.first()?.base;
+    let served_from = first_base.max(reach.checkpointed.log_start.unwrap_or(0));
+    let start = served_from.min(facts.files.epochs.first()?.offset);
+    (start > 0).then_some(start)
 }
 
 /// Returns whether a restore can proceed despite a finding.

@@ -135,6 +135,10 @@ impl Partition<'_> {
             self.held.iter().filter(|held| held.end == end).collect();
         prefer(&mut latest, |held| held.is_whole);
         prefer(&mut latest, is_assigned);
+        // A replica that has missed a deletion would serve those records again. As a follower, it
+        // takes over the leader's start.
+        let log_start = latest.iter().map(|held| held.log_start).max();
+        prefer(&mut latest, |held| Some(held.log_start) == log_start);
         let is_whole = latest.iter().all(|held| held.is_whole);
         let unassigned = latest.iter().filter(|held| !is_assigned(held));
         let added = unassigned.map(|held| held.node_id).collect();

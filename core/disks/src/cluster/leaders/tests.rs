@@ -33,6 +33,7 @@ const fn whole(node_id: i32, epoch: i32, offset: i64) -> Held {
     Held {
         partition: 0,
         node_id,
+        log_start: 0,
         end: LogEnd { epoch, offset },
         directory: None,
         is_whole: true,
@@ -133,6 +134,17 @@ fn the_latest_replica_leads_by_epoch_and_then_by_offset() {
     assert!(!equal.has_laggard);
     let behind = SEEN.decide(ALONE, &[whole(1, 3, 10), whole(3, 3, 20)]);
     assert_led(&behind, 3, &[3], Some(Loss::OutOfSync(3)));
+}
+
+#[test]
+fn a_deletion_decides_only_between_equal_ends() {
+    let trimmed = Held {
+        log_start: 10,
+        ..whole(3, 3, 20)
+    };
+    let decide = |offset| SEEN.decide(ALL, &[whole(1, 3, offset), trimmed]);
+    assert_led(&decide(20), 3, &[3], None);
+    assert_led(&decide(21), 1, &[1], None);
 }
 
 #[test]
