@@ -98,6 +98,7 @@ def measure(folder: Path, server: str) -> list[Bound]:
 
     # Only the first run has work to do, so it cannot be repeated.
     finish = [*prefix, "sh", f"{folder}/kit/finish.sh", "--release-all"]
+    finish.append("--accept-lost-offsets")
     (folder / "starts").unlink()
     before = processor_seconds()
     cost = call([*finish, "--bootstrap-server", server], ["time", "-f%e s, %M KiB"])

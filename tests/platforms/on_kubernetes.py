@@ -204,7 +204,7 @@ def lost_while_down() -> None:
     leaders = leaders_without_node_1(cluster)
     expect(leaders == {"none"}, f"the leaders are {leaders}")
     restore_from(cluster, "0 2")
-    expect_in("The restore is finished", finish(0))
+    expect_in("The restore is finished", finish(0, "--release-all"))
     cluster.wait_for_new_voter(1, voters)
     cluster.check()
 

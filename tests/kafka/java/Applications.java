@@ -20,10 +20,12 @@ import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecords;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.consumer.ShareConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
 import org.apache.kafka.common.acl.AclOperation;
@@ -114,10 +116,11 @@ public final class Applications {
         return offsets;
     }
 
-    /** Sends "records", whose keys and values are in base64. */
+    /** Sends "records", whose keys and values are in base64. With "group", also sends an offset. */
     private boolean beginTransaction(JsonNode call) throws Exception {
         Map<String, Object> config = config(call);
         config.put("transactional.id", text(call, "topic"));
+        config.put("transaction.timeout.ms", 900_000);
         transactional = new KafkaProducer<>(config, new ByteArraySerializer(), new ByteArraySerializer());
         transactional.initTransactions();
         transactional.beginTransaction();
@@ -128,6 +131,12 @@ public final class Applications {
                 record.headers().add(text(header, "key"), header.get("value").binaryValue());
             }
             transactional.send(record).get();
+        }
+        if (call.has("group")) {
+            try (Consumer<byte[], byte[]> consumer = new KafkaConsumer<>(memberConfig(call))) {
+                transactional.sendOffsetsToTransaction(
+                    Map.of(new TopicPartition(text(call, "topic"), 0), new OffsetAndMetadata(0)), consumer.groupMetadata());
+            }
         }
         return true;
     }

@@ -118,6 +118,7 @@ public final class Ledger {
                 Optional<NewPartitionReassignment> target = Optional.of(new NewPartitionReassignment(replicas(call)));
                 return admin.alterPartitionReassignments(Map.of(partition(text(call, "partition")), target)).all().get();
             case "electPreferred": return admin.electLeaders(ElectionType.PREFERRED, null).partitions().get().size();
+            case "unregister": return admin.unregisterBroker(call.get("broker").intValue()).all().get();
             case "commit": return commit(admin, call);
             case "addUser": return addUser(admin, text(call, "user"));
             case "addAcl": return addAcl(admin, text(call, "user"));

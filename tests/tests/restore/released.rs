@@ -67,6 +67,18 @@ fn undoes_a_restore_that_a_release_finished() {
     }
 }
 
+/// The cluster had no default for unclean elections, and the topic `u` had enabled them.
+#[test]
+fn a_second_restore_reads_the_original_settings_from_the_spellings_of_bb833c8b() {
+    let site = released_site("bb833c8b", "finished");
+    // With its repair folder, a node that has not started refuses another restore.
+    site.shell("rm -r kit n?/*-999; collect 0 2; restore plan kit");
+    assert_eq!(
+        site.shell("grep ^unclean kit/finish.facts"),
+        "unclean brokers default unset\nunclean topics u true\n"
+    );
+}
+
 #[test]
 fn absent_nodes_need_a_new_plan_in_a_kit_of_e69b76dc() {
     let site = released_site("e69b76dc", "planned");

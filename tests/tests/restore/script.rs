@@ -77,6 +77,22 @@ fn the_facts_have_ends_and_transactions_under_a_checksum() {
     );
 }
 
+/// Broker 6 was fenced, and has the only replica of partition 0. Broker 4 is current, and has the
+/// other partition and the share state.
+#[test]
+fn the_plan_and_the_facts_name_lost_group_offsets() {
+    let site = Site::of("dedicated-4.4.0");
+    site.shell("collect 4 6; restore plan kit --lost-brokers 5");
+    site.shell("grep -F 'hashCode()) % 2' kit/forecast.txt");
+    let incomplete = || site.shell("sed -n 's/^incomplete //p' kit/finish.facts");
+    assert_eq!(incomplete(), "__consumer_offsets 0\n");
+    site.shell("restore plan kit --lost-brokers 5 --from-backups");
+    assert_eq!(
+        incomplete(),
+        "__consumer_offsets 0\n__consumer_offsets 1\n__share_group_state 0\n"
+    );
+}
+
 #[test]
 fn verify_names_a_damaged_file_of_the_script() {
     let site = planned();

@@ -79,7 +79,7 @@ fn capped(code: Code, texts: impl Iterator<Item = String>, count: usize) -> Vec<
 }
 
 /// Writes rising numbers as `partitions 0 to 5, 7`.
-fn partitions(numbers: &[i32]) -> String {
+pub(crate) fn partitions(numbers: &[i32]) -> String {
     let runs = numbers.chunk_by(|left, right| left.checked_add(1) == Some(*right));
     let texts = runs.flat_map(|run| match run {
         [first, _, .., last] => Vec::from([format!("{first} to {last}")]),

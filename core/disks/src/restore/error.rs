@@ -170,7 +170,8 @@ pub(super) enum KitError {
     Plan(#[from] PlanRefusal),
     #[error(
         "The kit has no report of {0}, which the cluster knows as a broker. Run restore collect \
-         there. List a broker in --lost-brokers only if all its disks are lost."
+         there. List a broker in --lost-brokers only if all its disks are lost, or in \
+         --retired-brokers if it will never start again."
     )]
     BrokersNotCollected(String),
     #[error(

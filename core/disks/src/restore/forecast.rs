@@ -11,6 +11,7 @@ use krabka_format_formatter::format::{KeptTopic, LossCause, PartitionLoss, Stray
 use serde::Serialize;
 
 use super::checksums::content_id;
+use super::group_logs::IncompleteLog;
 use super::replica_selection::{Hole, SetAsideReplica};
 use super::restored_state::OpenTransaction;
 
@@ -40,6 +41,11 @@ pub(super) struct Forecast {
     pub(super) stray_topics: Vec<StrayTopic>,
     /// The value of `--accept-loss`, if the plan needs it.
     pub(super) loss_id: Option<String>,
+    #[serde(skip)]
+    pub(super) incomplete_group_logs: Vec<IncompleteLog>,
+    /// True if an earlier restore has not released unclean elections.
+    #[serde(skip)]
+    pub(super) elections_stay_off: bool,
 }
 
 #[derive(Debug, Serialize)]

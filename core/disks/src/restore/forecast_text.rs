@@ -56,6 +56,12 @@ impl Forecast {
             "The metadata comes from node {}, up to {}.",
             self.source, self.source_ends_at
         ));
+        if self.elections_stay_off {
+            answer.add_summary(
+                "Unclean elections stay off, because an earlier restore has not released them. \
+                 Its finish.facts lists the original settings.",
+            );
+        }
         if !self.cleanup_suspended {
             answer.add_summary(
                 "If the cluster kept running after that, as it does after a backup, add \
@@ -137,6 +143,9 @@ impl Forecast {
             let text = "transaction state may be incomplete. Give each transactional producer a \
                         new transactional.id before the cluster starts.";
             warnings.push(Remark::new(Code::ReplicasLost, text.into()));
+        }
+        for log in &self.incomplete_group_logs {
+            warnings.push(Remark::new(Code::ReplicasLost, log.warning()));
         }
         if !self.quick_nodes.is_empty() {
             let text = format!(

@@ -1,6 +1,6 @@
 //! Chooses the source metadata log and the nodes of the restored cluster.
 //!
-//! All survivors must belong to one cluster with one history. Every registered broker must be
+//! All survivors must belong to one cluster with one history. Every known broker must be
 //! collected or known to be lost, because an overlooked broker may have the latest records.
 //!
 //! Every node receives the restored log. No old quorum can therefore form again, and a survivor
@@ -25,6 +25,7 @@ use super::{PlanOptions, files, format_nodes};
 use crate::cluster::recovery::{self, PlanRefusal, voters};
 use crate::cluster::restore::{Unsafe, judge_source};
 use crate::cluster::{Quorum, listed, voter_ids_of};
+use crate::metadata_log::image::{List, Metadata};
 use crate::node::{Coverage, Files, LogEnd, Replica, Replicas};
 use crate::repair::Machine;
 
@@ -144,13 +145,20 @@ impl Members {
     pub(super) fn resolve(
         quorum: &Quorum<'_>,
         source: &Replica,
+        metadata: &Metadata,
         reports: &Reports,
         options: &PlanOptions,
     ) -> Result<Self, KitError> {
         let circumstances = &options.circumstances;
         let retired = &options.retired_brokers;
         let survivors: BTreeSet<i32> = reports.keys().copied().collect();
-        let brokers = source.summary.brokers.clone().unwrap_or_default();
+        let mut brokers = source.summary.brokers.clone().unwrap_or_default();
+        // Unregistering a broker leaves it in the replica lists, and `finish.sh` would wait for it.
+        for topic in metadata.topics.iter() {
+            for partition in topic.partitions.values() {
+                brokers.extend(partition.list(List::Replicas));
+            }
+        }
         let old_voters = &voter_ids_of(source) | &quorum.voter_ids();
         let voter_ids = voters::ids(quorum, &old_voters, &survivors, circumstances)?;
         let declared_lost = &circumstances.lost_brokers | retired;

@@ -46,6 +46,7 @@ mod error;
 mod forecast;
 mod forecast_notes;
 mod forecast_text;
+mod group_logs;
 #[doc(hidden)]
 pub mod legacy;
 mod listed_files;

@@ -26,7 +26,7 @@ use super::restored_state::RestoredState;
 use super::schema::{Availability, NodePlan, Plan};
 use super::script::{Facts, LAUNCHER, PROGRAM};
 use super::store::{FACTS, FORECAST, JAR, Kit, PLAN, SCRIPT, SEGMENT};
-use super::{PlanOptions, absent_nodes, format_nodes};
+use super::{PlanOptions, absent_nodes, format_nodes, group_logs};
 use crate::cluster::Quorum;
 use crate::cluster::inputs::Inputs;
 use crate::dump::IsoTime;
@@ -38,6 +38,7 @@ use crate::repair::Machine;
 use crate::restore::new_log::copied::{chosen_files, metadata_version};
 use crate::restore::new_log::error::RestoreRefusal;
 use crate::restore::new_log::segment::{self, Purpose, Segment};
+use crate::restore::new_log::unclean;
 
 /// The inputs of a plan.
 struct Planner<'a> {
@@ -97,7 +98,7 @@ pub(super) fn run(
     };
     let image = log.image().ok_or(RestoreRefusal::Version)?;
     let has_all_commits = quorum.has_all_commits(&has_complete_log) && !options.has_backups;
-    let members = Members::resolve(quorum, source, &reports, options)?;
+    let members = Members::resolve(quorum, source, &image.metadata, &reports, options)?;
     let selection = ReplicaSelection::choose(&mut reports);
     let mut planner = Planner {
         options,
@@ -202,6 +203,11 @@ impl Planner<'_> {
         }
         let mut forecast = self.forecast(&segment, is_stale);
         forecast.add_totals(&restored_state.end_offsets);
+        forecast.incomplete_group_logs = group_logs::find_incomplete(
+            &forecast,
+            &restored_state.end_offsets,
+            self.options.has_backups,
+        );
         forecast.open_transactions = mem::take(&mut restored_state.open_transactions);
         // After a power cut, every replica may have lost its last records without a trace.
         let is_clean = self.reports.values().all(|report| report.is_clean);
@@ -238,6 +244,7 @@ impl Planner<'_> {
             source_end_offset: end.offset,
             source_ends_at: IsoTime(self.time_ms()).to_string(),
             cleanup_suspended: is_stale,
+            elections_stay_off: unclean::is_still_suspended(&self.image.metadata),
             quick_nodes: self
                 .reports
                 .values()

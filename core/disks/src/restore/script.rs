@@ -2,13 +2,15 @@
 //! the plan's facts. The sources of the first two are in this crate's folder `finish`.
 //!
 //! `finish.facts` has one row per line, with one space between words. Control characters are
-//! escaped, because names come from the disks. Seven header rows in a fixed order precede these:
+//! escaped, because names come from the disks. Six header rows come first, in a fixed order and
+//! with the cluster id percent-encoded. These follow:
 //!
 //! ```text
 //! lost NODE
 //! retired NODE
 //! throttle topics|brokers NAME|default KEY VALUE
-//! unclean topics|brokers NAME
+//! unclean topics|brokers NAME|default true|unset
+//! incomplete TOPIC PARTITION
 //! open TOPIC PARTITION PRODUCER START_OFFSET [LAST_OFFSET]
 //! topic NAME ID END_OFFSET...
 //! sha256 DIGEST_OF_ALL_EARLIER_LINES
@@ -27,7 +29,6 @@ use super::checksums::to_hex;
 use super::forecast::Forecast;
 use super::restored_state::RestoredState;
 use crate::metadata_log::image::{Configured, Metadata};
-use crate::restore::new_log::counters::QUORUM_EPOCH_MARGIN;
 
 pub(super) const LAUNCHER: &str = include_str!("../../finish/finish.sh");
 /// Built by `scripts/finish-jar`. No .wasm links the code of a kit, so none contains the jar.
@@ -50,14 +51,25 @@ pub(super) struct Facts<'a> {
     pub(super) forecast: &'a Forecast,
 }
 
+/// Kafka accepts any text as a cluster id, even with spaces or a carriage return.
+fn percent_encoded(text: &str) -> String {
+    let encode = |byte: u8| {
+        if byte.is_ascii_alphanumeric() || b"-_".contains(&byte) {
+            char::from(byte).to_string()
+        } else {
+            format!("%{byte:02X}")
+        }
+    };
+    text.bytes().map(encode).collect()
+}
+
 impl Facts<'_> {
     pub(super) fn text(&self) -> String {
         let epoch = self.restored.epoch;
         let mut rows = Vec::from([
-            "facts 1".into(),
-            format!("cluster {}", self.cluster_id),
+            "facts 2".into(),
+            format!("cluster {}", percent_encoded(self.cluster_id)),
             format!("epoch {epoch}"),
-            format!("later-epoch {}", epoch.saturating_add(QUORUM_EPOCH_MARGIN)),
             format!("leader-epoch {}", self.restored.leader_epoch.unwrap_or(0)),
             format!("clients-wait {}", self.forecast.clients_wait),
             format!("lossy {}", self.forecast.is_lossy()),
@@ -75,6 +87,11 @@ impl Facts<'_> {
         );
         self.add_throttles(&mut rows);
         self.add_unclean_elections(&mut rows);
+        for log in &self.forecast.incomplete_group_logs {
+            for partition in &log.partitions {
+                rows.push(format!("incomplete {} {partition}", log.topic));
+            }
+        }
         self.add_open_transactions(&mut rows);
         self.add_end_offsets(&mut rows);
         let escaped: Vec<String> = rows
@@ -107,12 +124,16 @@ impl Facts<'_> {
         }
     }
 
-    /// The restore disables unclean elections. The script restores the earlier settings.
+    /// The restore disables unclean elections. The script puts these settings back on request.
     fn add_unclean_elections(&self, rows: &mut Vec<String>) {
         for setting in &self.restored.unclean_elections {
             let kind = &setting.entity_type;
-            let entity = &setting.entity_name;
-            rows.push(format!("unclean {kind} {entity}"));
+            let entity = match setting.entity_name.as_str() {
+                "" => "default",
+                name => name,
+            };
+            let original = if setting.was_stored { "true" } else { "unset" };
+            rows.push(format!("unclean {kind} {entity} {original}"));
         }
     }
 

@@ -19,6 +19,8 @@ pub(crate) enum Roles {
     Combined,
     /// Nodes 4 to 6 are the brokers.
     Dedicated,
+    /// Every node is a voter and a broker, however many there are.
+    AllVoters,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -78,7 +80,7 @@ pub(crate) struct Cluster {
 }
 
 impl Cluster {
-    /// The first three nodes are the voters.
+    /// The first three nodes are the voters, unless all are.
     pub(crate) fn unformatted(
         release: Release,
         roles: Roles,
@@ -92,12 +94,17 @@ impl Cluster {
             kept: None,
             host: Host::new(release, &home.path().join(format!("node-{id}.log"))),
         };
+        let voter_count = if roles == Roles::AllVoters {
+            nodes.len()
+        } else {
+            VOTERS.len()
+        };
         let mut cluster = Self {
             release,
             roles,
             quorum,
             members: nodes.iter().map(|id| (*id, member(*id))).collect(),
-            voters: nodes.iter().copied().take(VOTERS.len()).collect(),
+            voters: nodes.iter().copied().take(voter_count).collect(),
             running: BTreeSet::new(),
             home,
         };
@@ -223,7 +230,7 @@ impl Cluster {
 
     pub(crate) fn brokers(&self) -> Vec<u32> {
         match self.roles {
-            Roles::Combined => self.voters.clone(),
+            Roles::Combined | Roles::AllVoters => self.voters.clone(),
             Roles::Dedicated => vec![4, 5, 6],
         }
     }
@@ -327,7 +334,7 @@ impl Cluster {
 
 fn on_free_ports(roles: Roles, id: u32, home: &Home) -> Settings {
     match (roles, id) {
-        (Roles::Combined, ..=3) => Settings::combined(id, home.path()),
+        (Roles::Combined, ..=3) | (Roles::AllVoters, _) => Settings::combined(id, home.path()),
         (Roles::Dedicated, 1..=3) => Settings::controller(id, home.path()),
         _ => Settings::broker(id, home.path()),
     }

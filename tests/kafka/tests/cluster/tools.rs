@@ -17,7 +17,7 @@ exec '{repository}/tests/kafka/kafka-run-class.sh' "$@""#,
     install(home, "run-class", &script);
 }
 
-/// Installs the tools of Kafka 4.3 that the `finish.sh` of krabka-format 0.4.0 calls.
+/// Installs the tools of Kafka 4.3 that `finish.sh` names, or calls in krabka-format 0.4.0.
 pub(crate) fn install_command_line_tools(home: &Home) {
     for (name, class) in [
         ("configs", "kafka.admin.ConfigCommand"),
@@ -28,6 +28,10 @@ pub(crate) fn install_command_line_tools(home: &Home) {
         (
             "metadata-quorum",
             "org.apache.kafka.tools.MetadataQuorumCommand",
+        ),
+        (
+            "share-groups",
+            "org.apache.kafka.tools.consumer.group.ShareGroupCommand",
         ),
         ("topics", "org.apache.kafka.tools.TopicCommand"),
         ("transactions", "org.apache.kafka.tools.TransactionsCommand"),

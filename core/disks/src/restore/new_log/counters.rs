@@ -21,7 +21,7 @@ const PRODUCER_ID_SPACING: i64 = 1_000_000;
 /// The least distance to every epoch of the quorum that a survivor knows. A survivor that was started
 /// meanwhile has gone through epochs of its own. Version 0.2.0 adds from 1,000 to 10,999, so none of
 /// its logs has an epoch of ours.
-pub(crate) const QUORUM_EPOCH_MARGIN: i32 = 11_000;
+const QUORUM_EPOCH_MARGIN: i32 = 11_000;
 
 /// The number of values among which the inputs choose.
 const CHOICES: u64 = 1_000_000;

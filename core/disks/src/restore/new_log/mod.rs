@@ -2,9 +2,10 @@
 //! `restore plan` and `--restore-from` share this code, so both write the same bytes.
 
 pub(crate) mod copied;
-pub(crate) mod counters;
+mod counters;
 pub(crate) mod error;
+mod marker;
 mod packed;
 pub(crate) mod segment;
-mod unclean;
+pub(crate) mod unclean;
 mod writer;

@@ -16,6 +16,7 @@ use krabka_format_formatter::records::kafka::metadata::changes::{self, Partition
 
 use super::counters::Counters;
 use super::error::RestoreRefusal;
+use super::marker;
 use super::unclean::{self, UNCLEAN};
 use super::writer::{Writer, Written};
 use crate::cluster::inputs::{Fingerprint, Inputs};
@@ -118,22 +119,17 @@ pub(crate) fn write(
         Purpose::Format if has_short_replicas => {
             forbid_unclean_elections(metadata, &outlook, &mut writer)?
         }
-        Purpose::Kit { .. } if has_short_replicas || unclean::is_suspended(metadata) => {
+        Purpose::Kit { .. } if has_short_replicas || unclean::has_legacy_markers(metadata) => {
             unclean::suspend(metadata, &outlook, &mut writer)?
         }
         Purpose::Format | Purpose::Kit { .. } => Vec::new(),
     };
-    let settings = match purpose {
-        Purpose::Format => &[],
-        Purpose::Kit { settings } => settings,
-    };
-    for TopicSetting { topic, key, value } in settings {
-        writer.add(changes::setting(
-            Resource::Topic,
-            topic,
-            key,
-            &value.to_string(),
-        ))?;
+    if let Purpose::Kit { settings } = purpose {
+        for TopicSetting { topic, key, value } in settings {
+            let value = value.to_string();
+            writer.add(changes::setting(Resource::Topic, topic, key, &value))?;
+        }
+        writer.add(marker::record(counters.quorum_epoch))?;
     }
     let written = writer.finish(&control)?;
     i32::try_from(written.bytes.size).or(Err(RestoreRefusal::SegmentTooLarge))?;

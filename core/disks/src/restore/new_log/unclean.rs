@@ -1,8 +1,7 @@
-//! Disables unclean elections for a kit, in a way that records the original settings.
+//! Disables unclean elections for a kit. The original settings go into `finish.facts`.
 //!
-//! Kafka parses booleans case-insensitively, so an unusual spelling of `false` can carry the
-//! original value. A second restore and any copy of `finish.sh` thereby tell a suspended setting
-//! from the operator's own `false`. `UncleanElections.java` has the same spellings.
+//! The default of all brokers is turned off, and each override that enables the elections is
+//! removed. `finish.sh` can thereby tell an operator's later `false` from the restore's own change.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -17,32 +16,56 @@ use crate::metadata_log::image::{Configured, Metadata};
 
 pub(super) const UNCLEAN: &str = "unclean.leader.election.enable";
 
-const WAS_TRUE: &str = "fALSE";
-const WAS_FALSE: &str = "faLSE";
-const WAS_UNSET: &str = "falSE";
+/// Kafka reads this as `false`, and shows the spelling. `UncleanElections.java` has the same value.
+const SUSPENDED_DEFAULT: &str = "FaLsE";
 
-/// Returns whether an earlier restore has disabled elections that `finish.sh` has yet to enable.
-pub(super) fn is_suspended(metadata: &Metadata) -> bool {
+/// Version 0.5.0 recorded the original value in these spellings.
+const LEGACY_WAS_TRUE: &str = "fALSE";
+const LEGACY_WAS_UNSET: &str = "falSE";
+
+/// Returns whether a restore by 0.5.0 has disabled elections that its script has yet to put back.
+pub(super) fn has_legacy_markers(metadata: &Metadata) -> bool {
     metadata
         .configurations
         .values()
-        .any(|settings| settings.get(UNCLEAN).is_some_and(|value| value == WAS_TRUE))
+        .filter_map(|settings| settings.get(UNCLEAN))
+        .any(|value| value == LEGACY_WAS_TRUE || value == LEGACY_WAS_UNSET)
 }
 
-/// Writes the settings, and returns the topics and single brokers that had enabled the elections.
-/// The default of all brokers is always written, because it tells `finish.sh` that its step is due.
+/// Returns whether only the kit of an unfinished restore has the original settings.
+pub(crate) fn is_still_suspended(metadata: &Metadata) -> bool {
+    broker_default(metadata) == Some(SUSPENDED_DEFAULT)
+}
+
+fn broker_default(metadata: &Metadata) -> Option<&str> {
+    let defaults = metadata
+        .configurations
+        .get(&(Configured::Broker, String::new()))?;
+    defaults.get(UNCLEAN).map(String::as_str)
+}
+
+/// Writes the changes, and returns the settings that a release puts back.
 pub(super) fn suspend(
     metadata: &Metadata,
     outlook: &Outlook,
     writer: &mut Writer,
 ) -> Result<Vec<UncleanElection>, EncodeError> {
-    let default = metadata
-        .configurations
-        .get(&(Configured::Broker, String::new()))
-        .and_then(|settings| settings.get(UNCLEAN));
-    let value = suspended_value(default.map(String::as_str));
-    writer.add(changes::setting(Resource::Broker, "", UNCLEAN, value))?;
     let mut enabled = Vec::new();
+    let default = broker_default(metadata).filter(|value| *value != LEGACY_WAS_UNSET);
+    // Without a stored default, a node's own file decides, and no disk shows that file.
+    if default.is_none_or(was_enabled) {
+        writer.add(changes::setting(
+            Resource::Broker,
+            "",
+            UNCLEAN,
+            SUSPENDED_DEFAULT,
+        ))?;
+        enabled.push(UncleanElection::new(
+            "brokers".into(),
+            String::new(),
+            default.is_some(),
+        ));
+    }
     for ((kind, owner), settings) in &metadata.configurations {
         let (resource, entity_type) = match kind {
             // The settings of a topic that was replaced are gone.
@@ -50,8 +73,11 @@ pub(super) fn suspend(
             Configured::Broker if !owner.is_empty() => (Resource::Broker, "brokers"),
             _ => continue,
         };
-        if suspended_value(settings.get(UNCLEAN).map(String::as_str)) == WAS_TRUE {
-            writer.add(changes::setting(resource, owner, UNCLEAN, WAS_TRUE))?;
+        if settings
+            .get(UNCLEAN)
+            .is_some_and(|value| was_enabled(value))
+        {
+            writer.add(changes::remove_setting(resource, owner, UNCLEAN))?;
             enabled.push(UncleanElection::new(
                 entity_type.into(),
                 owner.clone(),
@@ -62,30 +88,6 @@ pub(super) fn suspend(
     Ok(enabled)
 }
 
-fn suspended_value(current: Option<&str>) -> &'static str {
-    match current {
-        None | Some(WAS_UNSET) => WAS_UNSET,
-        Some(value) if value == WAS_TRUE || value.trim().eq_ignore_ascii_case("true") => WAS_TRUE,
-        Some(_) => WAS_FALSE,
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn a_second_restore_keeps_the_original_setting() {
-        for (original, expected) in [
-            (None, WAS_UNSET),
-            (Some(" TRUE"), WAS_TRUE),
-            (Some("false"), WAS_FALSE),
-            (Some("False"), WAS_FALSE),
-            (Some("FALSE"), WAS_FALSE),
-        ] {
-            assert!(expected.eq_ignore_ascii_case("false"));
-            assert_eq!(suspended_value(original), expected);
-            assert_eq!(suspended_value(Some(expected)), expected);
-        }
-    }
+fn was_enabled(value: &str) -> bool {
+    value == LEGACY_WAS_TRUE || value.trim().eq_ignore_ascii_case("true")
 }

@@ -3,10 +3,10 @@
 use krabka_format_kafka_tests::release::Release;
 use serde_json::json;
 
-use super::audit::consume_as;
+use super::audit::{consume, consume_as};
 use super::{Disaster, steps};
 use crate::base::Base;
-use crate::cluster::{Cluster, Quorum, Roles};
+use crate::cluster::{Cluster, Quorum, Roles, VOTERS};
 use crate::ledger::{History, Ledger};
 
 /// The group has an offset on each lost machine.
@@ -66,6 +66,65 @@ impl Base {
         );
         self.assert_recovered(None)
     }
+}
+
+/// Broker 4 is unregistered, and the only other replica of `frozen` has an old high watermark.
+#[test]
+#[ignore = "make test-nodes SUITE=recovery"]
+fn an_unregistered_broker_can_be_retired_and_a_frozen_partition_blocks_no_reset() {
+    let mut cluster = Cluster::unformatted(
+        Release::V4_4_0,
+        Roles::Combined,
+        Quorum::Static,
+        &[1, 2, 3, 4],
+    );
+    for id in cluster.nodes() {
+        cluster.format(id, "");
+    }
+    let mut ledger = Ledger::new(&cluster);
+    cluster.start(&VOTERS);
+    ledger.call(
+        &cluster,
+        "createTopic",
+        &json!({"topic": "other", "assignment": [[1]]}),
+    );
+    commit(&cluster, &mut ledger, "other", 0);
+    cluster.start(&[4]);
+    ledger.call(
+        &cluster,
+        "createTopic",
+        &json!({"topic": "frozen", "assignment": [[1, 4]]}),
+    );
+    ledger.write(&cluster, "frozen", 10);
+    commit(&cluster, &mut ledger, "frozen", 15);
+    cluster.kill(&[4]);
+    ledger.call(&cluster, "unregister", &json!({"broker": 4}));
+    cluster.kill(&VOTERS);
+    cluster.run("mkdir aside; sed -i '/^frozen/s/[0-9]*$/0/' n1/d?/replication-offset-checkpoint");
+
+    for id in VOTERS {
+        steps::succeed(
+            &cluster,
+            &format!("collect aside/kit -c node-{id}.properties"),
+        );
+    }
+    let refused = steps::ask(&cluster, "plan aside/kit");
+    assert!(refused["error"].to_string().contains("node 4"), "{refused}");
+    steps::succeed(&cluster, "plan aside/kit --retired-brokers 4");
+    steps::apply(&cluster, &VOTERS);
+    cluster.start(&VOTERS);
+    steps::run_script(&cluster, "sh", "--release-all")
+        .says(3, "from offset 15 to 10 in frozen-0")
+        .says(3, "frozen-0 is below min.insync.replicas");
+
+    let served = |cluster: &Cluster| consume(cluster, [&"frozen".to_owned()], "-o 0").len();
+    assert_eq!(served(&cluster), 0);
+    let lowered = json!({"topic": "frozen", "key": "min.insync.replicas", "value": "1"});
+    ledger.call(&cluster, "configure", &lowered);
+    cluster.stop(&[1]);
+    cluster.start(&[1]);
+    assert_eq!(served(&cluster), 10);
+    steps::run_script(&cluster, "sh", "").says(0, steps::FINISHED);
 }
 
 fn run(release: Release, quorum: Quorum) {

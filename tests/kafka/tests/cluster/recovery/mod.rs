@@ -8,6 +8,7 @@ mod absent;
 mod accidents;
 mod audit;
 mod backups;
+mod decisions;
 mod out_of_sync;
 mod production;
 mod recorded;

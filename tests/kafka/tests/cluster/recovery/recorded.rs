@@ -24,6 +24,31 @@ pub(super) const AGELESS: [(&str, &str); 3] = [
     ),
 ];
 
+/// Returns a stopped cluster with the disks of an archive.
+pub(super) fn unpacked(
+    name: &str,
+    release: Release,
+    roles: Roles,
+    quorum: Quorum,
+    nodes: &[u32],
+) -> Cluster {
+    let mut cluster = Cluster::unformatted(release, roles, quorum, nodes);
+    unpack(
+        &format!("cold-clusters/{name}-{release}.tar.gz"),
+        cluster.home.path(),
+    );
+    cluster.run(&format!(
+        "[ {name} != behind ] || rm -r n1; for n in n?; do mv $n d1; mkdir $n; mv d1 $n; done"
+    ));
+    for &id in nodes {
+        cluster.set(id, "log.dirs", &format!("{}/d1", cluster.directory(id)));
+        for (key, value) in AGELESS {
+            cluster.set(id, key, value);
+        }
+    }
+    cluster
+}
+
 /// `on_disks` is the number of the ledger's records that the survivors have.
 fn trial(name: &str, on_disks: usize, check: impl FnOnce(&mut Base, &Audited)) {
     trial_after(name, on_disks, |_| (), check);
@@ -42,20 +67,7 @@ fn trial_after(
         "clients" | "damage" | "moves" => (Release::V4_3_1, Quorum::Dynamic, &[1, 2, 3, 4]),
         _ => (Release::V4_3_1, Quorum::Dynamic, &[0, 1, 2]),
     };
-    let mut cluster = Cluster::unformatted(release, Roles::Combined, quorum, nodes);
-    unpack(
-        &format!("cold-clusters/{name}-{release}.tar.gz"),
-        cluster.home.path(),
-    );
-    cluster.run(&format!(
-        "[ {name} != behind ] || rm -r n1; for n in n?; do mv $n d1; mkdir $n; mv d1 $n; done"
-    ));
-    for &id in nodes {
-        cluster.set(id, "log.dirs", &format!("{}/d1", cluster.directory(id)));
-        for (key, value) in AGELESS {
-            cluster.set(id, key, value);
-        }
-    }
+    let cluster = unpacked(name, release, Roles::Combined, quorum, nodes);
     change(&cluster);
     let ledger = fs::read(cluster.home.path().join("ledger.json")).unwrap();
     let ledger: Vec<(String, i32, i64, String)> = serde_json::from_slice(&ledger).unwrap();
@@ -79,7 +91,7 @@ fn trial_after(
     base.assert_passed();
 }
 
-fn setting(base: &mut Base, topic: &str, key: &str) -> Value {
+pub(super) fn setting(base: &mut Base, topic: &str, key: &str) -> Value {
     base.ledger.call(
         &base.cluster,
         "setting",
@@ -98,8 +110,15 @@ fn a_torn_or_lagging_replica_does_not_lead() {
     ] {
         trial(name, records, |base, audited| {
             assert_eq!(audited.forecast["setAside"], json!([]));
-            let is_unclean = setting(base, "u", "unclean.leader.election.enable") == "true";
-            assert!(is_unclean || name == "twice");
+            let key = "unclean.leader.election.enable";
+            assert_eq!(setting(base, "u", key), "false");
+            // The first restore of `twice` has left no trace of the original setting.
+            if name != "twice" {
+                steps::finish(&base.cluster, "--release u");
+                until("unclean elections", || {
+                    (setting(base, "u", key) == "true").then_some(())
+                });
+            }
         });
     }
 }

@@ -1,4 +1,4 @@
-//! A kit that 0.4.0 has planned is applied and verified by this version, and finished by its own script.
+//! A kit that a release has planned is applied and verified by this version, and finished by its own script.
 
 use krabka_format_kafka_tests::cluster::ports;
 use krabka_format_kafka_tests::release::Release;
@@ -12,17 +12,17 @@ use crate::tools;
 
 const NODES: [u32; 3] = [0, 1, 2];
 
-fn recorded_cluster() -> Cluster {
+fn recorded_cluster(release: &str) -> Cluster {
     let mut cluster =
         Cluster::unformatted(Release::V4_3_1, Roles::Combined, Quorum::Dynamic, &NODES);
-    unpack("released/e69b76dc.tar.gz", cluster.home.path());
+    unpack(&format!("released/{release}.tar.gz"), cluster.home.path());
     tools::install_command_line_tools(&cluster.home);
     let voters: Vec<_> = ports::RECORDED
         .map(|port| format!("127.0.0.1:{port}"))
         .collect();
     for (id, voter) in NODES.into_iter().zip(&voters) {
         cluster.run(&format!(
-            "mkdir n{id}; mv e69b76dc-kit/planned/n{id} n{id}/d1"
+            "mkdir n{id}; mv {release}-kit/planned/n{id} n{id}/d1"
         ));
         let directory = format!("{}/d1", cluster.directory(id));
         let settings = cluster.settings(id);
@@ -41,17 +41,25 @@ fn recorded_cluster() -> Cluster {
     cluster
 }
 
+/// The kits fix the same ports, so they take turns.
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
-fn a_kit_of_e69b76dc_is_applied_verified_and_finished() {
-    let mut base = Base::of_disks(recorded_cluster());
+fn released_kits_are_applied_verified_and_finished() {
+    for release in ["e69b76dc", "bb833c8b"] {
+        finish_kit_of(release);
+    }
+}
+
+fn finish_kit_of(release: &str) {
+    let mut base = Base::of_disks(recorded_cluster(release));
     base.trial("ReleasedKit", |base| {
         let had = audit::on_disks(&base.cluster, "");
         assert!(had.len() >= 120, "{}", had.len());
-        base.cluster.run("mv e69b76dc-kit/planned/kit aside");
+        base.cluster
+            .run(&format!("mv {release}-kit/planned/kit aside"));
         steps::apply(&base.cluster, &NODES);
         steps::succeed(&base.cluster, "verify aside/kit");
-        // That script does not wait for the replicas.
+        // The script of 0.4.0 does not wait for the replicas.
         base.start_as_it_was();
         let topics = base.rebalance();
         steps::run_script(&base.cluster, "sh", "").says(0, steps::FINISHED);

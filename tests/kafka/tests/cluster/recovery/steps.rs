@@ -1,6 +1,8 @@
 //! Runs the four commands, with a kit for each machine, and then the script.
 
 use std::collections::BTreeSet;
+use std::thread::sleep;
+use std::time::{Duration, Instant};
 
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::storage::Ran;
@@ -11,6 +13,10 @@ use crate::cluster::Cluster;
 
 pub(super) const CLIENTS_MAY_RUN: &str = "Clients may run";
 pub(super) const FINISHED: &str = "The restore is finished";
+pub(super) const STILL_OPEN: &str = "transactions are still open";
+
+/// Longer than the transaction timeout of the producers that a disaster leaves behind.
+const TRANSACTION_EXPIRY: Duration = Duration::from_mins(5);
 
 /// The result of the commands.
 #[derive(Debug)]
@@ -118,7 +124,7 @@ pub(super) fn run_script(cluster: &Cluster, shell: &str, flags: &str) -> Ran {
     ))
 }
 
-/// Runs the script, and agrees to the aborts that it asks for. The restore must then be finished, or
+/// Runs the script, and agrees to the losses that it asks for. The restore must then be finished, or
 /// wait only for topics that `flags` does not release. Returns the output as one line.
 pub(crate) fn finish(cluster: &Cluster, flags: &str) -> String {
     finish_in(cluster, "sh", flags)
@@ -127,6 +133,7 @@ pub(crate) fn finish(cluster: &Cluster, flags: &str) -> String {
 pub(super) fn finish_in(cluster: &Cluster, shell: &str, flags: &str) -> String {
     let mut said = String::new();
     let mut flags = flags.to_owned();
+    let begun = Instant::now();
     loop {
         let ran = run_script(cluster, shell, &flags);
         for word in ran
@@ -143,12 +150,19 @@ pub(super) fn finish_in(cluster: &Cluster, shell: &str, flags: &str) -> String {
         // The script does its own waiting, so neither a failed call nor a timeout is retried.
         assert_eq!(ran.exit, 3, "{ran:#?}");
         let asks_for = |flag: &&str| ran.stderr.contains(flag) && !flags.contains(flag);
-        if ran.stdout.contains(CLIENTS_MAY_RUN) && asks_for(&"--release-all") {
+        // Damage can take a record of a transaction.
+        let decisions = ["--accept-unsaved", "--abort", "--accept-lost-offsets"];
+        if let Some(decision) = decisions.into_iter().find(asks_for) {
+            flags.extend([" ", decision]);
+            continue;
+        }
+        assert!(ran.stdout.contains(CLIENTS_MAY_RUN), "{ran:#?}");
+        if !ran.stderr.contains(STILL_OPEN) {
+            assert!(asks_for(&"--release-all"), "{ran:#?}");
             return said;
         }
-        // Damage can take a record of a transaction.
-        let decision = ["--accept-unsaved", "--abort"].into_iter().find(asks_for);
-        flags.extend([" ", decision.unwrap_or_else(|| panic!("{ran:#?}"))]);
+        assert!(begun.elapsed() < TRANSACTION_EXPIRY, "{ran:#?}");
+        sleep(Duration::from_secs(5));
     }
 }
 

@@ -30,12 +30,23 @@ final class Calls {
         }
     }
 
+    /** Like get, and names the subject of the call, which Kafka's messages often omit. */
+    static <T> T get(Future<T> future, String subject) {
+        try {
+            return get(future);
+        } catch (KafkaException e) {
+            throw new KafkaException(subject, e);
+        }
+    }
+
     /** Returns nothing if the topic or the transactional id does not exist. */
-    static <T> Optional<T> getIfExists(Future<T> future) {
+    static <T> Optional<T> getIfExists(Future<T> future, String subject) {
         try {
             return Optional.of(get(future));
         } catch (UnknownTopicOrPartitionException | TransactionalIdNotFoundException e) {
             return Optional.empty();
+        } catch (KafkaException e) {
+            throw new KafkaException(subject, e);
         }
     }
 

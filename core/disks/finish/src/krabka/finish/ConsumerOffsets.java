@@ -17,7 +17,7 @@ import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 
 /** The offsets of consumer groups and streams groups, which Kafka stores and serves alike. */
 final class ConsumerOffsets implements OffsetStore {
-    private static final String TOPIC = "__consumer_offsets";
+    static final String TOPIC = "__consumer_offsets";
     private static final int OFFSET_COMMIT_TYPE = 1;
     private static final int OFFSET_COMMIT_VERSION = 4;
 
@@ -64,7 +64,8 @@ final class ConsumerOffsets implements OffsetStore {
         GroupOffsets offsets = new GroupOffsets();
         Set<TopicPartition> logs = new HashSet<>();
         for (String group : groups) {
-            Calls.get(result.partitionsToOffsetAndMetadata(group)).forEach((partition, committed) -> {
+            String subject = "group " + group + " in " + logOf(group, cluster);
+            Calls.get(result.partitionsToOffsetAndMetadata(group), subject).forEach((partition, committed) -> {
                 long restoredEnd = cluster.restoredEnd(partition);
                 if (committed != null && committed.offset() > restoredEnd) {
                     offsets.of(group).put(partition, new OffsetHistory(restoredEnd, committed.offset()));

@@ -1,6 +1,8 @@
 package krabka.finish;
 
 import java.io.IOException;
+import java.io.UnsupportedEncodingException;
+import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,10 +60,9 @@ final class FactsParser {
     }
 
     private void readAll() {
-        header("facts", () -> word("1"));
-        facts.clusterId = header("cluster", () -> word(".+"));
+        header("facts", () -> word("2"));
+        facts.clusterId = header("cluster", this::encodedText);
         facts.epoch = header("epoch", this::number);
-        facts.laterEpoch = header("later-epoch", this::number);
         facts.leaderEpoch = header("leader-epoch", this::number);
         facts.clientsWait = header("clients-wait", this::flag);
         facts.lossy = header("lossy", this::flag);
@@ -91,7 +92,11 @@ final class FactsParser {
                         .put(word(Throttles.KEY_PATTERN), word(".*"));
                 break;
             case "unclean":
-                facts.uncleanElections.add(resource());
+                facts.uncleanElections.put(resource(), word("true|unset").equals("true")
+                        ? Settings.set(UncleanElections.KEY, "true") : Settings.delete(UncleanElections.KEY));
+                break;
+            case "incomplete":
+                facts.incompleteLogs.add(new TopicPartition(topicName(), Math.toIntExact(number())));
                 break;
             case "open":
                 readTransaction();
@@ -133,6 +138,14 @@ final class FactsParser {
     /** Kafka's rule for names also makes them safe in the names of saved files. */
     private String topicName() {
         return word("[A-Za-z0-9._-]{1,249}");
+    }
+
+    private String encodedText() {
+        try {
+            return URLDecoder.decode(word("[A-Za-z0-9_%-]*"), "UTF-8");
+        } catch (UnsupportedEncodingException e) {
+            throw new IllegalStateException("Java requires UTF-8 of every runtime", e);
+        }
     }
 
     private long number() {

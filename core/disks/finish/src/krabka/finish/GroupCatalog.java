@@ -36,7 +36,7 @@ final class GroupCatalog {
 
     private void listAll(Admin admin) {
         boolean canResetShareGroups = hasCall("alterShareGroupOffsets");
-        for (GroupListing group : Calls.get(admin.listGroups().all())) {
+        for (GroupListing group : Calls.get(admin.listGroups().all(), "the list of groups")) {
             GroupType type = group.type().orElse(GroupType.CLASSIC);
             if (type == GroupType.SHARE && canResetShareGroups) {
                 shareGroups.add(group.groupId());
@@ -50,7 +50,8 @@ final class GroupCatalog {
 
     @SuppressWarnings({"deprecation", "removal"})
     private void listBeforeKafka4(LiveCluster cluster) {
-        Calls.get(cluster.admin.listConsumerGroups().all()).forEach(group -> consumerGroups.add(group.groupId()));
+        Calls.get(cluster.admin.listConsumerGroups().all(), "the list of groups")
+                .forEach(group -> consumerGroups.add(group.groupId()));
         FeatureMetadata features = Calls.get(cluster.admin.describeFeatures().featureMetadata());
         FinalizedVersionRange streams = features.finalizedFeatures().get("streams.version");
         boolean allowsStreamsGroups = streams != null && streams.maxVersionLevel() > 0;

@@ -10,6 +10,8 @@ import org.apache.kafka.common.TopicPartition;
 /** The offsets of a batch of groups, with their histories. */
 final class GroupOffsets {
     final Map<String, Map<TopicPartition, OffsetHistory>> byGroup = new TreeMap<>();
+    /** The partitions in which a share group has lost its state, each with its first offset. */
+    final Map<String, Map<TopicPartition, Long>> lostState = new HashMap<>();
     /** True if Kafka may have removed commits from the coordinator's log. */
     boolean hasGaps;
 

@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.concurrent.Future;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.apache.kafka.common.errors.RebalanceInProgressException;
@@ -27,6 +28,7 @@ final class Groups {
     private final Options options;
     private final Journal journal;
     private final Report report;
+    private final Outcome outcome;
     private final Set<String> settled = new HashSet<>();
     private final Set<String> busy = new TreeSet<>();
     private final Set<String> unchecked = new TreeSet<>();
@@ -34,11 +36,12 @@ final class Groups {
     private final Set<String> requests = new TreeSet<>();
     private final List<String> changes = new ArrayList<>();
 
-    Groups(LiveCluster cluster, Options options, Journal journal, Report report) {
+    Groups(LiveCluster cluster, Options options, Journal journal, Report report, Outcome outcome) {
         this.cluster = cluster;
         this.options = options;
         this.journal = journal;
         this.report = report;
+        this.outcome = outcome;
     }
 
     void reset(LogReader reader, Waiter waiter) {
@@ -102,13 +105,15 @@ final class Groups {
         pending.sort(Comparator.comparingInt(group -> ConsumerOffsets.logOf(group, cluster).partition()));
         for (List<String> batch : Calls.batches(pending)) {
             GroupOffsets offsets = store.read(batch);
-            Map<TopicPartition, Long> ends = cluster.offsets(offsets.partitions(), OffsetSpec.latest());
+            Set<TopicPartition> partitions = new HashSet<>(offsets.partitions());
+            partitions.removeIf(cluster::isReadOnly);
+            Map<TopicPartition, Long> ends = cluster.offsets(partitions, OffsetSpec.latest());
             List<Runnable> confirmations = new ArrayList<>();
             for (String group : batch) {
                 Map<TopicPartition, Long> resets = decide(group, offsets, ends).resets;
                 if (!resets.isEmpty() && canReset(group)) {
                     Future<Void> result = store.reset(group, resets);
-                    confirmations.add(() -> confirm(group, result, describe(resets.keySet(), offsets.of(group))));
+                    confirmations.add(() -> confirm(group, result, describe(resets.keySet(), group, offsets)));
                 } else {
                     settled.add(group);
                 }
@@ -121,7 +126,7 @@ final class Groups {
         GroupDecision decision = new GroupDecision(options.resetGroups.contains(group), journal.has(KEPT + group));
         offsets.of(group).forEach((partition, history) -> {
             if (cluster.exists(partition)) {
-                // Without a leader the end is unknown, so only the commits decide.
+                // Without a leader or enough replicas the end is unknown, so only the commits decide.
                 long end = ends.getOrDefault(partition, Long.MAX_VALUE);
                 decision.add(partition, history, end, offsets.hasGaps && cluster.facts.clientsWait);
             } else if (history.current > 0) {
@@ -135,11 +140,24 @@ final class Groups {
         }
         if (!decision.undecided.isEmpty()) {
             findings.add("Group " + group + " has committed since the restore, and may have skipped records. "
-                    + "A reset would move it " + describe(decision.undecided, offsets.of(group)) + ".");
+                    + "A reset would move it " + describe(decision.undecided, group, offsets) + ".");
             requests.add("Add --reset-group GROUP to consume all records since the restore again, "
                     + "or --keep-group GROUP to accept the gap.");
         }
+        decideLostState(group, offsets.lostState.getOrDefault(group, Collections.emptyMap()), decision);
         return decision;
+    }
+
+    /** Nothing shows what such a group had consumed, so only the operator can choose to repeat it all. */
+    private void decideLostState(String group, Map<TopicPartition, Long> starts, GroupDecision decision) {
+        if (options.resetGroups.contains(group)) {
+            decision.resets.putAll(starts);
+        } else if (!starts.isEmpty() && !journal.has(KEPT + group)) {
+            findings.add("Share group " + group + " has lost its state, and receives nothing from "
+                    + Text.counted("partition", starts.keySet()) + ".");
+            requests.add("Add --reset-group GROUP to deliver all records of partitions without a state again, "
+                    + "or --keep-group GROUP to leave them.");
+        }
     }
 
     private boolean canReset(String group) {
@@ -159,13 +177,32 @@ final class Groups {
             changes.add("Reset group " + group + " " + change + ".");
         } catch (UnknownMemberIdException | GroupNotEmptyException | RebalanceInProgressException e) {
             busy.add(group);
+        } catch (KafkaException e) {
+            if (!Errors.isRejection(e)) {
+                throw new KafkaException("group " + group, e);
+            }
+            settled.add(group);
+            outcome.add(explain("reset group " + group + " " + change, e));
         }
     }
 
-    private static String describe(Collection<TopicPartition> partitions, Map<TopicPartition, OffsetHistory> offsets) {
+    private static Stop explain(String goal, KafkaException error) {
+        // The jars of Kafka 3 lack this class.
+        if (!error.getClass().getSimpleName().equals("FencedStateEpochException")) {
+            return Stop.rejected(goal, error);
+        }
+        return Stop.needsOperator("cannot " + goal + " (" + Errors.describe(error) + "), because its share state is "
+                + "newer than the group. To deliver that topic again, run kafka-share-groups for this group and topic "
+                + "with --describe to note the offsets, then --delete-offsets, then --reset-offsets --to-earliest "
+                + "--execute.");
+    }
+
+    private static String describe(Collection<TopicPartition> partitions, String group, GroupOffsets offsets) {
         TopicPartition first = Collections.min(partitions, Comparator.comparing(TopicPartition::toString));
-        OffsetHistory history = offsets.get(first);
-        return "from offset " + history.current + " to " + history.resetTarget() + " in " + first
+        OffsetHistory history = offsets.of(group).get(first);
+        String move = history == null ? "to offset " + offsets.lostState.get(group).get(first)
+                : "from offset " + history.current + " to " + history.resetTarget();
+        return move + " in " + first
                 + (partitions.size() > 1 ? ", and in " + (partitions.size() - 1) + " more of its partitions" : "");
     }
 }

@@ -7,27 +7,28 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.Future;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ListOffsetsResult;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.TopicAuthorizationException;
 
 /** The running cluster's brokers, topics and settings, compared with the plan. */
 final class LiveCluster {
+    static final String BELOW_MIN_IN_SYNC = " is below min.insync.replicas without the absent or retired nodes, so "
+            + "Kafka may hide its last records. Start those nodes, or lower the setting and restart the leader.";
+
     final Admin admin;
     final Facts facts;
     final Map<String, TopicDescription> topics = new TreeMap<>();
@@ -43,19 +44,8 @@ final class LiveCluster {
         this.absentNodes = new TreeSet<>(absentNodes);
     }
 
-    void requireThisRestore() {
-        if (!facts.clusterId.equals(Calls.get(admin.describeCluster().clusterId()))) {
-            throw Stop.refused("--bootstrap-server belongs to another cluster than this kit.");
-        }
-        // This call needs the right to describe the cluster. With that right, Kafka lists every group.
-        long epoch = Calls.get(admin.describeMetadataQuorum().quorumInfo()).leaderEpoch();
-        if (epoch < facts.epoch || epoch >= facts.laterEpoch) {
-            throw Stop.refused("This cluster does not run on the restored log of this kit.");
-        }
-    }
-
     void refresh() {
-        runningBrokers = Health.ids(Calls.get(admin.describeCluster().nodes()));
+        runningBrokers = Health.ids(Calls.get(admin.describeCluster().nodes(), "the list of brokers"));
         absentNodes.removeAll(runningBrokers);
         describeTopics();
         List<ConfigResource> unread = topics.keySet().stream().map(Settings::ofTopic).collect(Collectors.toList());
@@ -79,29 +69,21 @@ final class LiveCluster {
     /** Kafka omits forbidden topics from lists. Only a request by name tells them from deleted topics. */
     private void describeTopics() {
         Set<String> names = new TreeSet<>(facts.topicIds.keySet());
-        names.addAll(Calls.get(admin.listTopics(new ListTopicsOptions().listInternal(true)).names()));
+        names.addAll(Calls.get(admin.listTopics(new ListTopicsOptions().listInternal(true)).names(), "all topics"));
         topics.clear();
         for (List<String> batch : Calls.batches(names)) {
             admin.describeTopics(batch).topicNameValues().forEach((name, result) ->
-                    visible(result, "topic " + name).ifPresent(topic -> topics.put(name, topic)));
+                    Calls.getIfExists(result, "topic " + name).ifPresent(topic -> topics.put(name, topic)));
         }
         // Kafka also omits a group's offsets in forbidden topics, and the names of lost topics are unknown.
         Set<String> unusedName = Collections.singleton("krabka-format-restore-" + facts.epoch);
-        visible(admin.describeTopics(unusedName).allTopicNames(), "all topics");
-    }
-
-    private static <T> Optional<T> visible(Future<T> description, String subject) {
-        try {
-            return Calls.getIfExists(description);
-        } catch (TopicAuthorizationException e) {
-            throw new AuthorizationException("cannot see " + subject, e);
-        }
+        Calls.getIfExists(admin.describeTopics(unusedName).allTopicNames(), "all topics");
     }
 
     void readSettings(Collection<ConfigResource> resources) {
         for (List<ConfigResource> batch : Calls.batches(resources)) {
-            Calls.get(admin.describeConfigs(batch).all())
-                    .forEach((resource, config) -> settings.put(resource, new Settings(resource, config)));
+            admin.describeConfigs(batch).values().forEach((resource, result) ->
+                    settings.put(resource, new Settings(resource, Calls.get(result, Settings.label(resource)))));
         }
     }
 
@@ -113,11 +95,39 @@ final class LiveCluster {
         return settingsOf(Settings.ofTopic(topic));
     }
 
-    void alter(Map<ConfigResource, Collection<AlterConfigOp>> changes) {
+    /** Returns the resources that were changed. Each one that Kafka rejects is added to the outcome. */
+    Set<ConfigResource> alter(Map<ConfigResource, Collection<AlterConfigOp>> changes, String goal, Outcome outcome) {
+        Set<ConfigResource> changed = new HashSet<>();
         for (List<ConfigResource> batch : Calls.batches(changes.keySet())) {
-            Calls.get(admin.incrementalAlterConfigs(
-                    batch.stream().collect(Collectors.toMap(Function.identity(), changes::get))).all());
+            Map<ConfigResource, Collection<AlterConfigOp>> request =
+                    batch.stream().collect(Collectors.toMap(Function.identity(), changes::get));
+            admin.incrementalAlterConfigs(request).values().forEach((resource, result) -> {
+                try {
+                    Calls.get(result);
+                    changed.add(resource);
+                } catch (KafkaException e) {
+                    if (!Errors.isRejection(e)) {
+                        throw new KafkaException(Settings.label(resource), e);
+                    }
+                    outcome.add(Stop.rejected(goal + " " + Settings.label(resource), e));
+                }
+            });
         }
+        return changed;
+    }
+
+    /** Returns the brokers that these partitions wait for, and that are not running. */
+    Set<Integer> missingBrokers(Collection<TopicPartition> partitions) {
+        Set<Integer> missing = new TreeSet<>();
+        partitions.forEach(partition -> missing.addAll(Health.ids(infoOf(partition).replicas())));
+        missing.removeAll(runningBrokers);
+        missing.removeAll(absentNodes);
+        missing.removeAll(facts.retiredBrokers);
+        return missing;
+    }
+
+    private TopicPartitionInfo infoOf(TopicPartition partition) {
+        return topics.get(partition.topic()).partitions().get(partition.partition());
     }
 
     /** Returns false for a topic that was deleted since the restore, and for a broker that is not running. */
@@ -147,12 +157,16 @@ final class LiveCluster {
     }
 
     boolean hasLeader(TopicPartition partition) {
-        return exists(partition)
-                && Health.hasLeader(topics.get(partition.topic()).partitions().get(partition.partition()));
+        return exists(partition) && Health.hasLeader(infoOf(partition));
     }
 
     boolean isWritable(TopicPartition partition) {
-        return hasLeader(partition) && health.get(partition) != Health.READ_ONLY;
+        return hasLeader(partition) && !isReadOnly(partition);
+    }
+
+    /** The high watermark of such a partition is frozen. If it is behind, Kafka refuses to tell the end. */
+    boolean isReadOnly(TopicPartition partition) {
+        return health.get(partition) == Health.READ_ONLY;
     }
 
     List<TopicPartition> partitions(Predicate<TopicPartition> filter) {
@@ -170,7 +184,17 @@ final class LiveCluster {
                 .forEach(partition -> request.put(partition, spec));
         Map<TopicPartition, Long> offsets = new HashMap<>();
         if (!request.isEmpty()) {
-            Calls.get(admin.listOffsets(request).all()).forEach((key, info) -> offsets.put(key, info.offset()));
+            ListOffsetsResult result = admin.listOffsets(request);
+            for (TopicPartition partition : request.keySet()) {
+                try {
+                    offsets.put(partition, Calls.get(result.partitionResult(partition)).offset());
+                } catch (KafkaException e) {
+                    if (isReadOnly(partition) && Errors.isTemporary(e)) {
+                        throw Stop.needsOperator(partition + BELOW_MIN_IN_SYNC);
+                    }
+                    throw new KafkaException("the offsets of " + partition, e);
+                }
+            }
         }
         return offsets;
     }

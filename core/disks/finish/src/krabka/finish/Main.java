@@ -9,29 +9,29 @@ import java.nio.file.Paths;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Properties;
-import java.util.StringJoiner;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.AuthorizationException;
 
 /** The entry point. finish.sh passes its own folder, and then the operator's flags. */
 public final class Main {
+    static final String CANNOT_CONNECT = "no connection; check --bootstrap-server and --command-config";
+
     private Main() {
     }
 
     public static void main(String[] arguments) {
+        Outcome outcome = new Outcome();
         try {
-            run(Paths.get(arguments[0]), new Options(Arrays.asList(arguments).subList(1, arguments.length)));
+            run(Paths.get(arguments[0]), new Options(Arrays.asList(arguments).subList(1, arguments.length)), outcome);
         } catch (Stop | KafkaException | IOException | UncheckedIOException | LinkageError e) {
-            Stop stop = explain(e);
-            System.err.println(Text.printable(stop.getMessage()));
-            System.exit(stop.exitCode);
+            outcome.add(explain(e));
         }
+        outcome.messages().forEach(message -> System.err.println(Text.printable(message)));
         // A login plugin may have left threads running.
-        System.exit(0);
+        System.exit(outcome.exitCode());
     }
 
-    private static void run(Path kit, Options options) throws IOException {
+    private static void run(Path kit, Options options, Outcome outcome) throws IOException {
         if (options.help) {
             System.out.println(Options.USAGE);
             return;
@@ -44,12 +44,20 @@ public final class Main {
             }
         }
         Properties client = clientProperties(options);
-        Admin admin = Admin.create(client);
+        Admin admin = connect(client);
         try {
             LiveCluster cluster = new LiveCluster(admin, facts, options.absentNodes);
-            new Finish(cluster, options, kit.resolve("finish-" + facts.epoch)).run(client);
+            new Finish(cluster, options, kit.resolve("finish-" + facts.epoch), outcome).run(client);
         } finally {
             admin.close(Duration.ofSeconds(1));
+        }
+    }
+
+    private static Admin connect(Properties client) {
+        try {
+            return Admin.create(client);
+        } catch (KafkaException e) {
+            throw new KafkaException(CANNOT_CONNECT, e);
         }
     }
 
@@ -73,8 +81,8 @@ public final class Main {
         if (error instanceof Stop) {
             return (Stop) error;
         }
-        if (error instanceof AuthorizationException) {
-            return Stop.refused("This user has too few rights (" + error.getMessage()
+        if (Errors.isForbidden(error)) {
+            return Stop.refused("This user has too few rights (" + Errors.describe(error)
                     + "). Pass the credentials of a super user with --command-config.");
         }
         if (error instanceof LinkageError) {
@@ -85,11 +93,6 @@ public final class Main {
             return Stop.failed("Cannot use a file beside the script (" + error
                     + "). Run the script from a writable folder with free space.");
         }
-        StringJoiner causes = new StringJoiner(": ");
-        for (Throwable cause = error; cause != null; cause = cause.getCause()) {
-            causes.add(cause.getMessage() == null ? cause.toString() : cause.getMessage());
-        }
-        return Stop.failed("A call to Kafka failed (" + causes
-                + "). Check --bootstrap-server and --command-config, and run this script again.");
+        return Stop.rejected("inspect the cluster", error);
     }
 }

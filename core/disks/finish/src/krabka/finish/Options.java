@@ -24,8 +24,9 @@ final class Options {
             "  --accept-unsaved       continue even if their records cannot all be saved",
             "  --reset-group GROUP    rewind a group that may have skipped records",
             "  --keep-group GROUP     leave the offsets of such a group as they are",
-            "  --release TOPIC        resume retention and compaction of a topic",
-            "  --release-all          the same for all topics",
+            "  --accept-lost-offsets  continue although group offsets are lost or stale",
+            "  --release TOPIC        resume its retention, compaction and unclean elections",
+            "  --release-all          the same for all topics and brokers",
             "",
             "Exit codes: 0 finished; 1 a call to Kafka or I/O failed;",
             "            2 wrong flags, another cluster, damaged facts or too few rights;",
@@ -37,6 +38,7 @@ final class Options {
     boolean help;
     boolean abort;
     boolean acceptUnsaved;
+    boolean acceptLostOffsets;
     boolean releaseAll;
     final Set<Integer> absentNodes = new TreeSet<>();
     final Set<String> releasedTopics = new TreeSet<>();
@@ -75,6 +77,9 @@ final class Options {
                 return true;
             case "--accept-unsaved":
                 acceptUnsaved = true;
+                return true;
+            case "--accept-lost-offsets":
+                acceptLostOffsets = true;
                 return true;
             case "--release-all":
                 releaseAll = true;

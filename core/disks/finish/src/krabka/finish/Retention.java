@@ -12,10 +12,8 @@ import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.ApiException;
-import org.apache.kafka.common.errors.AuthorizationException;
-import org.apache.kafka.common.errors.RetriableException;
 
 /** Resumes the retention and compaction that restore/restored_state.rs has suspended. */
 final class Retention {
@@ -60,10 +58,11 @@ final class Retention {
                     Calls.get(result);
                     suspended.remove(topic.name());
                     released.add("Released " + topic.name() + ".");
-                } catch (AuthorizationException | RetriableException e) {
-                    throw e;
-                } catch (ApiException e) {
-                    refused.add("Kafka refuses to release " + topic.name() + ": " + e.getMessage());
+                } catch (KafkaException e) {
+                    if (!Errors.isRejection(e)) {
+                        throw new KafkaException(Settings.label(topic), e);
+                    }
+                    refused.add("Kafka refuses to release " + topic.name() + ": " + Errors.describe(e));
                 }
             });
         }

@@ -1,9 +1,14 @@
 package krabka.finish;
 
+import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Future;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.Uuid;
 
@@ -23,6 +28,8 @@ final class ShareOffsets implements OffsetStore {
     public GroupOffsets read(List<String> groups) {
         Map<Uuid, String> topicNames = new HashMap<>();
         cluster.facts.topicIds.forEach((name, id) -> topicNames.put(id, name));
+        // Kafka writes the state before it lists a partition, so this order cannot mistake a new one for lost.
+        Map<String, Set<TopicPartition>> initialized = initializedPartitions(groups);
         GroupOffsets offsets = new GroupOffsets();
         offsets.hasGaps = reader.replay(cluster, cluster.partitions(log -> log.topic().equals(TOPIC)), record -> {
             String group = record.readKeyString();
@@ -41,7 +48,27 @@ final class ShareOffsets implements OffsetStore {
             long firstNewEpoch = cluster.isRestored(partition) ? cluster.facts.leaderEpoch : Long.MIN_VALUE;
             new ShareState(record).applyTo(history, firstNewEpoch);
         });
+        initialized.forEach((group, partitions) -> {
+            partitions.removeIf(each -> !cluster.isRestored(each) || offsets.of(group).containsKey(each));
+            offsets.lostState.put(group, cluster.offsets(partitions, OffsetSpec.earliest()));
+        });
         return offsets;
+    }
+
+    /** Returns the partitions for which the group coordinator expects a state. It never creates one again. */
+    private Map<String, Set<TopicPartition>> initializedPartitions(List<String> groups) {
+        Map<String, Set<TopicPartition>> initialized = new HashMap<>();
+        boolean isOnline = cluster.partitions(log -> log.topic().equals(TOPIC) && !cluster.hasLeader(log)).isEmpty();
+        if (cluster.facts.clientsWait && isOnline) {
+            for (String group : groups) {
+                Map<String, ListShareGroupOffsetsSpec> request =
+                        Collections.singletonMap(group, new ListShareGroupOffsetsSpec());
+                Map<TopicPartition, ?> listed =
+                        Calls.get(cluster.admin.listShareGroupOffsets(request).all(), "group " + group).get(group);
+                initialized.put(group, new HashSet<>(listed.keySet()));
+            }
+        }
+        return initialized;
     }
 
     @Override

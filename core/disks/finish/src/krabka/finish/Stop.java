@@ -1,7 +1,11 @@
 package krabka.finish;
 
-/** Ends the run with a message and one of the documented exit codes. */
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+
+/** Ends a step with a message and one of the documented exit codes. */
 final class Stop extends RuntimeException {
+    static final int FAILED = 1;
+    static final int REFUSED = 2;
     private static final long serialVersionUID = 1;
 
     final int exitCode;
@@ -12,11 +16,19 @@ final class Stop extends RuntimeException {
     }
 
     static Stop failed(String message) {
-        return new Stop(1, message);
+        return new Stop(FAILED, message);
+    }
+
+    static Stop rejected(String goal, Throwable error) {
+        // Kafka validates all settings of a topic when one changes, even those that an upgrade has removed.
+        String advice = Errors.isCausedBy(error, InvalidConfigurationException.class)
+                ? "Correct or delete that setting with kafka-configs" : "Correct the cause";
+        return failed("Cannot " + goal + " (" + Errors.describe(error) + "). " + advice
+                + ", and run this script again.");
     }
 
     static Stop refused(String message) {
-        return new Stop(2, message);
+        return new Stop(REFUSED, message);
     }
 
     static Stop needsOperator(String message) {
@@ -24,6 +36,6 @@ final class Stop extends RuntimeException {
     }
 
     static Stop timedOut(String awaited) {
-        return new Stop(4, "Not finished: timed out waiting for " + awaited + ". Run this script again.");
+        return new Stop(4, "Not finished: still waiting for " + awaited + ". Run this script again.");
     }
 }

@@ -39,7 +39,7 @@ final class Throttles {
         return keys;
     }
 
-    void remove() {
+    void remove(Outcome outcome) {
         List<ConfigResource> reachable = pending.stream().filter(cluster::canConfigure).collect(Collectors.toList());
         if (reachable.isEmpty()) {
             return;
@@ -54,12 +54,14 @@ final class Throttles {
                 changes.put(resource, keys.stream().map(Settings::delete).collect(Collectors.toList()));
             }
         }
-        cluster.alter(changes);
+        Set<ConfigResource> removed = cluster.alter(changes, "remove the replication throttle of", outcome);
         for (ConfigResource resource : reachable) {
-            journal.add(event(resource));
+            if (removed.contains(resource) || !changes.containsKey(resource)) {
+                journal.add(event(resource));
+            }
             pending.remove(resource);
         }
-        report.list(changes.keySet().stream().map(Settings::label).sorted()
+        report.list(removed.stream().map(Settings::label).sorted()
                 .map(owner -> "Removed the replication throttle of " + owner + ".").collect(Collectors.toList()));
     }
 

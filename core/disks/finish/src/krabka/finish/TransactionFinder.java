@@ -1,6 +1,5 @@
 package krabka.finish;
 
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +8,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
+import org.apache.kafka.clients.admin.DescribeProducersResult;
 import org.apache.kafka.clients.admin.DescribeTransactionsResult;
 import org.apache.kafka.clients.admin.ProducerState;
 import org.apache.kafka.clients.admin.TransactionDescription;
@@ -33,8 +33,10 @@ final class TransactionFinder {
         Map<Transaction, AbortTransactionSpec> open = new TreeMap<>(Comparator.comparing(Transaction::id));
         List<TopicPartition> partitions = cluster.partitions(partition -> cluster.restoredEnd(partition) > 0);
         for (List<TopicPartition> batch : Calls.batches(partitions)) {
-            Calls.get(cluster.admin.describeProducers(batch).all()).forEach((partition, state) -> {
-                for (ProducerState producer : state.activeProducers()) {
+            DescribeProducersResult result = cluster.admin.describeProducers(batch);
+            batch.forEach(partition -> {
+                String subject = "the producers of " + partition;
+                for (ProducerState producer : Calls.get(result.partitionResult(partition), subject).activeProducers()) {
                     long start = producer.currentTransactionStartOffset().orElse(Long.MAX_VALUE);
                     // A later transaction belongs to a running producer.
                     if (start < cluster.restoredEnd(partition)) {
@@ -55,15 +57,16 @@ final class TransactionFinder {
                 .mapToLong(planned -> planned.lastOffset).findAny().orElse(Transaction.UNKNOWN_END);
     }
 
-    /** Returns what the coordinators know about the producers of these transactions. */
-    List<TransactionDescription> askCoordinators(Set<Transaction> open) {
+    /** Returns what the coordinators know about the producers of these transactions, by transactional id. */
+    Map<String, TransactionDescription> askCoordinators(Set<Transaction> open) {
         if (transactionalIds == null) {
             transactionalIds = readIds(open.stream().map(each -> each.producerId).collect(Collectors.toSet()));
         }
-        List<TransactionDescription> known = new ArrayList<>();
+        Map<String, TransactionDescription> known = new TreeMap<>();
         for (List<String> batch : Calls.batches(transactionalIds)) {
             DescribeTransactionsResult result = cluster.admin.describeTransactions(batch);
-            batch.forEach(id -> Calls.getIfExists(result.description(id)).ifPresent(known::add));
+            batch.forEach(id -> Calls.getIfExists(result.description(id), "transactional id " + id)
+                    .ifPresent(description -> known.put(id, description)));
         }
         return known;
     }

@@ -1,5 +1,6 @@
 package krabka.finish;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -12,9 +13,10 @@ import java.util.TreeMap;
 import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TransactionDescription;
+import org.apache.kafka.clients.admin.TransactionState;
 import org.apache.kafka.common.TopicPartition;
 
-/** Ends the transactions from before the restore, which hide all later records from read_committed consumers. */
+/** Settles the transactions from before the restore, which hide later records from read_committed consumers. */
 final class Transactions {
     private final LiveCluster cluster;
     private final Options options;
@@ -25,6 +27,9 @@ final class Transactions {
     private final Map<String, Boolean> saved = new HashMap<>();
     private final Set<String> undecided = new HashSet<>();
     private final Set<String> aborted = new HashSet<>();
+    /** The transactional ids whose producers may still commit. */
+    private final Set<String> ongoing = new HashSet<>();
+    private boolean mayHoldOffsets = true;
     private boolean hasUnsaved;
 
     Transactions(LiveCluster cluster, Options options, Journal journal, RecordArchive archive) {
@@ -34,11 +39,24 @@ final class Transactions {
         this.archive = archive;
     }
 
-    void end(TransactionFinder finder, Waiter waiter, Report report) {
+    /** Returns whether a transaction may still be open in the group coordinators' log. */
+    boolean mayHoldOffsets() {
+        return mayHoldOffsets;
+    }
+
+    /** An ongoing transaction does not keep clients away, because only its producer can commit it. */
+    Optional<Stop> reminder() {
+        if (ongoing.isEmpty()) {
+            return Optional.empty();
+        }
+        return Optional.of(Stop.needsOperator("transactions are still open for "
+                + Text.counted("transactional id", ongoing) + ". Once clients may run, start their producers "
+                + "before the deadline. Run this script again when the transactions have ended."));
+    }
+
+    void settle(TransactionFinder finder, Waiter waiter, Report report) {
         try {
-            if (cluster.facts.lossy) {
-                waiter.retry(() -> cluster.facts.openTransactions.forEach(this::savePlanned));
-            }
+            waiter.retry(() -> cluster.facts.openTransactions.forEach(this::savePlanned));
             waiter.repeat(() -> attempt(finder));
         } finally {
             report.list(new ArrayList<>(messages.values()));
@@ -55,7 +73,7 @@ final class Transactions {
         }
     }
 
-    /** A stale coordinator aborts by itself, even a transaction that had been committed. */
+    /** A coordinator aborts at the deadline. A stale one does so even if the transaction had been committed. */
     private void savePlanned(Transaction transaction) {
         String event = "saved " + transaction.id();
         if (transaction.startOffset >= cluster.restoredEnd(transaction.partition) || journal.has(event)) {
@@ -64,9 +82,10 @@ final class Transactions {
         if (save(transaction) || options.acceptUnsaved || mayBeCleanedUp(transaction)) {
             journal.add(event);
         } else {
-            hasUnsaved = true;
+            hasUnsaved |= cluster.facts.lossy;
         }
-        describe("The restore may have lost the commit of ", transaction);
+        describe(cluster.facts.lossy ? "The restore may have lost the commit of "
+                : "At its deadline, Kafka may have aborted ", transaction);
     }
 
     /** Records that retention or compaction has removed must not stop a run days later. */
@@ -80,14 +99,20 @@ final class Transactions {
 
     private Optional<String> attempt(TransactionFinder finder) {
         Set<Transaction> open = finder.findOpen().keySet();
+        ongoing.clear();
+        mayHoldOffsets = open.stream().anyMatch(each -> each.partition.topic().equals(ConsumerOffsets.TOPIC));
         if (open.isEmpty()) {
             return Optional.empty();
         }
-        List<TransactionDescription> known = finder.askCoordinators(open);
+        Map<String, TransactionDescription> known = finder.askCoordinators(open);
         List<TopicPartition> awaited = new ArrayList<>();
         // Ask the leaders again: a coordinator may have ended a transaction between the two calls.
         finder.findOpen().forEach((transaction, request) -> {
-            if (aborted.contains(transaction.id()) || known.stream().anyMatch(transaction::willBeEndedBy)) {
+            Optional<String> owner =
+                    known.keySet().stream().filter(id -> transaction.willBeEndedBy(known.get(id))).findAny();
+            if (owner.isPresent() && known.get(owner.get()).state() == TransactionState.ONGOING) {
+                listOngoing(transaction, owner.get(), known.get(owner.get()));
+            } else if (owner.isPresent() || aborted.contains(transaction.id())) {
                 awaited.add(transaction.partition);
             } else {
                 abortIfAllowed(transaction, request);
@@ -96,15 +121,22 @@ final class Transactions {
         if (awaited.isEmpty() || hasUnsaved || !undecided.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of("coordinators to end " + Text.counted("transaction", awaited)
-                + " at the transaction timeout. Keep the clients stopped");
+        return Optional.of("Kafka to write the markers of " + Text.counted("decided transaction", awaited));
+    }
+
+    private void listOngoing(Transaction transaction, String id, TransactionDescription known) {
+        ongoing.add(id);
+        save(transaction);
+        long deadline = known.transactionStartTimeMs().orElse(0) + known.transactionTimeoutMs();
+        describe("The producer with transactional.id " + id + " may still commit until "
+                + Instant.ofEpochMilli(deadline) + ". Then Kafka aborts ", transaction);
     }
 
     private void abortIfAllowed(Transaction transaction, AbortTransactionSpec request) {
         boolean mayHideRecords = save(transaction) || options.acceptUnsaved;
         hasUnsaved |= !mayHideRecords;
         if (options.abort && mayHideRecords && journal.has("named " + transaction.id())) {
-            Calls.get(cluster.admin.abortTransaction(request).all());
+            Calls.get(cluster.admin.abortTransaction(request).all(), "aborting " + transaction);
             aborted.add(transaction.id());
             describe("Aborted ", transaction);
         } else {

@@ -3,8 +3,8 @@ package krabka.finish;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.InterruptException;
-import org.apache.kafka.common.errors.RetriableException;
 
 /** Repeats checks with progress messages. All checks share one deadline. */
 final class Waiter {
@@ -12,12 +12,17 @@ final class Waiter {
     private static final long FIRST_PAUSE_MILLIS = 500;
     private static final long MAX_PAUSE_MILLIS = 5000;
 
-    private final long deadline;
+    private long deadline;
     private final Report report;
 
     Waiter(int timeoutSeconds, Report report) {
         this.deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(timeoutSeconds);
         this.report = report;
+    }
+
+    /** Leaves each later check a single attempt. */
+    void stopWaiting() {
+        deadline = System.nanoTime();
     }
 
     /** Repeats an attempt, which returns what it is still waiting for, until it returns nothing. */
@@ -53,9 +58,11 @@ final class Waiter {
     private static Optional<String> run(Supplier<Optional<String>> attempt) {
         try {
             return attempt.get();
-        } catch (RetriableException e) {
-            return Optional.of("an answer from Kafka (" + e.getMessage()
-                    + "). If all nodes run, check --bootstrap-server and --command-config");
+        } catch (KafkaException e) {
+            if (!Errors.isTemporary(e)) {
+                throw e;
+            }
+            return Optional.of("an answer from Kafka (" + Errors.describe(e) + ")");
         }
     }
 }

@@ -12,7 +12,10 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Optional;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.GroupAuthorizationException;
+import org.apache.kafka.common.errors.InvalidConfigurationException;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.Rule;
 import org.junit.Test;
 import org.junit.rules.TemporaryFolder;
@@ -49,6 +52,31 @@ public final class CommandLineTest {
         Waiter waiter = new Waiter(0, null);
         waiter.repeat(Optional::empty);
         assertEquals(4, assertThrows(Stop.class, () -> waiter.repeat(() -> Optional.of("leaders"))).exitCode);
+    }
+
+    /** KafkaAdminClient wraps the timeout of ListGroups in this way. */
+    @Test
+    public void aWrappedTimeoutIsTemporaryAndDoesNotBlameTheConnection() {
+        Stop stop = assertThrows(Stop.class, () -> new Waiter(0, null).retry(() -> {
+            throw new KafkaException("Failed to find brokers to send ListGroups", new TimeoutException("late"));
+        }));
+        assertEquals(4, stop.exitCode);
+        assertFalse(stop.getMessage().contains("--bootstrap-server"));
+    }
+
+    @Test
+    public void onlyMissingRightsEndTheRunAndAFailureOutranksADecision() {
+        Outcome outcome = new Outcome();
+        outcome.add(Stop.needsOperator("decide"));
+        outcome.add(Stop.timedOut("replicas"));
+        assertEquals(3, outcome.exitCode());
+        assertFalse(outcome.attempt("configure", () -> {
+            throw new InvalidConfigurationException("unknown");
+        }));
+        assertEquals(1, outcome.exitCode());
+        assertThrows(KafkaException.class, () -> outcome.attempt("reset", () -> {
+            throw new KafkaException("group g", new GroupAuthorizationException("denied"));
+        }));
     }
 
     @Test

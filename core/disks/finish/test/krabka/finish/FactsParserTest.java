@@ -18,10 +18,11 @@ import org.junit.rules.TemporaryFolder;
 
 /** Also the parser's fuzzer: scripts/finish-jar sets the properties fuzz.seconds and fuzz.seed. */
 public final class FactsParserTest {
-    private static final String BODY = String.join("\n", "facts 1", "cluster gTBb85_WRXu6oQgq-brTQw", "epoch 20000",
-            "later-epoch 31000", "leader-epoch 1000000", "clients-wait true", "lossy false", "lost 2", "retired 7",
+    private static final String BODY = String.join("\n", "facts 2", "cluster my%20caf%C3%A9%2B%0D", "epoch 20000",
+            "leader-epoch 1000000", "clients-wait true", "lossy false", "lost 2", "retired 7",
             "throttle brokers default leader.replication.throttled.rate 10",
-            "throttle topics t leader.replication.throttled.replicas", "unclean brokers 3",
+            "throttle topics t leader.replication.throttled.replicas", "unclean brokers 3 true",
+            "unclean brokers default unset", "incomplete __consumer_offsets 4",
             "open t 0 9 6 10", "open t 2 9 1", "topic t hAAFyDFfTOyRWdJE1nuOsA 11 0 5", "");
     private static final String[] INSERTS =
         {"", " ", "\n", "-", "/", "\0", "\u00e9", "2147483648", "9999999999999999999"};
@@ -43,12 +44,14 @@ public final class FactsParserTest {
     @Test
     public void readsEveryKindOfRow() {
         Facts facts = FactsParser.parse(sealed(BODY));
-        assertEquals(31000, facts.laterEpoch);
+        assertEquals("my caf\u00e9+\r", facts.clusterId);
+        assertEquals("[__consumer_offsets-4]", facts.incompleteLogs.toString());
         assertTrue(facts.clientsWait && !facts.lossy);
         assertEquals(Collections.singleton(2), facts.lostNodes);
         assertEquals(Collections.singleton(7), facts.retiredBrokers);
         assertEquals("10", facts.throttles.get(Settings.BROKER_DEFAULTS).get("leader.replication.throttled.rate"));
-        assertEquals(Collections.singletonList(Settings.ofBroker(3)), facts.uncleanElections);
+        assertEquals(Settings.set(UncleanElections.KEY, "true"), facts.uncleanElections.get(Settings.ofBroker(3)));
+        assertEquals(Settings.delete(UncleanElections.KEY), facts.uncleanElections.get(Settings.BROKER_DEFAULTS));
         assertEquals(10, facts.openTransactions.get(0).lastOffset);
         assertEquals(Transaction.UNKNOWN_END, facts.openTransactions.get(1).lastOffset);
         assertEquals("[11, 0, 5]", Arrays.toString(facts.endOffsets.get("t")));
@@ -69,10 +72,10 @@ public final class FactsParserTest {
 
     @Test
     public void namesAnInvalidLine() {
-        assertDamaged(sealed(BODY.replace("facts 1", "facts 2")), "line 1 ");
+        assertDamaged(sealed(BODY.replace("facts 2", "facts 3")), "line 1 ");
         for (String row : Arrays.asList("open ../t 0 9 6", "lost 1 2", "lost 2147483648", "epoch 1",
                 "throttle topics t retention.ms 1", "topic t hAAFyDFfTOyRWdJE1nuOsA 1")) {
-            assertDamaged(sealed(BODY + row + "\n"), "line 16 ");
+            assertDamaged(sealed(BODY + row + "\n"), "line 17 ");
         }
     }
 

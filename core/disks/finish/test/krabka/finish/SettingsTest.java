@@ -8,7 +8,6 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.apache.kafka.clients.admin.AlterConfigOp;
 import org.junit.Test;
 
@@ -43,11 +42,12 @@ public final class SettingsTest {
 
     @Test
     public void neverEnablesElectionsThatTheOperatorHasDisabled() {
-        assertEquals(Optional.of(Settings.set(UncleanElections.KEY, "true")), UncleanElections.original("fALSE"));
-        assertEquals(Optional.of(Settings.set(UncleanElections.KEY, "false")), UncleanElections.original("faLSE"));
-        assertEquals(Optional.of(Settings.delete(UncleanElections.KEY)), UncleanElections.original("falSE"));
-        for (String value : Arrays.asList("false", "False", "FALSE", "true", null)) {
-            assertFalse(UncleanElections.original(value).isPresent());
+        assertTrue(UncleanElections.isSuspended(Settings.BROKER_DEFAULTS, "FaLsE"));
+        assertTrue(UncleanElections.isSuspended(Settings.ofTopic("t"), null));
+        assertFalse(UncleanElections.isSuspended(Settings.BROKER_DEFAULTS, null));
+        for (String value : Arrays.asList("false", "False", "FALSE", "true")) {
+            assertFalse(UncleanElections.isSuspended(Settings.BROKER_DEFAULTS, value));
+            assertFalse(UncleanElections.isSuspended(Settings.ofTopic("t"), value));
         }
     }
 }

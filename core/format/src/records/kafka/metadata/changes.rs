@@ -9,7 +9,7 @@ use crate::records::kafka::error::EncodeError;
 use crate::records::kafka::schema::metadata_records::{
     BROKER_REGISTRATION_CHANGE, CONFIG, PARTITION, PRODUCER_IDS, REMOVE_TOPIC, TOPIC,
 };
-use crate::records::kafka::schema::{Frame, Message};
+use crate::records::kafka::schema::{Frame, Message, Value};
 use crate::records::kafka::varint::write_unsigned;
 
 /// The tags of `PartitionRecord`.
@@ -89,6 +89,21 @@ pub fn setting(
     owner: &str,
     key: &str,
     value: &str,
+) -> Result<Vec<u8>, EncodeError> {
+    config(resource, owner, key, value.into())
+}
+
+/// Encodes the `ConfigRecord` that removes a setting.
+#[doc(hidden)]
+pub fn remove_setting(resource: Resource, owner: &str, key: &str) -> Result<Vec<u8>, EncodeError> {
+    config(resource, owner, key, Value::Null)
+}
+
+fn config(
+    resource: Resource,
+    owner: &str,
+    key: &str,
+    value: Value,
 ) -> Result<Vec<u8>, EncodeError> {
     let mut message = Message::new(&CONFIG, 0)?;
     let fields = message.body_mut();

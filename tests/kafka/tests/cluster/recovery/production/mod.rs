@@ -1,5 +1,6 @@
 //! `finish.sh` under the conditions of a production cluster. One node suffices for these.
 
+mod failures;
 mod groups;
 mod security;
 mod settings;

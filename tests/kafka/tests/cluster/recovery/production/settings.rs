@@ -4,7 +4,7 @@ use krabka_format_kafka_tests::cluster::until;
 use krabka_format_kafka_tests::release::Release;
 use serde_json::{Value, json};
 
-use super::single_node::{NEW, OLD_END, SingleNode, extra_jars};
+use super::single_node::{NEW, OLD_END, SingleNode, assert_stopped, extra_jars};
 use crate::cluster::Cluster;
 use crate::recovery::steps::{CLIENTS_MAY_RUN, FINISHED};
 
@@ -55,7 +55,8 @@ fn settings_can_be_corrected_and_released_after_two_restores() {
     node.restore("--from-backups");
     node.restore("--from-backups");
 
-    node.finish("")
+    assert_stopped(&node.finish(""), 3, "--accept-lost-offsets");
+    node.finish("--accept-lost-offsets")
         .says(3, CLIENTS_MAY_RUN)
         .says(3, "--release-all");
     node.write("orders", NEW);
@@ -80,7 +81,8 @@ fn settings_can_be_corrected_and_released_after_two_restores() {
     topics["corrected"]["max.compaction.lag.ms"] = DAY.into();
 
     node.finish("--release orders").says(3, "--release-all");
-    node.finish_from_a_copy("--release-all").says(0, FINISHED);
+    node.finish_from_a_copy("--release-all --accept-lost-offsets")
+        .says(0, FINISHED);
     for (topic, settings) in topics.as_object().unwrap() {
         until(&format!("{topic} to have {settings}"), || {
             (node.overrides("TOPIC", topic) == *settings).then_some(())

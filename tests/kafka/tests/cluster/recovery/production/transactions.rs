@@ -1,4 +1,4 @@
-//! A transaction whose commit marker is lost is saved byte for byte before it is aborted.
+//! An open transaction is saved byte for byte, and is aborted only if no producer can commit it.
 
 use std::time::UNIX_EPOCH;
 
@@ -7,7 +7,7 @@ use krabka_format_kafka_tests::release::Release;
 use serde_json::{Value, json};
 
 use super::single_node::{SingleNode, assert_stopped};
-use crate::recovery::steps::{self, FINISHED};
+use crate::recovery::steps::{self, CLIENTS_MAY_RUN, FINISHED, STILL_OPEN};
 
 /// Returns records that a text format would change or confuse, in the form of docs/reference/restore.md.
 fn records() -> Vec<Value> {
@@ -54,6 +54,37 @@ fn save_and_abort(release: Release) {
     node.assert_group_gets("billing", "payments", 8..18);
     node.finish_from_a_copy("").says(0, FINISHED);
     assert_eq!(steps::saved_records(&node.cluster, "payments-0-5"), records);
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=recovery"]
+fn a_producer_can_still_commit_what_its_coordinator_knows() {
+    let records = records();
+    let mut node = SingleNode::start(Release::V4_4_0, |_| ());
+    node.create("payments");
+    node.write("payments", 0..5);
+    node.commit("billing", "payments", 5);
+    node.call(
+        "beginTransaction",
+        json!({"topic": "payments", "records": records, "group": "input"}),
+    );
+    // The open transaction hides this stale offset from `read_committed`.
+    node.commit("stale", "payments", 50);
+    node.restore("");
+
+    node.finish("")
+        .says(3, CLIENTS_MAY_RUN)
+        .says(3, "Reset group stale from offset 50 to 8")
+        .says(3, "transactional.id payments may still commit until 2");
+    assert_eq!(steps::saved_records(&node.cluster, "payments-0-5"), records);
+    node.finish("--abort").says(3, STILL_OPEN);
+    node.call("commitTransaction", json!({}));
+    node.finish("").says(0, FINISHED);
+    let servers = &node.cluster.client()["bootstrap.servers"];
+    let committed = node.cluster.run(&format!(
+        "timeout 90 kcat -b {servers} -C -e -q -t payments -o 5 -f '%o ' -X isolation.level=read_committed"
+    ));
+    assert_eq!(committed, "5 6 7 ");
 }
 
 #[test]

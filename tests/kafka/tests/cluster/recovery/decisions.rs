@@ -1,0 +1,209 @@
+//! On these recorded disks, the script must not finish until the operator has decided (INV-15).
+
+use std::ops::Range;
+
+use krabka_format_kafka_tests::cluster::{Client, until};
+use krabka_format_kafka_tests::release::Release;
+use krabka_format_tests::storage::Ran;
+use serde_json::{Value, json};
+
+use super::audit;
+use super::recorded::{setting, unpacked};
+use super::steps::{self, CLIENTS_MAY_RUN, FINISHED};
+use crate::base::Base;
+use crate::cluster::{Cluster, Quorum, Roles};
+use crate::tools;
+
+const UNCLEAN: &str = "unclean.leader.election.enable";
+const ACCEPT: &str = "--accept-lost-offsets";
+const ACCEPT_AND_RELEASE: &str = "--accept-lost-offsets --release-all";
+
+/// Restores and starts these nodes, and runs the check.
+fn trial(name: &str, cluster: Cluster, nodes: &[u32], check: impl FnOnce(&mut Base)) {
+    tools::install_command_line_tools(&cluster.home);
+    let mut base = Base::of_disks(cluster);
+    base.trial(name, |base| {
+        let flags = format!("--new-addresses {}", base.cluster.voters());
+        steps::plan(&base.cluster, &flags);
+        steps::apply(&base.cluster, nodes);
+        base.cluster.start(nodes);
+        check(base);
+        "finished".into()
+    });
+    base.assert_passed();
+}
+
+fn share_trial(name: &str, check: impl FnOnce(&mut Base)) {
+    let nodes = [1, 2, 3, 4];
+    let mut cluster = unpacked(
+        name,
+        Release::V4_3_1,
+        Roles::Combined,
+        Quorum::Dynamic,
+        &nodes,
+    );
+    cluster.set_all("share.coordinator.state.topic.num.partitions", "1");
+    trial(name, cluster, &nodes, check);
+}
+
+impl Base {
+    fn run_script(&self, flags: &str) -> Ran {
+        steps::run_script(&self.cluster, "sh", flags)
+    }
+
+    fn run_tool(&self, command: &str) {
+        let servers = &self.cluster.client()["bootstrap.servers"];
+        self.cluster
+            .run(&format!("{command} --bootstrap-server {servers}"));
+    }
+
+    #[track_caller]
+    fn await_unclean_elections(&mut self, topic: &str, expected: &str) {
+        until(&format!("{UNCLEAN}={expected} in {topic}"), || {
+            (setting(self, topic, UNCLEAN) == expected).then_some(())
+        });
+    }
+
+    #[track_caller]
+    fn assert_share_group_gets(&self, expected: Range<i64>) {
+        let mut client = Client::of(Release::V4_4_0, self.cluster.home.path(), "Applications");
+        let member = json!({"group": "s", "topic": "jobs", "end": expected.end});
+        let offsets = client.succeed(&self.cluster.client(), "share", member);
+        assert_eq!(offsets, expected.collect::<Value>());
+    }
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=recovery"]
+fn lost_offsets_need_consent_and_deletions_and_own_settings_stay() {
+    let nodes = [1, 2, 3, 4, 5];
+    let cluster = unpacked(
+        "five",
+        Release::V4_3_1,
+        Roles::AllVoters,
+        Quorum::Dynamic,
+        &nodes,
+    );
+    trial("five", cluster, &nodes, |base| {
+        let asked = base.run_script("");
+        asked
+            .says(3, ACCEPT)
+            .says(3, "__consumer_offsets-0")
+            .says(3, "Group stale102 may");
+        assert!(!asked.stdout.contains(CLIENTS_MAY_RUN), "{asked:#?}");
+        // The name `c` has the hash code 99, and so belongs to the lost partition.
+        base.run_tool(
+            "kafka-consumer-groups.sh --reset-offsets --group c --topic t --to-offset 10 --execute",
+        );
+        base.run_script(ACCEPT).says(3, CLIENTS_MAY_RUN);
+        assert_eq!(
+            audit::consume_as(&base.cluster, "c", "t"),
+            (10..30).collect::<Vec<_>>()
+        );
+        assert_eq!(setting(base, "u-true", UNCLEAN), "false");
+        base.rebalance();
+        let erased = audit::consume(&base.cluster, [&"erased".to_owned()], "-o beginning");
+        assert!(erased.iter().map(|record| record.offset).eq(20..30));
+
+        base.run_tool(&format!(
+            "kafka-configs.sh --alter --topic u-mine --add-config {UNCLEAN}=false"
+        ));
+        base.run_script("--release-all").says(0, FINISHED);
+        base.await_unclean_elections("u-true", "true");
+        for topic in ["u-mine", "u-false"] {
+            assert_eq!(setting(base, topic, UNCLEAN), "false");
+        }
+    });
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=recovery"]
+fn unclean_elections_of_a_stale_source_return_only_on_request() {
+    let nodes = [1, 2, 3, 4, 5];
+    let cluster = unpacked(
+        "stale",
+        Release::V3_9_1,
+        Roles::Dedicated,
+        Quorum::Static,
+        &nodes,
+    );
+    trial("stale", cluster, &nodes, |base| {
+        base.run_script("")
+            .says(3, CLIENTS_MAY_RUN)
+            .says(3, "suspended for topic pay");
+        assert_eq!(setting(base, "pay", UNCLEAN), "false");
+        base.run_script("--release pay")
+            .says(3, "suspended for broker defaults");
+        base.await_unclean_elections("pay", "true");
+        base.run_tool(&format!(
+            "kafka-configs.sh --alter --broker-defaults --add-config {UNCLEAN}=false"
+        ));
+        base.run_script("").says(0, FINISHED);
+    });
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=recovery"]
+fn a_share_group_without_state_needs_a_reset() {
+    share_trial("share-lost", |base| {
+        base.run_script("").says(3, ACCEPT);
+        base.run_script(ACCEPT_AND_RELEASE)
+            .says(3, "Share group s has lost its state");
+        let reset = "--release-all --reset-group s";
+        base.run_script(reset).says(0, FINISHED);
+        base.assert_share_group_gets(0..40);
+        // The same command must not rewind the group again.
+        base.run_script(reset).says(0, FINISHED);
+        base.ledger.write(&base.cluster, "jobs", 10);
+        base.assert_share_group_gets(40..50);
+    });
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=recovery"]
+fn a_share_group_whose_state_is_ahead_is_named_and_can_be_reset() {
+    share_trial("share-ahead", |base| {
+        let failed = base.run_script(ACCEPT_AND_RELEASE);
+        failed
+            .says(3, "cannot reset group s")
+            .says(3, "--delete-offsets")
+            .says(3, "Released jobs");
+        assert!(!failed.stderr.contains("--bootstrap-server"), "{failed:#?}");
+        base.run_tool("kafka-share-groups.sh --describe --group s");
+        base.run_tool("kafka-share-groups.sh --delete-offsets --group s --topic jobs");
+        base.run_tool(
+            "kafka-share-groups.sh --reset-offsets --group s --topic jobs --to-earliest --execute",
+        );
+        base.run_script("--release-all").says(0, FINISHED);
+        base.ledger.write(&base.cluster, "jobs", 40);
+        base.assert_share_group_gets(0..60);
+    });
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=recovery"]
+fn a_voter_without_the_kit_keeps_the_restore_open() {
+    let nodes = [1, 2, 3, 4, 5, 6];
+    let mut cluster = unpacked(
+        "dedicated",
+        Release::V4_4_0,
+        Roles::Dedicated,
+        Quorum::Dynamic,
+        &nodes,
+    );
+    cluster.set_all("share.coordinator.state.topic.num.partitions", "1");
+    trial("dedicated", cluster, &[1, 2, 4, 5, 6], |base| {
+        let said = steps::finish(&base.cluster, "--absent-nodes 3");
+        // The partition of `plain5` was in sync.
+        assert!(said.contains("Group xoldstale0 may"), "{said}");
+        assert!(!said.contains("Group plain5 may"), "{said}");
+        assert!(said.contains("1 absent node (3)"), "{said}");
+        base.run_script("--release-all --timeout 10")
+            .says(4, "1 voter (3)");
+        steps::apply(&base.cluster, &[3]);
+        base.cluster.start(&[3]);
+        // The quorum overrules an outdated flag too.
+        base.run_script("--release-all --absent-nodes 3")
+            .says(0, FINISHED);
+    });
+}
