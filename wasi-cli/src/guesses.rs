@@ -117,6 +117,10 @@ fn with_plain_paths<'a>(
         return Ok(inputs);
     };
     meant.dedup();
+    // After `--`, the suggested flag would be another path.
+    if meant.iter().any(|word| word == "-c") {
+        meant.retain(|word| word != "--");
+    }
     let right = command_line(meant.iter().skip(1));
     Err(Usage::new(format!("{fault}\n\n  tip: krabka-format {right}")).styled(&inputs))
 }
@@ -173,9 +177,10 @@ fn configuration(command: &str, path: &str, form: &dyn Form) -> Option<Guess> {
         return None;
     }
     let bytes = zeroize::Zeroizing::new(form.read_input_file(path, MOST_INPUT_BYTES).ok()?);
+    let folder = if path.starts_with('-') { "./" } else { "" };
     (FileKind::of(path, &bytes) == Some(FileKind::Properties)).then(|| Guess {
         what: "a configuration, not a log directory",
-        meant: vec!["-c".into(), path.into()],
+        meant: vec!["-c".into(), format!("{folder}{path}")],
     })
 }
 

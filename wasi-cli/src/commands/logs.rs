@@ -32,6 +32,8 @@ pub(crate) fn is_log(path: &str, form: &dyn Form) -> bool {
     };
     match ending {
         "properties" | "yaml" | "yml" => false,
+        // The reader of logs says to extract these.
+        "tar" | "tgz" | "xz" | "zip" | "zst" => true,
         // A segment is named after its offset.
         "log" | "out" | "gz" if !is_segment(path) => true,
         _ => is_server_log(&head) || shows_a_cause(&head),

@@ -13,6 +13,7 @@ use krabka_format_formatter::shown::Shown;
 
 use super::{Named, Quorum, is_same_cluster, listed, outdated, recorded_voters};
 use crate::node::{Replica, ReplicaKey};
+use crate::remedy::directories::format_with_shared_id;
 use crate::remedy::metadata_log::look_at_the_records;
 use crate::remedy::peers;
 use crate::remedy::restore::begin_again;
@@ -65,7 +66,7 @@ pub(super) fn judge(quorum: &Quorum<'_>) -> Vec<Finding> {
     };
     let all = quorum.replicas.all.iter();
     let mut findings: Vec<Finding> = all
-        .filter_map(|replica| other_cluster(replica, best))
+        .filter_map(|replica| other_cluster(quorum, replica, best))
         .collect();
     for (place, member) in quorum.members.iter().enumerate() {
         let mut better = quorum.members.iter().take(place);
@@ -88,11 +89,24 @@ pub(super) fn judge(quorum: &Quorum<'_>) -> Vec<Finding> {
 }
 
 /// Each request of Raft has the cluster id (`KafkaRaftClient.hasValidClusterId`).
-fn other_cluster(replica: &Replica, best: &Replica) -> Option<Finding> {
+fn other_cluster(quorum: &Quorum<'_>, replica: &Replica, best: &Replica) -> Option<Finding> {
     let (id, expected) = (Shown(replica.cluster_id()?), Shown(best.cluster_id()?));
     (!is_same_cluster(best, replica)).then(|| {
         let problem = cluster_id_differs(&Named(replica), id, &Named(best), expected);
-        Fails.about(&replica.path, problem).with(peers::keep_both())
+        // A node that the cluster knows has its real disk somewhere else.
+        let node_id = replica.node_id();
+        let is_new = !best.summary.controllers.contains(&node_id)
+            && best
+                .summary
+                .brokers
+                .as_ref()
+                .is_some_and(|all| !all.contains(&node_id));
+        let remedy = if quorum.holds_no_data(replica) && (is_new || quorum.holds_no_data(best)) {
+            format_with_shared_id(expected.0)
+        } else {
+            peers::keep_both()
+        };
+        Fails.about(&replica.path, problem).with(remedy)
     })
 }
 

@@ -41,7 +41,8 @@ use krabka_format_formatter::diagnostics::{Finding, identity};
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::shown::Shown;
 
-use crate::node::{RecordedVoter, Replica, ReplicaKey, Replicas};
+use crate::node::{Coverage, RecordedVoter, Replica, ReplicaKey, Replicas};
+use crate::startup::unused::holds_no_data;
 use report::{Judgement, Partitions, Told};
 
 /// The size up to which a log with its snapshot is replayed whole in any case, since that is quick.
@@ -212,6 +213,22 @@ impl<'a> Quorum<'a> {
     /// Returns what the log directories of a broker hold, if they were read.
     pub(crate) fn partitions_of(&self, replica: &Replica) -> Option<&'a Partitions> {
         self.told.partitions.get(&replica.number)
+    }
+
+    /// Returns whether a node's disks have no topic and no partition. A report does not show that.
+    pub(crate) fn holds_no_data(&self, replica: &Replica) -> bool {
+        let partitions = self.partitions_of(replica);
+        replica.summary.coverage != Coverage::Skimmed
+            && partitions.is_none_or(|all| all.holdings.topics.is_empty())
+            && holds_no_data(&replica.node.disks, replica.node.log.as_ref())
+    }
+
+    /// Returns whether the nodes have different cluster ids, and nothing that a restore could save.
+    pub(crate) fn has_failed_first_start(&self) -> bool {
+        let all = &self.replicas.all;
+        all.iter()
+            .any(|node| node.cluster_id().is_some() && !self.has_member(node))
+            && all.iter().all(|node| self.holds_no_data(node))
     }
 
     pub(crate) fn is_flawed(&self, replica: &Replica) -> bool {

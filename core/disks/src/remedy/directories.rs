@@ -10,6 +10,7 @@ use krabka_format_formatter::layout::{
     CLEANER_OFFSETS, HIGH_WATERMARKS, LOG_START_OFFSETS, LOST_AND_FOUND,
 };
 use krabka_format_formatter::meta_properties::FILE_NAME;
+use krabka_format_formatter::shown::Shown;
 
 use super::PATH;
 
@@ -68,6 +69,16 @@ pub(crate) fn check_the_ids() -> Remedy {
         "Check the mounts, and the ids in the node's configuration. Keep the directory: it may be \
          another node's.",
     )
+}
+
+/// An earlier member must not return empty: it could lead, and erase the other replicas.
+pub(crate) fn format_with_shared_id(cluster_id: &str) -> Remedy {
+    Remedy::say(format!(
+        "This node holds no topic and no partition. If it has ever run in the cluster {id}, mount \
+         its original volume. Otherwise, stop it, move its log directories aside, and run its format \
+         command again with the cluster id {id}.",
+        id = Shown(cluster_id)
+    ))
 }
 
 pub(crate) fn check_the_path() -> Remedy {

@@ -17,6 +17,7 @@ use krabka_format_formatter::log_directories::{EnsembleError, State, Unreadable}
 use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties, MetaPropertiesError};
 
 use super::census::Assigned;
+use super::unused::holds_no_data;
 use super::{Start, directories, newer};
 use crate::remedy::directories::{self as remedy, Marker};
 use crate::remedy::{peers, release};
@@ -300,6 +301,11 @@ impl Markers<'_> {
             _ => None,
         };
         let remedy = mended.map(|(disk, id)| self.write(disk, Some(id)));
+        let shared_id = start.given_cluster_id.filter(|_| {
+            matches!(error, EnsembleError::ClusterId { .. })
+                && holds_no_data(start.disks, start.log)
+        });
+        let remedy = remedy.or_else(|| shared_id.map(remedy::format_with_shared_id));
         Fails
             .about(error.path(), identity::disagreement(error))
             .with(remedy.unwrap_or_else(remedy::check_the_ids))

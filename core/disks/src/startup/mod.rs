@@ -33,6 +33,7 @@ pub(crate) mod strays;
 mod testing;
 pub(crate) mod transactions;
 pub(crate) mod unclean_stop;
+pub(crate) mod unused;
 pub(crate) mod voters;
 
 use alloc::format;

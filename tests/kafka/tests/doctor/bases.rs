@@ -14,10 +14,10 @@ use crate::disk::{Disk, Properties, client_port};
 use crate::judge::{PARTITIONS, RECORDS};
 
 const RELEASE: Release = Release::V4_3_1;
-const CLUSTER_ID: &str = "gTBb85_WRXu6oQgq-brTQw";
+pub(crate) const CLUSTER_ID: &str = "gTBb85_WRXu6oQgq-brTQw";
 
 /// Writes the settings of a node in a static quorum. The rest is as on the disk `base`.
-fn configure(home: &Path, id: u32, roles: &str, voters: &[u32]) {
+pub(crate) fn configure(home: &Path, id: u32, roles: &str, voters: &[u32]) {
     let address = |id: u32, port: u32| format!("127.0.0.1:{}", port + 100 * id);
     let mut listeners = Vec::new();
     for (role, name, port) in [

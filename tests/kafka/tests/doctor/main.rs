@@ -28,6 +28,7 @@ mod bases;
 mod census;
 mod comparison;
 mod disk;
+mod first_start;
 mod full;
 mod healthy;
 mod judge;

@@ -89,7 +89,8 @@ pub(crate) fn is_wanted(quorum: &Quorum<'_>, circumstances: &Circumstances) -> b
     let is_asked_for = !circumstances.lost_brokers.is_empty()
         || circumstances.new_addresses.is_some()
         || circumstances.listener_name.is_some();
-    quorum.can_elect() == Some(false) || lacks_voters || is_asked_for
+    let is_stuck = quorum.can_elect() == Some(false) || lacks_voters;
+    is_stuck && !quorum.has_failed_first_start() || is_asked_for
 }
 
 /// Returns the node with the most up-to-date log, if it has records. Among equals, it is a sound

@@ -15,7 +15,7 @@ use super::signs::Signs;
 use super::start::Outcome;
 use crate::doctor::server_log::mask::{Trust, masked_log_line};
 use crate::doctor::{Effect, Entry, Examination, Verdict};
-use crate::explain::causes::{Cause, CauseKind};
+use crate::explain::causes::{ASK_CHECK, Cause, CauseKind};
 
 const ASK_ELSEWHERE: &str = "Run krabka-format check on the configuration, and krabka-format doctor on \
     the disks of the stopped node. Delete nothing before that.";
@@ -28,6 +28,8 @@ const ASK_FOR_MORE: &str = "Run doctor again with more of the log, from the begi
                             startup: use kubectl logs --tail=-1, a longer time range, or the \
                             rotated file before this one. If there is no more, run krabka-format \
                             check on the configuration. Delete nothing.";
+const ONLY_FORMAT: &str = "The log shows a format without an error, and no start of the node.";
+const ASK_FOR_START: &str = "Start the node. If that fails, pass its log.";
 const NOT_UNDERSTOOD: &str = "No line was understood: the input is empty, or is not a Kafka log in a \
     known format.";
 const ASK_FOR_FORMAT: &str = "Pass the node's output as text, as JSON lines or as a Loki JSON \
@@ -101,6 +103,7 @@ impl<'a> LogAnswer<'a> {
                 "" => None,
                 _ => (has_several || self.names_files).then_some(service),
             };
+            let operator = node.operator;
             let story = node.finish(self.signs);
             self.earlier_starts = self.earlier_starts.saturating_add(story.earlier_starts);
             // An offline directory or a stray partition is logged before the node comes up.
@@ -121,6 +124,9 @@ impl<'a> LogAnswer<'a> {
                 .map(|hit| self.of_hit(hit, Effect::Note, ""));
             for mut new in self.findings_of(story).into_iter().chain(note) {
                 new.entry.path = (path != "-").then(|| path.into());
+                if let Some((remedy, operator)) = new.entry.remedy.as_mut().zip(operator) {
+                    *remedy = without_check(remedy, operator);
+                }
                 self.merge(new, name.clone());
             }
         }
@@ -197,7 +203,11 @@ impl<'a> LogAnswer<'a> {
                 if error.is_none() && !story.is_understood {
                     unknown(NOT_UNDERSTOOD, Some(ASK_FOR_FORMAT), None)
                 } else if started.is_none() && previous.is_none() && !story.has_beginning {
-                    unknown(CUT_OFF, Some(ASK_FOR_MORE), error.as_ref())
+                    if story.has_formatted && error.is_none() {
+                        unknown(ONLY_FORMAT, Some(ASK_FOR_START), None)
+                    } else {
+                        unknown(CUT_OFF, Some(ASK_FOR_MORE), error.as_ref())
+                    }
                 } else {
                     without_cause(started, signalled, error.as_ref())
                 }
@@ -308,6 +318,16 @@ impl<'a> LogAnswer<'a> {
             not_read: self.not_read,
         }
     }
+}
+
+/// `check` does not read an operator's resources.
+fn without_check(remedy: &str, operator: &str) -> String {
+    let review =
+        format!("Review the {operator} resources from which the configuration is generated.");
+    if remedy == ASK_ELSEWHERE {
+        return format!("{review} Run krabka-format doctor on the disks of the stopped node.");
+    }
+    remedy.replace(ASK_CHECK, &review)
 }
 
 fn quote(entry: &mut Entry, quote: &Quote, texts: &[&str], trust: Trust) {

@@ -168,6 +168,9 @@ impl<'a> Line<'a> {
             let has_exited = memmem::find(message, b" process exited").is_some();
             self.origin = if has_exited {
                 Origin::Exit
+            } else if memmem::find(message, b"Failed at step ").is_some() {
+                // The node's own process logs this, before it executes the command.
+                Origin::Node
             } else {
                 Origin::Supervisor
             };

@@ -3,13 +3,14 @@
 use alloc::vec::Vec;
 use core::mem;
 
+use memchr::memmem;
 use smallvec::SmallVec;
 
 use super::entry::{Hit, LogEntry, Quote};
-use super::line::{Line, Origin};
+use super::line::{Level, Line, Origin};
 use super::signs::Signs;
 use super::start::{Outcome, Start};
-use crate::explain::causes::Mark;
+use crate::explain::causes::{Mark, STRIMZI_BANNER};
 
 /// The last words of the names of services that are nodes.
 const NODE_NAMES: [&str; 5] = ["kafka", "broker", "controller", "kraft", "node"];
@@ -17,6 +18,8 @@ const NODE_NAMES: [&str; 5] = ["kafka", "broker", "controller", "kraft", "node"]
 pub(super) struct Node {
     /// Empty if the lines name none.
     pub(super) name: Vec<u8>,
+    /// The Kubernetes operator that generates the node's configuration.
+    pub(super) operator: Option<&'static str>,
     has_text_of_kafka: bool,
     /// True if any line has a known layout, or is a known line of a start.
     pub(super) is_understood: bool,
@@ -36,6 +39,8 @@ pub(super) struct Story {
     pub(super) is_understood: bool,
     /// True if the log includes the beginning of the last start.
     pub(super) has_beginning: bool,
+    /// True if the last start has formatted a directory.
+    pub(super) has_formatted: bool,
     pub(super) previous: Option<Outcome>,
     pub(super) earlier_starts: u64,
 }
@@ -44,6 +49,7 @@ impl Node {
     pub(super) fn new(name: &[u8]) -> Self {
         Self {
             name: name.into(),
+            operator: None,
             has_text_of_kafka: false,
             is_understood: false,
             follows_format: false,
@@ -67,6 +73,17 @@ impl Node {
     pub(super) fn add(&mut self, number: u64, line: &Line<'_>, signs: &Signs) {
         match line.origin {
             Origin::Exit => {
+                // systemd's own exit codes, from 200 on, are causes.
+                if !self.start.has_exited() && memmem::find(line.message, b"status=2").is_some() {
+                    self.add(
+                        number,
+                        &Line {
+                            origin: Origin::Node,
+                            ..*line
+                        },
+                        signs,
+                    );
+                }
                 self.close_entry(signs);
                 return self.start.exit();
             }
@@ -101,6 +118,9 @@ impl Node {
             let Some(part) = signs.part(position) else {
                 continue;
             };
+            if part.text == STRIMZI_BANNER {
+                self.operator = Some("Strimzi");
+            }
             self.has_text_of_kafka |= part.is_of_node;
             if part.mark == Some(Mark::Uncaught) && !self.entry.is_error() && line.level.is_some() {
                 let message = line.message.get(at..).unwrap_or_default();
@@ -128,6 +148,9 @@ impl Node {
     fn add_mark(&mut self, mark: Mark, number: u64, line: &Line<'_>, signs: &Signs) {
         self.is_understood = true;
         self.follows_format |= mark == Mark::Formats;
+        if mark == Mark::Harmless && line.level.is_some() {
+            self.entry.begin(Some(Level::Info));
+        }
         if let Mark::Begins(stage) = mark {
             // A banner may follow the last words of the start before it, and neither has a level.
             self.close_entry(signs);
@@ -163,6 +186,7 @@ impl Node {
             note: self.start.note.take(),
             is_understood: self.is_understood,
             has_beginning: self.start.has_beginning(),
+            has_formatted: self.start.has_formatted,
             last: self.start.outcome(),
             previous: self.previous,
             earlier_starts: self.earlier_starts,

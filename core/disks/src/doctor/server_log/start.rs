@@ -102,6 +102,7 @@ pub(super) struct Start {
     gave_up: Option<Hit>,
     error: Option<Quote>,
     has_initialized: bool,
+    pub(super) has_formatted: bool,
     /// One entry for each code of data that is not served.
     degradations: Vec<Hit>,
     /// The number of the latest entry with [`Mark::DirectoryError`].
@@ -179,7 +180,8 @@ impl Start {
             }
             Mark::Initializes => self.has_initialized = true,
             Mark::DirectoryError => self.directory_error_entry = Some(self.now.entries),
-            Mark::Formats | Mark::Uncaught => {}
+            Mark::Formatted => self.has_formatted = true,
+            Mark::Formats | Mark::Uncaught | Mark::Harmless => {}
             // Threads may log the two in either order.
             Mark::LacksLeader => self.has_leader = self.has_leader.or(Some(false)),
             Mark::HasLeader => {

@@ -4,6 +4,9 @@ use super::{ASK_DISKS, ASK_QUORUM, KEEP_FILES, KEEP_IDENTITY};
 
 causes! {
     // Identity
+    Ends ClusterIdMismatch, "Invalid cluster.id in…but read Some(",
+        "The image apache/kafka:3.7.0 has stored the cluster id as Some(ID), which differs from ID.",
+        "Set CLUSTER_ID to the stored text, including Some( and ).", KEEP_IDENTITY;
     Ends ClusterIdMismatch,
         "Invalid cluster.id in" | "doesn't match stored clusterId" | "Mismatched cluster IDs",
         "The cluster id of a log directory differs from the configured one. A script may be \

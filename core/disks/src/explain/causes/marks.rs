@@ -19,6 +19,10 @@ pub(crate) enum Mark {
     Initializes,
     /// An image runs the format. If the format fails, the next line is its whole output.
     Formats,
+    /// The format has accepted its input, and writes a directory.
+    Formatted,
+    /// The line has the level of an error, but stops nothing.
+    Harmless,
     /// Java's report of an uncaught exception, which a script may have joined to another line.
     Uncaught,
     /// The error of this entry takes a log directory offline.
@@ -33,10 +37,12 @@ pub(crate) enum Mark {
     Signalled,
 }
 
+pub(crate) const STRIMZI_BANNER: &str = "STRIMZI_BROKER_ID=";
+
 pub(crate) const MARKS: &[(&str, Mark)] = &[
     ("===> User", Mark::Begins(Stage::Script)),
     ("Welcome to the Bitnami kafka", Mark::Begins(Stage::Script)),
-    ("STRIMZI_BROKER_ID=", Mark::Begins(Stage::Script)),
+    (STRIMZI_BANNER, Mark::Begins(Stage::Script)),
     (
         "kafka:type=kafka.Log4jController",
         Mark::Begins(Stage::Java),
@@ -45,6 +51,12 @@ pub(crate) const MARKS: &[(&str, Mark)] = &[
     ("Starting controller", Mark::Initializes),
     ("Starting SharedServer", Mark::Initializes),
     ("Using provided cluster id", Mark::Formats),
+    ("Formatting metadata directory", Mark::Formatted),
+    ("Formatting dynamic metadata voter", Mark::Formatted),
+    (
+        "Reconfiguration failed: No configuration found",
+        Mark::Harmless,
+    ),
     ("Exception in thread \"main\"", Mark::Uncaught),
     ("LogDirFailureChannel", Mark::DirectoryError),
     // The logger's name is not in every layout.

@@ -30,6 +30,7 @@ mod degraded;
 mod disks;
 mod general;
 mod java;
+mod launchers;
 mod logged;
 mod machine;
 mod marks;
@@ -37,13 +38,13 @@ mod quorum;
 mod scripts;
 mod security;
 
-pub(crate) use marks::{MARKS, Mark, Stage};
+pub(crate) use marks::{MARKS, Mark, STRIMZI_BANNER, Stage};
 
 /// A log cannot show that a change to a disk is safe.
 const ASK_DISKS: &str =
     "Stop the node, and run krabka-format doctor -c server.properties on its disks.";
 const ASK_QUORUM: &str = "Stop the nodes, and run krabka-format quorum on their log directories.";
-const ASK_CHECK: &str =
+pub(crate) const ASK_CHECK: &str =
     "Run krabka-format check on the server.properties, compose file or manifests.";
 
 // The usual advice for these causes loses data.
@@ -112,6 +113,7 @@ pub(crate) struct Cause {
 /// sign too.
 pub(crate) fn all() -> Vec<Cause> {
     let special = [
+        launchers::ROWS,
         security::ROWS,
         java::ROWS,
         machine::ROWS,

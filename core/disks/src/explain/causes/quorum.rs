@@ -6,8 +6,9 @@ causes! {
     // Another node refuses this one
     Refuses ClusterIdMismatch, "INCONSISTENT_CLUSTER_ID" | "InconsistentClusterIdException",
         "The nodes were formatted with different cluster ids.",
-        "krabka-format info shows each node's cluster id. Format only a node that has never had \
-         data, and use the cluster id of the other nodes.", KEEP_IDENTITY;
+        ASK_QUORUM, "It shows whether the node with the other id holds a topic or a partition. If it \
+         holds none, and has never run in this cluster, move its directories aside, and format new \
+         ones with the shared id. Never delete meta.properties.";
     Refuses VoterSetsDiffer, "INCONSISTENT_VOTER_SET",
         "The controllers have different lists of voters.",
         "Give all nodes the same controller.quorum.voters.", ASK_CHECK;

@@ -1,0 +1,25 @@
+//! Recognises a node that holds no data, so that a wrong cluster id has a way out.
+
+use krabka_format_formatter::filesystem::EntryKind;
+use krabka_format_formatter::layout::{LOST_AND_FOUND, METADATA_PARTITION};
+
+use crate::node::{Disk, LoadedLog};
+
+/// Returns whether the disks show that the node has no topic and no partition. Whatever was not read
+/// may hold either.
+pub(crate) fn holds_no_data(disks: &[Option<Disk>], log: Option<&LoadedLog>) -> bool {
+    let has_no_topics = log.is_some_and(|log| {
+        let topics = log.image().map(|image| &image.metadata.topics);
+        log.records.cut.is_none() && topics.is_some_and(|all| all.iter().next().is_none())
+    });
+    let is_empty = |(number, disk): (usize, &Option<Disk>)| {
+        disk.as_ref().is_some_and(|disk| {
+            let is_empty_log = |name| name == METADATA_PARTITION && number == 0 && has_no_topics;
+            let mut folders = disk.listing.names(EntryKind::Directory);
+            !disk.obstacles.hide_something()
+                && disk.offsets.is_empty()
+                && folders.all(|name| name == LOST_AND_FOUND || is_empty_log(name))
+        })
+    };
+    !disks.is_empty() && disks.iter().enumerate().all(is_empty)
+}
