@@ -28,6 +28,7 @@ register! {
     crate::cluster::addresses,
     crate::cluster::initial_controllers,
     crate::cluster::listeners,
+    crate::cluster::logins,
     crate::cluster::missing,
     crate::cluster::replicas,
     crate::cluster::rules,
@@ -215,6 +216,13 @@ pub fn rule_explanation(name: &str) -> Option<RuleExplanation> {
         meaning: with_readable_placeholders(row.meaning),
         advice: with_readable_placeholders(row.advice),
     })
+}
+
+/// Returns the advice of a rule whose findings end without one.
+pub(crate) fn unprinted_advice(name: &str) -> Option<String> {
+    let mut rows = ROWS.iter().copied().flatten();
+    let row = rows.find(|row| row.rule.name == name && row.help.is_empty())?;
+    Some(with_readable_placeholders(row.advice))
 }
 
 /// Turns `{host}` in a format string into `<host>`, and a doubled brace into a single one.

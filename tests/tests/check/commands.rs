@@ -68,7 +68,7 @@ fn refuses_a_format_that_stops_the_second_start() {
 #[test]
 fn reports_a_gap_for_a_format_that_may_not_fit_the_node() {
     let format = format!("{FORMAT} -g");
-    let random = "$(/opt/kafka/bin/kafka-storage.sh random-uuid)";
+    let random = "$(uuidgen)";
     for (before, gap) in [
         ("true".into(), "how the log directories get formatted"),
         (format.replace("$ID", random), "the output of a program"),

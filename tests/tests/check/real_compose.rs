@@ -9,7 +9,7 @@ use krabka_format_tests::storage::Home;
 use krabka_format_tests::tools::report_missing;
 
 /// A sound cluster. A case continues the variables of the second node, that node, or the file.
-const NODES: &str = "x-shared: &shared
+pub(crate) const NODES: &str = "x-shared: &shared
   KAFKA_PROCESS_ROLES: broker,controller
   KAFKA_LISTENERS: PLAINTEXT://:9092,CONTROLLER://:9093
   KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
@@ -134,7 +134,7 @@ const VALUES: [(&str, [&[&str]; 2]); 9] = [
 const SECTIONS: &str = "volumes: {data: }\nnetworks: {net: }\n==> .env\nA=1\n";
 
 /// Returns the number of nodes, and the sorted codes.
-fn verdict(home: &Home, arguments: &str) -> (String, Vec<String>) {
+pub(crate) fn verdict(home: &Home, arguments: &str) -> (String, Vec<String>) {
     let checked = home
         .bash(&format!("kafka-storage check --json {arguments}"))
         .json();
@@ -171,7 +171,7 @@ fn difference(compose: &Path, text: &str, format: &str) -> Option<String> {
     (of_printed != of_file).then(|| format!("{text}file: {of_file:?}\n{format}: {of_printed:?}"))
 }
 
-fn real_compose() -> Option<PathBuf> {
+pub(crate) fn real_compose() -> Option<PathBuf> {
     let version = include_str!("../../data/compose/version").trim();
     let program = format!("../target/runtimes/compose-{version}/bin/docker-compose");
     let compose = Path::new(env!("CARGO_MANIFEST_DIR")).join(program);

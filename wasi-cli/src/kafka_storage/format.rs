@@ -8,7 +8,9 @@ use krabka_format_check::properties::{
 };
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::filesystem::join;
-use krabka_format_formatter::format::{Event, FormatError, Note, Plan, Remark, Report, Run};
+use krabka_format_formatter::format::{
+    Event, FormatError, Note, Plan, Remark, Report, Run, note_on_refusal,
+};
 use krabka_format_formatter::json::{encoded, with_exit_code};
 use krabka_format_formatter::meta_properties::FILE_NAME;
 use krabka_format_formatter::{Code, ExitCode};
@@ -61,7 +63,7 @@ pub(super) fn run(arguments: &Arguments, call: &mut Call<'_>) -> Result<ExitCode
         let notes = configuration.notes.iter().map(render::remark);
         call.console.print_all(&notes.collect::<Vec<_>>());
         missing::print(&refused.missing_flags, call);
-        refused.refusal
+        with_hint(refused.refusal)
     })?;
 
     let options = &mut accepted.prepared.options;
@@ -77,6 +79,14 @@ pub(super) fn run(arguments: &Arguments, call: &mut Call<'_>) -> Result<ExitCode
         Ok(report) => print_result(report, None, &accepted, &kafka, call),
         Err(failed) => print_result(failed.report, Some(failed.error), &accepted, &kafka, call),
     })
+}
+
+/// Kafka's message often says what is wrong, but not what to write.
+fn with_hint(mut refusal: Refusal) -> Refusal {
+    if let Some(hint) = refusal.hint() {
+        refusal.text = format!("{}\nNote: {hint}", refusal.text);
+    }
+    refusal
 }
 
 /// The node's configuration. It is read once, since it may come from a pipe.
@@ -184,7 +194,11 @@ fn accept_all_values(
     let invocation = format_options::invocation(chosen.settings, arguments, call.inputs)?;
     let prepared = prepare(&invocation, Vec::new(), call.form).map_err(|error| {
         let mut refusal = command.refusal(&error);
-        if let Some(hint) = hint(&invocation, &error) {
+        let hints = [
+            note_on_refusal(&invocation.settings, &error),
+            hint(&invocation, &error),
+        ];
+        for hint in hints.into_iter().flatten() {
             refusal.text = format!("{}\n{}", refusal.text, render::note(&hint).text());
         }
         refusal

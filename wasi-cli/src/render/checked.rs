@@ -231,6 +231,15 @@ fn totals(checked: &Checked) -> String {
         let paths = counted(checked.gitignored_paths, "path", "paths");
         sentences.push(format!("{paths} excluded by .gitignore."));
     }
+    if let [first, others @ ..] = &*checked.files_in_other_languages {
+        let files = counted(
+            checked.files_in_other_languages.len(),
+            "file in another language mentions a node, and was",
+            "files in other languages mention a node, and were",
+        );
+        let more = if others.is_empty() { "" } else { " and more" };
+        sentences.push(format!("{files} not checked: {}{more}.", Shown(first)));
+    }
     if error_count == 0 && checked.has_looked() {
         // A single file of flags has no cluster verdict, and scripts compare its last line.
         if note_count > 0 && !checked.clusters.is_empty() {

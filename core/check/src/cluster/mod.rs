@@ -5,6 +5,7 @@ pub(crate) mod addresses;
 pub(crate) mod flags;
 pub(crate) mod initial_controllers;
 pub(crate) mod listeners;
+pub(crate) mod logins;
 pub(crate) mod missing;
 mod node;
 pub(crate) mod outside;

@@ -11,7 +11,7 @@ use krabka_format_formatter::format::{FormatError, Request, notes_on_request};
 use krabka_format_formatter::log_directories::refuse_nested_paths;
 
 use super::node::ClusterNode;
-use super::{addresses, listeners, replicas, voters};
+use super::{addresses, listeners, logins, replicas, voters};
 use crate::properties::keys::NODE_ID;
 use crate::rule::declare_rules;
 
@@ -45,6 +45,7 @@ pub(super) fn all(nodes: &[ClusterNode], is_whole_cluster: bool) -> Vec<ConfigFi
     found.extend(voters::compare(nodes, is_whole_cluster));
     found.extend(at_first_start(voters::compare_ports(nodes)));
     found.extend(listeners::compare(nodes));
+    found.extend(logins::compare(nodes));
     found.extend(addresses::compare(nodes));
     found.extend(at_first_start(replicas::compare(nodes, is_whole_cluster)));
     found

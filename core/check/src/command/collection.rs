@@ -47,6 +47,8 @@ pub(super) struct Collection {
     pub(super) has_configuration: bool,
     /// The number of paths that a `.gitignore` excluded.
     pub(super) gitignored_paths: usize,
+    /// The cleaned paths of the files in other languages that mention a node.
+    pub(super) in_other_languages: BTreeSet<String>,
 }
 
 impl Collection {
@@ -145,12 +147,16 @@ impl Collector<'_> {
         let DiscoveredFiles {
             files,
             other_compose_files,
+            in_other_languages,
             charts,
             gaps,
             has_any,
             gitignored_paths,
         } = found;
         self.all.gitignored_paths = self.all.gitignored_paths.saturating_add(gitignored_paths);
+        self.all
+            .in_other_languages
+            .extend(in_other_languages.iter().map(|path| clean(path)));
         if !has_any && gaps.is_empty() && gitignored_paths == 0 {
             return Err(fault);
         }

@@ -77,6 +77,11 @@ pub fn run(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result<Answ
     }
     let mut checked = Checked::joined(parts);
     checked.gitignored_paths = files.gitignored_paths;
+    // A mounted script or a Dockerfile has been checked with its container.
+    let unread = files.in_other_languages.into_iter();
+    checked.files_in_other_languages = unread
+        .filter(|path| !projects.read.contains(path))
+        .collect();
     accept(&mut checked, request, files.comments, inputs);
     let needs_a_node = request.is_strict || request.program == Program::KrabkaFormat;
     let is_green = !checked.has_gaps() && !checked.findings.iter().any(Finding::is_defect);
@@ -141,6 +146,6 @@ fn accept(
             Comments::of(path, &bytes)
         });
         let mut selectors = request.ignored.iter().chain(comments.about(finding.line));
-        selectors.any(|selector| selector.selects(finding.code, finding.rule.as_deref()))
+        selectors.any(|selector| selector.selects_finding(finding))
     });
 }

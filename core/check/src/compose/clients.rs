@@ -11,8 +11,10 @@ use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::voters::reach::is_own_machine;
 
 use super::placement::Networks;
-use super::service::{ScopedValue, Service};
-use crate::container::files::FileCache;
+use super::service::Service;
+use super::variables::{Environment, env_file_paths};
+use crate::container::files::{FileCache, split_path};
+use crate::container::text::Assigned;
 use crate::deployment::advertised::{clients_may_fail, not_advertised};
 use crate::deployment::member::Member;
 use crate::deployment::network::HostTarget;
@@ -93,46 +95,80 @@ pub(super) struct Clients<'a> {
     astray: ByPort<'a>,
 }
 
-/// Returns the addresses in a variable, or in its item of a list, if it is one of a client.
+/// Returns the addresses in a variable, if it is one of a client.
 fn servers_in<'a>(
     client: &'a str,
-    name: Option<&str>,
-    value: &ScopedValue,
-    files: &FileCache<'_>,
-) -> Option<Vec<Server<'a>>> {
-    let written = value.yaml.text()?;
-    let name = name.or_else(|| written.split('=').next())?;
+    name: &str,
+    assigned: &Assigned,
+    is_literal: bool,
+) -> Vec<Server<'a>> {
     let name = name.to_ascii_uppercase();
     let has_part = |parts: &[&str]| parts.iter().any(|part| name.contains(part));
-    if !has_part(&OF_CLIENTS) || has_part(&["QUORUM", "CONTROLLER"]) {
-        return None;
-    }
     // The environment may replace the default of a variable.
-    let is_used =
-        has_part(&["BOOTSTRAP", "KAFKA"]) && !has_part(&OF_OTHER_USES) && !written.contains('$');
-    let text: String = value.known(files)?;
+    let is_used = has_part(&["BOOTSTRAP", "KAFKA"]) && !has_part(&OF_OTHER_USES) && is_literal;
+    let text = assigned.value.known().unwrap_or_default();
     let addresses = text.split(['=', ',', '/', ' ']).filter_map(Address::parse);
     let server = |address| Server {
         client,
         address,
-        place: value.yaml.place.clone(),
+        place: assigned.place.clone(),
         is_used,
         is_only_one: false,
     };
-    Some(addresses.map(server).collect())
+    addresses.map(server).collect()
 }
 
-fn servers_of<'a>(service: &'a Service, files: &FileCache<'_>) -> Vec<Server<'a>> {
-    // A later definition takes the place of a variable, so only one list is certain.
-    let lists = service.merged("environment");
-    let mut servers = Vec::new();
-    for list in &lists {
-        let items = list.yaml.items().iter().map(|item| (None, item));
-        let pairs = list.yaml.pairs().map(|(name, value)| (Some(name), value));
-        for (name, value) in items.chain(pairs) {
-            let found = servers_in(&service.name, name, &list.scope.with(value), files);
-            servers.extend(found.into_iter().flatten());
+fn is_client_variable(name: &str) -> bool {
+    let name = name.to_ascii_uppercase();
+    let has_part = |parts: &[&str]| parts.iter().any(|part| name.contains(part));
+    has_part(&OF_CLIENTS) && !has_part(&["QUORUM", "CONTROLLER", "INTER_BROKER"])
+}
+
+/// Returns the client variables under `environment`, each with whether its value is a literal.
+fn written_variables(service: &Service) -> BTreeMap<String, bool> {
+    let mut is_literal = BTreeMap::new();
+    for list in service.merged("environment") {
+        let items = list.yaml.items().iter().filter_map(|item| item.text());
+        // A name without a value passes a variable of the environment on.
+        let items = items.map(|item| item.split_once('=').unwrap_or((item, "$")));
+        let pairs = list
+            .yaml
+            .pairs()
+            .map(|(name, value)| (name, value.text().unwrap_or("$")));
+        for (name, value) in items
+            .chain(pairs)
+            .filter(|(name, _)| is_client_variable(name))
+        {
+            is_literal.insert(name.into(), !value.contains('$'));
         }
+    }
+    is_literal
+}
+
+/// Returns the env files that may also configure another service, or a program on the host.
+fn shared_env_files(services: &[&Service], files: &FileCache<'_>) -> BTreeSet<String> {
+    let mut seen = BTreeSet::new();
+    let paths = services
+        .iter()
+        .flat_map(|service| env_file_paths(service, files));
+    paths
+        .filter(|path| split_path(path).1 == ".env" || !seen.insert(path.clone()))
+        .collect()
+}
+
+fn servers_of<'a>(service: &'a Service, files: &mut FileCache<'_>) -> Vec<Server<'a>> {
+    let written = written_variables(service);
+    if written.is_empty() && service.last("env_file").is_none() {
+        return Vec::new();
+    }
+    let variables = Environment::readable_variables(service, files);
+    let mut servers = Vec::new();
+    for (name, assigned) in variables
+        .iter()
+        .filter(|(name, _)| is_client_variable(name))
+    {
+        let is_literal = written.get(name) != Some(&false);
+        servers.extend(servers_in(&service.name, name, assigned, is_literal));
     }
     let all = servers.iter().map(|server| &server.address);
     let hosts: BTreeSet<&str> = all.clone().map(|address| address.host.as_str()).collect();
@@ -141,7 +177,7 @@ fn servers_of<'a>(service: &'a Service, files: &FileCache<'_>) -> Vec<Server<'a>
     let has_choice = hosts.len() < addresses.len() || hosts.iter().any(|host| is_own_machine(host));
     let is_only_one = addresses.len() == 1;
     for server in &mut servers {
-        server.is_used &= is_only_one || (!has_choice && lists.len() == 1);
+        server.is_used &= is_only_one || !has_choice;
         server.is_only_one = is_only_one;
     }
     servers
@@ -153,13 +189,17 @@ impl<'a> Clients<'a> {
         services: &[&'a Service],
         nodes: &BTreeSet<String>,
         networks: &Networks,
-        files: &FileCache<'_>,
+        files: &mut FileCache<'_>,
     ) -> Self {
+        let shared_files = shared_env_files(services, files);
         let mut clients = Self::default();
         for (number, service) in services.iter().enumerate() {
             for mut server in servers_of(service, files) {
                 server.is_used &= networks.shows_all_names(number);
-                let is_certain = server.is_used && server.is_only_one;
+                // A database that loads the same file as a client never connects to the address.
+                let file = server.place.in_file();
+                let is_shared = file.is_some_and(|line| shared_files.contains(&*line.path));
+                let is_certain = server.is_used && server.is_only_one && !is_shared;
                 let may_stray = is_certain && !nodes.contains(&service.name);
                 let Address { host, port } = &server.address;
                 let ports = match networks.other_machine(number, host) {

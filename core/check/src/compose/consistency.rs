@@ -9,11 +9,20 @@ use core::net::IpAddr;
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
 
 use super::project::Project;
+use super::runtime::{MEMORY_LIMIT, bytes};
 use super::service::{ScopedValue, Service};
 use crate::container::files::FileCache;
 use crate::rule::{Words, declare_rules};
 
 declare_rules! {
+    fn values_conflict(key: Words, other: Words) {
+        name: "compose/values-conflict",
+        code: ComposeFile,
+        severity: Error,
+        message: "Compose refuses {key} unless {other} has the same value.",
+        help: "Keep only {other}.",
+    }
+
     fn undefined(what: Words, name: &str, section: Words) {
         name: "compose/undefined",
         code: ComposeFile,
@@ -153,6 +162,8 @@ pub(super) fn check(
     for service in &services {
         found.extend(repeated_container(service, &mut containers, files));
         found.extend(networks_beside_mode(service, files));
+        found.extend(conflicting_memory_limits(service, files));
+        found.extend(conflicting_replica_counts(service, files));
         found.extend(dependency_in_profile(service, project, files));
         for place in malformed(service, "ports", is_port, files) {
             found.push(ConfigFinding::new(&place, port_malformed()));
@@ -263,10 +274,9 @@ fn repeated_container(
 ) -> Option<ConfigFinding> {
     let written = service.last("container_name")?;
     let name = written.known(files).filter(|name| !name.is_empty())?;
-    let mut deploys = service.merged("deploy").into_iter().rev();
     let replicas = service
         .last("scale")
-        .or_else(|| deploys.find_map(|own| own.get("replicas")));
+        .or_else(|| service.last_at(&["deploy", "replicas"]));
     let replicas = replicas.and_then(|number| number.known(files)?.parse::<u32>().ok());
     let is_repeated = !earlier.insert(name.clone()) || replicas > Some(1);
     let found = || ConfigFinding::new(&written.yaml.place, container_name_repeated(&name));
@@ -284,17 +294,39 @@ fn dependency_in_profile(
         .variable("COMPOSE_PROFILES", files)
         .unwrap_or_default();
     let is_active = |name: &String| active.text.split(',').any(|on| on == name || on == "*");
+    let dependencies = service.dependencies(files);
     let mut needed = service.names("depends_on", files).into_iter();
     let (name, place) = needed.find(|(name, _)| {
         let Some(other) = project.services.get(name) else {
             return false;
         };
-        let mut lists = service.merged("depends_on").into_iter().rev();
-        let is_required = lists.find_map(|list| list.get(name)?.get("required")?.switch(files));
+        let is_optional = dependencies.get(name).is_some_and(|own| own.is_optional);
         let profiles = other.names("profiles", files);
-        is_required != Some(false) && !profiles.is_empty() && !profiles.keys().any(is_active)
+        !is_optional && !profiles.is_empty() && !profiles.keys().any(is_active)
     })?;
     Some(ConfigFinding::new(&place, profile_may_be_inactive(&name)))
+}
+
+/// Compose compares the two as soon as `limits` exists, and takes a missing `memory` there for 0.
+fn conflicting_memory_limits(service: &Service, files: &FileCache<'_>) -> Option<ConfigFinding> {
+    let size = |value: &ScopedValue| bytes(&value.known(files)?);
+    let short_form = service.last("mem_limit")?;
+    let limit = size(&short_form).filter(|limit| *limit > 0)?;
+    service.last_at(&["deploy", "resources", "limits"])?;
+    let other = service
+        .last_at(&MEMORY_LIMIT)
+        .as_ref()
+        .map_or(Some(0), size)?;
+    let problem = values_conflict(Words("mem_limit"), Words("deploy.resources.limits.memory"));
+    (limit != other).then(|| ConfigFinding::new(&short_form.yaml.place, problem))
+}
+
+fn conflicting_replica_counts(service: &Service, files: &FileCache<'_>) -> Option<ConfigFinding> {
+    let count = |value: &ScopedValue| value.known(files)?.parse::<u32>().ok();
+    let scale = service.last("scale")?;
+    let replicas = service.last_at(&["deploy", "replicas"])?;
+    let problem = values_conflict(Words("scale"), Words("deploy.replicas"));
+    (count(&scale)? != count(&replicas)?).then(|| ConfigFinding::new(&scale.yaml.place, problem))
 }
 
 fn networks_beside_mode(service: &Service, files: &FileCache<'_>) -> Option<ConfigFinding> {

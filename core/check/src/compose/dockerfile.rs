@@ -8,7 +8,7 @@ use krabka_format_formatter::filesystem::join;
 
 use super::interpolation::Interpolation;
 use super::runtime::set_user;
-use super::service::ScopedValue;
+use super::service::{ScopedValue, Service};
 use crate::container::files::{FileCache, resolve};
 use crate::container::mounts::{Backing, Mount, MountSource};
 use crate::container::reference::Reference;
@@ -46,20 +46,30 @@ pub(super) struct Built {
 }
 
 /// Returns `None` if the Dockerfile cannot be read, or has no known base.
-pub(super) fn read(build: &ScopedValue, files: &mut FileCache<'_>) -> Option<Built> {
-    let context = match build.get("context") {
+pub(super) fn read(service: &Service, files: &mut FileCache<'_>) -> Option<Built> {
+    let sections = service.merged("build");
+    let build = sections.last()?;
+    let field = |key| service.last_at(&["build", key]);
+    // The short form of a section is its context.
+    let context = sections.iter().rev().find_map(|section| {
+        if section.yaml.is_map() {
+            section.get("context")
+        } else {
+            Some(section.clone())
+        }
+    });
+    let context = match context {
         Some(context) => context.path(files).ok()?,
-        None if build.yaml.is_map() => build.scope.resolve("."),
-        None => build.path(files).ok()?,
+        None => build.scope.resolve("."),
     };
     // Another stage than the last, or further contexts, are not followed.
     if ["target", "dockerfile_inline", "additional_contexts"]
         .iter()
-        .any(|key| build.get(key).is_some())
+        .any(|key| field(*key).is_some())
     {
         return None;
     }
-    let name = match build.get("dockerfile") {
+    let name = match field("dockerfile") {
         Some(name) => name.known(files)?,
         None => "Dockerfile".into(),
     };
@@ -73,7 +83,7 @@ pub(super) fn read(build: &ScopedValue, files: &mut FileCache<'_>) -> Option<Bui
     let mut reader = DockerfileReader {
         built: Built::default(),
         arguments: Variables::new(),
-        build,
+        sections: &sections,
         context: &context,
         files,
     };
@@ -98,7 +108,8 @@ struct DockerfileReader<'a, 'f> {
     built: Built,
     /// The values of `ARG`.
     arguments: Variables,
-    build: &'a ScopedValue,
+    /// The `build` of each definition of the service.
+    sections: &'a [ScopedValue],
     context: &'a str,
     files: &'a FileCache<'f>,
 }
@@ -172,7 +183,8 @@ impl DockerfileReader<'_, '_> {
             return None;
         };
         let (name, default) = word.split_once('=').unwrap_or((word, ""));
-        let given = self.build.get("args").and_then(|all| {
+        let given = self.sections.iter().rev().find_map(|build| {
+            let all = build.get("args")?;
             if let Some(value) = all.get(name) {
                 return value.text(self.files).ok();
             }

@@ -1,5 +1,6 @@
 //! INV-12 for the fields of a service that runs a node. `structure` has refused what Compose lacks.
 
+use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
@@ -90,8 +91,14 @@ fn is_ample(limit: &str) -> bool {
 /// Returns the gaps of a service, and those of the definitions of the volumes that it mounts.
 pub(super) fn gaps(service: &Service, volumes: &[&Yaml]) -> Vec<ConfigFinding> {
     let mut left_over = Vec::new();
-    for definition in &service.definitions {
-        SERVICE.left_over(&definition.yaml, &mut left_over);
+    let mut reported = BTreeSet::new();
+    // Compose merges a field that several definitions have, so it is one gap.
+    for definition in &service.effective {
+        let mut fields = Vec::new();
+        SERVICE.left_over(&definition.yaml, &mut fields);
+        fields.retain(|field| !reported.contains(field.name));
+        reported.extend(fields.iter().map(|field| field.name));
+        left_over.append(&mut fields);
     }
     for definition in volumes {
         VOLUME.left_over(definition, &mut left_over);

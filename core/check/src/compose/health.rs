@@ -1,6 +1,6 @@
 //! Whether the `healthcheck` of a node can pass.
 
-use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
@@ -8,7 +8,7 @@ use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Problem;
 
 use super::placement::Networks;
-use super::service::Service;
+use super::service::{ScopedValue, Service};
 use crate::container::files::FileCache;
 use crate::container::reference::Reference;
 use crate::deployment::member::Member;
@@ -30,7 +30,7 @@ declare_rules! {
         severity: Error,
         message: "{waiting} waits for service_healthy, but the node has no healthcheck, so it \
             never starts.",
-        help: "Add a healthcheck, or wait for service_started.",
+        help: "Add or enable a healthcheck, or wait for service_started.",
     }
 
     fn may_be_unhealthy(cause: &Problem) {
@@ -42,26 +42,53 @@ declare_rules! {
     }
 }
 
-/// For each node, the first service that waits for its health.
-pub(super) struct Waiting<'a>(BTreeMap<&'a str, &'a Service>);
+/// For each service, the first service that starts only once it is healthy.
+pub(super) struct Waiting<'a>(BTreeMap<String, &'a Service>);
 
 impl<'a> Waiting<'a> {
-    pub(super) fn of(
-        services: &[&'a Service],
-        nodes: &'a BTreeSet<String>,
-        files: &FileCache<'_>,
-    ) -> Self {
+    pub(super) fn of(services: &[&'a Service], files: &FileCache<'_>) -> Self {
         let mut waiting = BTreeMap::new();
         for service in services {
-            for list in service.merged("depends_on") {
-                for node in list.yaml.pairs().filter_map(|(name, _)| nodes.get(name)) {
-                    if waits_for_health(service, node, files) {
-                        waiting.entry(node.as_str()).or_insert(*service);
-                    }
+            for (name, dependency) in service.dependencies(files) {
+                let needs_health = dependency.condition.as_deref() == Some("service_healthy");
+                if needs_health && !dependency.is_optional {
+                    waiting.entry(name).or_insert(*service);
                 }
             }
         }
         Self(waiting)
+    }
+
+    pub(super) fn is_awaited(&self, service: &Service) -> bool {
+        self.0.contains_key(&service.name)
+    }
+}
+
+/// The merged `healthcheck` of a service.
+pub(super) enum HealthCheck {
+    /// The files set no test, so the image decides.
+    OfImage,
+    Disabled,
+    /// `disable` needs a variable that is not set.
+    Unknown,
+    Test(ScopedValue),
+}
+
+impl HealthCheck {
+    pub(super) fn of(service: &Service, files: &FileCache<'_>) -> Self {
+        let disable = service.last_at(&["healthcheck", "disable"]);
+        match disable.map_or(Some(false), |disable| disable.switch(files)) {
+            None => return Self::Unknown,
+            Some(true) => return Self::Disabled,
+            Some(false) => {}
+        }
+        let Some(test) = service.last_at(&["healthcheck", "test"]) else {
+            return Self::OfImage;
+        };
+        match test.yaml.items() {
+            [first, ..] if first.text() == Some("NONE") => Self::Disabled,
+            _ => Self::Test(test),
+        }
     }
 }
 
@@ -73,20 +100,19 @@ pub(super) fn judge(
     networks: &Networks,
     files: &FileCache<'_>,
 ) -> Option<ConfigFinding> {
-    let checks = service.merged("healthcheck");
-    let last = |key| checks.iter().rev().find_map(|check| check.get(key));
     let waiting = waiting.0.get(service.name.as_str());
-    // The known images have no health check, but a Dockerfile or another file may add one.
-    if checks.is_empty() && service.last("build").is_none() && !networks.has_other_names {
-        let place = (service.place.clone()).in_service(member.node.service.as_ref());
-        Reference::parse(&service.last("image")?.known(files)?)?;
-        let problem = no_healthcheck(&waiting?.name);
-        return Some(ConfigFinding::new(&place, problem));
-    }
-    if last("disable").is_some_and(|disable| disable.switch(files) != Some(false)) {
-        return None;
-    }
-    let test = last("test")?;
+    let test = match HealthCheck::of(service, files) {
+        HealthCheck::Test(test) => test,
+        HealthCheck::Unknown => return None,
+        // The known images have no health check, but a Dockerfile or another file may add one.
+        HealthCheck::OfImage if networks.has_other_names || !has_known_image(service, files) => {
+            return None;
+        }
+        HealthCheck::OfImage | HealthCheck::Disabled => {
+            let place = (service.place.clone()).in_service(member.node.service.as_ref());
+            return Some(ConfigFinding::new(&place, no_healthcheck(&waiting?.name)));
+        }
+    };
     let words = test.one_or_more().map(|word| word.known(files));
     let words: Vec<String> = words.collect::<Option<_>>()?;
     let probe = Probe::of_command(&words.join(" "))?;
@@ -99,8 +125,7 @@ pub(super) fn judge(
     Some(ConfigFinding::new(&place, problem))
 }
 
-fn waits_for_health(service: &Service, name: &str, files: &FileCache<'_>) -> bool {
-    let mut lists = service.merged("depends_on").into_iter().rev();
-    let condition = lists.find_map(|list| list.get(name)?.get("condition")?.known(files));
-    condition.as_deref() == Some("service_healthy")
+fn has_known_image(service: &Service, files: &FileCache<'_>) -> bool {
+    let image = service.last("image").and_then(|image| image.known(files));
+    service.last("build").is_none() && image.is_some_and(|name| Reference::parse(&name).is_some())
 }

@@ -54,6 +54,15 @@ pub(super) fn collisions(
                 continue;
             };
             let earlier = by_port.entry(port).or_default();
+            // Compose merges equal entries of a service into one.
+            let is_same = |other: &Published<'_>| {
+                core::ptr::eq(other.service, own.service)
+                    && other.target == own.target
+                    && other.address == own.address
+            };
+            if earlier.last().is_some_and(is_same) {
+                continue;
+            }
             let collides = |other: &&Published<'_>| {
                 let is_repeated =
                     core::ptr::eq(other.service, own.service) && other.target == own.target;

@@ -150,13 +150,11 @@ impl<'a> Formats<'a> {
         if self.by_service.is_empty() {
             return None;
         }
-        let lists = node.merged("depends_on");
-        let mut needed = node.names("depends_on", files).into_keys();
-        let (name, (_, format)) = needed.find_map(|name| {
-            let mut lists = lists.iter().rev();
-            let condition = lists.find_map(|list| list.get(&name)?.get("condition")?.known(files));
+        let mut dependencies = node.dependencies(files).into_iter();
+        let (name, (_, format)) = dependencies.find_map(|(name, dependency)| {
+            let condition = dependency.condition.as_deref();
             let format = self.by_service.get_key_value(name.as_str());
-            format.filter(|_| condition.as_deref() == Some("service_completed_successfully"))
+            format.filter(|_| condition == Some("service_completed_successfully"))
         })?;
         self.used.insert(name);
         Some(format)

@@ -13,6 +13,7 @@ pub(crate) mod health;
 pub(crate) mod host_ports;
 pub(crate) mod init;
 pub(crate) mod interpolation;
+mod merge;
 mod mounts;
 mod outline;
 mod pipelines;

@@ -23,9 +23,11 @@ pub(super) fn add_all(
 ) -> Result<(), ConfigFinding> {
     mounts.has_others = service.last("volumes_from").is_some();
     // Swarm puts the containers on several machines, each with volumes of its own.
-    let is_in_swarm = service.merged("deploy").iter().any(|deploy| {
-        deploy.yaml.get("placement").is_some() || deploy.yaml.text_at(&["mode"]) == Some("global")
-    });
+    let mode = service.last_at(&["deploy", "mode"]);
+    // `docker compose config --format json` prints an empty `placement` for every `deploy`.
+    let placement = service.last_at(&["deploy", "placement"]);
+    let is_in_swarm = placement.is_some_and(|rules| rules.yaml.pairs().next().is_some())
+        || mode.is_some_and(|mode| mode.yaml.text() == Some("global"));
     let mut add = |target: &Text, source: &Text, mount: Mount| {
         let needed = target.needed_variable("volumes");
         if let Some(name) = needed.or_else(|| source.needed_variable("volumes")) {

@@ -146,8 +146,7 @@ impl Networks {
             self.shared.insert(Arc::clone(&machine));
         }
         let ports = service.items("ports");
-        let mut deploys = service.merged("deploy").into_iter().rev();
-        let replicas = deploys.find_map(|deploy| deploy.get("replicas"));
+        let replicas = service.last_at(&["deploy", "replicas"]);
         let replicas = replicas.or_else(|| service.last("scale"));
         let profiles = service.items("profiles");
         let profiles = profiles.iter().map(|name| text(name).text.as_str().into());
@@ -192,13 +191,16 @@ impl Networks {
             }
             for (network, own) in written.yaml.pairs() {
                 networks.insert(network.into());
-                let addresses = ["ipv4_address", "ipv6_address"].map(|key| own.at(&[key]));
-                for alias in own
-                    .items_at(&["aliases"])
-                    .iter()
-                    .chain(addresses.into_iter().flatten())
-                {
+                for alias in own.items_at(&["aliases"]) {
                     self.add_name(&text(&written.scope.with(alias)), number, Some(network));
+                }
+            }
+        }
+        // Aliases add up, but a later address replaces an earlier one.
+        for network in networks.iter().map(String::as_str) {
+            for key in ["ipv4_address", "ipv6_address"] {
+                if let Some(address) = service.last_at(&["networks", network, key]) {
+                    self.add_name(&text(&address), number, Some(network));
                 }
             }
         }

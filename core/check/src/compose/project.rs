@@ -1,7 +1,6 @@
 //! The services of a compose file, with what `include`, `extends` and an override file add to them.
 
 use alloc::collections::{BTreeMap, BTreeSet};
-use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -10,10 +9,11 @@ use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use krabka_format_formatter::Code;
 
 use super::env_file::EnvFile;
+use super::merge::{apply_tags, without_resets};
 use super::service::{ComposeScope, ScopedValue, Service, path_needs};
 use crate::container::file::File;
 use crate::container::files::{FileCache, resolve, split_path};
-use crate::container::limits::{VALUE_BYTES, check_depth};
+use crate::container::limits::{VALUE_BYTES, check_compose_size, check_depth};
 use crate::container::text::{Text, Variables};
 use crate::container::yaml::Yaml;
 use crate::properties::providers::Sources;
@@ -63,7 +63,10 @@ impl<'a> Layer<'a> {
 
     pub(super) fn file(&self, files: &mut FileCache<'_>) -> Result<Rc<File>, ConfigFinding> {
         match self.bytes {
-            Some(bytes) => files.add(&self.path, bytes),
+            Some(bytes) => {
+                check_compose_size(&self.path, bytes)?;
+                files.add(&self.path, bytes)
+            }
             None => files.read(&self.path, &Place::file(&*self.path)),
         }
     }
@@ -113,12 +116,7 @@ impl Project {
         files: &mut FileCache<'_>,
     ) -> Result<Self, ConfigFinding> {
         let (folder, name) = split_path(&file.path);
-        let mut outer = ComposeScope::default();
-        // The `.env` of the working directory takes precedence over that of the project directory.
-        if let Selection::Variable { folder } = selection {
-            outer = scope_in(folder, &outer, &file.whole(), files)?;
-        }
-        let scope = scope_in(folder, &outer, &file.whole(), files)?;
+        let scope = project_scope(folder, selection, &file.whole(), files)?;
         let mut project = Self::default();
         project.add(file, &scope, files, 0)?;
         for overlay in overlays {
@@ -167,6 +165,7 @@ impl Project {
         for (name, yaml) in document.get("services").into_iter().flat_map(Yaml::pairs) {
             let mut service = Service::new(name, yaml.place.clone());
             service.definitions.push(scope.with(yaml));
+            service.effective.push(scope.with(yaml));
             project.services.insert(name.into(), service);
         }
         project
@@ -197,7 +196,7 @@ impl Project {
         entries
     }
 
-    /// Returns whether a service is in a network that other projects can name.
+    /// Returns whether a service is in an external network. A `name` alone does not make one.
     fn shares_a_network(&self, files: &FileCache<'_>) -> bool {
         let mut used = BTreeSet::new();
         for service in self.services.values() {
@@ -209,19 +208,11 @@ impl Project {
         }
         let mut items = self.services.values().flat_map(|own| own.items("networks"));
         let may_use_all = items.any(|item| !item.yaml.is_map() && item.known(files).is_none());
-        let last = |definitions: &[ScopedValue], key| {
-            definitions.iter().rev().find_map(|own| own.get(key))
-        };
-        let project = last(&self.documents, "name").and_then(|name| name.known(files));
         self.section("networks").iter().any(|(key, definitions)| {
-            // `docker compose config` prints this name for each network that has none.
-            let generated = project.as_ref().map(|project| format!("{project}_{key}"));
-            let is_chosen =
-                |name: ScopedValue| generated.is_none() || name.known(files) != generated;
-            let is_on = |external: ScopedValue| external.switch(files) != Some(false);
+            let external = definitions.iter().rev().find_map(|own| own.get("external"));
+            let external = external.filter(|value| !value.yaml.is_reset());
             (may_use_all || used.contains(*key))
-                && (last(definitions, "external").is_some_and(is_on)
-                    || last(definitions, "name").is_some_and(is_chosen))
+                && external.is_some_and(|value| value.switch(files) != Some(false))
         })
     }
 
@@ -256,6 +247,8 @@ impl Project {
                 }
                 let service = self.services.entry(name.into());
                 let service = service.or_insert_with(|| Service::new(name, yaml.place.clone()));
+                // The tags of a template apply only to what that template extends.
+                apply_tags(&mut service.effective, yaml, &files.expansion)?;
                 match extend(service, scope.with(yaml), document, files, 0) {
                     Err(note) if note.code() == Code::NotChecked => {
                         service.unread_base = Some(note);
@@ -318,13 +311,7 @@ pub(crate) fn listed_files(
 ) -> Option<Vec<String>> {
     let files = &mut FileCache::new(sources);
     // The projects of the folder report a `.env` that cannot be read.
-    let scope = scope_in(
-        folder,
-        &ComposeScope::default(),
-        &Place::file(folder),
-        files,
-    )
-    .ok()?;
+    let scope = project_scope(folder, &Selection::Discovered, &Place::file(folder), files).ok()?;
     let list = if is_named {
         scope.variable("COMPOSE_FILE", files)?
     } else {
@@ -341,6 +328,41 @@ pub(crate) fn listed_files(
         .split(separator)
         .filter(|path| !path.is_empty());
     Some(paths.map(|path| resolve(folder, path)).collect())
+}
+
+/// Returns the scope of the project in `folder`, with the env files that Compose reads for it.
+fn project_scope(
+    folder: &str,
+    selection: &Selection,
+    implied_by: &Place,
+    files: &mut FileCache<'_>,
+) -> Result<ComposeScope, ConfigFinding> {
+    let process = ComposeScope::default();
+    // Compose takes these two variables only from its process.
+    let setting = |name: &str| {
+        let value = process.variable(name, files).unwrap_or_default();
+        let known = value.known().map(String::from);
+        known.ok_or_else(|| ConfigFinding::new(implied_by, path_needs(name)))
+    };
+    let listed = setting("COMPOSE_ENV_FILES")?;
+    let disabled = setting("COMPOSE_DISABLE_ENV_FILE")?.to_ascii_lowercase();
+    let working_directory = match selection {
+        Selection::Discovered => folder,
+        Selection::Named | Selection::Flags => ".",
+        Selection::Variable { folder } => folder,
+    };
+    if !listed.is_empty() || matches!(&*disabled, "1" | "t" | "true") {
+        let paths = listed.split(',').filter(|path| !path.is_empty());
+        let read = paths.map(|path| files.read(&resolve(working_directory, path), implied_by));
+        let env_files: Vec<Rc<File>> = read.collect::<Result<_, _>>()?;
+        return scope_of(folder, &env_files, &process, files);
+    }
+    // The `.env` of the working directory takes precedence over that of the project directory.
+    let outer = match selection {
+        Selection::Variable { .. } => scope_in(working_directory, &process, implied_by, files)?,
+        _ => process,
+    };
+    scope_in(folder, &outer, implied_by, files)
 }
 
 /// Returns the scope with the `.env` of a folder.
@@ -385,11 +407,17 @@ fn extend(
 ) -> Result<(), ConfigFinding> {
     let ScopedValue { yaml, .. } = &definition;
     files.expansion.add(yaml.bytes(), &yaml.place)?;
+    let first_base = service.effective.len();
     let based = definition.get("extends").map_or(Ok(()), |extends| {
         check_depth(depth, &extends.yaml.place, Words("extends"))?;
         let (base, document) = base_of(&extends, document, files)?;
         extend(service, base, &document, files, depth.saturating_add(1))
     });
+    let inherited = service.effective.get_mut(first_base..).unwrap_or_default();
+    apply_tags(inherited, yaml, &files.expansion)?;
+    service
+        .effective
+        .push(definition.scope.with(&without_resets(yaml)));
     service.definitions.push(definition);
     based
 }

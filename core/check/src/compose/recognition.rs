@@ -81,8 +81,7 @@ pub(super) fn instance(
     let image = service.last("image").map(|image| image.text(files));
     let image = image.transpose()?;
     let has_build = service.last("build").is_some();
-    let built = (service.last("build")).and_then(|section| dockerfile::read(&section, files));
-    let built = built.unwrap_or_default();
+    let built = dockerfile::read(service, files).unwrap_or_default();
     // What `build` makes only has the name of `image`.
     let reference = match &image {
         Some(image) if !has_build => Reference::parse(&image.text),

@@ -201,8 +201,8 @@ fn read<'a>(
     let volumes = project.section("volumes");
     let mut reader = ServiceReader {
         dialect: options.dialect,
-        is_fragment: services.iter().any(|service| !service.can_run()),
-        awaited: awaited(&services),
+        fragments: fragments(project, files),
+        waiting: Waiting::of(&services, files),
         unshared_volumes: mounts::unshared_volumes(&services, &volumes, files),
         volumes,
         networks: Networks::default(),
@@ -212,7 +212,7 @@ fn read<'a>(
     };
     let mut notes = project.notes.iter().chain(refusals);
     // Another file may add services and networks.
-    let is_part = reader.is_fragment || notes.any(|found| found.severity().is_note());
+    let is_part = !reader.fragments.is_empty() || notes.any(|found| found.severity().is_note());
     reader.networks.has_other_names = project.has_external_network || is_part;
     reader.networks.outside = options.outside.clone();
     for note in &project.notes {
@@ -285,29 +285,24 @@ fn refusals(
     Ok(found)
 }
 
-fn awaited(services: &[&Service]) -> BTreeSet<String> {
-    let mut names = BTreeSet::new();
-    for dependencies in services
-        .iter()
-        .flat_map(|service| service.merged("depends_on"))
-    {
-        for (name, dependency) in dependencies.yaml.pairs() {
-            if dependency.text_at(&["condition"]) == Some("service_healthy") {
-                names.insert(name.into());
-            }
-        }
-    }
-    names
+/// Returns the positions of the files that lack their base, as a service without an image shows. In a
+/// guessed combination, such a file says nothing about the nodes that another file introduces.
+fn fragments(project: &Project, files: &FileCache<'_>) -> BTreeSet<Option<usize>> {
+    let services = project.services.values();
+    let is_refused = project.has_all_files && !services.clone().all(Service::can_run);
+    let incomplete = services.filter(|service| is_refused || !service.can_run());
+    incomplete
+        .map(|service| files.position(&service.place))
+        .collect()
 }
 
 /// The services that have been read so far.
 struct ServiceReader<'a> {
     /// The rules for an image whose tag names no release.
     dialect: Dialect,
-    /// True if Compose takes the file only together with another.
-    is_fragment: bool,
-    /// The services for whose health another one waits.
-    awaited: BTreeSet<String>,
+    /// The positions of the files that Compose takes only together with another.
+    fragments: BTreeSet<Option<usize>>,
+    waiting: Waiting<'a>,
     volumes: BTreeMap<&'a str, Vec<ScopedValue>>,
     unshared_volumes: BTreeSet<String>,
     services: Vec<&'a Service>,
@@ -318,13 +313,13 @@ struct ServiceReader<'a> {
 }
 
 impl ServiceReader<'_> {
-    fn check(mut self, files: &FileCache<'_>) -> Checked {
+    fn check(mut self, files: &mut FileCache<'_>) -> Checked {
         let clients = Clients::of(&self.services, &self.nodes, &self.networks, files);
         self.networks.ports_of_clients = clients.used_ports();
         let (services, networks) = (&self.services, &self.networks);
-        let waiting = Waiting::of(services, &self.nodes, files);
-        let rules =
-            |members: &[Member]| of_ports(members, services, &clients, &waiting, networks, files);
+        let rules = |members: &[Member]| {
+            of_ports(members, services, &clients, &self.waiting, networks, files)
+        };
         self.deployment.check(networks, &rules)
     }
 
@@ -342,8 +337,8 @@ impl ServiceReader<'_> {
             };
             let project = InProject {
                 host: &attached.host,
-                is_fragment: self.is_fragment,
-                is_awaited: self.awaited.contains(&service.name),
+                is_fragment: self.fragments.contains(&files.position(&service.place)),
+                is_awaited: self.waiting.is_awaited(service),
                 volumes: &self.volumes,
                 unshared_volumes: &self.unshared_volumes,
             };

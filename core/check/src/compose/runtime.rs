@@ -5,11 +5,14 @@ use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
 
+use super::health::HealthCheck;
 use super::service::{ScopedValue, Service};
 use crate::container::files::FileCache;
 use crate::container::runtime::{Probe, Runtime, Security, Stated, User};
 use crate::deployment::fields::{field_needs, field_not_judged};
 use crate::rule::Words;
+
+pub(super) const MEMORY_LIMIT: [&str; 4] = ["deploy", "resources", "limits", "memory"];
 
 /// Reads the fields, and adds a gap for each that is not known. `is_awaited` is true if another
 /// service starts only once this one is healthy.
@@ -46,8 +49,7 @@ pub(super) fn of(
         names.any(|name| name.eq_ignore_ascii_case("ALL") || name.ends_with("DAC_OVERRIDE"))
     };
     security.drops_override = has_override("cap_drop") && !has_override("cap_add");
-    let mut deploys = service.merged("deploy").into_iter().rev();
-    let limit = deploys.find_map(|deploy| deploy.get("resources")?.get("limits")?.get("memory"));
+    let limit = service.last_at(&MEMORY_LIMIT);
     let limit = limit.or_else(|| service.last("mem_limit"));
     let limit = limit.and_then(|limit| Some((known("memory", &limit)?, limit.yaml.place)));
     let memory_limit = limit.and_then(|(text, place)| {
@@ -92,7 +94,7 @@ fn number_of(name: &str) -> Option<u32> {
 }
 
 /// Reads a size as Docker does, such as `512m`, `1.5GB` or `1GiB`. Each unit is a power of two.
-fn bytes(text: &str) -> Option<u64> {
+pub(super) fn bytes(text: &str) -> Option<u64> {
     let text = text.to_ascii_lowercase();
     let number = text.trim_end_matches(|letter: char| letter.is_ascii_alphabetic());
     let unit: u64 = match text.strip_prefix(number)? {
@@ -110,11 +112,9 @@ fn bytes(text: &str) -> Option<u64> {
 }
 
 fn healthcheck(service: &Service, is_awaited: bool, files: &FileCache<'_>) -> Option<Probe> {
-    let mut checks = service.merged("healthcheck").into_iter().rev();
-    if checks.clone().any(|check| check.get("disable").is_some()) {
+    let HealthCheck::Test(test) = HealthCheck::of(service, files) else {
         return None;
-    }
-    let test = checks.find_map(|check| check.get("test"))?;
+    };
     let words: Option<Vec<String>> = test.one_or_more().map(|word| word.known(files)).collect();
     let mut words = words?;
     words.retain(|word| word != "CMD" && word != "CMD-SHELL");

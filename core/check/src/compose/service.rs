@@ -16,6 +16,15 @@ use crate::container::yaml::Yaml;
 use crate::rule::declare_rules;
 
 declare_rules! {
+    /// The message has no part of the URL, which may hold a token.
+    fn remote_file() {
+        name: "compose/remote-file",
+        code: NotChecked,
+        severity: Note,
+        message: "not checked: a remote file, which check does not download.",
+        help: "Run: docker compose config | krabka-format check -",
+    }
+
     pub(super) fn path_needs(variable: &str) {
         name: "compose/path-needs",
         code: NotChecked,
@@ -122,6 +131,9 @@ impl ScopedValue {
 
     pub(super) fn path(&self, files: &FileCache<'_>) -> Result<String, ConfigFinding> {
         let path = self.text(files)?;
+        if path.text.contains("://") || path.text.starts_with("git@") {
+            return Err(ConfigFinding::new(&self.yaml.place, remote_file()));
+        }
         match path.needed_variable("its path") {
             None => Ok(self.scope.resolve(&path.text)),
             Some(name) => Err(ConfigFinding::new(&self.yaml.place, path_needs(&name))),
@@ -135,12 +147,23 @@ impl ScopedValue {
     }
 }
 
+/// An entry of `depends_on`.
+#[derive(Default)]
+pub(super) struct Dependency {
+    /// `None` for the default, `service_started`, and for a value that is not known.
+    pub(super) condition: Option<String>,
+    /// True for `required: false`, with which Compose only warns if the condition fails.
+    pub(super) is_optional: bool,
+}
+
 /// A service of a compose file.
 pub(super) struct Service {
     pub(super) name: String,
     pub(super) place: Place,
-    /// The definitions. A later one changes the earlier ones.
+    /// The definitions as they are written. A later one changes the earlier ones.
     pub(super) definitions: Vec<ScopedValue>,
+    /// What is left of the definitions once their tags are applied.
+    pub(super) effective: Vec<ScopedValue>,
     /// The note on a definition that it extends, if that cannot be read.
     pub(super) unread_base: Option<ConfigFinding>,
 }
@@ -151,6 +174,7 @@ impl Service {
             name: name.into(),
             place,
             definitions: Vec::new(),
+            effective: Vec::new(),
             unread_base: None,
         }
     }
@@ -163,17 +187,39 @@ impl Service {
 
     /// Returns the values of a key that Compose merges, in their order.
     pub(super) fn merged(&self, key: &str) -> Vec<ScopedValue> {
-        let mut values = Vec::new();
-        for value in self.definitions.iter().filter_map(|own| own.get(key)) {
-            if value.yaml.replaces {
-                values.clear();
-            }
-            // A key without a value changes nothing, but for a command.
-            if !value.yaml.is_null() || matches!(key, "command" | "entrypoint") {
-                values.push(value);
+        let values = self.effective.iter().filter_map(|own| own.get(key));
+        // A key without a value changes nothing, but for a command.
+        let keeps_null = matches!(key, "command" | "entrypoint");
+        values
+            .filter(|value| keeps_null || !value.yaml.is_null())
+            .collect()
+    }
+
+    /// Returns the latest value at a path of nested maps.
+    pub(super) fn last_at(&self, path: &[&str]) -> Option<ScopedValue> {
+        let mut latest_first = self.effective.iter().rev();
+        latest_first.find_map(|own| Some(own.scope.with(own.yaml.at(path)?)))
+    }
+
+    /// Returns the entries of `depends_on`, by the name of the other service.
+    pub(super) fn dependencies(&self, files: &FileCache<'_>) -> BTreeMap<String, Dependency> {
+        let mut all = BTreeMap::<String, Dependency>::new();
+        for value in self.merged("depends_on") {
+            // The list form stands for the defaults, and so undoes an earlier condition.
+            let listed = value.one_or_more().filter_map(|item| item.known(files));
+            all.extend(listed.map(|name| (name, Dependency::default())));
+            for (name, fields) in value.yaml.pairs() {
+                let fields = value.scope.with(fields);
+                let dependency = all.entry(name.into()).or_default();
+                if let Some(condition) = fields.get("condition") {
+                    dependency.condition = condition.known(files);
+                }
+                if let Some(required) = fields.get("required") {
+                    dependency.is_optional = required.switch(files) == Some(false);
+                }
             }
         }
-        values
+        all
     }
 
     /// Returns the value of a key that a later definition replaces, unless it is null.
@@ -190,11 +236,7 @@ impl Service {
                 names.extend(name.map(|name| (name, item.place.clone())));
             }
             for (name, own) in value.yaml.pairs() {
-                if own.is_reset() {
-                    names.remove(name);
-                } else {
-                    names.insert(name.into(), own.place.clone());
-                }
+                names.insert(name.into(), own.place.clone());
             }
         }
         names

@@ -77,6 +77,33 @@ impl Environment {
         variables.append(&mut own);
         Ok(Self { variables, unread })
     }
+
+    /// Returns the variables of another program, for which a refused entry hides no other one.
+    pub(super) fn readable_variables(service: &Service, files: &mut FileCache<'_>) -> Variables {
+        if let Ok(environment) = Self::of(service, files) {
+            return environment.variables;
+        }
+        let mut variables = Variables::new();
+        for ScopedValue { yaml, scope } in service.merged("environment") {
+            for (name, value) in yaml.pairs() {
+                let entry = scope.with(&yaml.with_pairs([(name, value.clone())]));
+                add_map(&entry, files, &mut variables).ok();
+            }
+            for item in yaml.items() {
+                add_list(&scope.with(item), files, &mut variables).ok();
+            }
+        }
+        variables
+    }
+}
+
+/// Returns the known paths in `env_file`.
+pub(super) fn env_file_paths(service: &Service, files: &FileCache<'_>) -> Vec<String> {
+    let items = env_files(service, files);
+    items
+        .iter()
+        .filter_map(|item| path_of(item).path(files).ok())
+        .collect()
 }
 
 fn path_of(env_file: &ScopedValue) -> ScopedValue {
@@ -128,10 +155,6 @@ fn add_map(
         let (place, written) = (yaml.place.clone(), map.scope.with(yaml));
         let value = match yaml.text() {
             Some(_) => written.text(files)?,
-            None if yaml.replaces => {
-                into.remove(name);
-                continue;
-            }
             None if yaml.is_null() => passed_on(name, &written, files)?,
             None => return Err(ConfigFinding::new(&place, value_not_text(name))),
         };

@@ -8,6 +8,14 @@ use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use crate::rule::{Words, declare_rules};
 
 declare_rules! {
+    fn file_too_large(mebibytes: usize) {
+        name: "compose/file-too-large",
+        code: ComposeFile,
+        severity: Error,
+        message: "the file exceeds the limit of {mebibytes} MiB for a compose file.",
+        help: "Split the file, or skip it with --exclude.",
+    }
+
     pub(super) fn too_deep(what: Words, most: usize) {
         name: "compose/too-deep",
         code: ComposeFile,
@@ -53,6 +61,20 @@ const EXPANSION_OF_LARGE_FILE: usize = 12;
 
 /// The size that a value has beside its text, so that empty values count too.
 pub(crate) const VALUE_BYTES: usize = 64;
+
+/// A compose file is parsed whole, and its tree takes up to forty times its size.
+pub(crate) const MAX_COMPOSE_BYTES: usize = 4 << 20;
+
+/// Refuses a compose file by its size, before it is decoded.
+pub(crate) fn check_compose_size(path: &str, bytes: &[u8]) -> Result<(), ConfigFinding> {
+    if bytes.len() <= MAX_COMPOSE_BYTES {
+        return Ok(());
+    }
+    Err(ConfigFinding::new(
+        &Place::file(path),
+        file_too_large(MAX_COMPOSE_BYTES >> 20),
+    ))
+}
 
 /// Refuses a depth beyond the limit. `what` is the subject of the message.
 pub(crate) fn check_depth(depth: usize, place: &Place, what: Words) -> Result<(), ConfigFinding> {

@@ -11,6 +11,8 @@ use zeroize::Zeroizing;
 /// The character that stands in a text for a part that is not known. No variable can hold it.
 pub(crate) const UNKNOWN: char = '\0';
 
+const RANDOM_UUID: &str = "the output of random-uuid";
+
 /// A text whose variables are replaced.
 #[derive(Clone, Default)]
 pub(crate) struct Text {
@@ -62,6 +64,18 @@ impl Text {
             unset.is_of_platform = true;
         }
         text
+    }
+
+    /// Creates the output of `kafka-storage random-uuid`.
+    pub(crate) fn random_uuid() -> Self {
+        Self::of_platform(RANDOM_UUID)
+    }
+
+    /// Returns whether the text is different at each start.
+    pub(crate) fn is_random(&self) -> bool {
+        self.unset
+            .as_ref()
+            .is_some_and(|unset| unset.name.reveal() == RANDOM_UUID)
     }
 
     /// Returns whether the text has `$NAME` without braces and without a value, behind other letters.

@@ -2,12 +2,14 @@
 //! YAML of Go's library, which takes some text that the specification refuses.
 
 use alloc::collections::BTreeMap;
+use alloc::format;
 use alloc::rc::Rc;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use granit_parser::{ErrorKind, Event, Parser, ScalarStyle, ScanError, StrInput, Tag};
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
+use krabka_format_formatter::pasted::invisible_character;
 use zeroize::Zeroizing;
 
 use super::file::File;
@@ -462,9 +464,20 @@ impl<'a> YamlReader<'a> {
                 alias_across_documents()
             }
             ErrorKind::RecursionLimitExceeded => too_deep(YAML, MOST_DEPTH),
-            _ => not_yaml(&error.info()),
+            _ => not_yaml(&self.describe(error)),
         };
         ConfigFinding::new(&self.file.line(error.marker().line()), problem)
+    }
+
+    /// A pasted space after a colon makes the parser fail one line later.
+    fn describe(&self, error: &ScanError) -> String {
+        let lines = (1_usize..).zip(self.text.lines());
+        let mut near = lines.skip(error.marker().line().saturating_sub(2)).take(2);
+        let pasted = near.find_map(|(number, line)| {
+            let character = invisible_character(line).filter(|found| !found.0.is_ascii())?;
+            Some(format!(". Line {number} includes {character}"))
+        });
+        format!("{}{}", error.info(), pasted.unwrap_or_default())
     }
 
     /// Reads the value that begins with `event`, inside `depth` collections.

@@ -7,7 +7,7 @@ use krabka_format_formatter::seed::{ScramSpecification, parse_scram_file};
 
 use crate::container::mounts::{Backing, MountSource, Mounts};
 use crate::container::text::Text;
-use crate::rule::declare_rules;
+use crate::rule::{Words, declare_rules};
 
 declare_rules! {
     /// No message about credentials shows the path: a user may have written a secret in its place.
@@ -28,13 +28,12 @@ declare_rules! {
         help: "Make the file name match the key.",
     }
 
-    fn credentials_not_known() {
+    fn credentials_not_known(reason: Words) {
         name: "formatter/credentials-not-known",
         code: NotChecked,
         severity: Note,
-        message: "not checked: the file passed to --add-scram-file, which is not among these \
-                  files.",
-        advice: "Pass the Secret or the mounted file too, or accept the note.",
+        message: "not checked: the file passed to --add-scram-file, which {reason}.",
+        advice: "Pass the Secret too. Test a mounted file with --dry-run, and accept the note.",
     }
 
     fn credentials_refused(cause: Detail<'_>) {
@@ -46,14 +45,17 @@ declare_rules! {
     }
 }
 
+const NOT_GIVEN: Words = Words("is not among these files");
+const NOT_OPENED: Words = Words("check does not open, because it holds passwords");
+
 /// Judges the file of `--add-scram-file`, which no image has by itself.
 pub(super) fn judge(path: &Text, mounts: &Mounts) -> Option<Problem> {
     let Some(path) = path.known().filter(|path| path.starts_with('/')) else {
-        return Some(credentials_not_known());
+        return Some(credentials_not_known(NOT_GIVEN));
     };
     let Some(mounted) = mounts.find(path) else {
         if mounts.has_others {
-            return Some(credentials_not_known());
+            return Some(credentials_not_known(NOT_GIVEN));
         }
         return Some(credentials_not_mounted());
     };
@@ -62,7 +64,7 @@ pub(super) fn judge(path: &Text, mounts: &Mounts) -> Option<Problem> {
             None => Some(credentials_not_among_keys()),
             // A pipeline may fill in a sample.
             Some(file) if file.text.is_empty() || file.text.contains("${") => {
-                Some(credentials_not_known())
+                Some(credentials_not_known(NOT_GIVEN))
             }
             Some(file) => {
                 let refusal = parse_scram_file(file.text.as_bytes()).err()?;
@@ -75,7 +77,8 @@ pub(super) fn judge(path: &Text, mounts: &Mounts) -> Option<Problem> {
         {
             None
         }
-        MountSource::NotKnown | MountSource::Path(_) => Some(credentials_not_known()),
+        MountSource::NotKnown => Some(credentials_not_known(NOT_GIVEN)),
+        MountSource::Path(_) => Some(credentials_not_known(NOT_OPENED)),
     }
 }
 

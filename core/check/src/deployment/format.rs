@@ -30,6 +30,7 @@ use crate::properties::node::NodeConfig;
 use crate::properties::review::FIRST_VOTERS;
 use crate::report::result::{Checked, Finding};
 use crate::rule::declare_rules;
+use crate::source_mask::HiddenWords;
 
 declare_rules! {
     fn format_needs(variable: &str) {
@@ -303,6 +304,8 @@ pub(crate) fn user_of_node(node: &Instance) -> Option<u32> {
 /// The format of one container.
 pub(crate) struct Format {
     process: Process,
+    /// The arguments that were parsed.
+    arguments: Zeroizing<Vec<String>>,
     node: CheckedNode,
     /// True for `kafka-storage format`, which reads a configuration.
     is_drop_in: bool,
@@ -355,6 +358,7 @@ impl Format {
         node.config_findings.clear();
         Ok(Some(Self {
             process,
+            arguments,
             node,
             is_drop_in,
         }))
@@ -585,14 +589,19 @@ pub(crate) fn compare(
     lacks_a_replica: bool,
 ) -> Vec<ConfigFinding> {
     let (mut places, mut nodes, mut found) = (Vec::new(), Vec::new(), Vec::new());
+    let mut hidden = HiddenWords::default();
     for (line, format) in formats.enumerate() {
+        if !format.is_drop_in {
+            hidden.add(&format.arguments);
+        }
         places.push(format.process.place);
         nodes.push(CheckedNode {
             line,
             ..format.node
         });
     }
-    for finding in Checked::of(&nodes, Vec::new()).findings {
+    for mut finding in Checked::of(&nodes, Vec::new()).findings {
+        finding.message = hidden.mask(&finding.message);
         // Other files may have the other nodes, which the rules between the nodes report.
         let is_certain = match finding.code {
             Code::NoFirstVoter => false,

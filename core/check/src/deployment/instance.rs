@@ -164,10 +164,11 @@ impl Reviewed {
         let Some(config) = &self.review.config else {
             return;
         };
-        let found = preparation.judge(launch, config, &self.mounts, place);
+        let found = preparation.judge(launch, config, self.review.dialect, &self.mounts, place);
         self.review.findings.extend(found);
         preparation.judge_review(&mut self.review, &self.mounts);
-        if preparation.format.is_some() {
+        if let Some(format) = &preparation.format {
+            self.generates_cluster_id |= format.generates_cluster_id;
             self.first_voters = preparation.first_voters();
             self.review.not_checked.remove(FIRST_VOTERS);
         } else if launch.unformatted.is_some() {

@@ -44,10 +44,10 @@ declare_rules! {
         name: "deployment/cluster-id-generated",
         code: ClusterIdMissing,
         severity: Error,
-        message: "the node has no cluster id, so the image generates one that the other nodes \
+        message: "the node has no fixed cluster id, so it generates one that the other nodes \
                   refuse.",
-        help: "Give all nodes the same KAFKA_KRAFT_CLUSTER_ID. If a node has run, use the id in \
-               its meta.properties.",
+        help: "Give all nodes the same id (KAFKA_KRAFT_CLUSTER_ID for Bitnami). If a node has run, \
+               use the id in its meta.properties.",
     }
 }
 

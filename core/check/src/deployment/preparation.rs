@@ -20,12 +20,22 @@ use crate::container::mounts::Mounts;
 use crate::container::programs::is_below;
 use crate::container::text::{Text, Variables};
 use crate::images::Variable;
+use crate::properties::dialect::Dialect;
 use crate::properties::node::NodeConfig;
 use crate::properties::review::Review;
 use crate::rule::{Words, declare_rules};
 use crate::shell::Call;
 
 declare_rules! {
+    pub(super) fn cluster_id_at_each_start() {
+        name: "deployment/cluster-id-at-each-start",
+        code: ClusterIdMismatch,
+        severity: Error,
+        message: "the command generates a new cluster id at each start, so the second start fails \
+                  on the formatted volume, also with --ignore-formatted.",
+        help: "Use one fixed id on all nodes. For a node that has run, krabka-format info shows it.",
+    }
+
     fn format_flag_misspelt(meant: Words) {
         name: "deployment/format-flag-misspelt",
         code: FormatMismatch,
@@ -130,6 +140,9 @@ pub(super) struct Format {
     place: Place,
     /// The id, unless it comes from the variables.
     pub(super) cluster_id: Option<Variable>,
+    /// True if `random-uuid` supplies that id.
+    pub(super) generates_cluster_id: bool,
+    ignores_formatted: bool,
     quorum: Option<VotersFlag>,
     /// The value of `--add-scram-file`.
     credentials: Option<Text>,
@@ -296,6 +309,7 @@ impl Preparation {
         &self,
         launch: &Launch,
         config: &NodeConfig,
+        dialect: Dialect,
         mounts: &Mounts,
         place: &Place,
     ) -> Vec<ConfigFinding> {
@@ -320,10 +334,9 @@ impl Preparation {
                 problems.push(credentials_on_broker());
             }
             problems.extend(format.is_unguarded.then(founding_unguarded));
-            if launch.starts_only_once && paths.iter().any(|path| mounts.lasts(path)) {
-                problems.push(formats_only_once());
-            } else if launch.starts_only_once {
-                problems.push(format_not_judged(Words("no --ignore-formatted")));
+            if launch.starts_only_once {
+                let is_persistent = paths.iter().any(|path| mounts.lasts(path));
+                problems.push(format.refused_rerun(is_persistent, dialect));
             }
             // The format does not get the overrides of the node.
             let is_of_format = |word: &Text| {
@@ -354,8 +367,13 @@ impl Format {
     /// Fails with the subject of a gap.
     fn of(flags: &mut Flags, place: &Place, reads_variables: bool) -> Result<Self, &'static str> {
         const UNKNOWN_ID: &str = "a cluster id that these files do not define";
-        flags.switch(&["--ignore-formatted", "-g"]);
-        let cluster_id = match flags.value(&["--cluster-id", "-t"]) {
+        let ignores_formatted = flags.switch(&["--ignore-formatted", "-g"]);
+        let given_id = flags.value(&["--cluster-id", "-t"]);
+        let generates_cluster_id = given_id.as_ref().is_some_and(Text::is_random);
+        let cluster_id = match given_id {
+            Some(_) if generates_cluster_id => {
+                Some(Variable::at(place.clone(), "--cluster-id".into(), None))
+            }
             Some(id) => {
                 let id = id.known().filter(|id| !id.is_empty()).ok_or(UNKNOWN_ID)?;
                 let id = Some(Zeroizing::new(id.into()));
@@ -400,12 +418,27 @@ impl Format {
         Ok(Self {
             place: place.clone(),
             cluster_id,
+            generates_cluster_id,
+            ignores_formatted,
             quorum,
             credentials,
             is_unguarded,
             scram,
             options,
         })
+    }
+
+    /// Returns why the command ends at its second start.
+    fn refused_rerun(&self, is_persistent: bool, dialect: Dialect) -> Problem {
+        if self.generates_cluster_id && is_persistent && dialect.compares_ids() {
+            cluster_id_at_each_start()
+        } else if self.generates_cluster_id && self.ignores_formatted {
+            format_not_judged(Words("a new cluster id at each start"))
+        } else if is_persistent {
+            formats_only_once()
+        } else {
+            format_not_judged(Words("no --ignore-formatted"))
+        }
     }
 
     fn voter_ports(&self, config: &NodeConfig) -> BTreeMap<i32, u16> {

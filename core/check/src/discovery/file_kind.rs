@@ -9,6 +9,7 @@ use krabka_format_formatter::text_file::TextFile;
 use super::evidence::{defines_node, has_server_image, is_playbook};
 use super::marks::{has, has_marks_of_a_node, searchable};
 use super::unread::Unread;
+use crate::container::limits::MAX_COMPOSE_BYTES;
 use crate::kubernetes::is_manifest;
 
 /// What a file holds.
@@ -144,6 +145,13 @@ impl FileKind {
     pub fn of(path: &str, bytes: &[u8]) -> Option<Self> {
         if is_log(path, bytes) {
             return Some(Self::Unread(Unread::Log));
+        }
+        // Such a compose file is refused, so its lines need not be listed.
+        let head = bytes
+            .get(..HEAD_BYTES)
+            .filter(|_| bytes.len() > MAX_COMPOSE_BYTES);
+        if head.and_then(|head| Self::of(path, head)) == Some(Self::Compose) {
+            return Some(Self::Compose);
         }
         let Ok(file) = TextFile::decode(bytes) else {
             return is_named_yaml(path).then_some(Self::Compose);

@@ -7,6 +7,7 @@ mod glance;
 pub(crate) mod index;
 pub(crate) mod input;
 pub(crate) mod marks;
+mod other_languages;
 pub(crate) mod patterns;
 pub(crate) mod request;
 pub(crate) mod selector;

@@ -4,6 +4,8 @@ use alloc::string::String;
 
 use krabka_format_formatter::Code;
 
+use crate::report::result::Finding;
+
 /// The findings that a user accepts.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
@@ -15,6 +17,11 @@ pub enum Selector {
 }
 
 impl Selector {
+    pub(crate) fn selects_finding(&self, finding: &Finding) -> bool {
+        self.selects(finding.code, finding.rule.as_deref())
+            || former_code(finding).is_some_and(|code| *self == Self::Code(code))
+    }
+
     pub(crate) fn selects(&self, code: Code, rule: Option<&str>) -> bool {
         match self {
             Self::Code(own) => *own == code,
@@ -31,6 +38,14 @@ fn former_names(rule: &str) -> &'static [&'static str] {
         "values/refused-by-kafka-4" => &["values/refused-by-some", "security/class-may-be-removed"],
         _ => &[],
     }
+}
+
+/// Returns the code that a finding had in 0.4.0, if that was another one. The rule wraps the messages
+/// of values and of classes, and only the latter have changed their code.
+fn former_code(finding: &Finding) -> Option<Code> {
+    let is_about_class = finding.rule.as_deref() == Some("values/refused-by-kafka-4")
+        && finding.message.contains("which Kafka 4.0 has removed");
+    is_about_class.then_some(Code::ClassNotKnown)
 }
 
 #[cfg(test)]

@@ -19,6 +19,7 @@ use super::file_kind::{
 };
 use super::glance::{Glance, Scanner};
 use super::index::NameIndex;
+use super::other_languages;
 use super::patterns::Patterns;
 use super::request::Inputs;
 use crate::container::files::unreadable;
@@ -88,6 +89,8 @@ pub(crate) struct DiscoveredFiles {
     pub(crate) files: Vec<String>,
     /// The compose files that do not mention Kafka. They may change or name one that does.
     pub(crate) other_compose_files: Vec<String>,
+    /// The files in other languages that mention a node.
+    pub(crate) in_other_languages: Vec<String>,
     pub(crate) charts: Vec<Chart>,
     /// The gaps for what cannot be read.
     pub(crate) gaps: Vec<ConfigFinding>,
@@ -127,6 +130,13 @@ pub(crate) struct DirectoryWalk<'a> {
     is_in_chart: bool,
     scanner: Scanner,
     found: DiscoveredFiles,
+}
+
+/// Why a path is left out.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Exclusion {
+    Flag,
+    Gitignore,
 }
 
 struct Ignored {
@@ -202,6 +212,9 @@ impl<'a> DirectoryWalk<'a> {
 
     fn add_entry(&mut self, directory: &dyn Directory, entry: &Entry, folder: &str, depth: usize) {
         let name = entry.name.as_str();
+        if entry.kind == EntryKind::File && other_languages::is_named_as_source(name) {
+            return self.add_source_file(directory, name, join(folder, name));
+        }
         let is_directory = entry.kind == EntryKind::Directory;
         let is_other_link = entry.kind == EntryKind::SymbolicLink && !may_be_configuration(name);
         let is_searched = || !OF_TOOLS.contains(&name) && !name.starts_with("..");
@@ -245,6 +258,13 @@ impl<'a> DirectoryWalk<'a> {
         }
     }
 
+    fn add_source_file(&mut self, directory: &dyn Directory, name: &str, path: String) {
+        if self.exclusion(&path, false).is_none() && other_languages::mentions_node(directory, name)
+        {
+            self.found.in_other_languages.push(path);
+        }
+    }
+
     fn add_unfollowed_link(&mut self, path: &str) {
         let gap = ConfigFinding::new(&Place::file(path), link_not_followed());
         self.found.gaps.push(gap);
@@ -273,6 +293,14 @@ impl<'a> DirectoryWalk<'a> {
 
     /// Returns whether a path is left out, and counts it if a `.gitignore` is the reason.
     fn exclude(&mut self, path: &str, is_directory: bool) -> bool {
+        let exclusion = self.exclusion(path, is_directory);
+        if exclusion == Some(Exclusion::Gitignore) {
+            self.found.gitignored_paths = self.found.gitignored_paths.saturating_add(1);
+        }
+        exclusion.is_some()
+    }
+
+    fn exclusion(&self, path: &str, is_directory: bool) -> Option<Exclusion> {
         let below = |bytes: usize| path.get(bytes..).unwrap_or(path);
         let by_git = |ignored: &Ignored| {
             let path = below(ignored.folder_bytes);
@@ -280,13 +308,10 @@ impl<'a> DirectoryWalk<'a> {
         };
         let by_flag = |path| self.excluded.excludes(path, is_directory);
         if let Some(is_excluded) = by_flag(path).or_else(|| by_flag(below(self.root_bytes))) {
-            return is_excluded;
+            return is_excluded.then_some(Exclusion::Flag);
         }
         let is_ignored = self.ignored.iter().rev().find_map(by_git) == Some(true);
-        if is_ignored {
-            self.found.gitignored_paths = self.found.gitignored_paths.saturating_add(1);
-        }
-        is_ignored
+        is_ignored.then_some(Exclusion::Gitignore)
     }
 
     fn add_file(

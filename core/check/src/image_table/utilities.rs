@@ -19,14 +19,16 @@ const UTILITIES: [&str; 9] = [
 /// Confluent's 8.1 or later, whose base image has fewer packages, and is `None` without a version.
 pub(crate) fn presence(program: &str, image: Image, is_minimal: Option<bool>) -> Option<Presence> {
     let name = program.strip_prefix("/usr/bin/").unwrap_or(program);
-    let is_confluent = !matches!(image, Image::Apache | Image::Bitnami);
+    // `confluent-local` has a smaller base image, with curl as its only such utility.
+    let is_in_base_image = matches!(image, Image::Confluent | Image::ConfluentServer)
+        || image == Image::ConfluentLocal && name == "curl";
     UTILITIES.contains(&name).then_some(match (image, name) {
         // Alpine's BusyBox has these two, and the Dockerfile keeps no package with another.
         (Image::Apache, "nc" | "wget") => Presence::Present,
         (Image::Apache, _) | (_, "kafkacat" | "kcat") => Presence::Absent,
         (Image::Confluent, "nc" | "ncat") if is_minimal == Some(true) => Presence::Absent,
         (_, "cub" | "curl" | "nc" | "ncat" | "wget")
-            if is_confluent && is_minimal == Some(false) =>
+            if is_in_base_image && is_minimal == Some(false) =>
         {
             Presence::Present
         }

@@ -16,6 +16,7 @@ use super::internal_topics::Replication;
 use super::keys::{ADVERTISED, LISTENERS, PROTOCOL_VERSION, ROLES, UNSTABLE_VERSIONS};
 use super::listeners::{self, Listeners};
 use super::quorum::QuorumConfig;
+use super::security::plain::PlainLogin;
 use super::server_properties::{Places, ServerProperties};
 use super::storage::{self, Storage};
 use crate::rule::declare_rules;
@@ -47,6 +48,8 @@ pub struct NodeConfig {
     pub(crate) is_unstable: bool,
     /// The default of `--release-version`, which Kafka before 4.0 takes from the file.
     pub(crate) protocol_version: Option<String>,
+    /// The logins between nodes. Only a review reads them.
+    pub(crate) plain_logins: Vec<PlainLogin>,
     pub(crate) places: Places,
 }
 
@@ -106,6 +109,7 @@ impl NodeConfig {
             internal_topics: Replication::read_all(file),
             is_unstable,
             protocol_version,
+            plain_logins: Vec::new(),
             places: file.places.clone(),
         })
     }

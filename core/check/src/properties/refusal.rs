@@ -10,6 +10,7 @@ use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::format::Remark;
 
 use super::dialect::Dialect;
+use crate::registry::unprinted_advice;
 
 /// The reason why a command of `kafka-storage` ends.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -23,6 +24,8 @@ pub struct Refusal {
     is_kafkas: bool,
     /// True if the cause is a Kafka version after the known ones.
     is_about_newer_kafka: bool,
+    /// The name of the rule that has made the refusal.
+    rule: Option<&'static str>,
 }
 
 impl Refusal {
@@ -33,6 +36,7 @@ impl Refusal {
             text: text.to_string(),
             is_kafkas: true,
             is_about_newer_kafka: false,
+            rule: None,
         }
     }
 
@@ -53,6 +57,12 @@ impl Refusal {
     #[doc(hidden)]
     pub fn is_about_newer_kafka(&self) -> bool {
         self.is_about_newer_kafka
+    }
+
+    /// Returns what to do, if the text has only Kafka's message.
+    #[doc(hidden)]
+    pub fn hint(&self) -> Option<String> {
+        unprinted_advice(self.rule?)
     }
 
     /// Returns the note of a command that continues nevertheless.
@@ -78,7 +88,10 @@ impl Refusal {
 
 impl From<Problem> for Refusal {
     fn from(problem: Problem) -> Self {
-        Self::new(problem.code(), problem.text())
+        Self {
+            rule: problem.rule().map(|rule| rule.name),
+            ..Self::new(problem.code(), problem.text())
+        }
     }
 }
 
@@ -86,6 +99,7 @@ impl From<ConfigFinding> for Refusal {
     fn from(finding: ConfigFinding) -> Self {
         Self {
             is_kafkas: finding.is_kafkas(),
+            rule: finding.rule().map(|rule| rule.name),
             ..Self::new(finding.code(), finding.text())
         }
     }

@@ -47,6 +47,9 @@ pub struct Checked {
     /// counts once, and is not searched.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub gitignored_paths: usize,
+    /// The files that mention a node in a language that is not read, such as Jsonnet or Terraform.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub files_in_other_languages: Vec<String>,
     /// The faults and the notes, in the order of their lines.
     pub findings: Vec<Finding>,
     /// What may still stop a node, but was not looked at. Only configurations have this.
@@ -248,6 +251,7 @@ impl Checked {
             nodes_in_part: 0,
             unread_files: 0,
             gitignored_paths: 0,
+            files_in_other_languages: Vec::new(),
             findings,
             not_checked: Vec::new(),
             releases: BTreeSet::new(),

@@ -1,5 +1,6 @@
 //! The programs that a command may run before its node. Any other one is a gap.
 
+use alloc::string::String;
 use alloc::vec::Vec;
 use core::mem;
 
@@ -66,12 +67,16 @@ impl Interpreter<'_, '_> {
         Ok(Some(script))
     }
 
+    pub(super) fn program_path(&self, word: &str) -> String {
+        match &self.scope.directory {
+            Some(directory) if word.contains('/') => resolve(directory, word),
+            _ => word.into(),
+        }
+    }
+
     pub(super) fn program(&mut self, words: &[Text]) -> Status {
         let (first, rest) = words.split_first().ok_or(PROGRAM)?;
-        let path = match (first.known().ok_or(PROGRAM)?, &self.scope.directory) {
-            (path, Some(directory)) if path.contains('/') => resolve(directory, path),
-            (path, _) => path.into(),
-        };
+        let path = self.program_path(first.known().ok_or(PROGRAM)?);
         match recognize(&path, rest, self.setting.reference, self.setting.mounts) {
             Program::StartScript => Err(Stop::Script(self.call(rest)?.variables)),
             Program::Server => Err(Stop::Server(self.call(rest)?.into())),
@@ -80,7 +85,9 @@ impl Interpreter<'_, '_> {
             } => self.child(|run| {
                 let call = run.call(rest)?;
                 run.trace.storage_calls.push(call);
-                Ok(!(needs_empty_directories && run.setting.is_formatted))
+                // Even `--ignore-formatted` refuses a directory with another cluster id.
+                let refuses_rerun = needs_empty_directories || rest.iter().any(Text::is_random);
+                Ok(!(refuses_rerun && run.setting.is_formatted))
             }),
             Program::Entrypoint { sets_variables } => {
                 self.setting.has_all_variables &= !sets_variables;

@@ -7,6 +7,7 @@ use super::filters::{self, is_short_line, number};
 use super::outcome::{EXPANSION, Stop, UNSET};
 use super::scope::Interpreter;
 use super::syntax::{Simple, Word, WordPart};
+use crate::container::programs::{Program, recognize};
 use crate::container::text::Text;
 use crate::image_table::traits::Sh;
 
@@ -112,6 +113,12 @@ impl Interpreter<'_, '_> {
         }
     }
 
+    fn is_storage_tool(&self, path: &str) -> bool {
+        let path = self.program_path(path);
+        let program = recognize(&path, &[], self.setting.reference, self.setting.mounts);
+        matches!(program, Program::Storage { .. })
+    }
+
     /// Returns what a pipeline prints.
     fn output(&self, pipeline: &[Simple<'_>]) -> Result<Expanded, Stop> {
         let (mut result, host) = (Expanded::default(), self.setting.host);
@@ -129,6 +136,9 @@ impl Interpreter<'_, '_> {
                 (["hostname", "-s"], _) if !host.name.text.contains('.') => host.name.clone(),
                 (["hostname", "-f"], _) => host.full_name.clone(),
                 (["hostname", "-i"], _) => Text::of_platform("the container's address"),
+                ([program, "random-uuid"], _) if self.is_storage_tool(program) => {
+                    Text::random_uuid()
+                }
                 (["echo", _], [_, word]) if is_plain_for_echo(&word.text) => word.clone(),
                 (["expr", left, "+", right], [_, word, ..]) if pipeline.len() == 1 => {
                     let (left, right) = number(left).zip(number(right)).ok_or(OUTPUT)?;

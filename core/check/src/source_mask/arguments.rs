@@ -182,9 +182,9 @@ fn is_feature_or_acl(name: &str, value: &str) -> bool {
     is_feature || !is_setting
 }
 
-/// Masks the words of a command before it is parsed, since a refusal repeats them.
+/// Masks the words of a command, for the text of a refusal that repeats them.
 ///
-/// The values of `--add-scram` stay: they are compared, and their parser repeats nothing.
+/// The values of `--add-scram` stay: their parser repeats nothing.
 #[doc(hidden)]
 pub fn masked_arguments(words: &[String]) -> Vec<String> {
     let mut command = Command {

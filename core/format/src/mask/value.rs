@@ -27,9 +27,13 @@ pub fn shown(text: &str, form: Form) -> Cow<'_, str> {
     }
 }
 
-/// Returns the end of a text that is never printed: a comment, or the [`foreign_part`].
+/// Returns the end of a text that is never printed: a comment, credentials, or the [`foreign_part`].
 pub fn hidden_part(text: &str, form: Form) -> Option<&str> {
-    let parts = [comment(text, form), foreign_part(text, form)];
+    let parts = [
+        comment(text, form),
+        user_information(text),
+        foreign_part(text, form),
+    ];
     parts.into_iter().flatten().max_by_key(|part| part.len())
 }
 
@@ -173,4 +177,36 @@ fn password_of_url(text: &str) -> Option<&str> {
         let (user, _) = authority.split_once('@')?.0.split_once(':')?;
         address.strip_prefix(user)?.strip_prefix(':')
     })
+}
+
+/// Finds the credentials in `https://TOKEN@HOST` and in `USER:PASSWORD@HOST:PORT`.
+fn user_information(text: &str) -> Option<&str> {
+    if !text.contains('@') {
+        return None;
+    }
+    let mut from_item = text;
+    // A comma ends a voter, and the next one has an `@` too.
+    for item in text.split_inclusive([',', ' ']) {
+        if let Some(start) = credentials_start(item) {
+            return from_item.get(start..);
+        }
+        from_item = from_item.get(item.len()..)?;
+    }
+    None
+}
+
+/// Returns the position of the secret in one address.
+fn credentials_start(item: &str) -> Option<usize> {
+    let (before_host, _) = item.split_once('@')?;
+    let (name, secret) = before_host.split_once(':')?;
+    let (_, host) = item.rsplit_once('@')?;
+    let is_url = name.ends_with("http") || name.ends_with("https");
+    // An image's digest and a Kerberos principal have no port, and a voter has only its id there.
+    let has_port = host
+        .rsplit_once(':')
+        .is_some_and(|(name, port)| name != "sha256" && is_port(port));
+    let secret = secret.trim_start_matches('/');
+    let is_node_id = secret.parse::<u16>().is_ok() || name.contains("${");
+    let is_secret = is_url || has_port && !is_node_id;
+    is_secret.then_some(before_host.len().checked_sub(secret.len())?)
 }

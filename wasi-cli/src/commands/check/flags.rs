@@ -1,15 +1,12 @@
 //! A file with the flags of one node in each line. Only the command line's own parser knows them.
 
-use krabka_format_check::cluster::CheckedNode;
 use krabka_format_check::report::{Checked, Finding};
-use krabka_format_check::source_mask::masked_arguments;
+use krabka_format_check::source_mask::HiddenWords;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::text_file::{EncodingFault, TextFile};
 
+use super::format_command;
 use crate::InputFiles;
-use crate::commands::format::first_format;
-use crate::commands::restore_from;
-use crate::form::Inputs;
 use crate::kafka_storage::format_line::{LineContext, check_line, config_path, drop_in_arguments};
 
 /// Checks a file of command lines.
@@ -26,6 +23,7 @@ pub(super) fn checked(bytes: &[u8], context: &LineContext<'_>) -> Checked {
     };
     let mut nodes = Vec::new();
     let mut refused = Vec::new();
+    let mut hidden = HiddenWords::default();
     for (line, text) in lines(&file) {
         let Some(words) = shlex::bytes::split(&text) else {
             let why = "a quotation mark is not closed";
@@ -45,12 +43,19 @@ pub(super) fn checked(bytes: &[u8], context: &LineContext<'_>) -> Checked {
             continue;
         }
         let checked = match drop_in_arguments(&words) {
-            Some(arguments) => check_line(arguments, line, context).map_err(|finding| *finding),
-            None => node(&masked_arguments(&words), line, context.files),
+            Some(arguments) => check_line(arguments, line, context),
+            None => {
+                format_command::check(&words, line, context.files).inspect(|_| hidden.add(&words))
+            }
         };
         match checked {
             Ok(node) => nodes.push(node),
-            Err(finding) => refused.push(finding),
+            Err(_) if has_space_after_backslash(&text) => {
+                let why = "the line has a space after its backslash, so it does not continue. \
+                           Remove the space";
+                refused.push(Finding::new(line, Code::Usage, why));
+            }
+            Err(finding) => refused.push(*finding),
         }
     }
     if nodes.is_empty() && refused.is_empty() {
@@ -61,7 +66,16 @@ pub(super) fn checked(bytes: &[u8], context: &LineContext<'_>) -> Checked {
                                                    one node per line",
         ));
     }
-    Checked::of(&nodes, refused)
+    let mut checked = Checked::of(&nodes, refused);
+    for finding in &mut checked.findings {
+        finding.message = hidden.mask(&finding.message);
+    }
+    checked
+}
+
+fn has_space_after_backslash(line: &[u8]) -> bool {
+    let trimmed = line.trim_ascii_end();
+    trimmed.len() < line.len() && trimmed.ends_with(b"\\")
 }
 
 /// Returns the configurations that the lines of a flag file name. A relative path begins at the flag
@@ -138,41 +152,4 @@ fn lines(file: &TextFile) -> Vec<(usize, Vec<u8>)> {
         open = is_continued.then_some(state);
     }
     lines
-}
-
-/// Checks the arguments in a line. A run that formats makes the same checks before it reads the log
-/// directories. Does not read a file of credentials.
-#[cfg_attr(
-    target_pointer_width = "64",
-    expect(
-        clippy::result_large_err,
-        reason = "a released type, which ends the check of its line"
-    )
-)]
-pub(super) fn node(
-    words: &[String],
-    line: usize,
-    files: &dyn InputFiles,
-) -> Result<CheckedNode, Finding> {
-    const PROGRAM: &str = "krabka-format";
-    let words = words.iter().map(String::as_str);
-    let typed = words.skip_while(|word| *word == PROGRAM);
-    let inputs = Inputs {
-        arguments: std::iter::once(PROGRAM)
-            .chain(typed)
-            .map(Into::into)
-            .collect(),
-        ..Inputs::default()
-    };
-    let parsed = restore_from::parse(&inputs);
-    inputs.wipe();
-    let invocation = match parsed {
-        Ok(Some(invocation)) => invocation,
-        Ok(None) => {
-            let why = "the command does not format log directories";
-            return Err(Finding::new(line, Code::Usage, why));
-        }
-        Err(usage) => return Err(Finding::new(line, Code::Usage, usage.summary())),
-    };
-    first_format(invocation, line, files).map_err(|error| Finding::refused(line, &error))
 }

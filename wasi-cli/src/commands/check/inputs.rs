@@ -8,12 +8,12 @@ use krabka_format_check::deployment::format::Formatter;
 use krabka_format_check::discovery::{Inputs, MOST_FILE_BYTES};
 use krabka_format_check::properties::{Kafka, Sources};
 use krabka_format_check::report::{Checked, Finding};
-use krabka_format_check::source_mask::masked_arguments;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Filesystem};
 use zeroize::Zeroizing;
 
 use super::flags;
+use super::format_command;
 use crate::commands::configuration::Call;
 use crate::commands::shared::WITHHELD_VARIABLES;
 use crate::form::MOST_INPUT_BYTES;
@@ -123,13 +123,13 @@ impl Sources for CheckInputs<'_, '_> {
 
 impl Formatter for CheckInputs<'_, '_> {
     fn parse(&self, arguments: &[String]) -> Option<Result<CheckedNode, Finding>> {
-        let mut words = Zeroizing::new(masked_arguments(arguments));
+        let mut words = Zeroizing::new(arguments.to_vec());
         words.retain(|word| word != "--sandbox");
         let is_format = |first: &String| first.starts_with('-') || first == "format";
         if !words.first().is_none_or(is_format) {
             return None;
         }
-        Some(flags::node(&words, 1, self.call.form))
+        Some(format_command::check(&words, 1, self.call.form).map_err(|finding| *finding))
     }
 
     fn parse_drop_in(

@@ -1,6 +1,7 @@
 //! `check` in both programs: its flags, its I/O and its output. The core has the command itself.
 
 pub(crate) mod flags;
+mod format_command;
 mod inputs;
 
 use clap::Parser;

@@ -5,7 +5,9 @@ use krabka_format_formatter::ids::Uuid;
 
 use super::subject::{KeySource, Subject};
 use super::variables::value_needs;
+use crate::deployment::preparation::cluster_id_at_each_start;
 use crate::image_table::image::Image;
+use crate::properties::storage::Storage;
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -40,6 +42,13 @@ pub(super) fn review(subject: &Subject<'_>) -> Option<ConfigFinding> {
     let Some(id) = &variable.value else {
         // The Secret of a chart gives it to all nodes, but a variable of the check is just missing.
         let assigned = subject.variables.get(&variable.name)?;
+        // Some builds of Bitnami's script take the id from the volume.
+        if assigned.value.is_random() && image != Image::Bitnami && refuses_new_id(subject) {
+            return Some(ConfigFinding::new(
+                &variable.place,
+                cluster_id_at_each_start(),
+            ));
+        }
         let needed = assigned.value.needed_variable(&variable.name)?;
         let problem = value_needs(&variable.name, &needed);
         return Some(ConfigFinding::new(&variable.place, problem));
@@ -64,4 +73,12 @@ pub(super) fn review(subject: &Subject<'_>) -> Option<ConfigFinding> {
         return None;
     };
     Some(ConfigFinding::new(&variable.place, problem))
+}
+
+/// Returns whether the start script compares its cluster id with that of an earlier start.
+fn refuses_new_id(subject: &Subject<'_>) -> bool {
+    let mut paths = subject.review.storage.iter().flat_map(Storage::paths);
+    subject.key_source == KeySource::Script
+        && subject.review.dialect.compares_ids()
+        && paths.any(|path| subject.mounts.lasts(&path))
 }

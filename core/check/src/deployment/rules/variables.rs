@@ -8,6 +8,7 @@ use core::cell::LazyCell;
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::definitions::{Definitions, Key, Scope};
+use krabka_format_formatter::mask::HIDDEN;
 
 use super::subject::{KeySource, Subject};
 use crate::image_table::image::Image;
@@ -132,10 +133,19 @@ pub(super) fn review(subject: &Subject<'_>, into: &mut Vec<ConfigFinding>) {
             Some(key) if has_finding && !hides_vital_key(&key, subject) => continue,
             Some(_) => variable_of_no_key(name),
             None if key_of(name).is_some() => variable_beside_file(name),
+            None if may_be_wrapped_secret(name) => variable_not_known(HIDDEN),
             None => variable_not_known(name),
         };
         into.push(ConfigFinding::new(&place, problem));
     }
+}
+
+/// An env file turns the second line of a base64 value into a name. Real names have one letter case,
+/// or a separator.
+fn may_be_wrapped_secret(name: &str) -> bool {
+    name.contains(char::is_lowercase)
+        && name.contains(char::is_uppercase)
+        && !name.contains(['_', '.'])
 }
 
 /// Returns the key that a variable stands for in any of the images. A rule of its own finds those with

@@ -47,6 +47,7 @@ declare_rules! {
         severity: Error,
         message: "Error creating broker listeners from '[{all}]': No security protocol defined \
             for listener {name}",
+        help: "(Add {name}:PROTOCOL to listener.security.protocol.map.)",
         advice: "Add the listener to listener.security.protocol.map, as NAME:PROTOCOL.",
     }
 

@@ -9,6 +9,7 @@ pub(crate) mod first_users;
 mod jaas;
 mod jaas_file;
 mod java_options;
+pub(crate) mod plain;
 pub(crate) mod principals;
 pub(crate) mod sasl;
 mod settings;

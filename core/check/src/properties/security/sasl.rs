@@ -184,7 +184,7 @@ const SERVICE: &str = "sasl.kerberos.service.name";
 
 /// The default of each key that names mechanisms.
 const KERBEROS: &str = "GSSAPI";
-const PLAIN: &str = "PLAIN";
+pub(super) const PLAIN: &str = "PLAIN";
 const OAUTH: &str = "OAUTHBEARER";
 const PLAIN_MODULE: &str = "org.apache.kafka.common.security.plain.PlainLoginModule";
 
@@ -378,6 +378,14 @@ fn own_entry(listener: &ListenerSettings<'_>) -> Result<Option<LoginEntry>, Unkn
     Ok(line.and_then(|line| LoginEntry::parse(trim(line.reveal())).ok()))
 }
 
+/// Returns that entry if the node logs in with Kafka's own implementation of PLAIN.
+pub(super) fn own_plain_entry(
+    listener: &ListenerSettings<'_>,
+) -> Result<Option<LoginEntry>, Unknown> {
+    let is_plain = own_mechanism(listener)?.as_deref() == Some(PLAIN) && !has_own_classes(listener);
+    Ok(own_entry(listener)?.filter(|entry| is_plain && *entry.module == PLAIN_MODULE))
+}
+
 /// Returns the name with which the node logs in, if a key shows it.
 pub(super) fn own_user(listener: &ListenerSettings<'_>) -> Option<Zeroizing<String>> {
     let mechanism = own_mechanism(listener).ok()??;
@@ -433,13 +441,9 @@ fn own_mechanism_not_enabled(
 fn own_plain_login_refused(
     listener: &ListenerSettings<'_>,
 ) -> Result<Option<ConfigFinding>, Unknown> {
-    let entry = own_entry(listener)?.filter(|entry| *entry.module == PLAIN_MODULE);
-    let Some(entry) = entry else {
+    let Some(entry) = own_plain_entry(listener)? else {
         return Ok(None);
     };
-    if has_own_classes(listener) {
-        return Ok(None);
-    }
     let fails = |refusal| {
         Ok(Some(own_login_fails(
             listener,

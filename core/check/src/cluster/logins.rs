@@ -1,0 +1,71 @@
+//! Whether the nodes accept each other's PLAIN credentials. No message has a user or a password.
+
+use alloc::collections::BTreeMap;
+use alloc::vec::Vec;
+
+use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::diagnostics::Detail;
+
+use super::node::ClusterNode;
+use crate::properties::security::plain::PlainLogin;
+use crate::rule::declare_rules;
+
+declare_rules! {
+    fn plain_login_refused(listener: &str, other: Detail<'_>) {
+        name: "cluster/plain-login-refused",
+        code: LoginRefused,
+        severity: Error,
+        message: "{other} does not accept this node's PLAIN username and password on the listener \
+                  {listener}.",
+        help: "Give all nodes the same login entry, with user_NAME=\"PASSWORD\" for its username.",
+    }
+}
+
+#[derive(Clone, Copy)]
+struct NodeLogin<'a> {
+    node: &'a ClusterNode,
+    login: &'a PlainLogin,
+}
+
+/// Any controller may lead the quorum, and any broker a partition, so each must accept every node.
+pub(super) fn compare(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
+    let mut by_listener = BTreeMap::<&str, Vec<NodeLogin<'_>>>::new();
+    for node in nodes {
+        for login in &node.config.plain_logins {
+            by_listener
+                .entry(&login.listener)
+                .or_default()
+                .push(NodeLogin { node, login });
+        }
+    }
+    by_listener
+        .values()
+        .flat_map(|logins| compare_listener(logins))
+        .collect()
+}
+
+fn compare_listener(logins: &[NodeLogin<'_>]) -> Vec<ConfigFinding> {
+    let servers: Vec<_> = logins.iter().filter(|own| own.login.is_server).collect();
+    // Most nodes share one credential, which is then compared once.
+    let mut refusing = BTreeMap::new();
+    let mut found = Vec::new();
+    for NodeLogin { node, login } in logins {
+        // A node that refuses its own login has a finding already.
+        let credential = login.credential();
+        let Some(credential) = credential.filter(|own| !login.is_server || login.accepts(*own))
+        else {
+            continue;
+        };
+        let search = || {
+            servers
+                .iter()
+                .find(|server| !server.login.accepts(credential))
+        };
+        if let Some(server) = refusing.entry(credential).or_insert_with(search) {
+            let other = server.node.place(&server.login.key);
+            let problem = plain_login_refused(&login.listener, &other);
+            found.push(node.finding(&login.key, problem).against(other));
+        }
+    }
+    found
+}
