@@ -11,6 +11,7 @@ use krabka_format_formatter::diagnostics::{Rule, Severity};
 use krabka_format_formatter::format::{DeclaredWarning, declared_warnings};
 
 use crate::discovery::selector::Selector;
+use crate::properties::Refusal;
 use crate::report::result::Finding;
 use crate::rule::Row;
 
@@ -218,11 +219,14 @@ pub fn rule_explanation(name: &str) -> Option<RuleExplanation> {
     })
 }
 
-/// Returns the advice of a rule whose findings end without one.
-pub(crate) fn unprinted_advice(name: &str) -> Option<String> {
-    let mut rows = ROWS.iter().copied().flatten();
-    let row = rows.find(|row| row.rule.name == name && row.help.is_empty())?;
-    Some(with_readable_placeholders(row.advice))
+impl Refusal {
+    /// Returns the advice of the rule, if the text has only Kafka's message.
+    #[doc(hidden)]
+    pub fn hint(&self) -> Option<String> {
+        let mut rows = ROWS.iter().copied().flatten();
+        let row = rows.find(|row| Some(row.rule.name) == self.rule && row.help.is_empty())?;
+        Some(with_readable_placeholders(row.advice))
+    }
 }
 
 /// Turns `{host}` in a format string into `<host>`, and a doubled brace into a single one.

@@ -10,7 +10,6 @@ use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::format::Remark;
 
 use super::dialect::Dialect;
-use crate::registry::unprinted_advice;
 
 /// The reason why a command of `kafka-storage` ends.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -25,7 +24,7 @@ pub struct Refusal {
     /// True if the cause is a Kafka version after the known ones.
     is_about_newer_kafka: bool,
     /// The name of the rule that has made the refusal.
-    rule: Option<&'static str>,
+    pub(crate) rule: Option<&'static str>,
 }
 
 impl Refusal {
@@ -57,12 +56,6 @@ impl Refusal {
     #[doc(hidden)]
     pub fn is_about_newer_kafka(&self) -> bool {
         self.is_about_newer_kafka
-    }
-
-    /// Returns what to do, if the text has only Kafka's message.
-    #[doc(hidden)]
-    pub fn hint(&self) -> Option<String> {
-        unprinted_advice(self.rule?)
     }
 
     /// Returns the note of a command that continues nevertheless.

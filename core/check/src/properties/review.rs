@@ -15,7 +15,6 @@ use super::findings::{NeededFiles, NodeFindings};
 use super::known::{KnownParts, Outline};
 use super::node::NodeConfig;
 use super::numbered::{self, RefusedLine};
-use super::security::plain::PlainLogin;
 use super::server_properties::ServerProperties;
 use super::storage::Storage;
 use super::surroundings::Surroundings;
@@ -96,7 +95,7 @@ impl Review {
             review_beyond_a_format(file, node, surroundings, &mut findings);
         }
         if let Some(config) = &mut config {
-            config.plain_logins = PlainLogin::all(file, config.outline());
+            config.plain_logins = security::sasl::plain_logins(file, config.outline());
             findings.suspicions.extend(config.expected_voters());
         }
         for note in mem::take(&mut file.slips) {

@@ -11,9 +11,16 @@ use krabka_format_formatter::format::{KeptTopic, LossCause, PartitionLoss, Stray
 use serde::Serialize;
 
 use super::checksums::content_id;
-use super::group_logs::IncompleteLog;
 use super::replica_selection::{Hole, SetAsideReplica};
 use super::restored_state::OpenTransaction;
+
+/// The lost or stale partitions of a topic in which Kafka stores the progress of groups.
+#[derive(Debug)]
+pub(super) struct IncompleteLog {
+    pub(super) topic: &'static str,
+    pub(super) partitions: Vec<i32>,
+    pub(super) partition_count: usize,
+}
 
 #[derive(Debug, Default, Serialize)]
 #[serde(rename_all = "camelCase")]

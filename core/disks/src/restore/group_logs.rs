@@ -8,19 +8,11 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::forecast::Forecast;
+use super::forecast::{Forecast, IncompleteLog};
 use crate::quorum::notes;
 
 const CONSUMER_OFFSETS: &str = "__consumer_offsets";
 const SHARE_STATE: &str = "__share_group_state";
-
-/// The lost or stale partitions of a topic in which Kafka stores the progress of groups.
-#[derive(Debug)]
-pub(super) struct IncompleteLog {
-    pub(super) topic: &'static str,
-    pub(super) partitions: Vec<i32>,
-    partition_count: usize,
-}
 
 pub(super) fn find_incomplete(
     forecast: &Forecast,

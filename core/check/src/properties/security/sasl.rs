@@ -4,6 +4,7 @@ use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
 use alloc::format;
 use alloc::string::String;
+use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::{ConfigFinding, ScramLogin, Suspicion};
@@ -15,11 +16,13 @@ use zeroize::Zeroizing;
 
 use super::jaas::{self, LoginEntry};
 use super::jaas_file::{JaasFile, SERVICE_NAME};
+use super::plain::PlainLogin;
 use super::settings::{ListenerSettings, Unknown, secret, settle, text};
 use super::{allowed, classes, principals};
 use crate::properties::findings::NodeFindings;
 use crate::properties::known::Outline;
 use crate::properties::quorum::QuorumConfig;
+use crate::properties::server_properties::ServerProperties;
 use crate::properties::surroundings::Surroundings;
 use crate::rule::declare_rules;
 
@@ -184,7 +187,7 @@ const SERVICE: &str = "sasl.kerberos.service.name";
 
 /// The default of each key that names mechanisms.
 const KERBEROS: &str = "GSSAPI";
-pub(super) const PLAIN: &str = "PLAIN";
+const PLAIN: &str = "PLAIN";
 const OAUTH: &str = "OAUTHBEARER";
 const PLAIN_MODULE: &str = "org.apache.kafka.common.security.plain.PlainLoginModule";
 
@@ -379,11 +382,32 @@ fn own_entry(listener: &ListenerSettings<'_>) -> Result<Option<LoginEntry>, Unkn
 }
 
 /// Returns that entry if the node logs in with Kafka's own implementation of PLAIN.
-pub(super) fn own_plain_entry(
-    listener: &ListenerSettings<'_>,
-) -> Result<Option<LoginEntry>, Unknown> {
+fn own_plain_entry(listener: &ListenerSettings<'_>) -> Result<Option<LoginEntry>, Unknown> {
     let is_plain = own_mechanism(listener)?.as_deref() == Some(PLAIN) && !has_own_classes(listener);
     Ok(own_entry(listener)?.filter(|entry| is_plain && *entry.module == PLAIN_MODULE))
+}
+
+/// Returns the PLAIN entries that the keys show in full, and that Kafka's own classes read.
+pub(crate) fn plain_logins(file: &ServerProperties<'_>, node: Outline<'_>) -> Vec<PlainLogin> {
+    if !file
+        .keys()
+        .any(|key| key.ends_with(".plain.sasl.jaas.config"))
+    {
+        return Vec::new();
+    }
+    let login = |listener: ListenerSettings<'_>| {
+        Some(PlainLogin {
+            entry: Arc::new(own_plain_entry(&listener).ok()??),
+            key: login_key(&listener, PLAIN),
+            is_server: listener.is_bound,
+            listener: listener.name,
+        })
+    };
+    let listeners = ListenerSettings::all(file, node).into_iter();
+    listeners
+        .filter(|listener| listener.protocol.has_sasl())
+        .filter_map(login)
+        .collect()
 }
 
 /// Returns the name with which the node logs in, if a key shows it.
