@@ -92,6 +92,16 @@ fn the_drop_in_adds_a_hint_after_kafkas_message() {
 }
 
 #[test]
+fn blank_lines_after_an_exit_are_no_new_start() {
+    run(
+        "systemd-exec-a",
+        "echo '  ' >>journal.log;",
+        "doctor journal.log",
+    )
+    .says(3, "systemd cannot execute");
+}
+
+#[test]
 fn advises_no_format_for_a_node_with_data() {
     let setup = format!("{OTHER_ID} mkdir d2/orders-0;");
     run("fresh-ids-a", &setup, "quorum d1 d2").says(3, "keep both directories");

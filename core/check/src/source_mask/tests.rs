@@ -34,6 +34,8 @@ fn hides_a_value_from_that_of_another_key_on() {
         ("log.dirs", "/d user_a=\"a\";", "/d user_a=***"),
         ("node.id", "-----BEGIN PRIVATE KEY----- a", "-----BEGIN***"),
         ("listeners", "SSL://admin:a@h:1", "SSL://admin:***"),
+        ("listeners", "https://token@h/a", "https://***"),
+        ("listeners", "h:1,admin:a@b@h:2", "h:1,admin:***"),
     ] {
         assert_shown(key, value, expected);
     }
@@ -56,6 +58,7 @@ fn leaves_sound_values_whole() {
             "log.dirs",
             "/Disks/Name1/IdeaProjects/MyKafkaCluster/Data/Broker12/KafkaLogs/Disk1",
         ),
+        ("super.users", "User:kafka@EXAMPLE.COM;User:b"),
         ("super.users", "User:CN=a.b,OU=key;User:b"),
         ("listener.name.a.ssl.client.auth", "required"),
     ] {

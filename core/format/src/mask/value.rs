@@ -201,6 +201,10 @@ fn credentials_start(item: &str) -> Option<usize> {
     let (name, secret) = before_host.split_once(':')?;
     let (_, host) = item.rsplit_once('@')?;
     let is_url = name.ends_with("http") || name.ends_with("https");
+    // Only a web address has a token in the place of its user. `password_of_url` has the others.
+    if !is_url && secret.starts_with("//") {
+        return None;
+    }
     // An image's digest and a Kerberos principal have no port, and a voter has only its id there.
     let has_port = host
         .rsplit_once(':')

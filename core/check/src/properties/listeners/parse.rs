@@ -298,7 +298,7 @@ mod tests {
                  CONTROLLER://localhost:23093,HOST://localhost:23094"],
             "Error creating broker listeners from '[PLAINTEXT://localhost:23092, \
              CONTROLLER://localhost:23093, HOST://localhost:23094]': No security protocol \
-             defined for listener HOST",
+             defined for listener HOST (Add HOST:PROTOCOL to listener.security.protocol.map.)",
         );
         assert_refused(
             &["listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:CONTROLLER"],

@@ -91,6 +91,10 @@ impl Node {
             Origin::Node | Origin::Json => {}
         }
         if self.start.has_exited() {
+            // A pasted log may end with blank lines, which are no new start.
+            if line.message.trim_ascii().is_empty() {
+                return;
+            }
             self.begin_start();
             self.entry.begin(None);
         }
