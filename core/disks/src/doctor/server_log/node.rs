@@ -72,21 +72,7 @@ impl Node {
 
     pub(super) fn add(&mut self, number: u64, line: &Line<'_>, signs: &Signs) {
         match line.origin {
-            Origin::Exit => {
-                // systemd's own exit codes, from 200 on, are causes.
-                if !self.start.has_exited() && memmem::find(line.message, b"status=2").is_some() {
-                    self.add(
-                        number,
-                        &Line {
-                            origin: Origin::Node,
-                            ..*line
-                        },
-                        signs,
-                    );
-                }
-                self.close_entry(signs);
-                return self.start.exit();
-            }
+            Origin::Exit => return self.add_exit(number, line, signs),
             Origin::Supervisor => return,
             Origin::Node | Origin::Json => {}
         }
@@ -147,6 +133,16 @@ impl Node {
         if self.entry.is_error() && self.start.lacks_error() {
             self.entry.note_error(number, line);
         }
+    }
+
+    fn add_exit(&mut self, number: u64, line: &Line<'_>, signs: &Signs) {
+        // systemd's own exit codes, from 200 on, are causes.
+        if !self.start.has_exited() && memmem::find(line.message, b"status=2").is_some() {
+            let origin = Origin::Node;
+            self.add(number, &Line { origin, ..*line }, signs);
+        }
+        self.close_entry(signs);
+        self.start.exit();
     }
 
     fn add_mark(&mut self, mark: Mark, number: u64, line: &Line<'_>, signs: &Signs) {
