@@ -8,9 +8,7 @@ use std::time::{Duration, Instant};
 
 use krabka_format_kafka_tests::cluster::{Client, Host, Phase, ports, until};
 use krabka_format_kafka_tests::release::Release;
-use krabka_format_tests::format_cases::{
-    Case, Cluster, Disks, HOST, LOGIN, Member, Quorum, Roles, Sasl,
-};
+use krabka_format_tests::format_cases::{Case, Cluster, HOST, LOGIN, Member, Quorum, Roles, Sasl};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
@@ -208,7 +206,6 @@ impl Row {
             roles,
             quorum,
             sasl,
-            disks,
             ..
         } = self.case;
         let lacks_brokers_user = matches!(
@@ -217,10 +214,7 @@ impl Row {
         );
         match roles {
             Roles::OneCombined => false,
-            // Without its log, a dedicated controller looks new, and its broker only has to catch up.
-            Roles::ControllerAndBroker => {
-                lacks_brokers_user || matches!(disks, Disks::MetadataLost)
-            }
+            Roles::ControllerAndBroker => lacks_brokers_user,
             Roles::ThreeCombined => {
                 matches!(quorum, Quorum::AllStandalone | Quorum::AllJoin)
             }
