@@ -100,3 +100,23 @@ fn no_advice_names_a_flag_that_the_command_lacks() {
         assert_eq!(named, None, "{preparation}: {ran:#?}");
     }
 }
+
+/// Real clusters lose these records: see the rows `MetadataLost` of tests/kafka/tests/starts/strict.rs.
+#[test]
+fn strict_refuses_an_empty_metadata_log_beside_unformatted_partitions() {
+    let voters = "-I 1@c1:9093:hV1n8sJ2R0eK4pL6tC9zXg,2@c2:9093:b7Qe2mT4SxW1y8Kc3NfUdw";
+    let broker = "process.roles=broker\nnode.id=2\nlisteners=PLAINTEXT://:9092\n";
+    for (lines, flags, is_refused) in [
+        (&[DYNAMIC][..], voters, true),
+        (&[STATIC, broker], "", true),
+        (&[DYNAMIC, broker], "--no-initial-controllers", false),
+    ] {
+        let home = node(lines);
+        home.bash("mkdir -p d1/orders-0; touch d1/orders-0/00000000000000000000.log")
+            .says(0, "");
+        let ran = home.bash(&format!("{FORMAT} --strict {flags}"));
+        let is_warned = ran.stderr.contains("[metadata-log-missing]");
+        assert_eq!(is_warned, is_refused, "{ran:#?}");
+        assert_eq!(ran.exit != 0, is_refused, "{ran:#?}");
+    }
+}

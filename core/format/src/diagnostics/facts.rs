@@ -32,7 +32,7 @@ pub struct DirectoryFacts {
     pub(crate) in_use: Option<Holder>,
     /// The layout, if there is a file that only one layout has.
     pub layout: Option<Layout>,
-    /// What a broker has left in a formatted directory, besides the metadata log.
+    /// What a broker has left besides the metadata log, if the directory is formatted or about to be.
     pub broker_data: Option<BrokerData>,
     /// True if the directory was seen to hold nothing but the files of a formatter.
     is_unused: bool,
@@ -56,7 +56,10 @@ impl NodeFacts {
                 let mut facts =
                     DirectoryFacts::new(&directory.path, directory.state.clone(), handle, depth);
                 facts.in_use.clone_from(&directory.in_use);
-                facts.is_unused &= directory.kept.is_none();
+                if directory.kept.is_some() {
+                    facts.is_unused = false;
+                    facts.broker_data = handle.and_then(list_broker_data);
+                }
                 facts
             });
         Self {
@@ -117,6 +120,13 @@ impl NodeFacts {
         metadata.is_some_and(|metadata| metadata.bootstrap.has_empty_log)
             && self.directories.iter().all(lacks_partitions)
     }
+}
+
+fn list_broker_data(directory: &dyn Directory) -> Option<BrokerData> {
+    let mut entries = directory.list(MOST_ENTRIES).ok()?;
+    let is_truncated = entries.len() >= MOST_ENTRIES;
+    entries.retain(|entry| entry.name != METADATA_PARTITION);
+    BrokerData::among(&entries, is_truncated)
 }
 
 impl DirectoryFacts {

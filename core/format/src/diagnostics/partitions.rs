@@ -78,9 +78,11 @@ impl<'a> Orphans<'a> {
             (data.partitions > 0).then_some((directory, data))
         })?;
         let path = Shown(&metadata.path);
+        let lacks_log = !metadata.holds_metadata_log();
+        let properties = holder.properties();
         let (cause, problem) = match planned.or_else(|| on_disk(node.broker, metadata))? {
             NewLog::Founds => (Cause::NewCluster, new_cluster(partitions, path)),
-            _ if !metadata.holds_metadata_log() && holder.properties()?.version() == 0 => {
+            _ if lacks_log && properties.is_some_and(|it| it.version() == 0) => {
                 (Cause::NotMigrated, not_migrated(partitions))
             }
             NewLog::MayFetch => (Cause::LogMissing, log_missing(partitions, path)),

@@ -98,7 +98,11 @@ fn new_on_used_node(
     if replaced.contains(&node_id) {
         return Vec::new();
     }
-    let Some(used) = node.directories.iter().find(|directory| {
+    let mut formatted = node
+        .directories
+        .iter()
+        .filter(|it| it.properties().is_some());
+    let Some(used) = formatted.find(|directory| {
         directory.broker_data.is_some() || directory.bootstrap.log == Ok(MetadataLog::Written)
     }) else {
         return Vec::new();
