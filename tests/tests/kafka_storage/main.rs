@@ -16,3 +16,4 @@ mod releases;
 mod strict_property;
 mod voters;
 mod warnings;
+mod windows_paths;

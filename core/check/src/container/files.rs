@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::filesystem::{ErrorKind, Fault, clean, join};
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, clean, is_absolute, join};
 use krabka_format_formatter::text_file::TextFile;
 use zeroize::Zeroizing;
 
@@ -170,7 +170,7 @@ pub(crate) fn split_path(path: &str) -> (&str, &str) {
 
 /// Returns the path that a file in `folder` means. It is never `-`, which is standard input.
 pub(crate) fn resolve(folder: &str, path: &str) -> String {
-    let folder = if path.starts_with('/') { "/" } else { folder };
+    let folder = if is_absolute(path) { "" } else { folder };
     let path = clean(&join(folder, path));
     if path == "-" { "./-".into() } else { path }
 }

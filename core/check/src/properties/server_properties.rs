@@ -471,7 +471,8 @@ impl<'a> ServerProperties<'a> {
         let number = self.places.of(key).in_file().map(|line| line.number);
         let line = number.and_then(|number| lines.nth(number.saturating_sub(1)));
         let line = line.unwrap_or_default();
-        if line.windows(5).any(is_unescaped_drive) {
+        if number.is_some() && super::windows_path::loses_backslash([line].into_iter().chain(lines))
+        {
             self.note(key, windows_path);
         }
         if !line.is_ascii() {
@@ -546,14 +547,6 @@ fn has_wide_characters(bytes: &[u8]) -> bool {
     bytes.starts_with(b"\xff\xfe")
         || bytes.starts_with(b"\xfe\xff")
         || bytes.iter().take(4).any(|byte| *byte == 0)
-}
-
-/// Returns whether five bytes are like `=C:\d`.
-fn is_unescaped_drive(bytes: &[u8]) -> bool {
-    let [b'=' | b',' | b' ' | b'"', drive, b':', b'\\', next] = bytes else {
-        return false;
-    };
-    drive.is_ascii_alphabetic() && *next != b'\\'
 }
 
 #[cfg(test)]

@@ -29,9 +29,9 @@ pub use access::{Access, NodeUser};
 pub use fault::{ErrorKind, Fault, FsError, Operation};
 pub use holder::Holder;
 pub use nearest::{Nearest, nearest};
-#[doc(hidden)]
-pub use path::is_below;
 pub use path::{clean, components, join, join_all};
+#[doc(hidden)]
+pub use path::{is_absolute, is_below, split_drive};
 pub use read_file::ReadFile;
 #[doc(hidden)]
 pub use read_file::fill;

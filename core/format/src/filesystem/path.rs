@@ -35,6 +35,24 @@ pub fn join_all(directory: &str, names: &[&str]) -> String {
     names.iter().fold(directory.to_owned(), joined)
 }
 
+/// Splits a Windows path into its drive, such as `C:`, and the rest.
+#[doc(hidden)]
+pub fn split_drive(path: &str) -> Option<(&str, &str)> {
+    match path.as_bytes() {
+        [letter, b':', ..] if letter.is_ascii_alphabetic() => path.split_at_checked(2),
+        _ => None,
+    }
+}
+
+/// Returns whether a path starts at `/`, or at the root of a Windows drive.
+#[doc(hidden)]
+pub fn is_absolute(path: &str) -> bool {
+    match split_drive(path) {
+        Some((_, rest)) => rest.starts_with(['/', '\\']),
+        None => path.starts_with('/'),
+    }
+}
+
 /// Splits a path into the components that [`clean`] leaves.
 pub fn components(path: &str) -> Vec<&str> {
     let rooted = path.starts_with('/');

@@ -3,6 +3,7 @@
 use krabka_format_check::report::{Checked, Finding};
 use krabka_format_check::source_mask::HiddenWords;
 use krabka_format_formatter::Code;
+use krabka_format_formatter::filesystem::is_absolute;
 use krabka_format_formatter::text_file::{EncodingFault, TextFile};
 
 use super::format_command;
@@ -95,7 +96,7 @@ pub(crate) fn configurations(path: &str, bytes: &[u8], files: &dyn InputFiles) -
 /// Resolves a path that a file names.
 pub(super) fn beside(file: &str, path: &str) -> String {
     match file.rsplit_once('/') {
-        Some((folder, _)) if !path.starts_with('/') => format!("{folder}/{path}"),
+        Some((folder, _)) if !is_absolute(path) => format!("{folder}/{path}"),
         _ => path.into(),
     }
 }

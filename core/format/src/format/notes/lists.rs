@@ -5,6 +5,7 @@ use alloc::vec::Vec;
 
 use super::Note;
 use super::declare::note_enum;
+use crate::filesystem::split_drive;
 use crate::format::request::Request;
 use crate::seed::is_mistaken_for_comma;
 use crate::shown::{Refused, Shown};
@@ -98,14 +99,8 @@ pub(super) fn on_lists(request: &Request) -> Vec<Note> {
 fn looks_like_paths(path: &str) -> bool {
     let is_separator = |one| is_mistaken_for_comma(one) || one == ':' || one == ',';
     let is_path = |part: &str| part.trim_start_matches(['.', '~']).starts_with('/');
-    let after_drive = without_drive_letter(path);
+    // The colon of `C:/kafka` separates no list.
+    let after_drive = split_drive(path).map_or(path, |(_, rest)| rest);
     let is_later_path = |part: &str| is_path(part) || part.starts_with('\\');
     path.contains(['\n', '\r']) || after_drive.split(is_separator).skip(1).any(is_later_path)
-}
-
-/// The colon of `C:/kafka` separates no list.
-fn without_drive_letter(path: &str) -> &str {
-    let after_letter = path.strip_prefix(|first: char| first.is_ascii_alphabetic());
-    let after_colon = after_letter.and_then(|rest| rest.strip_prefix(':'));
-    after_colon.unwrap_or(path)
 }

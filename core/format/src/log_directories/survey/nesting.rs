@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use super::Found;
 use super::error::SurveyError;
-use crate::filesystem::{Identity, Opened, components};
+use crate::filesystem::{Identity, Opened, components, is_absolute};
 
 /// The position of a log directory in the list of all given log directories.
 type Number = usize;
@@ -213,7 +213,7 @@ impl<'a> Name<'a> {
     fn of(path: &'a str) -> Option<Self> {
         let plain = path.split('/').all(|component| component != "..");
         plain.then(|| Self {
-            rooted: path.starts_with('/'),
+            rooted: is_absolute(path),
             components: components(path),
         })
     }
