@@ -45,7 +45,9 @@ fn build() -> Result<()> {
     let mut config = config::config();
     // The target is set even if it is this machine: otherwise the compiler would use
     // every feature of this machine's processor.
-    config.target(&variable("TARGET")?)?;
+    // A type check for another architecture skips the guest, and lacks that compiler backend.
+    let target = if skips_guest() { "HOST" } else { "TARGET" };
+    config.target(&variable(target)?)?;
     let engine = Engine::new(&config)?;
 
     let (compiled, digest) = match guest(&out)? {
@@ -61,6 +63,11 @@ fn build() -> Result<()> {
     compile_hostile_guests(&engine, &out)
 }
 
+fn skips_guest() -> bool {
+    env::var_os("KRABKA_FORMAT_GUEST").is_none()
+        && env::var_os("KRABKA_FORMAT_SKIP_GUEST").is_some_and(|skip| skip == "1")
+}
+
 /// Finds or builds the guest.
 fn guest(out: &Path) -> Result<Option<PathBuf>> {
     println!("cargo::rerun-if-env-changed=KRABKA_FORMAT_GUEST");
@@ -73,7 +80,7 @@ fn guest(out: &Path) -> Result<Option<PathBuf>> {
         println!("cargo::rerun-if-changed={}", ready.display());
         return Ok(Some(ready));
     }
-    if env::var_os("KRABKA_FORMAT_SKIP_GUEST").is_some_and(|skip| skip == "1") {
+    if skips_guest() {
         println!("cargo::rerun-if-changed=build.rs");
         return Ok(None);
     }

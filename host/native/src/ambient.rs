@@ -18,10 +18,13 @@ use krabka_format_formatter::filesystem::{
 };
 use krabka_format_os::{fault, read_bounded};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
-use rustix::fs::{Mode, OFlags, StatVfsMountFlags, fcntl_setfl, statvfs};
+use rustix::fs::{OFlags, StatVfsMountFlags, fcntl_setfl, statvfs};
 
 /// The time that a program has to open a named pipe that `check` reads.
 const WRITER_SECONDS: i64 = 2;
+
+const OTHERS_MAY_READ: u32 = 0o004;
+const OTHERS_MAY_ENTER: u32 = 0o001;
 
 /// A log directory that was opened, as far as it exists. It has the same fields as the core's
 /// `Opened`, but `directory` is the plain handle of cap-std.
@@ -115,14 +118,12 @@ pub fn read_checked_file(path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault
 pub fn is_exposed(path: &str) -> io::Result<bool> {
     let path = fs::canonicalize(path)?;
     let metadata = fs::metadata(&path)?;
-    let lets_others = |metadata: &Metadata, what: Mode| {
-        Mode::from_raw_mode(metadata.permissions().mode()).contains(what)
-    };
-    if !metadata.is_file() || !lets_others(&metadata, Mode::ROTH) {
+    let lets_others = |metadata: &Metadata, bit: u32| metadata.permissions().mode() & bit != 0;
+    if !metadata.is_file() || !lets_others(&metadata, OTHERS_MAY_READ) {
         return Ok(false);
     }
     for above in path.ancestors().skip(1) {
-        if !lets_others(&fs::metadata(above)?, Mode::XOTH) {
+        if !lets_others(&fs::metadata(above)?, OTHERS_MAY_ENTER) {
             return Ok(false);
         }
     }

@@ -133,8 +133,12 @@ fn holder_of(line: &str, directory: Identity) -> Option<i32> {
     let major = u32::from_str_radix(file.next()?, 16).ok()?;
     let minor = u32::from_str_radix(file.next()?, 16).ok()?;
     let inode = file.next()?.parse().ok()?;
+    #[allow(
+        clippy::useless_conversion,
+        reason = "a device number is an i32 on macOS"
+    )]
     let locked = Identity {
-        device: makedev(major, minor),
+        device: makedev(major, minor).try_into().ok()?,
         inode,
     };
     (locked == directory).then_some(id)
@@ -169,6 +173,7 @@ mod tests {
 
     /// The lines have the form of Linux's `/proc/locks`.
     #[test]
+    #[cfg(target_os = "linux")]
     fn a_line_names_the_holder_of_one_directory() {
         let directory = Identity {
             device: makedev(0xfe, 0),

@@ -112,7 +112,7 @@ impl Directory for NativeDirectory {
         let created = create_file(&self.directory, name, readers);
         let mut file = created.map_err(failed(Operation::Create))?;
         file.write_all(bytes).map_err(failed(Operation::Write))?;
-        file.sync_all().map_err(failed(Operation::Sync))
+        sync_to_disk(&file).map_err(failed(Operation::Sync))
     }
 
     fn copy_file(
@@ -127,7 +127,7 @@ impl Directory for NativeDirectory {
         in_blocks(source, size, &mut |block| {
             file.write_all(block).map_err(failed(Operation::Write))
         })?;
-        file.sync_all().map_err(failed(Operation::Sync))
+        sync_to_disk(&file).map_err(failed(Operation::Sync))
     }
 
     fn rename_replacing(&self, from: &str, to: &str) -> Result<(), Fault> {
@@ -153,7 +153,7 @@ impl Directory for NativeDirectory {
 
     fn sync_file(&self, name: &str) -> Result<(), Fault> {
         let file = open_regular(&self.directory, name, Operation::Sync)?;
-        file.sync_all().map_err(failed(Operation::Sync))
+        sync_to_disk(&file).map_err(failed(Operation::Sync))
     }
 
     fn sync(&self) -> Result<Durability, Fault> {
@@ -185,6 +185,10 @@ impl Directory for NativeDirectory {
     }
 
     fn locked_by(&self) -> Option<Holder> {
+        // macOS has no /proc/locks, but its F_GETLK also reports a `flock`.
+        if cfg!(target_vendor = "apple") {
+            return record_lock_holder(&self.directory.open(".").ok()?);
+        }
         directory_lock_holder(self.identity().ok()?)
     }
 
@@ -209,8 +213,23 @@ impl Directory for NativeDirectory {
     }
 }
 
+/// Syncs a file or a directory. On macOS, `sync_all` uses `F_FULLFSYNC`, which network file systems
+/// reject. `fsync` is the strongest sync that those offer.
+pub fn sync_to_disk(file: &File) -> io::Result<()> {
+    let is_rejected = |error: &io::Error| {
+        let errors = [Errno::NOTSUP, Errno::OPNOTSUPP, Errno::NOTTY, Errno::INVAL];
+        Errno::from_io_error(error).is_some_and(|errno| errors.contains(&errno))
+    };
+    match file.sync_all() {
+        Err(error) if cfg!(target_vendor = "apple") && is_rejected(&error) => {
+            Ok(rustix::fs::fsync(file)?)
+        }
+        result => result,
+    }
+}
+
 fn sync_opened(opened: io::Result<File>) -> Result<Durability, Fault> {
-    match opened.map_err(failed(Operation::Sync))?.sync_all() {
+    match sync_to_disk(&opened.map_err(failed(Operation::Sync))?) {
         Ok(()) => Ok(Durability::Durable),
         Err(error) => match fault(Operation::Sync, &error) {
             // EINVAL, ENOSYS, ENOTSUP: this file system cannot sync a directory.

@@ -6,7 +6,7 @@ use rustix::process::geteuid;
 
 const STICKY: u32 = 0o1000;
 
-/// What only `statx` shows.
+/// The attributes that POSIX does not define.
 #[derive(Default)]
 struct Attributes {
     mount_id: Option<u64>,
@@ -52,7 +52,20 @@ fn attributes(directory: &Dir, name: &str) -> Attributes {
     }
 }
 
-#[cfg(not(target_os = "linux"))]
+#[cfg(target_vendor = "apple")]
+fn attributes(directory: &Dir, name: &str) -> Attributes {
+    use rustix::fs::{AtFlags, statat};
+
+    /// `UF_IMMUTABLE`, `UF_APPEND`, `SF_IMMUTABLE` and `SF_APPEND` of chflags(2).
+    const PROTECTING: u32 = 0x2 | 0x4 | 0x2_0000 | 0x4_0000;
+    let status = statat(directory, name, AtFlags::SYMLINK_NOFOLLOW);
+    Attributes {
+        mount_id: None,
+        is_immutable: status.is_ok_and(|status| status.st_flags & PROTECTING != 0),
+    }
+}
+
+#[cfg(not(any(target_os = "linux", target_vendor = "apple")))]
 fn attributes(_: &Dir, _: &str) -> Attributes {
     Attributes::default()
 }
