@@ -5,6 +5,9 @@ import { accessSync, constants } from 'node:fs';
 import { dirname } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 
+import { replaceFileCalls } from './file-calls.mjs';
+import { forWindows } from './windows.mjs';
+
 // Without this, Node.js can crash when the program needs many MiB of memory.
 setFlagsFromString('--no-turbo-fast-api-calls');
 const { load } = await import('./run.mjs');
@@ -30,11 +33,16 @@ function directories() {
 }
 
 try {
-  const start = await load(new URL('krabka-format.wasm', import.meta.url), {
+  const options = {
     args: ['krabka-format', ...process.argv.slice(2)],
     env: process.env,
     preopens: directories(),
-  });
+  };
+  const start = await load(
+    new URL('krabka-format.wasm', import.meta.url),
+    process.platform === 'win32' ? forWindows(options) : options,
+    process.platform === 'linux' ? undefined : replaceFileCalls,
+  );
   process.exitCode = start();
 } catch (error) {
   console.error(`krabka-format: stopped in Node.js: ${error.message}`);

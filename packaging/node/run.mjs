@@ -15,13 +15,18 @@ const { WASI } = await import('node:wasi');
  *
  * @param {string | URL} module
  * @param {{args: string[], env: object, preopens: Record<string, string>}} given
+ * @param {typeof import('./file-calls.mjs').replaceFileCalls} [replaceCalls]
  * @returns {Promise<() => number>}
  */
-export async function load(module, given) {
+export async function load(module, given, replaceCalls) {
   const wasi = new WASI({ version: 'preview1', returnOnExit: true, ...given });
   const compiled = await WebAssembly.compile(await readFile(module));
   // Bun has no getImportObject().
   const imports = wasi.getImportObject?.() ?? { wasi_snapshot_preview1: wasi.wasiImport };
+  if (replaceCalls) {
+    const memory = () => Buffer.from(instance.exports.memory.buffer);
+    imports.wasi_snapshot_preview1 = replaceCalls(wasi.wasiImport, Object.values(given.preopens), memory);
+  }
   const instance = await WebAssembly.instantiate(compiled, imports);
   return () => wasi.start(instance);
 }

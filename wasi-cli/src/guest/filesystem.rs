@@ -14,6 +14,7 @@ use rustix::io::Errno;
 use super::directory::{GuestDirectory, file_type, identity_of, wait_for_reads};
 use super::place::{Place, Places};
 use super::preopens::Preopen;
+use super::windows_path;
 
 /// The maximum number of directories above a log directory that are identified.
 /// Real paths have far fewer. The limit ends the search if a runtime finds
@@ -26,6 +27,9 @@ const HOST_SETS_MODES: &str = "KRABKA_FORMAT_HOST_SETS_MODES";
 /// The variable in which the sandbox's host lists the owners that WASI hides, as lines of
 /// `OWNER:PATH`.
 const HOST_OWNERS: &str = "KRABKA_FORMAT_HOST_OWNERS";
+
+/// The variable by which the npm package says that it runs on Windows.
+const HOST_WINDOWS_PATHS: &str = "KRABKA_FORMAT_HOST_WINDOWS_PATHS";
 
 /// The directories that the runtime preopened. A path outside of them does not
 /// exist for the guest.
@@ -41,6 +45,16 @@ impl PreopenedFilesystem {
         let preopens = Preopen::all();
         let places = Places::new(preopens.iter().map(|preopen| preopen.name.as_str()));
         Self { preopens, places }
+    }
+
+    /// Returns a user's path in the spelling of WASI.
+    fn wasi_path(&self, path: &str, operation: Operation) -> Result<String, Fault> {
+        refuse_empty(path, operation)?;
+        if std::env::var_os(HOST_WINDOWS_PATHS).is_none() {
+            return Ok(path.to_owned());
+        }
+        let is_preopened = |name: &str| self.preopens.iter().any(|preopen| preopen.name == name);
+        windows_path::translate(path, is_preopened).map_err(|kind| Fault::new(operation, kind))
     }
 
     /// Opens `path` as it is spelled, or returns `None` if it is not found.
@@ -91,7 +105,7 @@ impl PreopenedFilesystem {
 
     /// Returns the preopened directory of a file, and the path below it.
     fn file(&self, path: &str, operation: Operation) -> Result<(&Preopen, String), Fault> {
-        refuse_empty(path, operation)?;
+        let path = &self.wasi_path(path, operation)?;
         let (preopen, place) = self.place(path).ok_or(self.not_preopened(operation))?;
         Ok((preopen, join_all(".", &place.below)))
     }
@@ -105,7 +119,7 @@ impl PreopenedFilesystem {
 
 impl Filesystem for PreopenedFilesystem {
     fn open(&self, path: &str) -> Result<Opened, Fault> {
-        refuse_empty(path, Operation::Open)?;
+        let path = &self.wasi_path(path, Operation::Open)?;
         let mut opened = match self.open_as_spelled(path)? {
             Some(opened) => opened,
             None => self.open_as_far_as_found(path)?,

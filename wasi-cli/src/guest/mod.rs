@@ -1,7 +1,7 @@
 //! A process under WASI, as a module of preview 1 or as a component of WASI 0.2. Its file system
 //! consists of the directories that the runtime preopens.
 //!
-//! Of the file system, only `place` is compiled for other targets, for its tests.
+//! Only the modules that handle paths as text are compiled for other targets, for their tests.
 
 #[cfg(target_os = "wasi")]
 mod directory;
@@ -13,6 +13,8 @@ mod filesystem;
 mod place;
 #[cfg(target_os = "wasi")]
 mod preopens;
+#[cfg(any(target_os = "wasi", test))]
+mod windows_path;
 
 use std::process::ExitCode;
 
