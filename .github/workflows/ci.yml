@@ -43,3 +43,39 @@ jobs:
       - run: make dist
       - run: sudo --preserve-env=PATH make check-dist
       - run: packaging/check-reproducible
+      - uses: actions/upload-artifact@v4
+        with:
+          name: npm-package
+          path: dist/*-npm.tgz
+  macos:
+    runs-on: macos-latest
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v7
+      - run: rustup target add wasm32-wasip1
+      - run: cargo install --locked --path host --bin krabka-format
+      - run: packaging/check-installed
+      - run: packaging/check-installed --sandbox
+  npm-package:
+    needs: dist
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [macos-latest, windows-latest]
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 15
+    defaults:
+      run:
+        shell: bash
+    steps:
+      - run: git config --global core.autocrlf false
+      - uses: actions/checkout@v7
+        with:
+          sparse-checkout: |
+            packaging
+            tests/data/compose
+      - uses: actions/download-artifact@v4
+        with:
+          name: npm-package
+      - run: npm install --global ./*-npm.tgz
+      - run: packaging/check-installed
