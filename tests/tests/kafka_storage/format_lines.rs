@@ -115,7 +115,7 @@ fn strict_refuses_an_empty_metadata_log_beside_unformatted_partitions() {
         home.bash("mkdir -p d1/orders-0; touch d1/orders-0/00000000000000000000.log")
             .says(0, "");
         let ran = home.bash(&format!("{FORMAT} --strict {flags}"));
-        let is_warned = ran.stderr.contains("[metadata-log-missing]");
+        let is_warned = ran.stderr.contains("--ignore metadata-log-missing");
         assert_eq!(is_warned, is_refused, "{ran:#?}");
         assert_eq!(ran.exit != 0, is_refused, "{ran:#?}");
     }

@@ -18,7 +18,7 @@ fn strict_refuses_only_the_paths_that_kafka_misreads() {
         (r"log.dirs=C:/kafka\data", dropped),
         ("log.dirs=C:/a,\\\r\n  D:\\kafka", dropped),
         ("log.dirs=C:/a\n# was D:\\kafka", None),
-        ("log.dirs=C:/a;D:/b", Some("[list-as-one-value]")),
+        ("log.dirs=C:/a;D:/b", Some("--ignore list-as-one-value")),
     ] {
         let home = node(&[STATIC]);
         home.bash("sed -i /^log.dirs/d server.properties")
