@@ -143,7 +143,7 @@ fn readme(context: &Context) {
     );
     let mut commands = README
         .lines()
-        .filter_map(|line| line.strip_prefix("    $ krabka-format "));
+        .filter_map(|line| line.strip_prefix("+krabka-format "));
     let format = commands
         .find(|line| line.starts_with("kafka-storage "))
         .unwrap();

@@ -111,8 +111,9 @@ fn each_example_for_an_initial_controller_bootstraps_a_cluster() {
 }
 
 #[test]
-fn the_first_example_also_suits_a_later_kafka() {
-    assert_bootstraps(&examples(README)[0], Release::V4_4_0);
+fn the_example_of_make_run_also_suits_a_later_kafka() {
+    let (_, section) = README.split_once("## Run and test").unwrap();
+    assert_bootstraps(&examples(section)[0], Release::V4_4_0);
 }
 
 #[test]
