@@ -1,5 +1,5 @@
-//! Registered brokers against the given disks. A quorum that can elect a leader still loses records
-//! if one of its brokers comes back empty.
+//! Compares the registered brokers with the given disks. A quorum that can elect a leader still
+//! loses records if one of its brokers comes back empty.
 
 use alloc::vec::Vec;
 
@@ -18,30 +18,31 @@ problems! {
          their records";
 }
 
-/// Lists the registered brokers of which no given directory has records.
-pub(super) fn without_disk(quorum: &Quorum<'_>) -> Vec<i32> {
+/// Lists the registered brokers for which no given directory has metadata records.
+pub(super) fn ids_without_disk(quorum: &Quorum<'_>) -> Vec<i32> {
     let has_disk = |id: i32| {
         let mut members = quorum.members.iter();
-        members.any(|member| member.node_id() == id && has_records(member))
+        members.any(|member| member.node_id() == id && may_have_records(member))
     };
     let registered = quorum.best().and_then(|best| best.summary.brokers.as_ref());
     let registered = registered.into_iter().flatten();
     registered.copied().filter(|id| !has_disk(*id)).collect()
 }
 
-/// A log that cannot be read has a finding of its own.
-fn has_records(replica: &Replica) -> bool {
+/// An unreadable log may have records, and is reported by another rule.
+fn may_have_records(replica: &Replica) -> bool {
     replica.end().offset > 0 || !replica.is_read()
 }
 
 /// Warns of the brokers whose disks are missing or empty.
-pub(super) fn judge(quorum: &Quorum<'_>) -> Option<Finding> {
-    let brokers = without_disk(quorum);
+pub(super) fn check(quorum: &Quorum<'_>) -> Option<Finding> {
+    let brokers = ids_without_disk(quorum);
     if brokers.is_empty() {
         return None;
     }
     let is_krabka = quorum.members.iter().any(|member| member.is_krabka());
-    // The steps need a quorum without these nodes, and only clusters of Kafka have tried them.
+    // The replacement steps need a quorum that works without these brokers. They have been tested
+    // only on Apache Kafka.
     let remedy = if quorum.can_elect() == Some(true) && !is_krabka {
         peers::replace_brokers()
     } else {

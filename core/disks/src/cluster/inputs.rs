@@ -1,5 +1,7 @@
-//! All that the bytes of a restored log depend on. A plan prints a digest of it, and a run refuses
-//! unless it comes to the same one. So the runs of one plan cannot write different logs.
+//! Fingerprints every input that determines the bytes of a restored metadata log.
+//!
+//! The plan id is derived from the fingerprint, and a restore refuses to run unless it computes the
+//! same id. All nodes that follow one plan therefore write identical logs.
 
 use alloc::collections::BTreeSet;
 use alloc::format;
@@ -13,29 +15,34 @@ use super::listed;
 use super::remains::Answers;
 use crate::node::{Holdings, Replica};
 
-/// It rises with each release that writes other bytes for the same inputs. The test
-/// `restore_writes_the_bytes_of_its_version` fails on such a change.
+/// The version of the segment that a restore appends. Raise it whenever the same inputs produce
+/// different bytes. The test `restore_writes_the_bytes_of_its_version` fails on such a change.
 const SEGMENT_VERSION: u32 = 2;
-/// The same for the records that only the segment of a kit has.
+/// The version of the extra records that only a restore from a kit writes.
 const KIT_SEGMENT_VERSION: u32 = 2;
 
+/// The inputs of a restore.
 pub(crate) struct Inputs<'a> {
+    /// The node whose metadata log is restored.
     pub(crate) source: &'a Replica,
-    /// The latest epoch that any survivor has heard of.
+    /// The highest Raft epoch that any survivor knows.
     pub(crate) known_epoch: i32,
     pub(crate) survivors: &'a BTreeSet<i32>,
     pub(crate) lost: &'a BTreeSet<i32>,
+    /// The new voters, if the quorum is dynamic.
     pub(crate) voters: Option<&'a VoterSet>,
+    /// The value of `--earlier-restores`.
     pub(crate) earlier_restores: u8,
     pub(crate) answers: &'a Answers<'a>,
 }
 
-/// The digest of the inputs.
+/// A SHA-256 state that has absorbed the inputs.
 #[derive(Clone)]
 pub(crate) struct Fingerprint(Sha256);
 
 impl Inputs<'_> {
-    /// Leaves out whose log the source is: logs with the same end have the same records.
+    /// Hashes the inputs. The source's node id is left out, because logs with the same end have the
+    /// same records.
     pub(crate) fn fingerprint(&self) -> Fingerprint {
         let summary = &self.source.summary;
         let mut digest = Sha256::new();
@@ -55,15 +62,17 @@ impl Inputs<'_> {
         }
         for (node_id, holdings) in self.answers {
             digest.update(format!("node {node_id}\n"));
-            add_holdings(&mut digest, holdings);
+            hash_holdings(&mut digest, holdings);
         }
         Fingerprint(digest)
     }
 }
 
-fn add_holdings(digest: &mut Sha256, holdings: &Holdings) {
-    let (directories, topics) = (holdings.directories.len(), holdings.topics.len());
-    let (is_complete, epoch) = (holdings.is_complete, holdings.leader_epoch);
+fn hash_holdings(digest: &mut Sha256, holdings: &Holdings) {
+    let directories = holdings.directories.len();
+    let topics = holdings.topics.len();
+    let is_complete = holdings.is_complete;
+    let epoch = holdings.leader_epoch;
     digest.update(format!("{is_complete} {epoch} {directories} {topics}\n"));
     for id in &holdings.directories {
         digest.update(id.as_bytes());
@@ -92,27 +101,29 @@ fn add_holdings(digest: &mut Sha256, holdings: &Holdings) {
 }
 
 impl Fingerprint {
-    /// Adds the one thing in which two sources with the same end can make the logs differ.
+    /// Adds the number of control records, which is the only way in which two sources with the same
+    /// end can produce different logs.
     pub(crate) fn with_control_records(&self, count: usize) -> Self {
         Self(self.0.clone().chain_update(format!("control {count}\n")))
     }
 
-    /// Adds what only the segment of a kit depends on.
-    pub(crate) fn of_kit(self, holds_cleanup: bool) -> Self {
+    /// Adds the inputs that only a restore from a kit has.
+    pub(crate) fn of_kit(self, suspends_cleanup: bool) -> Self {
         Self(
             self.0
-                .chain_update(format!("kit {KIT_SEGMENT_VERSION} {holds_cleanup}\n")),
+                .chain_update(format!("kit {KIT_SEGMENT_VERSION} {suspends_cleanup}\n")),
         )
     }
 
-    /// Returns a number that depends on the inputs, and on what it is for.
+    /// Derives a pseudo-random number from the fingerprint. Every node gets the same number for the
+    /// same `purpose`, and different purposes give independent numbers.
     pub(crate) fn draw(&self, purpose: &str) -> u64 {
         let digest = self.0.clone().chain_update(purpose).finalize();
         u64::from_be_bytes(digest.first_chunk().copied().unwrap_or_default())
     }
 
-    /// Returns the value of `--plan`. It names the source too, since the snapshot of a broker can
-    /// lack control records that a restore then has to add.
+    /// Returns the value of `--plan`. It also covers the source's node id, because a broker's
+    /// snapshot can lack control records that the restore must then add.
     pub(crate) fn plan_id(&self, source: &Replica) -> String {
         format!("{:016x}", self.draw(&format!("plan {}", source.node_id())))
     }

@@ -1,4 +1,5 @@
-//! The ids and the logs of the given nodes against each other.
+//! Compares the ids and metadata logs of the given nodes, and reports nodes that cannot safely form
+//! one quorum. Throughout this file, `best` is the node with the most up-to-date log.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
@@ -11,12 +12,12 @@ use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::layout::METADATA_PARTITION;
 use krabka_format_formatter::shown::Shown;
 
-use super::{Named, Quorum, is_same_cluster, listed, outdated, recorded_voters};
+use super::{NodeLabel, Quorum, is_same_cluster, listed, outdated, recorded_voters};
 use crate::node::{Replica, ReplicaKey};
 use crate::remedy::directories::format_with_shared_id;
-use crate::remedy::metadata_log::look_at_the_records;
+use crate::remedy::metadata_log::inspect_records;
 use crate::remedy::peers;
-use crate::remedy::restore::begin_again;
+use crate::remedy::restore::plan_again;
 
 problems! {
     not_a_voter(node: Detail<'_>, found: Uuid, voter: Uuid) => NotAVoter,
@@ -28,7 +29,7 @@ problems! {
     same_node_id(first: Detail<'_>, second: Detail<'_>) => NodeIdRepeated,
         "{first} and {second} have the same node id. Pass one metadata log directory for each \
          node";
-    other_founders(first: Detail<'_>, second: Detail<'_>) => FoundedSeparately,
+    initial_voters_differ(first: Detail<'_>, second: Detail<'_>) => FoundedSeparately,
         "{first} and {second} have different initial controllers: they were bootstrapped as \
          separate clusters, for example by two runs with --standalone";
     no_common_voter(first: Detail<'_>, second: Detail<'_>) => FoundedSeparately,
@@ -60,76 +61,82 @@ problems! {
          erases or contradicts the log of {best}";
 }
 
-pub(super) fn judge(quorum: &Quorum<'_>) -> Vec<Finding> {
+pub(super) fn check(quorum: &Quorum<'_>) -> Vec<Finding> {
     let Some(best) = quorum.best() else {
         return Vec::new();
     };
     let all = quorum.replicas.all.iter();
     let mut findings: Vec<Finding> = all
-        .filter_map(|replica| other_cluster(quorum, replica, best))
+        .filter_map(|replica| check_cluster_id(quorum, replica, best))
         .collect();
-    for (place, member) in quorum.members.iter().enumerate() {
-        let mut better = quorum.members.iter().take(place);
-        if let Some(problem) = better.find_map(|other| incompatible(quorum, other, member)) {
+    for (rank, member) in quorum.members.iter().enumerate() {
+        let mut higher_ranked = quorum.members.iter().take(rank);
+        if let Some(problem) =
+            higher_ranked.find_map(|other| find_incompatibility(quorum, other, member))
+        {
             findings.push(Fails.about(&member.path, problem).with(peers::keep_both()));
-        } else if let Some(finding) = other_restore(quorum, member) {
+        } else if let Some(finding) = check_competing_restore(quorum, member) {
             findings.push(finding);
         } else {
-            findings.extend(other_directory(quorum, member));
+            findings.extend(check_directory_id(quorum, member));
             findings.extend(
                 quorum
                     .beyond(member, best)
-                    .map(|offset| tail(member, best, offset)),
+                    .map(|offset| check_extra_records(member, best, offset)),
             );
         }
     }
-    findings.extend(empty_majority(quorum, best));
-    findings.extend(outdated::judge(quorum).or_else(|| observer_ahead(quorum, best)));
+    findings.extend(check_empty_majority(quorum, best));
+    findings.extend(outdated::check(quorum).or_else(|| check_observer_ahead(quorum, best)));
     findings
 }
 
-/// Each request of Raft has the cluster id (`KafkaRaftClient.hasValidClusterId`).
-fn other_cluster(quorum: &Quorum<'_>, replica: &Replica, best: &Replica) -> Option<Finding> {
-    let (id, expected) = (Shown(replica.cluster_id()?), Shown(best.cluster_id()?));
+/// Raft rejects requests with another cluster id (`KafkaRaftClient.hasValidClusterId`).
+fn check_cluster_id(quorum: &Quorum<'_>, replica: &Replica, best: &Replica) -> Option<Finding> {
+    let id = Shown(replica.cluster_id()?);
+    let expected = Shown(best.cluster_id()?);
     (!is_same_cluster(best, replica)).then(|| {
-        let problem = cluster_id_differs(&Named(replica), id, &Named(best), expected);
-        // A node that the cluster knows has its real disk somewhere else.
+        let problem = cluster_id_differs(&NodeLabel(replica), id, &NodeLabel(best), expected);
+        // A node that has registered in the cluster has its real disk elsewhere, so it must not be
+        // formatted again if the cluster has data.
         let node_id = replica.node_id();
-        let is_new = !best.summary.controllers.contains(&node_id)
+        let is_unregistered = !best.summary.controllers.contains(&node_id)
             && best
                 .summary
                 .brokers
                 .as_ref()
                 .is_some_and(|all| !all.contains(&node_id));
-        let remedy = if quorum.holds_no_data(replica) && (is_new || quorum.holds_no_data(best)) {
-            format_with_shared_id(expected.0)
-        } else {
-            peers::keep_both()
-        };
+        let remedy =
+            if quorum.holds_no_data(replica) && (is_unregistered || quorum.holds_no_data(best)) {
+                format_with_shared_id(expected.0)
+            } else {
+                peers::keep_both()
+            };
         Fails.about(&replica.path, problem).with(remedy)
     })
 }
 
 /// Returns the reason why two nodes of one cluster cannot be in one quorum.
-fn incompatible(quorum: &Quorum<'_>, first: &Replica, second: &Replica) -> Option<Problem> {
-    let (first_name, second_name) = (&Named(first), &Named(second));
-    let of_both = |voters: fn(&Replica) -> BTreeSet<ReplicaKey>| {
+fn find_incompatibility(quorum: &Quorum<'_>, first: &Replica, second: &Replica) -> Option<Problem> {
+    let first_name = &NodeLabel(first);
+    let second_name = &NodeLabel(second);
+    let if_both_known = |voters: fn(&Replica) -> BTreeSet<ReplicaKey>| {
         Some([voters(first), voters(second)]).filter(|both| both.iter().all(|set| !set.is_empty()))
     };
     let id = first.directory_id();
     if id == second.directory_id() && id != Uuid::ZERO {
         return Some(same_directory_id(first_name, second_name, id));
     }
-    // A restore can replace all voters, and the brokers learn the new ones when they start. An old
-    // voter is still a danger: it can elect a leader with the other old ones.
+    // A restore can replace all voters, and the brokers learn the new set when they start. An old
+    // voter is still dangerous, because it can elect a leader with the other old voters.
     let follows_restore =
         first.summary.is_restored && !recorded_voters(second).contains(&second.key());
     match (
-        of_both(|node| node.summary.founders.clone()),
-        of_both(recorded_voters),
+        if_both_known(|node| node.summary.founders.clone()),
+        if_both_known(recorded_voters),
     ) {
         (Some([voters, others]), _) if voters != others => {
-            return Some(other_founders(first_name, second_name));
+            return Some(initial_voters_differ(first_name, second_name));
         }
         (None, Some([voters, others])) if voters.is_disjoint(&others) && !follows_restore => {
             return Some(no_common_voter(first_name, second_name));
@@ -149,15 +156,15 @@ fn incompatible(quorum: &Quorum<'_>, first: &Replica, second: &Replica) -> Optio
             conflict.epoch,
         ));
     }
-    // A voter may be given together with the disk that is to replace it.
+    // A node id may appear twice if one disk is the voter's and the other is its replacement.
     let is_repeated = first.node_id() == second.node_id()
-        && quorum.voter(first).is_some() == quorum.voter(second).is_some();
+        && quorum.voter_key(first).is_some() == quorum.voter_key(second).is_some();
     is_repeated.then(|| same_node_id(first_name, second_name))
 }
 
-/// Looks for a later restored log that replaces this one. Until a node has started, nothing shows
-/// which of them will lead first.
-fn other_restore(quorum: &Quorum<'_>, replica: &Replica) -> Option<Finding> {
+/// Reports a restored log that a different, later restored log would overwrite. Before the first
+/// start, it is unknown which of the two will lead first.
+fn check_competing_restore(quorum: &Quorum<'_>, replica: &Replica) -> Option<Finding> {
     if !replica.summary.is_freshly_restored() {
         return None;
     }
@@ -166,24 +173,29 @@ fn other_restore(quorum: &Quorum<'_>, replica: &Replica) -> Option<Finding> {
             && other.end() > replica.end()
             && quorum.beyond(replica, other).is_some()
     })?;
-    let problem = restores_differ(&Named(other), &Named(replica));
-    Some(Fails.about(&replica.path, problem).with(begin_again()))
+    let problem = restores_differ(&NodeLabel(other), &NodeLabel(replica));
+    Some(Fails.about(&replica.path, problem).with(plan_again()))
 }
 
-/// A voter of a dynamic quorum is a node id with a directory id (`VoterSet.isVoter`).
-fn other_directory(quorum: &Quorum<'_>, replica: &Replica) -> Option<Finding> {
-    let is_told = quorum
+/// Reports a node that has a voter's node id but not its directory id. A dynamic quorum identifies
+/// a voter by both (`VoterSet.isVoter`).
+fn check_directory_id(quorum: &Quorum<'_>, replica: &Replica) -> Option<Finding> {
+    let is_already_reported = quorum
         .findings_on(replica)
         .iter()
         .any(|finding| finding.code() == Code::NotAVoter);
-    if is_told || quorum.voter(replica).is_some() {
+    if is_already_reported || quorum.voter_key(replica).is_some() {
         return None;
     }
     let voter = quorum
         .voters
         .iter()
         .find(|voter| voter.node_id == replica.node_id())?;
-    let problem = not_a_voter(&Named(replica), replica.directory_id(), voter.directory_id);
+    let problem = not_a_voter(
+        &NodeLabel(replica),
+        replica.directory_id(),
+        voter.directory_id,
+    );
     Some(
         Degraded
             .about(&replica.path, problem)
@@ -191,14 +203,16 @@ fn other_directory(quorum: &Quorum<'_>, replica: &Replica) -> Option<Finding> {
     )
 }
 
-/// Judges the records from `offset` on, which the most up-to-date log lacks.
+/// Reports the records of `replica` from `offset` on, which the most up-to-date log lacks.
 ///
-/// Raft never elects a leader without the committed records. But voters that have lost their logs,
-/// or never had them, do not know that: the most up-to-date log is then that of another cluster.
-fn tail(replica: &Replica, best: &Replica, offset: i64) -> Finding {
-    let (holder, leader) = (&Named(replica), &Named(best));
+/// Such records are normally uncommitted, because Raft elects no leader that lacks committed
+/// records. If they are committed, voters with lost or new logs have elected a leader without them,
+/// and the most up-to-date log belongs to a different history.
+fn check_extra_records(replica: &Replica, best: &Replica, offset: i64) -> Finding {
+    let holder = &NodeLabel(replica);
+    let leader = &NodeLabel(best);
     let problem = match offset {
-        _ if offset >= outdated::committed_to(replica) => {
+        _ if offset >= outdated::committed_end(replica) => {
             return Note.about(&replica.path, unconfirmed_tail(holder, offset, leader));
         }
         0 => committed_log_replaced(holder, leader),
@@ -209,30 +223,34 @@ fn tail(replica: &Replica, best: &Replica, offset: i64) -> Finding {
         .with(peers::keep_apart())
 }
 
-/// Looks for voters without records that can elect one of themselves.
-fn empty_majority(quorum: &Quorum<'_>, best: &Replica) -> Option<Finding> {
-    let mut empty = quorum.survivors();
+/// Reports a majority of voters that have empty logs and can elect one of themselves.
+fn check_empty_majority(quorum: &Quorum<'_>, best: &Replica) -> Option<Finding> {
+    let mut empty = quorum.surviving_voters();
     empty.retain(|voter| voter.end().offset == 0);
     let is_candidate =
         |voter: &&Replica| quorum.records().is_empty() || !voter.summary.voters.is_empty();
-    let holds =
+    let can_elect_empty_leader =
         best.end().offset > 0 && empty.len() >= quorum.majority() && empty.iter().any(is_candidate);
-    holds.then(|| {
+    can_elect_empty_leader.then(|| {
         let voters = listed(empty.iter().map(|voter| voter.node_id()));
         Fails
-            .about(&best.path, majority_without_records(&voters, &Named(best)))
+            .about(
+                &best.path,
+                majority_without_records(&voters, &NodeLabel(best)),
+            )
             .with(peers::keep_the_empty_voters_down())
     })
 }
 
-/// An observer also fetches records that are not committed yet.
-fn observer_ahead(quorum: &Quorum<'_>, best: &Replica) -> Option<Finding> {
-    let voter = *quorum.survivors().first()?;
+/// Notes an observer that is ahead of every given voter. This need not be a loss, because observers
+/// also fetch uncommitted records.
+fn check_observer_ahead(quorum: &Quorum<'_>, best: &Replica) -> Option<Finding> {
+    let voter = *quorum.surviving_voters().first()?;
     let offset = quorum
         .beyond(best, voter)
         .filter(|_| best.end() > voter.end())?;
-    let problem = observer_ahead_of_voters(&Named(best), &Named(voter), offset);
+    let problem = observer_ahead_of_voters(&NodeLabel(best), &NodeLabel(voter), offset);
     let log = (!best.is_reported).then(|| join(&best.path, METADATA_PARTITION));
-    let remedy = log.map(|log| look_at_the_records(log, offset));
+    let remedy = log.map(|log| inspect_records(log, offset));
     Some(Note.about(&best.path, problem).with(remedy))
 }

@@ -1,5 +1,7 @@
-//! The partitions that have lost records. They are held beside the image of the source, so they take
-//! 8 bytes each, until a report needs them.
+//! A compact list of the partitions that lose records in a restore.
+//!
+//! The list is in memory together with the source's whole metadata image. Each distinct [`Loss`] is
+//! therefore interned, so that a partition takes only 8 bytes.
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeMap;
@@ -9,32 +11,32 @@ use super::leaders::Loss;
 
 #[derive(Debug, Default)]
 pub(crate) struct Losses {
-    topics: Vec<OfTopic>,
-    /// The losses by their numbers. A cluster has few different ones.
-    kinds: Vec<Loss>,
-    numbers: BTreeMap<Loss, u32>,
+    topics: Vec<TopicLosses>,
+    /// The distinct losses, indexed by loss id. A cluster has only a few.
+    interned: Vec<Loss>,
+    ids_by_loss: BTreeMap<Loss, u32>,
 }
 
 #[derive(Debug)]
-struct OfTopic {
+struct TopicLosses {
     name: Box<str>,
-    /// Those with the same loss follow each other.
-    partitions: Box<[Numbered]>,
+    /// Sorted by loss, and then by partition index.
+    partitions: Box<[CompactEntry]>,
 }
 
 #[derive(Debug)]
-struct Numbered {
+struct CompactEntry {
     index: i32,
-    loss: u32,
+    loss_id: u32,
 }
 
-/// A partition, and what it has lost.
+/// A partition that loses records.
 pub(crate) struct Lost {
     pub(crate) index: i32,
     pub(crate) loss: Loss,
 }
 
-/// Partitions of one topic that have lost the same.
+/// The partitions of one topic that have the same loss.
 #[derive(Debug, PartialEq, Eq)]
 pub(crate) struct Group<'a> {
     pub(crate) topic: &'a str,
@@ -42,9 +44,10 @@ pub(crate) struct Group<'a> {
     pub(crate) loss: &'a Loss,
 }
 
-impl OfTopic {
-    fn groups(&self) -> impl Iterator<Item = &[Numbered]> {
-        self.partitions.chunk_by(|one, next| one.loss == next.loss)
+impl TopicLosses {
+    fn groups(&self) -> impl Iterator<Item = &[CompactEntry]> {
+        self.partitions
+            .chunk_by(|left, right| left.loss_id == right.loss_id)
     }
 }
 
@@ -53,41 +56,41 @@ impl Losses {
         if partitions.is_empty() {
             return;
         }
-        partitions.sort_unstable_by(|one, other| {
-            (one.loss.cmp(&other.loss)).then(one.index.cmp(&other.index))
+        partitions.sort_unstable_by(|left, right| {
+            (left.loss.cmp(&right.loss)).then(left.index.cmp(&right.index))
         });
-        let mut numbered = Vec::with_capacity(partitions.len());
+        let mut entries = Vec::with_capacity(partitions.len());
         for Lost { index, loss } in partitions {
-            let loss = self.number(loss);
-            numbered.push(Numbered { index, loss });
+            let loss_id = self.intern(loss);
+            entries.push(CompactEntry { index, loss_id });
         }
-        self.topics.push(OfTopic {
+        self.topics.push(TopicLosses {
             name: topic.into(),
-            partitions: numbered.into(),
+            partitions: entries.into(),
         });
     }
 
-    fn number(&mut self, loss: Loss) -> u32 {
-        *self.numbers.entry(loss).or_insert_with_key(|loss| {
-            let number = u32::try_from(self.kinds.len()).unwrap_or(u32::MAX);
-            self.kinds.push(loss.clone());
-            number
+    fn intern(&mut self, loss: Loss) -> u32 {
+        *self.ids_by_loss.entry(loss).or_insert_with_key(|loss| {
+            let loss_id = u32::try_from(self.interned.len()).unwrap_or(u32::MAX);
+            self.interned.push(loss.clone());
+            loss_id
         })
     }
 
-    /// Returns the number of items of [`iter`](Self::iter).
+    /// Returns the number of groups that [`iter`](Self::iter) yields.
     pub(crate) fn count(&self) -> usize {
-        self.topics.iter().flat_map(OfTopic::groups).count()
+        self.topics.iter().flat_map(TopicLosses::groups).count()
     }
 
     pub(crate) fn iter(&self) -> impl Iterator<Item = Group<'_>> {
         self.topics.iter().flat_map(move |topic| {
             topic.groups().filter_map(move |group| {
-                let number = usize::try_from(group.first()?.loss).ok()?;
+                let loss_id = usize::try_from(group.first()?.loss_id).ok()?;
                 Some(Group {
                     topic: &topic.name,
                     partitions: group.iter().map(|partition| partition.index).collect(),
-                    loss: self.kinds.get(number)?,
+                    loss: self.interned.get(loss_id)?,
                 })
             })
         })
@@ -105,7 +108,8 @@ mod tests {
             let all = all.iter().map(|(index, loss)| (*index, (*loss).clone()));
             all.map(|(index, loss)| Lost { index, loss }).collect()
         };
-        let (stale, rivals) = (&Loss::OutOfSync(7), &Loss::Undecided([4, 2].into()));
+        let stale = &Loss::OutOfSync(7);
+        let rivals = &Loss::Undecided([4, 2].into());
         let mixed = [(0, rivals), (1, stale), (2, &Loss::NoData), (5, stale)];
         losses.add("a", lost(&mixed));
         losses.add("sound", Vec::new());
@@ -116,10 +120,10 @@ mod tests {
             ("a", &[0], rivals),
             ("b", &[3], rivals),
         ];
-        let listed: Vec<_> = losses.iter().collect();
-        let listed = listed.iter();
-        let listed = listed.map(|group| (group.topic, &*group.partitions, group.loss));
-        assert_eq!(listed.collect::<Vec<_>>(), expected);
+        let groups: Vec<_> = losses.iter().collect();
+        let groups = groups.iter();
+        let groups = groups.map(|group| (group.topic, &*group.partitions, group.loss));
+        assert_eq!(groups.collect::<Vec<_>>(), expected);
         assert_eq!(losses.count(), 4);
     }
 }

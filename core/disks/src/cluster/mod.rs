@@ -1,20 +1,25 @@
-//! Whether the metadata logs of several nodes form one quorum, and can elect a leader.
+//! Checks whether the metadata logs of several nodes form one quorum that can elect a leader, and
+//! decides how to restore a cluster that cannot. This module does no I/O.
+//!
+//! The *given* nodes are those whose directories or reports the user has passed. The *members* are
+//! the given nodes with the most common cluster id. Logs are ordered as in Raft: by the epoch of
+//! the last record, and then by end offset.
 //!
 //! | file | job |
 //! |---|---|
-//! | this one | who the members and the voters are, and who can be elected |
-//! | `nodes` | each node by itself, by the rules of a start |
-//! | `logs` | the nodes against each other |
-//! | `outdated` | a majority of voters that has gone back in time |
-//! | `brokers` | the registered brokers against the given disks |
-//! | `replicas` | the replicas of each partition against each other |
-//! | `report` | what stands in for a directory on another machine |
-//! | `restore` | whether a log may be the source of a restore |
-//! | `inputs` | what the bytes of a restored log depend on |
-//! | `remains` | the replicas that are left |
-//! | `leaders` | who leads one partition after a restore |
-//! | `outlook`, `losses` | the same for all topics, and what is lost |
-//! | `recovery` | the plan of a restore |
+//! | this one | finds the members and the voters, and simulates an election |
+//! | `nodes` | checks each node in isolation, with the start-up rules |
+//! | `logs` | compares the nodes' ids and metadata logs |
+//! | `outdated` | detects a majority of voters with old disks |
+//! | `brokers` | finds registered brokers without a disk |
+//! | `leader_risks` | finds partitions on which a bad replica could lead |
+//! | `report` | the summary that replaces a directory on another machine |
+//! | `restore_safety` | checks that a log may be the source of a restore |
+//! | `inputs` | fingerprints the inputs of a restored log |
+//! | `survivors` | the surviving brokers and their replicas |
+//! | `leaders` | chooses the leader of one partition after a restore |
+//! | `forecast`, `losses` | does so for all topics, and lists the losses |
+//! | `recovery` | plans a restore for `quorum` |
 
 pub(crate) mod brokers;
 pub(crate) mod inputs;
@@ -43,41 +48,42 @@ use krabka_format_formatter::shown::Shown;
 
 use crate::node::{Coverage, RecordedVoter, Replica, ReplicaKey, Replicas};
 use crate::startup::unused::holds_no_data;
-use report::{Judgement, Partitions, Told};
+use report::{NodeDetails, NodeDiagnosis, Partitions};
 
-/// The size up to which a log with its snapshot is replayed whole in any case, since that is quick.
+/// The size of log and snapshot up to which all records are always replayed, because that is quick.
 const SHORT_LOG_BYTES: u64 = 16 << 20;
 
-/// The node whose disk has the latest voters.
+/// The node, and the place on its disk, from which a voter set was read.
 #[derive(Clone, Copy)]
-pub(crate) struct Source<'a> {
+pub(crate) struct VoterSource<'a> {
     pub(crate) replica: &'a Replica,
-    /// The file or the record.
+    /// The name of the file or record, for messages.
     pub(crate) place: &'static str,
 }
 
 /// The given nodes of one cluster.
 pub(crate) struct Quorum<'a> {
     replicas: &'a Replicas,
-    /// The findings on each given directory by itself.
-    own: Vec<Judgement>,
-    told: &'a Told,
-    /// The formatted directories of the cluster that most of them name, the most up to date first.
+    /// The result of checking each given node in isolation, in argument order.
+    diagnoses: Vec<NodeDiagnosis>,
+    details: &'a NodeDetails,
+    /// The nodes with the most common cluster id, the most up to date first.
     pub(crate) members: Vec<&'a Replica>,
+    /// The latest voter set. Empty if no member records one.
     pub(crate) voters: BTreeSet<ReplicaKey>,
-    pub(crate) source: Option<Source<'a>>,
+    pub(crate) voter_source: Option<VoterSource<'a>>,
 }
 
-/// A node in a message.
-struct Named<'a>(&'a Replica);
+/// Displays a node as `PATH (node ID)`.
+struct NodeLabel<'a>(&'a Replica);
 
-impl fmt::Display for Named<'_> {
+impl fmt::Display for NodeLabel<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{} (node {})", Shown(&self.0.path), self.0.node_id())
     }
 }
 
-/// Returns the voters of a dynamic quorum, as far as this node knows.
+/// Returns the voters in the node's latest `VotersRecord`. Empty for a static quorum.
 fn recorded_voters(replica: &Replica) -> BTreeSet<ReplicaKey> {
     replica
         .summary
@@ -87,10 +93,10 @@ fn recorded_voters(replica: &Replica) -> BTreeSet<ReplicaKey> {
         .collect()
 }
 
-/// Returns the latest voters that a node knows. Only the configuration has those of a static quorum,
-/// but each election leaves a copy.
-fn known_voters(replica: &Replica) -> Option<(BTreeSet<ReplicaKey>, Source<'_>)> {
-    let of_static = |ids: &[i32]| {
+/// Returns the latest voters that a node knows. A static quorum defines its voters in the
+/// configuration, but each election copies their ids to `quorum-state` and to the log.
+fn known_voters(replica: &Replica) -> Option<(BTreeSet<ReplicaKey>, VoterSource<'_>)> {
+    let static_keys = |ids: &[i32]| {
         let directory_id = Uuid::ZERO;
         ids.iter()
             .map(|&node_id| ReplicaKey {
@@ -100,21 +106,21 @@ fn known_voters(replica: &Replica) -> Option<(BTreeSet<ReplicaKey>, Source<'_>)>
             .collect()
     };
     let election = replica.summary.election.as_ref();
-    let elected = election.map_or(&[][..], |election| &election.voters);
+    let stored_ids = election.map_or(&[][..], |election| &election.voters);
     let places = [
         (recorded_voters(replica), "the latest VotersRecord"),
-        (of_static(elected), "quorum-state"),
+        (static_keys(stored_ids), "quorum-state"),
         (
-            of_static(replica.summary.electors()),
+            static_keys(replica.summary.electors()),
             "the latest LeaderChange record",
         ),
     ];
     let (voters, place) = places.into_iter().find(|(voters, _)| !voters.is_empty())?;
-    Some((voters, Source { replica, place }))
+    Some((voters, VoterSource { replica, place }))
 }
 
-/// Returns the ids of the voters that a node knows. A snapshot may have only the controllers that
-/// have registered.
+/// Returns the ids of the voters that a node knows. Falls back to the registered controllers, which
+/// may be all that a snapshot has.
 pub(crate) fn voter_ids_of(replica: &Replica) -> BTreeSet<i32> {
     match known_voters(replica) {
         Some((voters, _)) => voters.iter().map(|voter| voter.node_id).collect(),
@@ -127,62 +133,78 @@ fn is_same_cluster(replica: &Replica, other: &Replica) -> bool {
     ids.is_some_and(|(id, other)| identity::is_same_cluster(replica.summary.layout, id, other))
 }
 
+/// Formats node ids as `1, 2, 3`.
 pub(crate) fn listed(ids: impl Iterator<Item = i32>) -> String {
     ids.map(|id| id.to_string()).collect::<Vec<_>>().join(", ")
 }
 
+/// Lists the nodes with the most common cluster id, the most up to date first. In a tie, the id
+/// that was given first wins.
+fn largest_cluster<'a>(nodes: &'a [Replica]) -> Vec<&'a Replica> {
+    let cluster_of = |node: &'a Replica| {
+        nodes
+            .iter()
+            .filter(move |other| is_same_cluster(node, other))
+    };
+    let representative = nodes
+        .iter()
+        .min_by_key(|node| Reverse(cluster_of(node).count()));
+    let mut members: Vec<&Replica> = representative.into_iter().flat_map(cluster_of).collect();
+    members.sort_by_key(|member| Reverse(member.end()));
+    members
+}
+
 impl<'a> Quorum<'a> {
     pub(crate) fn of(replicas: &'a Replicas) -> Self {
-        static NOTHING: Told = Told::new();
-        Self::with(replicas, &NOTHING)
+        static NO_DETAILS: NodeDetails = NodeDetails::new();
+        Self::with_details(replicas, &NO_DETAILS)
     }
 
-    pub(crate) fn with(replicas: &'a Replicas, told: &'a Told) -> Self {
-        let own = |replica: &Replica| match told.judgements.get(&replica.number) {
+    pub(crate) fn with_details(replicas: &'a Replicas, details: &'a NodeDetails) -> Self {
+        let diagnose = |replica: &Replica| match details.diagnoses.get(&replica.number) {
             Some(reported) => reported.clone(),
-            None => nodes::judgement(replica, told.partitions.get(&replica.number)),
+            None => nodes::diagnose(replica, details.partitions.get(&replica.number)),
         };
-        let like = |replica: &'a Replica| {
-            replicas
-                .all
-                .iter()
-                .filter(move |other| is_same_cluster(replica, other))
-        };
-        let most = replicas
-            .all
-            .iter()
-            .min_by_key(|replica| Reverse(like(replica).count()));
-        let mut members: Vec<&Replica> = most.into_iter().flat_map(like).collect();
-        members.sort_by_key(|member| Reverse(member.end()));
-        // The snapshot of a broker can lack the voters. Its elections then have only their ids.
-        let is_complete =
+        let members = largest_cluster(&replicas.all);
+        // A broker's snapshot can lack the `VotersRecord`, and its elections have no directory ids.
+        // Such a node is only the fallback.
+        let has_full_voter_set =
             |member: &&&Replica| !member.summary.is_dynamic || !member.summary.voters.is_empty();
-        let (voters, source) = (members.iter().filter(is_complete))
+        let (voters, voter_source) = (members.iter().filter(has_full_voter_set))
             .chain(&members)
             .find_map(|member| known_voters(member))
             .unzip();
         Self {
             replicas,
-            own: replicas.all.iter().map(own).collect(),
-            told,
+            diagnoses: replicas.all.iter().map(diagnose).collect(),
+            details,
             members,
             voters: voters.unwrap_or_default(),
-            source,
+            voter_source,
         }
     }
 
-    /// Lists the nodes whose records are all to be replayed, and not only those about nodes.
-    pub(crate) fn needs_replay(&self, circumstances: &recovery::Circumstances) -> BTreeSet<usize> {
-        // What a flaw means depends on the records after it.
-        let is_worth_it = |replica: &&Replica| {
+    /// Returns the indexes of the nodes that need a full replay. The first pass has replayed only
+    /// the records about nodes.
+    pub(crate) fn nodes_to_replay(
+        &self,
+        circumstances: &recovery::Circumstances,
+    ) -> BTreeSet<usize> {
+        // The effect of damage depends on the records that follow it.
+        let is_short_or_flawed = |replica: &&Replica| {
             let log = replica.node.log.as_ref();
             log.is_some_and(|log| log.records.bytes <= SHORT_LOG_BYTES) || self.is_flawed(replica)
         };
-        let mut needed: Vec<&Replica> = self.replicas.all.iter().filter(is_worth_it).collect();
+        let mut needed: Vec<&Replica> = self
+            .replicas
+            .all
+            .iter()
+            .filter(is_short_or_flawed)
+            .collect();
         // A recovery relies on the logs of the source and the surviving voters.
         if recovery::is_wanted(self, circumstances) {
             needed.extend(recovery::source(self));
-            needed.extend(self.survivors());
+            needed.extend(self.surviving_voters());
         }
         needed.into_iter().map(|replica| replica.number).collect()
     }
@@ -194,28 +216,33 @@ impl<'a> Quorum<'a> {
 
     /// Returns the ids of the latest voters.
     pub(crate) fn voter_ids(&self) -> BTreeSet<i32> {
-        let knowing = self.source.map(|source| source.replica).or(self.best());
-        knowing.map(voter_ids_of).unwrap_or_default()
+        let node = self
+            .voter_source
+            .map(|voter_source| voter_source.replica)
+            .or(self.best());
+        node.map(voter_ids_of).unwrap_or_default()
     }
 
-    /// Returns the records of the voters, if the quorum is dynamic.
+    /// Returns the entries of the latest `VotersRecord`. Empty for a static quorum.
     pub(crate) fn records(&self) -> &'a [RecordedVoter] {
-        self.source
-            .map_or(&[], |source| &source.replica.summary.voters)
+        self.voter_source
+            .map_or(&[], |voter_source| &voter_source.replica.summary.voters)
     }
 
+    /// Returns the findings from checking a node in isolation.
     pub(crate) fn findings_on(&self, replica: &Replica) -> &[Finding] {
-        self.own
+        self.diagnoses
             .get(replica.number)
-            .map_or(&[], |own| &own.findings)
+            .map_or(&[], |diagnosis| &diagnosis.findings)
     }
 
-    /// Returns what the log directories of a broker hold, if they were read.
+    /// Returns the replicas in a broker's log directories, if they were read.
     pub(crate) fn partitions_of(&self, replica: &Replica) -> Option<&'a Partitions> {
-        self.told.partitions.get(&replica.number)
+        self.details.partitions.get(&replica.number)
     }
 
-    /// Returns whether a node's disks have no topic and no partition. A report does not show that.
+    /// Returns whether a node's disks are known to have no topic and no partition. Always false for
+    /// a report, which cannot show that.
     pub(crate) fn holds_no_data(&self, replica: &Replica) -> bool {
         let partitions = self.partitions_of(replica);
         replica.summary.coverage != Coverage::Skimmed
@@ -231,10 +258,11 @@ impl<'a> Quorum<'a> {
             && all.iter().all(|node| self.holds_no_data(node))
     }
 
+    /// Returns whether a damaged or missing file makes the node's log end or vote unreliable.
     pub(crate) fn is_flawed(&self, replica: &Replica) -> bool {
-        self.own
+        self.diagnoses
             .get(replica.number)
-            .is_some_and(|own| own.is_flawed)
+            .is_some_and(|diagnosis| diagnosis.is_flawed)
     }
 
     pub(crate) fn has_member(&self, replica: &Replica) -> bool {
@@ -243,8 +271,8 @@ impl<'a> Quorum<'a> {
             .any(|member| member.number == replica.number)
     }
 
-    /// Returns the voter that a node is.
-    pub(crate) fn voter(&self, replica: &Replica) -> Option<ReplicaKey> {
+    /// Returns the node's entry in the voter set, or `None` for an observer.
+    pub(crate) fn voter_key(&self, replica: &Replica) -> Option<ReplicaKey> {
         self.voters.iter().copied().find(|voter| {
             voter.node_id == replica.node_id()
                 && [Uuid::ZERO, replica.directory_id()].contains(&voter.directory_id)
@@ -252,18 +280,23 @@ impl<'a> Quorum<'a> {
     }
 
     /// Lists the voters that have a disk among the members, each once, the most up to date first.
-    pub(crate) fn survivors(&self) -> Vec<&'a Replica> {
+    pub(crate) fn surviving_voters(&self) -> Vec<&'a Replica> {
         let mut seen = BTreeSet::new();
-        let is_new = |member: &&Replica| self.voter(member).is_some_and(|key| seen.insert(key));
-        self.members.iter().copied().filter(is_new).collect()
+        let is_first_disk_of_voter =
+            |member: &&Replica| self.voter_key(member).is_some_and(|key| seen.insert(key));
+        self.members
+            .iter()
+            .copied()
+            .filter(is_first_disk_of_voter)
+            .collect()
     }
 
     /// Lists the voters that have no disk among the members.
-    pub(crate) fn missing(&self) -> impl Iterator<Item = ReplicaKey> {
+    pub(crate) fn missing_voters(&self) -> impl Iterator<Item = ReplicaKey> {
         let is_given = |key: &ReplicaKey| {
             self.members
                 .iter()
-                .any(|member| self.voter(member) == Some(*key))
+                .any(|member| self.voter_key(member) == Some(*key))
         };
         self.voters
             .iter()
@@ -271,57 +304,66 @@ impl<'a> Quorum<'a> {
             .filter(move |key| !is_given(key))
     }
 
-    /// Returns whether these logs are certain to include one with every committed record.
-    pub(crate) fn has_all_commits(&self, is_whole: &dyn Fn(i32) -> bool) -> bool {
-        let whole = self
-            .survivors()
+    /// Returns whether some given log is certain to have every committed record. That needs a
+    /// majority of voters with intact logs that are not outdated.
+    pub(crate) fn has_all_commits(&self, has_intact_log: &dyn Fn(i32) -> bool) -> bool {
+        let intact_voters = self
+            .surviving_voters()
             .into_iter()
-            .filter(|it| is_whole(it.node_id()));
-        whole.count() >= self.majority() && outdated::find(self).is_none()
+            .filter(|voter| has_intact_log(voter.node_id()));
+        intact_voters.count() >= self.majority() && outdated::find(self).is_none()
     }
 
     fn majority(&self) -> usize {
         (self.voters.len() / 2).saturating_add(1)
     }
 
-    /// Returns whether the given voters can elect one of themselves, unless something hides it
-    /// (`KafkaRaftClient.handleVoteRequest`). A node that does not start does not vote. One that does
-    /// not know itself as a voter can vote, but is no candidate. A leader that may lack committed
-    /// records counts as none.
+    /// Returns whether the given voters can elect a leader (`KafkaRaftClient.handleVoteRequest`),
+    /// or `None` if the disks do not show it.
+    ///
+    /// A node that fails to start does not vote. A node that is missing from its own voter set can
+    /// vote, but cannot be a candidate. A leader that may lack committed records does not count.
     pub(crate) fn can_elect(&self) -> Option<bool> {
-        let has = |replica: &Replica, consequence| {
+        let has_finding = |replica: &Replica, consequence| {
             let mut findings = self.findings_on(replica).iter();
             findings.any(|finding| finding.consequence() == consequence)
         };
-        let mut voting = self.survivors();
-        voting.retain(|survivor| !has(survivor, Fails));
-        let has_votes = |candidate: &&Replica| {
-            let stands =
+        let mut voting = self.surviving_voters();
+        voting.retain(|survivor| !has_finding(survivor, Fails));
+        let can_win = |candidate: &&Replica| {
+            let is_candidate =
                 self.records().is_empty() || recorded_voters(candidate).contains(&candidate.key());
             let votes = voting.iter().filter(|voter| voter.end() <= candidate.end());
-            stands && votes.count() >= self.majority()
+            is_candidate && votes.count() >= self.majority()
         };
-        let is_hidden = |replica: &Replica| {
-            has(replica, Unknown) || has(replica, MayNotStart) || self.is_flawed(replica)
+        let is_uncertain = |replica: &Replica| {
+            has_finding(replica, Unknown)
+                || has_finding(replica, MayNotStart)
+                || self.is_flawed(replica)
         };
-        let is_known = !self.voters.is_empty() && !self.replicas.all.iter().any(is_hidden);
-        is_known.then(|| voting.iter().any(has_votes) && outdated::find(self).is_none())
+        let is_known = !self.voters.is_empty() && !self.replicas.all.iter().any(is_uncertain);
+        is_known.then(|| voting.iter().any(can_win) && outdated::find(self).is_none())
     }
 
-    /// Returns the first offset of a log that another log is seen not to have.
+    /// Returns the first offset at which `replica` has a record that `other` lacks, because the
+    /// logs diverge there or `other` ends there.
     pub(crate) fn beyond(&self, replica: &Replica, other: &Replica) -> Option<i64> {
-        let parted = self
+        let divergence_offset = self
             .replicas
             .divergence(replica, other)
             .map(|divergence| divergence.offset);
-        parted.or(Some(other.end().offset).filter(|end| replica.end().offset > *end))
+        divergence_offset.or(Some(other.end().offset).filter(|end| replica.end().offset > *end))
     }
 
+    /// Returns the findings about each node, followed by those from comparing the nodes.
     pub(crate) fn judge(&self) -> Vec<Finding> {
-        let own = self.own.iter().flat_map(|own| &own.findings);
-        let mut findings: Vec<Finding> = own.cloned().collect();
-        findings.extend(logs::judge(self));
-        findings.extend(brokers::judge(self));
+        let per_node = self
+            .diagnoses
+            .iter()
+            .flat_map(|diagnosis| &diagnosis.findings);
+        let mut findings: Vec<Finding> = per_node.cloned().collect();
+        findings.extend(logs::check(self));
+        findings.extend(brokers::check(self));
         findings
     }
 }

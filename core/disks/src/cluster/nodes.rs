@@ -1,4 +1,4 @@
-//! What one metadata log directory shows by itself. The rules are those of `doctor`.
+//! Checks one node's metadata log directory in isolation, with the start-up rules of `doctor`.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -12,8 +12,8 @@ use krabka_format_formatter::layout::QUORUM_STATE;
 use krabka_format_formatter::log_directories::{State, Unreadable};
 use krabka_format_formatter::shown::Shown;
 
-use super::Named;
-use super::report::{Judgement, Partitions};
+use super::NodeLabel;
+use super::report::{NodeDiagnosis, Partitions};
 use crate::metadata_log::verdict;
 use crate::node::Replica;
 use crate::startup::{Given, Start};
@@ -24,8 +24,8 @@ problems! {
         "{path} is damaged, unreadable or incomplete. Its row covers the log up to offset {end}";
 }
 
-/// Takes the node for the one that its `meta.properties` names. `logs` compares that with the others.
-fn start(replica: &Replica) -> Start<'_> {
+/// Trusts the node id in `meta.properties`. The `logs` module compares it with the other nodes.
+fn startup_of(replica: &Replica) -> Start<'_> {
     let given = Given {
         node_id: replica.cluster_id().map(|_| replica.node_id()),
         ..Given::default()
@@ -33,21 +33,22 @@ fn start(replica: &Replica) -> Start<'_> {
     Start::assume(&replica.node, given)
 }
 
-pub(super) fn judgement(replica: &Replica, partitions: Option<&Partitions>) -> Judgement {
-    let mut findings = judge(replica);
-    // A node that stops on one of its log directories neither votes nor leads.
+/// Checks a node. `partitions` is the result of scanning its log directories, if it is a broker.
+pub(super) fn diagnose(replica: &Replica, partitions: Option<&Partitions>) -> NodeDiagnosis {
+    let mut findings = check_metadata_directory(replica);
+    // A fatal error in any log directory also keeps the node from voting or leading.
     for fatal in partitions.iter().flat_map(|all| &all.fatal) {
         if findings.iter().all(|known| known.code() != fatal.code()) {
             findings.push(fatal.clone().with(ask_doctor()));
         }
     }
-    Judgement {
+    NodeDiagnosis {
         findings,
         is_flawed: flawed_file(replica).is_some(),
     }
 }
 
-fn judge(replica: &Replica) -> Vec<Finding> {
+fn check_metadata_directory(replica: &Replica) -> Vec<Finding> {
     let Some(facts) = replica.facts() else {
         return Vec::new();
     };
@@ -59,8 +60,8 @@ fn judge(replica: &Replica) -> Vec<Finding> {
     ) {
         return identity::state(facts).into_iter().collect();
     }
-    let mut findings = start(replica).judge_controller();
-    // The node's own voter set may be out of date. `logs` compares its id with the latest one.
+    let mut findings = startup_of(replica).check_controller();
+    // The node's own voter set may be out of date, so `logs` checks against the latest set instead.
     findings.retain(|finding| finding.code() != Code::NotAVoter || finding.consequence() != Note);
     findings.extend(flawed_file(replica).map(|path| {
         Degraded.about(
@@ -68,19 +69,20 @@ fn judge(replica: &Replica) -> Vec<Finding> {
             row_incomplete(Shown(&path), replica.end().offset),
         )
     }));
-    // A remedy needs all directories of the node, and its real ones: these may be copies.
+    // Refer to `doctor` for the remedies. They need all real directories of the node, and the given
+    // ones may be copies.
     let mut findings: Vec<Finding> = findings
         .into_iter()
         .map(|finding| finding.with(ask_doctor()))
         .collect();
     if replica.node.is_running() {
-        findings.push(Note.about(&replica.path, running(&Named(replica))));
+        findings.push(Note.about(&replica.path, running(&NodeLabel(replica))));
     }
     findings
 }
 
-/// Returns the file because of which the end of the log, or the node's vote, may be other than its
-/// row says. A kill leaves a torn batch at the end, which hides nothing.
+/// Returns the path of a damaged or incomplete file that makes the node's log end or vote
+/// unreliable. A torn last batch does not count: it is normal after a kill, and hides no record.
 fn flawed_file(replica: &Replica) -> Option<String> {
     let log = replica
         .node

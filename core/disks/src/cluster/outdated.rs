@@ -1,15 +1,17 @@
-//! Voters whose disks are older than another node's, as backups are.
+//! Detects a majority of voters whose disks are out of date, for example because they are backups.
 //!
-//! Raft commits a record once a majority has it, so every leader has it too. A majority that has gone
-//! back in time does not know that. It elects a leader, which cuts the logs of the other nodes, and
-//! gives out their offsets, epochs and ids again.
+//! Raft assumes that a majority always includes a voter with every committed record. A majority of
+//! old disks breaks that assumption. It elects a leader that truncates the logs of the other nodes,
+//! and that reuses their offsets, epochs and ids.
+//!
+//! The *witness* is a node whose log shows that the voters are out of date.
 
 use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::Consequence::Fails;
 use krabka_format_formatter::diagnostics::{Detail, Finding, problems};
 
-use super::{Named, Quorum, listed};
+use super::{NodeLabel, Quorum, listed};
 use crate::node::Replica;
 use crate::remedy::restore::start_no_node;
 
@@ -27,28 +29,28 @@ problems! {
          what they commit";
 }
 
-/// A majority of the voters, and a node that proves them to be out of date.
-pub(super) struct Outdated<'a> {
+/// A majority of the voters that is out of date.
+pub(super) struct OutdatedMajority<'a> {
     pub(super) voters: Vec<&'a Replica>,
     witness: &'a Replica,
-    proof: Proof,
+    evidence: Evidence,
 }
 
 #[derive(Clone, Copy)]
-enum Proof {
-    /// The records before this offset are committed.
-    Committed(i64),
-    /// The leader that wrote the records lacks them too.
-    LeaderLacks,
+enum Evidence {
+    /// The voters lack some of the records before this offset, which are all committed.
+    CommittedBefore(i64),
+    /// The leader that wrote the witness's last records no longer has them.
+    LeaderLacksOwnRecords,
     /// The witness has a restored log, which replaces whatever these voters commit.
     Restored,
 }
 
-/// Returns the offset before which the disk shows all records to be committed.
+/// Returns the offset below which all records of a node's log are known to be committed.
 ///
-/// A snapshot has only committed records. And a controller of Kafka writes nothing before the first
-/// record of its epoch is committed (`KafkaRaftClient.maybeFireLeaderChange`).
-pub(super) fn committed_to(replica: &Replica) -> i64 {
+/// A snapshot has only committed records. Also, a Kafka controller writes no metadata until the
+/// first record of its epoch is committed (`KafkaRaftClient.maybeFireLeaderChange`).
+pub(super) fn committed_end(replica: &Replica) -> i64 {
     let summary = &replica.summary;
     if replica.is_krabka() {
         summary.snapshot
@@ -57,81 +59,90 @@ pub(super) fn committed_to(replica: &Replica) -> i64 {
     }
 }
 
-pub(super) fn find<'a>(quorum: &Quorum<'a>) -> Option<Outdated<'a>> {
+/// Looks for a majority that lacks committed records, or else for one that lacks a restored log or
+/// records that one of its own members wrote.
+pub(super) fn find<'a>(quorum: &Quorum<'a>) -> Option<OutdatedMajority<'a>> {
     let best = quorum.best()?;
-    // The logs of running nodes were read at different times.
+    // The logs of running nodes were read at different times, so they cannot be compared.
     if quorum.members.iter().any(|node| node.summary.is_running) {
         return None;
     }
-    // Voters without any records have a finding of their own, and so has one that is read in part.
-    let mut voters = quorum.survivors();
+    // Other rules report a log that was only partly read, and a majority without any records.
+    let mut voters = quorum.surviving_voters();
     voters.retain(|voter| voter.is_read() && !quorum.is_flawed(voter));
-    let majority_that = |witness, proof, lacks: &dyn Fn(&Replica) -> bool| {
+    let majority_matching = |witness, evidence, is_outdated: &dyn Fn(&Replica) -> bool| {
         let voters: Vec<&Replica> = voters
             .iter()
             .copied()
-            .filter(|voter| lacks(voter))
+            .filter(|voter| is_outdated(voter))
             .collect();
         let has_records = voters.iter().any(|voter| voter.end().offset > 0);
-        (has_records && voters.len() >= quorum.majority()).then_some(Outdated {
+        (has_records && voters.len() >= quorum.majority()).then_some(OutdatedMajority {
             voters,
             witness,
-            proof,
+            evidence,
         })
     };
     let is_behind = |voter: &Replica| voter.end() < best.end();
     let by_commits = quorum.members.iter().find_map(|witness| {
-        let offset = committed_to(witness);
-        let lacks = |voter: &Replica| is_behind(voter) && lacks_commits(quorum, voter, witness);
-        majority_that(*witness, Proof::Committed(offset), &lacks)
+        let offset = committed_end(witness);
+        let is_outdated =
+            |voter: &Replica| is_behind(voter) && lacks_commits(quorum, voter, witness);
+        majority_matching(*witness, Evidence::CommittedBefore(offset), &is_outdated)
     });
     by_commits.or_else(|| {
-        let behind: Vec<&Replica> = voters.iter().copied().filter(|v| is_behind(v)).collect();
-        let has_leader = behind
+        let behind: Vec<&Replica> = voters
+            .iter()
+            .copied()
+            .filter(|voter| is_behind(voter))
+            .collect();
+        let is_last_leader_behind = behind
             .iter()
             .any(|voter| Some(voter.node_id()) == last_leader(best));
-        let proof = if best.summary.is_freshly_restored() {
-            Proof::Restored
-        } else if has_leader || behind.len() == quorum.voters.len() {
-            Proof::LeaderLacks
+        let evidence = if best.summary.is_freshly_restored() {
+            Evidence::Restored
+        } else if is_last_leader_behind || behind.len() == quorum.voters.len() {
+            Evidence::LeaderLacksOwnRecords
         } else {
             return None;
         };
-        majority_that(best, proof, &is_behind)
+        majority_matching(best, evidence, &is_behind)
     })
 }
 
 /// Returns whether a voter lacks records that the log of the witness shows to be committed.
 fn lacks_commits(quorum: &Quorum<'_>, voter: &Replica, witness: &Replica) -> bool {
-    let committed = committed_to(witness);
-    let shared = quorum.beyond(voter, witness).unwrap_or(voter.end().offset);
-    // Two logs that have no offset in common still show their epochs.
+    let committed = committed_end(witness);
+    let common_end = quorum.beyond(voter, witness).unwrap_or(voter.end().offset);
+    // Logs that do not overlap cannot be compared by offset, but can still be compared by epoch.
     let mut elections = witness.summary.changes.iter();
     let lacks_an_epoch =
         elections.any(|change| change.offset < committed && change.epoch > voter.end().epoch);
-    shared < committed || lacks_an_epoch
+    common_end < committed || lacks_an_epoch
 }
 
 /// Returns the leader that wrote the last record of a log.
 fn last_leader(replica: &Replica) -> Option<i32> {
-    let (summary, epoch) = (&replica.summary, replica.end().epoch);
+    let summary = &replica.summary;
+    let epoch = replica.end().epoch;
     let changes = summary.changes.iter();
-    let mut of_epoch = changes.filter(|change| change.epoch == epoch);
+    let mut in_last_epoch = changes.filter(|change| change.epoch == epoch);
     let election = summary.election.as_ref();
     let stored = election.filter(|election| election.leader_epoch == epoch);
-    let logged = of_epoch.find_map(|change| change.leader);
+    let logged = in_last_epoch.find_map(|change| change.leader);
     logged.or(stored.map(|election| election.leader_id))
 }
 
-pub(super) fn judge(quorum: &Quorum<'_>) -> Option<Finding> {
+pub(super) fn check(quorum: &Quorum<'_>) -> Option<Finding> {
     let outdated = find(quorum)?;
     let mut ids: Vec<i32> = outdated.voters.iter().map(|node| node.node_id()).collect();
     ids.sort_unstable();
-    let (voters, witness) = (&listed(ids.into_iter()), &Named(outdated.witness));
-    let problem = match outdated.proof {
-        Proof::Committed(offset) => behind_commits(voters, witness, offset),
-        Proof::LeaderLacks => behind_own_records(voters, witness),
-        Proof::Restored => behind_a_restore(voters, witness),
+    let voters = &listed(ids.into_iter());
+    let witness = &NodeLabel(outdated.witness);
+    let problem = match outdated.evidence {
+        Evidence::CommittedBefore(offset) => behind_commits(voters, witness, offset),
+        Evidence::LeaderLacksOwnRecords => behind_own_records(voters, witness),
+        Evidence::Restored => behind_a_restore(voters, witness),
     };
     Some(
         Fails

@@ -1,5 +1,14 @@
-//! What a restore makes of each topic, and what is lost. The plan and the run both ask here: the
-//! plan for the losses alone, and the run for the records too.
+//! Decides what a restore does to each topic, and lists what is lost.
+//!
+//! The *source* is the metadata log that is restored. It may be older than the partitions on the
+//! surviving disks, so the two are reconciled:
+//!
+//! - Each partition of the source gets a leader among its surviving replicas.
+//! - A *disk-only* topic or partition, which the source lacks, is added to the metadata.
+//! - A disk-only topic that cannot be added is a *stray*, which Kafka will not serve.
+//!
+//! The plan and the restore itself share this code. The plan uses only the result, while the
+//! restore also turns each [`MetadataChange`] into records.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -8,25 +17,27 @@ use alloc::vec::Vec;
 use krabka_format_formatter::ids::Uuid;
 
 use super::inputs::Inputs;
-use super::leaders::{Succession, succession};
+use super::leaders::{Succession, choose_leadership};
 use super::losses::{Losses, Lost};
-use super::remains::{Held, Remains};
+use super::remains::{Held, SurvivingBrokers};
 use crate::metadata_log::image::{Metadata, Partition};
 use crate::node::{HeldTopic, Lists};
 
-/// The maximum number of empty partitions that are created between the kept ones, in one topic and in
-/// all. A directory with a huge number in its name would otherwise ask for billions.
-const MOST_GAPS_OF_A_TOPIC: usize = 10_000;
-const MOST_GAPS: usize = 1_000_000;
+/// Limits the *gaps* in one topic: partitions that no disk has, but that must be created because a
+/// higher-numbered partition survives. A directory with a huge number in its name would otherwise
+/// create billions.
+const MAX_GAPS_PER_TOPIC: usize = 10_000;
+/// Limits the gaps in all topics together.
+const MAX_TOTAL_GAPS: usize = 1_000_000;
 
 /// The maximum length of a topic's name (`Topic.validate`).
-const LONGEST_NAME: usize = 249;
+const MAX_TOPIC_NAME_LENGTH: usize = 249;
 
 /// A topic of the source.
-pub(crate) struct LoggedTopic<'a, P> {
+pub(crate) struct SourceTopic<'a, P> {
     pub(crate) name: &'a str,
     pub(crate) id: Uuid,
-    /// By rising index.
+    /// In ascending index order.
     pub(crate) partitions: P,
 }
 
@@ -35,17 +46,19 @@ pub(crate) struct LoggedTopic<'a, P> {
 pub(crate) struct Logged<'a> {
     pub(crate) index: i32,
     pub(crate) lists: Lists<'a>,
-    /// The whole registration, if the log is at hand.
+    /// The full `PartitionRegistration`. `None` if only the replica lists are known, or for a
+    /// disk-only partition.
     pub(crate) partition: Option<&'a Partition>,
 }
 
-/// A record that a restore needs.
+/// A change that the restore must append to the metadata log.
 pub(crate) enum MetadataChange<'a> {
     RemoveTopic(Uuid),
     CreateTopic {
         name: &'a str,
         id: Uuid,
     },
+    /// Emitted for every partition, even if its leadership stays the same.
     Partition {
         topic_id: Uuid,
         logged: Logged<'a>,
@@ -54,16 +67,16 @@ pub(crate) enum MetadataChange<'a> {
     },
 }
 
-/// Partitions that only the disks have, and that the restore adds to the metadata.
+/// Disk-only partitions that the restore adds to the metadata.
 #[derive(Debug)]
 pub(crate) struct KeptPartitions {
     pub(crate) topic: String,
     pub(crate) partitions: Vec<i32>,
-    /// True if the source lacks the topic itself, and so its settings.
+    /// True if the source lacks the whole topic, whose settings are then lost.
     pub(crate) is_new: bool,
 }
 
-/// A topic that only the disks have, and that the restore does not add.
+/// A topic with disk-only partitions that the restore does not add.
 #[derive(Debug)]
 pub(crate) struct Stray {
     pub(crate) topic: String,
@@ -73,14 +86,15 @@ pub(crate) struct Stray {
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum StrayCause {
-    /// The log of a broker that has the topic knows it. The source is later, so it has deleted it.
+    /// The topic is in a broker's older metadata log, but not in the source, so it was deleted.
     Deleted,
     /// Another topic has its name or its id.
-    Taken,
-    /// Kafka creates no such topic.
+    NameOrIdInUse,
+    /// Kafka would not create a topic with this name, this id or these partition numbers.
     Implausible,
 }
 
+/// The effect of a restore on the topics.
 #[derive(Debug, Default)]
 pub(crate) struct Outlook {
     pub(crate) losses: Losses,
@@ -93,44 +107,46 @@ pub(crate) struct Outlook {
 }
 
 impl Outlook {
+    /// Returns whether the restore adds this topic to the metadata.
     pub(crate) fn has_created(&self, topic: &str) -> bool {
         let mut kept = self.kept.iter();
         kept.any(|kept| kept.is_new && kept.topic == topic)
     }
 }
 
-/// The name and the id of a topic on a disk.
+/// A topic that was deleted and created again has the same name, but another id.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Key<'a> {
+struct TopicKey<'a> {
     name: &'a str,
     id: Uuid,
 }
 
-/// The part of a topic that one survivor has.
-struct Share<'a> {
+/// One surviving broker's replicas of a topic.
+struct BrokerTopic<'a> {
     node_id: i32,
     topic: &'a HeldTopic,
 }
 
-struct TopicWalk<'a, E> {
-    remains: &'a Remains<'a>,
-    /// The topics on the disks that the source has not claimed so far.
-    on_disks: BTreeMap<Key<'a>, Vec<Share<'a>>>,
-    names: BTreeSet<&'a str>,
-    ids: BTreeSet<Uuid>,
+struct Reconciler<'a, E> {
+    survivors: &'a SurvivingBrokers<'a>,
+    /// The topics on the disks that have not been matched with a topic of the source yet.
+    unmatched: BTreeMap<TopicKey<'a>, Vec<BrokerTopic<'a>>>,
+    used_names: BTreeSet<&'a str>,
+    used_ids: BTreeSet<Uuid>,
     gaps_left: usize,
-    take: &'a mut dyn FnMut(MetadataChange<'_>) -> Result<(), E>,
-    outlook: Outlook,
+    emit: &'a mut dyn FnMut(MetadataChange<'_>) -> Result<(), E>,
+    forecast: Outlook,
 }
 
-/// Does what [`walk`] does, for a log that is at hand.
+/// Calls [`reconcile`] with the topics of a replayed metadata log.
 pub(crate) fn walk_image<E>(
     inputs: &Inputs<'_>,
     metadata: &Metadata,
-    take: &mut dyn FnMut(MetadataChange<'_>) -> Result<(), E>,
+    emit: &mut dyn FnMut(MetadataChange<'_>) -> Result<(), E>,
 ) -> Result<Outlook, E> {
-    let remains = Remains::new(inputs.survivors, inputs.lost, inputs.answers).with(metadata);
-    let topics = metadata.topics.iter().map(|topic| LoggedTopic {
+    let survivors = SurvivingBrokers::new(inputs.survivors, inputs.lost, inputs.answers)
+        .with_metadata(metadata);
+    let topics = metadata.topics.iter().map(|topic| SourceTopic {
         name: &topic.name,
         id: topic.id,
         partitions: topic.partitions.iter().map(|(index, partition)| Logged {
@@ -139,220 +155,254 @@ pub(crate) fn walk_image<E>(
             partition: Some(partition),
         }),
     });
-    walk(&remains, topics, take)
+    reconcile(&survivors, topics, emit)
 }
 
-/// Goes through the topics of the source, and then through those that only the disks have.
-pub(crate) fn walk<'a, P: Iterator<Item = Logged<'a>>, E>(
-    remains: &'a Remains<'a>,
-    topics: impl Iterator<Item = LoggedTopic<'a, P>>,
-    take: &'a mut dyn FnMut(MetadataChange<'_>) -> Result<(), E>,
+/// Processes the topics of the source and then the disk-only topics, and passes each change to
+/// `emit`. Fails only if `emit` does.
+pub(crate) fn reconcile<'a, P: Iterator<Item = Logged<'a>>, E>(
+    survivors: &'a SurvivingBrokers<'a>,
+    topics: impl Iterator<Item = SourceTopic<'a, P>>,
+    emit: &'a mut dyn FnMut(MetadataChange<'_>) -> Result<(), E>,
 ) -> Result<Outlook, E> {
-    let mut walk = TopicWalk {
-        remains,
-        on_disks: BTreeMap::new(),
-        names: BTreeSet::new(),
-        ids: BTreeSet::new(),
-        gaps_left: MOST_GAPS,
-        take,
-        outlook: Outlook::default(),
+    let mut reconciler = Reconciler {
+        survivors,
+        unmatched: BTreeMap::new(),
+        used_names: BTreeSet::new(),
+        used_ids: BTreeSet::new(),
+        gaps_left: MAX_TOTAL_GAPS,
+        emit,
+        forecast: Outlook::default(),
     };
-    for (&node_id, holdings) in remains.answers {
+    for (&node_id, holdings) in survivors.holdings {
         if !holdings.is_complete {
-            walk.outlook.unseen.insert(node_id);
+            reconciler.forecast.unseen.insert(node_id);
         }
         for topic in &holdings.topics {
-            let (name, id) = (&*topic.name, topic.id);
-            let shares = walk.on_disks.entry(Key { name, id }).or_default();
-            shares.push(Share { node_id, topic });
+            let name = &*topic.name;
+            let id = topic.id;
+            let holders = reconciler
+                .unmatched
+                .entry(TopicKey { name, id })
+                .or_default();
+            holders.push(BrokerTopic { node_id, topic });
         }
     }
     for topic in topics {
-        walk.logged_topic(topic)?;
+        reconciler.add_source_topic(topic)?;
     }
-    while let Some((key, shares)) = walk.on_disks.pop_first() {
-        walk.later_topic(key, &shares)?;
+    while let Some((key, holders)) = reconciler.unmatched.pop_first() {
+        reconciler.add_disk_only_topic(key, &holders)?;
     }
-    Ok(walk.outlook)
+    Ok(reconciler.forecast)
 }
 
-impl<'a, E> TopicWalk<'a, E> {
+impl<'a, E> Reconciler<'a, E> {
     /// Lists the replicas of a topic, by partition and then by node.
-    fn held(&self, shares: &[Share<'_>]) -> Vec<Held> {
-        let mut held = Vec::new();
-        for share in shares {
-            let holdings = self.remains.answers.get(&share.node_id);
-            held.extend(share.topic.replicas.iter().map(|replica| Held {
+    fn surviving_replicas(&self, holders: &[BrokerTopic<'_>]) -> Vec<Held> {
+        let mut on_disk = Vec::new();
+        for holder in holders {
+            let holdings = self.survivors.holdings.get(&holder.node_id);
+            on_disk.extend(holder.topic.replicas.iter().map(|replica| Held {
                 partition: replica.partition,
-                node_id: share.node_id,
-                log_start:
-                    holdings.map_or(0, |all| all.log_start(&share.topic.name, replica.partition)),
+                node_id: holder.node_id,
+                log_start: holdings.map_or(0, |holdings| {
+                    holdings.log_start(&holder.topic.name, replica.partition)
+                }),
                 end: replica.end(),
-                directory: holdings.and_then(|all| all.directory_of(replica)),
+                directory: holdings.and_then(|holdings| holdings.directory_of(replica)),
                 is_whole: replica.is_whole,
             }));
         }
-        held.sort_by_key(|held| held.partition);
-        held.dedup_by_key(|held| [held.partition, held.node_id]);
-        held
+        on_disk.sort_by_key(|replica| replica.partition);
+        on_disk.dedup_by_key(|replica| [replica.partition, replica.node_id]);
+        on_disk
     }
 
-    /// Lists the unclaimed topics on the disks that have this name, and that no log knows.
-    fn later_topics_named(&self, name: &'a str) -> impl Iterator<Item = &Vec<Share<'a>>> {
+    /// Lists the unmatched topics with this name that are in no broker's metadata log. They are
+    /// assumed to have been created after the source ends.
+    fn newer_topics_named(&self, name: &'a str) -> impl Iterator<Item = &Vec<BrokerTopic<'a>>> {
         let id = Uuid::ZERO;
-        let from = self.on_disks.range(Key { name, id }..);
+        let from = self.unmatched.range(TopicKey { name, id }..);
         let named = from.take_while(move |(key, _)| key.name == name);
         named
-            .map(|(_, shares)| shares)
-            .filter(|shares| !is_logged(shares))
+            .map(|(_, holders)| holders)
+            .filter(|holders| !is_in_a_broker_log(holders))
     }
 
-    fn logged_topic(
+    fn add_source_topic(
         &mut self,
-        topic: LoggedTopic<'a, impl Iterator<Item = Logged<'a>>>,
+        topic: SourceTopic<'a, impl Iterator<Item = Logged<'a>>>,
     ) -> Result<(), E> {
-        let (name, id) = (topic.name, topic.id);
-        let shares = self.on_disks.remove(&Key { name, id }).unwrap_or_default();
+        let name = topic.name;
+        let id = topic.id;
+        let holders = self
+            .unmatched
+            .remove(&TopicKey { name, id })
+            .unwrap_or_default();
         let partitions: Vec<Logged<'_>> = topic.partitions.collect();
-        let replicas = partitions.iter().flat_map(|logged| logged.lists.replicas);
-        let mut unseen = replicas.filter(|id| self.remains.is_partly_unseen(**id));
-        self.outlook.unseen.extend(unseen.clone());
-        // The lost log has deleted the topic, and has given its name to another one.
-        let is_gone = shares.is_empty() && unseen.next().is_none();
-        if is_gone && self.later_topics_named(name).count() == 1 {
-            return (self.take)(MetadataChange::RemoveTopic(id));
+        let replicas = partitions.iter().flat_map(|source| source.lists.replicas);
+        let mut unread = replicas.filter(|id| self.survivors.is_partly_unread(**id));
+        self.forecast.unseen.extend(unread.clone());
+        // If no replica survives and exactly one newer topic has the name, the topic was deleted
+        // and created again in the lost part of the metadata log.
+        let is_gone = holders.is_empty() && unread.next().is_none();
+        if is_gone && self.newer_topics_named(name).count() == 1 {
+            return (self.emit)(MetadataChange::RemoveTopic(id));
         }
-        self.names.insert(name);
-        self.ids.insert(id);
-        let held = self.held(&shares);
-        let (mut rest, mut lost, mut next_index) = (&*held, Vec::new(), 0);
-        for logged in partitions {
-            let held = split_off_partition(&mut rest, logged.index);
-            lost.extend(self.partition(id, logged, held)?);
-            next_index = logged.index.saturating_add(1);
+        self.used_names.insert(name);
+        self.used_ids.insert(id);
+        let on_disk = self.surviving_replicas(&holders);
+        let mut rest = &*on_disk;
+        let mut losses = Vec::new();
+        let mut next_index = 0;
+        for source in partitions {
+            let on_disk = split_off_partition(&mut rest, source.index);
+            losses.extend(self.add_partition(id, source, on_disk)?);
+            next_index = source.index.saturating_add(1);
         }
-        if self.is_plausible(next_index, rest) {
-            lost.extend(self.later_partitions(Key { name, id }, next_index, rest)?);
+        // The remaining replicas belong to partitions that were added after the source ends.
+        if self.is_within_gap_limit(next_index, rest) {
+            losses.extend(self.add_disk_only_partitions(
+                TopicKey { name, id },
+                next_index,
+                rest,
+            )?);
         } else {
-            self.stray(Key { name, id }, StrayCause::Implausible);
+            self.add_stray(TopicKey { name, id }, StrayCause::Implausible);
         }
-        self.outlook.losses.add(name, lost);
+        self.forecast.losses.add(name, losses);
         Ok(())
     }
 
-    fn later_topic(&mut self, key: Key<'a>, shares: &[Share<'a>]) -> Result<(), E> {
-        let Key { name, id } = key;
-        let held = self.held(shares);
-        // Of two such topics with one name, nothing shows which is the later.
-        let has_rival = self.later_topics_named(name).next().is_some();
-        if is_logged(shares) {
-            self.stray(key, StrayCause::Deleted);
-        } else if !self.names.insert(name) || !self.ids.insert(id) || has_rival {
-            self.stray(key, StrayCause::Taken);
-        } else if held.is_empty()
-            || id.is_reserved()
-            || !is_legal(name)
-            || !self.is_plausible(0, &held)
-        {
-            self.stray(key, StrayCause::Implausible);
-        } else {
-            (self.take)(MetadataChange::CreateTopic { name, id })?;
-            let lost = self.later_partitions(key, 0, &held)?;
-            self.outlook.losses.add(name, lost);
-        }
-        Ok(())
-    }
-
-    /// Adds the partitions from `first` up to the highest that a disk has. Each gets the brokers that
-    /// have it as its replicas. One that no disk has gets those of the highest.
-    fn later_partitions(
+    fn add_disk_only_topic(
         &mut self,
-        key: Key<'_>,
+        key: TopicKey<'a>,
+        holders: &[BrokerTopic<'a>],
+    ) -> Result<(), E> {
+        let TopicKey { name, id } = key;
+        let on_disk = self.surviving_replicas(holders);
+        // If two newer topics have the same name, it is unknown which is current, so neither is
+        // kept.
+        let has_namesake = self.newer_topics_named(name).next().is_some();
+        if is_in_a_broker_log(holders) {
+            self.add_stray(key, StrayCause::Deleted);
+        } else if !self.used_names.insert(name) || !self.used_ids.insert(id) || has_namesake {
+            self.add_stray(key, StrayCause::NameOrIdInUse);
+        } else if on_disk.is_empty()
+            || id.is_reserved()
+            || !is_valid_topic_name(name)
+            || !self.is_within_gap_limit(0, &on_disk)
+        {
+            self.add_stray(key, StrayCause::Implausible);
+        } else {
+            (self.emit)(MetadataChange::CreateTopic { name, id })?;
+            let losses = self.add_disk_only_partitions(key, 0, &on_disk)?;
+            self.forecast.losses.add(name, losses);
+        }
+        Ok(())
+    }
+
+    /// Adds the partitions from `first` up to the highest one on any disk, and returns their
+    /// losses. Each partition is assigned to the brokers that have it. A gap is assigned to the
+    /// brokers of the highest partition.
+    fn add_disk_only_partitions(
+        &mut self,
+        key: TopicKey<'_>,
         first: i32,
-        held: &[Held],
+        on_disk: &[Held],
     ) -> Result<Vec<Lost>, E> {
-        let (mut rest, mut lost) = (held, Vec::new());
-        let Some(highest) = held.last().map(|held| held.partition) else {
-            return Ok(lost);
+        let mut rest = on_disk;
+        let mut losses = Vec::new();
+        let Some(highest) = on_disk.last().map(|replica| replica.partition) else {
+            return Ok(losses);
         };
-        let of_highest = held.iter().filter(|held| held.partition == highest);
-        let of_highest: Vec<i32> = of_highest.map(|held| held.node_id).collect();
+        let brokers_of_highest: Vec<i32> = on_disk
+            .iter()
+            .filter(|replica| replica.partition == highest)
+            .map(|replica| replica.node_id)
+            .collect();
         for index in first..=highest {
-            let held = split_off_partition(&mut rest, index);
-            let holders: Vec<i32> = held.iter().map(|held| held.node_id).collect();
-            let replicas = if held.is_empty() {
-                &of_highest
+            let on_disk = split_off_partition(&mut rest, index);
+            let holders: Vec<i32> = on_disk.iter().map(|replica| replica.node_id).collect();
+            let replicas = if on_disk.is_empty() {
+                &brokers_of_highest
             } else {
                 &holders
             };
-            self.gaps_left = self.gaps_left.saturating_sub(held.is_empty().into());
+            self.gaps_left = self.gaps_left.saturating_sub(on_disk.is_empty().into());
             let lists = Lists {
                 leader: -1,
                 replicas,
                 isr: replicas,
                 ..Lists::default()
             };
-            let logged = Logged {
+            let source = Logged {
                 index,
                 lists,
                 partition: None,
             };
-            lost.extend(self.partition(key.id, logged, held)?);
+            losses.extend(self.add_partition(key.id, source, on_disk)?);
         }
-        self.outlook.kept.push(KeptPartitions {
+        self.forecast.kept.push(KeptPartitions {
             topic: key.name.into(),
             partitions: (first..=highest).collect(),
             is_new: first == 0,
         });
-        Ok(lost)
+        Ok(losses)
     }
 
-    fn partition(
+    /// Chooses and emits the leadership of one partition, and returns its loss.
+    fn add_partition(
         &mut self,
         topic_id: Uuid,
-        logged: Logged<'_>,
-        held: &[Held],
+        source: Logged<'_>,
+        on_disk: &[Held],
     ) -> Result<Option<Lost>, E> {
-        let next = succession(logged.lists, held, self.remains);
-        (self.take)(MetadataChange::Partition {
+        let leadership = choose_leadership(source.lists, on_disk, self.survivors);
+        (self.emit)(MetadataChange::Partition {
             topic_id,
-            logged,
-            next: &next,
-            held,
+            logged: source,
+            next: &leadership,
+            held: on_disk,
         })?;
-        self.outlook.has_laggards |= next.has_laggard;
-        let index = logged.index;
-        Ok(next.loss.map(|loss| Lost { index, loss }))
+        self.forecast.has_laggards |= leadership.has_lagging_replica;
+        let index = source.index;
+        Ok(leadership.loss.map(|loss| Lost { index, loss }))
     }
 
-    /// Returns whether these replicas go on from the partition `first` with few gaps.
-    fn is_plausible(&self, first: i32, held: &[Held]) -> bool {
-        let gaps = self.gaps_left.min(MOST_GAPS_OF_A_TOPIC);
-        held.last().is_none_or(|last| {
+    /// Returns whether the partitions from `first` on can be added without too many gaps. The
+    /// number of replicas serves as an upper bound for the number of surviving partitions.
+    fn is_within_gap_limit(&self, first: i32, on_disk: &[Held]) -> bool {
+        let gaps = self.gaps_left.min(MAX_GAPS_PER_TOPIC);
+        on_disk.last().is_none_or(|last| {
             let span = usize::try_from(last.partition.saturating_sub(first));
-            span.is_ok_and(|span| span <= held.len().saturating_add(gaps))
+            span.is_ok_and(|span| span <= on_disk.len().saturating_add(gaps))
         })
     }
 
-    fn stray(&mut self, Key { name, id }: Key<'_>, cause: StrayCause) {
+    fn add_stray(&mut self, TopicKey { name, id }: TopicKey<'_>, cause: StrayCause) {
         let topic = name.into();
-        self.outlook.strays.push(Stray { topic, id, cause });
+        self.forecast.strays.push(Stray { topic, id, cause });
     }
 }
 
-fn is_logged(shares: &[Share<'_>]) -> bool {
-    shares.iter().any(|share| share.topic.is_in_own_log)
+/// Returns whether a broker that holds the topic also knows it from its own metadata log.
+fn is_in_a_broker_log(holders: &[BrokerTopic<'_>]) -> bool {
+    holders.iter().any(|holder| holder.topic.is_in_own_log)
 }
 
-fn is_legal(name: &str) -> bool {
+fn is_valid_topic_name(name: &str) -> bool {
     let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
-    name.len() <= LONGEST_NAME && !["", ".", ".."].contains(&name) && name.bytes().all(is_allowed)
+    name.len() <= MAX_TOPIC_NAME_LENGTH
+        && !["", ".", ".."].contains(&name)
+        && name.bytes().all(is_allowed)
 }
 
-/// Takes the replicas up to this partition off the front, and returns those of the partition.
+/// Returns the replicas of partition `index`, and advances the sorted slice `rest` past them.
 fn split_off_partition<'a>(rest: &mut &'a [Held], index: i32) -> &'a [Held] {
-    let before = rest.iter().take_while(|held| held.partition < index);
+    let before = rest.iter().take_while(|replica| replica.partition < index);
     *rest = rest.get(before.count()..).unwrap_or_default();
-    let own = rest.iter().take_while(|held| held.partition == index);
-    rest.split_off(..own.count()).unwrap_or_default()
+    let matching = rest.iter().take_while(|replica| replica.partition == index);
+    rest.split_off(..matching.count()).unwrap_or_default()
 }

@@ -1,4 +1,5 @@
-//! What is left of a cluster's brokers, as far as their answers show it.
+//! The brokers that survive for a restore: which of their disks were read, and how the controller
+//! will treat them when they start. The `leaders` module bases its choice on this.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
@@ -8,7 +9,7 @@ use krabka_format_formatter::ids::Uuid;
 use crate::metadata_log::image::{Metadata, Registration};
 use crate::node::{Holdings, LogEnd};
 
-/// The holdings of the survivors that have answered, by their node ids.
+/// The replicas of each survivor that has a report, by node id.
 pub(crate) type Answers<'a> = BTreeMap<i32, &'a Holdings>;
 
 /// A replica on the disk of a survivor.
@@ -19,86 +20,94 @@ pub(crate) struct Held {
     pub(crate) log_start: i64,
     pub(crate) end: LogEnd,
     pub(crate) directory: Option<Uuid>,
+    /// False if the log is damaged, or lacks records that it once had.
     pub(crate) is_whole: bool,
 }
 
-pub(crate) struct Remains<'a> {
-    survivors: &'a BTreeSet<i32>,
+pub(crate) struct SurvivingBrokers<'a> {
+    surviving: &'a BTreeSet<i32>,
     lost: &'a BTreeSet<i32>,
-    pub(super) answers: &'a Answers<'a>,
-    /// The survivors whose log directories were not all read, in rising order.
-    partly_unseen: Vec<i32>,
-    /// The brokers in the source. A plan does not have them, and no loss depends on them.
-    brokers: Option<&'a BTreeMap<i32, Registration>>,
-    /// True if the cluster keeps eligible leaders (KIP-966).
+    pub(super) holdings: &'a Answers<'a>,
+    /// The survivors with log directories that were not read, sorted by id.
+    partly_unread: Vec<i32>,
+    /// The broker registrations in the source log. The plan of `quorum` lacks them, so no loss may
+    /// depend on them.
+    registrations: Option<&'a BTreeMap<i32, Registration>>,
+    /// True if eligible leader replicas (ELR, KIP-966) are enabled.
     pub(super) has_eligible_leaders: bool,
 }
 
-impl<'a> Remains<'a> {
+impl<'a> SurvivingBrokers<'a> {
     pub(crate) fn new(
-        survivors: &'a BTreeSet<i32>,
+        surviving: &'a BTreeSet<i32>,
         lost: &'a BTreeSet<i32>,
-        answers: &'a Answers<'a>,
+        holdings: &'a Answers<'a>,
     ) -> Self {
-        let is_seen = |id: &i32| answers.get(id).is_some_and(|all| all.is_complete);
-        let unseen = survivors.iter().filter(|id| !is_seen(id));
+        let is_fully_read = |id: &i32| holdings.get(id).is_some_and(|broker| broker.is_complete);
+        let unseen = surviving.iter().filter(|id| !is_fully_read(id));
         Self {
-            survivors,
+            surviving,
             lost,
-            answers,
-            partly_unseen: unseen.copied().collect(),
-            brokers: None,
+            holdings,
+            partly_unread: unseen.copied().collect(),
+            registrations: None,
             has_eligible_leaders: false,
         }
     }
 
-    /// Adds what only the log of the source shows.
-    pub(crate) fn with(mut self, metadata: &'a Metadata) -> Self {
+    /// Adds the broker registrations and the ELR feature level from the source log.
+    pub(crate) fn with_metadata(mut self, metadata: &'a Metadata) -> Self {
         let level = metadata.features.get("eligible.leader.replicas.version");
         self.has_eligible_leaders = level.is_some_and(|level| *level > 0);
-        self.brokers = Some(&metadata.brokers);
+        self.registrations = Some(&metadata.brokers);
         self
     }
 
-    /// Returns whether this broker would stay the leader of a partition through its next registration.
-    /// A follower learns the leader's address only at an election
-    /// (`ReplicaManager.applyLocalFollowersDelta`), so it might never fetch. With eligible leaders, the
-    /// controller holds an election for each broker that registers again.
-    pub(super) fn needs_an_election(&self, id: i32) -> bool {
-        let Some(brokers) = self.brokers else {
+    /// Returns whether this broker must be elected by Kafka, rather than named as leader by the
+    /// restore.
+    ///
+    /// An unregistered or fenced broker that is already the leader stays the leader when it
+    /// registers, without an election. Followers learn the leader's address only at an election
+    /// (`ReplicaManager.applyLocalFollowersDelta`), so they might never fetch. With ELR, this
+    /// affects only unregistered brokers: the controller holds an election whenever a known broker
+    /// registers again.
+    pub(super) fn needs_election(&self, id: i32) -> bool {
+        let Some(registrations) = self.registrations else {
             return false;
         };
-        brokers.get(&id).is_none_or(|broker| {
+        registrations.get(&id).is_none_or(|broker| {
             let is_fenced = broker.is_fenced || self.is_lost(id);
             is_fenced && !self.has_eligible_leaders
         })
     }
 
     pub(super) fn has_survived(&self, id: i32) -> bool {
-        self.survivors.contains(&id)
+        self.surviving.contains(&id)
     }
 
     pub(super) fn is_lost(&self, id: i32) -> bool {
         self.lost.contains(&id)
     }
 
-    pub(super) fn is_partly_unseen(&self, id: i32) -> bool {
-        self.partly_unseen.binary_search(&id).is_ok()
+    pub(super) fn is_partly_unread(&self, id: i32) -> bool {
+        self.partly_unread.binary_search(&id).is_ok()
     }
 
-    /// Returns whether the controller hands a partition to this replica when it fences the leader
-    /// (`LeaderAcceptor`). If the ISR has only others, the partition has no leader while it empties.
-    /// Kafka then knows no last leader, and elects nobody after a kill.
-    pub(super) fn can_take_over(&self, held: &Held) -> bool {
-        let Some(brokers) = self.brokers else {
+    /// Returns whether the controller would elect this replica when it fences the current leader
+    /// (`LeaderAcceptor`).
+    ///
+    /// If no other ISR member qualifies, the partition is leaderless while its ISR empties. Kafka
+    /// then records no last known leader, and elects nobody after an unclean shutdown.
+    pub(super) fn can_take_over(&self, replica: &Held) -> bool {
+        let Some(registrations) = self.registrations else {
             return true;
         };
-        let Some(broker) = brokers.get(&held.node_id) else {
+        let Some(broker) = registrations.get(&replica.node_id) else {
             return false;
         };
         let registered = &broker.directories;
         let is_online =
-            registered.is_empty() || held.directory.is_none_or(|id| registered.contains(&id));
+            registered.is_empty() || replica.directory.is_none_or(|id| registered.contains(&id));
         is_online && !broker.is_fenced && !broker.is_shutting_down
     }
 }

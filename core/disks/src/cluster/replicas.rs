@@ -1,5 +1,8 @@
-//! The replicas of each partition against each other. After a cold start, the controller elects from its
-//! lists, and cannot see what a replica lacks. The others then drop what the leader does not have.
+//! Finds the partitions that could lose records if a stopped cluster is started as it is.
+//!
+//! After a cold start, the controller elects from the ISR, the eligible leader replicas and the
+//! last known leader, without looking at their logs. If it picks a short or damaged replica, the
+//! other replicas truncate to match it.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -34,21 +37,21 @@ problems! {
          and the other replicas would be truncated";
 }
 
-/// The number of partitions that a message names.
-const MOST_NAMED: usize = 10;
+/// The maximum number of partitions that a message names.
+const MAX_NAMED_PARTITIONS: usize = 10;
 
-/// What is wrong with a replica that could lead.
+/// The defect of a replica that could become the leader.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub enum RiskCause {
-    /// It is damaged or gone, or ends before a high watermark.
+    /// The replica is damaged or missing, or ends below another replica's high watermark.
     LostRecords,
-    /// It ends before another replica. The rest may never have been acknowledged.
+    /// The replica is shorter than another one. The extra records may never have been acknowledged.
     Shorter,
-    /// Its disk was not given.
+    /// The replica's disk was not inspected.
     NotSeen,
-    /// It was out of sync, so only an unclean election takes it.
+    /// The replica was out of sync, so only an unclean election can choose it.
     OutOfSync,
 }
 
@@ -57,9 +60,9 @@ pub enum RiskCause {
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Risk {
-    /// The node.
+    /// The id of the node.
     pub node_id: i32,
-    /// What is wrong with its replicas.
+    /// The defect of its replicas.
     pub cause: RiskCause,
     /// The topic.
     pub topic: String,
@@ -67,23 +70,25 @@ pub struct Risk {
     pub partitions: Vec<i32>,
 }
 
-struct Broker<'a> {
+struct BrokerReplicas<'a> {
+    /// True if all log directories of the broker were read.
     is_complete: bool,
     topics: BTreeMap<Uuid, &'a HeldTopic>,
 }
 
-struct Seen<'a> {
+struct InspectedReplica<'a> {
     node_id: i32,
     replica: &'a HeldReplica,
     high_watermark: i64,
 }
 
-/// Lists the risks of a start, by node and cause. Disks that cannot elect a leader do not start, and
-/// the plan of their restore compares them.
-pub(crate) fn risks(quorum: &Quorum<'_>) -> Vec<Risk> {
+fn replicas_by_broker<'a>(quorum: &Quorum<'a>) -> BTreeMap<i32, BrokerReplicas<'a>> {
     let mut brokers = BTreeMap::new();
     for member in &quorum.members {
-        if let Some(holdings) = quorum.partitions_of(member).map(|it| &it.holdings) {
+        if let Some(holdings) = quorum
+            .partitions_of(member)
+            .map(|partitions| &partitions.holdings)
+        {
             let topics = holdings
                 .topics
                 .iter()
@@ -91,14 +96,24 @@ pub(crate) fn risks(quorum: &Quorum<'_>) -> Vec<Risk> {
                 .collect();
             brokers.insert(
                 member.node_id(),
-                Broker {
+                BrokerReplicas {
                     is_complete: holdings.is_complete,
                     topics,
                 },
             );
         }
     }
-    let is_running = quorum.members.iter().any(|it| it.summary.is_running);
+    brokers
+}
+
+/// Lists the risks, sorted by cause and node. There are none if the quorum cannot elect a leader:
+/// the cluster then needs a restore, whose plan compares the replicas.
+pub(crate) fn find_risks(quorum: &Quorum<'_>) -> Vec<Risk> {
+    let brokers = replicas_by_broker(quorum);
+    let is_running = quorum
+        .members
+        .iter()
+        .any(|member| member.summary.is_running);
     if brokers.is_empty()
         || quorum.members.len() < 2
         || is_running
@@ -106,24 +121,34 @@ pub(crate) fn risks(quorum: &Quorum<'_>) -> Vec<Risk> {
     {
         return Vec::new();
     }
-    let of = |node: &&Replica| {
-        assignments_in_log(node).or_else(|| quorum.told.assignments.get(&node.number).cloned())
+    let assignments_of = |node: &&Replica| {
+        assignments_in_log(node).or_else(|| quorum.details.assignments.get(&node.number).cloned())
     };
-    let assignments = quorum.members.iter().find_map(of).unwrap_or_default();
+    let assignments = quorum
+        .members
+        .iter()
+        .find_map(assignments_of)
+        .unwrap_or_default();
     let mut risks: Vec<Risk> = Vec::new();
     for topic in &assignments.topics {
-        let mut of_topic: BTreeMap<_, Vec<i32>> = BTreeMap::new();
+        let mut by_node_and_cause: BTreeMap<_, Vec<i32>> = BTreeMap::new();
         for (index, lists) in (0..i32::MAX).zip(assignments.partitions(topic)) {
-            let look = |id: &i32| Seen::of(*id, brokers.get(id)?.topics.get(&topic.id)?, index);
-            let seen: Vec<Seen<'_>> = lists.replicas.iter().filter_map(look).collect();
+            let inspect = |id: &i32| {
+                InspectedReplica::find(*id, brokers.get(id)?.topics.get(&topic.id)?, index)
+            };
+            let inspected: Vec<InspectedReplica<'_>> =
+                lists.replicas.iter().filter_map(inspect).collect();
             for id in lists.replicas {
-                let is_complete = brokers.get(id).is_some_and(|it| it.is_complete);
-                if let Some(cause) = cause(*id, is_complete, lists, &seen) {
-                    of_topic.entry((*id, cause)).or_default().push(index);
+                let is_complete = brokers.get(id).is_some_and(|broker| broker.is_complete);
+                if let Some(cause) = risk_of_replica(*id, is_complete, lists, &inspected) {
+                    by_node_and_cause
+                        .entry((*id, cause))
+                        .or_default()
+                        .push(index);
                 }
             }
         }
-        for ((node_id, cause), partitions) in of_topic {
+        for ((node_id, cause), partitions) in by_node_and_cause {
             risks.push(Risk {
                 node_id,
                 cause,
@@ -136,34 +161,37 @@ pub(crate) fn risks(quorum: &Quorum<'_>) -> Vec<Risk> {
     risks
 }
 
-impl<'a> Seen<'a> {
-    fn of(node_id: i32, topic: &'a HeldTopic, index: i32) -> Option<Self> {
-        let place = topic
+impl<'a> InspectedReplica<'a> {
+    fn find(node_id: i32, topic: &'a HeldTopic, index: i32) -> Option<Self> {
+        let position = topic
             .replicas
-            .binary_search_by_key(&index, |it| it.partition)
+            .binary_search_by_key(&index, |replica| replica.partition)
             .ok()?;
         Some(Self {
             node_id,
-            replica: topic.replicas.get(place)?,
-            high_watermark: topic.high_watermark(place),
+            replica: topic.replicas.get(position)?,
+            high_watermark: topic.high_watermark(position),
         })
     }
 }
 
-fn cause(
+/// Returns why the replica on `node_id` should not lead, or `None` if it safely can. `is_complete`
+/// is true if all log directories of that node were read.
+fn risk_of_replica(
     node_id: i32,
     is_complete: bool,
     lists: Lists<'_>,
-    seen: &[Seen<'_>],
+    inspected: &[InspectedReplica<'_>],
 ) -> Option<RiskCause> {
-    let own = seen
+    let own = inspected
         .iter()
-        .find(|it| it.node_id == node_id)
-        .map(|it| it.replica);
-    let others = || seen.iter().filter(|it| it.node_id != node_id);
-    others().find(|it| it.replica.offset > 0)?;
-    let latest = latest_of(seen.iter().map(|it| it.replica.end()))?;
-    // A log that retention has emptied has no epoch.
+        .find(|entry| entry.node_id == node_id)
+        .map(|entry| entry.replica);
+    let others = || inspected.iter().filter(|entry| entry.node_id != node_id);
+    // Nothing can be lost unless another replica has records.
+    others().find(|entry| entry.replica.offset > 0)?;
+    let latest = latest_of(inspected.iter().map(|entry| entry.replica.end()))?;
+    // An equal offset suffices, because a log that retention has emptied has no epoch.
     if own.is_some_and(|own| own.is_whole && (own.end() == latest || own.offset == latest.offset)) {
         return None;
     }
@@ -173,25 +201,29 @@ fn cause(
         .chain(lists.eligible)
         .chain(lists.last_known);
     let is_candidate = candidates.any(|id| *id == node_id);
-    let is_committed = |end: i64| others().any(|it| it.high_watermark.min(it.replica.offset) > end);
+    let lacks_committed_records =
+        |end: i64| others().any(|entry| entry.high_watermark.min(entry.replica.offset) > end);
     match own {
         None if !is_complete => is_candidate.then_some(RiskCause::NotSeen),
         // Damage in the middle does not keep a replica from joining the ISR again.
         Some(own) if !own.is_whole && own.end() == latest => Some(RiskCause::LostRecords),
         _ if !is_candidate => Some(RiskCause::OutOfSync),
-        Some(own) if own.is_whole && !is_committed(own.offset) => Some(RiskCause::Shorter),
+        Some(own) if own.is_whole && !lacks_committed_records(own.offset) => {
+            Some(RiskCause::Shorter)
+        }
         _ => Some(RiskCause::LostRecords),
     }
 }
 
 /// Returns one finding for each node and cause.
-pub(crate) fn judge(quorum: &Quorum<'_>, risks: &[Risk]) -> Vec<Finding> {
-    // The plan of that restore has chosen the leaders, and has named the losses.
+pub(crate) fn risk_findings(quorum: &Quorum<'_>, risks: &[Risk]) -> Vec<Finding> {
+    // After a restore, the plan has already chosen the leaders and reported the losses.
     let is_restored = quorum
         .best()
-        .is_some_and(|it| it.summary.is_freshly_restored());
+        .is_some_and(|node| node.summary.is_freshly_restored());
     let mut findings = Vec::new();
-    for group in risks.chunk_by(|one, next| one.cause == next.cause && one.node_id == next.node_id)
+    for group in
+        risks.chunk_by(|left, right| left.cause == right.cause && left.node_id == right.node_id)
     {
         let Some(Risk { node_id, cause, .. }) = group.first() else {
             continue;
@@ -200,9 +232,9 @@ pub(crate) fn judge(quorum: &Quorum<'_>, risks: &[Risk]) -> Vec<Finding> {
             (risk.partitions.iter()).map(|index| format!("{}-{index}", risk.topic))
         });
         let count: usize = group.iter().map(|risk| risk.partitions.len()).sum();
-        let more =
-            (count > MOST_NAMED).then(|| format!("and {} more", count.saturating_sub(MOST_NAMED)));
-        let named = &joined(all.take(MOST_NAMED).chain(more));
+        let more = (count > MAX_NAMED_PARTITIONS)
+            .then(|| format!("and {} more", count.saturating_sub(MAX_NAMED_PARTITIONS)));
+        let named = &joined(all.take(MAX_NAMED_PARTITIONS).chain(more));
         let finding = match cause {
             RiskCause::LostRecords if is_restored => Note.of(lossy_leader(*node_id, named)),
             _ if is_restored => continue,

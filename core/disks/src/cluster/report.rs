@@ -1,5 +1,5 @@
-//! The report of one node: its summary, and what the rules have found on its machine. It stands in
-//! for the directory on the machine that compares the nodes.
+//! The *report* of one node: a summary of its disks, and the findings from its machine. `quorum`
+//! accepts a report in place of a directory, so that nodes on different machines can be compared.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -21,49 +21,52 @@ problems! {
         "is not a directory, and cannot be used as the report of a node: {why}";
 }
 
-/// All that `quorum` knows of one node.
+/// Everything that `quorum` needs to know about one node.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Report {
     pub(crate) summary: Summary,
-    /// True if the end of the log, or the node's vote, may be other than the summary says.
+    /// True if a damaged or missing file makes the summary's log end or vote unreliable.
     is_flawed: bool,
-    /// Only the checksums of reports before version 3 need this.
+    /// Unused, but covered by the checksum of reports before version 3.
     peers: BTreeMap<i32, Peers>,
     findings: Vec<Reported>,
-    /// Only a broker has these, and no report of version 1.
+    /// `None` unless the node is a broker. Reports of version 1 lack this field.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(crate) partitions: Option<Partitions>,
 }
 
-/// What all log directories of a broker show.
+/// The result of scanning all log directories of a broker.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Partitions {
     pub(crate) holdings: Holdings,
-    /// The findings of `doctor` with which the node starts. A restore takes account of them.
+    /// The findings of `doctor` that do not stop the node. A restore takes them into account.
     pub(crate) findings: Vec<Counted>,
-    /// The first finding of each kind with which it does not. A report has them among the node's own.
+    /// The first finding of each code that stops the node. A report stores these in its own
+    /// `findings`.
     #[serde(skip)]
     pub(super) fatal: Vec<Finding>,
 }
 
-/// The findings of one kind. The message is that of the first.
+/// The number of findings with the same code and consequence, and the first of them.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Counted {
     first: Reported,
     pub(crate) count: u64,
 }
 
-/// What is known about the nodes beside their metadata log directories, by their numbers.
+/// Facts that come from reports or from scanning partitions, rather than from a local metadata log
+/// directory. Each map is keyed by the node's position among the given nodes.
 #[derive(Debug, Default)]
-pub(crate) struct Told {
-    /// Those of the nodes that are reports.
-    pub(crate) judgements: BTreeMap<usize, Judgement>,
+pub(crate) struct NodeDetails {
+    /// The diagnoses that were read from reports.
+    pub(crate) diagnoses: BTreeMap<usize, NodeDiagnosis>,
     pub(crate) partitions: BTreeMap<usize, Partitions>,
-    /// Those of the nodes that are reports.
+    /// The partition assignments that were read from reports.
     pub(crate) assignments: BTreeMap<usize, Assignments>,
 }
 
+/// A finding as a report stores it.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 struct Reported {
     code: Code,
@@ -71,17 +74,17 @@ struct Reported {
     message: String,
 }
 
-/// What one node shows by itself.
+/// The result of checking one node in isolation.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Judgement {
+pub(crate) struct NodeDiagnosis {
     pub(super) findings: Vec<Finding>,
     pub(super) is_flawed: bool,
 }
 
-impl Told {
+impl NodeDetails {
     pub(super) const fn new() -> Self {
         Self {
-            judgements: BTreeMap::new(),
+            diagnoses: BTreeMap::new(),
             partitions: BTreeMap::new(),
             assignments: BTreeMap::new(),
         }
@@ -89,7 +92,7 @@ impl Told {
 }
 
 impl Reported {
-    fn of(finding: &Finding) -> Self {
+    fn new(finding: &Finding) -> Self {
         Self {
             code: finding.code(),
             consequence: finding.consequence(),
@@ -97,7 +100,8 @@ impl Reported {
         }
     }
 
-    /// The message names the files on the node's machine, so it begins with the given path.
+    /// Converts back to a finding. The message names files on the node's own machine, so it is
+    /// prefixed with `path`, under which the user gave the node.
     fn finding(&self, path: &str) -> Finding {
         let problem = Problem::of_error(self.code, &Shown(&self.message));
         self.consequence.within(path, problem)
@@ -112,7 +116,8 @@ impl Counted {
 
 impl Partitions {
     pub(crate) fn add(&mut self, finding: Finding) {
-        let (code, consequence) = (finding.code(), finding.consequence());
+        let code = finding.code();
+        let consequence = finding.consequence();
         if matches!(consequence, Consequence::Fails | Consequence::NeedsFormat) {
             if self.fatal.iter().all(|known| known.code() != code) {
                 self.fatal.push(finding);
@@ -123,14 +128,15 @@ impl Partitions {
         match kinds.find(|kind| kind.first.code == code && kind.first.consequence == consequence) {
             Some(kind) => kind.count = kind.count.saturating_add(1),
             None => self.findings.push(Counted {
-                first: Reported::of(&finding),
+                first: Reported::new(&finding),
                 count: 1,
             }),
         }
     }
 }
 
-/// Returns the partitions of a log that is at hand, and was replayed.
+/// Returns the partition assignments from a node's metadata log, if the log is local and was fully
+/// replayed.
 pub(crate) fn assignments_in_log(replica: &Replica) -> Option<Assignments> {
     if replica.summary.coverage != Coverage::Whole {
         return None;
@@ -140,7 +146,7 @@ pub(crate) fn assignments_in_log(replica: &Replica) -> Option<Assignments> {
 }
 
 impl Report {
-    pub(crate) fn of(quorum: &Quorum<'_>, replica: &Replica) -> Self {
+    pub(crate) fn new(quorum: &Quorum<'_>, replica: &Replica) -> Self {
         Self {
             summary: replica.summary.clone(),
             is_flawed: quorum.is_flawed(replica),
@@ -148,28 +154,29 @@ impl Report {
             findings: quorum
                 .findings_on(replica)
                 .iter()
-                .map(Reported::of)
+                .map(Reported::new)
                 .collect(),
             partitions: quorum.partitions_of(replica).cloned(),
         }
     }
 
-    pub(crate) fn judgement(&self, path: &str) -> Judgement {
+    pub(crate) fn diagnosis(&self, path: &str) -> NodeDiagnosis {
         let finding = |reported: &Reported| {
             let remedy = (reported.code != Code::NodeRunning).then(ask_doctor);
             reported.finding(path).with(remedy)
         };
-        Judgement {
+        NodeDiagnosis {
             findings: self.findings.iter().map(finding).collect(),
             is_flawed: self.is_flawed,
         }
     }
 }
 
-impl Judgement {
-    /// The node is then unknown, and so never counts as lost.
-    pub(crate) fn of_unusable(path: &str, why: Detail<'_>) -> Self {
-        let finding = Consequence::Unknown.at(path, report_unusable(why));
+impl NodeDiagnosis {
+    /// Describes a file that is not a valid report. The node's state is then unknown, so it never
+    /// counts as lost.
+    pub(crate) fn unusable_report(path: &str, reason: Detail<'_>) -> Self {
+        let finding = Consequence::Unknown.at(path, report_unusable(reason));
         Self {
             findings: [finding.with(report_again())].into(),
             ..Self::default()

@@ -1,5 +1,5 @@
-//! Whether a quorum may be restored from one metadata log. The run that restores and the plan of
-//! `quorum` both ask here.
+//! Checks that a quorum can be safely restored from one metadata log, the *source*. The plan of
+//! `quorum` and the restore itself share these checks.
 
 use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString as _};
@@ -8,21 +8,22 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Consequence::Note;
 use krabka_format_formatter::diagnostics::Finding;
 
-use super::{Named, Quorum, listed};
+use super::{NodeLabel, Quorum, listed};
 use crate::node::{Replica, Survivor};
 
-/// What has become of the nodes of a cluster.
+/// The state of each node's disks at the time of a restore.
 #[derive(Clone, Copy)]
 pub(crate) struct Fates<'a> {
-    /// The nodes whose disks are there.
+    /// The nodes that still have their disks.
     pub(crate) survivors: &'a [Survivor],
     /// The nodes that come back empty, or not at all.
     pub(crate) lost: &'a BTreeSet<i32>,
-    /// The survivors that keep their partitions, but give up their metadata log for a restored one.
+    /// The survivors that keep their partitions, but whose metadata log is replaced by the restored
+    /// log.
     pub(crate) replaced: &'a BTreeSet<i32>,
 }
 
-/// The nodes that the source knows.
+/// The nodes that the source log lists.
 #[derive(Clone, Copy)]
 pub(crate) struct Members<'a> {
     pub(crate) voters: &'a BTreeSet<i32>,
@@ -96,16 +97,17 @@ impl Unsafe {
     }
 }
 
-/// Refuses a log that the new voters could not load whole. They have no leader to fetch from.
+/// Refuses a source that the new voters could not load completely, because they have no leader from
+/// which to fetch the rest.
 pub(crate) fn judge_source(quorum: &Quorum<'_>, source: &Replica) -> Result<(), Unsafe> {
-    let named = || Named(source).to_string();
+    let label = || NodeLabel(source).to_string();
     if source.summary.is_running {
-        return Err(Unsafe::Running(named()));
+        return Err(Unsafe::Running(label()));
     }
     let is_unfit = |finding: &&Finding| match finding.code() {
         // The source need not vote.
         Code::NotAVoter => false,
-        // These notes count on a leader that has the whole log.
+        // These can be mere notes elsewhere, but only because a leader has the whole log.
         Code::SegmentsOverlap | Code::SnapshotDamaged => true,
         Code::MetadataLogCut if !source.summary.is_cut => true,
         _ => finding.consequence() != Note,
@@ -115,68 +117,72 @@ pub(crate) fn judge_source(quorum: &Quorum<'_>, source: &Replica) -> Result<(), 
         return Err(Unsafe::Unfit(message.trim_end_matches('.').into()));
     }
     if source.is_krabka() {
-        return Err(Unsafe::Krabka(named()));
+        return Err(Unsafe::Krabka(label()));
     }
     if source.end().offset == 0 {
-        return Err(Unsafe::Empty(named()));
+        return Err(Unsafe::Empty(label()));
     }
     // `MetadataBatchLoader` drops an aborted transaction only if no record follows in the same
-    // fetch. The records of the restore would follow, and brokers and controllers would then differ.
+    // fetch. The records of the restore would follow, and brokers and controllers would then
+    // differ.
     if let Some(offset) = source.summary.open_transaction {
-        return Err(Unsafe::OpenTransaction(named(), offset));
+        return Err(Unsafe::OpenTransaction(label(), offset));
     }
-    // `OffsetControlManager` counts the snapshot's end as replayed, and then needs the offset before.
+    // `OffsetControlManager` counts the snapshot's end offset as replayed. A transaction that
+    // begins there needs the state at the previous offset, which does not exist.
     let snapshot = source.summary.snapshot;
     if snapshot > 0 && source.summary.earliest_transaction == Some(snapshot) {
-        return Err(Unsafe::TransactionAtSnapshot(named()));
+        return Err(Unsafe::TransactionAtSnapshot(label()));
     }
     Ok(())
 }
 
-fn refuse_any<'a>(
+/// Fails with `error` and the list of `nodes`, unless that list is empty.
+fn require_none<'a>(
     nodes: impl Iterator<Item = &'a i32>,
-    why: fn(String) -> Unsafe,
+    error: fn(String) -> Unsafe,
 ) -> Result<(), Unsafe> {
     let nodes = listed(nodes.copied());
     if nodes.is_empty() {
         Ok(())
     } else {
-        Err(why(nodes))
+        Err(error(nodes))
     }
 }
 
-/// Refuses unless the source has every record that a survivor may have applied, and no other leader
-/// can arise.
+/// Checks that the source has every record that a survivor may have applied, that every node is
+/// accounted for, and that the old logs cannot elect a rival leader.
 pub(crate) fn judge_fates(
     source: Survivor,
     members: Members<'_>,
-    fates: Fates<'_>,
+    states: Fates<'_>,
 ) -> Result<(), Unsafe> {
     if members.voters.is_empty() {
         return Err(Unsafe::VotersNotKnown);
     }
-    // By Raft's order, a longer log of an earlier epoch has only uncommitted records to spare.
-    let latest = fates.survivors.iter().max_by_key(|survivor| survivor.end);
+    // Ends compare by epoch first. The extra records of a longer log with an earlier epoch are
+    // uncommitted.
+    let latest = states.survivors.iter().max_by_key(|survivor| survivor.end);
     if let Some(Survivor { node_id, .. }) = latest.filter(|latest| latest.end > source.end) {
         return Err(Unsafe::Behind { node_id: *node_id });
     }
-    let survivors = fates.survivors.iter().map(|survivor| survivor.node_id);
+    let survivors = states.survivors.iter().map(|survivor| survivor.node_id);
     let mut survivors: BTreeSet<i32> = survivors.collect();
-    refuse_any(survivors.intersection(fates.lost), Unsafe::BothFates)?;
+    require_none(survivors.intersection(states.lost), Unsafe::BothFates)?;
     // A source that is declared lost is a backup.
-    survivors.extend(Some(source.node_id).filter(|id| !fates.lost.contains(id)));
+    survivors.extend(Some(source.node_id).filter(|id| !states.lost.contains(id)));
     let known = members.voters | members.brokers;
-    refuse_any(fates.lost.difference(&known), Unsafe::UnknownLost)?;
-    refuse_any(
-        fates.replaced.difference(&survivors),
+    require_none(states.lost.difference(&known), Unsafe::UnknownLost)?;
+    require_none(
+        states.replaced.difference(&survivors),
         Unsafe::ReplacedUnseen,
     )?;
-    let accounted = &survivors | fates.lost;
-    refuse_any(known.difference(&accounted), Unsafe::Unaccounted)?;
-    let mut electors = &survivors & members.voters;
-    electors.retain(|id| !fates.replaced.contains(id));
-    if electors.len() > members.voters.len() / 2 {
-        return Err(Unsafe::CanElect(listed(electors.into_iter())));
+    let accounted = &survivors | states.lost;
+    require_none(known.difference(&accounted), Unsafe::Unaccounted)?;
+    let mut voters_with_old_log = &survivors & members.voters;
+    voters_with_old_log.retain(|id| !states.replaced.contains(id));
+    if voters_with_old_log.len() > members.voters.len() / 2 {
+        return Err(Unsafe::CanElect(listed(voters_with_old_log.into_iter())));
     }
     Ok(())
 }
@@ -188,7 +194,7 @@ mod tests {
     use super::*;
     use crate::node::LogEnd;
 
-    fn at(node_id: i32, epoch: i32, offset: i64) -> Survivor {
+    fn survivor(node_id: i32, epoch: i32, offset: i64) -> Survivor {
         Survivor {
             node_id,
             end: LogEnd { epoch, offset },
@@ -197,23 +203,23 @@ mod tests {
     }
 
     /// Voters 1 to 3 and broker 4. The source is node 1, at offset 50 of epoch 5.
-    fn judged(survivors: &[Survivor], lost: &[i32], replaced: &[i32]) -> Result<(), Unsafe> {
+    fn check(survivors: &[Survivor], lost: &[i32], replaced: &[i32]) -> Result<(), Unsafe> {
         let set = |ids: &[i32]| ids.iter().copied().collect::<BTreeSet<i32>>();
         let members = Members {
             voters: &set(&[1, 2, 3]),
             brokers: &set(&[4]),
         };
-        let fates = Fates {
+        let states = Fates {
             survivors,
             lost: &set(lost),
             replaced: &set(replaced),
         };
-        judge_fates(at(1, 5, 50), members, fates)
+        judge_fates(survivor(1, 5, 50), members, states)
     }
 
     #[test]
     fn compares_logs_as_raft_does() {
-        let with_broker = |epoch, offset| judged(&[at(4, epoch, offset)], &[2, 3], &[]);
+        let with_broker = |epoch, offset| check(&[survivor(4, epoch, offset)], &[2, 3], &[]);
         assert_eq!(with_broker(5, 50), Ok(()));
         assert_eq!(with_broker(4, 90), Ok(()));
         assert_eq!(with_broker(5, 51), Err(Unsafe::Behind { node_id: 4 }));
@@ -221,24 +227,24 @@ mod tests {
     }
 
     #[test]
-    fn needs_one_fate_for_each_node() {
-        let broker = &[at(4, 5, 50)];
+    fn each_node_must_be_either_surviving_or_lost() {
+        let broker = &[survivor(4, 5, 50)];
         let unaccounted = |ids: &str| Err(Unsafe::Unaccounted(ids.into()));
-        assert_eq!(judged(&[], &[2, 3], &[]), unaccounted("4"));
-        assert_eq!(judged(broker, &[2], &[]), unaccounted("3"));
+        assert_eq!(check(&[], &[2, 3], &[]), unaccounted("4"));
+        assert_eq!(check(broker, &[2], &[]), unaccounted("3"));
         let both = Err(Unsafe::BothFates("4".into()));
-        assert_eq!(judged(broker, &[2, 3, 4], &[]), both);
+        assert_eq!(check(broker, &[2, 3, 4], &[]), both);
         let unknown = Err(Unsafe::UnknownLost("9".into()));
-        assert_eq!(judged(broker, &[2, 3, 9], &[]), unknown);
-        assert_eq!(judged(broker, &[1, 2, 3], &[]), Ok(()));
+        assert_eq!(check(broker, &[2, 3, 9], &[]), unknown);
+        assert_eq!(check(broker, &[1, 2, 3], &[]), Ok(()));
     }
 
     #[test]
     fn leaves_no_majority_with_the_old_log() {
-        let all: Vec<Survivor> = (2..=4).map(|id| at(id, 5, 50)).collect();
+        let all: Vec<Survivor> = (2..=4).map(|id| survivor(id, 5, 50)).collect();
         let can_elect = |ids: &str| Err(Unsafe::CanElect(ids.into()));
-        assert_eq!(judged(&all, &[], &[]), can_elect("1, 2, 3"));
-        assert_eq!(judged(&all, &[], &[3]), can_elect("1, 2"));
-        assert_eq!(judged(&all, &[], &[2, 3]), Ok(()));
+        assert_eq!(check(&all, &[], &[]), can_elect("1, 2, 3"));
+        assert_eq!(check(&all, &[], &[3]), can_elect("1, 2"));
+        assert_eq!(check(&all, &[], &[2, 3]), Ok(()));
     }
 }

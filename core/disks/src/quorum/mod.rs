@@ -1,7 +1,10 @@
-//! Describes a quorum from the disks of its nodes: the answer of `krabka-format quorum`. The command
-//! changes nothing, and locks nothing.
+//! `krabka-format quorum`: describes a quorum from the disks of its nodes. The command changes
+//! nothing, and locks nothing.
+//!
+//! This module reads the directories and reports, and builds the [`Description`]. The checks
+//! themselves are in `cluster`.
 
-mod answer;
+mod description;
 mod nodes;
 pub(crate) mod notes;
 pub(crate) mod partitions;
@@ -19,23 +22,24 @@ use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
 
-use crate::cluster::report::{Judgement, Report, Told, assignments_in_log};
-use crate::cluster::{Quorum, recovery, replicas as compared};
+use crate::cluster::replicas::{find_risks, risk_findings};
+use crate::cluster::report::{NodeDetails, NodeDiagnosis, Report, assignments_in_log};
+use crate::cluster::{Quorum, recovery};
 use crate::doctor::{Entry, OpenLinked};
 use crate::dump::IsoTime;
 use crate::metadata_log::Silent;
 use crate::node::{
     Coverage, Files, Holdings, QuorumChange, Replica, ReplicaKey, Replicas, Summary,
 };
-use partitions::Others;
+use partitions::OtherDirectories;
 use report_file::Sealed;
 
 pub use crate::cluster::recovery::Circumstances;
 pub use crate::cluster::replicas::{Risk, RiskCause};
-pub use answer::{Broker, Changed, Description, Recovery, Row, Step, Voter};
+pub use description::{Broker, Changed, Description, Recovery, Row, Step, Voter};
 
-/// Reads the log directories of some nodes, and compares them. A file with the JSON of the answer for
-/// one node can stand in for its directories.
+/// Reads the log directories of some nodes, and compares them. A path may also be a node's report:
+/// a file with the output of `quorum --json` for that node.
 pub fn describe(
     paths: &[String],
     filesystem: &dyn Filesystem,
@@ -44,7 +48,8 @@ pub fn describe(
     describe_in(&Circumstances::default(), paths, filesystem, open_linked)
 }
 
-/// Does what [`describe`] does, and plans a restore for lost brokers or new addresses too.
+/// Like [`describe`], but also plans a restore for the lost brokers or new addresses in
+/// `circumstances`.
 pub fn describe_in(
     circumstances: &Circumstances,
     paths: &[String],
@@ -58,66 +63,85 @@ pub fn describe_in(
         node_user: None,
     };
     let output = &mut Silent::default();
-    let nodes = nodes::group(paths, circumstances.is_one_node, files);
-    let paths: Vec<String> = nodes.iter().map(|node| node.first.clone()).collect();
-    let mut told = Told::default();
-    let summaries = read_reports(&paths, files, &mut told);
+    let nodes = nodes::group_by_node(paths, circumstances.is_one_node, files);
+    let paths: Vec<String> = nodes.iter().map(|node| node.primary.clone()).collect();
+    let mut details = NodeDetails::default();
+    let summaries = read_reports(&paths, files, &mut details);
     let mut replicas = Replicas::observe(files, &paths, summaries, output);
     for (replica, node) in replicas.all.iter_mut().zip(&nodes) {
-        let others = Others {
+        let others = OtherDirectories {
             paths: &node.others,
-            are_all: circumstances.is_one_node,
+            is_exhaustive: circumstances.is_one_node,
         };
-        if let Some(partitions) = partitions::examine(replica, others, files, output) {
-            told.partitions.insert(replica.number, partitions);
+        if let Some(partitions) = partitions::scan_broker(replica, others, files, output) {
+            details.partitions.insert(replica.number, partitions);
         }
     }
-    for number in Quorum::with(&replicas, &told).needs_replay(circumstances) {
+    for number in Quorum::with_details(&replicas, &details).nodes_to_replay(circumstances) {
         replicas.replay(number, files, output);
     }
-    answer(&Quorum::with(&replicas, &told), &replicas, circumstances)
+    build_description(
+        &Quorum::with_details(&replicas, &details),
+        &replicas,
+        circumstances,
+    )
 }
 
-/// Reads the given paths that are files, and returns their summaries by their numbers.
-fn read_reports(paths: &[String], files: Files<'_>, told: &mut Told) -> BTreeMap<usize, Summary> {
+/// Reads each path that is a file as a report. Returns the summaries by position in `paths`, and
+/// adds the rest of each report to `details`.
+fn read_reports(
+    paths: &[String],
+    files: Files<'_>,
+    details: &mut NodeDetails,
+) -> BTreeMap<usize, Summary> {
     let mut summaries = BTreeMap::new();
     for (number, path) in paths.iter().enumerate() {
         let is_directory = files.filesystem.open(path).is_ok();
         let Some(Ok(mut file)) = (!is_directory).then(|| (files.open_linked)(path)) else {
             continue;
         };
-        let (judgement, summary) = match report_file::read(file.as_mut(), path) {
+        let (diagnosis, summary) = match report_file::read(file.as_mut(), path) {
             Ok(contents) => {
-                let (report, assignments) = (contents.report, contents.assignments);
-                let judgement = report.judgement(path);
-                told.partitions
-                    .extend(report.partitions.map(|all| (number, all)));
-                told.assignments
-                    .extend(assignments.map(|all| (number, all)));
-                (judgement, report.summary)
+                let report = contents.report;
+                let assignments = contents.assignments;
+                let diagnosis = report.diagnosis(path);
+                details
+                    .partitions
+                    .extend(report.partitions.map(|partitions| (number, partitions)));
+                details
+                    .assignments
+                    .extend(assignments.map(|assignments| (number, assignments)));
+                (diagnosis, report.summary)
             }
-            Err(why) => (Judgement::of_unusable(path, &why), Summary::default()),
+            Err(reason) => (
+                NodeDiagnosis::unusable_report(path, &reason),
+                Summary::default(),
+            ),
         };
-        told.judgements.insert(number, judgement);
+        details.diagnoses.insert(number, diagnosis);
         summaries.insert(number, summary);
     }
     summaries
 }
 
-fn answer(quorum: &Quorum<'_>, replicas: &Replicas, circumstances: &Circumstances) -> Description {
+fn build_description(
+    quorum: &Quorum<'_>,
+    replicas: &Replicas,
+    circumstances: &Circumstances,
+) -> Description {
     let mut findings = quorum.judge();
     let recovery = recovery::is_wanted(quorum, circumstances)
-        .then(|| recovery(quorum, &findings, circumstances));
-    let risks = compared::risks(quorum);
-    findings.extend(compared::judge(quorum, &risks));
+        .then(|| describe_recovery(quorum, &findings, circumstances));
+    let risks = find_risks(quorum);
+    findings.extend(risk_findings(quorum, &risks));
     let formatted = replicas
         .all
         .iter()
         .filter(|replica| replica.cluster_id().is_some());
     let mut nodes: Vec<Row> = formatted
-        .map(|replica| row(quorum, replica, &findings))
+        .map(|replica| node_row(quorum, replica, &findings))
         .collect();
-    nodes.extend(quorum.missing().map(|key| Row::new(key, true)));
+    nodes.extend(quorum.missing_voters().map(|key| Row::new(key, true)));
     nodes.sort_by_key(|row| (row.status != "Leader", !row.voter, row.node_id));
     let can_elect = quorum.can_elect();
     let mut entries: Vec<Entry> = findings.iter().map(Entry::of).collect();
@@ -132,21 +156,21 @@ fn answer(quorum: &Quorum<'_>, replicas: &Replicas, circumstances: &Circumstance
         exit_code: exit_code(&findings),
         cluster_id: quorum.best().and_then(Replica::cluster_id).map(Into::into),
         nodes,
-        dynamic: quorum.source.map(|_| !quorum.records().is_empty()),
+        dynamic: quorum.voter_source.map(|_| !quorum.records().is_empty()),
         voters: quorum
             .voters
             .iter()
-            .map(|key| voter(quorum, *key))
+            .map(|key| describe_voter(quorum, *key))
             .collect(),
-        voters_from: (quorum.source)
+        voters_from: (quorum.voter_source)
             .map(|source| format!("{} of {}", source.place, Shown(&source.replica.path))),
         changes: (quorum.best().iter())
-            .flat_map(|best| best.summary.changes.iter().map(changed))
+            .flat_map(|best| best.summary.changes.iter().map(describe_change))
             .collect(),
         can_elect,
         findings: entries,
         brokers: (replicas.all.iter())
-            .filter_map(|replica| broker(quorum, replica))
+            .filter_map(|replica| describe_broker(quorum, replica))
             .collect(),
         risks,
         recovery,
@@ -156,7 +180,7 @@ fn answer(quorum: &Quorum<'_>, replicas: &Replicas, circumstances: &Circumstance
         }),
         report: match &*replicas.all {
             [only] if !only.is_reported => Some(Sealed::new(
-                Report::of(quorum, only),
+                Report::new(quorum, only),
                 assignments_in_log(only),
             )),
             _ => None,
@@ -164,7 +188,7 @@ fn answer(quorum: &Quorum<'_>, replicas: &Replicas, circumstances: &Circumstance
     }
 }
 
-fn broker(quorum: &Quorum<'_>, replica: &Replica) -> Option<Broker> {
+fn describe_broker(quorum: &Quorum<'_>, replica: &Replica) -> Option<Broker> {
     let partitions = quorum.partitions_of(replica)?;
     let holdings = &partitions.holdings;
     let known = quorum.findings_on(replica);
@@ -192,36 +216,37 @@ fn broker(quorum: &Quorum<'_>, replica: &Replica) -> Option<Broker> {
 
 fn exit_code(findings: &[Finding]) -> ExitCode {
     let consequences = findings.iter().map(Finding::consequence);
-    let mut alarms = consequences
+    let mut errors = consequences
         .filter(|consequence| *consequence != Consequence::Note)
         .peekable();
-    if alarms.peek().is_none() {
+    if errors.peek().is_none() {
         ExitCode::Success
-    } else if alarms.all(|consequence| consequence == Consequence::Unknown) {
+    } else if errors.all(|consequence| consequence == Consequence::Unknown) {
         ExitCode::Write
     } else {
         ExitCode::Directory
     }
 }
 
-fn row(quorum: &Quorum<'_>, replica: &Replica, findings: &[Finding]) -> Row {
-    let (own, summary) = (replica.key(), &replica.summary);
+fn node_row(quorum: &Quorum<'_>, replica: &Replica, findings: &[Finding]) -> Row {
+    let key = replica.key();
+    let summary = &replica.summary;
     let is_member = quorum.has_member(replica);
-    let voter = quorum.voter(replica).filter(|_| is_member);
-    let is_apart = |finding: &Finding| {
+    let voter = quorum.voter_key(replica).filter(|_| is_member);
+    let is_separate_cluster = |finding: &Finding| {
         finding.code() == Code::FoundedSeparately && finding.path() == Some(&replica.path)
     };
-    let is_comparable = is_member && replica.is_read() && !findings.iter().any(is_apart);
+    let is_comparable = is_member && replica.is_read() && !findings.iter().any(is_separate_cluster);
     let lag = |best: &Replica| {
-        let shared = quorum.beyond(replica, best).unwrap_or(summary.end.offset);
-        best.end().offset.saturating_sub(shared)
+        let common_end = quorum.beyond(replica, best).unwrap_or(summary.end.offset);
+        best.end().offset.saturating_sub(common_end)
     };
     let status = match &summary.election {
-        Some(election) if election.leader_id == own.node_id => "Leader",
+        Some(election) if election.leader_id == key.node_id => "Leader",
         None if voter.is_some() || quorum.voters.is_empty() => "Unknown",
         _ if voter.is_none() => "Observer",
         Some(election) if election.leader_id >= 0 => "Follower",
-        Some(election) if election.voted_id == own.node_id => "Candidate",
+        Some(election) if election.voted_id == key.node_id => "Candidate",
         _ => "Unattached",
     };
     let end = replica.is_read().then_some(summary.end);
@@ -237,11 +262,11 @@ fn row(quorum: &Quorum<'_>, replica: &Replica, findings: &[Finding]) -> Row {
             .as_ref()
             .map(|election| election.leader_epoch),
         path: Some(replica.path.clone()),
-        ..Row::new(voter.unwrap_or(own), voter.is_some())
+        ..Row::new(voter.unwrap_or(key), voter.is_some())
     }
 }
 
-fn voter(
+fn describe_voter(
     quorum: &Quorum<'_>,
     ReplicaKey {
         node_id,
@@ -267,7 +292,7 @@ fn voter(
     }
 }
 
-fn changed(change: &QuorumChange) -> Changed {
+fn describe_change(change: &QuorumChange) -> Changed {
     Changed {
         offset: change.offset,
         epoch: change.epoch,
@@ -277,7 +302,11 @@ fn changed(change: &QuorumChange) -> Changed {
     }
 }
 
-fn recovery(quorum: &Quorum<'_>, findings: &[Finding], circumstances: &Circumstances) -> Recovery {
+fn describe_recovery(
+    quorum: &Quorum<'_>,
+    findings: &[Finding],
+    circumstances: &Circumstances,
+) -> Recovery {
     let survivor = recovery::source(quorum);
     let planned = recovery::plan(quorum, findings, circumstances);
     let step = |step: recovery::Step| Step {
@@ -302,17 +331,17 @@ fn recovery(quorum: &Quorum<'_>, findings: &[Finding], circumstances: &Circumsta
     };
     recovery.steps = planned.steps.into_iter().map(step).collect();
     if let Some(forecast) = planned.forecast {
-        let outlook = forecast.outlook;
+        let topics = forecast.topics;
         if !forecast.knows_partitions {
             recovery
                 .notes
                 .extend(recovery.survivor.map(notes::without_partitions));
         }
-        recovery.notes.extend(notes::of_outlook(&outlook));
-        recovery.losses = outlook.losses.iter().map(Into::into).collect();
-        recovery.kept_topics = outlook.kept.iter().map(Into::into).collect();
-        recovery.stray_topics = outlook.strays.iter().map(Into::into).collect();
-        recovery.unseen_brokers = outlook.unseen.into_iter().collect();
+        recovery.notes.extend(notes::for_forecast(&topics));
+        recovery.losses = topics.losses.iter().map(Into::into).collect();
+        recovery.kept_topics = topics.kept.iter().map(Into::into).collect();
+        recovery.stray_topics = topics.strays.iter().map(Into::into).collect();
+        recovery.unseen_brokers = topics.unseen.into_iter().collect();
     }
     recovery
 }
@@ -332,10 +361,10 @@ pub(crate) fn holdings_in(
     let paths = [path.into()];
     let output = &mut Silent::default();
     let mut replicas = Replicas::observe(files, &paths, BTreeMap::new(), output);
-    let others = Others {
+    let others = OtherDirectories {
         paths: &[],
-        are_all: true,
+        is_exhaustive: true,
     };
-    let examined = partitions::examine(replicas.all.last_mut()?, others, files, output)?;
-    Some(examined.holdings)
+    let scanned = partitions::scan_broker(replicas.all.last_mut()?, others, files, output)?;
+    Some(scanned.holdings)
 }

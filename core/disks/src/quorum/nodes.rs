@@ -1,4 +1,4 @@
-//! Which of the given paths belong to one node.
+//! Groups the paths on the command line by the node that they belong to.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -8,46 +8,53 @@ use krabka_format_formatter::diagnostics::{Depth, DirectoryFacts};
 use crate::node::{Files, directory};
 
 /// The paths of one node.
-pub(super) struct Paths {
+pub(super) struct NodePaths {
     /// The metadata log directory, or a report.
-    pub(super) first: String,
+    pub(super) primary: String,
+    /// The node's other log directories, without duplicates.
     pub(super) others: Vec<String>,
 }
 
-/// A directory without a metadata log belongs to the directory that has the log of its node.
-pub(super) fn group(paths: &[String], is_one_node: bool, files: Files<'_>) -> Vec<Paths> {
-    let look = |path: &String| directory(files, path, Depth::Names);
-    let given: Vec<DirectoryFacts> = paths.iter().map(look).collect();
-    let with_log =
+/// Adds each directory without a metadata log to the directory that has the log and the same node
+/// and cluster ids. Any other path is a node by itself. With `is_one_node`, all paths form one
+/// group.
+pub(super) fn group_by_node(
+    paths: &[String],
+    is_one_node: bool,
+    files: Files<'_>,
+) -> Vec<NodePaths> {
+    let inspect = |path: &String| directory(files, path, Depth::Names);
+    let given: Vec<DirectoryFacts> = paths.iter().map(inspect).collect();
+    let has_log =
         |facts: &DirectoryFacts| facts.properties().is_some() && facts.holds_metadata_log();
-    let head_of = |number: usize, facts: &DirectoryFacts| {
-        let head = if is_one_node {
-            Some(given.iter().position(with_log).unwrap_or(0))
-        } else if with_log(facts) {
+    let primary_index = |index: usize, facts: &DirectoryFacts| {
+        let primary = if is_one_node {
+            Some(given.iter().position(has_log).unwrap_or(0))
+        } else if has_log(facts) {
             None
         } else {
-            let mut heads = given.iter();
-            heads.position(|head| with_log(head) && is_same_node(head, facts))
+            let mut candidates = given.iter();
+            candidates.position(|candidate| has_log(candidate) && is_same_node(candidate, facts))
         };
-        head.unwrap_or(number)
+        primary.unwrap_or(index)
     };
-    let heads = given.iter().enumerate();
-    let heads: Vec<usize> = heads
-        .map(|(number, facts)| head_of(number, facts))
+    let primaries = given.iter().enumerate();
+    let primaries: Vec<usize> = primaries
+        .map(|(index, facts)| primary_index(index, facts))
         .collect();
     let mut nodes = Vec::new();
-    for (number, path) in paths.iter().enumerate() {
-        if heads.get(number) != Some(&number) {
+    for (index, path) in paths.iter().enumerate() {
+        if primaries.get(index) != Some(&index) {
             continue;
         }
         let mut others: Vec<String> = Vec::new();
-        for (other, head) in paths.iter().zip(&heads) {
-            if *head == number && other != path && !others.contains(other) {
+        for (other, primary) in paths.iter().zip(&primaries) {
+            if *primary == index && other != path && !others.contains(other) {
                 others.push(other.clone());
             }
         }
-        let first = path.clone();
-        nodes.push(Paths { first, others });
+        let primary = path.clone();
+        nodes.push(NodePaths { primary, others });
     }
     nodes
 }

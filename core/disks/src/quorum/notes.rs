@@ -1,5 +1,4 @@
-//! What a plan and a run say about the data that a restore cannot bring back, and about changed
-//! settings.
+//! The notes that a restore and its plan print about lost data and changed settings.
 
 use alloc::collections::BTreeSet;
 use alloc::format;
@@ -17,8 +16,8 @@ use crate::cluster::listed;
 use crate::cluster::losses::Group;
 use crate::cluster::outlook::{KeptPartitions, Outlook, Stray, StrayCause};
 
-/// The maximum number of notes of one kind. The JSON has all.
-const MOST_NOTES: usize = 200;
+/// The maximum number of notes of one kind. The JSON output has the full lists.
+const MAX_NOTES: usize = 200;
 
 pub(crate) const TRANSACTIONS: &str = "__transaction_state";
 
@@ -35,25 +34,26 @@ pub(crate) fn cleanup_not_suspended() -> Remark {
     Remark::new(Code::CleanupNotSuspended, text.into())
 }
 
-pub(crate) fn of_outlook(outlook: &Outlook) -> Vec<Remark> {
-    with_severity(outlook, core::convert::identity)
+/// Returns the notes on unread brokers, losses, kept topics and stray topics.
+pub(crate) fn for_forecast(forecast: &Outlook) -> Vec<Remark> {
+    forecast_notes(forecast, core::convert::identity)
 }
 
-/// Returns the same notes for `--restore-from`. In a format, the loss of records is a warning.
-pub(crate) fn of_outlook_in_format(outlook: &Outlook) -> Vec<Remark> {
-    with_severity(outlook, Remark::into_warning)
+/// Returns the notes on a forecast for `--restore-from`, where lost records are warnings.
+pub(crate) fn of_outlook_in_format(forecast: &Outlook) -> Vec<Remark> {
+    forecast_notes(forecast, Remark::into_warning)
 }
 
-fn with_severity(outlook: &Outlook, as_loss: fn(Remark) -> Remark) -> Vec<Remark> {
-    let mut notes: Vec<Remark> = unseen(&outlook.unseen).into_iter().collect();
-    let losses = outlook.losses.iter().map(|group| loss(&group));
-    let losses = capped(Code::ReplicasLost, losses, outlook.losses.count());
-    notes.extend(losses.into_iter().map(as_loss));
-    let kept = outlook.kept.iter().map(kept);
-    notes.extend(capped(Code::TopicKept, kept, outlook.kept.len()));
-    let strays = outlook.strays.iter().map(stray);
-    let strays = capped(Code::TopicNotKept, strays, outlook.strays.len());
-    notes.extend(strays.into_iter().map(as_loss));
+fn forecast_notes(forecast: &Outlook, mark_loss: fn(Remark) -> Remark) -> Vec<Remark> {
+    let mut notes: Vec<Remark> = unseen(&forecast.unseen).into_iter().collect();
+    let losses = forecast.losses.iter().map(|group| loss(&group));
+    let losses = capped(Code::ReplicasLost, losses, forecast.losses.count());
+    notes.extend(losses.into_iter().map(mark_loss));
+    let kept = forecast.kept.iter().map(kept);
+    notes.extend(capped(Code::TopicKept, kept, forecast.kept.len()));
+    let strays = forecast.strays.iter().map(stray);
+    let strays = capped(Code::TopicNotKept, strays, forecast.strays.len());
+    notes.extend(strays.into_iter().map(mark_loss));
     notes
 }
 
@@ -70,15 +70,16 @@ pub(crate) fn without_partitions(source: i32) -> Remark {
     Remark::new(Code::ReplicasNotCompared, text)
 }
 
+/// Turns the first `MAX_NOTES` of `count` texts into notes, and sums up the rest in one more note.
 fn capped(code: Code, texts: impl Iterator<Item = String>, count: usize) -> Vec<Remark> {
-    let more = count.saturating_sub(MOST_NOTES);
+    let more = count.saturating_sub(MAX_NOTES);
     let last =
         (more > 0).then(|| format!("there are {more} more such notes. --json has them all."));
-    let texts = texts.take(MOST_NOTES).chain(last);
+    let texts = texts.take(MAX_NOTES).chain(last);
     texts.map(|text| Remark::new(code, text)).collect()
 }
 
-/// Writes rising numbers as `partitions 0 to 5, 7`.
+/// Formats sorted partition numbers as `partitions 0 to 5, 7`.
 pub(crate) fn partitions(numbers: &[i32]) -> String {
     let runs = numbers.chunk_by(|left, right| left.checked_add(1) == Some(*right));
     let texts = runs.flat_map(|run| match run {
@@ -122,19 +123,21 @@ pub(crate) fn loss(group: &Group<'_>) -> String {
             listed(ids.iter().copied())
         ),
     };
-    let (topic, partitions) = (Shown(group.topic), partitions(&group.partitions));
-    // A coordinator would give out the epochs of a producer id again, which other partitions have seen.
-    // A new transactional.id gets a new producer id.
-    let then = if group.topic == TRANSACTIONS && *group.loss != Loss::NoData {
+    let topic = Shown(group.topic);
+    let partitions = partitions(&group.partitions);
+    // A transaction coordinator that has lost records would reuse producer epochs that other
+    // partitions have already seen. A new transactional.id gets a new producer id.
+    let advice = if group.topic == TRANSACTIONS && *group.loss != Loss::NoData {
         " Give each transactional producer a new transactional.id before the cluster starts."
     } else {
         ""
     };
-    format!("topic {topic}, {partitions}: {outcome}{then}")
+    format!("topic {topic}, {partitions}: {outcome}{advice}")
 }
 
 pub(crate) fn kept(kept: &KeptPartitions) -> String {
-    let (topic, partitions) = (Shown(&kept.topic), partitions(&kept.partitions));
+    let topic = Shown(&kept.topic);
+    let partitions = partitions(&kept.partitions);
     let settings = if kept.is_new {
         " Its settings and ACLs are lost, and so is any higher-numbered partition. Retention is \
          turned off until you set it again."
@@ -150,7 +153,7 @@ pub(crate) fn kept(kept: &KeptPartitions) -> String {
 pub(crate) fn stray(stray: &Stray) -> String {
     let cause = match stray.cause {
         StrayCause::Deleted => "the source has deleted it",
-        StrayCause::Taken => "another topic has its name or its id",
+        StrayCause::NameOrIdInUse => "another topic has its name or its id",
         StrayCause::Implausible => {
             "its name, id or partition number is not one that Kafka \
                                     creates"
@@ -171,14 +174,14 @@ fn unclean_election(setting: &UncleanElection) -> String {
         _ if setting.entity_name.is_empty() => "the default of all brokers".into(),
         (_, name) => format!("node {name}"),
     };
-    let then = if setting.was_stored {
+    let advice = if setting.was_stored {
         "Set it to true again"
     } else {
         "If server.properties enables it, delete this setting"
     };
     format!(
         "unclean.leader.election.enable is set to false for {owner}, so that a replica that \
-         lacks records cannot be elected. {then} once all replicas are in sync."
+         lacks records cannot be elected. {advice} once all replicas are in sync."
     )
 }
 

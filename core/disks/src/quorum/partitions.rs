@@ -1,4 +1,5 @@
-//! Reads all log directories of a broker as `doctor` does, and notes where each replica ends.
+//! Scans all log directories of a broker with the rules of `doctor`, and records where each
+//! replica's log ends.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -18,27 +19,27 @@ use crate::node::{
 };
 use crate::startup::{Given, PartitionDirectory, Reach, Start};
 
-/// The directories of a node beside that of its metadata log.
+/// A node's log directories other than the metadata log directory.
 #[derive(Clone, Copy)]
-pub(super) struct Others<'a> {
+pub(super) struct OtherDirectories<'a> {
     pub(super) paths: &'a [String],
-    /// True if the user says that the node has no more.
-    pub(super) are_all: bool,
+    /// True if the user has confirmed that the node has no further directories.
+    pub(super) is_exhaustive: bool,
 }
 
-/// The replicas so far.
+/// Collects a broker's replicas while its partitions are scanned.
 pub(crate) struct Census<'a> {
-    start: &'a Start<'a>,
+    startup: &'a Start<'a>,
     holdings: Holdings,
-    /// The places in the list of topics, by the id and the name.
-    places: BTreeMap<Uuid, BTreeMap<String, usize>>,
+    /// The position of each topic in `holdings.topics`, by topic id and name.
+    topic_positions: BTreeMap<Uuid, BTreeMap<String, usize>>,
 }
 
-/// Returns `None` unless the node is a stopped broker of Apache Kafka. The replica gets the log that
-/// was read for this.
-pub(super) fn examine(
+/// Scans the partitions of a node, or returns `None` unless it is a stopped broker of Apache Kafka.
+/// The scan replays the whole metadata log, which is stored in `replica` for reuse.
+pub(super) fn scan_broker(
     replica: &mut Replica,
-    others: Others<'_>,
+    others: OtherDirectories<'_>,
     files: Files<'_>,
     output: &mut dyn Output,
 ) -> Option<Partitions> {
@@ -58,84 +59,90 @@ pub(super) fn examine(
         node_id: Some(node_id),
         ..Given::default()
     };
-    let start = &Start::assume(&node, given);
-    let partitions = start.is_broker.then(|| {
+    let startup = &Start::assume(&node, given);
+    let partitions = startup.is_broker.then(|| {
         let reader = &mut SegmentReader::new(false, output);
-        read(start, others.are_all, &open, reader)
+        scan_partitions(startup, others.is_exhaustive, &open, reader)
     });
     replica.take_log(node.log);
     partitions
 }
 
-fn read(
-    start: &Start<'_>,
-    are_all: bool,
+fn scan_partitions(
+    startup: &Start<'_>,
+    is_exhaustive: bool,
     open: &OpenNode<'_>,
     reader: &mut SegmentReader<'_>,
 ) -> Partitions {
-    let mut census = Census::new(start, are_all);
-    let has_all_directories = census.holdings.is_complete;
+    let mut builder = Census::new(startup, is_exhaustive);
+    let has_all_directories = builder.holdings.is_complete;
     let mut partitions = Partitions::default();
-    let mut tell = |finding: Finding| {
-        // `quorum` compares the voters of all nodes. A directory that was left out is not missing.
+    let mut emit = |finding: Finding| {
+        // A directory that the user left out is not a missing disk. Voter ids are checked later,
+        // across all nodes.
         let is_left_out = finding.code() == Code::DiskMissing && !has_all_directories;
         if finding.code() != Code::NotAVoter && !is_left_out {
             partitions.add(finding);
         }
     };
     let collect =
-        &mut |directory: PartitionDirectory<'_>, facts: &PartitionFacts, reach: Option<Reach>| {
-            census.add(directory, facts, reach.as_ref());
+        &mut |directory: PartitionDirectory<'_>, facts: &PartitionFacts, loaded: Option<Reach>| {
+            builder.add(directory, facts, loaded.as_ref());
         };
-    let markers = walk::partitions(
-        start,
+    let identity_findings = walk::partitions(
+        startup,
         &[],
         open,
         reader,
-        &mut tell,
+        &mut emit,
         walk::Purpose::Compare(collect),
     );
-    markers.into_iter().for_each(tell);
-    partitions.holdings = census.finish();
+    identity_findings.into_iter().for_each(emit);
+    partitions.holdings = builder.finish();
     partitions
 }
 
 impl<'a> Census<'a> {
-    pub(crate) fn new(start: &'a Start<'a>, are_all: bool) -> Self {
-        let ids = (start.node.directories.iter().zip(start.disks))
+    /// Creates an empty builder. `is_exhaustive` is true if the user has confirmed that all log
+    /// directories were given.
+    pub(crate) fn new(startup: &'a Start<'a>, is_exhaustive: bool) -> Self {
+        let ids = (startup.node.directories.iter().zip(startup.disks))
             .filter(|(facts, disk)| facts.properties().is_some() && disk.is_some())
             .map(|(facts, _)| facts.directory_id().unwrap_or(Uuid::ZERO));
         let mut directories: Vec<Uuid> = ids.collect();
-        let is_all_read = directories.len() == start.disks.len()
-            && start.listed().all(|on| !on.disk.obstacles.hide_something());
+        let is_all_read = directories.len() == startup.disks.len()
+            && startup
+                .listed()
+                .all(|log_dir| !log_dir.disk.obstacles.hide_something());
         directories.sort_unstable();
-        let known = start.image().zip(start.node_id);
+        let known = startup.image().zip(startup.node_id);
         let broker = known.and_then(|(image, id)| image.metadata.brokers.get(&id));
         // Before metadata.version 3.7, a broker registers no directories.
         let registered = broker.map_or(&[][..], |broker| &broker.directories);
-        let has_registered =
+        let has_all_registered =
             !registered.is_empty() && registered.iter().all(|id| directories.contains(id));
         Self {
-            start,
+            startup,
             holdings: Holdings {
-                is_complete: is_all_read && (are_all || has_registered),
+                is_complete: is_all_read && (is_exhaustive || has_all_registered),
                 directories,
                 ..Holdings::default()
             },
-            places: BTreeMap::new(),
+            topic_positions: BTreeMap::new(),
         }
     }
 
+    /// Adds one partition directory. `loaded` is `None` if its log could not be read completely.
     pub(crate) fn add(
         &mut self,
         directory: PartitionDirectory<'_>,
         facts: &PartitionFacts,
-        reach: Option<&Reach>,
+        loaded: Option<&Reach>,
     ) {
-        // Even a log that Kafka does not serve shows an epoch that the cluster has given out.
+        // Even a log that Kafka does not serve proves that the cluster has used its leader epochs.
         let epochs = [
-            facts.files.epochs.iter().map(|it| it.epoch).max(),
-            reach.map(|reach| reach.end.epoch),
+            facts.files.epochs.iter().map(|entry| entry.epoch).max(),
+            loaded.map(|loaded| loaded.end.epoch),
         ];
         let holdings = &mut self.holdings;
         holdings.leader_epoch = epochs
@@ -151,7 +158,7 @@ impl<'a> Census<'a> {
             }
             _ => return,
         }
-        let Some(reach) = reach else {
+        let Some(loaded) = loaded else {
             self.holdings.is_complete = false;
             return;
         };
@@ -159,40 +166,44 @@ impl<'a> Census<'a> {
         let Some(id) = facts.files.stored_topic_id() else {
             return;
         };
-        let on = self.start.node.directories.get(directory.on.number);
-        let directory_id = on.and_then(DirectoryFacts::directory_id);
-        let place = (self.holdings.directories).binary_search(&directory_id.unwrap_or(Uuid::ZERO));
+        let log_dir = self.startup.node.directories.get(directory.on.number);
+        let directory_id = log_dir.and_then(DirectoryFacts::directory_id);
+        let position =
+            (self.holdings.directories).binary_search(&directory_id.unwrap_or(Uuid::ZERO));
         let replica = HeldReplica {
             partition: directory.parsed.partition,
-            epoch: reach.end.epoch,
-            offset: reach.end.offset,
-            directory: place.map_or(u16::MAX, |place| u16::try_from(place).unwrap_or(u16::MAX)),
-            is_whole: reach.faults.is_empty(),
+            epoch: loaded.end.epoch,
+            offset: loaded.end.offset,
+            directory: position.map_or(u16::MAX, |position| {
+                u16::try_from(position).unwrap_or(u16::MAX)
+            }),
+            is_whole: loaded.faults.is_empty(),
         };
-        if let Some(topic) = self.topic(directory.parsed.topic, id) {
+        if let Some(topic) = self.topic_entry(directory.parsed.topic, id) {
             topic.replicas.push(replica);
             topic
                 .high_watermarks
-                .push(reach.checkpointed.high_watermark.unwrap_or(0));
+                .push(loaded.checkpointed.high_watermark.unwrap_or(0));
         }
     }
 
     fn has_live_log(&self, future: PartitionDirectory<'_>) -> bool {
         let name = partition_key(future.parsed.topic, future.parsed.partition);
-        self.start.listed().any(|on| on.disk.listing.has(&name))
+        self.startup
+            .listed()
+            .any(|log_dir| log_dir.disk.listing.has(&name))
     }
 
-    fn topic(&mut self, name: &str, id: Uuid) -> Option<&mut HeldTopic> {
-        let (topics, places) = (
-            &mut self.holdings.topics,
-            self.places.entry(id).or_default(),
-        );
-        if let Some(place) = places.get(name) {
-            return topics.get_mut(*place);
+    fn topic_entry(&mut self, name: &str, id: Uuid) -> Option<&mut HeldTopic> {
+        let topics = &mut self.holdings.topics;
+        let topic_positions = self.topic_positions.entry(id).or_default();
+        if let Some(position) = topic_positions.get(name) {
+            return topics.get_mut(*position);
         }
-        let (image, log) = (self.start.image(), self.start.log);
+        let image = self.startup.image();
+        let log = self.startup.log;
         let is_created = image.is_some_and(|image| image.metadata.topics.with_id(id).is_some());
-        places.insert(name.into(), topics.len());
+        topic_positions.insert(name.into(), topics.len());
         topics.push(HeldTopic {
             name: name.into(),
             id,
@@ -203,10 +214,12 @@ impl<'a> Census<'a> {
         topics.last_mut()
     }
 
-    /// Sorts all, so that the order of the directories changes no plan.
+    /// Sorts the topics and replicas, so that no plan depends on the order of the directories.
     pub(crate) fn finish(mut self) -> Holdings {
         let topics = &mut self.holdings.topics;
-        topics.sort_unstable_by(|one, other| one.name.cmp(&other.name).then(one.id.cmp(&other.id)));
+        topics.sort_unstable_by(|left, right| {
+            left.name.cmp(&right.name).then(left.id.cmp(&right.id))
+        });
         for topic in topics {
             let rows = topic
                 .replicas

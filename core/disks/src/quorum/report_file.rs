@@ -1,4 +1,8 @@
-//! A report as a file: the answer of `quorum --json` for one node, whose member `report` has it.
+//! Reads and writes report files. A report file is the output of `quorum --json` for one node, and
+//! has the report in its `report` field.
+//!
+//! The files are copied between machines by hand, so each is checked for its size, version and
+//! checksum before it is used.
 
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
@@ -16,28 +20,30 @@ use serde_json::error::Category;
 use crate::cluster::report::Report;
 use crate::node::{Assignments, MAX_VOTERS};
 
-/// A new member of a report needs a new version, since the checksum covers it.
+/// The report format version. Raise it for every new field, because the checksum covers all fields.
 const VERSION: u32 = 3;
 
-/// The reports of version 0.2.0 have no partitions.
+/// The format of krabka-format 0.2.0, which has no partitions.
 const OLDEST_VERSION: u32 = 1;
 
-/// A replica takes some 30 bytes, and a partition of the log some 5.
-const MOST_MIB: u64 = 64;
+/// The maximum file size. A replica takes about 30 bytes, and a partition assignment about 5.
+const MAX_MIB: u64 = 64;
 
 const BLOCK_BYTES: usize = 64 << 10;
 
 /// The maximum number of replicas of one partition.
-const MOST_REPLICAS: usize = 1000;
+const MAX_REPLICAS: usize = 1000;
 
-/// A report with its checksum. One changed digit could make a stale log the source.
+/// A report with its checksum. Without the checksum, one changed digit could make a stale log the
+/// source of a restore.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Sealed<A = Option<SealedAssignments>> {
     version: u32,
-    /// The CRC-32C of `facts` as this program writes them, so that a file may be laid out anew.
+    /// The CRC-32C of `facts` as this program serialises them, so that reformatting the file does
+    /// not invalidate it.
     checksum: u32,
     facts: Report,
-    /// Only a plan reads these, so they have a checksum of their own.
+    /// Only planning reads the assignments, so they have a separate checksum.
     #[serde(default)]
     assignments: A,
 }
@@ -48,23 +54,23 @@ pub(crate) struct SealedAssignments {
     facts: Assignments,
 }
 
-/// What a plan reads from the answer of a node.
-pub(crate) struct Contents {
+/// The verified contents of a report file.
+pub(crate) struct ReportFile {
     pub(crate) report: Report,
     pub(crate) assignments: Option<Assignments>,
 }
 
-/// The reason why a file is no report.
+/// The reason why a file cannot be used as a report.
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum Unusable {
     #[error(transparent)]
     Unread(#[from] FsError),
-    #[error("it has {0} bytes, and a report has at most {MOST_MIB} MiB")]
+    #[error("it has {0} bytes, and a report has at most {MAX_MIB} MiB")]
     TooLarge(u64),
     #[error("{}", .0.to_string().trim_end_matches('.'))]
     Encoding(#[from] EncodingError),
     #[error("it is empty or truncated")]
-    CutOff,
+    Truncated,
     #[error("it is not one JSON object, or has other text around it")]
     NotJson,
     #[error("it is not the output of krabka-format quorum --json")]
@@ -81,18 +87,20 @@ pub(crate) enum Unusable {
     #[error("it was changed: its facts have the checksum {found}, not {stated}")]
     Changed { found: u32, stated: u32 },
     #[error(
-        "it has more than {MAX_VOTERS} voters, listeners of a voter or epochs, or {MOST_REPLICAS} replicas of a partition"
+        "it has more than {MAX_VOTERS} voters, listeners of a voter or epochs, or {MAX_REPLICAS} replicas of a partition"
     )]
     TooLong,
 }
 
+/// The fields by which the output of `quorum --json` is recognised.
 #[derive(Deserialize)]
-struct Answer<T> {
+struct QuorumOutput<T> {
     nodes: Option<IgnoredAny>,
     voters: Option<IgnoredAny>,
     report: Option<T>,
 }
 
+/// The one field that reports of every version have.
 #[derive(Deserialize)]
 struct Versioned {
     version: u32,
@@ -123,37 +131,38 @@ impl Sealed {
     }
 }
 
-pub(crate) fn read(file: &mut dyn ReadFile, path: &str) -> Result<Contents, Unusable> {
-    let sealed: Sealed = parse(&one_line(file, path)?)?;
+pub(crate) fn read(file: &mut dyn ReadFile, path: &str) -> Result<ReportFile, Unusable> {
+    let sealed: Sealed = parse(&read_as_one_line(file, path)?)?;
     if let Some(assignments) = &sealed.assignments {
         verify(&assignments.facts, assignments.checksum)?;
-        if !assignments.facts.has_lists_within(MOST_REPLICAS) {
+        if !assignments.facts.has_lists_within(MAX_REPLICAS) {
             return Err(Unusable::TooLong);
         }
     }
-    Ok(Contents {
+    Ok(ReportFile {
         report: sealed.facts,
         assignments: sealed.assignments.map(|sealed| sealed.facts),
     })
 }
 
-/// Leaves out the assignments, since a run has the log itself.
+/// Reads a report without its assignments, which a restore takes from the source log instead.
 pub(crate) fn read_for_a_run(file: &mut dyn ReadFile, path: &str) -> Result<Report, Unusable> {
-    Ok(parse::<IgnoredAny>(&one_line(file, path)?)?.facts)
+    Ok(parse::<IgnoredAny>(&read_as_one_line(file, path)?)?.facts)
 }
 
-/// Finds the facts in an answer that is laid out as this release prints it. They are a quarter of a
-/// large answer. Returns `None` for any other file, which [`read_for_a_run`] then has to judge.
+/// The fast path for a file that is exactly as this release prints it. Keeps only the `facts` in
+/// memory, which are a quarter of a large file. Returns `None` for any other file, which the caller
+/// must then parse in full.
 pub(crate) fn facts_as_printed(file: &mut dyn ReadFile) -> Option<Report> {
-    if file.size() > MOST_MIB << 20 {
+    if file.size() > MAX_MIB << 20 {
         return None;
     }
-    let sealed = between(file, b",\"report\":{\"version\":", b",\"assignments\":")?;
+    let sealed = read_between(file, b",\"report\":{\"version\":", b",\"assignments\":")?;
     let (version, rest) = str::from_utf8(&sealed).ok()?.split_once(",\"checksum\":")?;
     version
         .parse()
         .ok()
-        .filter(|it| (OLDEST_VERSION..=VERSION).contains(it))?;
+        .filter(|version| (OLDEST_VERSION..=VERSION).contains(version))?;
     let (stated, facts) = rest.split_once(",\"facts\":")?;
     if stated.parse() != Ok(crc32c(facts.as_bytes())) {
         return None;
@@ -162,40 +171,40 @@ pub(crate) fn facts_as_printed(file: &mut dyn ReadFile) -> Option<Report> {
     facts.summary.is_within_limits().then_some(facts)
 }
 
-/// Returns the bytes of a file between two marks, and does not hold the others.
-fn between(file: &mut dyn ReadFile, first: &[u8], second: &[u8]) -> Option<Vec<u8>> {
-    let (mut held, mut block) = (Vec::new(), alloc::vec![0; BLOCK_BYTES]);
-    let mut read_on = |held: &mut Vec<u8>| {
+/// Returns the bytes between two delimiters, without keeping the rest of the file in memory.
+fn read_between(file: &mut dyn ReadFile, opening: &[u8], closing: &[u8]) -> Option<Vec<u8>> {
+    let mut buffer = Vec::new();
+    let mut block = alloc::vec![0; BLOCK_BYTES];
+    let mut read_block = |buffer: &mut Vec<u8>| {
         let length = fill(file, &mut block).ok().filter(|length| *length > 0)?;
-        held.extend_from_slice(block.get(..length)?);
+        buffer.extend_from_slice(block.get(..length)?);
         Some(())
     };
-    // A mark may lie in two blocks.
+    // A delimiter may span two blocks, so each search overlaps the previous block.
     loop {
-        if let Some(place) = memmem::find(&held, first) {
-            held.drain(..place.saturating_add(first.len()));
+        if let Some(position) = memmem::find(&buffer, opening) {
+            buffer.drain(..position.saturating_add(opening.len()));
             break;
         }
-        held.drain(..held.len().saturating_sub(first.len()));
-        read_on(&mut held)?;
+        buffer.drain(..buffer.len().saturating_sub(opening.len()));
+        read_block(&mut buffer)?;
     }
     let mut searched = 0;
     loop {
-        if let Some(place) = memmem::find(held.get(searched..)?, second) {
-            held.truncate(searched.saturating_add(place));
-            return Some(held);
+        if let Some(position) = memmem::find(buffer.get(searched..)?, closing) {
+            buffer.truncate(searched.saturating_add(position));
+            return Some(buffer);
         }
-        searched = held.len().saturating_sub(second.len());
-        read_on(&mut held)?;
+        searched = buffer.len().saturating_sub(closing.len());
+        read_block(&mut buffer)?;
     }
 }
 
-/// A terminal or a mail may have wrapped the line anywhere, and a shell may have saved it as UTF-16.
-fn one_line(file: &mut dyn ReadFile, path: &str) -> Result<Vec<u8>, Unusable> {
+/// Reads the file as UTF-8 without line breaks. A terminal or a mail program may have wrapped the
+/// line anywhere, and a shell may have saved it as UTF-16.
+fn read_as_one_line(file: &mut dyn ReadFile, path: &str) -> Result<Vec<u8>, Unusable> {
     let size = file.size();
-    let length = usize::try_from(size)
-        .ok()
-        .filter(|_| size <= MOST_MIB << 20);
+    let length = usize::try_from(size).ok().filter(|_| size <= MAX_MIB << 20);
     let mut bytes = alloc::vec![0; length.ok_or(Unusable::TooLarge(size))?];
     let length = fill(file, &mut bytes).map_err(|fault| fault.at(path))?;
     bytes.truncate(length);
@@ -213,11 +222,12 @@ fn one_line(file: &mut dyn ReadFile, path: &str) -> Result<Vec<u8>, Unusable> {
 }
 
 fn parse<A: DeserializeOwned + Default>(json: &[u8]) -> Result<Sealed<A>, Unusable> {
-    let sealed = member::<Sealed<A>>(json);
-    // A later version may have other members.
+    let sealed = parse_report_field::<Sealed<A>>(json);
+    // A later version may fail to parse, and must be reported by its version rather than as
+    // damaged.
     let version = match &sealed {
         Ok(sealed) => sealed.version,
-        Err(_) => member::<Versioned>(json)?.version,
+        Err(_) => parse_report_field::<Versioned>(json)?.version,
     };
     if !(OLDEST_VERSION..=VERSION).contains(&version) {
         return Err(Unusable::Version(version));
@@ -230,9 +240,9 @@ fn parse<A: DeserializeOwned + Default>(json: &[u8]) -> Result<Sealed<A>, Unusab
     Ok(sealed)
 }
 
-/// Returns the member `report` of an answer.
-fn member<T: DeserializeOwned>(json: &[u8]) -> Result<T, Unusable> {
-    // The error of another value would quote it, and it may be a secret.
+/// Parses the output of `quorum --json`, and returns its `report` field.
+fn parse_report_field<T: DeserializeOwned>(json: &[u8]) -> Result<T, Unusable> {
+    // serde's error for a value other than an object would quote the value, which may be a secret.
     if json
         .trim_ascii_start()
         .first()
@@ -240,12 +250,12 @@ fn member<T: DeserializeOwned>(json: &[u8]) -> Result<T, Unusable> {
     {
         return Err(Unusable::NotJson);
     }
-    let answer: Answer<T> =
+    let output: QuorumOutput<T> =
         serde_json::from_slice(json).map_err(|error| match error.classify() {
-            Category::Eof => Unusable::CutOff,
+            Category::Eof => Unusable::Truncated,
             Category::Syntax | Category::Io => Unusable::NotJson,
             Category::Data => {
-                // The place is in the joined lines.
+                // Drop the position, which refers to the joined lines and not to the file.
                 let text = error.to_string();
                 let cause = text
                     .rsplit_once(" at line ")
@@ -253,9 +263,9 @@ fn member<T: DeserializeOwned>(json: &[u8]) -> Result<T, Unusable> {
                 Unusable::Damaged(cause.chars().take(200).collect())
             }
         })?;
-    match answer.report {
+    match output.report {
         Some(report) => Ok(report),
-        None if answer.nodes.is_some() && answer.voters.is_some() => Err(Unusable::NoFacts),
+        None if output.nodes.is_some() && output.voters.is_some() => Err(Unusable::NoFacts),
         None => Err(Unusable::OtherAnswer),
     }
 }
@@ -267,14 +277,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn finds_marks_that_lie_in_two_blocks() {
+    fn finds_delimiters_that_span_two_blocks() {
         for before in BLOCK_BYTES - 4..=BLOCK_BYTES {
             for inside in [0, BLOCK_BYTES - 5, BLOCK_BYTES - 4, BLOCK_BYTES] {
-                let (outside, inside) = ("-".repeat(before), "x".repeat(inside));
+                let outside = "-".repeat(before);
+                let inside = "x".repeat(inside);
                 let text = format!("{outside}<<<{inside}>>>-");
-                let found = between(&mut text.as_bytes(), b"<<<", b">>>");
+                let found = read_between(&mut text.as_bytes(), b"<<<", b">>>");
                 assert_eq!(found, Some(inside.into_bytes()));
-                assert_eq!(between(&mut text.as_bytes(), b">>>", b"<<<"), None);
+                assert_eq!(read_between(&mut text.as_bytes(), b">>>", b"<<<"), None);
             }
         }
     }

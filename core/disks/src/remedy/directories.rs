@@ -1,4 +1,5 @@
-//! Remedies for the identity of log directories, their bootstrap files, and their top level.
+//! Remedies for a log directory as a whole: its `meta.properties`, bootstrap files, checkpoints,
+//! free space and permissions.
 
 use alloc::format;
 use alloc::vec::Vec;
@@ -14,17 +15,17 @@ use krabka_format_formatter::shown::Shown;
 
 use super::PATH;
 
-/// The content of a `meta.properties`, and its place.
-pub(crate) struct Marker<'a> {
+/// The location and contents of a `meta.properties` to write.
+pub(crate) struct NewMetaProperties<'a> {
     pub(crate) directory: &'a str,
-    /// True if an entry has its name.
+    /// True if an entry of that name exists, and must be moved aside first.
     pub(crate) exists: bool,
     pub(crate) cluster_id: &'a str,
     pub(crate) node_id: i32,
     pub(crate) directory_id: Option<Uuid>,
 }
 
-pub(crate) fn write_marker(marker: &Marker<'_>) -> Remedy {
+pub(crate) fn write_meta_properties(marker: &NewMetaProperties<'_>) -> Remedy {
     let mut lines = Vec::from([
         "version=1".into(),
         format!("cluster.id={}", marker.cluster_id),
@@ -42,14 +43,14 @@ pub(crate) fn write_marker(marker: &Marker<'_>) -> Remedy {
     Remedy::say(advice).by_writing(target, marker.exists, lines)
 }
 
-pub(crate) fn give_the_ids() -> Remedy {
+pub(crate) fn pass_the_ids() -> Remedy {
     Remedy::say(
         "Keep the directory. To get the command that writes its meta.properties, pass --node-id \
          and --cluster-id. Any other node of the cluster has the cluster id.",
     )
 }
 
-pub(crate) fn give_the_metadata_directory() -> Remedy {
+pub(crate) fn pass_the_metadata_directory() -> Remedy {
     Remedy::say(
         "Pass all log directories to doctor, the metadata log directory first: only that log has \
          the former directory id. If that log is lost, add --roles.",
@@ -71,7 +72,8 @@ pub(crate) fn check_the_ids() -> Remedy {
     )
 }
 
-/// An earlier member must not return empty: it could lead, and erase the other replicas.
+/// For an empty node with the wrong cluster id. A former member must not rejoin empty, because it
+/// could lead and erase the other replicas.
 pub(crate) fn format_with_shared_id(cluster_id: &str) -> Remedy {
     Remedy::say(format!(
         "This node holds no topic and no partition. If it has ever run in the cluster {id}, mount \
@@ -96,16 +98,16 @@ pub(crate) fn stop_the_node() -> Remedy {
     )
 }
 
-pub(crate) fn format_it() -> Remedy {
+pub(crate) fn format_directory() -> Remedy {
     Remedy::say(
         "Check the mount, then format the directory with --ignore-formatted. If it replaces a \
          lost disk, first pass the disks of the other nodes to krabka-format quorum.",
     )
 }
 
-/// No command moves the entries: only a place outside the directory would do, which may be on
-/// another volume.
-pub(crate) fn empty_it() -> Remedy {
+/// For an unformatted directory with foreign entries. There is no command, because the entries must
+/// leave the directory, possibly for another volume.
+pub(crate) fn clear_directory() -> Remedy {
     Remedy::say(
         "Check the mount. Then use a subdirectory, or move the entries elsewhere and keep them, \
          and run doctor again.",
@@ -171,7 +173,7 @@ pub(crate) fn drop_bootstrap_file(file: Target) -> Remedy {
     .by_moving(file)
 }
 
-pub(crate) fn move_it(entry: Target) -> Remedy {
+pub(crate) fn move_aside(entry: Target) -> Remedy {
     Remedy::say(format!("Move {PATH} aside.")).by_moving(entry)
 }
 
@@ -217,15 +219,16 @@ pub(crate) fn see_the_system_log() -> Remedy {
     )
 }
 
-pub(crate) fn make_room() -> Remedy {
+pub(crate) fn free_disk_space() -> Remedy {
     Remedy::say(
         "Check df and df -i. Enlarge the volume, or move other files off it. Do not delete \
          segments by hand: lower the retention once the node is running.",
     )
 }
 
-/// `user` is known only if the disk shows that it is the user of the node.
-pub(crate) fn give_access(user: Option<u32>, within: &str) -> Remedy {
+/// Offers `chown` only with a `user`, which the caller passes if the disk shows that this user runs
+/// the node.
+pub(crate) fn chown_to_current_user(user: Option<u32>, within: &str) -> Remedy {
     let action = |user| Action::GiveTo {
         user,
         path: within.into(),
@@ -237,7 +240,7 @@ pub(crate) fn give_access(user: Option<u32>, within: &str) -> Remedy {
     .by(user.map(action))
 }
 
-pub(crate) fn give_back(owner: u32, within: &str) -> Remedy {
+pub(crate) fn chown_to_owner(owner: u32, within: &str) -> Remedy {
     Remedy::say(
         "Make that user the owner of the files. If the node runs as a different user, run doctor \
          as the node's user.",

@@ -1,5 +1,7 @@
-//! The id by which `repair` knows a finding again. A command may be pasted hours later, in another
-//! directory or on another machine, where the same paths lead to other files.
+//! The id with which `repair` recognises a finding that `doctor` has printed.
+//!
+//! The command may be pasted hours later, in another directory or on another machine, where the
+//! same paths lead to other files. The id then no longer matches.
 
 use alloc::string::String;
 use core::fmt;
@@ -14,34 +16,39 @@ use super::Work;
 /// The number of hexadecimal digits in an id.
 const DIGITS: usize = 8;
 
-/// A digest of what the remedy of a finding does, and of the node. Its text is `99a00af3`.
+/// A digest of a remedy's changes and of the node's state. Displays as 8 hexadecimal digits, such
+/// as `99a00af3`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct FindingId(u32);
 
-/// A text that is not that of a [`FindingId`].
+/// The error from parsing a [`FindingId`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("it must be 8 hexadecimal digits. doctor prints the whole command")]
 #[non_exhaustive]
 pub struct InvalidFindingId;
 
-/// The last segment of the metadata log. Each start of a node makes that log longer.
+/// The last segment of the metadata log. Every start appends to that log, so this shows whether the
+/// node has run.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct LastSegment {
     pub(crate) name: String,
     pub(crate) size: u64,
 }
 
-/// All that an id stands for.
+/// The inputs of a [`FindingId`]. Their JSON is hashed, so the names and order of the fields must
+/// not change.
+///
+/// The finding's code is left out, because an earlier repair can make the same damage appear under
+/// another code.
 #[derive(Serialize)]
 pub(crate) struct Identified<'a> {
-    /// True for a step of a restore. A finding is known by its work, and not by its code: an earlier
-    /// repair can make the same fault show under another one.
+    /// True for a step of a restore.
     pub(crate) is_of_restore: bool,
     pub(crate) work: &'a Work,
     pub(crate) node_id: i32,
     pub(crate) cluster_id: Option<&'a str>,
     pub(crate) last_segment: Option<&'a LastSegment>,
-    /// What the user accepts with it, so that the id covers no other loss (INV-11).
+    /// The losses that the user accepts, so that the id covers no other loss (INV-11).
     #[serde(skip_serializing_if = "<[_]>::is_empty")]
     pub(crate) losses: &'a [String],
 }

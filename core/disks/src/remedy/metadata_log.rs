@@ -15,7 +15,7 @@ pub(crate) fn mount_the_target() -> Remedy {
     Remedy::say("Mount the disk that the symlink points to.")
 }
 
-pub(crate) fn bring_it_back() -> Remedy {
+pub(crate) fn put_directory_back() -> Remedy {
     Remedy::say("Put the directory back.")
 }
 
@@ -37,7 +37,7 @@ pub(crate) fn drop_transaction_index(index: Target) -> Remedy {
     .by_moving(index)
 }
 
-pub(crate) fn drop_election(file: Target) -> Remedy {
+pub(crate) fn drop_quorum_state(file: Target) -> Remedy {
     Remedy::say(format!(
         "Move {PATH} aside. It records the last election, in which no other voter relied on \
          this node."
@@ -78,7 +78,7 @@ pub(crate) fn save_the_log(log: Target) -> Remedy {
     .by([Action::CopyAside(log)])
 }
 
-pub(crate) fn look_at_the_records(log: String, from: i64) -> Remedy {
+pub(crate) fn inspect_records(log: String, from: i64) -> Remedy {
     Remedy::say("Inspect the records before a leader truncates them.")
         .by([Action::Show { log, from }])
 }

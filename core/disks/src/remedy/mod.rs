@@ -1,17 +1,17 @@
-//! Remedies as values: advice in words, and the actions that carry it out.
+//! Remedies as values: advice for the operator, and the actions that carry it out.
 //!
-//! No action deletes or replaces a file, so each can be undone by moving the files back. The
-//! actions on a node's files become [`Work`] for `repair`, which judges the node again first.
+//! The actions on a node's files become [`Work`] for `repair`, which first diagnoses the node
+//! again. No action deletes or overwrites a file, so moving the files back undoes a repair.
 //!
 //! | file | job |
 //! |---|---|
 //! | `directories`, `metadata_log`, `partitions` | the remedies for one node |
 //! | `peers` | all other advice that involves other nodes |
 //! | `restore` | the steps of a restore |
-//! | `release` | what to do before an upgrade, or before going back |
-//! | `work`, `offer`, `id` | what `repair` is to do, and how it knows a finding again |
-//! | `shell` | the one renderer, for `sh` |
-//! | `quoting` | names as words of `sh` |
+//! | `release` | advice before an upgrade or downgrade of Kafka |
+//! | `work`, `offer`, `id` | the changes that `repair` makes, and the id that selects them |
+//! | `shell` | renders commands for `sh` |
+//! | `quoting` | quotes untrusted names for `sh` |
 
 pub(crate) mod directories;
 mod id;
@@ -33,6 +33,6 @@ pub(crate) use shell::{
 };
 pub(crate) use work::{ByteRange, Change, Edit, EntryPath, LogFile, RestoredLog, Work};
 
-/// Stands for the path of its finding in an advice. Findings with equal advice are listed together,
-/// so `doctor` fills in the path only once it has grouped them.
+/// A placeholder for the finding's path in advice. Findings with equal advice are listed together,
+/// so `doctor` substitutes the path only after it has grouped them.
 pub(crate) const PATH: &str = "the reported path";

@@ -1,4 +1,4 @@
-//! The repairs that a judgement of a node offers. `repair` carries out no other.
+//! The repairs that the diagnosis of a node offers. `repair` applies no others.
 
 use alloc::vec::Vec;
 
@@ -17,7 +17,8 @@ pub(crate) enum Consent {
 #[derive(Debug, Clone)]
 pub(crate) struct Offer {
     pub(crate) id: FindingId,
-    /// The id that the same work had if the node's metadata log was not to be seen.
+    /// The id of the same work without the metadata log's last segment. It matches a command that
+    /// was printed while that log was missing or unreadable.
     pub(crate) earlier_id: Option<FindingId>,
     pub(crate) consent: Option<Consent>,
     pub(crate) work: Work,

@@ -13,8 +13,8 @@ use krabka_format_formatter::shown::Shown;
 
 use super::PATH;
 
-/// A segment, and those of its indexes that Kafka is to build again.
-pub(crate) struct Rebuilt {
+/// A segment, and the indexes of it that Kafka must rebuild.
+pub(crate) struct IndexRebuild {
     pub(crate) segment: Target,
     pub(crate) indexes: Vec<Target>,
 }
@@ -53,7 +53,7 @@ pub(crate) fn drop_epochs(file: Target) -> Remedy {
     .by_moving(file)
 }
 
-pub(crate) fn make_way(entry: Target) -> Remedy {
+pub(crate) fn move_blocking_directory(entry: Target) -> Remedy {
     Remedy::say(format!(
         "Move {PATH} aside, so that Kafka can create the file."
     ))
@@ -64,15 +64,16 @@ pub(crate) fn unlink_segment(segment: Target) -> Remedy {
     Remedy::say("Give the partition its own empty segment.").by_writing(segment, true, Vec::new())
 }
 
-/// What else goes with the second copy of a partition.
+/// The facts about a duplicate partition directory that affect its remedy.
 #[derive(Clone, Copy)]
-pub(crate) struct Dropped {
+pub(crate) struct DuplicateCopy {
+    /// True if it has the id of another topic.
     pub(crate) is_misnamed: bool,
-    /// True if the disk's checkpoint of the cleaner would be left with the partition.
+    /// True if moving it would leave a stale entry in the disk's `cleaner-offset-checkpoint`.
     pub(crate) has_cleaner_entry: bool,
 }
 
-pub(crate) fn drop_copy(copy: Target, dropped: Dropped) -> Remedy {
+pub(crate) fn drop_copy(copy: Target, dropped: DuplicateCopy) -> Remedy {
     let advice = if dropped.is_misnamed {
         format!("Move {PATH} aside. It has the id of another topic.")
     } else {
@@ -94,18 +95,18 @@ pub(crate) fn drop_future(future: Target) -> Remedy {
     Remedy::say("Move the future log aside. It is only a copy of the live one.").by_moving(future)
 }
 
-pub(crate) fn give_all_disks() -> Remedy {
+pub(crate) fn pass_all_disks() -> Remedy {
     Remedy::say(
         "Pass all log directories of the node to doctor. If a disk is not mounted, mount it \
          before starting the node.",
     )
 }
 
-pub(crate) fn bring_it_back() -> Remedy {
+pub(crate) fn put_directory_back() -> Remedy {
     Remedy::say("Before starting the node, restore the directory from another disk or a backup.")
 }
 
-pub(crate) fn restore_or_make_way(is_link: bool) -> Remedy {
+pub(crate) fn restore_or_move_aside(is_link: bool) -> Remedy {
     let first = if is_link {
         "Mount the disk that the symlink points to."
     } else {
@@ -152,7 +153,7 @@ pub(crate) fn save_the_partition(partition: Target) -> Remedy {
         .by([Action::CopyAside(partition)])
 }
 
-pub(crate) fn cut_the_segment(segment: Target, index: Target) -> Remedy {
+pub(crate) fn truncate_segment(segment: Target, index: Target) -> Remedy {
     Remedy::say(
         "Copy the segment, and move its index aside. Kafka then truncates the segment at \
                  the damage.",
@@ -170,8 +171,8 @@ pub(crate) fn recover_the_logs(segment: Target) -> Remedy {
     .by([Action::CopyAside(segment), Action::MoveAsideIfThere(mark)])
 }
 
-pub(crate) fn rebuild_indexes(segments: impl Iterator<Item = Rebuilt>) -> Remedy {
-    let actions = segments.flat_map(|Rebuilt { segment, indexes }| {
+pub(crate) fn rebuild_indexes(segments: impl Iterator<Item = IndexRebuild>) -> Remedy {
+    let actions = segments.flat_map(|IndexRebuild { segment, indexes }| {
         let moves = indexes.into_iter().map(Action::MoveAside);
         [Action::CopyAside(segment)].into_iter().chain(moves)
     });

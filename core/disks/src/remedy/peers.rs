@@ -1,12 +1,13 @@
 //! All advice that involves other nodes (INV-8).
 //!
-//! The suite `cluster` follows these sentences word for word on real clusters, and fails on one that
-//! it does not know. So a new sentence needs a trial there.
+//! The `cluster` test suite follows these sentences word for word on real clusters, and fails on an
+//! unknown sentence. New advice therefore needs a test there.
 //!
-//! The order of starts alone protects nothing. After a cold start, the controller fences the stale
-//! brokers one by one, and the last one stays in the ISR (`ReplicationControlManager`). If that one
-//! lacks records, it leads as soon as it is back, and the other replicas truncate to it. So these steps
-//! are for a cluster that runs, and in which other nodes lead. Any other needs a restore.
+//! Starting the nodes in the right order is not enough. After a cold start, the controller fences
+//! the stale brokers one by one, and the last one stays in the ISR (`ReplicationControlManager`).
+//! If that broker lacks records, it leads as soon as it is back, and the other replicas truncate to
+//! match it. These steps are therefore only for a running cluster in which other nodes lead. Any
+//! other cluster needs a restore.
 
 use krabka_format_formatter::diagnostics::Remedy;
 use krabka_format_formatter::diagnostics::rejoin::{
@@ -16,7 +17,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::metadata_log::image::{List, Partition};
 
-/// The other replicas of a partition, as one copy of the metadata has them. Their disks may differ.
+/// The state of a partition's other replicas, according to this node's metadata. Their disks may
+/// differ.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) enum Peers {
@@ -31,8 +33,8 @@ pub(crate) enum Peers {
 }
 
 impl Peers {
-    /// Looks at the replicas of a partition besides that of `node_id`.
-    pub(crate) fn of(partition: &Partition, node_id: i32) -> Self {
+    /// Classifies the replicas of a partition other than the one on `node_id`.
+    pub(crate) fn from_partition(partition: &Partition, node_id: i32) -> Self {
         let replicas = partition.list(List::Replicas).iter();
         let others = replicas.filter(|replica| **replica != node_id);
         let is_in_sync = |replica: &&i32| partition.list(List::Isr).contains(replica);
@@ -58,7 +60,7 @@ const REPLACE_VOTER: &str = "If it is a new disk, wait until the node is running
                              voters have a leader. Then replace the voter with \
                              kafka-metadata-quorum: remove-controller, then add-controller.";
 
-/// For a replica with damage that Kafka does not mend.
+/// For a replica with damage that Kafka does not repair.
 pub(crate) fn refetch() -> Remedy {
     let drop = "Continue only if another node leads the partition, and krabka-format dump \
                 --verify finds no errors in that replica. Then move the partition out of this \
@@ -89,8 +91,8 @@ pub(crate) fn replace_metadata_log() -> Remedy {
     steps(&[OTHERS_FIRST, SAME_CLUSTER, DROP_LOG, COPY_LOG, LAST])
 }
 
-/// For a voter whose `quorum-state` is damaged. Once the others have a leader, no election depends on
-/// the lost vote.
+/// For a voter whose `quorum-state` is damaged. Once the others have a leader, no election depends
+/// on the lost vote.
 pub(crate) fn forget_vote() -> Remedy {
     let why = "Without the file, the node could vote twice in one epoch.";
     steps(&[why, OTHERS_FIRST, "Then move quorum-state aside.", LAST])
@@ -110,7 +112,7 @@ pub(crate) fn replace_voter() -> Remedy {
 
 // The advice below starts no node, and changes no disk.
 
-pub(crate) fn undo_the_voters() -> Remedy {
+pub(crate) fn undo_voter_change() -> Remedy {
     Remedy::say(
         "If the change is a mistake, undo it. Never let a majority of the configured \
          voters run without this log.",

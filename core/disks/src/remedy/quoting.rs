@@ -1,4 +1,4 @@
-//! Names from a disk as words of `sh`, in which they stay text.
+//! Quotes untrusted names for `sh`, so that neither the shell nor the terminal interprets them.
 
 use alloc::format;
 use alloc::string::String;
@@ -6,7 +6,8 @@ use core::fmt::Write as _;
 
 use krabka_format_formatter::shown::is_harmful;
 
-/// The variable with a line end. `$(…)` would drop one at the end of its output.
+/// A shell variable that holds a newline. `$(printf …)` cannot produce one, because command
+/// substitution strips trailing newlines.
 const NEWLINE: &str = "\"$nl\"";
 const SET_NEWLINE: &str = "nl=$(printf '\\nx') && nl=${nl%x} && ";
 
@@ -14,7 +15,7 @@ fn is_plain(character: char) -> bool {
     character.is_ascii_alphanumeric() || "_-./,:=@+".contains(character)
 }
 
-/// Quotes a text as one word, without a character that could harm a terminal.
+/// Quotes a text as one shell word. Characters that could harm a terminal become `printf` escapes.
 pub(super) fn word(text: &str) -> String {
     if !text.is_empty() && text.chars().all(is_plain) {
         return text.into();
@@ -47,8 +48,9 @@ pub(super) fn path(path: &str) -> String {
     }
 }
 
-/// Completes a command. Returns `None` if it has a name that is not UTF-8, and so is not known.
-pub(super) fn finished(command: String) -> Option<String> {
+/// Prepends the definition of `$nl` if the command uses it. Returns `None` if a name was not UTF-8,
+/// because its real bytes are then unknown.
+pub(super) fn finish_command(command: String) -> Option<String> {
     if command.contains(char::REPLACEMENT_CHARACTER) {
         None
     } else if command.contains(NEWLINE) {
@@ -74,7 +76,7 @@ mod tests {
     }
 
     #[test]
-    fn gives_no_command_for_an_unknown_name() {
-        assert_eq!(finished(word("a\u{fffd}")), None);
+    fn gives_no_command_for_a_non_utf8_name() {
+        assert_eq!(finish_command(word("a\u{fffd}")), None);
     }
 }

@@ -1,6 +1,8 @@
-//! What to do before a node gets another release of Kafka. The commands go to the running cluster.
-//! None lowers a feature that has data of its own, or removes a setting: a default could delete
-//! records.
+//! Remedies to apply before a node changes its Kafka version. Their commands run against the live
+//! cluster.
+//!
+//! No command lowers a feature that has its own data, or removes a setting, because the default
+//! could delete records.
 
 use alloc::format;
 use alloc::string::String;
@@ -8,34 +10,35 @@ use alloc::string::String;
 use krabka_format_formatter::diagnostics::{Action, Remedy};
 use krabka_format_formatter::features::MetadataVersion;
 
-const THEN: &str = "Then keep the current Kafka version running until each node has written a \
+/// Follows a change of level, because a node replays the old level until it has a newer snapshot.
+const WAIT: &str = "Then keep the current Kafka version running until each node has written a \
                     snapshot, which takes up to an hour by default, and run doctor again.";
 
-fn ask(words: &[&str]) -> [Action; 1] {
+fn cluster_command(words: &[&str]) -> [Action; 1] {
     let words = words.iter().copied().map(String::from).collect();
     [Action::AskCluster(words)]
 }
 
 fn set_version(verb: &str, version: MetadataVersion) -> [Action; 1] {
     let level = format!("metadata.version={}", version.feature_level());
-    ask(&["kafka-features.sh", verb, "--feature", &level])
+    cluster_command(&["kafka-features.sh", verb, "--feature", &level])
 }
 
 pub(crate) fn raise_version() -> Remedy {
     Remedy::say(format!(
-        "Before the upgrade, raise the feature level. This cannot be undone. {THEN}"
+        "Before the upgrade, raise the feature level. This cannot be undone. {WAIT}"
     ))
     .by(set_version("upgrade", MetadataVersion::MINIMUM))
 }
 
 pub(crate) fn lower_version(to: MetadataVersion) -> Remedy {
     Remedy::say(format!(
-        "Before the downgrade, lower the feature level. Both levels have the same records. {THEN}"
+        "Before the downgrade, lower the feature level. Both levels have the same records. {WAIT}"
     ))
     .by(set_version("downgrade", to))
 }
 
-pub(crate) fn stay() -> Remedy {
+pub(crate) fn keep_kafka_version() -> Remedy {
     Remedy::say("Stay on a Kafka version that supports it. No known downgrade keeps all data.")
 }
 
@@ -46,10 +49,11 @@ pub(crate) fn wait_for_snapshot() -> Remedy {
     )
 }
 
-/// Larger segments only keep records longer.
-pub(crate) fn enlarge_segments(topic: &str, least: i32) -> Remedy {
-    let (topic, setting) = (format!("--topic={topic}"), format!("segment.bytes={least}"));
-    Remedy::say("Before the upgrade, raise the setting. No record is lost.").by(ask(&[
+/// Raising `segment.bytes` is safe, because larger segments only keep records longer.
+pub(crate) fn enlarge_segments(topic: &str, min_bytes: i32) -> Remedy {
+    let topic = format!("--topic={topic}");
+    let setting = format!("segment.bytes={min_bytes}");
+    Remedy::say("Before the upgrade, raise the setting. No record is lost.").by(cluster_command(&[
         "kafka-configs.sh",
         "--alter",
         &topic,

@@ -1,5 +1,6 @@
-//! The advice to restore, and the steps of `--restore-from` that `quorum --json` has for scripts.
-//! `cluster::recovery` has their order, and the suite `recovery` follows them on real clusters.
+//! The advice to restore a cluster, and the text of each `--restore-from` step in `quorum --json`.
+//! `cluster::recovery` orders the steps, and the `recovery` test suite follows them on real
+//! clusters.
 
 use alloc::format;
 use alloc::string::String;
@@ -8,14 +9,14 @@ use alloc::vec::Vec;
 use krabka_format_formatter::diagnostics::{Action, Remedy};
 use krabka_format_formatter::shown::with_noun;
 
-/// What a node that gets a restored log still has.
+/// The state of the disks of a node that gets a restored log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Disks {
-    /// It has nothing.
+pub(crate) enum NodeDisks {
+    /// The node has lost all its disks.
     Lost,
-    /// It is only a controller, and gives up its directory.
+    /// The node is only a controller, and its directory is replaced.
     Replaced,
-    /// It is a broker too, and keeps its log directories.
+    /// The node is also a broker, and keeps its log directories.
     WithPartitions,
 }
 
@@ -33,7 +34,7 @@ pub(crate) fn compare_the_replicas() -> Remedy {
     )
 }
 
-pub(crate) fn let_it_fetch() -> Remedy {
+pub(crate) fn fetch_from_leader() -> Remedy {
     Remedy::say("After the restore, the node fetches this replica from its leader.")
 }
 
@@ -67,7 +68,7 @@ pub(crate) fn keep_lost_disks_away(nodes: &str) -> Remedy {
     ))
 }
 
-pub(crate) fn keep_a_way_back(survivors: &str) -> Remedy {
+pub(crate) fn back_up_survivors(survivors: &str) -> Remedy {
     let nodes = with_noun("node", survivors);
     Remedy::say(format!(
         "Back up all log directories of {nodes}, so that you can roll back. The first start \
@@ -101,27 +102,32 @@ pub(crate) fn set_log_aside(node_id: i32) -> Remedy {
     ))
 }
 
-pub(crate) fn restore(node_id: i32, disks: Disks, needs_answers: bool, flags: &[String]) -> Remedy {
-    let what = match disks {
-        Disks::Lost => {
+pub(crate) fn restore(
+    node_id: i32,
+    disks: NodeDisks,
+    needs_answers: bool,
+    flags: &[String],
+) -> Remedy {
+    let instruction = match disks {
+        NodeDisks::Lost => {
             "set DIR to its new, empty log directories, separated by commas, the metadata log \
              directory first. Format them."
         }
-        Disks::Replaced => {
+        NodeDisks::Replaced => {
             "set DIR to a new, empty directory, and format it. Make it the only log directory in \
              the node's configuration, and never start a node on the old one."
         }
-        Disks::WithPartitions => {
+        NodeDisks::WithPartitions => {
             "with the same KEPT, set DIR to one new, empty directory, and format it. In the node's \
              configuration, set metadata.log.dir to it, and keep log.dirs."
         }
     };
     Remedy::say(format!(
-        "On node {node_id}, as the user that runs Kafka, {what}"
+        "On node {node_id}, as the user that runs Kafka, {instruction}"
     ))
     .by([Action::Restore {
         node_id,
-        keeps_partitions: disks == Disks::WithPartitions,
+        keeps_partitions: disks == NodeDisks::WithPartitions,
         needs_answers,
         flags: Vec::from(flags),
     }])
@@ -150,7 +156,7 @@ pub(crate) fn start_no_node() -> Remedy {
     )
 }
 
-pub(crate) fn begin_again() -> Remedy {
+pub(crate) fn plan_again() -> Remedy {
     Remedy::say(
         "Do not start any node. Plan again from the survivors alone, and run each command of \
          that plan on new, empty directories.",

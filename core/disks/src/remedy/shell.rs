@@ -1,4 +1,7 @@
-//! Renders commands as lines for `sh`. Only `chown` has a condition: our programs check themselves.
+//! Renders commands as lines for `sh`. A function returns `None` if a name is not UTF-8.
+//!
+//! Only the `chown` line has a shell guard against running on the wrong node. krabka-format's own
+//! commands check that themselves.
 
 use alloc::format;
 use alloc::string::String;
@@ -10,7 +13,7 @@ use super::FindingId;
 use super::offer::Consent;
 use super::quoting::{self, word};
 
-/// The maximum length of a line of `repair`, without its paths.
+/// The length of a `repair` command, without its paths, above which it uses short flags.
 const MAX_CHARACTERS: usize = 100;
 
 const BROKER: &str = "\"${BROKER:?set it to the host and port of a broker}\"";
@@ -51,7 +54,7 @@ impl RepairLine<'_> {
         for path in self.metadata_directory.into_iter().chain(directories) {
             line.extend([" ", &quoting::path(path)]);
         }
-        quoting::finished(line)
+        quoting::finish_command(line)
     }
 
     fn without_paths(&self, spelling: Spelling) -> String {
@@ -86,9 +89,10 @@ pub(crate) fn old_log_command(id: FindingId) -> String {
     format!("krabka-format repair --old-log {id} --log-dir \"${{KEPT:?}}\"")
 }
 
-/// Returns the command for an action that is no work for `repair`, and changes no used disk.
+/// Renders an action that `repair` does not handle: a dump, a call of a Kafka tool, or a restore
+/// into new directories. Returns `None` for any other actions.
 pub(crate) fn command(actions: &[Action]) -> Option<String> {
-    quoting::finished(match actions {
+    quoting::finish_command(match actions {
         [Action::Show { log, from }] => {
             format!("krabka-format dump --from {from} {}", quoting::path(log))
         }
@@ -104,19 +108,20 @@ pub(crate) fn command(actions: &[Action]) -> Option<String> {
                 needs_answers,
                 flags,
             },
-        ] => restore(*node_id, *keeps_partitions, *needs_answers, flags),
+        ] => restore_command(*node_id, *keeps_partitions, *needs_answers, flags),
         _ => return None,
     })
 }
 
-/// The command that changes owners. `repair` does not, since no rename would undo it.
+/// The `chown` command. `repair` does not change owners, because a rename could not undo that.
 ///
-/// On another node, the same path may belong to another user, whose node would lose its disk, and
-/// nothing would record the former owners. So the line first looks for the ids of the judged node.
+/// On another machine, the same path may belong to another user, whose node would lose its disk
+/// with no record of the former owners. The line therefore first greps for the ids of the diagnosed
+/// node.
 pub(crate) struct OwnerLine<'a> {
     pub(crate) user: u32,
     pub(crate) paths: &'a [&'a str],
-    /// The path of a `meta.properties` that has the two ids.
+    /// The path of a `meta.properties` that has `node_id` and `cluster_id`.
     pub(crate) witness: &'a str,
     pub(crate) node_id: i32,
     pub(crate) cluster_id: &'a str,
@@ -129,27 +134,31 @@ impl OwnerLine<'_> {
             .paths
             .iter()
             .map(|path| quoting::path(&format!("{}/", path.trim_end_matches('/'))));
-        let (paths, witness) = (
-            paths.collect::<Vec<_>>().join(" "),
-            quoting::path(self.witness),
-        );
-        let (user, node_id) = (self.user, self.node_id);
-        let mut check = format!("grep -q '\\.id *[=:] *{node_id}[[:space:]]*$' {witness}");
-        // The file may have any other id with escapes.
+        let paths = paths.collect::<Vec<_>>().join(" ");
+        let meta_properties = quoting::path(self.witness);
+        let user = self.user;
+        let node_id = self.node_id;
+        let mut check = format!("grep -q '\\.id *[=:] *{node_id}[[:space:]]*$' {meta_properties}");
+        // A cluster id with other characters may be escaped in the file, so grep could miss it.
         let is_literal = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
         if self.cluster_id.bytes().all(is_literal) {
-            check.extend([" && grep -qFe ", &word(self.cluster_id), " ", &witness]);
+            check.extend([
+                " && grep -qFe ",
+                &word(self.cluster_id),
+                " ",
+                &meta_properties,
+            ]);
         }
-        quoting::finished(format!(
+        quoting::finish_command(format!(
             "{check} && chown -R {user} {paths} && chmod -R u+rwX {paths}"
         ))
     }
 }
 
-/// Returns a command with a path between its words.
+/// Returns `BEFORE PATH AFTER`, with the path quoted.
 pub(crate) fn command_with(before: &str, path: &str, after: &str) -> Option<String> {
     let line = format!("{before} {} {after}", quoting::path(path));
-    quoting::finished(line.trim_end().into())
+    quoting::finish_command(line.trim_end().into())
 }
 
 /// Returns the command that moves an entry, and replaces nothing.
@@ -160,18 +169,23 @@ pub(crate) fn move_command(from: &str, to: &str) -> Option<String> {
 /// Returns a command whose arguments are paths.
 pub(crate) fn command_on(program: &str, paths: &[&str]) -> Option<String> {
     let words: Vec<String> = paths.iter().copied().map(quoting::path).collect();
-    quoting::finished(format!("{program} {}", words.join(" ")))
+    quoting::finish_command(format!("{program} {}", words.join(" ")))
 }
 
-/// The formatter checks the source and the directories itself.
-fn restore(node_id: i32, keeps_partitions: bool, needs_answers: bool, flags: &[String]) -> String {
+/// Renders the `--restore-from` command, which validates the source and the directories itself.
+fn restore_command(
+    node_id: i32,
+    keeps_partitions: bool,
+    needs_reports: bool,
+    flags: &[String],
+) -> String {
     let directories = if keeps_partitions {
         "--ignore-formatted --metadata-log-dir \"${DIR:?}\" --log-dir \"${KEPT:?}\""
     } else {
         "--log-dir \"${DIR:?}\""
     };
     // A script for version 0.2.0 sets no `REPORTS`.
-    let answers = if needs_answers {
+    let reports = if needs_reports {
         " --reports \"${REPORTS:-$FROM}\""
     } else {
         ""
@@ -179,7 +193,7 @@ fn restore(node_id: i32, keeps_partitions: bool, needs_answers: bool, flags: &[S
     let flags: Vec<String> = flags.iter().map(|flag| word(flag)).collect();
     format!(
         "krabka-format --kafka-layout --restore-from \"${{FROM:?}}\" --node-id {node_id} \
-         {directories}{answers} {}",
+         {directories}{reports} {}",
         flags.join(" ")
     )
 }
@@ -193,7 +207,8 @@ mod tests {
     fn leaves_the_entries_of_a_node_to_repair() {
         let moving = [Action::MoveAside(Target::new("d1", "x"))];
         assert_eq!(command(&moving), None);
-        let (log, from) = ("n1".into(), 7);
+        let log = "n1".into();
+        let from = 7;
         assert!(command(&[Action::Show { log, from }]).is_some());
     }
 

@@ -1,5 +1,7 @@
-//! What one run of `repair` does to the disks of a node. It names the log directories by their
-//! numbers, so it is the same wherever they are mounted.
+//! The changes that one run of `repair` makes to a node's disks. Log directories are identified by
+//! index, so the work is the same wherever they are mounted.
+//!
+//! To move or copy an entry *aside* is to put it into the repair's folder, which Kafka ignores.
 
 use alloc::collections::BTreeSet;
 use alloc::format;
@@ -15,9 +17,9 @@ use serde::{Deserialize, Serialize};
 /// An entry of a log directory, or of a directory in it.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) struct EntryPath {
-    /// The place of the log directory among the given ones.
+    /// The index of the log directory among the given ones.
     pub(crate) disk: usize,
-    /// The path below it.
+    /// The path relative to that log directory.
     pub(crate) entry: String,
 }
 
@@ -29,35 +31,36 @@ pub(crate) struct Change {
     pub(crate) edit: Edit,
 }
 
-/// What happens to an entry.
+/// An operation on an entry.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub(crate) enum Edit {
     MoveAside,
-    /// It is created with this text.
+    /// Creates the file with this text.
     Write(String),
-    /// It gets this name in the log directory.
+    /// Gives the entry this name in the log directory.
     Rename(String),
-    /// It is created as the `meta.properties` of a new log directory, with a new directory id.
+    /// Creates the `meta.properties` of a new log directory, with a new directory id.
     AddDirectory {
         node_id: i32,
         cluster_id: String,
     },
-    /// It is set aside apart from what is moved, since a directory around it may be moved later.
+    /// Moves the entry aside to make way for another. It is stored separately from `MoveAside`
+    /// entries, because its parent directory may be moved aside later.
     Replace,
-    /// It is created from another entry.
+    /// Puts misplaced records back: creates the entry from the entry `from`.
     Return {
         from: EntryPath,
-        /// The bytes of a file's whole batches.
+        /// The size of a file's complete batches, in bytes.
         size: u64,
         by: Transfer,
         /// The files that the copy of a directory leaves out.
         #[serde(default, skip_serializing_if = "Vec::is_empty")]
         except: Vec<String>,
     },
-    /// It is created from these parts of the file that it replaces.
+    /// Creates the file from these byte ranges of the damaged file that it replaces.
     Salvage(Vec<ByteRange>),
-    /// It is created from the files of a kit.
+    /// Creates the metadata log from the files of a restore kit.
     Restore(RestoredLog),
 }
 
@@ -67,18 +70,20 @@ pub(crate) struct ByteRange {
     pub(crate) end: u64,
 }
 
-/// The metadata log that a plan gives a node.
+/// The metadata log that a restore installs on a node.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct RestoredLog {
+    /// The plan id.
     pub(crate) plan: String,
     pub(crate) node_id: i32,
-    /// The ids of the node's log directories afterwards, in their order. Before Kafka 3.7, they are zero.
+    /// The ids of the node's log directories afterwards, in their order. Before Kafka 3.7, they are
+    /// zero.
     pub(crate) directories: Vec<Uuid>,
     pub(crate) files: Vec<LogFile>,
 }
 
-/// The beginning of a file of a metadata log, or all of it.
+/// The first `size` bytes of a metadata log file, which may be the whole file.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub(crate) struct LogFile {
     pub(crate) name: String,
@@ -88,13 +93,15 @@ pub(crate) struct LogFile {
 
 impl ByteRange {
     pub(crate) fn total(ranges: &[Self]) -> u64 {
-        let sizes = ranges.iter().map(|it| it.end.saturating_sub(it.start));
+        let sizes = ranges
+            .iter()
+            .map(|range| range.end.saturating_sub(range.start));
         sizes.fold(0, u64::saturating_add)
     }
 }
 
 impl Edit {
-    /// Returns the bytes of records that it adds to a disk.
+    /// Returns the number of record bytes that the edit adds to a disk.
     pub(crate) fn new_bytes(&self) -> u64 {
         match self {
             Self::Return { size, by, .. } if *by != Transfer::Rename => *size,
@@ -102,7 +109,7 @@ impl Edit {
             Self::Restore(log) => log
                 .files
                 .iter()
-                .map(|it| it.size)
+                .map(|file| file.size)
                 .fold(0, u64::saturating_add),
             _ => 0,
         }
@@ -113,7 +120,7 @@ impl Edit {
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Work {
-    /// What is copied aside, before any change.
+    /// The entries that are copied aside before any change.
     pub(crate) copies: Vec<EntryPath>,
     /// One group of changes for each finding, in order.
     #[serde(rename = "parts")]
@@ -123,12 +130,12 @@ pub(crate) struct Work {
 }
 
 impl EntryPath {
-    /// Returns the directory in the log directory that holds this entry, if there is one.
+    /// Returns the top-level directory that contains this entry, or `None` for a top-level entry.
     pub(crate) fn holder(&self) -> Option<Self> {
-        let (holder, _) = self.entry.split_once('/')?;
+        let (top, _) = self.entry.split_once('/')?;
         Some(Self {
             disk: self.disk,
-            entry: holder.into(),
+            entry: top.into(),
         })
     }
 
@@ -136,7 +143,7 @@ impl EntryPath {
         self.entry.rsplit('/').next().unwrap_or_default()
     }
 
-    /// Returns the path, given those of the log directories.
+    /// Returns the full path. `directories` has the paths of the log directories.
     pub(crate) fn path(&self, directories: &[String]) -> String {
         let directory = directories.get(self.disk).map_or("", String::as_str);
         join(directory, &self.entry)
@@ -144,7 +151,7 @@ impl EntryPath {
 }
 
 impl Change {
-    /// Lists the entry that it changes, and the one that it takes records from.
+    /// Lists the changed entry, and the source of its records if there is one.
     pub(crate) fn entry_paths(&self) -> impl Iterator<Item = &EntryPath> {
         let source = match &self.edit {
             Edit::Return { from, .. } => Some(from),
@@ -159,7 +166,7 @@ impl Work {
         self.groups.iter().flatten()
     }
 
-    /// Lists the entries that it copies or changes.
+    /// Lists the entries that the work copies or changes.
     pub(crate) fn entry_paths(&self) -> impl Iterator<Item = &EntryPath> {
         let changed = self.changes().flat_map(Change::entry_paths);
         self.copies.iter().chain(changed)
@@ -182,12 +189,12 @@ impl Work {
         self.needs_mount |= other.needs_mount;
     }
 
-    /// Leaves out what several findings ask for, and what is inside a directory that goes as a whole.
+    /// Removes repeated steps, and steps inside a directory that is copied or moved as a whole.
     pub(crate) fn drop_repetitions(&mut self) {
         let is_within = |entry_path: &EntryPath, directories: &BTreeSet<EntryPath>| {
             entry_path
                 .holder()
-                .is_some_and(|holder| directories.contains(&holder))
+                .is_some_and(|top| directories.contains(&top))
         };
         let copied: BTreeSet<EntryPath> = self.copies.iter().cloned().collect();
         let mut seen = BTreeSet::new();
@@ -195,21 +202,24 @@ impl Work {
             !is_within(entry_path, &copied) && seen.insert(entry_path.clone())
         });
 
-        let leaving = self.changes().filter(|one| one.edit == Edit::MoveAside);
+        let leaving = self
+            .changes()
+            .filter(|change| change.edit == Edit::MoveAside);
         let moved: BTreeSet<EntryPath> = leaving.map(|change| change.entry_path.clone()).collect();
-        let mut gone = BTreeSet::new();
-        let mut made = BTreeSet::new();
+        let mut removed = BTreeSet::new();
+        let mut created = BTreeSet::new();
         for group in &mut self.groups {
             group.retain(|Change { entry_path, edit }| {
                 let seen = match edit {
-                    // These come before the move of a directory around them.
-                    Edit::Replace => return gone.insert(entry_path.clone()),
-                    Edit::Return { .. } => return made.insert(entry_path.clone()),
-                    Edit::MoveAside | Edit::Rename(_) => &mut gone,
+                    // These run before their parent directory is moved aside, so they are still
+                    // needed.
+                    Edit::Replace => return removed.insert(entry_path.clone()),
+                    Edit::Return { .. } => return created.insert(entry_path.clone()),
+                    Edit::MoveAside | Edit::Rename(_) => &mut removed,
                     Edit::Write(_)
                     | Edit::AddDirectory { .. }
                     | Edit::Salvage(_)
-                    | Edit::Restore(_) => &mut made,
+                    | Edit::Restore(_) => &mut created,
                 };
                 !is_within(entry_path, &moved) && seen.insert(entry_path.clone())
             });
@@ -217,7 +227,7 @@ impl Work {
         self.groups.retain(|group| !group.is_empty());
     }
 
-    /// Says what the command does, in one sentence.
+    /// Describes the work in one sentence.
     pub(crate) fn sentence(&self, directories: &[String]) -> String {
         let mut moved = Vec::new();
         let mut renamed = Vec::new();
@@ -235,19 +245,19 @@ impl Work {
             }
         }
         let copied: Vec<&EntryPath> = self.copies.iter().collect();
-        let deeds = [
-            listed(&returned, directories).map(|what| format!("brings {what} back")),
-            listed(&copied, directories).map(|what| format!("copies {what} aside")),
-            listed(&moved, directories).map(|what| format!("moves {what} aside")),
-            listed(&renamed, directories).map(|what| format!("renames {what}")),
-            listed(&written, directories).map(|what| format!("writes {what}")),
+        let clauses = [
+            summarize_paths(&returned, directories).map(|what| format!("brings {what} back")),
+            summarize_paths(&copied, directories).map(|what| format!("copies {what} aside")),
+            summarize_paths(&moved, directories).map(|what| format!("moves {what} aside")),
+            summarize_paths(&renamed, directories).map(|what| format!("renames {what}")),
+            summarize_paths(&written, directories).map(|what| format!("writes {what}")),
         ];
-        let deeds: Vec<String> = deeds.into_iter().flatten().collect();
-        format!("The command {}.", deeds.join(", and "))
+        let clauses: Vec<String> = clauses.into_iter().flatten().collect();
+        format!("The command {}.", clauses.join(", and "))
     }
 }
 
-fn listed(entry_paths: &[&EntryPath], directories: &[String]) -> Option<String> {
+fn summarize_paths(entry_paths: &[&EntryPath], directories: &[String]) -> Option<String> {
     let shown = |entry_path: &EntryPath| format!("{}", Shown(&entry_path.path(directories)));
     Some(match entry_paths {
         [] => return None,

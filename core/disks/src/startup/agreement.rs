@@ -1,4 +1,5 @@
-//! Whether krabka's three copies of the first records agree.
+//! Checks that krabka's three copies of the bootstrap records agree: `bootstrap.json` (the
+//! manifest), `bootstrap.records.bin` and the zero checkpoint.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::{String, ToString as _};
@@ -27,7 +28,7 @@ problems! {
         "{file} has {record}, but {other} does not";
 }
 
-/// Returns the first difference between the files that were read with their copies.
+/// Reports the first difference between the copies, or notes that they are too large to compare.
 pub(crate) fn judge(directory: &DirectoryFacts) -> Option<Finding> {
     let files = &directory.bootstrap;
     let is_large = [&files.krabkas, &files.zero_checkpoint].map(|file| match file {
@@ -37,25 +38,26 @@ pub(crate) fn judge(directory: &DirectoryFacts) -> Option<Finding> {
     if is_large.contains(&true) || matches!(files.manifest, Err(Unread::TooLarge)) {
         return Some(Note.within(&directory.path, not_compared()));
     }
-    Some(Degraded.within(&directory.path, difference(directory)?))
+    Some(Degraded.within(&directory.path, first_difference(directory)?))
 }
 
-fn difference(directory: &DirectoryFacts) -> Option<Problem> {
+fn first_difference(directory: &DirectoryFacts) -> Option<Problem> {
     let files = &directory.bootstrap;
     let manifest = files.manifest.as_ref().ok();
     let stored = directory.properties()?.cluster_id_text();
     if let Some(ManifestFile { cluster_id, .. }) = manifest
         && !is_same_cluster(Layout::Krabka, stored, cluster_id)
     {
-        let (stored, named) = (Shown(stored), Shown(cluster_id));
+        let stored = Shown(stored);
+        let named = Shown(cluster_id);
         return Some(manifest_of_other_cluster(stored, BOOTSTRAP_MANIFEST, named));
     }
-    let krabkas = files.krabkas.as_ref().ok()?;
-    let payloads = read_payloads(krabkas.bytes.as_ref()?, Ok).ok()?;
-    let of_manifest = manifest.and_then(|manifest| compare_manifest(manifest, &payloads));
-    of_manifest.or_else(|| {
+    let records_file = files.krabkas.as_ref().ok()?;
+    let payloads = read_payloads(records_file.bytes.as_ref()?, Ok).ok()?;
+    let in_manifest = manifest.and_then(|manifest| compare_manifest(manifest, &payloads));
+    in_manifest.or_else(|| {
         let checkpoint = files.zero_checkpoint.as_ref().ok()?;
-        compare_checkpoint(&checkpoint.records, krabkas.records.clone())
+        compare_checkpoint(&checkpoint.records, records_file.records.clone())
     })
 }
 
@@ -88,32 +90,32 @@ fn compare_checkpoint(
     checkpoint: &[MetadataRecord],
     mut records: Vec<MetadataRecord>,
 ) -> Option<Problem> {
-    let mut written = BTreeMap::new();
+    let mut only_in_checkpoint = BTreeMap::new();
     for record in checkpoint.iter().cloned() {
-        let common = Common::of(record, &BTreeMap::new());
-        written.insert(common.key, common.name);
+        let normalized = NormalizedRecord::new(record, &BTreeMap::new());
+        only_in_checkpoint.insert(normalized.key, normalized.name);
     }
     keep_last_configs(&mut records);
-    let topics = topics(&records);
+    let topics = topic_ids(&records);
     let mut seen = BTreeSet::new();
     for record in records {
-        let common = Common::of(record, &topics);
-        if written.remove(&common.key).is_none() && !seen.contains(&common.key) {
+        let normalized = NormalizedRecord::new(record, &topics);
+        if only_in_checkpoint.remove(&normalized.key).is_none() && !seen.contains(&normalized.key) {
             return Some(record_only_in(
                 BOOTSTRAP_RECORDS,
-                &common.name,
+                &normalized.name,
                 ZERO_CHECKPOINT,
             ));
         }
-        seen.insert(common.key);
+        seen.insert(normalized.key);
     }
-    let name = written.into_values().next()?;
+    let name = only_in_checkpoint.into_values().next()?;
     Some(record_only_in(ZERO_CHECKPOINT, &name, BOOTSTRAP_RECORDS))
 }
 
 /// Returns the id of each topic by its name. In krabka's encoding, the record of a partition has
 /// the name of the topic. In Kafka's encoding, it has the id of the topic.
-fn topics(records: &[MetadataRecord]) -> BTreeMap<String, Uuid> {
+fn topic_ids(records: &[MetadataRecord]) -> BTreeMap<String, Uuid> {
     let topics = records.iter().filter_map(|record| match record {
         MetadataRecord::Topic(topic) => Some((topic.name.clone(), topic.topic_id)),
         _ => None,
@@ -121,15 +123,15 @@ fn topics(records: &[MetadataRecord]) -> BTreeMap<String, Uuid> {
     topics.collect()
 }
 
-/// The fields of a record that both encodings have.
-struct Common {
+/// A record reduced to the fields that both Kafka's and krabka's encodings have.
+struct NormalizedRecord {
     /// The bytes of the record, in krabka's encoding.
     key: Vec<u8>,
     name: String,
 }
 
-impl Common {
-    fn of(mut record: MetadataRecord, topics: &BTreeMap<String, Uuid>) -> Self {
+impl NormalizedRecord {
+    fn new(mut record: MetadataRecord, topics: &BTreeMap<String, Uuid>) -> Self {
         let name = record.description();
         match &mut record {
             MetadataRecord::Topic(topic) => {

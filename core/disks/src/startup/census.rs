@@ -1,5 +1,8 @@
-//! The partitions on the disks against those in the metadata (`LogManager.loadLog`,
-//! `BrokerMetadataPublisher`).
+//! Compares the partition directories on the disks with the replicas in the metadata, and reports
+//! duplicate, stray and missing partitions (`LogManager.loadLog`, `BrokerMetadataPublisher`).
+//!
+//! A *live* log is the one that Kafka serves. A *future* log is the `-future` copy that Kafka fills
+//! while it moves a replica to another log directory.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -13,10 +16,10 @@ use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
 use krabka_format_formatter::shown::Shown;
 
-use super::files::Place;
+use super::files::LogFolder;
 use super::misplaced_records::{compare_recency, has_all_records};
-use super::restored::Awaited;
-use super::{Listed, PartitionDirectory, Replica, Start, Tell, loss, strays};
+use super::restored::PendingReplicas;
+use super::{AssignedReplica, Listed, PartitionDirectory, Start, Tell, loss_finding, strays};
 use crate::node::search::{FoundDirectory, Search};
 use crate::node::{Checkpointed, PartitionFacts, partition_key};
 use crate::remedy::partitions as remedy;
@@ -52,28 +55,31 @@ struct TopicPartition<'a> {
 
 /// A broker loads at most one live and one future log for each partition.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-struct Log<'a> {
-    of: TopicPartition<'a>,
+struct LogKey<'a> {
+    topic_partition: TopicPartition<'a>,
     is_future: bool,
 }
 
-/// The directory of a log.
+/// The directory in which a log was found.
 #[derive(Debug, Clone, Copy)]
-struct Found<'a> {
+struct LogLocation<'a> {
     disk: usize,
     name: &'a str,
-    /// The log end offset. `None` if the directory has a finding of its own.
+    /// The log end offset. `None` if the directory was unreadable or is a stray, which is reported
+    /// separately.
     end: Option<i64>,
-    /// True if the directory has the id of another topic than its name has.
+    /// True if the directory's topic id belongs to a different topic than its name does.
     is_misnamed: bool,
 }
 
-/// The reasons to keep one of two directories of a log, the strongest first.
+/// The criteria for which of two duplicate directories to keep, most important first. The greater
+/// value wins.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 #[expect(clippy::struct_excessive_bools, reason = "they are sort keys")]
-struct Preference {
+struct KeepPreference {
     has_topic_id: bool,
-    /// A start without the log's disk creates an empty log with a newer epoch.
+    /// This outranks recency, because a start without the log's disk creates an empty log with a
+    /// newer epoch.
     has_had_records: bool,
     is_more_recent: bool,
     has_all_records: bool,
@@ -81,32 +87,34 @@ struct Preference {
     is_assigned: bool,
     /// A disk whose id is lost may be the assigned one.
     may_be_assigned: bool,
-    /// Of two disks with one id, one was copied over the other, which then has more entries.
+    /// The number of entries on the disk, if both disks have the same directory id. One disk was
+    /// then copied onto the other. The destination also has its own entries, so the disk with fewer
+    /// entries is the original.
     entries_of_clone: core::cmp::Reverse<Option<usize>>,
 }
 
-/// A disk, and a directory id that the metadata has for partitions on it.
+/// A disk, and a directory id to which the metadata assigns partitions that were found on it.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Assignment {
     pub(super) disk: usize,
     pub(super) directory_id: Uuid,
 }
 
-/// The number of partitions of each assignment.
-pub(super) type Assigned = BTreeMap<Assignment, u64>;
+/// The number of partitions for each pair of disk and assigned directory id.
+pub(super) type AssignmentCounts = BTreeMap<Assignment, u64>;
 
 /// The partitions that were found so far.
 #[derive(Default)]
-pub(super) struct Census<'a> {
+pub(super) struct ReplicaInventory<'a> {
     search: Option<&'a Search<'a>>,
-    /// The empty last segments that have several names.
-    linked: BTreeMap<Identity, Target>,
-    found: BTreeMap<Log<'a>, Found<'a>>,
+    /// The first path seen for each empty active segment that has several hard links.
+    hard_links: BTreeMap<Identity, Target>,
+    found: BTreeMap<LogKey<'a>, LogLocation<'a>>,
     /// The partitions with a directory that a broker is deleting.
     deleted: BTreeSet<TopicPartition<'a>>,
     /// The partitions with a directory that has the suffix `-stray`.
     strays: BTreeSet<TopicPartition<'a>>,
-    pub(super) assigned: Assigned,
+    pub(super) assigned: AssignmentCounts,
 }
 
 impl<'a> From<PartitionName<'a>> for TopicPartition<'a> {
@@ -119,155 +127,186 @@ impl<'a> From<PartitionName<'a>> for TopicPartition<'a> {
     }
 }
 
-impl<'a> From<PartitionName<'a>> for Log<'a> {
+impl<'a> From<PartitionName<'a>> for LogKey<'a> {
     fn from(name: PartitionName<'a>) -> Self {
         Self {
-            of: name.into(),
+            topic_partition: name.into(),
             is_future: name.state != PartitionState::Live,
         }
     }
 }
 
-impl<'a> Census<'a> {
-    pub(super) fn new(start: &Start<'a>, search: Option<&'a Search<'a>>) -> Self {
-        let with = |state| {
-            let names = start.listed().flat_map(|on| on.disk.directories());
+impl<'a> ReplicaInventory<'a> {
+    pub(super) fn new(startup: &Start<'a>, search: Option<&'a Search<'a>>) -> Self {
+        let partitions_in_state = |state| {
+            let names = startup
+                .listed()
+                .flat_map(|log_dir| log_dir.disk.directories());
             let names = names.filter_map(|(_, name)| name.filter(|name| name.state == state));
             names.map(TopicPartition::from).collect()
         };
         Self {
             search,
-            deleted: with(PartitionState::Deleted),
-            strays: with(PartitionState::Stray),
+            deleted: partitions_in_state(PartitionState::Deleted),
+            strays: partitions_in_state(PartitionState::Stray),
             ..Self::default()
         }
     }
 
     pub(super) fn checkpointed(
         &self,
-        start: &Start<'_>,
+        startup: &Start<'_>,
         directory: PartitionDirectory<'a>,
     ) -> Option<Checkpointed> {
-        self.entries(start, directory.on, directory.parsed.into())
+        self.checkpoint_entry(startup, directory.on, directory.parsed.into())
     }
 
-    /// Returns the entries of a disk's checkpoints for a partition. They have only its name, so after
-    /// a kill they may be those of a deleted topic. A broker writes the high watermarks every few
-    /// seconds, and the recovery points once it has renamed the old directory
-    /// (`LogManager.asyncDelete`).
-    fn entries(
+    /// Returns a partition's checkpointed offsets on one disk, without those that may be stale.
+    ///
+    /// Checkpoints identify a partition by name only, so after a kill an entry may belong to a
+    /// deleted topic of the same name. A broker rewrites the high watermarks every few seconds, and
+    /// the recovery points once it has renamed the old directory (`LogManager.asyncDelete`).
+    fn checkpoint_entry(
         &self,
-        start: &Start<'_>,
-        on: Listed<'_>,
-        of: TopicPartition<'a>,
+        startup: &Start<'_>,
+        log_dir: Listed<'_>,
+        topic_partition: TopicPartition<'a>,
     ) -> Option<Checkpointed> {
-        let mut entry = *on
-            .disk
-            .offsets
-            .get(&partition_key(of.topic, of.partition))?;
-        if on.disk.is_clean {
+        let mut entry = *log_dir.disk.offsets.get(&partition_key(
+            topic_partition.topic,
+            topic_partition.partition,
+        ))?;
+        if log_dir.disk.is_clean {
             return Some(entry);
         }
-        let known = start.log.zip(start.replica(of.topic, of.partition));
-        let is_successor =
+        let known = startup
+            .log
+            .zip(startup.replica(topic_partition.topic, topic_partition.partition));
+        let reuses_deleted_name =
             known.is_some_and(|(log, replica)| log.records.topics.is_successor(replica.topic.id));
-        let is_deleted = self.deleted.contains(&of);
-        // A log that lacks its beginning does not show every deletion.
-        let is_new = entry.recovery_point.is_none() && start.log.is_some_and(|log| log.start() > 0);
-        if is_new || is_deleted || is_successor {
+        let is_deleted = self.deleted.contains(&topic_partition);
+        // A trimmed metadata log does not show every topic deletion.
+        let may_be_recreated =
+            entry.recovery_point.is_none() && startup.log.is_some_and(|log| log.start() > 0);
+        if may_be_recreated || is_deleted || reuses_deleted_name {
             entry.high_watermark = None;
         }
-        if is_successor && (is_deleted || self.strays.contains(&of)) {
+        if reuses_deleted_name && (is_deleted || self.strays.contains(&topic_partition)) {
             entry.recovery_point = None;
         }
         Some(entry)
     }
 
-    /// Notes a directory that has a finding of its own, so that it does not count as missing.
+    /// Records a directory that is reported by another rule, so that its partition does not also
+    /// count as missing.
     pub(super) fn add_unread(&mut self, directory: PartitionDirectory<'a>) {
-        self.found.entry(directory.parsed.into()).or_insert(Found {
-            disk: directory.on.number,
-            name: directory.name,
-            end: None,
-            is_misnamed: false,
-        });
+        self.found
+            .entry(directory.parsed.into())
+            .or_insert(LogLocation {
+                disk: directory.on.number,
+                name: directory.name,
+                end: None,
+                is_misnamed: false,
+            });
     }
 
-    /// Judges the directory of a live or a future log. `end` is its end offset, or 0 without bytes.
+    /// Records a live or future log, and reports it if it is a duplicate or a stray. `end` is its
+    /// log end offset, or 0 if its segments are empty.
     pub(super) fn add(
         &mut self,
-        start: &Start<'_>,
+        startup: &Start<'_>,
         directory: PartitionDirectory<'a>,
-        place: &Place<'_>,
+        folder: &LogFolder<'_>,
         end: i64,
     ) -> Option<Finding> {
-        let (log, id) = (Log::from(directory.parsed), place.files.stored_topic_id());
-        let is_kept = place
+        let log = LogKey::from(directory.parsed);
+        let id = folder.files.stored_topic_id();
+        let has_expected_id = folder
             .replica
             .is_some_and(|replica| Some(replica.topic.id) == id);
-        let directory_id = place.replica.and_then(|replica| replica.directory);
-        // Kafka asks the metadata by the id and the number alone (`LogManager.isStrayKraftReplica`).
-        let owner = id.and_then(|id| start.image()?.metadata.topics.with_id(id));
-        let is_loaded =
-            owner.is_some_and(|topic| start.replica(&topic.name, log.of.partition).is_some());
-        if is_kept || is_loaded && (end > 0 || place.replica.is_none()) {
-            let this = Found {
-                disk: place.disk,
+        let directory_id = folder.replica.and_then(|replica| replica.directory);
+        // Kafka looks up a replica by topic id and partition number, not by topic name
+        // (`LogManager.isStrayKraftReplica`).
+        let owner = id.and_then(|id| startup.image()?.metadata.topics.with_id(id));
+        let is_loaded = owner.is_some_and(|topic| {
+            startup
+                .replica(&topic.name, log.topic_partition.partition)
+                .is_some()
+        });
+        if has_expected_id || is_loaded && (end > 0 || folder.replica.is_none()) {
+            let current = LogLocation {
+                disk: folder.disk,
                 name: directory.name,
                 // A log that retention has emptied ends at the base offset of its empty segment.
-                end: Some(end).max(place.files.segments.keys().next_back().copied()),
-                is_misnamed: !is_kept,
+                end: Some(end).max(folder.files.segments.keys().next_back().copied()),
+                is_misnamed: !has_expected_id,
             };
             if let Some(other) = self
                 .found
-                .insert(log, this)
+                .insert(log, current)
                 .filter(|other| other.end.is_some())
             {
-                return self.duplicate(start, log, [other, this], directory_id);
+                return self.check_duplicate(startup, log, [other, current], directory_id);
             }
         }
-        // A directory that has lost its id still shows which disk this is.
+        // A partition that has lost its topic id is still evidence of this disk's directory id.
         if let Some(directory_id) =
-            directory_id.filter(|_| !log.is_future && (is_kept || id.is_none()))
+            directory_id.filter(|_| !log.is_future && (has_expected_id || id.is_none()))
         {
-            let disk = place.disk;
+            let disk = folder.disk;
             let count = self
                 .assigned
                 .entry(Assignment { disk, directory_id })
                 .or_default();
             *count = count.saturating_add(1);
         }
-        if is_kept {
+        if has_expected_id {
             return None;
         }
-        // Kafka would begin an emptied log at offset 0 again.
-        let is_emptied = id.is_none()
-            && place.replica.is_some()
-            && place.files.segments.keys().any(|base| *base > 0);
+        self.check_stray(startup, directory, folder, end, is_loaded)
+    }
+
+    /// Reports a directory that lacks the topic id which its name implies. `is_loaded` is true if
+    /// Kafka loads it anyway, because its id matches another replica of this node.
+    fn check_stray(
+        &mut self,
+        startup: &Start<'_>,
+        directory: PartitionDirectory<'a>,
+        folder: &LogFolder<'_>,
+        end: i64,
+        is_loaded: bool,
+    ) -> Option<Finding> {
+        // A stray without records matters only if retention emptied it, because Kafka would restart
+        // the log at offset 0.
+        let is_emptied = folder.files.stored_topic_id().is_none()
+            && folder.replica.is_some()
+            && folder.files.segments.keys().any(|base| *base > 0);
         if end == 0 && !is_emptied {
             return None;
         }
-        if place.replica.is_some() {
+        if folder.replica.is_some() {
             if let Some(finding) =
-                strays::second_copy(start, directory, place).filter(|_| !is_loaded)
+                strays::check_second_copy(startup, directory, folder).filter(|_| !is_loaded)
             {
                 return Some(finding);
             }
             self.add_unread(directory);
         }
-        strays::judge(start, place, self.checkpointed(start, directory))
+        strays::check(startup, folder, self.checkpointed(startup, directory))
     }
 
-    /// A tool that links equal files takes all empty segments for one.
-    pub(super) fn shared_segment(
+    /// Reports an empty active segment that is hard-linked to another partition's. Deduplication
+    /// tools cause this, because all empty files are identical.
+    pub(super) fn check_hard_link(
         &mut self,
-        place: &Place<'_>,
+        folder: &LogFolder<'_>,
         facts: &PartitionFacts,
     ) -> Option<Finding> {
         let last = facts.segments.last()?;
-        let (identity, segment) = (last.linked?, place.file(&last.name));
+        let identity = last.linked?;
+        let segment = folder.file(&last.name);
         let first = self
-            .linked
+            .hard_links
             .entry(identity)
             .or_insert_with(|| segment.clone());
         if first.top() == segment.top() {
@@ -277,172 +316,203 @@ impl<'a> Census<'a> {
         Some(finding.with(remedy::unlink_segment(segment)))
     }
 
-    fn list(&self, start: &Start<'_>, found: Found<'_>) -> Option<FoundDirectory> {
-        let directory = Target::new(start.path(found.disk), found.name);
+    fn list_files(&self, startup: &Start<'_>, found: LogLocation<'_>) -> Option<FoundDirectory> {
+        let directory = Target::new(startup.path(found.disk), found.name);
         self.search?.directory(&directory).ok()
     }
 
-    /// Checks two directories that a broker loads for one partition, and proposes which to keep.
-    fn duplicate(
+    /// Ranks `found` against `rival`. `assigned_id` is the directory id that the metadata has.
+    fn preference(
+        &self,
+        startup: &Start<'_>,
+        found: LogLocation<'_>,
+        rival: LogLocation<'_>,
+        assigned_id: Option<Uuid>,
+    ) -> KeepPreference {
+        let listings = self
+            .list_files(startup, found)
+            .zip(self.list_files(startup, rival));
+        let own_id = startup.directory_id(found.disk);
+        let entries = startup
+            .disk(found.disk)
+            .map(|log_dir| log_dir.disk.listing.len());
+        let is_cloned = own_id == startup.directory_id(rival.disk);
+        KeepPreference {
+            has_topic_id: !found.is_misnamed,
+            has_had_records: found.end > Some(0),
+            is_more_recent: listings
+                .as_ref()
+                .is_some_and(|(own, other)| compare_recency(own, other).is_gt()),
+            has_all_records: self
+                .search
+                .zip(listings)
+                .is_some_and(|(search, (own, other))| {
+                    has_all_records(search, &own, &other) == Ok(true)
+                }),
+            end: found.end,
+            is_assigned: own_id == assigned_id,
+            may_be_assigned: own_id.is_none(),
+            entries_of_clone: core::cmp::Reverse(entries.filter(|_| is_cloned)),
+        }
+    }
+
+    /// Reports two directories that a broker loads for one partition, and proposes which to keep.
+    fn check_duplicate(
         &mut self,
-        start: &Start<'_>,
-        log: Log<'a>,
-        [other, this]: [Found<'a>; 2],
+        startup: &Start<'_>,
+        log: LogKey<'a>,
+        [other, current]: [LogLocation<'a>; 2],
         directory_id: Option<Uuid>,
     ) -> Option<Finding> {
-        let rank =
-            |found: Found<'a>, rival: Found<'a>| {
-                let listings = self.list(start, found).zip(self.list(start, rival));
-                let own_id = start.directory_id(found.disk);
-                let entries = start.disk(found.disk).map(|on| on.disk.listing.len());
-                let is_cloned = own_id == start.directory_id(rival.disk);
-                Preference {
-                    has_topic_id: !found.is_misnamed,
-                    has_had_records: found.end > Some(0),
-                    is_more_recent: listings
-                        .as_ref()
-                        .is_some_and(|(own, other)| compare_recency(own, other).is_gt()),
-                    has_all_records: self.search.zip(listings).is_some_and(
-                        |(search, (own, other))| has_all_records(search, &own, &other) == Ok(true),
-                    ),
-                    end: found.end,
-                    is_assigned: own_id == directory_id,
-                    may_be_assigned: own_id.is_none(),
-                    entries_of_clone: core::cmp::Reverse(entries.filter(|_| is_cloned)),
-                }
-            };
-        let (kept, moved) = if rank(other, this) >= rank(this, other) {
-            (other, this)
+        let rank = |found, rival| self.preference(startup, found, rival, directory_id);
+        let (kept, moved) = if rank(other, current) >= rank(current, other) {
+            (other, current)
         } else {
-            (this, other)
+            (current, other)
         };
         self.found.insert(log, kept);
-        let on = start.disk(moved.disk)?;
-        let (copy, kept_path) = (
-            on.target(moved.name),
-            join(start.path(kept.disk), kept.name),
-        );
-        let left = self.entries(start, on, log.of).unwrap_or_default();
-        let dropped = remedy::Dropped {
+        let log_dir = startup.disk(moved.disk)?;
+        let copy = log_dir.target(moved.name);
+        let kept_path = join(startup.path(kept.disk), kept.name);
+        let leftover_entry = self
+            .checkpoint_entry(startup, log_dir, log.topic_partition)
+            .unwrap_or_default();
+        let dropped = remedy::DuplicateCopy {
             is_misnamed: moved.is_misnamed,
             has_cleaner_entry: !log.is_future
                 && moved.disk != kept.disk
-                && left.cleaned_to.is_some(),
+                && leftover_entry.cleaned_to.is_some(),
         };
         let problem = duplicate(moved.end?, Shown(&kept_path), kept.end?);
         let finding = Fails.at(&copy.path(), problem);
         Some(finding.with(remedy::drop_copy(copy, dropped)))
     }
 
-    /// Judges each replica in the metadata that no disk has.
-    pub(super) fn missing(&self, start: &Start<'a>, tell: Tell<'_>) {
-        let topics = start
+    /// Reports each assigned replica that no disk has. Call this after all directories have been
+    /// added.
+    pub(super) fn check_missing(&self, startup: &Start<'a>, emit: Tell<'_>) {
+        let topics = startup
             .image()
             .into_iter()
             .flat_map(|image| image.metadata.topics.iter());
-        let mut awaited = Awaited::default();
+        let mut pending = PendingReplicas::default();
         for topic in topics {
             for (index, partition) in topic.partitions.iter() {
-                let of = TopicPartition {
+                let topic_partition = TopicPartition {
                     topic: &topic.name,
                     partition: index,
                 };
-                let replica = start.replica_of(topic, partition);
+                let replica = startup.replica_of(topic, partition);
                 if let Some(replica) = replica
-                    && let Some(finding) = self.replica(start, of, replica)
+                    && let Some(finding) = self.check_replica(startup, topic_partition, replica)
                 {
-                    if replica.only_follows && finding.consequence() == Note {
-                        awaited.add(partition);
+                    if replica.is_follower_only && finding.consequence() == Note {
+                        pending.add(partition);
                     } else {
-                        tell(finding);
+                        emit(finding);
                     }
                 }
             }
         }
-        if let Some(note) = awaited.note(start) {
-            tell(note);
+        if let Some(note) = pending.note(startup) {
+            emit(note);
         }
     }
 
-    fn replica(
+    fn check_replica(
         &self,
-        start: &Start<'_>,
-        of: TopicPartition<'a>,
-        replica: Replica<'_>,
+        startup: &Start<'_>,
+        topic_partition: TopicPartition<'a>,
+        replica: AssignedReplica<'_>,
     ) -> Option<Finding> {
-        let [live, future] = [false, true].map(|is_future| self.found.get(&Log { of, is_future }));
+        let [live, future] = [false, true].map(|is_future| {
+            self.found.get(&LogKey {
+                topic_partition,
+                is_future,
+            })
+        });
         // Kafka promotes a future log if the metadata assigns the replica to its disk.
-        let is_promoted = |future: &Found<'_>| {
-            start.directory_id(future.disk) == replica.directory || self.deleted.contains(&of)
+        let is_promoted = |future: &LogLocation<'_>| {
+            startup.directory_id(future.disk) == replica.directory
+                || self.deleted.contains(&topic_partition)
         };
         match (live, future) {
             (Some(live), Some(future)) if live.disk == future.disk && future.end.is_some() => {
-                let future = Target::new(start.path(future.disk), future.name);
+                let future = Target::new(startup.path(future.disk), future.name);
                 let finding = Fails.at(&future.path(), future_beside_live());
                 Some(finding.with(remedy::drop_future(future)))
             }
-            (None, future) if !future.is_some_and(is_promoted) => self.absent(start, of, replica),
+            (None, future) if !future.is_some_and(is_promoted) => {
+                self.check_absent(startup, topic_partition, replica)
+            }
             _ => None,
         }
     }
 
-    fn absent(
+    fn check_absent(
         &self,
-        start: &Start<'_>,
-        of: TopicPartition<'a>,
-        replica: Replica<'_>,
+        startup: &Start<'_>,
+        topic_partition: TopicPartition<'a>,
+        replica: AssignedReplica<'_>,
     ) -> Option<Finding> {
-        let name = partition_key(of.topic, of.partition);
-        let assigned = replica.directory.and_then(|id| start.disk_with(id));
-        if let Some(finding) = assigned.and_then(|disk| in_the_way(start, start.disk(disk)?, &name))
+        let name = partition_key(topic_partition.topic, topic_partition.partition);
+        let assigned = replica.directory.and_then(|id| startup.disk_with_id(id));
+        if let Some(finding) =
+            assigned.and_then(|disk| check_blocking_entry(startup, startup.disk(disk)?, &name))
         {
             return Some(finding);
         }
-        let checkpointed = start
-            .listed()
-            .find_map(|on| Some((on.number, self.entries(start, on, of)?)));
+        let checkpointed = startup.listed().find_map(|log_dir| {
+            Some((
+                log_dir.number,
+                self.checkpoint_entry(startup, log_dir, topic_partition)?,
+            ))
+        });
         let Some(disk) = checkpointed.map(|(disk, _)| disk).or(assigned) else {
             let problem = on_another_disk(replica.directory?);
-            return Some(loss(
+            return Some(loss_finding(
                 Some(replica),
                 &name,
                 problem,
-                remedy::give_all_disks(),
+                remedy::pass_all_disks(),
             ));
         };
-        let on = start.disk(disk)?;
+        let log_dir = startup.disk(disk)?;
         let problem = match checkpointed.and_then(|(_, entry)| entry.reached()) {
             Some(end @ 1..) => missing_after(end),
-            // After a kill, the broker may not have created it yet. But each start leaves checkpoints.
-            None if on.disk.offsets.is_empty() && (on.disk.is_clean || !on.disk.is_brokers()) => {
+            // After a kill, the broker may not have created the partition yet. But every start
+            // writes checkpoints, so empty ones on a clean or unused disk mean that it is missing.
+            None if log_dir.disk.offsets.is_empty()
+                && (log_dir.disk.is_clean || !log_dir.disk.is_brokers()) =>
+            {
                 missing()
             }
             _ => return None,
         };
-        Some(loss(
+        Some(loss_finding(
             Some(replica),
-            &join(on.path, &name),
+            &join(log_dir.path, &name),
             problem,
-            remedy::bring_it_back(),
+            remedy::put_directory_back(),
         ))
     }
 }
 
-/// Looks for an entry that keeps Kafka from creating a missing partition.
-fn in_the_way(start: &Start<'_>, on: Listed<'_>, name: &str) -> Option<Finding> {
-    let is_link = on.disk.listing.dangles(name);
-    let problem = match on.disk.listing.kind(name) {
+/// Reports a file or dangling symlink that keeps Kafka from creating a missing partition.
+fn check_blocking_entry(startup: &Start<'_>, log_dir: Listed<'_>, name: &str) -> Option<Finding> {
+    let is_link = log_dir.disk.listing.dangles(name);
+    let problem = match log_dir.disk.listing.kind(name) {
         _ if is_link => dangling_link(),
         None | Some(EntryKind::Directory) => return None,
         Some(_) => no_directory(),
     };
-    let finding = start.offline(on.number, &join(on.path, name), problem);
-    Some(finding.with(remedy::restore_or_make_way(is_link)))
+    let finding = startup.offline_finding(log_dir.number, &join(log_dir.path, name), problem);
+    Some(finding.with(remedy::restore_or_move_aside(is_link)))
 }
 
-/// Leaves out the findings within the copies that the remedy for a duplicate moves away. Their
-/// commands would find no file.
-pub(super) fn without_moved(findings: Vec<Finding>) -> impl Iterator<Item = Finding> {
+/// Drops the findings inside duplicate directories that will be moved aside, because their repair
+/// commands would no longer find the files.
+pub(super) fn without_moved_duplicates(findings: Vec<Finding>) -> impl Iterator<Item = Finding> {
     let is_duplicate = |finding: &Finding| finding.code() == Code::DuplicatePartition;
     let duplicates = findings.iter().filter(|finding| is_duplicate(finding));
     let moved: BTreeSet<String> = duplicates

@@ -1,8 +1,10 @@
-//! The checkpoints of the log cleaner (`LogCleanerManager`).
+//! Finds stale entries in `cleaner-offset-checkpoint` that crash the log cleaner
+//! (`LogCleanerManager`).
 //!
-//! The cleaner merges the checkpoints of all log directories before each run. Since Kafka 4.1, a
-//! partition in two of them ends its thread. An entry stays while the broker has the partition on
-//! any disk, and only Kafka's own move between disks takes it along.
+//! The cleaner merges the checkpoints of all log directories before each run. Since Kafka 4.1, its
+//! thread dies if two of them list the same partition. That happens after a partition is moved by
+//! hand: the old entry stays as long as the broker has the partition on any disk, and only Kafka's
+//! own move transfers it.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -24,37 +26,40 @@ problems! {
         logs "Duplicate key";
 }
 
-/// The first level of `metadata.version` that no Kafka before 4.1 runs.
+/// The lowest `metadata.version` level that requires Kafka 4.1.
 const LEVEL_OF_4_1: i16 = 26;
 
-/// Judges the entries for partitions that another disk has, or has an entry for.
-pub(super) fn judge(start: &Start<'_>) -> Vec<Finding> {
-    // The cleaner of a running node moves entries between the reads of two files.
-    if start.is_running || start.loaded().count() < 2 {
+/// Reports each checkpoint with a stale entry that is, or will be, repeated on another disk.
+pub(super) fn check(startup: &Start<'_>) -> Vec<Finding> {
+    // A running node may move an entry between the reads of two checkpoints.
+    if startup.is_running || startup.data_dirs().count() < 2 {
         return Vec::new();
     }
-    let mut listing: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
-    for Listed { number, disk, .. } in start.loaded() {
+    let mut disks_by_entry: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
+    for Listed { number, disk, .. } in startup.data_dirs() {
         let cleaned = disk
             .offsets
             .iter()
             .filter(|(_, entry)| entry.cleaned_to.is_some());
-        cleaned.for_each(|(name, _)| listing.entry(name).or_default().push(number));
+        cleaned.for_each(|(name, _)| disks_by_entry.entry(name).or_default().push(number));
     }
     let mut findings = BTreeMap::new();
-    for (name, listed) in listing {
-        let homes = homes(start, name);
+    for (name, disks_with_entry) in disks_by_entry {
+        let log_disks = disks_with_log(startup, name);
         let is_compacted =
-            PartitionName::parse(name).is_some_and(|name| start.compacts(name.topic));
-        let when = match (listed.len(), homes.is_empty()) {
+            PartitionName::parse(name).is_some_and(|name| startup.compacts(name.topic));
+        let when = match (disks_with_entry.len(), log_disks.is_empty()) {
             (2.., _) => "at its first run",
             (_, false) if is_compacted => "after it has compacted that partition",
             _ => continue,
         };
-        for disk in listed.into_iter().filter(|disk| !homes.contains(disk)) {
+        for disk in disks_with_entry
+            .into_iter()
+            .filter(|disk| !log_disks.contains(disk))
+        {
             findings
                 .entry(disk)
-                .or_insert_with(|| stale(start, disk, name, when));
+                .or_insert_with(|| stale_entry_finding(startup, disk, name, when));
         }
     }
     findings.into_values().collect()
@@ -62,11 +67,11 @@ pub(super) fn judge(start: &Start<'_>) -> Vec<Finding> {
 
 /// Lists the disks with the live log of a partition, or else those with a future log, which Kafka
 /// may promote.
-fn homes(start: &Start<'_>, name: &str) -> Vec<usize> {
-    let live = start
-        .loaded()
-        .filter(|on| on.disk.listing.kind(name) == Some(EntryKind::Directory));
-    let live: Vec<usize> = live.map(|on| on.number).collect();
+fn disks_with_log(startup: &Start<'_>, name: &str) -> Vec<usize> {
+    let live = startup
+        .data_dirs()
+        .filter(|log_dir| log_dir.disk.listing.kind(name) == Some(EntryKind::Directory));
+    let live: Vec<usize> = live.map(|log_dir| log_dir.number).collect();
     if !live.is_empty() {
         return live;
     }
@@ -75,22 +80,29 @@ fn homes(start: &Start<'_>, name: &str) -> Vec<usize> {
         ..name
     });
     let is_future = |entry: &str| entry.starts_with(name) && PartitionName::parse(entry) == future;
-    let future = start
-        .loaded()
-        .filter(|on| on.disk.listing.names(EntryKind::Directory).any(is_future));
-    future.map(|on| on.number).collect()
+    let future = startup.data_dirs().filter(|log_dir| {
+        log_dir
+            .disk
+            .listing
+            .names(EntryKind::Directory)
+            .any(is_future)
+    });
+    future.map(|log_dir| log_dir.number).collect()
 }
 
-fn stale(start: &Start<'_>, disk: usize, name: &str, when: &str) -> Finding {
-    let is_affected = start
+fn stale_entry_finding(startup: &Start<'_>, disk: usize, name: &str, when: &str) -> Finding {
+    let is_affected = startup
         .kafka
         .map(|kafka| kafka.release.node().cleaner_dies_on_duplicate);
-    let (consequence, release) = match (start.metadata_level(), is_affected) {
+    let (consequence, release) = match (startup.metadata_level(), is_affected) {
         (Some(LEVEL_OF_4_1..), _) | (_, Some(true)) => (Degraded, "The"),
         (_, Some(false)) => (Note, "In Kafka 4.1 and later, the"),
-        (_, None) => (start.for_a_start(Unknown), "In Kafka 4.1 and later, the"),
+        (_, None) => (
+            startup.unless_comparing_nodes(Unknown),
+            "In Kafka 4.1 and later, the",
+        ),
     };
-    let directory = start.path(disk);
+    let directory = startup.path(disk);
     consequence
         .at(
             &join(directory, CLEANER_OFFSETS),

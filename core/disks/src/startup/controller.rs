@@ -1,5 +1,6 @@
-//! The metadata log directory as a whole: whether the log is there, and the files that stand in for it
-//! before the first start (`KafkaRaftServer`, `BootstrapDirectory`).
+//! Checks the metadata log directory as a whole: that the log exists, and that the bootstrap files
+//! are usable (`KafkaRaftServer`, `BootstrapDirectory`). The `raft` module checks the log's
+//! contents.
 
 use alloc::vec::Vec;
 
@@ -18,7 +19,7 @@ use super::{Listed, Start, newer, raft, seed};
 use crate::metadata_log::verdict::State;
 use crate::node::{LoadedLog, Replayed};
 use crate::remedy::directories::drop_bootstrap_file;
-use crate::remedy::metadata_log::{bring_it_back, mount_the_target};
+use crate::remedy::metadata_log::{mount_the_target, put_directory_back};
 
 problems! {
     bootstrap_not_read(why: Detail<'_>) => BootstrapRecords, "was not read: {why}";
@@ -34,82 +35,91 @@ problems! {
         "has no records and no voters. Whether the node starts depends on other controllers";
 }
 
-/// Judges the directory, and whether it fits the node's other directories.
-pub(super) fn judge(start: &Start<'_>) -> Vec<Finding> {
-    let mut findings = files(start);
-    let Some((on, facts)) = start.disk(0).zip(start.node.directories.first()) else {
+/// Checks the directory, and its consistency with the node's other log directories.
+pub(super) fn check(startup: &Start<'_>) -> Vec<Finding> {
+    let mut findings = check_files(startup);
+    let Some((log_dir, facts)) = startup.disk(0).zip(startup.node.directories.first()) else {
         return findings;
     };
-    if is_replaced(start, on) {
+    if is_log_name_taken(startup, log_dir) {
         return findings;
     }
-    if is_unwritten(start, facts) {
-        findings.extend(placement::judge(start.node));
+    if may_be_new_controller(startup, facts) {
+        findings.extend(placement::judge(startup.node));
     }
-    findings.extend(orphans(start, facts));
-    findings.extend(seed::judge(start, facts));
+    findings.extend(check_orphans(startup, facts));
+    findings.extend(seed::check(startup, facts));
     findings
 }
 
-/// Judges the directory by itself.
-pub(super) fn files(start: &Start<'_>) -> Vec<Finding> {
-    let Some((on, facts)) = start.disk(0).zip(start.node.directories.first()) else {
+/// Checks the directory in isolation.
+pub(super) fn check_files(startup: &Start<'_>) -> Vec<Finding> {
+    let Some((log_dir, facts)) = startup.disk(0).zip(startup.node.directories.first()) else {
         return Vec::new();
     };
-    let file = start.bootstrap_checkpoint;
+    let file = startup.bootstrap_checkpoint;
     let mut findings: Vec<Finding> = file
-        .and_then(|file| first_records(start, on, file))
+        .and_then(|file| check_bootstrap_checkpoint(startup, log_dir, file))
         .into_iter()
         .collect();
-    if is_replaced(start, on) {
-        findings.extend(no_directory(on));
+    if is_log_name_taken(startup, log_dir) {
+        findings.extend(check_non_directory(log_dir));
         return findings;
     }
     findings.extend(
-        start
+        startup
             .log
             .into_iter()
-            .flat_map(|log| raft::judge(start, log)),
+            .flat_map(|log| raft::check(startup, log)),
     );
-    // Kafka loads only the latest snapshot. If that is this one, `raft` has said what follows.
+    // This is only a note, because Kafka loads just the latest snapshot. If that is the zero
+    // checkpoint, `raft` has already reported the consequence.
     if matches!(facts.bootstrap.zero_checkpoint, Err(Unread::Damaged)) {
-        findings.push(Note.at(&start.in_log(ZERO_CHECKPOINT).path(), bootstrap_damaged()));
+        findings.push(Note.at(
+            &startup.metadata_file(ZERO_CHECKPOINT).path(),
+            bootstrap_damaged(),
+        ));
     }
-    // Where a broker has run, a missing file does not show what was formatted.
-    if is_unwritten(start, facts) && !on.disk.is_brokers() {
-        findings.extend(missing_file(start, facts));
+    // Once a broker has run here, a missing file no longer shows how the directory was formatted.
+    if may_be_new_controller(startup, facts) && !log_dir.disk.is_brokers() {
+        findings.extend(check_missing_bootstrap_file(startup, facts));
     }
     findings
 }
 
-/// Returns whether something else than a directory has the name of the metadata log.
-fn is_replaced(start: &Start<'_>, on: Listed<'_>) -> bool {
-    start.log.is_none() && on.disk.listing.has(METADATA_PARTITION)
+/// Returns whether `__cluster_metadata-0` exists, but could not be opened as a directory.
+fn is_log_name_taken(startup: &Start<'_>, log_dir: Listed<'_>) -> bool {
+    startup.log.is_none() && log_dir.disk.listing.has(METADATA_PARTITION)
 }
 
 /// Returns whether the node may be a controller that has yet to write its log.
-fn is_unwritten(start: &Start<'_>, facts: &DirectoryFacts) -> bool {
-    facts.bootstrap.log != Ok(MetadataLog::Written) && !start.is_observer()
+fn may_be_new_controller(startup: &Start<'_>, facts: &DirectoryFacts) -> bool {
+    facts.bootstrap.log != Ok(MetadataLog::Written) && !startup.is_observer()
 }
 
-fn no_directory(on: Listed<'_>) -> Option<Finding> {
-    let path = join(on.path, METADATA_PARTITION);
-    if on.disk.obstacles.hide_something() {
+fn check_non_directory(log_dir: Listed<'_>) -> Option<Finding> {
+    let path = join(log_dir.path, METADATA_PARTITION);
+    if log_dir.disk.obstacles.hide_something() {
         None
-    } else if on.disk.listing.dangles(METADATA_PARTITION) {
+    } else if log_dir.disk.listing.dangles(METADATA_PARTITION) {
         Some(Fails.at(&path, dangling_link()).with(mount_the_target()))
     } else {
-        Some(Fails.at(&path, log_is_no_directory()).with(bring_it_back()))
+        Some(
+            Fails
+                .at(&path, log_is_no_directory())
+                .with(put_directory_back()),
+        )
     }
 }
 
-/// A formatter creates the directory of the metadata log for the zero checkpoint. Without that file,
-/// the node is no voter (`KRaftControlRecordStateMachine`), unless its configuration names some.
-fn missing_file(start: &Start<'_>, facts: &DirectoryFacts) -> Option<Finding> {
+/// Reports a missing bootstrap file. A formatter creates `__cluster_metadata-0` only to hold the
+/// zero checkpoint. Without that file, the node is not a voter (`KRaftControlRecordStateMachine`),
+/// unless its configuration lists the voters.
+fn check_missing_bootstrap_file(startup: &Start<'_>, facts: &DirectoryFacts) -> Option<Finding> {
     let problem = bootstrap::missing(&facts.bootstrap)?;
-    let is_used = start.listed().any(|listed| listed.disk.is_used());
+    let is_used = startup.listed().any(|log_dir| log_dir.disk.is_used());
     let is_new = facts.bootstrap.log == Ok(MetadataLog::Empty) && !is_used;
-    let finding = if is_new && start.voters.is_empty() {
+    let finding = if is_new && startup.voters.is_empty() {
         Fails.within(&facts.path, problem.unless_others_lead())
     } else {
         Degraded.within(&facts.path, problem)
@@ -117,23 +127,25 @@ fn missing_file(start: &Start<'_>, facts: &DirectoryFacts) -> Option<Finding> {
     Some(finding.with(replace_bootstrap_files()))
 }
 
-/// Judges partitions that the metadata log does not know.
-fn orphans(start: &Start<'_>, facts: &DirectoryFacts) -> Option<Finding> {
-    // A sole voter fails, and any other node fetches the log. The disk does not show which this is.
-    let may_be_sole_voter = !start.is_observer() && start.voters.is_empty();
-    let Some(orphans) = Orphans::of(start.node, None) else {
-        let has_records = start.log.is_some_and(LoadedLog::has_had_records);
-        let is_lost = !has_records && start.has_partitions() && facts.properties().is_some();
+/// Reports *orphans*: partitions beside a metadata log that is missing or does not know them.
+fn check_orphans(startup: &Start<'_>, facts: &DirectoryFacts) -> Option<Finding> {
+    // Without its log, a sole voter fails, while any other node fetches the log again. If the
+    // voters are unknown, the node could be either.
+    let may_be_sole_voter = !startup.is_observer() && startup.voters.is_empty();
+    let Some(orphans) = Orphans::of(startup.node, None) else {
+        let has_records = startup.log.is_some_and(LoadedLog::has_had_records);
+        let is_lost = !has_records && startup.has_partitions() && facts.properties().is_some();
         let path = join(&facts.path, METADATA_PARTITION);
         return (is_lost && may_be_sole_voter).then(|| Unknown.at(&path, without_records()));
     };
     let consequence = match orphans.cause {
         Cause::LogMissing if may_be_sole_voter => Unknown,
-        Cause::LogMissing if !start.is_only_voter() => start.for_a_start(Unknown),
+        Cause::LogMissing if !startup.is_only_voter() => startup.unless_comparing_nodes(Unknown),
         Cause::LogMissing | Cause::NewCluster | Cause::NotMigrated => Degraded,
     };
-    let remedy = orphans.remedy(start.node, may_be_sole_voter);
-    let (log, holder) = (join(&facts.path, METADATA_PARTITION), orphans.holder);
+    let remedy = orphans.remedy(startup.node, may_be_sole_voter);
+    let log = join(&facts.path, METADATA_PARTITION);
+    let holder = orphans.holder;
     Some(
         consequence
             .about(&log, orphans.problem.of_path(holder))
@@ -141,15 +153,19 @@ fn orphans(start: &Start<'_>, facts: &DirectoryFacts) -> Option<Finding> {
     )
 }
 
-/// Judges `bootstrap.checkpoint`, which Kafka reads at every start, whatever the roles are.
-fn first_records(start: &Start<'_>, on: Listed<'_>, file: &Replayed) -> Option<Finding> {
-    let target = on.target(BOOTSTRAP_CHECKPOINT);
+/// Checks `bootstrap.checkpoint`, which Kafka reads at every start, whatever the roles are.
+fn check_bootstrap_checkpoint(
+    startup: &Start<'_>,
+    log_dir: Listed<'_>,
+    file: &Replayed,
+) -> Option<Finding> {
+    let target = log_dir.target(BOOTSTRAP_CHECKPOINT);
     let path = &target.path();
     // Only the first leader of a cluster writes these records to the log.
-    let is_superseded = start.log.is_some_and(|log| {
+    let is_superseded = startup.log.is_some_and(|log| {
         log.records.end > 0 && log.records.has_metadata_version() || log.start() > 0
     });
-    let is_needed = !start.is_observer() && !is_superseded;
+    let is_needed = !startup.is_observer() && !is_superseded;
     let finding = match &file.state {
         State::NotRead(why) if why.is_newer() => return Some(newer::records(path, why)),
         State::NotRead(why) => return Some(Unknown.at(path, bootstrap_not_read(why))),

@@ -1,4 +1,5 @@
-//! The top level of the log directories (`LogManager`, `ReplicaManager`).
+//! Checks the top level of each log directory: locks, entry names, offset checkpoints, free space
+//! and permissions (`LogManager`, `ReplicaManager`).
 
 use krabka_format_formatter::diagnostics::Consequence::{Degraded, Fails, Note, Unknown};
 use krabka_format_formatter::diagnostics::{Detail, Finding, problems};
@@ -47,32 +48,43 @@ problems! {
         "cannot be read or written by user {owner}, who owns the node's disk";
 }
 
-pub(super) fn running(start: &Start<'_>) -> Option<Finding> {
-    start.listed().find_map(|on| {
-        let problem = locked_by_node(on.disk.holder.as_ref()?);
-        Some(Note.at(on.path, problem).with(remedy::stop_the_node()))
+pub(super) fn check_running(startup: &Start<'_>) -> Option<Finding> {
+    startup.listed().find_map(|log_dir| {
+        let problem = locked_by_node(log_dir.disk.holder.as_ref()?);
+        Some(Note.at(log_dir.path, problem).with(remedy::stop_the_node()))
     })
 }
 
-/// Judges a directory whose name is not that of a partition (`LogManager.loadLogs`).
-pub(super) fn foreign_name(start: &Start<'_>, on: Listed<'_>, name: &str) -> Option<Finding> {
-    let (entry, path) = (on.target(name), &join(on.path, name));
+/// Checks a directory whose name is not that of a partition (`LogManager.loadLogs`).
+pub(super) fn check_foreign_name(
+    startup: &Start<'_>,
+    log_dir: Listed<'_>,
+    name: &str,
+) -> Option<Finding> {
+    let entry = log_dir.target(name);
+    let path = &join(log_dir.path, name);
     Some(match name {
-        // It has a finding of its own.
+        // The rules for `meta.properties` report this one.
         FILE_NAME => return None,
-        // A broker removes it before it looks at the names.
-        CLEAN_SHUTDOWN => match &on.disk.shutdown_mark {
+        // A broker removes this entry before it checks the names.
+        CLEAN_SHUTDOWN => match &log_dir.disk.shutdown_mark {
             ShutdownMark::Removable => return None,
-            ShutdownMark::NotSeen(hidden) => return obstacles(start, on.number, hidden),
-            ShutdownMark::FullDirectory => start
-                .offline(on.number, path, shutdown_mark_stays())
-                .with(remedy::move_it(entry)),
+            ShutdownMark::NotSeen(hidden) => return check_access(startup, log_dir.number, hidden),
+            ShutdownMark::FullDirectory => startup
+                .offline_finding(log_dir.number, path, shutdown_mark_stays())
+                .with(remedy::move_aside(entry)),
         },
-        _ if on.number == 0 && start.log.is_none() && name.starts_with(METADATA_PARTITION) => Fails
-            .at(path, renamed_metadata_log())
-            .with(remedy::move_foreign(entry)),
-        // Before it looks at the names, a node writes a missing directory id through this file.
-        TEMPORARY_MARKER if start.directory_id(on.number).is_none() => Fails
+        _ if log_dir.number == 0
+            && startup.log.is_none()
+            && name.starts_with(METADATA_PARTITION) =>
+        {
+            Fails
+                .at(path, renamed_metadata_log())
+                .with(remedy::move_foreign(entry))
+        }
+        // Before it checks the names, a node writes a missing directory id through this temporary
+        // file.
+        TEMPORARY_MARKER if startup.directory_id(log_dir.number).is_none() => Fails
             .at(path, directory_for_the_marker())
             .with(remedy::move_foreign(entry)),
         _ => Fails
@@ -81,99 +93,126 @@ pub(super) fn foreign_name(start: &Start<'_>, on: Listed<'_>, name: &str) -> Opt
     })
 }
 
-/// Judges the checkpoints of offsets. Each has another reader, which catches other exceptions.
-pub(super) fn checkpoints(start: &Start<'_>, on: Listed<'_>) -> impl Iterator<Item = Finding> {
-    on.disk
+/// Reports the offset checkpoints that Kafka cannot parse. The consequence differs by file, because
+/// each reader catches different exceptions.
+pub(super) fn check_checkpoints(
+    startup: &Start<'_>,
+    log_dir: Listed<'_>,
+) -> impl Iterator<Item = Finding> {
+    log_dir
+        .disk
         .refused
         .iter()
         .map(move |&RefusedFile { name, refusal }| {
-            let path = &join(on.path, name);
+            let path = &join(log_dir.path, name);
             if refusal.is_newer {
                 let refused = offsets_damaged().refused_with(refusal);
-                return newer::file(start, path, refused, |problem| {
-                    if name == HIGH_WATERMARKS && !on.disk.has_partitions() {
+                return newer::file(startup, path, refused, |problem| {
+                    if name == HIGH_WATERMARKS && !log_dir.disk.has_partitions() {
                         Note.at(path, problem.not_logged())
                     } else {
-                        start.offline(on.number, path, problem)
+                        startup.offline_finding(log_dir.number, path, problem)
                     }
                 });
             }
             let finding = match name {
                 // Kafka reads the high watermarks when it opens a partition.
-                HIGH_WATERMARKS if !on.disk.has_partitions() => Note.at(path, offsets_not_needed()),
-                _ if refusal.is_io => {
-                    start.offline(on.number, path, offsets_damaged().refused_with(refusal))
+                HIGH_WATERMARKS if !log_dir.disk.has_partitions() => {
+                    Note.at(path, offsets_not_needed())
                 }
+                _ if refusal.is_io => startup.offline_finding(
+                    log_dir.number,
+                    path,
+                    offsets_damaged().refused_with(refusal),
+                ),
                 HIGH_WATERMARKS => Degraded.at(path, watermarks_damaged().refused_with(refusal)),
                 CLEANER_OFFSETS => {
                     Degraded.at(path, cleaner_offsets_damaged().refused_with(refusal))
                 }
                 _ => Note.at(path, offsets_left_out().refused_with(refusal)),
             };
-            finding.with(remedy::drop_checkpoint(on.target(name)))
+            finding.with(remedy::drop_checkpoint(log_dir.target(name)))
         })
 }
 
-/// Only this file says which records of a segment clients have deleted. A broker always creates it.
-pub(super) fn start_offsets(on: Listed<'_>) -> Option<Finding> {
-    let is_missing = on.disk.is_clean && !on.disk.listing.has(LOG_START_OFFSETS);
-    (is_missing && on.disk.has_partitions())
-        .then(|| Note.at(&join(on.path, LOG_START_OFFSETS), start_offsets_missing()))
+/// Notes a missing `log-start-offset-checkpoint`. A broker always creates it, and no other file
+/// records which part of a segment clients have deleted.
+pub(super) fn check_start_offsets(log_dir: Listed<'_>) -> Option<Finding> {
+    let is_missing = log_dir.disk.is_clean && !log_dir.disk.listing.has(LOG_START_OFFSETS);
+    (is_missing && log_dir.disk.has_partitions()).then(|| {
+        Note.at(
+            &join(log_dir.path, LOG_START_OFFSETS),
+            start_offsets_missing(),
+        )
+    })
 }
 
-/// Judges the file system of a log directory. Each start writes some small files.
-pub(super) fn room(start: &Start<'_>, on: Listed<'_>) -> Option<Finding> {
-    /// With fewer free blocks or entries, it depends on the node whether they suffice.
-    const FEW: u64 = 64;
-    let room = match &on.disk.room {
+/// Reports a full or read-only file system. Every start writes some small files.
+pub(super) fn check_free_space(startup: &Start<'_>, log_dir: Listed<'_>) -> Option<Finding> {
+    /// With fewer free blocks or inodes than this, the node may or may not start.
+    const LOW_SPACE: u64 = 64;
+    let free = match &log_dir.disk.room {
         Err(fault) if fault.kind == ErrorKind::ReadOnly => {
-            // Whoever mounts a node's disks only to look at them mounts them all so.
-            let is_alone = start.listed().any(|other| other.disk.room.is_ok());
-            let finding = match start.for_a_start(Unknown) {
-                Unknown if is_alone => start.offline(on.number, on.path, read_only_alone()),
-                consequence => consequence.at(on.path, read_only()),
+            // Disks that are mounted only for inspection are all read-only. If another disk is
+            // writable, this one is read-only for the node too.
+            let is_another_writable = startup.listed().any(|other| other.disk.room.is_ok());
+            let finding = match startup.unless_comparing_nodes(Unknown) {
+                Unknown if is_another_writable => {
+                    startup.offline_finding(log_dir.number, log_dir.path, read_only_alone())
+                }
+                consequence => consequence.at(log_dir.path, read_only()),
             };
             return Some(finding.with(remedy::see_the_system_log()));
         }
-        Ok(Some(room)) => room,
+        Ok(Some(free)) => free,
         Ok(None) | Err(_) => return None,
     };
-    let finding = match room.blocks.min(room.entries) {
-        0 if on.number == 0 => Fails.at(on.path, full()),
-        // A broker frees a little by removing the mark of its shutdown, and may start on that.
-        ..FEW => Unknown.at(on.path, nearly_full()),
+    let finding = match free.blocks.min(free.entries) {
+        0 if log_dir.number == 0 => Fails.at(log_dir.path, full()),
+        // A broker frees a little space by removing `.kafka_cleanshutdown`, which may be enough to
+        // start.
+        ..LOW_SPACE => Unknown.at(log_dir.path, nearly_full()),
         _ => return None,
     };
-    Some(finding.with(remedy::make_room()))
+    Some(finding.with(remedy::free_disk_space()))
 }
 
-/// Judges what could not be read, and the permissions.
-pub(super) fn obstacles(start: &Start<'_>, disk: usize, obstacles: &Obstacles) -> Option<Finding> {
+/// Reports the first permission problem or read error.
+pub(super) fn check_access(
+    startup: &Start<'_>,
+    disk: usize,
+    obstacles: &Obstacles,
+) -> Option<Finding> {
     if let Some(path) = &obstacles.denied {
-        return Some(denied(start, disk, path));
+        return Some(access_denied_finding(startup, disk, path));
     }
     if let Some(error) = &obstacles.fault {
         return Some(Finding::unread(error));
     }
-    let (path, owner) = (obstacles.denied_to_owner.as_ref()?, start.owner?);
+    let path = obstacles.denied_to_owner.as_ref()?;
+    let owner = startup.owner?;
     let problem = denied_to_the_owner(owner).logged_with_path(path);
-    // A node that runs shows that it is not that user's, or does not need the file yet.
-    let finding = if start.is_running {
+    // If the node is running, either it runs as another user or it has not needed the file yet.
+    let finding = if startup.is_running {
         Unknown.at(path, problem)
     } else {
-        start.offline(disk, path, problem)
+        startup.offline_finding(disk, path, problem)
     };
-    Some(finding.with(remedy::give_back(owner, start.path(disk))))
+    Some(finding.with(remedy::chown_to_owner(owner, startup.path(disk))))
 }
 
-/// Judges a file that this user cannot use. A user who may write no `meta.properties` of the node is
-/// probably not its user: giving that user the files would take them from a healthy node.
-pub(super) fn denied(start: &Start<'_>, disk: usize, path: &str) -> Finding {
-    let mut markers = start.listed().filter_map(|on| on.disk.marker_access);
-    let user = markers
+/// Reports a file that the current user cannot access.
+///
+/// `chown` is offered only if this user can write one of the node's `meta.properties`. Any other
+/// user probably does not run the node, and changing the owner would break a healthy node.
+pub(super) fn access_denied_finding(startup: &Start<'_>, disk: usize, path: &str) -> Finding {
+    let mut accesses = startup
+        .listed()
+        .filter_map(|log_dir| log_dir.disk.marker_access);
+    let user = accesses
         .find(|access| access.may_write)
         .and_then(|access| access.user);
-    start
-        .offline(disk, path, access_denied().logged_with_path(path))
-        .with(remedy::give_access(user, start.path(disk)))
+    startup
+        .offline_finding(disk, path, access_denied().logged_with_path(path))
+        .with(remedy::chown_to_current_user(user, startup.path(disk)))
 }

@@ -1,5 +1,5 @@
-//! A metadata log whose last segment was truncated to zero bytes. Kafka starts from the latest
-//! snapshot without an error, and forgets every later change.
+//! Detects a metadata log whose last segment was truncated to zero bytes. Kafka starts from the
+//! latest snapshot without an error, and forgets every later change.
 //!
 //! An empty last segment is normal after a roll or a fetched snapshot, so more evidence is needed.
 
@@ -14,13 +14,15 @@ problems! {
          offset {first} on";
 }
 
-pub(super) fn problem(start: &Start<'_>, log: &LoadedLog) -> Option<Problem> {
+pub(super) fn problem(startup: &Start<'_>, log: &LoadedLog) -> Option<Problem> {
     log.last_segment.as_ref().filter(|last| last.size == 0)?;
     let mut bases = log.files.segments.keys().rev().copied();
     let last = bases.next()?;
     let end = log.records.end.max(log.snapshot_end());
     // A clean shutdown leaves a producer snapshot at the true end of the log.
-    if log.files.reached == Some(end) && start.disk(0).is_some_and(|on| on.disk.is_clean) {
+    if log.files.reached == Some(end)
+        && startup.disk(0).is_some_and(|log_dir| log_dir.disk.is_clean)
+    {
         return None;
     }
     let evidence = if bases
@@ -31,7 +33,7 @@ pub(super) fn problem(start: &Start<'_>, log: &LoadedLog) -> Option<Problem> {
         "and the segment before it has no records either"
     } else if log.has_index_of_empty_segment {
         "but its index has entries"
-    } else if start.is_only_voter() && log.snapshot_end() > log.records.end {
+    } else if startup.is_only_voter() && log.snapshot_end() > log.records.end {
         // A sole voter fetches no snapshot, so its own log had these records.
         "but a snapshot was taken of its records"
     } else {

@@ -1,4 +1,5 @@
-//! The names and the small files in a partition (`UnifiedLog`, `LogLoader`).
+//! Checks the file names, `leader-epoch-checkpoint` and `partition.metadata` in the directory of a
+//! partition or of the metadata log (`UnifiedLog`, `LogLoader`).
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -11,7 +12,7 @@ use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::layout::{LEADER_EPOCHS, METADATA_PARTITION, PARTITION_METADATA};
 use krabka_format_formatter::partition_name::PartitionState;
 
-use super::{PartitionDirectory, Replica, Start, fresh_log};
+use super::{AssignedReplica, PartitionDirectory, Start, replace_log_remedy};
 use crate::node::{NEW_EPOCHS, PartitionFiles, segment_file};
 use crate::remedy::directories::move_foreign;
 use crate::remedy::partitions as remedy;
@@ -31,42 +32,46 @@ problems! {
 /// Kafka's `Uuid.METADATA_TOPIC_ID`.
 pub(super) const METADATA_TOPIC_ID: Uuid = Uuid::from_bytes(1_u128.to_be_bytes());
 
-/// The directory of a partition, or of the metadata log.
-pub(super) struct Place<'a> {
+/// The directory of one log: a partition, or the metadata log.
+pub(super) struct LogFolder<'a> {
     pub(super) disk: usize,
     log_directory: &'a str,
     name: &'a str,
     /// False if the name has the suffix of a stray or a deleted partition.
     pub(super) is_served: bool,
-    /// The replica that a served directory is named after.
-    pub(super) replica: Option<Replica<'a>>,
+    /// The replica that the directory is named after, if the directory is served.
+    pub(super) replica: Option<AssignedReplica<'a>>,
     pub(super) files: &'a PartitionFiles,
 }
 
-impl<'a> Place<'a> {
-    pub(super) fn of(
-        start: &Start<'a>,
+impl<'a> LogFolder<'a> {
+    pub(super) fn new(
+        startup: &Start<'a>,
         directory: PartitionDirectory<'a>,
         files: &'a PartitionFiles,
     ) -> Self {
-        let PartitionDirectory { on, name, parsed } = directory;
+        let PartitionDirectory {
+            on: log_dir,
+            name,
+            parsed,
+        } = directory;
         let is_served = matches!(parsed.state, PartitionState::Live | PartitionState::Future);
         Self {
-            disk: on.number,
-            log_directory: on.path,
+            disk: log_dir.number,
+            log_directory: log_dir.path,
             name,
             is_served,
-            replica: start
+            replica: startup
                 .replica(parsed.topic, parsed.partition)
                 .filter(|_| is_served),
             files,
         }
     }
 
-    pub(super) fn of_metadata_log(start: &Start<'a>, files: &'a PartitionFiles) -> Self {
+    pub(super) fn for_metadata_log(startup: &Start<'a>, files: &'a PartitionFiles) -> Self {
         Self {
             disk: 0,
-            log_directory: start.path(0),
+            log_directory: startup.path(0),
             name: METADATA_PARTITION,
             is_served: true,
             replica: None,
@@ -95,125 +100,136 @@ impl<'a> Place<'a> {
         remedy::write_topic_id(&self.target(), self.files.has_id_entry, id)
     }
 
-    /// Kafka takes an `IOException` for a failed disk. Any other exception ends the start.
-    fn refused(
+    /// Reports a file that Kafka cannot parse. An `IOException` takes the log directory offline,
+    /// and any other exception stops the node.
+    fn parse_failure(
         &self,
-        start: &Start<'_>,
+        startup: &Start<'_>,
         name: &str,
         problem: Problem,
         refusal: ParserException,
     ) -> Finding {
-        let (path, problem) = (self.file(name).path(), problem.refused_with(refusal));
+        let path = self.file(name).path();
+        let problem = problem.refused_with(refusal);
         if refusal.is_io {
-            start.offline(self.disk, &path, problem)
+            startup.offline_finding(self.disk, &path, problem)
         } else {
             Fails.at(&path, problem.stopping_the_node())
         }
     }
 }
 
-/// Returns the faults with which Kafka does not load a directory.
-pub(super) fn judge(start: &Start<'_>, place: &Place<'_>) -> Vec<Finding> {
-    let names = place.files.unparsed.iter();
-    let mut findings: Vec<Finding> = names.map(|name| unparsed(place, name)).collect();
-    findings.extend(directories(start, place));
-    findings.extend(epochs(start, place));
-    findings.extend(topic_id(start, place));
+/// Reports the errors that keep Kafka from loading the directory.
+pub(super) fn check(startup: &Start<'_>, folder: &LogFolder<'_>) -> Vec<Finding> {
+    let names = folder.files.unparsed.iter();
+    let mut findings: Vec<Finding> = names.map(|name| unparsable_name(folder, name)).collect();
+    findings.extend(check_blocking_directories(startup, folder));
+    findings.extend(check_leader_epochs(startup, folder));
+    findings.extend(check_topic_id(startup, folder));
     findings
 }
 
 /// Kafka parses the offset of every file with one of its suffixes (`LogFileUtils`, `Snapshots`).
-fn unparsed(place: &Place<'_>, name: &str) -> Finding {
-    // It cuts the offset and the epoch out of a snapshot's name, which fails otherwise on a short one.
+fn unparsable_name(folder: &LogFolder<'_>, name: &str) -> Finding {
+    // Kafka slices the offset and epoch out of a snapshot's name, so a short name throws a
+    // different exception.
     let is_short = name.chars().count() < "00000000000000000000-0000000000".len();
     let problem = if name.contains(".checkpoint") && is_short {
         snapshot_name_without_offset()
     } else {
         name_without_offset()
     };
-    let file = place.file(name);
+    let file = folder.file(name);
     Fails.at(&file.path(), problem).with(move_foreign(file))
 }
 
-/// Without its epochs, a replica may keep records that the others have dropped. So the file may go
-/// only where there are no others.
-fn epochs(start: &Start<'_>, place: &Place<'_>) -> Option<Finding> {
-    let Some(Err(refusal)) = place.files.first_epoch else {
+/// Reports a damaged `leader-epoch-checkpoint`. Without its epochs, a replica may keep records that
+/// the other replicas have truncated, so the file is moved aside only if no other node depends on
+/// this log.
+fn check_leader_epochs(startup: &Start<'_>, folder: &LogFolder<'_>) -> Option<Finding> {
+    let Some(Err(refusal)) = folder.files.first_epoch else {
         return None;
     };
     if refusal.is_newer {
-        let path = place.file(LEADER_EPOCHS).path();
-        let refused = |problem| place.refused(start, LEADER_EPOCHS, problem, refusal);
-        return Some(super::newer::file(start, &path, epochs_damaged(), refused));
+        let path = folder.file(LEADER_EPOCHS).path();
+        let refused = |problem| folder.parse_failure(startup, LEADER_EPOCHS, problem, refusal);
+        return Some(super::newer::file(
+            startup,
+            &path,
+            epochs_damaged(),
+            refused,
+        ));
     }
-    let dropped = || remedy::drop_epochs(place.file(LEADER_EPOCHS));
-    let remedy = match place.replica.map(|replica| replica.peers) {
-        _ if place.is_metadata_log() && start.is_alone_with_its_log() => dropped(),
-        _ if place.is_metadata_log() => fresh_log(start),
-        Some(Peers::None) => dropped(),
-        None if start.is_only_voter() => dropped(),
+    let drop_file = || remedy::drop_epochs(folder.file(LEADER_EPOCHS));
+    let remedy = match folder.replica.map(|replica| replica.peers) {
+        _ if folder.is_metadata_log() && startup.is_sole_voter_or_observer() => drop_file(),
+        _ if folder.is_metadata_log() => replace_log_remedy(startup),
+        Some(Peers::None) => drop_file(),
+        None if startup.is_only_voter() => drop_file(),
         _ => peers::refetch(),
     };
-    let finding = place.refused(start, LEADER_EPOCHS, epochs_damaged(), refusal);
+    let finding = folder.parse_failure(startup, LEADER_EPOCHS, epochs_damaged(), refusal);
     Some(finding.with(remedy))
 }
 
-fn topic_id(start: &Start<'_>, place: &Place<'_>) -> Option<Finding> {
-    let refusal = match place.files.topic_id? {
+fn check_topic_id(startup: &Start<'_>, folder: &LogFolder<'_>) -> Option<Finding> {
+    let refusal = match folder.files.topic_id? {
         Err(refusal) => refusal,
-        Ok(id) if place.is_metadata_log() && id != METADATA_TOPIC_ID => {
+        Ok(id) if folder.is_metadata_log() && id != METADATA_TOPIC_ID => {
             ParserException::TOPIC_ID_OTHER
         }
         Ok(_) => return None,
     };
-    let finding = place.refused(start, PARTITION_METADATA, topic_id_damaged(), refusal);
-    Some(finding.with(match place.replica {
-        Some(replica) => place.write_topic_id(replica.topic.id),
-        None if place.is_metadata_log() => place.write_topic_id(METADATA_TOPIC_ID),
+    let finding = folder.parse_failure(startup, PARTITION_METADATA, topic_id_damaged(), refusal);
+    Some(finding.with(match folder.replica {
+        Some(replica) => folder.write_topic_id(replica.topic.id),
+        None if folder.is_metadata_log() => folder.write_topic_id(METADATA_TOPIC_ID),
         // Only a sole voter's metadata is certain to be the latest.
-        None if start.is_only_voter() => remedy::drop_unassigned(place.target()),
+        None if startup.is_only_voter() => remedy::drop_unassigned(folder.target()),
         None => peers::copy_topic_id(),
     }))
 }
 
-/// Judges the directories that are in the way of a file that Kafka writes.
-fn directories(start: &Start<'_>, place: &Place<'_>) -> Vec<Finding> {
-    let segments = &place.files.segments;
-    let is_clean = start.disk(place.disk).is_some_and(|on| on.disk.is_clean);
-    let is_recovered = place.is_metadata_log() || !is_clean;
+/// Reports subdirectories that have the name of a file that Kafka must write.
+fn check_blocking_directories(startup: &Start<'_>, folder: &LogFolder<'_>) -> Vec<Finding> {
+    let segments = &folder.files.segments;
+    let is_clean = startup
+        .disk(folder.disk)
+        .is_some_and(|log_dir| log_dir.disk.is_clean);
+    let is_recovered = folder.is_metadata_log() || !is_clean;
     let is_opened = |(base, suffix): &&(i64, &str)| match *suffix {
         "log" => segments.is_empty(),
         "timeindex" if !is_recovered => segments.keys().last() == Some(base),
         "index" | "timeindex" | "txnindex" => segments.contains_key(base) || segments.is_empty(),
-        // Kafka writes a snapshot of the producers at the end of the log.
-        "snapshot" => Some(base) > segments.keys().last().max(place.files.reached.as_ref()),
+        // Kafka writes a producer snapshot at the log end offset.
+        "snapshot" => Some(base) > segments.keys().last().max(folder.files.reached.as_ref()),
         _ => false,
     };
-    let judge = |name: String| {
-        let entry = place.file(&name);
-        start
-            .offline(place.disk, &entry.path(), directory_for_a_file())
-            .with(remedy::make_way(entry))
+    let report = |name: String| {
+        let entry = folder.file(&name);
+        startup
+            .offline_finding(folder.disk, &entry.path(), directory_for_a_file())
+            .with(remedy::move_blocking_directory(entry))
     };
-    let opened = place.files.directories.iter().filter(is_opened);
+    let opened = folder.files.directories.iter().filter(is_opened);
     let names = opened.map(|(base, suffix)| segment_file(*base, suffix));
-    let epochs = place.files.blocks_epochs.then(|| NEW_EPOCHS.into());
-    names.chain(epochs).map(judge).collect()
+    let epochs = folder.files.blocks_epochs.then(|| NEW_EPOCHS.into());
+    names.chain(epochs).map(report).collect()
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::startup::testing::{ALONE, ONE_OF_THREE, node_with, start};
+    use crate::startup::testing::{ONE_OF_THREE, SOLE_VOTER, node_with, startup};
 
     #[test]
     fn only_a_sole_voter_may_drop_the_epochs_of_its_log() {
         let damaged = Some(Err(ParserException::CHECKPOINT_LINE));
         let node = node_with(&[0], |log| log.files.first_epoch = damaged);
-        for (voters, actions) in [(ALONE, 1), (ONE_OF_THREE, 0)] {
-            let start = start(&node, voters);
-            let place = Place::of_metadata_log(&start, &start.log.unwrap().files);
-            let finding = epochs(&start, &place).unwrap();
+        for (voters, actions) in [(SOLE_VOTER, 1), (ONE_OF_THREE, 0)] {
+            let startup = startup(&node, voters);
+            let folder = LogFolder::for_metadata_log(&startup, &startup.log.unwrap().files);
+            let finding = check_leader_epochs(&startup, &folder).unwrap();
             assert_eq!(finding.consequence(), Fails);
             assert_eq!(finding.remedy().unwrap().actions().len(), actions);
         }

@@ -1,13 +1,14 @@
-//! The records that a partition lacks before, between and after its segments. Retention and
-//! compaction remove records too, so each rule says how their traces differ from a loss.
+//! Finds records that are missing before, between or after the segments of a partition.
+//!
+//! Retention and compaction remove records too, so each rule must tell their traces from a loss.
 
 use krabka_format_formatter::diagnostics::Consequence::Degraded;
 use krabka_format_formatter::diagnostics::{Finding, Problem, problems};
 use krabka_format_formatter::layout::LOG_START_OFFSETS;
 
-use super::files::Place;
+use super::files::LogFolder;
 use super::segments::PartitionLog;
-use super::{Start, loss};
+use super::{Start, loss_finding};
 use crate::node::{Checkpointed, Segment};
 use crate::remedy::partitions as remedy;
 use crate::remedy::peers::Peers;
@@ -41,16 +42,23 @@ problems! {
          the missing records";
 }
 
-/// Returns the offset below which gaps need no sign of compaction in the batches. The cleaner's
-/// checkpoint is behind while it replaces segments, and a replica copies the gaps of its leader.
-pub(super) fn cleaned_to(start: &Start<'_>, place: &Place<'_>, checkpointed: Checkpointed) -> i64 {
-    let compacted = place
+/// Returns the offset below which a gap is attributed to compaction without further evidence.
+///
+/// For a compacted topic, the cleaner's checkpoint is not always a valid limit. It lags while the
+/// cleaner replaces segments, and a follower copies the gaps of its leader. Any gap is accepted in
+/// those cases.
+pub(super) fn cleaned_to(
+    startup: &Start<'_>,
+    folder: &LogFolder<'_>,
+    checkpointed: Checkpointed,
+) -> i64 {
+    let compacted = folder
         .replica
-        .filter(|replica| start.compacts(&replica.topic.name));
+        .filter(|replica| startup.compacts(&replica.topic.name));
     match (compacted, checkpointed.cleaned_to) {
         (None, offset) => offset.unwrap_or(0),
         (Some(replica), Some(offset))
-            if replica.peers == Peers::None && !place.files.has_leftovers =>
+            if replica.peers == Peers::None && !folder.files.has_leftovers =>
         {
             offset
         }
@@ -60,75 +68,91 @@ pub(super) fn cleaned_to(start: &Start<'_>, place: &Place<'_>, checkpointed: Che
 
 impl PartitionLog<'_> {
     fn topic(&self) -> &str {
-        self.place.replica.map_or("", |replica| &replica.topic.name)
+        self.folder
+            .replica
+            .map_or("", |replica| &replica.topic.name)
     }
 
-    /// Returns the offset below which compaction can have left gaps. The cleaner works from the
-    /// first segment on, so batches with holes show how far it has come.
+    /// Returns the offset below which compaction may have left gaps. The cleaner works forward from
+    /// the first segment, so the last segment whose batches skip offsets shows how far it has come.
     pub(super) fn compacted_to(&self) -> i64 {
-        let thinned = self
+        let last_compacted = self
             .segments
             .iter()
             .rfind(|segment| segment.batches.has_holes);
-        let passed = thinned.map_or(0, |segment| segment.end().saturating_add(1));
-        passed.max(cleaned_to(self.start, self.place, self.checkpointed))
+        let by_batches = last_compacted.map_or(0, |segment| segment.end().saturating_add(1));
+        by_batches.max(cleaned_to(self.startup, self.folder, self.checkpointed))
     }
 
-    /// Returns whether an index names an offset between two segments. The cleaner writes new
-    /// indexes, and removes the old ones before it gives a swap its name (`LocalLog.replaceSegments`).
+    /// Returns whether an index refers to an offset in the gap between two segments. That rules out
+    /// compaction: the cleaner writes new indexes, and removes the old ones before it renames a
+    /// `.swap` file (`LocalLog.replaceSegments`).
     fn has_indexed_gap(&self, segment: &Segment, next: &Segment) -> bool {
         let gap = segment.end()..next.base;
-        let mut named = [segment.last_indexed, segment.last_timed]
+        let mut indexed_offsets = [segment.last_indexed, segment.last_timed]
             .into_iter()
             .flatten();
-        let has_orphan = self.place.files.orphans.range(gap.clone()).next().is_some();
-        named.any(|offset| gap.contains(&offset)) || has_orphan && !segment.name.ends_with("swap")
+        let has_orphan = self
+            .folder
+            .files
+            .orphans
+            .range(gap.clone())
+            .next()
+            .is_some();
+        indexed_offsets.any(|offset| gap.contains(&offset))
+            || has_orphan && !segment.name.ends_with("swap")
     }
 
-    pub(super) fn gap(
+    /// Reports a gap or an overlap between a segment and the next one.
+    pub(super) fn check_gap(
         &self,
         segment: &Segment,
         next: Option<&Segment>,
         compacted_to: i64,
     ) -> Option<Finding> {
-        let (end, next) = (segment.end(), next?);
-        if self.start.is_running || segment.batches.damage.is_some() || end == next.base {
+        let end = segment.end();
+        let next = next?;
+        if self.startup.is_running || segment.batches.damage.is_some() || end == next.base {
             return None;
         }
         if end > next.base {
-            return Some(self.overlap(end, next));
+            return Some(self.overlap_finding(end, next));
         }
         let is_deleted = self.checkpointed.log_start >= Some(next.base);
-        let is_after_all = self.is_clean && (1..=end).contains(&self.reached());
-        let is_cleaned_out = segment.size == 0 && self.start.compacts(self.topic());
+        let is_past_clean_end = self.is_clean && (1..=end).contains(&self.checkpointed_end());
+        let is_cleaned_out = segment.size == 0 && self.startup.compacts(self.topic());
         let is_indexed = self.has_indexed_gap(segment, next);
         let is_compacted = !is_indexed && (end < compacted_to || is_cleaned_out);
-        if is_after_all && end == self.reached() && next.batches.end.is_some() && !is_compacted {
+        if is_past_clean_end
+            && end == self.checkpointed_end()
+            && next.batches.end.is_some()
+            && !is_compacted
+        {
             let finding = Degraded.at(
-                &self.place.file(&next.name).path(),
+                &self.folder.file(&next.name).path(),
                 segment_after_the_end(end),
             );
             return Some(finding.with(move_out_of_partition()));
         }
-        if is_deleted || is_after_all || is_compacted {
+        if is_deleted || is_past_clean_end || is_compacted {
             return None;
         }
         let last = next.base.saturating_sub(1);
-        Some(self.missing(if is_indexed {
+        Some(self.missing_records(if is_indexed {
             gap_in_the_index(end, last)
         } else {
             unexplained_gap(end, last)
         }))
     }
 
-    fn missing(&self, problem: Problem) -> Finding {
+    fn missing_records(&self, problem: Problem) -> Finding {
         Degraded
-            .at(&self.place.path(), problem)
+            .at(&self.folder.path(), problem)
             .with(self.refetch_or(remedy::segments_from_backup()))
     }
 
-    fn overlap(&self, end: i64, next: &Segment) -> Finding {
-        let path = self.place.file(&next.name).path();
+    fn overlap_finding(&self, end: i64, next: &Segment) -> Finding {
+        let path = self.folder.file(&next.name).path();
         let finding = Degraded.at(&path, overlap(next.base, end));
         finding.with(if next.size == 0 {
             remedy::drop_empty_segment()
@@ -138,51 +162,59 @@ impl PartitionLog<'_> {
     }
 
     /// Compares the first and the last offset with the checkpoints.
-    pub(super) fn ends(&self) -> Option<Finding> {
-        let (path, reached) = (&self.place.path(), self.reached());
+    pub(super) fn check_bounds(&self) -> Option<Finding> {
+        let path = &self.folder.path();
+        let reached = self.checkpointed_end();
         let log_start = self.checkpointed.log_start.unwrap_or(0);
         let end = self.segments.last().map_or(log_start, Segment::end);
         let first = self.segments.first().map_or(end, |segment| segment.base);
-        if self.start.is_running {
+        if self.startup.is_running {
             return None;
         }
         if end < log_start && end >= reached && end > first {
             let problem = start_beyond_end(end, LOG_START_OFFSETS, log_start);
-            let remedy = remedy::drop_start_offsets(self.start.path(self.place.disk));
+            let remedy = remedy::drop_start_offsets(self.startup.path(self.folder.disk));
             return Some(Degraded.at(path, problem).with(remedy));
         }
-        let problem = match self.reached_by_files() {
+        let problem = match self.end_by_auxiliary_files() {
             _ if end.max(log_start) < reached => shorter_than_checkpoint(end, reached),
             Some(reached) if end.max(log_start) < reached => shorter_than_its_files(end, reached),
-            _ => return self.beginning(first).or_else(|| self.expired(first)),
+            _ => {
+                return self
+                    .check_lost_beginning(first)
+                    .or_else(|| self.check_expired_segments(first));
+            }
         };
-        Some(loss(
-            self.place.replica,
+        Some(loss_finding(
+            self.folder.replica,
             path,
             problem,
             remedy::segments_from_backup(),
         ))
     }
 
-    /// Returns the offset that the partition's own files show, since a kill leaves the checkpoints
-    /// behind. Kafka writes a batch before its entries, and a snapshot of the producers at a roll.
-    /// One index alone may be damaged, so both have to agree.
-    fn reached_by_files(&self) -> Option<i64> {
+    /// Returns the end offset that the indexes and producer snapshots prove after a kill, when the
+    /// checkpoints lag. Kafka writes a batch before its index entries, and a producer snapshot at
+    /// each roll. A single index may be damaged, so the offset index and time index must agree.
+    fn end_by_auxiliary_files(&self) -> Option<i64> {
         let indexed = self.segments.last().and_then(|last| {
-            let (indexed, timed) = (last.last_indexed?, last.last_timed?);
+            let indexed = last.last_indexed?;
+            let timed = last.last_timed?;
             (last.end()..=indexed)
                 .contains(&timed)
                 .then(|| indexed.saturating_add(1))
         });
         indexed
-            .max(self.place.files.reached)
+            .max(self.folder.files.reached)
             .filter(|_| !self.is_clean)
     }
 
-    /// Looks for segments before the first leader epoch. Retention leaves that epoch at the base offset
-    /// of a segment. A lost epoch file begins again at the log's end, which rarely is one.
-    fn expired(&self, first: i64) -> Option<Finding> {
-        let Some(Ok(Some(log_start))) = self.place.files.first_epoch else {
+    /// Reports expired segments that have reappeared before the first leader epoch.
+    ///
+    /// Retention moves the start of that epoch to a segment's base offset. A recreated epoch
+    /// checkpoint also starts late, but at the log end offset, which is rarely a base offset.
+    fn check_expired_segments(&self, first: i64) -> Option<Finding> {
+        let Some(Ok(Some(log_start))) = self.folder.files.first_epoch else {
             return None;
         };
         let is_base = self
@@ -197,31 +229,32 @@ impl PartitionLog<'_> {
         (is_base && is_served && earlier.any(|segment| segment.size > 0)).then(|| {
             let problem = expired_segments(first, log_start);
             let finding = self
-                .start
-                .for_a_start(Degraded)
-                .at(&self.place.path(), problem);
+                .startup
+                .unless_comparing_nodes(Degraded)
+                .at(&self.folder.path(), problem);
             finding.with(remedy::move_expired_segments_out())
         })
     }
 
-    /// Looks for records before the first segment. Retention also shortens the list of epochs, but
-    /// in the background (`truncateFromStartAsyncFlush`). If a kill comes before that, the renamed
-    /// segments are still there.
-    fn beginning(&self, first: i64) -> Option<Finding> {
+    /// Reports lost first segments, if the first leader epoch starts before the first segment.
+    ///
+    /// Retention trims the epochs too, but in the background (`truncateFromStartAsyncFlush`). If
+    /// the broker was killed before that, the `.deleted` segments are still there.
+    fn check_lost_beginning(&self, first: i64) -> Option<Finding> {
         let log_start = self.checkpointed.log_start;
-        let Some(Ok(Some(first_epoch))) = self.place.files.first_epoch else {
+        let Some(Ok(Some(first_epoch))) = self.folder.files.first_epoch else {
             return None;
         };
         let begin = first_epoch.max(log_start.unwrap_or(0));
-        let is_retired =
-            !self.is_clean && self.place.files.retired.is_some_and(|base| base <= begin);
+        let is_being_deleted =
+            !self.is_clean && self.folder.files.retired.is_some_and(|base| base <= begin);
         // Only a log with remote segments has the start offset 0 in the checkpoint (`LogManager`).
-        let remote = self.start.setting(self.topic(), "remote.storage.enable");
+        let remote = self.startup.setting(self.topic(), "remote.storage.enable");
         let is_tiered = remote.is_some_and(|value| value.trim().eq_ignore_ascii_case("true"))
             || log_start == Some(0);
-        if begin >= first || is_retired || is_tiered || self.segments.is_empty() {
+        if begin >= first || is_being_deleted || is_tiered || self.segments.is_empty() {
             return None;
         }
-        Some(self.missing(beginning_lost(begin, first.saturating_sub(1))))
+        Some(self.missing_records(beginning_lost(begin, first.saturating_sub(1))))
     }
 }

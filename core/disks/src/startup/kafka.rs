@@ -1,5 +1,7 @@
-//! The rules for a node of Apache Kafka, in the order of its start. The caller reads one partition at
-//! a time, so that memory does not depend on their number.
+//! Runs the rules for an Apache Kafka node, in start-up order.
+//!
+//! The caller creates the checker, passes it each log directory and partition, and then runs the
+//! final checks. Partitions are read one at a time, so their files need not all be in memory.
 
 use alloc::vec::Vec;
 
@@ -9,8 +11,8 @@ use krabka_format_formatter::diagnostics::{Finding, placement};
 use krabka_format_formatter::log_directories::State;
 use krabka_format_formatter::partition_name::PartitionState;
 
-use super::census::{self, Census};
-use super::files::{self, Place};
+use super::census::{self, ReplicaInventory};
+use super::files::{self, LogFolder};
 use super::leader_epochs::LeaderEpochs;
 use super::segments::PartitionLog;
 use super::start_offsets::StartOffsets;
@@ -21,181 +23,191 @@ use super::{
 use crate::node::search::Search;
 use crate::node::{PartitionFacts, PartitionFiles};
 
-/// A start, as far as it has been judged.
+/// The state of the checks for one node.
 pub(crate) struct Judge<'a> {
-    start: &'a Start<'a>,
-    /// The codes that the user accepts. They hide no other finding.
+    startup: &'a Start<'a>,
+    /// The codes that the user ignores. Such a finding must not hide another one.
     accepted: &'a [Code],
-    census: Census<'a>,
+    inventory: ReplicaInventory<'a>,
     start_offsets: StartOffsets<'a>,
     leader_epochs: LeaderEpochs<'a>,
-    /// True if the node may never get an answer from a controller. Until then, it loads no partition.
-    may_wait: bool,
-    /// The findings on partitions that are on several disks. A remedy may move one of them away.
-    of_copies: Vec<Finding>,
+    /// True if the node may wait for a controller forever. It loads no partition until it has
+    /// registered.
+    may_never_register: bool,
+    /// The findings about partitions that exist on several disks. They are held back, because a
+    /// remedy may move one of the copies aside.
+    deferred: Vec<Finding>,
 }
 
 impl<'a> Judge<'a> {
-    /// Judges what comes before the partitions. With a `search`, two copies of one are compared.
+    /// Runs the checks that precede the partitions. With a `search`, duplicate partitions are later
+    /// compared by content.
     pub(crate) fn begin(
-        start: &'a Start<'a>,
+        startup: &'a Start<'a>,
         accepted: &'a [Code],
         search: Option<&'a Search<'a>>,
-        tell: Tell<'_>,
+        emit: Tell<'_>,
     ) -> Self {
-        let mut findings: Vec<Finding> = directories::running(start).into_iter().collect();
-        if placement::misplaced_log(start.node).is_some() {
-            findings.extend(placement::judge(start.node));
+        let mut findings: Vec<Finding> = directories::check_running(startup).into_iter().collect();
+        if placement::misplaced_log(startup.node).is_some() {
+            findings.extend(placement::judge(startup.node));
         } else {
-            findings.extend(controller::judge(start));
+            findings.extend(controller::check(startup));
         }
-        if let Some(kafka) = start.kafka {
-            findings.extend(release::judge(start, kafka));
-            findings.extend(settings::judge(start, kafka));
+        if let Some(kafka) = startup.kafka {
+            findings.extend(release::check(startup, kafka));
+            findings.extend(settings::check(startup, kafka));
         }
         let lacks_log = |finding: &Finding| finding.code() == Code::MetadataLogMissing;
-        let may_wait = findings.iter().any(lacks_log) && !start.is_observer();
-        findings.into_iter().for_each(tell);
+        let may_never_register = findings.iter().any(lacks_log) && !startup.is_observer();
+        findings.into_iter().for_each(emit);
         Self {
-            start,
+            startup,
             accepted,
-            census: Census::new(start, search),
-            start_offsets: StartOffsets::new(start),
+            inventory: ReplicaInventory::new(startup, search),
+            start_offsets: StartOffsets::new(startup),
             leader_epochs: LeaderEpochs::default(),
-            may_wait,
-            of_copies: Vec::new(),
+            may_never_register,
+            deferred: Vec::new(),
         }
     }
 
-    /// Lists the directories whose entries are to be judged. The finding on a directory that no node
-    /// has used covers its entries.
+    /// Lists the log directories whose entries must be checked. An unused directory with foreign
+    /// files is skipped, because one finding covers all its entries.
     pub(crate) fn disks(&self) -> Vec<Listed<'a>> {
-        let is_foreign = |listed: &Listed<'_>| {
-            let facts = self.start.node.directories.get(listed.number);
+        let is_foreign = |log_dir: &Listed<'_>| {
+            let facts = self.startup.node.directories.get(log_dir.number);
             facts.is_some_and(|facts| matches!(facts.state, State::Foreign { .. }))
         };
-        let loaded = self.start.loaded();
+        let loaded = self.startup.data_dirs();
         loaded
-            .filter(|listed| listed.disk.is_used() || !is_foreign(listed))
+            .filter(|log_dir| log_dir.disk.is_used() || !is_foreign(log_dir))
             .collect()
     }
 
-    /// Judges the checkpoints of a directory.
-    pub(crate) fn disk(&self, on: Listed<'_>, tell: Tell<'_>) {
-        let findings =
-            directories::checkpoints(self.start, on).chain(directories::start_offsets(on));
-        findings.for_each(|finding| tell(self.met_on(on, finding)));
+    /// Checks the checkpoints of a directory.
+    pub(crate) fn disk(&self, log_dir: Listed<'_>, emit: Tell<'_>) {
+        let findings = directories::check_checkpoints(self.startup, log_dir)
+            .chain(directories::check_start_offsets(log_dir));
+        findings.for_each(|finding| emit(self.adjust_for_log_dir(log_dir, finding)));
     }
 
-    /// Judges a directory whose name is not that of a partition.
-    pub(crate) fn foreign(&self, on: Listed<'_>, name: &str, tell: Tell<'_>) {
-        if let Some(finding) = directories::foreign_name(self.start, on, name) {
-            tell(self.met_on(on, finding));
+    /// Checks a directory whose name is not that of a partition.
+    pub(crate) fn foreign(&self, log_dir: Listed<'_>, name: &str, emit: Tell<'_>) {
+        if let Some(finding) = directories::check_foreign_name(self.startup, log_dir, name) {
+            emit(self.adjust_for_log_dir(log_dir, finding));
         }
     }
 
-    /// Returns the offset from which on gaps need a sign of compaction in the batches, unless gaps
-    /// are not judged in this directory.
+    /// Returns the offset from which a gap needs evidence of compaction in the batches, or `None`
+    /// if gaps are not checked in this directory.
     pub(crate) fn gaps_from(
         &self,
         directory: PartitionDirectory<'a>,
         files: &PartitionFiles,
     ) -> Option<i64> {
-        let is_judged = directory.parsed.state == PartitionState::Live && !self.start.is_running;
-        is_judged.then(|| {
-            let checkpointed = self.census.checkpointed(self.start, directory);
-            let place = Place::of(self.start, directory, files);
-            gaps::cleaned_to(self.start, &place, checkpointed.unwrap_or_default())
+        let is_checked = directory.parsed.state == PartitionState::Live && !self.startup.is_running;
+        is_checked.then(|| {
+            let checkpointed = self.inventory.checkpointed(self.startup, directory);
+            let folder = LogFolder::new(self.startup, directory, files);
+            gaps::cleaned_to(self.startup, &folder, checkpointed.unwrap_or_default())
         })
     }
 
-    /// Returns the offset from which on Kafka checks a log after a kill, or a lower one.
+    /// Returns a lower bound for the offset from which Kafka recovers a log after a kill.
     pub(crate) fn recovery_point(&self, directory: PartitionDirectory<'a>) -> i64 {
-        let checkpointed = self.census.checkpointed(self.start, directory);
+        let checkpointed = self.inventory.checkpointed(self.startup, directory);
         checkpointed.and_then(|all| all.recovery_point).unwrap_or(0)
     }
 
-    /// Judges a partition. Returns how far its log goes, unless some of it is hidden.
+    /// Checks a partition, and returns its state after loading. Returns `None` if part of it could
+    /// not be read.
     pub(crate) fn partition(
         &mut self,
         directory: PartitionDirectory<'a>,
         facts: &PartitionFacts,
-        tell: Tell<'_>,
+        emit: Tell<'_>,
     ) -> Option<Reach> {
         let mut findings = Vec::new();
-        let reach = self.judge_partition(directory, facts, &mut findings);
-        let has_it = |other: &Listed<'_>| other.disk.listing.has(directory.name);
-        let is_copied = self.start.listed().filter(has_it).count() > 1;
+        let loaded = self.collect_partition_findings(directory, facts, &mut findings);
+        let has_partition = |other: &Listed<'_>| other.disk.listing.has(directory.name);
+        let is_duplicated = self.startup.listed().filter(has_partition).count() > 1;
         for finding in findings {
-            let finding = self.met_on(directory.on, finding);
-            if is_copied {
-                self.of_copies.push(finding);
+            let finding = self.adjust_for_log_dir(directory.on, finding);
+            if is_duplicated {
+                self.deferred.push(finding);
             } else {
-                tell(finding);
+                emit(finding);
             }
         }
-        reach
+        loaded
     }
 
-    fn judge_partition(
+    fn collect_partition_findings(
         &mut self,
         directory: PartitionDirectory<'a>,
         facts: &PartitionFacts,
         findings: &mut Vec<Finding>,
     ) -> Option<Reach> {
-        let (start, state) = (self.start, directory.parsed.state);
-        let place = Place::of(start, directory, &facts.files);
-        findings.extend(files::judge(start, &place));
+        let startup = self.startup;
+        let state = directory.parsed.state;
+        let folder = LogFolder::new(startup, directory, &facts.files);
+        findings.extend(files::check(startup, &folder));
         let obstacles = &facts.obstacles;
-        findings.extend(directories::obstacles(start, place.disk, obstacles));
+        findings.extend(directories::check_access(startup, folder.disk, obstacles));
         if obstacles.hide_something() {
-            self.census.add_unread(directory);
+            self.inventory.add_unread(directory);
             return None;
         }
         if state == PartitionState::Stray {
-            findings.push(strays::renamed(
-                start,
-                &place,
+            findings.push(strays::describe_renamed(
+                startup,
+                &folder,
                 directory.parsed.topic,
                 facts.end(),
             ));
         }
-        let is_compared = place.is_served && !start.is_running;
-        let standing = is_compared.then(|| self.census.add(start, directory, &place, facts.end()));
-        let standing = standing.flatten();
-        let goes_astray = standing
+        let is_compared = folder.is_served && !startup.is_running;
+        let inventory_finding =
+            is_compared.then(|| self.inventory.add(startup, directory, &folder, facts.end()));
+        let inventory_finding = inventory_finding.flatten();
+        let becomes_stray = inventory_finding
             .as_ref()
             .is_some_and(|found| found.code() == Code::StrayPartition);
-        findings.extend(standing);
-        // The checkpoints of a name are those of the live log.
-        let is_live = state == PartitionState::Live && !goes_astray;
-        let checkpointed = self.census.checkpointed(start, directory);
+        findings.extend(inventory_finding);
+        // Checkpoint entries belong to the live log, not to other directories of the partition.
+        let is_live = state == PartitionState::Live && !becomes_stray;
+        let checkpointed = self.inventory.checkpointed(startup, directory);
         let log = PartitionLog {
-            start,
-            place: &place,
+            startup,
+            folder: &folder,
             segments: &facts.segments,
             checkpointed: checkpointed.filter(|_| is_live).unwrap_or_default(),
             is_clean: directory.on.disk.is_clean,
         };
         if is_live {
             self.start_offsets
-                .add(start, directory, &place, facts.end());
-            findings.extend(self.census.shared_segment(&place, facts));
+                .add(startup, directory, &folder, facts.end());
+            findings.extend(self.inventory.check_hard_link(&folder, facts));
         }
-        // A broker loads the logs that it does not serve too, so they can stop it.
-        let mut of_log = log.judge();
-        let faults = of_log
+        // A broker also loads the logs that it does not serve, so their fatal errors count too.
+        let mut log_findings = log.check();
+        let faults = log_findings
             .iter()
             .filter(|finding| finding.consequence() != Note);
         let faults = faults.map(Finding::code).collect();
-        of_log.retain(|finding| is_live || finding.consequence() == Fails);
-        // Any other fault of the log says more than its age.
-        if is_live && of_log.iter().all(|finding| finding.consequence() == Note) {
+        log_findings.retain(|finding| is_live || finding.consequence() == Fails);
+        // Look for an outdated directory only if the log has no more specific error.
+        if is_live
+            && log_findings
+                .iter()
+                .all(|finding| finding.consequence() == Note)
+        {
             let name = directory.parsed;
             self.leader_epochs
-                .add(start, name.topic, name.partition, &place);
+                .add(startup, name.topic, name.partition, &folder);
         }
-        findings.extend(worst(of_log, self.accepted));
+        findings.extend(most_severe(log_findings, self.accepted));
         Some(Reach {
             end: log.end(),
             faults,
@@ -203,55 +215,61 @@ impl<'a> Judge<'a> {
         })
     }
 
-    /// Judges what needs all partitions.
-    pub(crate) fn end(&mut self, tell: Tell<'_>) {
-        let start = self.start;
-        census::without_moved(core::mem::take(&mut self.of_copies)).for_each(&mut *tell);
-        let tell = &mut |finding| tell(self.once_registered(finding));
-        let mut is_all_seen = start.log.is_some_and(|log| !log.obstacles.hide_something());
-        for on in start
+    /// Runs the checks that need all partitions.
+    pub(crate) fn end(&mut self, emit: Tell<'_>) {
+        let startup = self.startup;
+        census::without_moved_duplicates(core::mem::take(&mut self.deferred)).for_each(&mut *emit);
+        let emit = &mut |finding| emit(self.adjust_for_registration(finding));
+        let mut is_all_read = startup
+            .log
+            .is_some_and(|log| !log.obstacles.hide_something());
+        for log_dir in startup
             .listed()
-            .filter(|on| on.number == 0 || start.loads(on.number))
+            .filter(|log_dir| log_dir.number == 0 || startup.is_data_dir(log_dir.number))
         {
-            is_all_seen &= !on.disk.obstacles.hide_something();
-            let obstacles = directories::obstacles(start, on.number, &on.disk.obstacles);
+            is_all_read &= !log_dir.disk.obstacles.hide_something();
+            let obstacles =
+                directories::check_access(startup, log_dir.number, &log_dir.disk.obstacles);
             obstacles
                 .into_iter()
-                .chain(directories::room(start, on))
-                .for_each(&mut *tell);
+                .chain(directories::check_free_space(startup, log_dir))
+                .for_each(&mut *emit);
         }
-        let mut all = start.disks.iter().zip(&start.node.directories);
-        is_all_seen &=
+        let mut all = startup.disks.iter().zip(&startup.node.directories);
+        is_all_read &=
             all.all(|(disk, facts)| disk.is_some() || matches!(facts.state, State::Absent));
-        if is_all_seen && start.is_broker && !start.is_running {
-            self.census.missing(start, tell);
+        if is_all_read && startup.is_broker && !startup.is_running {
+            self.inventory.check_missing(startup, emit);
         }
-        cleaner::judge(start)
+        cleaner::check(startup)
             .into_iter()
-            .chain(stale_disks::judge(start))
-            .chain(self.leader_epochs.findings(start))
-            .chain(self.start_offsets.findings(start))
-            .chain(unclean_stop::judge(start))
-            .chain(restored::suspended_cleanup(start))
-            .for_each(tell);
+            .chain(stale_disks::check(startup))
+            .chain(self.leader_epochs.findings(startup))
+            .chain(self.start_offsets.findings(startup))
+            .chain(unclean_stop::check(startup))
+            .chain(restored::suspended_cleanup(startup))
+            .for_each(emit);
     }
 
-    /// Judges `meta.properties`. Kafka reads these files first, but their remedies need the partitions.
+    /// Checks `meta.properties`. Kafka reads these files first, but their remedies need the
+    /// partitions.
     pub(crate) fn markers(&self) -> Vec<Finding> {
-        markers::judge(self.start, &self.census.assigned)
+        markers::check(self.startup, &self.inventory.assigned)
     }
 
-    /// Returns a finding as the node meets it in this log directory.
-    fn met_on(&self, on: Listed<'_>, finding: Finding) -> Finding {
-        self.once_registered(if markers::is_offline(self.start, on.number) {
+    /// Adjusts a finding in an offline log directory, which cannot stop the node until the
+    /// directory is online again.
+    fn adjust_for_log_dir(&self, log_dir: Listed<'_>, finding: Finding) -> Finding {
+        self.adjust_for_registration(if markers::is_offline(self.startup, log_dir.number) {
             finding.once_online()
         } else {
             finding
         })
     }
 
-    fn once_registered(&self, finding: Finding) -> Finding {
-        if self.may_wait {
+    /// Removes the predicted Kafka log line if the node may never get far enough to log it.
+    fn adjust_for_registration(&self, finding: Finding) -> Finding {
+        if self.may_never_register {
             finding.not_logged()
         } else {
             finding
@@ -259,15 +277,16 @@ impl<'a> Judge<'a> {
     }
 }
 
-/// Returns the first of the sorted findings of a log, which stands for the others. If the user
-/// accepts it, the first with each further code counts too.
-fn worst(sorted: Vec<Finding>, accepted: &[Code]) -> Vec<Finding> {
+/// Reduces a log's findings, sorted worst first, to the first one, because they often share a
+/// cause. As long as the user ignores the last chosen code, the next error with a new code is added
+/// too.
+fn most_severe(sorted: Vec<Finding>, accepted: &[Code]) -> Vec<Finding> {
     let is_accepted =
         |last: &Finding| last.consequence() != Fails && accepted.contains(&last.code());
     let mut chosen: Vec<Finding> = Vec::new();
     for finding in sorted {
-        let stands_for_it = |last: &Finding| !is_accepted(last) || finding.consequence() == Note;
-        if chosen.last().is_some_and(stands_for_it) {
+        let covers_finding = |last: &Finding| !is_accepted(last) || finding.consequence() == Note;
+        if chosen.last().is_some_and(covers_finding) {
             break;
         }
         if chosen.iter().all(|other| other.code() != finding.code()) {
@@ -295,7 +314,7 @@ mod tests {
             ]
         };
         let codes = |accepted| -> Vec<Code> {
-            worst(sorted().into(), accepted)
+            most_severe(sorted().into(), accepted)
                 .iter()
                 .map(Finding::code)
                 .collect()

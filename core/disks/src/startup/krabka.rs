@@ -1,5 +1,7 @@
-//! A node of krabka. Only the rules apply that its source shows: those of `info`, that of
-//! `quorum-state`, and that a damaged batch cannot be served.
+//! Runs the rules for a krabka node.
+//!
+//! Only behaviour that krabka's source code confirms is predicted: the checks of `info`, the
+//! refusal of a damaged `quorum-state`, and that a damaged batch cannot be served.
 
 use alloc::format;
 use alloc::string::ToString as _;
@@ -32,10 +34,10 @@ problems! {
         "is damaged at offset {offset}: {fault}";
 }
 
-/// Judges all but the partitions.
-pub(crate) fn judge(start: &Start<'_>) -> Vec<Finding> {
-    let node = start.node;
-    let mut findings = markers(start);
+/// Checks everything except the partitions.
+pub(crate) fn judge(startup: &Start<'_>) -> Vec<Finding> {
+    let node = startup.node;
+    let mut findings = check_identity(startup);
     findings.extend(placement::judge(node));
     if let Some(orphans) = partitions::Orphans::of(node, None) {
         let consequence = if orphans.cause == partitions::Cause::LogMissing {
@@ -53,7 +55,7 @@ pub(crate) fn judge(start: &Start<'_>) -> Vec<Finding> {
     {
         findings.extend(bootstrap::files(facts));
         let has_run = facts.bootstrap.log == Ok(MetadataLog::Written);
-        let without_voters_record = match start.is_controller {
+        let without_voters_record = match startup.is_controller {
             Some(true) => Fails,
             None if !has_run => Unknown,
             _ => Note,
@@ -61,27 +63,30 @@ pub(crate) fn judge(start: &Start<'_>) -> Vec<Finding> {
         findings.extend(bootstrap::voters_record(facts, without_voters_record));
         findings.extend(agreement::judge(facts));
     }
-    findings.extend(log(start));
+    findings.extend(check_metadata_log(startup));
     findings
 }
 
-/// Judges the identity and the metadata log.
-pub(super) fn controller(start: &Start<'_>) -> Vec<Finding> {
-    markers(start).into_iter().chain(log(start)).collect()
+/// Checks the ids in `meta.properties`, and the metadata log.
+pub(super) fn check_controller(startup: &Start<'_>) -> Vec<Finding> {
+    check_identity(startup)
+        .into_iter()
+        .chain(check_metadata_log(startup))
+        .collect()
 }
 
-fn markers(start: &Start<'_>) -> Vec<Finding> {
-    let node = start.node;
+fn check_identity(startup: &Start<'_>) -> Vec<Finding> {
+    let node = startup.node;
     let all = node.directories.iter().enumerate();
     let mut findings: Vec<Finding> = all
-        .filter_map(|(number, facts)| state(number, facts))
+        .filter_map(|(number, facts)| check_unformatted(number, facts))
         .collect();
-    let Some(Ok(node_id)) = start.node_id.map(NodeId::new) else {
+    let Some(Ok(node_id)) = startup.node_id.map(NodeId::new) else {
         findings.extend(identity::ensemble(node));
         return findings;
     };
     let formatted = node.formatted().collect();
-    let errors = identity::errors(node.broker, formatted, start.given_cluster_id, node_id);
+    let errors = identity::errors(node.broker, formatted, startup.given_cluster_id, node_id);
     findings.extend(errors.iter().map(|error| {
         let problem = identity::disagreement(error).not_logged();
         Fails.about(error.path(), problem).with(check_the_ids())
@@ -89,8 +94,8 @@ fn markers(start: &Start<'_>) -> Vec<Finding> {
     findings
 }
 
-/// Judges a directory that is not formatted. krabka adopts an added data directory.
-fn state(number: usize, facts: &DirectoryFacts) -> Option<Finding> {
+/// Checks a directory that is not formatted. krabka adopts an added data directory.
+fn check_unformatted(number: usize, facts: &DirectoryFacts) -> Option<Finding> {
     let is_new = match &facts.state {
         State::Absent | State::Empty => true,
         State::Foreign { entries, .. } => entries.iter().all(|entry| entry.name == LOST_AND_FOUND),
@@ -109,20 +114,22 @@ fn state(number: usize, facts: &DirectoryFacts) -> Option<Finding> {
     }
 }
 
-fn log(start: &Start<'_>) -> impl Iterator<Item = Finding> {
-    let findings = start.log.map(|log| [election(start, log), records(log)]);
+fn check_metadata_log(startup: &Start<'_>) -> impl Iterator<Item = Finding> {
+    let findings = startup
+        .log
+        .map(|log| [check_quorum_state(startup, log), check_records(log)]);
     findings.into_iter().flatten().flatten()
 }
 
-/// Judges `quorum-state`. A controller refuses a file that it cannot parse, also an empty one, since
-/// the file has its vote (`load_quorum_state`). A node that is only a broker does not open it.
-fn election(start: &Start<'_>, log: &LoadedLog) -> Option<Finding> {
-    let consequence = if start.is_observer() { Note } else { Fails };
+/// Checks `quorum-state`. The file records the controller's vote, so a controller refuses it if it
+/// is empty or cannot be parsed (`load_quorum_state`). A broker-only node does not open it.
+fn check_quorum_state(startup: &Start<'_>, log: &LoadedLog) -> Option<Finding> {
+    let consequence = if startup.is_observer() { Note } else { Fails };
     let path = join(&log.path, QUORUM_STATE);
     (log.krabka_refuses_election).then(|| consequence.at(&path, election_refused_by_krabka()))
 }
 
-fn records(log: &LoadedLog) -> Option<Finding> {
+fn check_records(log: &LoadedLog) -> Option<Finding> {
     let records = &log.records;
     let snapshot = log.snapshot.as_ref().map(|file| &file.state);
     let has_unread = records.not_known.is_some() || records.newer.is_some();
@@ -135,8 +142,9 @@ fn records(log: &LoadedLog) -> Option<Finding> {
     } else if log.lacks_beginning() || log.gap_after(log.snapshot_end()).is_some() {
         "lacks records".into()
     } else {
-        // The last batch of a node that runs or was killed is torn.
-        let (cut, last) = (records.cut.as_ref(), log.files.segments.keys().last());
+        // A torn last batch is normal if the node is running or was killed.
+        let cut = records.cut.as_ref();
+        let last = log.files.segments.keys().last();
         let cut = cut.filter(|cut| cut.lost > 0 || Some(&cut.segment) != last)?;
         format!("is damaged at offset {}", cut.offset)
     };
@@ -148,18 +156,19 @@ fn records(log: &LoadedLog) -> Option<Finding> {
 }
 
 /// Lists the partitions that krabka serves from a directory.
-pub(crate) fn served(on: Listed<'_>) -> impl Iterator<Item = &str> {
+pub(crate) fn served(log_dir: Listed<'_>) -> impl Iterator<Item = &str> {
     let is_live = |name: PartitionName<'_>| {
         name.state == PartitionState::Live && name.topic != METADATA_TOPIC
     };
-    let names = on.disk.listing.names(EntryKind::Directory);
+    let names = log_dir.disk.listing.names(EntryKind::Directory);
     names.filter(move |name| PartitionName::parse(name).is_some_and(is_live))
 }
 
-pub(crate) fn partition(on: Listed<'_>, name: &str, facts: &PartitionFacts) -> Vec<Finding> {
+/// Reports the damaged batches and unreadable files of a partition.
+pub(crate) fn partition(log_dir: Listed<'_>, name: &str, facts: &PartitionFacts) -> Vec<Finding> {
     let damaged = facts.segments.iter().filter_map(|segment| {
         let (offset, fault) = segment.batches.damage.as_ref()?;
-        let path = on.target(name).file(&segment.name).path();
+        let path = log_dir.target(name).file(&segment.name).path();
         Some(Degraded.at(&path, batch_damaged(*offset, fault)))
     });
     let unread = facts.obstacles.fault.iter().map(Finding::unread);

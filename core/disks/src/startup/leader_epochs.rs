@@ -1,4 +1,4 @@
-//! Partition directories that lack the epoch in which this node last led them.
+//! Detects partition directories that lack the epoch in which this node last led them.
 //!
 //! A leader writes its epoch to `leader-epoch-checkpoint` before it has a record. So a directory
 //! without that epoch is from an earlier run, such as a snapshot of the running node. Two healthy
@@ -16,8 +16,8 @@ use krabka_format_formatter::diagnostics::Consequence::Note;
 use krabka_format_formatter::diagnostics::{Finding, Remedy, problems};
 use krabka_format_formatter::layout::is_aside;
 
-use super::files::Place;
-use super::{Replica, Sight, Start, loss, restored, stale_disks};
+use super::files::LogFolder;
+use super::{AssignedReplica, Sight, Start, loss_finding, restored, stale_disks};
 use crate::metadata_log::image::SinceElection;
 use crate::remedy::PATH;
 use crate::remedy::peers::Peers;
@@ -30,8 +30,8 @@ problems! {
 }
 
 impl Start<'_> {
-    /// Returns the epoch in which this node last led a partition. Returns `None` for a follower, which
-    /// records an epoch only with its first batch.
+    /// Returns the epoch in which this node last led a partition. Returns `None` for a follower,
+    /// which records an epoch only with its first batch.
     pub(super) fn last_led_epoch(&self, topic: &str, index: i32) -> Option<i32> {
         let replica = self.replica(topic, index)?;
         let partition = replica.topic.partitions.get(index)?;
@@ -45,7 +45,7 @@ impl Start<'_> {
 
 struct OutdatedDirectory<'a> {
     path: String,
-    replica: Replica<'a>,
+    replica: AssignedReplica<'a>,
     found: i32,
     latest: i32,
     since_election: SinceElection,
@@ -60,28 +60,34 @@ pub(super) struct LeaderEpochs<'a> {
 }
 
 impl<'a> LeaderEpochs<'a> {
-    pub(super) fn add(&mut self, start: &Start<'a>, topic: &str, index: i32, place: &Place<'_>) {
-        let Some(replica) = start.replica(topic, index) else {
+    pub(super) fn add(
+        &mut self,
+        startup: &Start<'a>,
+        topic: &str,
+        index: i32,
+        folder: &LogFolder<'_>,
+    ) {
+        let Some(replica) = startup.replica(topic, index) else {
             return;
         };
-        let is_own = place.files.stored_topic_id() == Some(replica.topic.id);
-        let found = place
+        let is_own = folder.files.stored_topic_id() == Some(replica.topic.id);
+        let found = folder
             .files
             .epochs
             .last()
             .map(|entry| entry.epoch)
             .filter(|_| is_own);
-        let Some((found, latest)) = found.zip(start.last_led_epoch(topic, index)) else {
+        let Some((found, latest)) = found.zip(startup.last_led_epoch(topic, index)) else {
             return;
         };
         if found >= latest {
-            self.with_current_partition.insert(place.disk);
+            self.with_current_partition.insert(folder.disk);
             return;
         }
         let Some(partition) = replica.topic.partitions.get(index) else {
             return;
         };
-        let path = place.path();
+        let path = folder.path();
         let directory = OutdatedDirectory {
             path,
             replica,
@@ -89,50 +95,53 @@ impl<'a> LeaderEpochs<'a> {
             latest,
             since_election: partition.since_election,
         };
-        self.outdated.entry(place.disk).or_default().push(directory);
+        self.outdated
+            .entry(folder.disk)
+            .or_default()
+            .push(directory);
     }
 
-    pub(super) fn findings(&self, start: &Start<'_>) -> Vec<Finding> {
+    pub(super) fn findings(&self, startup: &Start<'_>) -> Vec<Finding> {
         // A restore raises the epochs on purpose.
-        let is_judged = !start.is_running
-            && matches!(start.sight, Sight::OneNode)
-            && !restored::is_fresh(start);
-        if !is_judged || !self.has_applied_elections(start) {
+        let is_checked = !startup.is_running
+            && matches!(startup.scope, Sight::OneNode)
+            && !restored::is_freshly_restored(startup);
+        if !is_checked || !self.has_applied_elections(startup) {
             return Vec::new();
         }
         let mut findings = Vec::new();
-        for on in start
-            .loaded()
-            .filter(|on| !stale_disks::has_missed_last_run(start, *on))
+        for log_dir in startup
+            .data_dirs()
+            .filter(|log_dir| !stale_disks::has_missed_last_run(startup, *log_dir))
         {
             // The user has accepted the age of what a repair has put back.
-            let is_repaired = on.disk.directories().any(|(name, _)| is_aside(name));
-            let outdated = self.outdated.get(&on.number).into_iter().flatten();
-            let has_missed_shutdown = !on.disk.is_clean
-                && start.loaded().any(|other| other.disk.is_clean)
-                && !self.with_current_partition.contains(&on.number);
+            let is_repaired = log_dir.disk.directories().any(|(name, _)| is_aside(name));
+            let outdated = self.outdated.get(&log_dir.number).into_iter().flatten();
+            let has_missed_shutdown = !log_dir.disk.is_clean
+                && startup.data_dirs().any(|other| other.disk.is_clean)
+                && !self.with_current_partition.contains(&log_dir.number);
             let proven =
-                outdated.filter(|directory| directory.is_proven(start, has_missed_shutdown));
+                outdated.filter(|directory| directory.is_proven(startup, has_missed_shutdown));
             findings.extend(proven.map(|directory| directory.finding(is_repaired)));
         }
         findings
     }
 
     /// A broker has applied its metadata if it has shut down cleanly, or has updated a whole disk.
-    fn has_applied_elections(&self, start: &Start<'_>) -> bool {
+    fn has_applied_elections(&self, startup: &Start<'_>) -> bool {
         let mut current = self.with_current_partition.iter();
-        start.loaded().any(|on| on.disk.is_clean)
+        startup.data_dirs().any(|log_dir| log_dir.disk.is_clean)
             || current.any(|disk| !self.outdated.contains_key(disk))
     }
 }
 
 impl OutdatedDirectory<'_> {
     /// Returns whether no healthy history explains the missing epoch.
-    fn is_proven(&self, start: &Start<'_>, has_missed_shutdown: bool) -> bool {
+    fn is_proven(&self, startup: &Start<'_>, has_missed_shutdown: bool) -> bool {
         let may_have_moved = match self.since_election {
             SinceElection::Changed => return false,
             SinceElection::Unchanged => false,
-            SinceElection::Unknown => start.loaded().count() > 1,
+            SinceElection::Unknown => startup.data_dirs().count() > 1,
         };
         // Peers that stop at the same time cause elections which this broker no longer applies.
         has_missed_shutdown || !may_have_moved && self.replica.peers == Peers::None
@@ -147,6 +156,6 @@ impl OutdatedDirectory<'_> {
             "Before starting the node, put the current version of {PATH} back if it still exists. \
              If only this copy is left, the node starts with the older state."
         ));
-        loss(Some(self.replica), &self.path, problem, remedy)
+        loss_finding(Some(self.replica), &self.path, problem, remedy)
     }
 }

@@ -1,5 +1,9 @@
-//! `meta.properties` of each log directory (`KafkaRaftServer.initializeLogDirs`), and the ids that
-//! the metadata has for the directories.
+//! Checks the cluster, node and directory ids in each `meta.properties`
+//! (`KafkaRaftServer.initializeLogDirs`), and compares the directory ids with the metadata.
+//!
+//! The metadata log records directory ids in the voter set, in the broker's registration and in the
+//! partition assignments. A remedy that rewrites the file recovers the id from there. Names in this
+//! file call `meta.properties` the *marker*.
 
 use alloc::vec::Vec;
 
@@ -16,10 +20,10 @@ use krabka_format_formatter::ids::{NodeId, Uuid};
 use krabka_format_formatter::log_directories::{EnsembleError, State, Unreadable};
 use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties, MetaPropertiesError};
 
-use super::census::Assigned;
+use super::census::AssignmentCounts;
 use super::unused::holds_no_data;
 use super::{Start, directories, newer};
-use crate::remedy::directories::{self as remedy, Marker};
+use crate::remedy::directories::{self as remedy, NewMetaProperties};
 use crate::remedy::{peers, release};
 
 problems! {
@@ -47,33 +51,42 @@ problems! {
          broker {own}, so the node never serves";
 }
 
-/// Judges the identity of all directories.
-pub(super) fn judge(start: &Start<'_>, assigned: &Assigned) -> Vec<Finding> {
-    let markers = Markers { start, assigned };
-    let directories = start.node.directories.iter().enumerate();
+/// Checks the identity of all directories.
+pub(super) fn check(startup: &Start<'_>, assigned: &AssignmentCounts) -> Vec<Finding> {
+    let checker = IdentityChecker { startup, assigned };
+    let directories = startup.node.directories.iter().enumerate();
     let mut findings: Vec<Finding> = directories
-        .filter_map(|(disk, facts)| markers.state(disk, facts))
+        .filter_map(|(disk, facts)| checker.check_state(disk, facts))
         .collect();
-    if let Some(Ok(node_id)) = start.node_id.map(NodeId::new) {
-        let formatted = start.node.formatted().collect();
-        let errors = identity::errors(start.node.broker, formatted, start.cluster_id(), node_id);
-        findings.extend(errors.iter().map(|error| markers.disagreement(error)));
+    if let Some(Ok(node_id)) = startup.node_id.map(NodeId::new) {
+        let formatted = startup.node.formatted().collect();
+        let errors = identity::errors(
+            startup.node.broker,
+            formatted,
+            startup.cluster_id(),
+            node_id,
+        );
+        findings.extend(errors.iter().map(|error| checker.mismatch_finding(error)));
     } else {
-        findings.extend(identity::ensemble(start.node));
+        findings.extend(identity::ensemble(startup.node));
     }
-    let has_all_ids = start.node.formatted().count() == start.node.directories.len();
+    let has_all_ids = startup.node.formatted().count() == startup.node.directories.len();
     let is_only_newer = |finding: &Finding| has_all_ids && finding.code() == Code::NewerFormat;
-    if findings.iter().all(is_only_newer) && !start.is_running {
-        findings.extend((0..start.disks.len()).filter_map(|disk| markers.changed_id(disk)));
-        findings.extend(start.loaded().find_map(|on| markers.cloned(on.number)));
+    if findings.iter().all(is_only_newer) && !startup.is_running {
+        findings.extend((0..startup.disks.len()).filter_map(|disk| checker.check_changed_id(disk)));
+        findings.extend(
+            startup
+                .data_dirs()
+                .find_map(|log_dir| checker.check_cloned(log_dir.number)),
+        );
     }
     findings
 }
 
 /// Returns whether this is a data directory whose `meta.properties` cannot be read. Kafka loads
-/// nothing there, so nothing in it stops the node until that file is mended.
-pub(super) fn is_offline(start: &Start<'_>, disk: usize) -> bool {
-    match start.node.directories.get(disk).map(|facts| &facts.state) {
+/// nothing from it, so its contents cannot stop the node until that file is repaired.
+pub(super) fn is_offline(startup: &Start<'_>, disk: usize) -> bool {
+    match startup.node.directories.get(disk).map(|facts| &facts.state) {
         Some(State::Unreadable(Unreadable::MetaProperties {
             cause: MetaPropertiesError::Start(_),
             ..
@@ -82,66 +95,75 @@ pub(super) fn is_offline(start: &Start<'_>, disk: usize) -> bool {
     }
 }
 
-struct Markers<'a> {
-    start: &'a Start<'a>,
-    assigned: &'a Assigned,
+struct IdentityChecker<'a> {
+    startup: &'a Start<'a>,
+    assigned: &'a AssignmentCounts,
 }
 
-impl Markers<'_> {
+impl IdentityChecker<'_> {
     /// Returns the directory ids with which the node has last registered as a broker.
-    fn registered(&self) -> &[Uuid] {
-        let known = self.start.image().zip(self.start.node_id);
+    fn registered_ids(&self) -> &[Uuid] {
+        let known = self.startup.image().zip(self.startup.node_id);
         let broker = known.and_then(|(image, id)| image.metadata.brokers.get(&id));
         broker.map_or(&[], |broker| &broker.directories)
     }
 
-    /// Lists those of them that no directory has any more.
-    fn lost(&self) -> impl Iterator<Item = Uuid> {
-        let registered = self.registered().iter().copied();
-        registered.filter(|id| self.start.disk_with(*id).is_none())
+    /// Lists the registered directory ids that no disk has.
+    fn unmatched_ids(&self) -> impl Iterator<Item = Uuid> {
+        let registered = self.registered_ids().iter().copied();
+        registered.filter(|id| self.startup.disk_with_id(*id).is_none())
     }
 
     /// Returns the directory id that the latest voter set has for this node.
-    fn voter(&self) -> Option<Uuid> {
-        let mut voters = self.start.image()?.voters.iter();
-        let voter = voters.find(|voter| Some(voter.voter_id) == self.start.node_id)?;
+    fn voter_directory_id(&self) -> Option<Uuid> {
+        let mut voters = self.startup.image()?.voters.iter();
+        let voter = voters.find(|voter| Some(voter.voter_id) == self.startup.node_id)?;
         Some(voter.directory_id).filter(|id| !id.is_reserved())
     }
 
-    /// Returns the id under which the metadata knows a disk: by the vote, or by most of its partitions.
-    fn known_id(&self, disk: usize) -> Option<Uuid> {
-        let start = self.start;
-        let has_log = start.log.is_some_and(|log| !log.files.segments.is_empty());
+    /// Returns the directory id that the metadata has for a disk. That is the voter's id for a disk
+    /// with the metadata log. Otherwise, it is the id to which most of the disk's partitions are
+    /// assigned, among the ids that no other disk keeps.
+    fn id_in_metadata(&self, disk: usize) -> Option<Uuid> {
+        let startup = self.startup;
+        let has_log = startup
+            .log
+            .is_some_and(|log| !log.files.segments.is_empty());
         let is_free = |id: Uuid| {
-            let mut others = (0..start.disks.len()).filter(|other| *other != disk);
-            // The remedy for a sole voter gives its disk the id of the voter set.
-            let is_given_up = |other| {
-                other == 0 && start.is_only_voter() && self.voter().is_some_and(|voter| voter != id)
+            let mut others = (0..startup.disks.len()).filter(|other| *other != disk);
+            // Another remedy resets a sole voter's disk to the id in the voter set, which frees its
+            // current id.
+            let will_change_id = |other| {
+                other == 0
+                    && startup.is_only_voter()
+                    && self.voter_directory_id().is_some_and(|voter| voter != id)
             };
-            others.all(|other| start.directory_id(other) != Some(id) || is_given_up(other))
+            others.all(|other| startup.directory_id(other) != Some(id) || will_change_id(other))
         };
-        let here = self.assigned.iter().filter(|(key, _)| key.disk == disk);
-        let free = here.filter(|(key, _)| is_free(key.directory_id));
-        let most = free.max_by_key(|(_, partitions)| **partitions);
-        let by_vote = self.voter().filter(|_| disk == 0 && has_log);
-        by_vote.or(most.map(|(key, _)| key.directory_id))
+        let on_this_disk = self.assigned.iter().filter(|(key, _)| key.disk == disk);
+        let free = on_this_disk.filter(|(key, _)| is_free(key.directory_id));
+        let most_common = free.max_by_key(|(_, partitions)| **partitions);
+        let from_voter_set = self.voter_directory_id().filter(|_| disk == 0 && has_log);
+        from_voter_set.or(most_common.map(|(key, _)| key.directory_id))
     }
 
-    /// Returns the id that a disk had, if its own is lost. If only one disk and one registered id are
-    /// left over, they belong together.
+    /// Recovers the id of a disk that has lost it. If exactly one disk and one registered id are
+    /// unmatched, they belong together.
     fn former_id(&self, disk: usize) -> Option<Uuid> {
-        let start = self.start;
-        let unnamed = (0..start.disks.len()).filter(|other| start.directory_id(*other).is_none());
-        let is_left_over = unnamed.eq([disk]) && start.loads(disk) && self.lost().count() == 1;
-        self.known_id(disk)
-            .or(self.lost().next().filter(|_| is_left_over))
-            .or(self.voter().filter(|_| disk == 0))
+        let startup = self.startup;
+        let without_id =
+            (0..startup.disks.len()).filter(|other| startup.directory_id(*other).is_none());
+        let is_left_over =
+            without_id.eq([disk]) && startup.is_data_dir(disk) && self.unmatched_ids().count() == 1;
+        self.id_in_metadata(disk)
+            .or(self.unmatched_ids().next().filter(|_| is_left_over))
+            .or(self.voter_directory_id().filter(|_| disk == 0))
     }
 
     /// Returns the remedy that writes `meta.properties` with this directory id.
-    fn write(&self, disk: usize, directory_id: Option<Uuid>) -> Remedy {
-        let start = self.start;
-        if start
+    fn rewrite_remedy(&self, disk: usize, directory_id: Option<Uuid>) -> Remedy {
+        let startup = self.startup;
+        if startup
             .node
             .directories
             .get(disk)
@@ -154,50 +176,56 @@ impl Markers<'_> {
             id.bytes()
                 .all(|byte| byte.is_ascii_graphic() && byte != b'\\')
         };
-        let Some((cluster_id, node_id)) = start.cluster_id().filter(is_literal).zip(start.node_id)
+        let Some((cluster_id, node_id)) =
+            startup.cluster_id().filter(is_literal).zip(startup.node_id)
         else {
-            return remedy::give_the_ids();
+            return remedy::pass_the_ids();
         };
-        // With a new id, the first start leads none of the partitions on this disk.
-        let may_be_left_out = disk == 0 && start.log.is_none() && start.is_controller.is_none();
-        if directory_id.is_none() && may_be_left_out && start.has_partitions() {
-            return remedy::give_the_metadata_directory();
+        // With a new directory id, the broker leads none of this disk's partitions after its first
+        // start. So first ask for the metadata log, which has the old id and may just have been
+        // left out.
+        let may_be_left_out = disk == 0 && startup.log.is_none() && startup.is_controller.is_none();
+        if directory_id.is_none() && may_be_left_out && startup.has_partitions() {
+            return remedy::pass_the_metadata_directory();
         }
-        remedy::write_marker(&Marker {
-            directory: start.path(disk),
-            exists: start
+        remedy::write_meta_properties(&NewMetaProperties {
+            directory: startup.path(disk),
+            exists: startup
                 .disk(disk)
-                .is_some_and(|on| on.disk.listing.has(FILE_NAME)),
+                .is_some_and(|log_dir| log_dir.disk.listing.has(FILE_NAME)),
             cluster_id,
             node_id,
             directory_id,
         })
     }
 
-    /// Judges a directory that is not formatted. Kafka starts with none, unless it takes it for a
-    /// failed disk (`MetaPropertiesEnsemble`).
-    fn state(&self, disk: usize, facts: &DirectoryFacts) -> Option<Finding> {
-        let (path, marker) = (&facts.path, &join(&facts.path, FILE_NAME));
+    /// Reports a directory without a usable `meta.properties`. Kafka refuses to start, unless it
+    /// treats the directory as a failed disk (`MetaPropertiesEnsemble`).
+    fn check_state(&self, disk: usize, facts: &DirectoryFacts) -> Option<Finding> {
+        let path = &facts.path;
+        let marker = &join(&facts.path, FILE_NAME);
         if facts.state.is_newer() {
             let refusal = marker_damaged(&"");
-            let offline = |problem| self.start.offline(disk, marker, problem);
-            return Some(newer::file(self.start, marker, refusal, offline));
+            let offline = |problem| self.startup.offline_finding(disk, marker, problem);
+            return Some(newer::file(self.startup, marker, refusal, offline));
         }
-        let rewritten = |finding: Finding| finding.with(self.write(disk, self.former_id(disk)));
+        let rewritten =
+            |finding: Finding| finding.with(self.rewrite_remedy(disk, self.former_id(disk)));
         Some(match &facts.state {
             State::Formatted(_) => return None,
-            State::Absent => self.unformatted(disk, absent(), None),
-            State::Empty => self.unformatted(disk, empty(), None),
+            State::Absent => self.unformatted_finding(disk, absent(), None),
+            State::Empty => self.unformatted_finding(disk, empty(), None),
             State::Interrupted(_) => {
-                self.unformatted(disk, interrupted(), Some(identity::finish_the_run()))
+                self.unformatted_finding(disk, interrupted(), Some(identity::finish_the_run()))
             }
             State::Foreign { .. } => {
                 let foreign = identity::without_marker(facts)?;
                 match foreign.code() {
-                    // A link that could not be followed is among the obstacles of the directory.
+                    // A symlink that could not be followed is reported as a read error of the
+                    // directory.
                     Code::MetaPropertiesLinked
                         if self
-                            .start
+                            .startup
                             .disk(disk)?
                             .disk
                             .listing
@@ -210,84 +238,101 @@ impl Markers<'_> {
                     Code::BrokerDirectory => rewritten(Fails.at(marker, marker_lost())),
                     _ => Fails.about(path, foreign.found_unformatted()).with(
                         self.lost_metadata_disk(disk)
-                            .unwrap_or_else(remedy::empty_it),
+                            .unwrap_or_else(remedy::clear_directory),
                     ),
                 }
             }
             State::Unreadable(Unreadable::MetaProperties { cause, .. }) => rewritten(match cause {
                 MetaPropertiesError::Start(_) => Fails.at(marker, marker_without_id(cause)),
-                _ => self.start.offline(disk, marker, marker_damaged(cause)),
+                _ => self
+                    .startup
+                    .offline_finding(disk, marker, marker_damaged(cause)),
             }),
-            State::Unreadable(Unreadable::File(error)) => self.unreadable(disk, error),
+            State::Unreadable(Unreadable::File(error)) => self.unreadable_finding(disk, error),
             // `Unreadable` is non-exhaustive. A cause without a rule must not pass as healthy.
             State::Unreadable(cause) => Fails.at(marker, marker_damaged(cause)),
         })
     }
 
-    fn unreadable(&self, disk: usize, error: &FsError) -> Finding {
-        let (start, path) = (self.start, self.start.path(disk));
+    fn unreadable_finding(&self, disk: usize, error: &FsError) -> Finding {
+        let startup = self.startup;
+        let path = self.startup.path(disk);
         match error.fault.kind {
-            ErrorKind::NotADirectory => start
-                .offline(disk, path, no_directory())
+            ErrorKind::NotADirectory => startup
+                .offline_finding(disk, path, no_directory())
                 .with(remedy::check_the_path()),
-            ErrorKind::NotARegularFile => start
-                .offline(disk, &join(path, FILE_NAME), marker_is_no_file())
-                .with(self.write(disk, self.former_id(disk))),
-            ErrorKind::PermissionDenied => directories::denied(start, disk, &error.path),
+            ErrorKind::NotARegularFile => startup
+                .offline_finding(disk, &join(path, FILE_NAME), marker_is_no_file())
+                .with(self.rewrite_remedy(disk, self.former_id(disk))),
+            ErrorKind::PermissionDenied => {
+                directories::access_denied_finding(startup, disk, &error.path)
+            }
             _ => Finding::unread(error),
         }
     }
 
-    /// Returns the remedy for a metadata log directory beside partitions, which a format alone would
-    /// turn into strays.
+    /// Returns the remedy for an unformatted metadata log directory on a node that has partitions.
+    /// Merely formatting it would turn the partitions into strays.
     fn lost_metadata_disk(&self, disk: usize) -> Option<Remedy> {
-        (disk == 0 && self.start.has_partitions()).then(peers::replace_metadata_disk)
+        (disk == 0 && self.startup.has_partitions()).then(peers::replace_metadata_disk)
     }
 
-    /// Judges a directory that no node has used. `own` is its remedy if it cannot simply be added.
-    fn unformatted(&self, disk: usize, problem: Problem, own: Option<Remedy>) -> Finding {
-        let (start, problem) = (self.start, problem.found_unformatted());
-        let path = start.path(disk);
+    /// Reports a directory that no node has used. `specific_remedy` replaces the usual advice to
+    /// add or format it.
+    fn unformatted_finding(
+        &self,
+        disk: usize,
+        problem: Problem,
+        specific_remedy: Option<Remedy>,
+    ) -> Finding {
+        let startup = self.startup;
+        let problem = problem.found_unformatted();
+        let path = startup.path(disk);
         if let Some(remedy) = self.lost_metadata_disk(disk) {
             return Fails.at(path, problem).with(remedy);
         }
-        let metadata = start.node.directories.first();
+        let metadata = startup.node.directories.first();
         // The files of an interrupted run have to be removed, which no repair does.
-        let is_added = own.is_none() && metadata.is_some_and(|first| first.properties().is_some());
-        let may_be_unmounted = self.registered().is_empty() || self.lost().next().is_some();
+        let is_added =
+            specific_remedy.is_none() && metadata.is_some_and(|first| first.properties().is_some());
+        let may_be_unmounted =
+            self.registered_ids().is_empty() || self.unmatched_ids().next().is_some();
         NeedsFormat.at(path, problem).with(if is_added {
             remedy::add_directory(path, may_be_unmounted)
         } else {
-            own.unwrap_or_else(remedy::format_it)
+            specific_remedy.unwrap_or_else(remedy::format_directory)
         })
     }
 
-    /// Judges directories that are not of one node. A file is written anew only if the metadata shows
-    /// which disk is wrong, and that it is this node's.
-    fn disagreement(&self, error: &EnsembleError) -> Finding {
-        let start = self.start;
+    /// Reports directories whose ids conflict. `meta.properties` is rewritten only if the metadata
+    /// shows which disk is wrong, and that the disk belongs to this node.
+    fn mismatch_finding(&self, error: &EnsembleError) -> Finding {
+        let startup = self.startup;
         let disk = self.disk_at(error.path()).unwrap_or(0);
         let own_id = || {
-            self.known_id(disk)
-                .filter(|id| Some(*id) == start.directory_id(disk))
+            self.id_in_metadata(disk)
+                .filter(|id| Some(*id) == startup.directory_id(disk))
         };
         let another_has = |is_expected: &dyn Fn(&MetaProperties) -> bool| {
-            let mut others = start
+            let mut others = startup
                 .node
                 .formatted()
-                .filter(|(path, _)| *path != start.path(disk));
+                .filter(|(path, _)| *path != startup.path(disk));
             others.any(|(_, other)| is_expected(other))
         };
-        let mended = match error {
+        let correction = match error {
             EnsembleError::DuplicateDirectoryId { id, first, .. } => {
                 let mut both = [disk].into_iter().chain(self.disk_at(first));
                 both.find_map(|disk| {
-                    Some((disk, self.known_id(disk).filter(|known| *known != id.0)?))
+                    Some((
+                        disk,
+                        self.id_in_metadata(disk).filter(|known| *known != id.0)?,
+                    ))
                 })
             }
             // Only another node or the user knows which of two cluster ids is right.
             EnsembleError::ClusterId { .. }
-                if start.given_cluster_id.is_none() && !start.is_only_voter() =>
+                if startup.given_cluster_id.is_none() && !startup.is_only_voter() =>
             {
                 None
             }
@@ -297,13 +342,15 @@ impl Markers<'_> {
             EnsembleError::NodeId { expected, .. } => own_id()
                 .filter(|_| another_has(&|other| other.node_id() == expected.get()))
                 .map(|id| (disk, id)),
-            EnsembleError::ReservedDirectoryId { .. } => self.known_id(disk).map(|id| (disk, id)),
+            EnsembleError::ReservedDirectoryId { .. } => {
+                self.id_in_metadata(disk).map(|id| (disk, id))
+            }
             _ => None,
         };
-        let remedy = mended.map(|(disk, id)| self.write(disk, Some(id)));
-        let shared_id = start.given_cluster_id.filter(|_| {
+        let remedy = correction.map(|(disk, id)| self.rewrite_remedy(disk, Some(id)));
+        let shared_id = startup.given_cluster_id.filter(|_| {
             matches!(error, EnsembleError::ClusterId { .. })
-                && holds_no_data(start.disks, start.log)
+                && holds_no_data(startup.disks, startup.log)
         });
         let remedy = remedy.or_else(|| shared_id.map(remedy::format_with_shared_id));
         Fails
@@ -313,56 +360,65 @@ impl Markers<'_> {
 
     /// Returns the disk with this path, or with this `meta.properties`.
     fn disk_at(&self, path: &str) -> Option<usize> {
-        (0..self.start.disks.len()).find(|disk| {
-            let directory = self.start.path(*disk);
+        (0..self.startup.disks.len()).find(|disk| {
+            let directory = self.startup.path(*disk);
             path == directory || path == join(directory, FILE_NAME)
         })
     }
 
-    /// The controller registers a directory for one broker only (`ClusterControlManager.registerBroker`).
-    fn cloned(&self, disk: usize) -> Option<Finding> {
-        let start = self.start;
-        let (own, id) = (start.node_id?, start.directory_id(disk)?);
-        let mut brokers = start.image()?.metadata.brokers.iter();
+    /// Reports a directory id that another broker has registered, which the controller refuses
+    /// (`ClusterControlManager.registerBroker`).
+    fn check_cloned(&self, disk: usize) -> Option<Finding> {
+        let startup = self.startup;
+        let own = startup.node_id?;
+        let id = startup.directory_id(disk)?;
+        let mut brokers = startup.image()?.metadata.brokers.iter();
         let (other, _) =
-            brokers.find(|(other, it)| **other != own && it.directories.contains(&id))?;
-        // Any other node's copy of the metadata may lack the removal of that broker.
-        let consequence = start.for_a_start(if start.is_only_voter() {
+            brokers.find(|(other, broker)| **other != own && broker.directories.contains(&id))?;
+        // Only a sole voter's metadata is certain to be current. A copy may lack the removal of
+        // that broker.
+        let consequence = startup.unless_comparing_nodes(if startup.is_only_voter() {
             Fails
         } else {
             Unknown
         });
-        let finding = consequence.at(&join(start.path(disk), FILE_NAME), cloned(*other, own));
+        let finding = consequence.at(&join(startup.path(disk), FILE_NAME), cloned(*other, own));
         (consequence != Note).then(|| finding.with(remedy::undo_the_clone()))
     }
 
-    /// Compares the id of a disk with the latest voter set, and with those of its partitions.
-    fn changed_id(&self, disk: usize) -> Option<Finding> {
-        let (start, own) = (self.start, self.start.directory_id(disk));
-        let (path, found) = (&join(start.path(disk), FILE_NAME), &bootstrap::found(own));
-        let voter = self.voter().filter(|_| disk == 0 && !start.is_observer());
+    /// Compares a disk's directory id with the latest voter set, and with the assignments of its
+    /// partitions.
+    fn check_changed_id(&self, disk: usize) -> Option<Finding> {
+        let startup = self.startup;
+        let own = self.startup.directory_id(disk);
+        let path = &join(startup.path(disk), FILE_NAME);
+        let found = &bootstrap::found(own);
+        let voter = self
+            .voter_directory_id()
+            .filter(|_| disk == 0 && !startup.is_observer());
         if let Some(voter) = voter.filter(|voter| Some(*voter) != own) {
-            return Some(if start.is_only_voter() {
+            return Some(if startup.is_only_voter() {
                 Fails
                     .at(path, not_the_only_voter(found, voter))
-                    .with(self.write(disk, Some(voter)))
+                    .with(self.rewrite_remedy(disk, Some(voter)))
             } else {
                 Note.at(path, not_a_voter(found, voter))
                     .with(peers::replace_voter())
             });
         }
-        let former = self.known_id(disk).filter(|id| Some(*id) != own)?;
-        // A disk keeps its id if partitions of another one are moved into it.
+        let former = self.id_in_metadata(disk).filter(|id| Some(*id) != own)?;
+        // If some partitions are assigned to the current id, the others were moved here from
+        // another disk, and the id must stay.
         let mut assigned = self.assigned.keys();
         let has_own = assigned.any(|key| key.disk == disk && Some(key.directory_id) == own);
         Some(
-            start
-                .for_a_start(Unknown)
+            startup
+                .unless_comparing_nodes(Unknown)
                 .at(path, id_changed(found, former))
                 .with(if has_own {
                     remedy::start_twice()
                 } else {
-                    self.write(disk, Some(former))
+                    self.rewrite_remedy(disk, Some(former))
                 }),
         )
     }

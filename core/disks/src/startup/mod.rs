@@ -1,10 +1,14 @@
-//! Whether a node starts, and what it loses. The rules for Apache Kafka follow its start-up code,
-//! and each file names the classes.
+//! Predicts whether a node will start, and what it will lose. The rules for Apache Kafka mirror
+//! its start-up code, and each file names the Java classes that it follows.
 //!
-//! `kafka` and `krabka` apply the rules of the other files in the order of a start.
+//! `kafka` and `krabka` run the rules of the other files in start-up order. This file has the
+//! context that all rules share.
+//!
+//! A `disk` of type `usize` is an index into the node's log directories. Disk 0 is the metadata log
+//! directory. A *kill* is any unclean shutdown.
 
 pub(crate) mod agreement;
-mod assume;
+mod assumptions;
 pub(crate) mod census;
 pub(crate) mod cleaner;
 pub(crate) mod controller;
@@ -15,11 +19,11 @@ pub(crate) mod gaps;
 pub(crate) mod kafka;
 pub(crate) mod krabka;
 mod leader_epochs;
+mod loaded_replica;
 pub(crate) mod markers;
 pub(crate) mod misplaced_records;
 pub(crate) mod newer;
 pub(crate) mod raft;
-mod reach;
 pub mod release;
 pub(crate) mod restored;
 pub(crate) mod seed;
@@ -53,15 +57,17 @@ use crate::node::{Disk, LoadedLog, NodeOnDisk, Replayed};
 use crate::remedy::peers::{self, Peers};
 use crate::remedy::{metadata_log, restore};
 
-pub(crate) use assume::{Given, Roles, Sight};
-pub(crate) use reach::Reach;
+pub(crate) use assumptions::{Given, Roles, Sight};
+pub(crate) use loaded_replica::Reach;
 pub use stored_quorum::ConfiguredQuorum;
 
-/// A node that is to start: its facts, and what is assumed about it.
+/// A node that is about to start: the facts from its disks, and its given or inferred
+/// configuration.
 pub(crate) struct Start<'a> {
     pub(crate) node: &'a NodeFacts,
-    /// The directories that could be listed, in the order of the facts.
+    /// The contents of each of `node.directories`. `None` if the directory could not be listed.
     pub(crate) disks: &'a [Option<Disk>],
+    /// The metadata log.
     pub(crate) log: Option<&'a LoadedLog>,
     bootstrap_checkpoint: Option<&'a Replayed>,
     pub(crate) node_id: Option<i32>,
@@ -75,26 +81,26 @@ pub(crate) struct Start<'a> {
     /// False if `metadata.log.dir` is not among `log.dirs`.
     pub(crate) metadata_holds_partitions: bool,
     pub(crate) is_running: bool,
-    /// The Kafka that is to start, if it is known.
+    /// The Kafka version that will run, if it is known.
     kafka: Option<KafkaVersion>,
-    /// The user for whom root judges.
+    /// The uid of the disk's owner, whose permissions are checked when `doctor` runs as root.
     pub(crate) owner: Option<u32>,
-    sight: Sight,
+    scope: Sight,
 }
 
 /// A log directory that could be listed.
 #[derive(Clone, Copy)]
 pub(crate) struct Listed<'a> {
-    /// Its place among the node's directories. The metadata log directory has 0.
+    /// Its index among the node's log directories. The metadata log directory has 0.
     pub(crate) number: usize,
     pub(crate) path: &'a str,
     pub(crate) disk: &'a Disk,
 }
 
-/// The receiver of findings.
+/// A callback that receives findings.
 pub(crate) type Tell<'a> = &'a mut dyn FnMut(Finding);
 
-/// A directory whose name Kafka reads as that of a partition.
+/// A directory whose name Kafka parses as a partition.
 #[derive(Clone, Copy)]
 pub(crate) struct PartitionDirectory<'a> {
     pub(crate) on: Listed<'a>,
@@ -102,15 +108,15 @@ pub(crate) struct PartitionDirectory<'a> {
     pub(crate) parsed: PartitionName<'a>,
 }
 
-/// A partition of which the node has a replica.
+/// A replica that the metadata assigns to this node.
 #[derive(Clone, Copy)]
-struct Replica<'a> {
+struct AssignedReplica<'a> {
     topic: &'a Topic,
     /// The id of the log directory, if the metadata names one.
     directory: Option<Uuid>,
     peers: Peers,
-    /// True if a restore has seen what it lacks, and lets it fetch that.
-    only_follows: bool,
+    /// True if a restore has excluded the replica from elections, so that it fetches what it lacks.
+    is_follower_only: bool,
 }
 
 impl Listed<'_> {
@@ -139,13 +145,13 @@ impl<'a> Start<'a> {
         !self.is_observer() && self.node_id.is_some_and(|id| self.voters == [id])
     }
 
-    /// Returns whether the node is known to have no vote. Its metadata log is then a mere copy.
+    /// Returns whether the node is known to have no vote. Its metadata log is then only a copy.
     fn is_observer(&self) -> bool {
         self.is_controller == Some(false)
     }
 
-    /// Returns whether no election of other nodes depends on this node's metadata log.
-    fn is_alone_with_its_log(&self) -> bool {
+    /// Returns whether the node's metadata log can change without affecting other nodes' elections.
+    fn is_sole_voter_or_observer(&self) -> bool {
         self.is_only_voter() || self.is_observer()
     }
 
@@ -154,14 +160,14 @@ impl<'a> Start<'a> {
         directory.map_or("", |directory| &directory.path)
     }
 
-    /// Returns the entry with a path that a finding has.
+    /// Resolves the path of a finding to an entry of the innermost log directory that contains it.
     fn target_at(&self, path: &str) -> Option<Target> {
-        let each = self.listed().filter_map(|on| {
-            let rest = path.strip_prefix(on.path.trim_end_matches('/'))?;
+        let candidates = self.listed().filter_map(|log_dir| {
+            let rest = path.strip_prefix(log_dir.path.trim_end_matches('/'))?;
             (rest.is_empty() || rest.starts_with('/'))
-                .then(|| on.target(rest.trim_start_matches('/')))
+                .then(|| log_dir.target(rest.trim_start_matches('/')))
         });
-        each.min_by_key(|target| target.entry.len())
+        candidates.min_by_key(|target| target.entry.len())
     }
 
     /// Returns the topics, if the metadata shows which replicas the node has.
@@ -178,41 +184,43 @@ impl<'a> Start<'a> {
             .copied()
     }
 
-    /// Returns what a fault means for one node's start. `quorum` and a restore ask which disk has the
-    /// most, and compare the logs themselves, so to them it is a note.
-    fn for_a_start(&self, consequence: Consequence) -> Consequence {
-        match self.sight {
+    /// Returns `consequence` if a single node is being diagnosed. `quorum` and `restore` compare
+    /// the logs of all nodes themselves, so they get only a note.
+    fn unless_comparing_nodes(&self, consequence: Consequence) -> Consequence {
+        match self.scope {
             Sight::OneNode => consequence,
             Sight::Cluster => Note,
         }
     }
 
     /// Returns a file of the metadata log.
-    fn in_log(&self, name: &str) -> Target {
+    fn metadata_file(&self, name: &str) -> Target {
         Target::new(self.path(0), METADATA_PARTITION).file(name)
     }
 
     fn disk(&self, number: usize) -> Option<Listed<'a>> {
-        let (path, disk) = (self.path(number), self.disks.get(number)?.as_ref()?);
+        let path = self.path(number);
+        let disk = self.disks.get(number)?.as_ref()?;
         Some(Listed { number, path, disk })
     }
 
-    /// Lists the directories that could be listed.
+    /// Lists the log directories whose entries could be read.
     pub(crate) fn listed(&self) -> impl Iterator<Item = Listed<'a>> {
         (0..self.disks.len()).filter_map(|number| self.disk(number))
     }
 
-    /// Lists those whose partitions a broker loads.
-    fn loaded(&self) -> impl Iterator<Item = Listed<'a>> {
-        self.listed().filter(|listed| self.loads(listed.number))
+    /// Lists the log directories from which the broker loads partitions.
+    fn data_dirs(&self) -> impl Iterator<Item = Listed<'a>> {
+        self.listed()
+            .filter(|log_dir| self.is_data_dir(log_dir.number))
     }
 
-    const fn loads(&self, disk: usize) -> bool {
+    const fn is_data_dir(&self, disk: usize) -> bool {
         self.is_broker && (disk > 0 || self.metadata_holds_partitions)
     }
 
     pub(crate) fn has_partitions(&self) -> bool {
-        self.listed().any(|listed| listed.disk.has_partitions())
+        self.listed().any(|log_dir| log_dir.disk.has_partitions())
     }
 
     fn directory_id(&self, disk: usize) -> Option<Uuid> {
@@ -220,25 +228,32 @@ impl<'a> Start<'a> {
     }
 
     /// Returns the disk with this directory id.
-    fn disk_with(&self, id: Uuid) -> Option<usize> {
+    fn disk_with_id(&self, id: Uuid) -> Option<usize> {
         (0..self.disks.len()).find(|disk| self.directory_id(*disk) == Some(id))
     }
 
-    fn replica(&self, topic: &str, index: i32) -> Option<Replica<'a>> {
+    /// Returns this node's replica of a partition, if the metadata assigns it one.
+    fn replica(&self, topic: &str, index: i32) -> Option<AssignedReplica<'a>> {
         let topic = self.image()?.metadata.topics.named(topic)?;
         self.replica_of(topic, topic.partitions.get(index)?)
     }
 
-    fn replica_of(&self, topic: &'a Topic, partition: &Partition) -> Option<Replica<'a>> {
-        let (id, replicas) = (self.node_id?, partition.list(List::Replicas));
-        let at = replicas.iter().position(|replica| *replica == id)?;
-        let directory = self.image()?.metadata.topics.directories(partition).nth(at);
+    fn replica_of(&self, topic: &'a Topic, partition: &Partition) -> Option<AssignedReplica<'a>> {
+        let id = self.node_id?;
+        let replicas = partition.list(List::Replicas);
+        let position = replicas.iter().position(|replica| *replica == id)?;
+        let directory = self
+            .image()?
+            .metadata
+            .topics
+            .directories(partition)
+            .nth(position);
         let directory = directory.and_then(|text| Uuid::parse(text).ok());
-        Some(Replica {
+        Some(AssignedReplica {
             topic,
             directory: directory.filter(|id| !id.is_reserved()),
-            peers: Peers::of(partition, id),
-            only_follows: restored::only_follows(self, id, partition),
+            peers: Peers::from_partition(partition, id),
+            is_follower_only: restored::is_follower_only(self, id, partition),
         })
     }
 
@@ -258,9 +273,11 @@ impl<'a> Start<'a> {
         policy.is_some_and(|policy| policy.contains("compact"))
     }
 
-    /// Judges a fault for which Kafka takes a log directory offline (`LogDirFailureChannel`).
-    fn offline(&self, disk: usize, path: &str, cause: Problem) -> Finding {
-        let has_others = (0..self.disks.len()).any(|other| other != disk && self.loads(other));
+    /// Reports an error for which Kafka takes a log directory offline (`LogDirFailureChannel`). The
+    /// node stops if that directory has the metadata log or is its only one.
+    fn offline_finding(&self, disk: usize, path: &str, cause: Problem) -> Finding {
+        let has_others =
+            (0..self.disks.len()).any(|other| other != disk && self.is_data_dir(other));
         let (consequence, offline) = match disk {
             0 => (Fails, Offline::MetadataLog),
             _ if !has_others => (Fails, Offline::OnlyDirectory),
@@ -269,24 +286,25 @@ impl<'a> Start<'a> {
         consequence.at(path, cause.taking_offline(self.path(disk), offline))
     }
 
-    /// Judges the metadata log directory alone, on which a vote depends.
-    pub(super) fn judge_controller(&self) -> Vec<Finding> {
+    /// Checks only the metadata log directory, which decides whether the node can vote.
+    pub(super) fn check_controller(&self) -> Vec<Finding> {
         match self.node.broker {
             Layout::Kafka => {
-                let mut findings = markers::judge(self, &census::Assigned::new());
-                findings.extend(controller::files(self));
-                let obstacles =
-                    |on: Listed<'_>| directories::obstacles(self, 0, &on.disk.obstacles);
+                let mut findings = markers::check(self, &census::AssignmentCounts::new());
+                findings.extend(controller::check_files(self));
+                let obstacles = |log_dir: Listed<'_>| {
+                    directories::check_access(self, 0, &log_dir.disk.obstacles)
+                };
                 findings.extend(self.disk(0).and_then(obstacles));
                 findings
             }
-            Layout::Krabka => krabka::controller(self),
+            Layout::Krabka => krabka::check_controller(self),
         }
     }
 }
 
-/// Judges a metadata log that a controller is to load, before its directory is published. Returns
-/// notes too: a new log has no reason for any.
+/// Checks a newly written metadata log before its directory is published. Notes are returned too,
+/// because a new log should have none.
 pub(crate) fn judge_staged_log(node: &NodeOnDisk, node_id: i32) -> Vec<Finding> {
     let given = Given {
         roles: Some(Roles {
@@ -296,26 +314,33 @@ pub(crate) fn judge_staged_log(node: &NodeOnDisk, node_id: i32) -> Vec<Finding> 
         node_id: Some(node_id),
         ..Given::default()
     };
-    let start = &Start::assume(node, given);
+    let startup = &Start::assume(node, given);
     let logs = node.log.iter();
-    logs.flat_map(|log| raft::judge(start, log)).collect()
+    logs.flat_map(|log| raft::check(startup, log)).collect()
 }
 
-/// Returns the remedy for a metadata log that cannot be mended in place.
-fn fresh_log(start: &Start<'_>) -> Remedy {
-    if start.is_only_voter() {
+/// Returns the remedy for a metadata log that cannot be repaired in place.
+fn replace_log_remedy(startup: &Start<'_>) -> Remedy {
+    if startup.is_only_voter() {
         metadata_log::from_backup()
     } else {
         peers::replace_metadata_log()
     }
 }
 
-/// Judges records that a replica lacks. `alone` is the remedy if no other replica is in sync.
+/// Reports records that a replica lacks. `if_unreplicated` is the remedy if there is no other
+/// replica.
 ///
-/// Whether the records come back depends on who leads, which this disk does not show.
-fn loss(replica: Option<Replica<'_>>, path: &str, cause: Problem, alone: Remedy) -> Finding {
-    if replica.is_some_and(|replica| replica.only_follows) {
-        return Note.at(path, cause).with(restore::let_it_fetch());
+/// With other replicas in sync, the outcome is unknown: it depends on which replica leads, and this
+/// disk does not show that.
+fn loss_finding(
+    replica: Option<AssignedReplica<'_>>,
+    path: &str,
+    cause: Problem,
+    if_unreplicated: Remedy,
+) -> Finding {
+    if replica.is_some_and(|replica| replica.is_follower_only) {
+        return Note.at(path, cause).with(restore::fetch_from_leader());
     }
     let others = replica.map_or(Peers::None, |replica| replica.peers);
     let finding = if others.any_in_sync() {
@@ -324,7 +349,7 @@ fn loss(replica: Option<Replica<'_>>, path: &str, cause: Problem, alone: Remedy)
         Degraded.at(path, cause.without_replicas_in_sync())
     };
     finding.with(match others {
-        Peers::None => alone,
+        Peers::None => if_unreplicated,
         _ => peers::start_last(),
     })
 }

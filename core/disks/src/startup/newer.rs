@@ -1,5 +1,5 @@
-//! Files and records that a newer Kafka may have written. They are not damaged, and no remedy moves
-//! or replaces them (INV-13).
+//! Reports files and records that a newer Kafka may have written. They are not damaged, and no
+//! remedy moves or replaces them (INV-13).
 
 use krabka_format_formatter::diagnostics::Consequence::Unknown;
 use krabka_format_formatter::diagnostics::{Detail, Finding, Problem, problems};
@@ -17,12 +17,12 @@ problems! {
 /// Reports a file with a newer format version. Every known Kafka refuses it with `refusal`, and
 /// `consequence` adds what the node then does. Without a Kafka version, the outcome is unknown.
 pub(super) fn file(
-    start: &Start<'_>,
+    startup: &Start<'_>,
     path: &str,
     refusal: Problem,
     consequence: impl FnOnce(Problem) -> Finding,
 ) -> Finding {
-    match start.kafka {
+    match startup.kafka {
         Some(kafka) => consequence(refusal.newer_than(&kafka.name())).with(keep_the_newer_file()),
         None => Unknown
             .at(path, newer_file())

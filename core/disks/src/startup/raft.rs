@@ -1,4 +1,8 @@
-//! The metadata log (`KafkaRaftLog`, `FileQuorumStateStore`, `MetadataLoader`).
+//! Checks that Kafka can load the metadata log: `quorum-state`, the latest snapshot and the
+//! segments (`KafkaRaftLog`, `FileQuorumStateStore`, `MetadataLoader`).
+//!
+//! The same damage has different consequences by role. A sole voter has the only authoritative log,
+//! an observer fetches it again, and one of several voters could affect an election.
 
 use alloc::format;
 use alloc::vec::Vec;
@@ -10,8 +14,8 @@ use krabka_format_formatter::filesystem::join;
 use krabka_format_formatter::layout::{METADATA_PARTITION, QUORUM_STATE};
 use krabka_format_formatter::partition_name::PartitionState;
 
-use super::files::{self, Place};
-use super::{Start, directories, emptied_metadata, fresh_log, newer, voters};
+use super::files::{self, LogFolder};
+use super::{Start, directories, emptied_metadata, newer, replace_log_remedy, voters};
 use crate::metadata_log::verdict::State;
 use crate::node::{Cut, LoadedLog, Misfit, segment_file};
 use crate::remedy::{metadata_log as remedy, peers};
@@ -38,7 +42,7 @@ problems! {
         "cannot be loaded: the batch at offset {due} has base offset {found} and magic {magic}. \
          The node stops",
         logs "Split operation is only permitted";
-    batch_misfits(due: i64, found: i64, magic: i8) => RecordConflict,
+    batch_header_invalid(due: i64, found: i64, magic: i8) => RecordConflict,
         "cannot be loaded: the batch at offset {due} has base offset {found} and magic {magic}. \
          The node stops";
     controller_cannot_replay(offset: i64, conflict: &str, gap: &str) => RecordConflict,
@@ -80,55 +84,55 @@ problems! {
         logs "Corruption found in segment";
 }
 
-pub(super) fn judge(start: &Start<'_>, log: &LoadedLog) -> Vec<Finding> {
-    let mut findings = files::judge(start, &Place::of_metadata_log(start, &log.files));
-    findings.extend(election(start, log));
-    findings.extend(voters::judge(start, log));
+pub(super) fn check(startup: &Start<'_>, log: &LoadedLog) -> Vec<Finding> {
+    let mut findings = files::check(startup, &LogFolder::for_metadata_log(startup, &log.files));
+    findings.extend(check_quorum_state(startup, log));
+    findings.extend(voters::check(startup, log));
     findings.extend(log.wrong_transactions.iter().map(|base| {
-        let index = start.in_log(&segment_file(*base, "txnindex"));
+        let index = startup.metadata_file(&segment_file(*base, "txnindex"));
         Fails
             .at(&index.path(), transaction_index_damaged())
             .with(remedy::drop_transaction_index(index))
     }));
-    findings.extend(directories::obstacles(start, 0, &log.obstacles));
+    findings.extend(directories::check_access(startup, 0, &log.obstacles));
     if !log.obstacles.hide_something() {
-        // This is a finding of its own, so that accepting it hides no damage.
+        // Newer records are reported separately, so that ignoring their code hides no damage.
         if let Some(file) = &log.records.newer {
             findings.push(newer::records(&file.path, &file.why));
         }
-        findings.extend(Loading { start, log }.first_fault());
+        findings.extend(LogLoadChecker { startup, log }.first_error());
     }
     findings
 }
 
-fn election(start: &Start<'_>, log: &LoadedLog) -> Option<Finding> {
+fn check_quorum_state(startup: &Start<'_>, log: &LoadedLog) -> Option<Finding> {
     let Some(Err(refusal)) = log.quorum_state else {
         return None;
     };
-    let file = start.in_log(QUORUM_STATE);
+    let file = startup.metadata_file(QUORUM_STATE);
     let path = &file.path();
     let problem = election_damaged().refused_with(refusal);
     if refusal.is_newer {
         let stops = |problem: Problem| Fails.at(path, problem.stopping_the_node());
-        return Some(newer::file(start, path, problem, stops));
+        return Some(newer::file(startup, path, problem, stops));
     }
     let finding = Fails.at(path, problem);
-    Some(finding.with(if start.is_alone_with_its_log() {
-        remedy::drop_election(file)
+    Some(finding.with(if startup.is_sole_voter_or_observer() {
+        remedy::drop_quorum_state(file)
     } else {
         peers::forget_vote()
     }))
 }
 
-/// A node that loads its snapshot and its segments.
-struct Loading<'a> {
-    start: &'a Start<'a>,
+/// The checks for the snapshot and the segments.
+struct LogLoadChecker<'a> {
+    startup: &'a Start<'a>,
     log: &'a LoadedLog,
 }
 
-impl Loading<'_> {
-    /// Returns the fault that the node meets first. Later ones often have the same cause.
-    fn first_fault(&self) -> Option<Finding> {
+impl LogLoadChecker<'_> {
+    /// Returns the first error that the node would hit. Later errors often have the same cause.
+    fn first_error(&self) -> Option<Finding> {
         let records = &self.log.records;
         if let Err(cause) = records.replay.image() {
             return Some(Unknown.of(Problem::of_error(Code::StateTooLarge, &cause)));
@@ -137,14 +141,14 @@ impl Loading<'_> {
             return Some(Unknown.at(&file.path, not_read(&file.why)));
         }
         let rules = [
-            Self::misfit,
-            Self::beginning,
-            Self::snapshot,
-            Self::gap_at_the_end,
-            Self::hidden_end,
-            Self::replay,
-            Self::cut,
-            Self::lost_end,
+            Self::check_batch_headers,
+            Self::check_beginning,
+            Self::check_snapshot,
+            Self::check_trailing_gap,
+            Self::check_hidden_end,
+            Self::check_replay,
+            Self::check_truncation,
+            Self::check_lost_end,
         ];
         rules.into_iter().find_map(|rule| rule(self))
     }
@@ -153,38 +157,47 @@ impl Loading<'_> {
         join(&self.log.path, name)
     }
 
-    /// Judges a batch with a wrong offset or magic. No snapshot helps: Kafka reads every segment.
-    fn misfit(&self) -> Option<Finding> {
-        let misfit = self.log.records.misfit.as_ref()?;
+    /// Reports a batch with a wrong base offset or magic. A snapshot does not help, because Kafka
+    /// reads every segment.
+    fn check_batch_headers(&self) -> Option<Finding> {
+        let batch = self.log.records.misfit.as_ref()?;
         let Misfit {
             due, found, magic, ..
-        } = *misfit;
-        let problem = if misfit.is_early {
+        } = *batch;
+        let problem = if batch.is_early {
             batch_before_its_segment(due, found, magic)
         } else {
-            batch_misfits(due, found, magic)
+            batch_header_invalid(due, found, magic)
         };
-        Some(Fails.at(&misfit.path, problem).with(fresh_log(self.start)))
+        Some(
+            Fails
+                .at(&batch.path, problem)
+                .with(replace_log_remedy(self.startup)),
+        )
     }
 
-    /// Judges a log whose first records neither a segment nor a snapshot has (`recoverSnapshots`).
-    fn beginning(&self) -> Option<Finding> {
+    /// Reports a log whose first records are in neither a segment nor a snapshot
+    /// (`recoverSnapshots`).
+    fn check_beginning(&self) -> Option<Finding> {
         let problem = || snapshot_missing(self.log.start());
         (self.log.lacks_beginning()).then(|| {
             Fails
                 .at(&self.log.path, problem())
-                .with(fresh_log(self.start))
+                .with(replace_log_remedy(self.startup))
         })
     }
 
-    /// Kafka checks neither header nor footer of a snapshot. It stops on a batch that it cannot read,
-    /// and never serves without a `metadata.version`.
-    fn snapshot(&self) -> Option<Finding> {
-        let (file, latest) = (self.log.snapshot.as_ref()?, self.log.snapshots.last()?);
+    /// Kafka checks neither header nor footer of a snapshot. It stops on a batch that it cannot
+    /// read, and never serves without a `metadata.version`.
+    fn check_snapshot(&self) -> Option<Finding> {
+        let file = self.log.snapshot.as_ref()?;
+        let latest = self.log.snapshots.last()?;
         let path = &self.path(&latest.name);
         let State::Damaged(found) = &file.state else {
             let finding = Fails.at(path, snapshot_is_a_directory());
-            return file.is_refused.then(|| finding.with(self.earlier_state()));
+            return file
+                .is_refused
+                .then(|| finding.with(self.snapshot_remedy()));
         };
         let is_torn = matches!(
             found.code,
@@ -198,30 +211,34 @@ impl Loading<'_> {
             Code::Checksum => Fails.at(path, snapshot_corrupt(&found.text)),
             _ => Fails.at(path, snapshot_unusable(&found.text)),
         };
-        Some(finding.with(self.earlier_state()))
+        Some(finding.with(self.snapshot_remedy()))
     }
 
-    /// Returns the remedy for a latest snapshot that is useless. The snapshot before it, or none, leads
-    /// to the same state if the segments have all records in between.
-    fn earlier_state(&self) -> Remedy {
-        let (log, mut snapshots) = (self.log, self.log.snapshots.iter().rev());
+    /// Returns the remedy for an unusable latest snapshot. It can be moved aside if the segments
+    /// have every record since the previous snapshot, or since offset 0.
+    fn snapshot_remedy(&self) -> Remedy {
+        let log = self.log;
+        let mut snapshots = self.log.snapshots.iter().rev();
         let Some(latest) = snapshots.next() else {
-            return fresh_log(self.start);
+            return replace_log_remedy(self.startup);
         };
         let from = snapshots.next().map_or(0, |earlier| earlier.end.offset);
         let is_covered = log.start() <= from
             && log.gap_after(from).is_none()
             && log.records.end >= latest.end.offset.max(1);
         if is_covered {
-            remedy::drop_latest_snapshot(self.start.in_log(&latest.name))
+            remedy::drop_latest_snapshot(self.startup.metadata_file(&latest.name))
         } else {
-            fresh_log(self.start)
+            replace_log_remedy(self.startup)
         }
     }
 
-    /// Looks for a gap that no batch follows. `KRaftControlRecordStateMachine` reads it for ever.
-    fn gap_at_the_end(&self) -> Option<Finding> {
-        let (start, log, end) = (self.start, self.log, self.log.records.end);
+    /// Reports a gap with no batch after it, on which `KRaftControlRecordStateMachine` loops
+    /// forever.
+    fn check_trailing_gap(&self) -> Option<Finding> {
+        let startup = self.startup;
+        let log = self.log;
+        let end = self.log.records.end;
         let mut gaps = log.records.gaps.iter().rev();
         let last = gaps
             .next()
@@ -235,33 +252,35 @@ impl Loading<'_> {
             &self.path(log.files.segments.get(&end)?),
             gap_at_the_end(first),
         );
-        if !start.is_alone_with_its_log() {
-            return Some(finding.with(fresh_log(start)));
+        if !startup.is_sole_voter_or_observer() {
+            return Some(finding.with(replace_log_remedy(startup)));
         }
         let empty = log.files.segments.range(first.saturating_add(1)..);
         Some(finding.with(remedy::close_the_gap(
-            empty.map(|(_, name)| start.in_log(name)),
+            empty.map(|(_, name)| startup.metadata_file(name)),
         )))
     }
 
-    /// Looks for an empty last segment within the records before it. Kafka takes its name for the end.
-    fn hidden_end(&self) -> Option<Finding> {
+    /// Reports an empty last segment whose base offset lies inside the previous segment. Kafka
+    /// takes that base offset as the log end offset.
+    fn check_hidden_end(&self) -> Option<Finding> {
         let end = self.log.records.hidden_to?;
         let (base, name) = self.log.files.segments.last_key_value()?;
         let path = &self.path(name);
-        let finding = if !self.start.is_only_voter() {
+        let finding = if !self.startup.is_only_voter() {
             Note.at(path, end_hidden_and_fetched(end))
         } else if self.log.snapshot_end() > *base {
             Degraded.at(path, end_hidden_and_dropped(end))
         } else {
             Fails.at(path, end_hidden_for_good(end))
         };
-        Some(finding.with(remedy::drop_empty_segment(self.start.in_log(name))))
+        Some(finding.with(remedy::drop_empty_segment(self.startup.metadata_file(name))))
     }
 
-    /// Judges the records after the snapshot. Kafka steps over a gap, and fails only if a later record
-    /// needs one in it. A broker then goes on with the metadata that it has (`MetadataLoader`).
-    fn replay(&self) -> Option<Finding> {
+    /// Checks the records after the snapshot. Kafka skips a gap, and fails only if a later record
+    /// depends on a missing one. A broker then continues with the metadata that it has
+    /// (`MetadataLoader`).
+    fn check_replay(&self) -> Option<Finding> {
         let from = self.log.snapshot_end();
         let gap = self.log.gap_after(from);
         let gap = gap.map(|gap| offsets_missing(gap.start.max(from), gap.end.saturating_sub(1)));
@@ -269,26 +288,30 @@ impl Loading<'_> {
         let rejected = self.log.records.rejected.as_ref();
         let Some(record) = rejected.filter(|_| self.log.records.newer.is_none()) else {
             let finding = Degraded.at(&self.log.path, gap?.going_on_without_them());
-            return Some(finding.with(fresh_log(self.start)));
+            return Some(finding.with(replace_log_remedy(self.startup)));
         };
         let gap = gap
             .map(|gap| format!(". The log {}", gap.text()))
             .unwrap_or_default();
-        let (path, offset, conflict) = (&record.path, record.offset, &record.conflict);
-        let finding = if self.start.is_observer() {
+        let path = &record.path;
+        let offset = record.offset;
+        let conflict = &record.conflict;
+        let finding = if self.startup.is_observer() {
             Degraded.at(path, broker_cannot_replay(offset, conflict, &gap))
         } else {
             Fails.at(path, controller_cannot_replay(offset, conflict, &gap))
         };
-        Some(finding.with(self.earlier_state()))
+        Some(finding.with(self.snapshot_remedy()))
     }
 
-    /// Judges the first damaged batch. Kafka recovers this log at every start, and cuts it there.
-    fn cut(&self) -> Option<Finding> {
-        let (start, segments) = (self.start, &self.log.files.segments);
+    /// Reports the first damaged batch. Kafka recovers the metadata log at every start, and
+    /// truncates it at that batch.
+    fn check_truncation(&self) -> Option<Finding> {
+        let startup = self.startup;
+        let segments = &self.log.files.segments;
         let cut = self.log.records.cut.as_ref()?;
         // A running node may be writing that batch.
-        if start.is_running && segments.keys().last() == Some(&cut.segment) {
+        if startup.is_running && segments.keys().last() == Some(&cut.segment) {
             return None;
         }
         let path = &self.path(segments.get(&cut.segment)?);
@@ -296,89 +319,95 @@ impl Loading<'_> {
             let problem = cut_without_loss(cut.offset);
             if self.drops_records(cut) {
                 (
-                    self.of_unseen_records().at(path, problem),
-                    self.after_the_others(),
+                    self.loss_consequence().at(path, problem),
+                    self.start_last_remedy(),
                 )
             } else {
                 (Note.at(path, problem), None)
             }
-        } else if start.is_only_voter() {
-            let log = Target::new(start.path(0), METADATA_PARTITION);
+        } else if startup.is_only_voter() {
+            let log = Target::new(startup.path(0), METADATA_PARTITION);
             let finding = Degraded.at(path, cut_with_loss(cut.offset, cut.lost));
             (finding, Some(remedy::save_the_log(log)))
         } else {
             let problem = truncated_at_damage(cut.offset).fetched_from_the_leader();
             (
-                self.of_unseen_records().at(path, problem),
-                self.after_the_others(),
+                self.loss_consequence().at(path, problem),
+                self.start_last_remedy(),
             )
         };
-        Some(finding.with(self.without_covered_segments(cut).or(remedy)))
+        Some(finding.with(self.covered_segments_remedy(cut).or(remedy)))
     }
 
-    /// Returns whether the log has had records behind the cut that no snapshot has. The torn batch that
-    /// a kill leaves was never committed, and no snapshot of the producers lies behind it.
+    /// Returns whether the truncation drops records that no snapshot has. The torn batch after a
+    /// kill does not count: it was never committed, and no producer snapshot lies beyond it.
     fn drops_records(&self, cut: &Cut) -> bool {
         let end = cut.read_to.max(self.log.files.reached.unwrap_or(0));
         end > cut.offset.max(self.log.snapshot_end())
     }
 
-    /// Returns what lost records mean if their content, or who else has them, is not seen. A node
-    /// without a vote only had a copy, and fetches it again.
-    fn of_unseen_records(&self) -> Consequence {
-        let start = self.start;
-        if start.is_observer() {
+    /// Returns the consequence of losing records if their content, or their other copies, cannot be
+    /// inspected. An observer only had a copy, and fetches it again.
+    fn loss_consequence(&self) -> Consequence {
+        let startup = self.startup;
+        if startup.is_observer() {
             return Note;
         }
-        // The last few records may all be such as the node writes again. A whole log hardly is, and a
-        // partition that the rest does not know shows what was lost.
-        let names = start.loaded().flat_map(|on| on.disk.directories());
+        // The last few records may all be routine ones that the node writes again. The loss is
+        // certain only if no batch is left, or if a partition on disk is unknown to the remaining
+        // log.
+        let names = startup
+            .data_dirs()
+            .flat_map(|log_dir| log_dir.disk.directories());
         let mut live =
-            names.filter_map(|(_, name)| name.filter(|it| it.state == PartitionState::Live));
-        let is_loss = start.is_only_voter()
+            names.filter_map(|(_, name)| name.filter(|name| name.state == PartitionState::Live));
+        let is_loss = startup.is_only_voter()
             && (!self.log.records.has_batches
-                || live.any(|it| start.replica(it.topic, it.partition).is_none()));
-        start.for_a_start(if is_loss { Degraded } else { Unknown })
+                || live.any(|name| startup.replica(name.topic, name.partition).is_none()));
+        startup.unless_comparing_nodes(if is_loss { Degraded } else { Unknown })
     }
 
     /// Returns the remedy for damage in a segment whose records the snapshot has.
-    fn without_covered_segments(&self, cut: &Cut) -> Option<Remedy> {
+    fn covered_segments_remedy(&self, cut: &Cut) -> Option<Remedy> {
         let mut bases = self.log.files.segments.keys().copied();
         let kept = bases.clone().find(|base| *base > cut.segment);
         let kept = kept.filter(|kept| *kept <= self.log.snapshot_end())?;
         let covered = bases.by_ref().take_while(|base| *base < kept);
-        let covered = covered.map(|base| self.start.in_log(&segment_file(base, "log")));
+        let covered = covered.map(|base| self.startup.metadata_file(&segment_file(base, "log")));
         Some(remedy::drop_covered_segments(covered))
     }
 
-    /// Judges a log that has been longer: it ends before its snapshot of the producers, or only the
-    /// indexes are left of its last segment.
-    fn lost_end(&self) -> Option<Finding> {
-        let (start, log, files) = (self.start, self.log, &self.log.files);
+    /// Reports a log that used to be longer: it ends before its producer snapshot, only the indexes
+    /// of its last segment are left, or that segment was emptied.
+    fn check_lost_end(&self) -> Option<Finding> {
+        let startup = self.startup;
+        let log = self.log;
+        let files = &self.log.files;
         let end = log.records.end.max(log.snapshot_end());
         let is_emptied = files.orphans.last() > files.segments.keys().last()
             && (files.segments.is_empty() || files.orphans.last() >= Some(&log.records.end));
         let problem = match files.reached {
-            _ if start.is_running => return None,
+            _ if startup.is_running => return None,
             Some(reached) if reached > end => end_lost(end, reached.saturating_sub(1)),
             _ if is_emptied => segments_lost(end),
-            _ => emptied_metadata::problem(start, log)?,
+            _ => emptied_metadata::problem(startup, log)?,
         };
-        if !start.is_only_voter() {
+        if !startup.is_only_voter() {
             let finding = self
-                .of_unseen_records()
+                .loss_consequence()
                 .at(&log.path, problem.fetched_from_the_leader());
-            return Some(finding.with(self.after_the_others()));
+            return Some(finding.with(self.start_last_remedy()));
         }
         let finding = self
-            .of_unseen_records()
+            .loss_consequence()
             .at(&log.path, problem.going_on_without_them());
         Some(finding.with(remedy::from_backup()))
     }
 
-    /// With its shorter log, a voter could help to elect one that lacks committed records.
-    fn after_the_others(&self) -> Option<Remedy> {
-        (!self.start.is_alone_with_its_log()).then(peers::start_last)
+    /// A voter with a shortened log must start last, or it could help elect a leader that lacks
+    /// committed records.
+    fn start_last_remedy(&self) -> Option<Remedy> {
+        (!self.startup.is_sole_voter_or_observer()).then(peers::start_last)
     }
 }
 
@@ -386,12 +415,12 @@ impl Loading<'_> {
 mod tests {
     use super::*;
     use crate::node::NodeOnDisk;
-    use crate::startup::testing::{ALONE, ONE_OF_THREE, node_with, start};
+    use crate::startup::testing::{ONE_OF_THREE, SOLE_VOTER, node_with, startup};
     use krabka_format_formatter::diagnostics::Action;
 
-    fn judged(node: &NodeOnDisk, voters: &[i32]) -> (Code, Consequence, Vec<Action>) {
-        let start = start(node, voters);
-        let findings = judge(&start, start.log.unwrap());
+    fn only_finding(node: &NodeOnDisk, voters: &[i32]) -> (Code, Consequence, Vec<Action>) {
+        let startup = startup(node, voters);
+        let findings = check(&startup, startup.log.unwrap());
         let [finding] = &findings[..] else {
             panic!("{findings:?}");
         };
@@ -408,10 +437,13 @@ mod tests {
         });
         let segment = Target::new("d1", "__cluster_metadata-0/00000000000000000099.log");
         let moved = [Action::MoveAside(segment)].into();
-        assert_eq!(judged(&node, ALONE), (Code::MetadataLogGap, Fails, moved));
+        assert_eq!(
+            only_finding(&node, SOLE_VOTER),
+            (Code::MetadataLogGap, Fails, moved)
+        );
         // Another voter may have counted on the records of the gap.
         assert_eq!(
-            judged(&node, ONE_OF_THREE),
+            only_finding(&node, ONE_OF_THREE),
             (Code::MetadataLogGap, Fails, Vec::new())
         );
     }
@@ -420,13 +452,13 @@ mod tests {
     fn a_log_needs_a_snapshot_of_its_beginning() {
         let node = node_with(&[30], |log| log.records.end = 40);
         assert_eq!(
-            judged(&node, ALONE),
+            only_finding(&node, SOLE_VOTER),
             (Code::SnapshotMissing, Fails, Vec::new())
         );
     }
 
     #[test]
-    fn only_a_sole_voter_loses_the_records_behind_a_cut() {
+    fn only_a_sole_voter_loses_truncated_records() {
         let node = node_with(&[0], |log| {
             log.records.cut = Some(Cut {
                 segment: 0,
@@ -436,9 +468,9 @@ mod tests {
                 is_torn: false,
             });
         });
-        assert_eq!(judged(&node, ALONE).1, Degraded);
+        assert_eq!(only_finding(&node, SOLE_VOTER).1, Degraded);
         assert_eq!(
-            judged(&node, ONE_OF_THREE),
+            only_finding(&node, ONE_OF_THREE),
             (Code::MetadataLogCut, Note, Vec::new())
         );
     }

@@ -1,5 +1,6 @@
-//! Whether the release of Kafka that is to start accepts the feature levels and the records of a
-//! node (`FeatureControlManager`, `FeaturesDelta`, `MetadataRecordSerde`, `BootstrapDirectory`).
+//! Checks that the Kafka version that will run supports the node's feature levels and record
+//! versions (`FeatureControlManager`, `FeaturesDelta`, `MetadataRecordSerde`,
+//! `BootstrapDirectory`).
 
 use alloc::format;
 use alloc::string::String;
@@ -39,45 +40,52 @@ problems! {
         "has {level}. Kafka 4.0.0 stops on this file, and later versions do not";
 }
 
-/// A start with a known release.
-struct Upgrade<'a> {
-    start: &'a Start<'a>,
+/// The checks for one Kafka version.
+struct VersionChecker<'a> {
+    startup: &'a Start<'a>,
     kafka: KafkaVersion,
+    /// The version as messages print it.
     name: String,
 }
 
-pub(super) fn judge(start: &Start<'_>, kafka: KafkaVersion) -> Vec<Finding> {
+pub(super) fn check(startup: &Start<'_>, kafka: KafkaVersion) -> Vec<Finding> {
     let name = kafka.name();
-    let upgrade = Upgrade { start, kafka, name };
+    let checker = VersionChecker {
+        startup,
+        kafka,
+        name,
+    };
     let mut findings = Vec::new();
-    if let Some(log) = start.log {
-        findings = upgrade.present_levels(log);
-        // A snapshot has the present levels again, so earlier records matter only after those.
+    if let Some(log) = startup.log {
+        findings = checker.check_current_levels(log);
+        // Old records are fixed by waiting for a new snapshot, which helps only once the current
+        // levels are supported.
         if findings.is_empty() {
-            findings.extend(upgrade.earlier_records(log));
+            findings.extend(checker.check_replayed_records(log));
         }
     }
-    findings.extend(upgrade.bootstrap_file());
+    findings.extend(checker.check_bootstrap_file());
     findings
 }
 
-fn shown(Level { feature, level }: &Level) -> String {
+fn describe_level(Level { feature, level }: &Level) -> String {
     match Feature::from_name(feature) {
         Some(feature) => feature.at(*level),
         None => format!("{}={level}", Shown(feature)),
     }
 }
 
-fn is_version(level: &Level) -> bool {
+fn is_metadata_version(level: &Level) -> bool {
     level.feature == Feature::MetadataVersion.name()
 }
 
-impl Upgrade<'_> {
+impl VersionChecker<'_> {
     fn support(&self, level: &Level) -> Support {
         self.kafka.support(&level.feature, level.level)
     }
 
-    /// Returns what a level means that is not supported.
+    /// Returns the consequence of an unsupported level. An unstable level depends on a setting that
+    /// may be unknown.
     fn consequence(&self, level: &Level) -> Consequence {
         if self.support(level) == Support::Unstable && self.kafka.is_unstable.is_none() {
             Unknown
@@ -86,15 +94,16 @@ impl Upgrade<'_> {
         }
     }
 
-    /// A controller stops on such a level, and a broker is not allowed to register.
-    fn present_levels(&self, log: &LoadedLog) -> Vec<Finding> {
+    /// Reports unsupported finalized levels. A controller stops on them, and a broker cannot
+    /// register.
+    fn check_current_levels(&self, log: &LoadedLog) -> Vec<Finding> {
         let Some(image) = log.image() else {
             return Vec::new();
         };
         let features = image.metadata.features.iter();
         let features = features.map(|(name, level)| (name.as_str(), *level));
         let kraft = (image.kraft_version).map(|level| (Feature::KRaftVersion.name(), level));
-        let refused: Vec<Level> = (features.chain(kraft))
+        let unsupported: Vec<Level> = (features.chain(kraft))
             .map(|(feature, level)| Level {
                 feature: feature.into(),
                 level,
@@ -102,26 +111,37 @@ impl Upgrade<'_> {
             .filter(|level| self.support(level) != Support::Supported)
             .collect();
         let finding = |level: &Level| {
-            let (text, kafka) = (&shown(level), &self.name);
+            let text = &describe_level(level);
+            let kafka = &self.name;
             let (problem, remedy) = match self.support(level) {
                 Support::TooOld => (level_too_old(text, kafka), remedy::raise_version()),
-                Support::Unstable => (level_unstable(text, kafka), self.back(&refused)),
-                _ => (level_too_new(text, kafka), self.back(&refused)),
+                Support::Unstable => (
+                    level_unstable(text, kafka),
+                    self.downgrade_remedy(&unsupported),
+                ),
+                _ => (
+                    level_too_new(text, kafka),
+                    self.downgrade_remedy(&unsupported),
+                ),
             };
             self.consequence(level).at(&log.path, problem).with(remedy)
         };
-        // Findings with one remedy are one entry, which shows the first.
-        let (versions, others): (Vec<&Level>, Vec<&Level>) =
-            refused.iter().partition(|level| is_version(level));
+        // Findings with the same remedy are printed as one, with the first message. So
+        // `metadata.version` comes first.
+        let (versions, others): (Vec<&Level>, Vec<&Level>) = unsupported
+            .iter()
+            .partition(|level| is_metadata_version(level));
         versions.into_iter().chain(others).map(finding).collect()
     }
 
-    /// Kafka lowers `metadata.version` only if no level in between has changed the records
-    /// (`MetadataVersion.checkIfMetadataChanged`).
-    fn back(&self, refused: &[Level]) -> Remedy {
+    /// Proposes a downgrade if possible. Kafka lowers `metadata.version` only if no level in
+    /// between has changed the record formats (`MetadataVersion.checkIfMetadataChanged`).
+    fn downgrade_remedy(&self, unsupported: &[Level]) -> Remedy {
         let to = self.kafka.release.latest(false);
-        let from = match refused {
-            [level] if is_version(level) => MetadataVersion::from_feature_level(level.level),
+        let from = match unsupported {
+            [level] if is_metadata_version(level) => {
+                MetadataVersion::from_feature_level(level.level)
+            }
             _ => None,
         };
         let is_lossless = |from: MetadataVersion| {
@@ -131,53 +151,60 @@ impl Upgrade<'_> {
         if from.is_some_and(is_lossless) {
             remedy::lower_version(to)
         } else {
-            remedy::stay()
+            remedy::keep_kafka_version()
         }
     }
 
-    /// A node replays every record from its latest snapshot on.
-    fn earlier_records(&self, log: &LoadedLog) -> Option<Finding> {
+    /// Checks every record from the latest snapshot on, because a node replays superseded records
+    /// too.
+    fn check_replayed_records(&self, log: &LoadedLog) -> Option<Finding> {
         let demands = &log.records.demands;
-        let unread = demands.records().find_map(|record| {
+        let unreadable_record = demands.records().find_map(|record| {
             let since = self.kafka.lacks_record(record.api_key, record.version)?;
             let problem = later_record(record.api_key, record.version, since, &self.name);
-            Some(Fails.at(&log.path, problem).with(remedy::stay()))
+            Some(
+                Fails
+                    .at(&log.path, problem)
+                    .with(remedy::keep_kafka_version()),
+            )
         });
-        unread.or_else(|| {
+        unreadable_record.or_else(|| {
             let mut levels = demands.levels.iter();
             let (level, path) =
                 levels.find(|(level, _)| self.support(level) != Support::Supported)?;
-            let consequence = match self.start.is_controller {
+            let consequence = match self.startup.is_controller {
                 Some(true) => self.consequence(level),
-                // A broker looks up each `metadata.version`, but no other level.
-                Some(false) if !is_version(level) => Note,
+                // A broker validates each `metadata.version`, but no other feature level.
+                Some(false) if !is_metadata_version(level) => Note,
                 _ => Unknown,
             };
-            let problem = earlier_level(&shown(level), &self.name);
+            let problem = earlier_level(&describe_level(level), &self.name);
             Some((consequence.at(path, problem)).with(remedy::wait_for_snapshot()))
         })
     }
 
-    /// The file keeps the levels of the format, whatever the cluster has since.
-    fn bootstrap_file(&self) -> Option<Finding> {
-        let start = self.start;
-        let levels = start.bootstrap_checkpoint?.levels.iter();
-        let mut refused = levels.filter(|level| self.support(level) != Support::Supported);
-        let file = Target::new(start.path(0), BOOTSTRAP_CHECKPOINT);
+    /// Checks `bootstrap.checkpoint`, which keeps its original levels even after the cluster has
+    /// changed them.
+    fn check_bootstrap_file(&self) -> Option<Finding> {
+        let startup = self.startup;
+        let levels = startup.bootstrap_checkpoint?.levels.iter();
+        let mut unsupported = levels.filter(|level| self.support(level) != Support::Supported);
+        let file = Target::new(startup.path(0), BOOTSTRAP_CHECKPOINT);
         let path = &file.path();
-        let is_superseded = start.log.is_some_and(LoadedLog::has_begun);
-        if !is_superseded && !start.is_observer() {
-            let level = refused.next()?;
-            let problem = bootstrap_level(&shown(level), &self.name);
+        let is_superseded = startup.log.is_some_and(LoadedLog::has_begun);
+        if !is_superseded && !startup.is_observer() {
+            let level = unsupported.next()?;
+            let problem = bootstrap_level(&describe_level(level), &self.name);
             return Some(self.consequence(level).at(path, problem));
         }
-        // The lookup knows the unstable versions too.
-        let level =
-            refused.find(|level| is_version(level) && self.support(level) != Support::Unstable)?;
+        // Kafka now at most parses the file's `metadata.version`, and the parser accepts unstable
+        // versions.
+        let level = unsupported
+            .find(|level| is_metadata_version(level) && self.support(level) != Support::Unstable)?;
         let finding = match self.kafka.checks_bootstrap_version() {
             Some(false) => return None,
-            Some(true) => Fails.at(path, bootstrap_level(&shown(level), &self.name)),
-            None => Unknown.at(path, bootstrap_level_by_patch(&shown(level))),
+            Some(true) => Fails.at(path, bootstrap_level(&describe_level(level), &self.name)),
+            None => Unknown.at(path, bootstrap_level_by_patch(&describe_level(level))),
         };
         Some(finding.with(drop_bootstrap_file(file)))
     }

@@ -27,7 +27,8 @@ const CLEANUP_KEYS: [&str; 5] = [
     "retention.ms",
 ];
 
-/// Recognises the values that `docs/reference/files.md` defines. Other huge values are the operator's own.
+/// Recognises the sentinel values that a restore writes (`docs/reference/files.md`). Other huge
+/// values were set by the operator.
 fn is_suspended(value: &str) -> bool {
     matches!(
         value.parse::<i64>(),
@@ -37,11 +38,11 @@ fn is_suspended(value: &str) -> bool {
 }
 
 /// Notes the topics that `finish.sh` has not released yet.
-pub(super) fn suspended_cleanup(start: &Start<'_>) -> Option<Finding> {
-    if !matches!(start.sight, Sight::OneNode) {
+pub(super) fn suspended_cleanup(startup: &Start<'_>) -> Option<Finding> {
+    if !matches!(startup.scope, Sight::OneNode) {
         return None;
     }
-    let configurations = start.image()?.metadata.configurations.iter();
+    let configurations = startup.image()?.metadata.configurations.iter();
     let mut topics = configurations.filter_map(|((resource, name), settings)| {
         let mut values = CLEANUP_KEYS.iter().filter_map(|key| settings.get(*key));
         (*resource == Configured::Topic && values.any(|value| is_suspended(value))).then_some(name)
@@ -49,43 +50,45 @@ pub(super) fn suspended_cleanup(start: &Start<'_>) -> Option<Finding> {
     let example = Shown(topics.next()?);
     let count = counted(topics.count().saturating_add(1), "topic", "topics");
     Some(
-        Note.at(start.path(0), cleanup_suspended(&count, &example))
+        Note.at(startup.path(0), cleanup_suspended(&count, &example))
             .with(release_cleanup()),
     )
 }
 
-/// The replicas that a restored node lacks, and cannot lead.
+/// Counts the replicas that a restored node lacks, and will fetch as a follower.
 #[derive(Default)]
-pub(super) struct Awaited {
+pub(super) struct PendingReplicas {
     replicas: usize,
     leaderless: usize,
 }
 
 /// Returns whether the node is restored, and has not started since. A start writes `quorum-state`.
-pub(super) fn is_fresh(start: &Start<'_>) -> bool {
-    start.disk(0).is_some_and(|on| on.disk.is_restored)
-        && start
+pub(super) fn is_freshly_restored(startup: &Start<'_>) -> bool {
+    startup
+        .disk(0)
+        .is_some_and(|log_dir| log_dir.disk.is_restored)
+        && startup
             .log
             .is_some_and(|log| log.quorum_state.is_none() && !log.files.has_id_entry)
 }
 
 /// Returns whether a restore has taken this node out of all lists from which the controller elects
 /// (`PartitionChangeBuilder`).
-pub(super) fn only_follows(start: &Start<'_>, node_id: i32, partition: &Partition) -> bool {
+pub(super) fn is_follower_only(startup: &Start<'_>, node_id: i32, partition: &Partition) -> bool {
     let lists = [List::Isr, List::Eligible, List::LastKnownEligible];
     let has_node = |list| partition.list(list).contains(&node_id);
-    is_fresh(start) && partition.leader != node_id && !lists.into_iter().any(has_node)
+    is_freshly_restored(startup) && partition.leader != node_id && !lists.into_iter().any(has_node)
 }
 
-impl Awaited {
+impl PendingReplicas {
     pub(super) fn add(&mut self, partition: &Partition) {
         self.replicas = self.replicas.saturating_add(1);
         self.leaderless = (self.leaderless).saturating_add(usize::from(partition.leader < 0));
     }
 
-    pub(super) fn note(self, start: &Start<'_>) -> Option<Finding> {
+    pub(super) fn note(self, startup: &Start<'_>) -> Option<Finding> {
         let replicas = &counted(self.replicas, "replica", "replicas");
         let problem = restored_empty(replicas, self.leaderless);
-        (self.replicas > 0).then(|| Note.at(start.path(0), problem))
+        (self.replicas > 0).then(|| Note.at(startup.path(0), problem))
     }
 }

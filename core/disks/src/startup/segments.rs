@@ -1,4 +1,8 @@
-//! The segments of a partition (`LogLoader.recoverLog`, `LogSegment`).
+//! Checks the batches and indexes of a partition's segments (`LogLoader.recoverLog`, `LogSegment`).
+//!
+//! At start-up, Kafka either *recovers* a segment, which means that it reads every batch and
+//! truncates at the first damage, or *trusts* it. Damage in a recovered segment loses the later
+//! records. Damage in a trusted segment stays, and may block consumers.
 
 use alloc::vec::Vec;
 use core::cmp::Reverse;
@@ -7,10 +11,10 @@ use krabka_format_formatter::diagnostics::Consequence::{Degraded, Fails, Note};
 use krabka_format_formatter::diagnostics::{Detail, Finding, Remedy, Target, problems};
 use krabka_format_formatter::records::kafka::log::{LogDamage, Walk};
 
-use super::files::Place;
-use super::{Start, loss};
+use super::files::LogFolder;
+use super::{Start, loss_finding};
 use crate::node::{Check, Checkpointed, Segment, segment_file};
-use crate::remedy::partitions::{self as remedy, Rebuilt};
+use crate::remedy::partitions::{self as remedy, IndexRebuild};
 use crate::remedy::peers;
 
 problems! {
@@ -51,69 +55,70 @@ problems! {
         "does not match its segment. Timestamp lookups and retention may go wrong";
 }
 
-/// The log of a partition, and what its log directory says about it.
+/// The segments of a partition, with its checkpointed offsets.
 pub(super) struct PartitionLog<'a> {
-    pub(super) start: &'a Start<'a>,
-    pub(super) place: &'a Place<'a>,
+    pub(super) startup: &'a Start<'a>,
+    pub(super) folder: &'a LogFolder<'a>,
     pub(super) segments: &'a [Segment],
     pub(super) checkpointed: Checkpointed,
+    /// True if the log directory was shut down cleanly.
     pub(super) is_clean: bool,
 }
 
 /// The first damage in a segment.
 #[derive(Clone, Copy)]
-struct Damaged<'a> {
+struct SegmentDamage<'a> {
     segment: &'a Segment,
     next: Option<&'a Segment>,
     path: &'a str,
-    /// The offset that was due there.
+    /// The offset that the damaged batch should have.
     offset: i64,
     fault: &'a LogDamage,
 }
 
 impl PartitionLog<'_> {
     /// Returns the findings, the worst first. They often have the same cause.
-    pub(super) fn judge(&self) -> Vec<Finding> {
+    pub(super) fn check(&self) -> Vec<Finding> {
         let compacted_to = self.compacted_to();
-        let each = self.pairs().flat_map(|(segment, next)| {
+        let per_segment = self.segments_with_next().flat_map(|(segment, next)| {
             [
-                self.batches(segment, next),
-                self.index(segment, next),
-                self.gap(segment, next, compacted_to),
+                self.check_batches(segment, next),
+                self.check_indexes(segment, next),
+                self.check_gap(segment, next, compacted_to),
             ]
         });
-        let mut all: Vec<Finding> = each
-            .chain([self.ends(), self.transactions()])
+        let mut findings: Vec<Finding> = per_segment
+            .chain([self.check_bounds(), self.check_transaction_indexes()])
             .flatten()
             .collect();
-        all.sort_by_key(|finding| Reverse(finding.consequence()));
-        all
+        findings.sort_by_key(|finding| Reverse(finding.consequence()));
+        findings
     }
 
     /// Lists the segments, each with the one after it.
-    pub(super) fn pairs(&self) -> impl Iterator<Item = (&Segment, Option<&Segment>)> {
+    pub(super) fn segments_with_next(&self) -> impl Iterator<Item = (&Segment, Option<&Segment>)> {
         let next = self.segments.iter().skip(1).map(Some).chain([None]);
         self.segments.iter().zip(next)
     }
 
     pub(super) fn file(&self, segment: &Segment, suffix: &str) -> Target {
-        self.place.file(&segment_file(segment.base, suffix))
+        self.folder.file(&segment_file(segment.base, suffix))
     }
 
-    /// Returns the offset that the log is known to have reached.
-    pub(super) fn reached(&self) -> i64 {
+    /// Returns the end offset that the checkpoints prove, or 0 without an entry.
+    pub(super) fn checkpointed_end(&self) -> i64 {
         self.checkpointed.reached().unwrap_or(0)
     }
 
-    /// Returns whether Kafka reads a segment at the start, and cuts it at the first damage. It does
-    /// so to build an index, and after a kill from the recovery point on.
+    /// Returns whether Kafka recovers a segment. It does so to rebuild an index, and after a kill
+    /// for every segment from the recovery point on.
     pub(super) fn is_recovered(&self, segment: &Segment, next: Option<&Segment>) -> bool {
         let from = self.checkpointed.recovery_point.unwrap_or(0);
         let is_rebuilt = !segment.has_index || segment.aborts == Check::Recovers;
         is_rebuilt || !self.is_clean && next.is_none_or(|next| next.base > from)
     }
 
-    fn batches(&self, segment: &Segment, next: Option<&Segment>) -> Option<Finding> {
+    fn check_batches(&self, segment: &Segment, next: Option<&Segment>) -> Option<Finding> {
         let (offset, fault) = match &segment.batches {
             Walk {
                 damage: Some((offset, fault)),
@@ -121,34 +126,35 @@ impl PartitionLog<'_> {
             } => (*offset, fault),
             Walk { rest, .. } => (segment.end(), rest.as_ref()?),
         };
-        let damaged = Damaged {
+        let damage = SegmentDamage {
             segment,
             next,
-            path: &self.place.file(&segment.name).path(),
+            path: &self.folder.file(&segment.name).path(),
             offset,
             fault,
         };
-        if self.start.is_running {
-            // The node may be writing the end of any other segment.
+        if self.startup.is_running {
+            // A running node may be in the middle of a write, so only damage inside a rolled
+            // segment counts.
             let is_closed = next.is_some() && segment.batches.damage.is_some();
-            return is_closed.then(|| self.unreadable(damaged));
+            return is_closed.then(|| self.unreadable_batch(damage));
         }
         if self.is_recovered(segment, next) {
-            Some(self.recovered(damaged))
+            Some(self.check_recovered(damage))
         } else {
-            self.trusted(damaged)
+            self.check_trusted(damage)
         }
     }
 
-    /// Judges damage in a segment that Kafka checks at the start (`LogSegment.recover`).
-    fn recovered(&self, damaged: Damaged<'_>) -> Finding {
-        let Damaged {
+    /// Reports damage in a segment that Kafka recovers (`LogSegment.recover`).
+    fn check_recovered(&self, damage: SegmentDamage<'_>) -> Finding {
+        let SegmentDamage {
             segment,
             next,
             path,
             offset,
             fault,
-        } = damaged;
+        } = damage;
         if let LogDamage::Offset { found, .. } = fault
             && !segment.can_hold(*found)
             && segment.can_hold(segment.end())
@@ -158,8 +164,9 @@ impl PartitionLog<'_> {
                 .with(self.refetch_or(remedy::segments_from_backup()));
         }
         let drops_segments = next.is_some_and(|next| !self.is_clean || next.base > offset);
-        let drops_batches = segment.end() > offset.saturating_add(1) && self.reached() == 0;
-        if !drops_segments && !drops_batches && offset >= self.reached() {
+        let drops_batches =
+            segment.end() > offset.saturating_add(1) && self.checkpointed_end() == 0;
+        if !drops_segments && !drops_batches && offset >= self.checkpointed_end() {
             return Note.at(path, cut_beyond_checkpoints(offset, fault));
         }
         let problem = match fault {
@@ -167,32 +174,33 @@ impl PartitionLog<'_> {
             LogDamage::Torn { .. } | LogDamage::Trailing(_) => cut_at_torn_end(offset, fault),
             _ => cut_at_damage(offset, fault),
         };
-        let saved = remedy::save_the_partition(self.place.target());
-        loss(self.place.replica, path, problem, saved)
+        let saved = remedy::save_the_partition(self.folder.target());
+        loss_finding(self.folder.replica, path, problem, saved)
     }
 
-    /// Judges damage in a segment that Kafka does not check at the start.
-    fn trusted(&self, damaged: Damaged<'_>) -> Option<Finding> {
-        let Damaged {
+    /// Reports damage in a segment that Kafka trusts.
+    fn check_trusted(&self, damage: SegmentDamage<'_>) -> Option<Finding> {
+        let SegmentDamage {
             segment,
             next,
             path,
             offset,
             fault,
-        } = damaged;
+        } = damage;
         let is_repeat =
             matches!(fault, LogDamage::Offset { found, .. } if segment.can_hold(*found));
         if is_repeat && segment.end() == offset {
             return Some(Note.at(path, batch_repeats(offset, fault)));
         }
-        let file = self.place.file(&segment.name);
-        // After a kill, Kafka reads the log from its latest snapshot of the producers on.
-        let from = self.place.files.reached.unwrap_or(0);
+        let file = self.folder.file(&segment.name);
+        // After a kill, Kafka rebuilds producer state by reading the log from its latest producer
+        // snapshot.
+        let from = self.folder.files.reached.unwrap_or(0);
         if !self.is_clean && segment.batches.throws() && next.is_some_and(|next| next.base > from) {
             let finding = Fails.at(path, batch_hides_producers(offset, fault));
-            return Some(finding.with(remedy::cut_the_segment(file, self.file(segment, "index"))));
+            return Some(finding.with(remedy::truncate_segment(file, self.file(segment, "index"))));
         }
-        // Kafka finds the end of the log from the last entry of the index on (`readNextOffset`).
+        // Kafka finds the log end offset by reading from the last index entry (`readNextOffset`).
         let tail = segment.by_index.as_ref().filter(|_| next.is_none());
         if let Some(tail) =
             tail.filter(|tail| tail.rest.is_some() && segment.batches.rest.is_some())
@@ -205,75 +213,80 @@ impl PartitionLog<'_> {
                 torn_tail(file)
             });
         }
-        // The cut may also lie before that entry.
+        // The file may also be truncated before the last index entry.
         if next.is_none() && self.is_clean && matches!(fault, LogDamage::Torn { .. }) {
             return Some(torn_tail(file));
         }
-        // Consumers step over bytes that are too few for the length of a batch.
+        // Consumers skip trailing bytes that are too few to hold a batch's offset and length.
         let is_harmless = matches!(fault, LogDamage::Trailing(..12));
         let is_deleted = self.checkpointed.log_start >= Some(segment.end());
-        (!is_harmless && !is_deleted).then(|| self.unreadable(damaged))
+        (!is_harmless && !is_deleted).then(|| self.unreadable_batch(damage))
     }
 
-    fn unreadable(
+    fn unreadable_batch(
         &self,
-        Damaged {
+        SegmentDamage {
             path,
             offset,
             fault,
             ..
-        }: Damaged<'_>,
+        }: SegmentDamage<'_>,
     ) -> Finding {
         Degraded
             .at(path, batch_blocks_consumers(offset, fault))
             .with(self.refetch_or(remedy::skip_the_batch()))
     }
 
-    /// Returns the remedy for damage that Kafka does not notice, and so does not mend.
+    /// Returns the remedy for damage that Kafka does not notice: fetch the replica again if another
+    /// one is in sync, or else `otherwise`.
     pub(super) fn refetch_or(&self, otherwise: Remedy) -> Remedy {
-        match self.place.replica.map(|replica| replica.peers) {
+        match self.folder.replica.map(|replica| replica.peers) {
             Some(others) if others.any_in_sync() => peers::refetch(),
             _ => otherwise,
         }
     }
 
-    /// Judges the indexes of a segment. Kafka checks only their sizes, unless it recovers the segment.
-    fn index(&self, segment: &Segment, next: Option<&Segment>) -> Option<Finding> {
-        if self.start.is_running {
+    /// Checks the indexes of a segment. Kafka checks only their sizes, unless it recovers the
+    /// segment.
+    fn check_indexes(&self, segment: &Segment, next: Option<&Segment>) -> Option<Finding> {
+        if self.startup.is_running {
             return None;
         }
         let is_trusted = !self.is_recovered(segment, next);
-        let gives_the_end = is_trusted && next.is_none();
+        let determines_log_end = is_trusted && next.is_none();
         let tail = segment.by_index.as_ref();
         let throws = tail.is_none_or(Walk::throws) && !segment.batches.throws();
         let end = tail.and_then(|tail| tail.end).unwrap_or(segment.base);
         let (suffix, consequence, problem) = match segment.wrong_index {
             _ if segment.aborts == Check::Throws => ("txnindex", Fails, index_stops_the_broker()),
-            _ if gives_the_end && throws => ("index", Fails, index_stops_the_broker()),
-            _ if gives_the_end && end < segment.end() => ("index", Degraded, index_hides_records()),
+            _ if determines_log_end && throws => ("index", Fails, index_stops_the_broker()),
+            _ if determines_log_end && end < segment.end() => {
+                ("index", Degraded, index_hides_records())
+            }
             Some("index") if is_trusted => ("index", Degraded, index_misleads_consumers()),
             Some(suffix) if is_trusted => (suffix, Note, index_misleads_searches()),
             _ => return None,
         };
         let finding = consequence.at(&self.file(segment, suffix).path(), problem);
-        Some(finding.with(self.rebuild(&[segment], suffix)))
+        Some(finding.with(self.rebuild_remedy(&[segment], suffix)))
     }
 
-    /// Returns the remedy that moves an index of some segments away. Kafka builds all indexes of a
-    /// segment that lacks the one of the offsets (`LogLoader.loadSegmentFiles`).
-    pub(super) fn rebuild(&self, segments: &[&Segment], suffix: &str) -> Remedy {
+    /// Returns the remedy that makes Kafka rebuild an index of these segments. The offset index is
+    /// moved aside too, because its absence triggers the rebuild of all indexes
+    /// (`LogLoader.loadSegmentFiles`).
+    pub(super) fn rebuild_remedy(&self, segments: &[&Segment], suffix: &str) -> Remedy {
         remedy::rebuild_indexes(segments.iter().map(|segment| {
             let offsets = (suffix != "index" && segment.has_index).then_some("index");
             let indexes = [suffix].into_iter().chain(offsets);
-            Rebuilt {
-                segment: self.place.file(&segment.name),
+            IndexRebuild {
+                segment: self.folder.file(&segment.name),
                 indexes: indexes.map(|suffix| self.file(segment, suffix)).collect(),
             }
         }))
     }
 }
 
-/// Judges a torn last segment of a topic, in a log directory with the mark of a clean shutdown. Kafka
+/// Reports a partition's torn last segment in a log directory with `.kafka_cleanshutdown`. Kafka
 /// then trusts the segment (`LogLoader.recoverLog`).
 pub(crate) fn torn_tail(segment: Target) -> Finding {
     Degraded
@@ -284,16 +297,16 @@ pub(crate) fn torn_tail(segment: Target) -> Finding {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::startup::testing::{ALONE, node_with, start};
+    use crate::startup::testing::{SOLE_VOTER, node_with, startup};
     use krabka_format_formatter::Code;
 
-    /// Judges one segment of 30 records, the last of which is torn.
+    /// Checks one segment of 30 records, the last of which is torn.
     fn torn(
         is_clean: bool,
         checkpoint: i64,
     ) -> (Code, krabka_format_formatter::diagnostics::Consequence) {
         let node = node_with(&[], |_| ());
-        let start = &start(&node, ALONE);
+        let startup = &startup(&node, SOLE_VOTER);
         let batches = Walk {
             end: Some(29),
             rest: Some(LogDamage::Torn { size: 70, left: 61 }),
@@ -306,8 +319,8 @@ mod tests {
             ..Segment::default()
         };
         let log = PartitionLog {
-            start,
-            place: &Place::of_metadata_log(start, &start.log.unwrap().files),
+            startup,
+            folder: &LogFolder::for_metadata_log(startup, &startup.log.unwrap().files),
             segments: &[segment],
             checkpointed: Checkpointed {
                 high_watermark: Some(checkpoint),
@@ -315,13 +328,13 @@ mod tests {
             },
             is_clean,
         };
-        let worst = log.judge().into_iter().next().unwrap();
+        let worst = log.check().into_iter().next().unwrap();
         (worst.code(), worst.consequence())
     }
 
     /// The states `topic-torn-tail-clean` and `topic-torn-tail-unclean`.
     #[test]
-    fn a_torn_batch_is_cut_only_after_a_kill() {
+    fn a_torn_batch_is_truncated_only_after_a_kill() {
         assert_eq!(torn(true, 30), (Code::TornAfterCleanShutdown, Degraded));
         assert_eq!(torn(false, 30), (Code::CutAtStart, Degraded));
         assert_eq!(torn(false, 29), (Code::CutAtStart, Note));

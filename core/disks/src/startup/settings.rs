@@ -1,5 +1,7 @@
-//! Stored settings that the release of Kafka refuses. A broker parses the settings of each topic that
-//! it loads (`LogManager.fetchTopicConfigOverrides`), and drops its own invalid ones
+//! Finds dynamic settings in the metadata that the given Kafka version rejects.
+//!
+//! An invalid topic setting stops each broker that loads the topic
+//! (`LogManager.fetchTopicConfigOverrides`). An invalid broker setting is ignored
 //! (`DynamicBrokerConfig.fromPersistentProps`).
 
 use alloc::string::ToString as _;
@@ -30,31 +32,35 @@ problems! {
 
 const SEGMENT_BYTES: &str = "segment.bytes";
 
-/// The least `segment.bytes` since KIP-1030.
-const LEAST_SEGMENT_BYTES: i32 = 1 << 20;
+/// The minimum `segment.bytes` since KIP-1030.
+const MIN_SEGMENT_BYTES: i32 = 1 << 20;
 
-/// A setting whose value is refused.
-struct Refused<'a> {
+/// A setting whose value Kafka rejects.
+struct InvalidSetting<'a> {
     key: &'a str,
     value: &'a str,
     why: InvalidValue,
 }
 
-pub(super) fn judge(start: &Start<'_>, kafka: KafkaVersion) -> Vec<Finding> {
-    let (Some(image), Some(definitions)) = (start.image(), Definitions::of(kafka.release)) else {
+pub(super) fn check(startup: &Start<'_>, kafka: KafkaVersion) -> Vec<Finding> {
+    let (Some(image), Some(definitions)) = (startup.image(), Definitions::of(kafka.release)) else {
         return Vec::new();
     };
-    let (version, own) = (&kafka.name(), start.node_id.map(|id| id.to_string()));
+    let version = &kafka.name();
+    let own_id = startup.node_id.map(|id| id.to_string());
     let mut findings = Vec::new();
-    for ((kind, owner), settings) in &image.metadata.configurations {
-        let topic = image.metadata.topics.named(owner);
+    for ((kind, resource), settings) in &image.metadata.configurations {
+        let topic = image.metadata.topics.named(resource);
         let scope = match kind {
             Configured::Topic if topic.is_some() => Scope::Topic,
-            Configured::Broker if owner.is_empty() || Some(owner) == own.as_ref() => Scope::Broker,
+            Configured::Broker if resource.is_empty() || Some(resource) == own_id.as_ref() => {
+                Scope::Broker
+            }
             _ => continue,
         };
         for (key, value) in settings {
-            // The image has no secrets, and a config provider resolves a variable.
+            // The real value is unknown if it is a redacted secret, or a variable for a config
+            // provider.
             if value == REDACTED || value.contains("${") {
                 continue;
             }
@@ -62,7 +68,9 @@ pub(super) fn judge(start: &Start<'_>, kafka: KafkaVersion) -> Vec<Finding> {
                 continue;
             };
             findings.push(match topic.filter(|_| scope == Scope::Topic) {
-                Some(topic) => of_topic(start, topic, &Refused { key, value, why }, version),
+                Some(topic) => {
+                    topic_finding(startup, topic, &InvalidSetting { key, value, why }, version)
+                }
                 None => Note
                     .of(broker_setting_ignored(version, &why))
                     .with(remedy::change_broker_setting()),
@@ -72,23 +80,29 @@ pub(super) fn judge(start: &Start<'_>, kafka: KafkaVersion) -> Vec<Finding> {
     findings
 }
 
-fn of_topic(start: &Start<'_>, topic: &Topic, refused: &Refused<'_>, kafka: &str) -> Finding {
+fn topic_finding(
+    startup: &Start<'_>,
+    topic: &Topic,
+    setting: &InvalidSetting<'_>,
+    kafka: &str,
+) -> Finding {
     let mut partitions = topic.partitions.values();
-    let is_here = partitions.any(|partition| start.replica_of(topic, partition).is_some());
-    let (name, why) = (&Shown(&topic.name), &refused.why);
-    let finding = if is_here && start.is_broker {
+    let has_replica = partitions.any(|partition| startup.replica_of(topic, partition).is_some());
+    let name = &Shown(&topic.name);
+    let why = &setting.why;
+    let finding = if has_replica && startup.is_broker {
         Fails.about(&topic.name, topic_setting_stops(name, kafka, why))
     } else {
         let problem = topic_setting_elsewhere(name, kafka, why);
         Note.about(&topic.name, problem)
     };
-    finding.with(remedy_for(topic, refused))
+    finding.with(remedy_for(topic, setting))
 }
 
-fn remedy_for(topic: &Topic, refused: &Refused<'_>) -> Remedy {
-    let is_small = |bytes: i32| bytes < LEAST_SEGMENT_BYTES;
-    if refused.key == SEGMENT_BYTES && refused.value.trim().parse().is_ok_and(is_small) {
-        remedy::enlarge_segments(&topic.name, LEAST_SEGMENT_BYTES)
+fn remedy_for(topic: &Topic, setting: &InvalidSetting<'_>) -> Remedy {
+    let is_small = |bytes: i32| bytes < MIN_SEGMENT_BYTES;
+    if setting.key == SEGMENT_BYTES && setting.value.trim().parse().is_ok_and(is_small) {
+        remedy::enlarge_segments(&topic.name, MIN_SEGMENT_BYTES)
     } else {
         remedy::change_topic_setting()
     }

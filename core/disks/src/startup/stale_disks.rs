@@ -1,4 +1,4 @@
-//! A log directory from an earlier run of the broker, such as a restored backup.
+//! Detects a log directory from an earlier run of the broker, such as a restored backup.
 //!
 //! A clean shutdown writes the same broker epoch into every online log directory, and the next
 //! start removes those files (`LogManager`, `CleanShutdownFileHandler`). A missing epoch proves
@@ -12,7 +12,7 @@ use krabka_format_formatter::diagnostics::Consequence::Degraded;
 use krabka_format_formatter::diagnostics::{Finding, Remedy, problems};
 use krabka_format_formatter::shown::Shown;
 
-use super::{Listed, Replica, Sight, Start, loss, restored};
+use super::{AssignedReplica, Listed, Sight, Start, loss_finding, restored};
 use crate::node::partition_key;
 
 const MAX_NAMED_PARTITIONS: usize = 5;
@@ -26,30 +26,35 @@ problems! {
          any later topics, settings and records on it are missing";
 }
 
-pub(super) fn judge(start: &Start<'_>) -> Vec<Finding> {
-    if start.is_running || !matches!(start.sight, Sight::OneNode) || restored::is_fresh(start) {
+pub(super) fn check(startup: &Start<'_>) -> Vec<Finding> {
+    if startup.is_running
+        || !matches!(startup.scope, Sight::OneNode)
+        || restored::is_freshly_restored(startup)
+    {
         return Vec::new();
     }
-    // The epochs of another node are unrelated, and its directory has a finding of its own.
-    let is_own = |on: &Listed<'_>| {
-        start.node.formatted().any(|(path, marker)| {
-            path == on.path
-                && Some(marker.node_id()) == start.node_id
-                && Some(marker.cluster_id_text()) == start.cluster_id()
+    // Skip another node's directory: its epochs are unrelated, and another rule reports it.
+    let is_own = |log_dir: &Listed<'_>| {
+        startup.node.formatted().any(|(path, marker)| {
+            path == log_dir.path
+                && Some(marker.node_id()) == startup.node_id
+                && Some(marker.cluster_id_text()) == startup.cluster_id()
         })
     };
-    let own = || start.loaded().filter(is_own);
-    let newest = own().max_by_key(|on| on.disk.broker_epoch);
-    own().filter_map(|on| compare(start, on, newest?)).collect()
+    let own = || startup.data_dirs().filter(is_own);
+    let newest = own().max_by_key(|log_dir| log_dir.disk.broker_epoch);
+    own()
+        .filter_map(|log_dir| compare(startup, log_dir, newest?))
+        .collect()
 }
 
-fn compare(start: &Start<'_>, on: Listed<'_>, newest: Listed<'_>) -> Option<Finding> {
-    let epoch = on.disk.broker_epoch?;
+fn compare(startup: &Start<'_>, log_dir: Listed<'_>, newest: Listed<'_>) -> Option<Finding> {
+    let epoch = log_dir.disk.broker_epoch?;
     let newest_epoch = newest.disk.broker_epoch?;
-    if epoch == newest_epoch || was_offline(start, on, newest_epoch) {
+    if epoch == newest_epoch || was_offline(startup, log_dir, newest_epoch) {
         return None;
     }
-    let assigned = Assigned::to(start, on);
+    let assigned = DiskReplicas::collect(startup, log_dir);
     let evidence = &format!(
         "its .kafka_cleanshutdown has broker epoch {epoch}, and that of {} has {newest_epoch}{}",
         Shown(newest.path),
@@ -59,38 +64,42 @@ fn compare(start: &Start<'_>, on: Listed<'_>, newest: Listed<'_>) -> Option<Find
         "Before starting the node, mount the current disk if it still exists. If only this copy \
          is left, the node starts with the older state.",
     );
-    if on.number == 0 && start.is_only_voter() {
-        return Some(Degraded.at(on.path, stale_metadata(evidence)).with(remedy));
+    if log_dir.number == 0 && startup.is_only_voter() {
+        return Some(
+            Degraded
+                .at(log_dir.path, stale_metadata(evidence))
+                .with(remedy),
+        );
     }
     // Without a replica, the directory has nothing to lose.
     let replica = assigned.least_protected?;
-    Some(loss(
+    Some(loss_finding(
         Some(replica),
-        on.path,
+        log_dir.path,
         stale_partitions(evidence),
         remedy,
     ))
 }
 
-/// Returns whether a log directory took no part in the broker's last run. It then was offline, or has
-/// a finding of this module.
-pub(super) fn has_missed_last_run(start: &Start<'_>, on: Listed<'_>) -> bool {
-    let newest = start
-        .loaded()
+/// Returns whether a log directory took no part in the broker's last run, because it was offline or
+/// is an old copy.
+pub(super) fn has_missed_last_run(startup: &Start<'_>, log_dir: Listed<'_>) -> bool {
+    let newest = startup
+        .data_dirs()
         .filter_map(|other| other.disk.broker_epoch)
         .max();
-    let is_older = on.disk.broker_epoch.is_some() && on.disk.broker_epoch < newest;
-    is_older || was_offline(start, on, newest.unwrap_or(i64::MIN))
+    let is_older = log_dir.disk.broker_epoch.is_some() && log_dir.disk.broker_epoch < newest;
+    is_older || was_offline(startup, log_dir, newest.unwrap_or(i64::MIN))
 }
 
 /// A directory that was offline or not configured in the last run keeps its older file, and has
 /// missed no write. The broker's registration lists the online directories.
-fn was_offline(start: &Start<'_>, on: Listed<'_>, last_epoch: i64) -> bool {
-    let registration = start
+fn was_offline(startup: &Start<'_>, log_dir: Listed<'_>, last_epoch: i64) -> bool {
+    let registration = startup
         .image()
-        .and_then(|image| image.metadata.brokers.get(&start.node_id?));
+        .and_then(|image| image.metadata.brokers.get(&startup.node_id?));
     registration
-        .zip(start.directory_id(on.number))
+        .zip(startup.directory_id(log_dir.number))
         .is_some_and(|(broker, id)| {
             broker.epoch >= last_epoch
                 && !broker.directories.is_empty()
@@ -100,33 +109,35 @@ fn was_offline(start: &Start<'_>, on: Listed<'_>, last_epoch: i64) -> bool {
 
 /// The replicas that are in a log directory, or belong there.
 #[derive(Default)]
-struct Assigned<'a> {
-    /// A replica without another one in sync, or else any replica.
-    least_protected: Option<Replica<'a>>,
+struct DiskReplicas<'a> {
+    /// A replica that has no in-sync peer, or else any replica.
+    least_protected: Option<AssignedReplica<'a>>,
     missing: Vec<String>,
 }
 
-impl<'a> Assigned<'a> {
-    fn to(start: &Start<'a>, on: Listed<'_>) -> Self {
+impl<'a> DiskReplicas<'a> {
+    fn collect(startup: &Start<'a>, log_dir: Listed<'_>) -> Self {
         let mut assigned = Self::default();
-        let Some(topics) = start.known_topics() else {
+        let Some(topics) = startup.known_topics() else {
             return assigned;
         };
         for topic in topics.iter() {
             for (index, partition) in topic.partitions.iter() {
-                let Some(replica) = start.replica_of(topic, partition) else {
+                let Some(replica) = startup.replica_of(topic, partition) else {
                     continue;
                 };
                 let name = partition_key(&topic.name, index);
-                if !on.disk.listing.has(&name) {
-                    if replica.directory.and_then(|id| start.disk_with(id)) != Some(on.number) {
+                if !log_dir.disk.listing.has(&name) {
+                    if replica.directory.and_then(|id| startup.disk_with_id(id))
+                        != Some(log_dir.number)
+                    {
                         continue;
                     }
                     assigned.missing.push(name);
                 }
                 if assigned
                     .least_protected
-                    .is_none_or(|it| it.peers.any_in_sync())
+                    .is_none_or(|chosen| chosen.peers.any_in_sync())
                 {
                     assigned.least_protected = Some(replica);
                 }

@@ -1,4 +1,5 @@
-//! Whether a controller's configuration still leads to the quorum of its metadata log.
+//! Checks a controller's quorum configuration against the voters in its metadata log, to find
+//! controllers that can neither elect nor reach a leader.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
@@ -34,30 +35,31 @@ problems! {
          reachable at the addresses in the log";
 }
 
-/// What a node's configuration says about the controllers.
+/// The quorum settings in a node's configuration.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ConfiguredQuorum {
-    /// True if it lists the voters.
+    /// True if `controller.quorum.voters` is set.
     pub is_static: bool,
-    /// The node's own address as a controller. An empty host is the name of the machine.
+    /// The node's own controller address. An empty host stands for the machine's host name.
     pub own: Option<Destination>,
+    /// The value of `controller.quorum.bootstrap.servers`.
     pub bootstrap_servers: Vec<Destination>,
 }
 
 impl ConfiguredQuorum {
-    pub(crate) fn judge(&self, start: &Start<'_>) -> Option<Finding> {
-        let id = start.node_id.filter(|_| !start.is_observer())?;
-        let Some(log) = start.log else {
-            return self.without_initial_voters(start);
+    pub(crate) fn judge(&self, startup: &Start<'_>) -> Option<Finding> {
+        let id = startup.node_id.filter(|_| !startup.is_observer())?;
+        let Some(log) = startup.log else {
+            return self.check_initial_voters(startup);
         };
-        let recorded = &start.image()?.voters;
+        let recorded = &startup.image()?.voters;
         if !recorded.is_empty() {
-            return self.moved(log, id, recorded);
+            return self.check_addresses(log, id, recorded);
         }
         if self.is_static {
             return None;
         }
-        without_voters(log, id).or_else(|| self.without_initial_voters(start))
+        check_unconfigured_voters(log, id).or_else(|| self.check_initial_voters(startup))
     }
 
     /// Returns whether a controller of a dynamic quorum has no other server to ask for the leader.
@@ -73,12 +75,12 @@ impl ConfiguredQuorum {
 
     /// A controller that was formatted without voters only observes, until it finds a leader among
     /// its bootstrap servers. If it has no other server to ask, it stops after a minute.
-    fn without_initial_voters(&self, start: &Start<'_>) -> Option<Finding> {
-        let metadata = start.node.directories.first()?;
+    fn check_initial_voters(&self, startup: &Start<'_>) -> Option<Finding> {
+        let metadata = startup.node.directories.first()?;
         // Other rules report a node that has lost its metadata log, or cannot read it.
         let is_new = metadata.bootstrap.lacks_voters()
-            && !start.has_partitions()
-            && !start.log.is_some_and(LoadedLog::has_had_records);
+            && !startup.has_partitions()
+            && !startup.log.is_some_and(LoadedLog::has_had_records);
         if self.is_static || !is_new || self.own.is_none() {
             return None;
         }
@@ -91,13 +93,21 @@ impl ConfiguredQuorum {
         })
     }
 
-    /// The voters of a dynamic quorum ask for votes at the addresses of the log, and only a leader
-    /// can change these (`UpdateVoterHandler`). A sole voter needs no vote.
+    /// Reports a voter whose configured address differs from the log. The voters of a dynamic
+    /// quorum request votes at the addresses in the log, and only a leader can update those
+    /// (`UpdateVoterHandler`). A sole voter needs no vote.
     ///
-    /// Two hosts may be one machine, and the other voters may not have moved, so nothing is certain.
-    fn moved(&self, log: &LoadedLog, id: i32, recorded: &[VoterRecord]) -> Option<Finding> {
+    /// The outcome is unknown, because two host names may be one machine, and the other voters may
+    /// not have moved.
+    fn check_addresses(
+        &self,
+        log: &LoadedLog,
+        id: i32,
+        recorded: &[VoterRecord],
+    ) -> Option<Finding> {
         let own = self.own.as_ref().filter(|_| recorded.len() > 1)?;
-        let destination = |at: &VoterEndpoint| Destination::new(&at.host, at.port);
+        let destination =
+            |endpoint: &VoterEndpoint| Destination::new(&endpoint.host, endpoint.port);
         let voter = recorded.iter().find(|voter| voter.voter_id == id)?;
         let mut stored = voter.endpoints.iter().map(destination);
         if stored.any(|stored| stored == *own || own.host.is_empty() && stored.port == own.port) {
@@ -114,9 +124,9 @@ impl ConfiguredQuorum {
     }
 }
 
-/// The log of a static quorum has no voters, so without the key a node only observes
-/// (`KRaftControlRecordStateMachine`).
-fn without_voters(log: &LoadedLog, id: i32) -> Option<Finding> {
+/// Reports a voter of a static quorum that no longer sets `controller.quorum.voters`. Its log has
+/// no voter set, so the node starts as an observer (`KRaftControlRecordStateMachine`).
+fn check_unconfigured_voters(log: &LoadedLog, id: i32) -> Option<Finding> {
     let stored = last_voters(log);
     let finding = if stored.iter().eq([&id]) {
         Fails.at(&log.path, sole_voter_not_configured())

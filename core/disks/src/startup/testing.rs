@@ -1,11 +1,12 @@
-//! Facts for the tests of the rules, which need no disk.
+//! In-memory nodes for the unit tests of the rules.
 
 use krabka_format_formatter::diagnostics::{DirectoryFacts, NodeFacts};
 
 use super::{Given, Roles, Start};
 use crate::node::{LoadedLog, NodeOnDisk, segment_file};
 
-pub(super) const ALONE: &[i32] = &[1];
+/// Voter sets for node 1.
+pub(super) const SOLE_VOTER: &[i32] = &[1];
 pub(super) const ONE_OF_THREE: &[i32] = &[1, 2, 3];
 
 /// Returns a node with the directories `d1` and `d2`, whose metadata log has these segments.
@@ -25,7 +26,7 @@ pub(super) fn node_with(segments: &[i64], change: impl FnOnce(&mut LoadedLog)) -
 }
 
 /// Assumes that the node is node 1, and both broker and controller.
-pub(super) fn start<'a>(node: &'a NodeOnDisk, voters: &'a [i32]) -> Start<'a> {
+pub(super) fn startup<'a>(node: &'a NodeOnDisk, voters: &'a [i32]) -> Start<'a> {
     let roles = Roles {
         is_broker: true,
         is_controller: true,

@@ -1,4 +1,5 @@
-//! The indexes of aborted transactions in a partition (`TransactionIndex`).
+//! Checks a partition's `.txnindex` files, which list its aborted transactions
+//! (`TransactionIndex`).
 
 use alloc::vec::Vec;
 
@@ -18,37 +19,37 @@ problems! {
 }
 
 impl PartitionLog<'_> {
-    /// Judges the indexes that Kafka does not build again at the start. It takes a missing file for
-    /// a segment without aborted transactions, and does not read a part of an entry.
-    pub(super) fn transactions(&self) -> Option<Finding> {
+    /// Checks the indexes that Kafka does not rebuild at start-up. Kafka reads a missing file as
+    /// "no aborted transactions", and ignores a partial last entry.
+    pub(super) fn check_transaction_indexes(&self) -> Option<Finding> {
         let trusted = || {
             let trusted = self
-                .pairs()
+                .segments_with_next()
                 .filter(|(segment, next)| !self.is_recovered(segment, *next));
             trusted
                 .map(|(segment, _)| segment)
-                .filter(|_| !self.start.is_running)
+                .filter(|_| !self.startup.is_running)
         };
         let log_start = self.checkpointed.log_start.unwrap_or(0);
-        let served = |segment: &Segment| {
+        let visible_abort = |segment: &Segment| {
             let offsets = segment.unlisted_abort.clone();
             offsets.filter(|offsets| *offsets.end() >= log_start)
         };
-        let wrong: Vec<&Segment> = trusted()
-            .filter(|segment| segment.has_torn_aborts || served(segment).is_some())
+        let with_bad_index: Vec<&Segment> = trusted()
+            .filter(|segment| segment.has_torn_aborts || visible_abort(segment).is_some())
             .collect();
         let path = |segment: &Segment| self.file(segment, "txnindex").path();
-        let harmful = wrong
+        let harmful = with_bad_index
             .iter()
-            .find_map(|segment| Some((segment, served(segment)?)));
+            .find_map(|segment| Some((segment, visible_abort(segment)?)));
         let finding = if let Some((segment, offsets)) = harmful {
             Degraded.at(
                 &path(segment),
                 abort_unlisted(*offsets.start(), *offsets.end()),
             )
         } else {
-            Note.at(&path(wrong.first()?), aborts_torn())
+            Note.at(&path(with_bad_index.first()?), aborts_torn())
         };
-        Some(finding.with(self.rebuild(&wrong, "index")))
+        Some(finding.with(self.rebuild_remedy(&with_bad_index, "index")))
     }
 }

@@ -1,5 +1,5 @@
-//! A broker with replicas that was not shut down. A power cut takes what it has not synced, and its own
-//! disk may not show that.
+//! Notes an unclean shutdown of a broker with replicated partitions. A power cut loses unsynced
+//! records, and only a comparison with the other replicas may reveal that.
 
 use krabka_format_formatter::diagnostics::Consequence::Note;
 use krabka_format_formatter::diagnostics::{Finding, problems};
@@ -13,14 +13,18 @@ problems! {
         "was not shut down cleanly. Only the other replicas show whether it has lost its last records";
 }
 
-pub(super) fn judge(start: &Start<'_>) -> Option<Finding> {
-    if start.is_running || !matches!(start.sight, Sight::OneNode) || restored::is_fresh(start) {
+pub(super) fn check(startup: &Start<'_>) -> Option<Finding> {
+    if startup.is_running
+        || !matches!(startup.scope, Sight::OneNode)
+        || restored::is_freshly_restored(startup)
+    {
         return None;
     }
-    let unclean = start
-        .loaded()
-        .find(|on| !on.disk.is_clean && on.disk.has_partitions())?;
-    let (node_id, topics) = (start.node_id?, start.known_topics()?.iter());
+    let unclean = startup
+        .data_dirs()
+        .find(|log_dir| !log_dir.disk.is_clean && log_dir.disk.has_partitions())?;
+    let node_id = startup.node_id?;
+    let topics = startup.known_topics()?.iter();
     let partitions = topics.flat_map(|topic| topic.partitions.values());
     let mut replicas = partitions.map(|partition| partition.list(List::Replicas));
     replicas.find(|all| all.len() > 1 && all.contains(&node_id))?;

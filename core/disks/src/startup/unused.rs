@@ -1,12 +1,13 @@
-//! Recognises a node that holds no data, so that a wrong cluster id has a way out.
+//! Recognises a node that holds no data. Only such a node is advised to format again if its cluster
+//! id is wrong.
 
 use krabka_format_formatter::filesystem::EntryKind;
 use krabka_format_formatter::layout::{LOST_AND_FOUND, METADATA_PARTITION};
 
 use crate::node::{Disk, LoadedLog};
 
-/// Returns whether the disks show that the node has no topic and no partition. Whatever was not read
-/// may hold either.
+/// Returns whether the disks prove that the node has no topic and no partition. Returns false if
+/// anything could not be read.
 pub(crate) fn holds_no_data(disks: &[Option<Disk>], log: Option<&LoadedLog>) -> bool {
     let has_no_topics = log.is_some_and(|log| {
         let topics = log.image().map(|image| &image.metadata.topics);

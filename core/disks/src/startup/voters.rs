@@ -1,4 +1,4 @@
-//! The configured voters of a static quorum against those that the node last ran with.
+//! Compares the configured voters of a static quorum with those that the node last ran with.
 
 use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString as _};
@@ -9,7 +9,7 @@ use krabka_format_formatter::diagnostics::{Finding, problems};
 
 use super::Start;
 use crate::node::{LoadedLog, QuorumState};
-use crate::remedy::peers::undo_the_voters;
+use crate::remedy::peers::undo_voter_change;
 
 problems! {
     voters_changed(configured: &str, stored: &str) => VotersChanged,
@@ -18,26 +18,27 @@ problems! {
          the topics of this one are lost";
 }
 
-/// Judges a changed `controller.quorum.voters`, which Kafka takes without a check (`QuorumState`).
-pub(super) fn judge(start: &Start<'_>, log: &LoadedLog) -> Option<Finding> {
+/// Reports a changed `controller.quorum.voters`, which Kafka accepts without a check
+/// (`QuorumState`).
+pub(super) fn check(startup: &Start<'_>, log: &LoadedLog) -> Option<Finding> {
     let stored = last_voters(log);
-    let configured: BTreeSet<i32> = start.voters.iter().copied().collect();
-    let is_dynamic = start.image().is_none_or(|image| !image.voters.is_empty());
+    let configured: BTreeSet<i32> = startup.voters.iter().copied().collect();
+    let is_dynamic = startup.image().is_none_or(|image| !image.voters.is_empty());
     if is_dynamic || stored.is_empty() || stored == configured {
         return None;
     }
-    let problem = voters_changed(&listed(&configured), &listed(&stored));
+    let problem = voters_changed(&comma_separated(&configured), &comma_separated(&stored));
     let newcomers = configured.difference(&stored).count();
-    let consequence = if newcomers > configured.len() / 2 && !start.is_observer() {
+    let consequence = if newcomers > configured.len() / 2 && !startup.is_observer() {
         Degraded
     } else {
         Unknown
     };
     Some(
-        start
-            .for_a_start(consequence)
+        startup
+            .unless_comparing_nodes(consequence)
             .about(&log.path, problem)
-            .with(undo_the_voters()),
+            .with(undo_voter_change()),
     )
 }
 
@@ -52,7 +53,7 @@ pub(super) fn last_voters(log: &LoadedLog) -> BTreeSet<i32> {
     stored.iter().copied().collect()
 }
 
-fn listed(ids: &BTreeSet<i32>) -> String {
+fn comma_separated(ids: &BTreeSet<i32>) -> String {
     let ids: Vec<String> = ids.iter().map(i32::to_string).collect();
     ids.join(",")
 }

@@ -1,54 +1,59 @@
-//! Who leads a partition after a restore.
+//! Chooses the leader and the ISR of one partition after a restore.
 //!
-//! After a cold start, the controller elects from the ISR, then from the eligible leaders, and then
-//! the last known leader (`PartitionChangeBuilder`). It cannot see what a replica lacks, and the
-//! other replicas truncate to the leader. So these lists keep only the latest replicas.
+//! After a cold start, the controller elects from the ISR, then from the eligible leader replicas
+//! (ELR), and then the last known leader (`PartitionChangeBuilder`). It does not look at their
+//! logs, and the other replicas truncate to match the leader. The restore therefore leaves only the
+//! most up-to-date replicas in these lists.
+//!
+//! A replica is *intact* if it has no damage and has lost no records. It is *unread* if its broker
+//! survives, but may have it in a log directory that was not read.
 
 use alloc::vec::Vec;
 use core::mem;
 
 use smallvec::SmallVec;
 
-use super::remains::{Held, Remains};
+use super::remains::{Held, SurvivingBrokers};
 use crate::node::{Lists, LogEnd, NO_EPOCH};
 
 const NO_LEADER: i32 = -1;
 
-/// A list of replicas. Those of a million partitions should need no allocation.
+/// A list of node ids, stored inline because a restore may process a million partitions.
 pub(crate) type Nodes = SmallVec<[i32; 6]>;
 
-/// The leader and the lists of a partition after a restore.
+/// The leader and the election candidates of a partition after a restore.
 #[derive(Debug, Default, PartialEq, Eq)]
 pub(crate) struct Succession {
     pub(crate) leader: i32,
     pub(crate) isr: Nodes,
     pub(crate) eligible: Nodes,
     pub(crate) last_known: Nodes,
-    /// The brokers that become replicas, since they have what no assigned replica has.
+    /// The brokers that are added to the assignment, because their logs are better than those of
+    /// all assigned replicas.
     pub(crate) added: Nodes,
     pub(crate) loss: Option<Loss>,
-    /// True if a surviving replica is seen to lack records that the leader has.
-    pub(crate) has_laggard: bool,
+    /// True if a surviving replica is known to lack records that the leader has.
+    pub(crate) has_lagging_replica: bool,
 }
 
-/// What a partition has lost.
+/// The way in which a partition loses records.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Loss {
-    /// Every replica is lost. The partition begins again, empty.
+    /// Every replica is lost. The partition starts again empty.
     NoData,
-    /// This replica leads, but no whole one that is left was in sync.
+    /// The replica on this node leads, but no surviving intact replica was in sync.
     OutOfSync(i32),
-    /// This replica leads, since it is the latest. But it is damaged, or has lost records.
+    /// The replica on this node leads because it is the most up to date, but it is not intact.
     Damaged(i32),
-    /// These replicas survive, none was in sync, and not all were seen. The wrong leader would cut
-    /// the others, so the partition gets none.
+    /// The replicas on these nodes survive, but none was in sync and some are unread. The wrong
+    /// leader would truncate the others, so the partition gets no leader.
     Undecided(Vec<i32>),
 }
 
 impl Succession {
-    /// Makes the partition one whose last replica Kafka has fenced. The controller elects that replica
-    /// when it is back.
-    fn leave_the_election_to_kafka(&mut self, has_eligible_leaders: bool) {
+    /// Puts the partition in the state that Kafka leaves after it fences the last replica. The
+    /// controller then elects that replica when its broker is back.
+    fn defer_election(&mut self, has_eligible_leaders: bool) {
         let leader = mem::replace(&mut self.leader, NO_LEADER);
         if has_eligible_leaders {
             self.eligible = mem::take(&mut self.isr);
@@ -56,7 +61,8 @@ impl Succession {
         }
     }
 
-    /// Returns whether the partition gets another leader, or other candidates.
+    /// Returns whether the leader or any list of candidates changes. The order within a list is
+    /// ignored.
     pub(crate) fn differs_from(&self, old: Lists<'_>) -> bool {
         let is_same = |new: &[i32], old: &[i32]| {
             new.len() == old.len() && new.iter().all(|id| old.contains(id))
@@ -68,94 +74,104 @@ impl Succession {
     }
 }
 
-/// Decides about a partition. `held` has its replicas on the disks that were read.
-pub(super) fn succession(lists: Lists<'_>, held: &[Held], remains: &Remains<'_>) -> Succession {
-    let partition = Partition {
+/// Chooses the leadership of a partition. `lists` is its state in the source log, and `on_disk` has
+/// the replicas that were found on the surviving disks.
+pub(super) fn choose_leadership(
+    lists: Lists<'_>,
+    on_disk: &[Held],
+    survivors: &SurvivingBrokers<'_>,
+) -> Succession {
+    let chooser = LeaderChooser {
         lists,
-        held,
-        remains,
+        on_disk,
+        survivors,
     };
     let mut replicas = lists.replicas.iter();
-    let has_unseen = replicas.any(|id| partition.is_unseen(*id));
-    // A whole replica in sync has every acknowledged record, whatever an unseen one has.
-    let mut next = match latest_of(held.iter().map(|held| held.end)) {
-        Some(end) if !has_unseen || partition.has_whole_in_sync() => partition.by_the_disks(end),
-        _ => partition.by_the_log(),
+    let has_unread = replicas.any(|id| chooser.is_unread(*id));
+    // An intact in-sync replica has every acknowledged record, so unread replicas do not matter
+    // then.
+    let mut leadership = match latest_of(on_disk.iter().map(|replica| replica.end)) {
+        Some(end) if !has_unread || chooser.has_intact_in_sync() => chooser.choose_by_log_end(end),
+        _ => chooser.choose_by_metadata(),
     };
-    let end_of = |id: i32| partition.held_by(id).map(|held| held.end);
-    let leaders_end = end_of(next.leader);
+    let end_of = |id: i32| chooser.replica_on(id).map(|replica| replica.end);
+    let leader_end = end_of(leadership.leader);
     let lags = |id: &i32| {
-        let is_seen = remains.has_survived(*id) && !partition.is_unseen(*id);
-        let is_as_late = leaders_end.is_some() && end_of(*id) == leaders_end;
-        is_seen && *id != next.leader && !is_as_late
+        let was_read = survivors.has_survived(*id) && !chooser.is_unread(*id);
+        let is_caught_up = leader_end.is_some() && end_of(*id) == leader_end;
+        was_read && *id != leadership.leader && !is_caught_up
     };
-    next.has_laggard = lists.replicas.iter().any(lags);
-    if next.leader != NO_LEADER && remains.needs_an_election(next.leader) {
-        next.leave_the_election_to_kafka(remains.has_eligible_leaders);
+    leadership.has_lagging_replica = lists.replicas.iter().any(lags);
+    if leadership.leader != NO_LEADER && survivors.needs_election(leadership.leader) {
+        leadership.defer_election(survivors.has_eligible_leaders);
     }
-    next
+    leadership
 }
 
-/// Compares logs as Raft does. A log that retention has emptied has no epoch, and is the latest if
-/// it has the highest offset.
+/// Returns the most up-to-date log end: by epoch, and then by offset. A log that retention has
+/// emptied has no epoch, and wins if its offset is higher.
 pub(crate) fn latest_of(ends: impl Iterator<Item = LogEnd> + Clone) -> Option<LogEnd> {
     let latest = ends.clone().max()?;
     let emptied = ends.filter(|end| end.epoch == NO_EPOCH && end.offset > latest.offset);
     emptied.max().or(Some(latest))
 }
 
-struct Partition<'a> {
+struct LeaderChooser<'a> {
     lists: Lists<'a>,
-    held: &'a [Held],
-    remains: &'a Remains<'a>,
+    on_disk: &'a [Held],
+    survivors: &'a SurvivingBrokers<'a>,
 }
 
-impl Partition<'_> {
-    fn held_by(&self, id: i32) -> Option<&Held> {
-        self.held.iter().find(|held| held.node_id == id)
+impl LeaderChooser<'_> {
+    fn replica_on(&self, id: i32) -> Option<&Held> {
+        self.on_disk.iter().find(|replica| replica.node_id == id)
     }
 
     /// Returns whether a survivor may have the partition in a directory that was not read.
-    fn is_unseen(&self, id: i32) -> bool {
-        self.remains.is_partly_unseen(id) && self.held_by(id).is_none()
+    fn is_unread(&self, id: i32) -> bool {
+        self.survivors.is_partly_unread(id) && self.replica_on(id).is_none()
     }
 
-    fn has_whole_in_sync(&self) -> bool {
+    fn has_intact_in_sync(&self) -> bool {
         // An eligible leader has every committed record (KIP-966).
         let was_in_sync =
             |id: &i32| self.lists.isr.contains(id) || self.lists.eligible.contains(id);
-        let mut whole = self.held.iter().filter(|held| held.is_whole);
-        whole.any(|held| was_in_sync(&held.node_id))
+        let mut intact = self.on_disk.iter().filter(|replica| replica.is_whole);
+        intact.any(|replica| was_in_sync(&replica.node_id))
     }
 
-    /// Lets the replicas lead that reach the latest end.
-    fn by_the_disks(&self, end: LogEnd) -> Succession {
-        let is_assigned = |held: &Held| self.lists.replicas.contains(&held.node_id);
-        let mut latest: SmallVec<[&Held; 6]> =
-            self.held.iter().filter(|held| held.end == end).collect();
-        prefer(&mut latest, |held| held.is_whole);
-        prefer(&mut latest, is_assigned);
-        // A replica that has missed a deletion would serve those records again. As a follower, it
-        // takes over the leader's start.
-        let log_start = latest.iter().map(|held| held.log_start).max();
-        prefer(&mut latest, |held| Some(held.log_start) == log_start);
-        let is_whole = latest.iter().all(|held| held.is_whole);
-        let unassigned = latest.iter().filter(|held| !is_assigned(held));
-        let added = unassigned.map(|held| held.node_id).collect();
-        let ids = |all: &[&Held]| -> Nodes { all.iter().map(|held| held.node_id).collect() };
+    /// Chooses among the replicas that reach `end`, the most up-to-date log end on the disks.
+    fn choose_by_log_end(&self, end: LogEnd) -> Succession {
+        let is_assigned = |replica: &Held| self.lists.replicas.contains(&replica.node_id);
+        let mut latest: SmallVec<[&Held; 6]> = self
+            .on_disk
+            .iter()
+            .filter(|replica| replica.end == end)
+            .collect();
+        narrow_to(&mut latest, |replica| replica.is_whole);
+        narrow_to(&mut latest, is_assigned);
+        // A leader that has missed a deletion would serve the deleted records again. As a follower,
+        // the same replica adopts the leader's log start offset.
+        let log_start = latest.iter().map(|replica| replica.log_start).max();
+        narrow_to(&mut latest, |replica| Some(replica.log_start) == log_start);
+        let is_intact = latest.iter().all(|replica| replica.is_whole);
+        let unassigned = latest.iter().filter(|replica| !is_assigned(replica));
+        let added = unassigned.map(|replica| replica.node_id).collect();
+        let ids = |all: &[&Held]| -> Nodes { all.iter().map(|replica| replica.node_id).collect() };
         let best = self.leader_among(&ids(&latest));
-        // The log shows nothing about a partition that it lacks, or that has moved since.
-        let is_unknown_to_the_log = !latest.iter().any(|held| is_assigned(held));
-        let loss = if !is_whole {
+        // The source's ISR says nothing about a partition that has since moved to other brokers.
+        let is_unassigned = !latest.iter().any(|replica| is_assigned(replica));
+        let loss = if !is_intact {
             Some(Loss::Damaged(best))
-        } else if is_unknown_to_the_log || self.has_whole_in_sync() {
+        } else if is_unassigned || self.has_intact_in_sync() {
             None
         } else {
             Some(Loss::OutOfSync(best))
         };
-        // The plan names the leader of a partition with a loss, and does not know who is fenced.
-        let can_take_over = |held: &Held| self.remains.can_take_over(held);
-        let isr = if loss.is_none() && prefer(&mut latest, can_take_over) {
+        // If there is a loss, the leader must not depend on which brokers are fenced: the plan
+        // names that leader, and does not know the registrations.
+        let can_take_over = |replica: &Held| self.survivors.can_take_over(replica);
+        let isr = if loss.is_none() && narrow_to(&mut latest, can_take_over) {
             ids(&latest)
         } else {
             Nodes::from_slice(&[best])
@@ -170,19 +186,22 @@ impl Partition<'_> {
         }
     }
 
-    /// Takes the replicas out of the lists that are lost, or seen to lack records.
-    fn by_the_log(&self) -> Succession {
+    /// Chooses from the source's lists, if the replicas cannot be compared. Replicas that are lost
+    /// or not intact are removed from the lists. Unread replicas are trusted.
+    fn choose_by_metadata(&self) -> Succession {
         let lists = self.lists;
-        let is_left = |id: i32| self.is_unseen(id) || self.held_by(id).is_some();
-        let is_trusted =
-            |id: i32| self.is_unseen(id) || self.held_by(id).is_some_and(|held| held.is_whole);
+        let may_survive = |id: i32| self.is_unread(id) || self.replica_on(id).is_some();
+        let is_trusted = |id: i32| {
+            self.is_unread(id) || self.replica_on(id).is_some_and(|replica| replica.is_whole)
+        };
         let trusted =
             |ids: &[i32]| -> Nodes { ids.iter().copied().filter(|id| is_trusted(*id)).collect() };
         let candidates = lists.isr.iter().chain(lists.eligible);
-        let left: Nodes = (lists.replicas.iter().copied())
-            .filter(|id| is_left(*id))
+        let surviving: Nodes = (lists.replicas.iter().copied())
+            .filter(|id| may_survive(*id))
             .collect();
-        if !left.is_empty() && candidates.chain(lists.last_known).all(|id| is_trusted(*id)) {
+        // If every candidate is trusted, the partition stays as it is.
+        if !surviving.is_empty() && candidates.chain(lists.last_known).all(|id| is_trusted(*id)) {
             return Succession {
                 leader: lists.leader,
                 isr: lists.isr.into(),
@@ -191,21 +210,24 @@ impl Partition<'_> {
                 ..Succession::default()
             };
         }
-        let (mut isr, mut eligible) = (trusted(lists.isr), trusted(lists.eligible));
+        let mut isr = trusted(lists.isr);
+        let mut eligible = trusted(lists.eligible);
         let mut loss = None;
+        // Refill an empty ISR from the ELR, or else from the last known leader or the sole
+        // survivor.
         if isr.is_empty() && !eligible.is_empty() {
             isr.push(eligible.remove(0));
         } else if isr.is_empty() {
-            loss = Some(match (&*trusted(lists.last_known), &*left) {
+            loss = Some(match (&*trusted(lists.last_known), &*surviving) {
                 ([only], _) | (_, [only]) => {
                     isr.push(*only);
                     Loss::OutOfSync(*only)
                 }
                 (_, []) => {
-                    isr.extend(self.first_to_come_back());
+                    isr.extend(self.leader_of_empty_partition());
                     Loss::NoData
                 }
-                _ => Loss::Undecided(left.into_vec()),
+                _ => Loss::Undecided(surviving.into_vec()),
             });
         }
         Succession {
@@ -217,16 +239,18 @@ impl Partition<'_> {
         }
     }
 
-    /// Returns the leader of a partition without records. If a survivor has them after all, on a
-    /// disk that its answer left out, they stay.
-    fn first_to_come_back(&self) -> Option<i32> {
+    /// Chooses the leader of a partition with no known replica. A surviving broker is preferred,
+    /// because it may have the records on a disk that its report left out.
+    fn leader_of_empty_partition(&self) -> Option<i32> {
         let mut replicas = self.lists.replicas.iter().copied();
-        let survivor = replicas.clone().find(|id| self.remains.has_survived(*id));
-        survivor.or_else(|| replicas.find(|id| self.remains.is_lost(*id)))
+        let survivor = replicas.clone().find(|id| self.survivors.has_survived(*id));
+        survivor.or_else(|| replicas.find(|id| self.survivors.is_lost(*id)))
     }
 
-    /// Kafka notes the leader as the last known one when it fences it. Without that, a survivor that
-    /// was killed would never be elected again. So an ISR always has a leader.
+    /// Returns the old leader if it is in `isr`, or else the first member in assignment order.
+    ///
+    /// A non-empty ISR must get a leader, because Kafka records the last known leader only when it
+    /// fences one. Without that record, a survivor that was killed would never be elected again.
     fn leader_among(&self, isr: &[i32]) -> i32 {
         let by_preference = [self.lists.leader].into_iter();
         let mut by_preference = by_preference.chain(self.lists.replicas.iter().copied());
@@ -235,11 +259,12 @@ impl Partition<'_> {
     }
 }
 
-/// Keeps only the replicas with a quality, if any has it. Returns whether one has.
-fn prefer(replicas: &mut SmallVec<[&Held; 6]>, has_it: impl Fn(&Held) -> bool) -> bool {
-    let is_found = replicas.iter().any(|held| has_it(held));
+/// Keeps only the preferred replicas and returns true, or keeps all and returns false if none is
+/// preferred.
+fn narrow_to(replicas: &mut SmallVec<[&Held; 6]>, is_preferred: impl Fn(&Held) -> bool) -> bool {
+    let is_found = replicas.iter().any(|replica| is_preferred(replica));
     if is_found {
-        replicas.retain(|held| has_it(held));
+        replicas.retain(|replica| is_preferred(replica));
     }
     is_found
 }

@@ -1,38 +1,44 @@
-//! What a planned restore will lose, as far as the survivors know it.
+//! Predicts the losses of a planned restore from the survivors' directories or reports.
 
 use core::convert::Infallible;
 
 use super::RecoveryPlanner;
 use crate::cluster::Quorum;
-use crate::cluster::outlook::{Logged, LoggedTopic, Outlook, walk};
-use crate::cluster::remains::Remains;
+use crate::cluster::outlook::{Logged, Outlook, SourceTopic, reconcile};
+use crate::cluster::remains::SurvivingBrokers;
 use crate::cluster::report::assignments_in_log;
 
-pub(crate) struct Forecast {
-    pub(crate) outlook: Outlook,
-    /// False if the answer of the source does not list its partitions. Only the run then sees them.
+pub(crate) struct PlanForecast {
+    pub(crate) topics: Outlook,
+    /// False if the source's report lacks the partition assignments. The losses are then unknown
+    /// until the restore reads the log itself.
     pub(crate) knows_partitions: bool,
 }
 
-impl Forecast {
-    pub(super) fn of(plan: &RecoveryPlanner<'_>, quorum: &Quorum<'_>) -> Self {
-        let (at_hand, survivors) = (assignments_in_log(plan.source), plan.survivor_ids());
-        let reported = quorum.told.assignments.get(&plan.source.number);
-        let Some(assignments) = at_hand.as_ref().or(reported) else {
-            let is_seen = |id: &i32| plan.answers.get(id).is_some_and(|all| all.is_complete);
+impl PlanForecast {
+    pub(super) fn new(plan: &RecoveryPlanner<'_>, quorum: &Quorum<'_>) -> Self {
+        let from_local_log = assignments_in_log(plan.source);
+        let survivors = plan.survivor_ids();
+        let reported = quorum.details.assignments.get(&plan.source.number);
+        let Some(assignments) = from_local_log.as_ref().or(reported) else {
+            let is_fully_read = |id: &i32| {
+                plan.holdings
+                    .get(id)
+                    .is_some_and(|holdings| holdings.is_complete)
+            };
             let brokers = survivors.intersection(&plan.brokers);
-            let outlook = Outlook {
-                unseen: brokers.filter(|id| !is_seen(id)).copied().collect(),
-                has_laggards: !plan.answers.is_empty(),
+            let topics = Outlook {
+                unseen: brokers.filter(|id| !is_fully_read(id)).copied().collect(),
+                has_laggards: !plan.holdings.is_empty(),
                 ..Outlook::default()
             };
             return Self {
-                outlook,
+                topics,
                 knows_partitions: false,
             };
         };
-        let remains = Remains::new(&survivors, &plan.lost, &plan.answers);
-        let topics = assignments.topics.iter().map(|topic| LoggedTopic {
+        let brokers = SurvivingBrokers::new(&survivors, &plan.lost, &plan.holdings);
+        let source_topics = assignments.topics.iter().map(|topic| SourceTopic {
             name: &topic.name,
             id: topic.id,
             partitions: (0..i32::MAX)
@@ -43,9 +49,9 @@ impl Forecast {
                     partition: None,
                 }),
         });
-        let Ok(outlook) = walk::<_, Infallible>(&remains, topics, &mut |_| Ok(()));
+        let Ok(topics) = reconcile::<_, Infallible>(&brokers, source_topics, &mut |_| Ok(()));
         Self {
-            outlook,
+            topics,
             knows_partitions: true,
         }
     }

@@ -1,11 +1,12 @@
-//! Plans the restore of a quorum: the source, the fate of each node, and the new voters.
+//! Plans the restore that `quorum` proposes: the source log, which nodes get a restored log, and
+//! the new voters. A plan must pass the same safety checks as the restore itself.
 //!
 //! | file | job |
 //! |---|---|
-//! | this one | the source and the fates, by the rules of the run |
-//! | `voters` | the voters after the restore |
-//! | `forecast` | what the restore will lose |
-//! | `steps` | the plan as steps for an operator |
+//! | this one | chooses the source, and sorts the nodes into surviving, lost and replaced |
+//! | `voters` | chooses the voters after the restore |
+//! | `forecast` | predicts the losses |
+//! | `steps` | writes the plan as steps for an operator |
 //! | `refusal` | the reasons why there is no plan |
 
 mod forecast;
@@ -26,55 +27,56 @@ use krabka_format_formatter::voters::{Addresses, ListenerName, VoterSet};
 use super::inputs::Inputs;
 use super::remains::Answers;
 use super::restore::{Fates, Members, Unsafe, judge_fates, judge_source};
-use super::{Named, Quorum, listed, outdated, voter_ids_of};
+use super::{NodeLabel, Quorum, listed, outdated, voter_ids_of};
 use crate::node::{Replica, Survivor};
 
 pub(crate) use steps::old_log;
 
-pub(crate) use forecast::Forecast;
+pub(crate) use forecast::PlanForecast;
 pub(crate) use refusal::PlanRefusal;
 pub(crate) use steps::Step;
 
-/// What an operator knows about a cluster, and its disks do not show.
+/// Facts about a cluster that the operator supplies, because its disks do not show them.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Circumstances {
-    /// The brokers that are no voters, and have lost all their disks.
+    /// The non-voting brokers that have lost all their disks.
     pub lost_brokers: BTreeSet<i32>,
     /// All voters after the restore, if an address changes.
     pub new_addresses: Option<Addresses>,
     /// The listener that the voters use among themselves, if the log has several.
     pub listener_name: Option<ListenerName>,
-    /// The number of earlier restores of which no given disk has a trace.
+    /// The number of earlier restores that have left no trace on the given disks.
     pub earlier_restores: u8,
-    /// True if the paths are all log directories that one node has left, the metadata log directory
-    /// first unless another has the log.
+    /// True if the paths are all remaining log directories of a single node. The first path counts
+    /// as the metadata log directory, unless another one has the log.
     pub is_one_node: bool,
 }
 
-/// The steps of a recovery, and what it loses.
-pub(crate) struct Planned {
+/// The steps of a recovery, and its predicted losses.
+pub(crate) struct RecoveryPlan {
     pub(crate) steps: Vec<Step>,
     /// `None` if no log is restored.
-    pub(crate) forecast: Option<Forecast>,
+    pub(crate) forecast: Option<PlanForecast>,
 }
 
-/// A restore that the rules allow.
+/// The decisions from which the steps are written.
 struct RecoveryPlanner<'a> {
     source: &'a Replica,
-    /// By node id, so that the order of the arguments changes no command.
+    /// Sorted by node id, so that the commands do not depend on the order of the arguments.
     survivors: Vec<&'a Replica>,
     /// The old voters and registered brokers without a disk.
     lost: BTreeSet<i32>,
     /// The surviving voters that get a restored log.
     replaced: BTreeSet<i32>,
+    /// The brokers that are registered in the source.
     brokers: BTreeSet<i32>,
     /// The ids of the voters after the restore.
     voter_ids: BTreeSet<i32>,
-    /// These voters, if the quorum is dynamic.
+    /// The voters after the restore with their endpoints, if the quorum is dynamic.
     voters: Option<VoterSet>,
-    /// What the surviving brokers hold.
-    answers: Answers<'a>,
+    /// The replicas of the surviving brokers.
+    holdings: Answers<'a>,
     earlier_restores: u8,
 }
 
@@ -82,24 +84,25 @@ fn has_records(replica: &Replica) -> bool {
     replica.end().offset > 0
 }
 
-/// Returns whether the answer has a recovery, or the reason why there is none.
+/// Returns whether `quorum` should try to plan a recovery: the cluster cannot elect a leader, or
+/// the operator has passed a recovery flag.
 pub(crate) fn is_wanted(quorum: &Quorum<'_>, circumstances: &Circumstances) -> bool {
     // The snapshot of a broker can lack the voters.
     let lacks_voters = quorum.voters.is_empty() && quorum.best().is_some_and(has_records);
-    let is_asked_for = !circumstances.lost_brokers.is_empty()
+    let is_requested = !circumstances.lost_brokers.is_empty()
         || circumstances.new_addresses.is_some()
         || circumstances.listener_name.is_some();
     let is_stuck = quorum.can_elect() == Some(false) || lacks_voters;
-    is_stuck && !quorum.has_failed_first_start() || is_asked_for
+    is_stuck && !quorum.has_failed_first_start() || is_requested
 }
 
-/// Returns the node with the most up-to-date log, if it has records. Among equals, it is a sound
-/// one, and a voter rather than a broker.
+/// Chooses the node with the most up-to-date log, if it has records. Ties go to a usable log, then
+/// to a voter, and then to the lowest node id.
 pub(crate) fn source<'a>(quorum: &Quorum<'a>) -> Option<&'a Replica> {
     let members = quorum.members.iter().copied();
     let best = members.min_by_key(|member| {
         let is_unfit = judge_source(quorum, member).is_err();
-        let is_observer = quorum.voter(member).is_none();
+        let is_observer = quorum.voter_key(member).is_none();
         (
             Reverse(member.end()),
             is_unfit,
@@ -110,30 +113,32 @@ pub(crate) fn source<'a>(quorum: &Quorum<'a>) -> Option<&'a Replica> {
     best.filter(|best| has_records(best))
 }
 
+/// Plans the recovery. `findings` are the result of checking `quorum`.
 pub(crate) fn plan(
     quorum: &Quorum<'_>,
     findings: &[Finding],
     circumstances: &Circumstances,
-) -> Result<Planned, PlanRefusal> {
+) -> Result<RecoveryPlan, PlanRefusal> {
     let source = source(quorum).ok_or(PlanRefusal::NoSurvivor)?;
     judge_source(quorum, source)?;
-    let survivors = survivors(quorum, findings)?;
-    let kept: BTreeSet<i32> = survivors.iter().map(|node| node.node_id()).collect();
+    let survivors = usable_survivors(quorum, findings)?;
+    let survivor_ids: BTreeSet<i32> = survivors.iter().map(|node| node.node_id()).collect();
     let brokers = source.summary.brokers.clone();
-    let brokers = brokers.ok_or_else(|| PlanRefusal::NotReplayed(Named(source).to_string()))?;
+    let brokers = brokers.ok_or_else(|| PlanRefusal::NotReplayed(NodeLabel(source).to_string()))?;
     let old_voters = voter_ids_of(source);
-    // A majority with an old log could elect a leader before the restored nodes start.
+    // An outdated majority could elect a leader before the restored nodes start, so its logs are
+    // replaced.
     let outdated = outdated::find(quorum)
         .into_iter()
         .flat_map(|all| all.voters);
     let holdings = |node: &&Replica| Some((node.node_id(), &quorum.partitions_of(node)?.holdings));
     let mut plan = RecoveryPlanner {
         source,
-        answers: survivors.iter().filter_map(holdings).collect(),
+        holdings: survivors.iter().filter_map(holdings).collect(),
         earlier_restores: circumstances.earlier_restores,
         survivors,
         lost: (old_voters
-            .difference(&kept)
+            .difference(&survivor_ids)
             .chain(&circumstances.lost_brokers))
         .copied()
         .collect(),
@@ -141,7 +146,7 @@ pub(crate) fn plan(
             .map(Replica::node_id)
             .collect(),
         brokers,
-        voter_ids: voters::ids(quorum, &old_voters, &kept, circumstances)?,
+        voter_ids: voters::ids(quorum, &old_voters, &survivor_ids, circumstances)?,
         voters: None,
     };
     let mut added = plan.voter_ids.difference(&old_voters);
@@ -153,11 +158,12 @@ pub(crate) fn plan(
         voters::choose(&mut plan, quorum, circumstances)?;
     }
     let new_addresses = circumstances.new_addresses.as_ref();
-    match (plan.judge(&old_voters), new_addresses) {
-        // Only the configuration has the addresses of a static quorum.
+    match (plan.check_safety(&old_voters), new_addresses) {
+        // A static quorum has its addresses only in the configuration, so it can move without a
+        // restore.
         (Err(Unsafe::CanElect(_)), Some(addresses)) if !is_dynamic && plan.lost.is_empty() => {
-            Ok(Planned {
-                steps: steps::of_new_addresses(&plan, addresses),
+            Ok(RecoveryPlan {
+                steps: steps::for_new_addresses(&plan, addresses),
                 forecast: None,
             })
         }
@@ -167,31 +173,32 @@ pub(crate) fn plan(
         (Err(Unsafe::Unaccounted(brokers)), _) => Err(PlanRefusal::UnseenBrokers(brokers)),
         (Err(cause), _) => Err(cause.into()),
         (Ok(()), _) => {
-            let forecast = Forecast::of(&plan, quorum);
-            Ok(Planned {
-                steps: steps::of_restore(&plan, &forecast, new_addresses)?,
+            let forecast = PlanForecast::new(&plan, quorum);
+            Ok(RecoveryPlan {
+                steps: steps::for_restore(&plan, &forecast, new_addresses)?,
                 forecast: Some(forecast),
             })
         }
     }
 }
 
-/// Lists the nodes with records. Each has to start again, and to follow the new leader.
-fn survivors<'a>(
+/// Lists the nodes with metadata records, sorted by id. Fails unless each of them can start again
+/// and follow the new leader.
+fn usable_survivors<'a>(
     quorum: &Quorum<'a>,
     findings: &[Finding],
 ) -> Result<Vec<&'a Replica>, PlanRefusal> {
     let mut survivors = quorum.members.clone();
     if let Some(running) = survivors.iter().find(|node| node.summary.is_running) {
-        return Err(Unsafe::Running(Named(running).to_string()).into());
+        return Err(Unsafe::Running(NodeLabel(running).to_string()).into());
     }
-    // A voter that was formatted anew is lost, whatever its directory id is. One that is behind gets
-    // the restored log.
-    let is_grave = |finding: &Finding| {
+    // The restore resolves two findings itself. A reformatted voter counts as lost, whatever its
+    // directory id is, and an outdated voter gets the restored log.
+    let blocks_restore = |finding: &Finding| {
         finding.consequence() != Note
             && ![Code::NotAVoter, Code::VotersBehind].contains(&finding.code())
     };
-    if findings.iter().any(is_grave) {
+    if findings.iter().any(blocks_restore) {
         return Err(PlanRefusal::Findings);
     }
     let has_only_partitions = |node: &&&Replica| {
@@ -199,22 +206,22 @@ fn survivors<'a>(
         !has_records(node) && partitions.is_some_and(|all| !all.holdings.topics.is_empty())
     };
     if let Some(node) = survivors.iter().find(has_only_partitions) {
-        return Err(PlanRefusal::OnlyPartitions(Named(node).to_string()));
+        return Err(PlanRefusal::OnlyPartitions(NodeLabel(node).to_string()));
     }
     survivors.retain(|node| has_records(node));
     survivors.sort_by_key(|node| node.node_id());
-    let is_renamed = |node: &&&Replica| {
+    let has_other_directory_id = |node: &&&Replica| {
         let mut voters = quorum.voters.iter();
-        quorum.voter(node).is_none() && voters.any(|voter| voter.node_id == node.node_id())
+        quorum.voter_key(node).is_none() && voters.any(|voter| voter.node_id == node.node_id())
     };
-    match survivors.iter().find(is_renamed) {
-        Some(node) => Err(PlanRefusal::PerhapsAVoter(Named(node).to_string())),
+    match survivors.iter().find(has_other_directory_id) {
+        Some(node) => Err(PlanRefusal::PerhapsAVoter(NodeLabel(node).to_string())),
         None => Ok(survivors),
     }
 }
 
 impl RecoveryPlanner<'_> {
-    fn states(&self) -> Vec<Survivor> {
+    fn survivor_states(&self) -> Vec<Survivor> {
         self.survivors.iter().map(|node| node.survivor()).collect()
     }
 
@@ -222,7 +229,7 @@ impl RecoveryPlanner<'_> {
         self.survivors.iter().map(|node| node.node_id()).collect()
     }
 
-    fn id(&self) -> String {
+    fn plan_id(&self) -> String {
         let known_epochs = self.survivors.iter().map(|node| node.known_epoch());
         let inputs = Inputs {
             source: self.source,
@@ -231,7 +238,7 @@ impl RecoveryPlanner<'_> {
             lost: &self.lost,
             voters: self.voters.as_ref(),
             earlier_restores: self.earlier_restores,
-            answers: &self.answers,
+            answers: &self.holdings,
         };
         inputs.fingerprint().plan_id(self.source)
     }
@@ -241,27 +248,27 @@ impl RecoveryPlanner<'_> {
         survivors.find(|node| node.node_id() == node_id)
     }
 
-    fn judge(&self, old_voters: &BTreeSet<i32>) -> Result<(), Unsafe> {
+    fn check_safety(&self, old_voters: &BTreeSet<i32>) -> Result<(), Unsafe> {
         let members = Members {
             voters: old_voters,
             brokers: &self.brokers,
         };
-        let fates = Fates {
-            survivors: &self.states(),
+        let states = Fates {
+            survivors: &self.survivor_states(),
             lost: &self.lost,
             replaced: &self.replaced,
         };
-        judge_fates(self.source.survivor(), members, fates)
+        judge_fates(self.source.survivor(), members, states)
     }
 
     /// Lists the nodes that get a restored log.
-    fn restored(&self) -> BTreeSet<i32> {
+    fn nodes_to_restore(&self) -> BTreeSet<i32> {
         let mut nodes = &self.voter_ids | &(&self.lost & &self.brokers);
         nodes.retain(|id| self.survivor(*id).is_none() || self.replaced.contains(id));
         nodes
     }
 }
 
-fn listed_set(ids: &BTreeSet<i32>) -> String {
+fn join_id_set(ids: &BTreeSet<i32>) -> String {
     listed(ids.iter().copied())
 }

@@ -1,4 +1,5 @@
-//! The reasons why `quorum` plans no restore, beside those for which the run would refuse.
+//! The reasons why `quorum` cannot plan a restore. They include the safety checks of the restore
+//! itself.
 
 use alloc::string::String;
 
@@ -76,7 +77,8 @@ pub(crate) enum PlanRefusal {
 }
 
 impl PlanRefusal {
-    /// Returns whether the disks may allow a restore, once the question is complete or corrected.
+    /// Returns whether the operator can resolve the refusal by passing other arguments or by
+    /// stopping a node, so that the disks need no repair.
     pub(crate) const fn is_about_the_question(&self) -> bool {
         match self {
             Self::Unsafe(cause) => matches!(

@@ -1,4 +1,5 @@
-//! A plan as steps for an operator.
+//! Writes a recovery plan as ordered steps for an operator, with a shell command where there is
+//! one.
 
 use alloc::collections::BTreeSet;
 use alloc::format;
@@ -10,10 +11,10 @@ use krabka_format_formatter::ids::GivenClusterId;
 use krabka_format_formatter::layout::METADATA_PARTITION;
 use krabka_format_formatter::voters::Addresses;
 
-use super::{Forecast, PlanRefusal, RecoveryPlanner, listed_set};
+use super::{PlanForecast, PlanRefusal, RecoveryPlanner, join_id_set};
 use crate::cluster::listed;
 use crate::node::Replica;
-use crate::remedy::restore::{self as advice, Disks};
+use crate::remedy::restore::{self as advice, NodeDisks};
 use crate::remedy::{
     Change, Edit, EntryPath, Identified, LastSegment, Offer, Work, command, old_log_command,
 };
@@ -21,13 +22,14 @@ use crate::remedy::{
 /// A step of the recovery.
 pub(crate) struct Step {
     pub(crate) text: String,
-    /// The nodes on which its command runs, or else those to start.
+    /// The nodes on which the command runs. Without a command, the nodes to start or whose reports
+    /// to copy.
     pub(crate) nodes: Vec<i32>,
     pub(crate) command: Option<String>,
 }
 
 impl Step {
-    fn saying(remedy: &Remedy) -> Self {
+    fn from_advice(remedy: &Remedy) -> Self {
         Self {
             text: remedy.advice().into(),
             nodes: Vec::new(),
@@ -35,92 +37,93 @@ impl Step {
         }
     }
 
-    fn on(node_id: i32, remedy: &Remedy) -> Result<Self, PlanRefusal> {
+    fn run_on(node_id: i32, remedy: &Remedy) -> Result<Self, PlanRefusal> {
         Ok(Self {
             nodes: [node_id].into(),
             command: Some(command(remedy.actions()).ok_or(PlanRefusal::Unwritable)?),
-            ..Self::saying(remedy)
+            ..Self::from_advice(remedy)
         })
     }
 
-    fn starting(plan: &RecoveryPlanner<'_>) -> Self {
-        let mut nodes = plan.restored();
+    fn start_nodes(plan: &RecoveryPlanner<'_>) -> Self {
+        let mut nodes = plan.nodes_to_restore();
         nodes.extend(plan.survivors.iter().map(|node| node.node_id()));
-        let remedy = advice::start(&listed_set(&nodes));
+        let remedy = advice::start(&join_id_set(&nodes));
         Self {
             nodes: nodes.into_iter().collect(),
-            ..Self::saying(&remedy)
+            ..Self::from_advice(&remedy)
         }
     }
 }
 
-/// Returns the steps for a static quorum that has all its disks.
-pub(super) fn of_new_addresses(plan: &RecoveryPlanner<'_>, addresses: &Addresses) -> Vec<Step> {
+/// Returns the steps that move a static quorum with all its disks to new addresses.
+pub(super) fn for_new_addresses(plan: &RecoveryPlanner<'_>, addresses: &Addresses) -> Vec<Step> {
     let configure = advice::set_static_voters(&addresses.to_string());
     [
-        Step::saying(&advice::stop_without_restore()),
-        Step::saying(&configure),
-        Step::starting(plan),
+        Step::from_advice(&advice::stop_without_restore()),
+        Step::from_advice(&configure),
+        Step::start_nodes(plan),
     ]
     .into()
 }
 
-pub(super) fn of_restore(
+/// Returns the steps of a restore: prepare, restore each node, verify, start and clean up.
+pub(super) fn for_restore(
     plan: &RecoveryPlanner<'_>,
-    forecast: &Forecast,
+    forecast: &PlanForecast,
     addresses: Option<&Addresses>,
 ) -> Result<Vec<Step>, PlanRefusal> {
     let survivors = listed(plan.survivors.iter().map(|node| node.node_id()));
-    let mut before = Vec::from([advice::stop_all()]);
+    let mut preparation = Vec::from([advice::stop_all()]);
     if !plan.lost.is_empty() {
-        before.push(advice::keep_lost_disks_away(&listed_set(&plan.lost)));
+        preparation.push(advice::keep_lost_disks_away(&join_id_set(&plan.lost)));
     }
-    before.push(advice::keep_a_way_back(&survivors));
-    let restored = plan.restored();
-    before.push(advice::copy_the_source(
+    preparation.push(advice::back_up_survivors(&survivors));
+    let nodes_to_restore = plan.nodes_to_restore();
+    preparation.push(advice::copy_the_source(
         plan.source.node_id(),
-        &listed_set(&restored),
+        &join_id_set(&nodes_to_restore),
     ));
-    let mut steps: Vec<Step> = before.iter().map(Step::saying).collect();
-    let needs_answers = !plan.answers.is_empty();
-    if needs_answers {
-        let brokers = listed(plan.answers.keys().copied());
+    let mut steps: Vec<Step> = preparation.iter().map(Step::from_advice).collect();
+    let needs_reports = !plan.holdings.is_empty();
+    if needs_reports {
+        let brokers = listed(plan.holdings.keys().copied());
         steps.push(Step {
-            nodes: plan.answers.keys().copied().collect(),
-            ..Step::saying(&advice::copy_the_reports(&brokers))
+            nodes: plan.holdings.keys().copied().collect(),
+            ..Step::from_advice(&advice::copy_the_reports(&brokers))
         });
     }
-    let flags = flags(plan);
-    for node_id in restored {
+    let flags = common_flags(plan);
+    for node_id in nodes_to_restore {
         let survivor = plan.survivor(node_id);
         let disks = match survivor {
             Some(node)
-                if plan.brokers.contains(&node_id) || plan.answers.contains_key(&node_id) =>
+                if plan.brokers.contains(&node_id) || plan.holdings.contains_key(&node_id) =>
             {
                 steps.push(set_log_aside(node));
-                Disks::WithPartitions
+                NodeDisks::WithPartitions
             }
-            Some(_) => Disks::Replaced,
-            None => Disks::Lost,
+            Some(_) => NodeDisks::Replaced,
+            None => NodeDisks::Lost,
         };
-        let remedy = advice::restore(node_id, disks, needs_answers, &flags);
-        steps.push(Step::on(node_id, &remedy)?);
+        let remedy = advice::restore(node_id, disks, needs_reports, &flags);
+        steps.push(Step::run_on(node_id, &remedy)?);
     }
-    steps.push(Step::saying(&advice::compare_the_logs(&listed_set(
-        &plan.restored(),
+    steps.push(Step::from_advice(&advice::compare_the_logs(&join_id_set(
+        &plan.nodes_to_restore(),
     ))));
     if let Some(addresses) = addresses {
-        steps.push(Step::saying(&match plan.voters {
+        steps.push(Step::from_advice(&match plan.voters {
             Some(_) => advice::set_bootstrap_servers(&addresses.to_string()),
             None => advice::set_static_voters(&addresses.to_string()),
         }));
     }
-    steps.push(Step::starting(plan));
-    steps.push(Step::saying(&advice::restart_clients()));
-    if !plan.lost.is_disjoint(&plan.brokers) || forecast.outlook.has_laggards {
-        steps.push(Step::saying(&advice::allow_unclean_elections_again()));
+    steps.push(Step::start_nodes(plan));
+    steps.push(Step::from_advice(&advice::restart_clients()));
+    if !plan.lost.is_disjoint(&plan.brokers) || forecast.topics.has_laggards {
+        steps.push(Step::from_advice(&advice::allow_unclean_elections_again()));
     }
-    steps.push(Step::saying(&advice::remove_the_copies()));
+    steps.push(Step::from_advice(&advice::remove_the_copies()));
     Ok(steps)
 }
 
@@ -128,12 +131,12 @@ fn set_log_aside(node: &Replica) -> Step {
     Step {
         nodes: [node.node_id()].into(),
         command: Some(old_log_command(old_log(node).id)),
-        ..Step::saying(&advice::set_log_aside(node.node_id()))
+        ..Step::from_advice(&advice::set_log_aside(node.node_id()))
     }
 }
 
-/// Returns the repair that moves the metadata log of a survivor aside. `repair` comes to the same
-/// id only on the directory of this node, and only if the node has not run since.
+/// Returns the repair that moves a survivor's metadata log aside. `repair` computes the same id
+/// only on this node's directory, and only if the node has not run since.
 pub(crate) fn old_log(node: &Replica) -> Offer {
     let change = Change {
         entry_path: EntryPath {
@@ -150,7 +153,7 @@ pub(crate) fn old_log(node: &Replica) -> Offer {
         name: last.name.clone(),
         size: last.size,
     });
-    let identified = Identified {
+    let id_inputs = Identified {
         is_of_restore: true,
         work: &work,
         node_id: node.node_id(),
@@ -159,18 +162,19 @@ pub(crate) fn old_log(node: &Replica) -> Offer {
         losses: &[],
     };
     Offer {
-        id: identified.id(),
+        id: id_inputs.id(),
         earlier_id: None,
         consent: None,
         work,
     }
 }
 
-/// Returns the flags that are the same on all nodes.
-fn flags(plan: &RecoveryPlanner<'_>) -> Vec<String> {
+/// Returns the flags of the restore command that are the same on all nodes.
+fn common_flags(plan: &RecoveryPlanner<'_>) -> Vec<String> {
     let mut flags = Vec::new();
     let cluster_id = plan.source.cluster_id().unwrap_or_default();
-    // The run takes the id from the source. The flag only refuses a copy from another cluster.
+    // The restore takes the cluster id from the source. The flag only guards against a copy from
+    // another cluster.
     if GivenClusterId::parse_for_kafka(cluster_id).is_ok() {
         flags.push(format!("--cluster-id={cluster_id}"));
     }
@@ -181,16 +185,16 @@ fn flags(plan: &RecoveryPlanner<'_>) -> Vec<String> {
         flags.extend(listener.map(|name| format!("--controller-listener-name={name}")));
     }
     let ids = |flag: &str, ids: &BTreeSet<i32>| {
-        (!ids.is_empty()).then(|| format!("{flag}={}", listed_set(ids).replace(' ', "")))
+        (!ids.is_empty()).then(|| format!("{flag}={}", join_id_set(ids).replace(' ', "")))
     };
     flags.extend(ids("--lost-nodes", &plan.lost));
     flags.extend(ids("--replaced-logs", &plan.replaced));
-    // With the source among them, the run refuses a copy that is out of date.
-    let states = plan.states().into_iter();
+    // The survivors include the source, so the restore refuses an outdated copy of it.
+    let states = plan.survivor_states().into_iter();
     flags.extend(states.map(|state| format!("--survivor={state}")));
     if plan.earlier_restores > 0 {
         flags.push(format!("--earlier-restores={}", plan.earlier_restores));
     }
-    flags.push(format!("--plan={}", plan.id()));
+    flags.push(format!("--plan={}", plan.plan_id()));
     flags
 }

@@ -1,4 +1,6 @@
-//! The voters after a restore.
+//! Chooses the voters after a restore: their node ids, endpoints and directory ids.
+//!
+//! New directory ids are derived from the plan, so planning twice prints the same commands.
 
 use alloc::collections::BTreeSet;
 use alloc::format;
@@ -11,7 +13,7 @@ use krabka_format_formatter::voters::{
 };
 use sha2::{Digest as _, Sha256};
 
-use super::{Circumstances, PlanRefusal, RecoveryPlanner, listed_set};
+use super::{Circumstances, PlanRefusal, RecoveryPlanner, join_id_set};
 use crate::cluster::Quorum;
 use crate::node::{RecordedVoter, Replica};
 
@@ -29,19 +31,20 @@ pub(crate) fn ids(
     let new: BTreeSet<i32> = addresses.0.keys().copied().collect();
     let left_out: BTreeSet<i32> = old.difference(&new).copied().collect();
     let added: BTreeSet<i32> = new.difference(&old).copied().collect();
-    // A list of only the moved voters must not shrink the quorum. But a registered controller may
-    // have been removed long ago.
+    // Listing only the voters that move must not shrink the quorum. But if the voter set is
+    // unknown, `old` has the registered controllers, some of which may have been removed long ago.
     let is_shorter = new.len() < quorum.voters.len();
     if is_shorter || !left_out.is_disjoint(survivors) {
-        return Err(PlanRefusal::VotersLeftOut(listed_set(&left_out)));
+        return Err(PlanRefusal::VotersLeftOut(join_id_set(&left_out)));
     }
     if !added.is_empty() && !(&old | known_to_source).is_disjoint(survivors) {
-        return Err(PlanRefusal::NewVoters(listed_set(&added)));
+        return Err(PlanRefusal::NewVoters(join_id_set(&added)));
     }
     Ok(new)
 }
 
-/// Gives the plan the voters of a dynamic quorum, and the survivors whose logs they replace.
+/// Sets the plan's voters for a dynamic quorum. If too many surviving voters change their address,
+/// also marks their logs for replacement.
 pub(super) fn choose(
     plan: &mut RecoveryPlanner<'_>,
     quorum: &Quorum<'_>,
@@ -49,30 +52,29 @@ pub(super) fn choose(
 ) -> Result<(), PlanRefusal> {
     let records = quorum.records();
     let mut voters = with_addresses(quorum, &plan.voter_ids, circumstances)?;
-    let listener = listener(records, circumstances)?;
+    let listener = voter_listener(records, circumstances)?;
     let surviving = voters
         .iter()
         .filter(|voter| plan.survivor(voter.node_id).is_some());
-    let stays = |voter: &&Voter| {
+    let keeps_address = |voter: &&Voter| {
         recorded_endpoint(records, voter.node_id, &listener)
             .is_some_and(|old| old.address() == voter.endpoint.address())
     };
-    let (all, staying) = (
-        surviving.clone().count(),
-        surviving.clone().filter(stays).count(),
-    );
-    // A majority that finds each other tells the others their addresses (`UpdateRaftVoter`), and a
-    // sole voter needs no address. Otherwise, no voter may go on with the old addresses.
-    if staying < all && staying < quorum.majority() && records.len() != 1 {
+    let surviving_count = surviving.clone().count();
+    let unmoved_count = surviving.clone().filter(keeps_address).count();
+    // If a majority keeps its addresses, it elects a leader, and the moved voters update theirs
+    // (`UpdateRaftVoter`). A sole voter needs no address. Otherwise, no voter may keep a log with
+    // the old addresses.
+    if unmoved_count < surviving_count && unmoved_count < quorum.majority() && records.len() != 1 {
         let moved: Vec<i32> = surviving.map(|voter| voter.node_id).collect();
         plan.replaced.extend(moved);
     }
-    let facts = digest(plan, &voters);
+    let plan_digest = hash_plan(plan, &voters);
     for voter in &mut voters {
         let kept = plan.survivor(voter.node_id);
         let kept = kept.filter(|_| !plan.replaced.contains(&voter.node_id));
         voter.directory_id = kept.map_or_else(
-            || derived_id(facts.clone(), voter.node_id),
+            || derived_id(plan_digest.clone(), voter.node_id),
             Replica::directory_id,
         );
     }
@@ -90,7 +92,7 @@ pub(crate) fn with_addresses(
     if records.is_empty() && circumstances.new_addresses.is_none() {
         return Err(PlanRefusal::AddressesNotKnown);
     }
-    let listener = listener(records, circumstances)?;
+    let listener = voter_listener(records, circumstances)?;
     let old = |node_id| recorded_endpoint(records, node_id, &listener);
     let mut voters = Vec::new();
     for &node_id in ids {
@@ -104,7 +106,7 @@ pub(crate) fn with_addresses(
     Ok(voters)
 }
 
-fn listener(
+fn voter_listener(
     records: &[RecordedVoter],
     circumstances: &Circumstances,
 ) -> Result<ListenerName, PlanRefusal> {
@@ -123,15 +125,15 @@ fn common_listener(records: &[RecordedVoter]) -> Option<ListenerName> {
         .iter()
         .map(|endpoint| &endpoint.listener);
     let mut common = names.filter(|name| {
-        let has_it =
+        let has_listener =
             |voter: &RecordedVoter| voter.endpoints.iter().any(|other| other.listener == **name);
-        records.iter().all(has_it)
+        records.iter().all(has_listener)
     });
     let name = common.next().filter(|_| common.next().is_none())?;
     ListenerName::parse(name).ok()
 }
 
-/// Returns the address in the log, if it is one that `--initial-controllers` reads back.
+/// Returns a voter's endpoint from the log, if `--initial-controllers` can parse its text.
 fn recorded_endpoint(
     records: &[RecordedVoter],
     node_id: i32,
@@ -146,16 +148,17 @@ fn recorded_endpoint(
     Some(endpoint)
 }
 
-/// Digests all that the commands say, so that asking again prints the same commands.
-fn digest(plan: &RecoveryPlanner<'_>, voters: &[Voter]) -> Sha256 {
+/// Hashes the inputs from which the new directory ids are derived.
+fn hash_plan(plan: &RecoveryPlanner<'_>, voters: &[Voter]) -> Sha256 {
     let mut digest = Sha256::new();
     digest.update(plan.source.cluster_id().unwrap_or_default());
-    digest.update(format!("\n{}\n", listed_set(&plan.lost)));
+    digest.update(format!("\n{}\n", join_id_set(&plan.lost)));
     if plan.earlier_restores > 0 {
         digest.update([plan.earlier_restores]);
     }
     for survivor in &plan.survivors {
-        let (state, id) = (survivor.survivor(), survivor.directory_id());
+        let state = survivor.survivor();
+        let id = survivor.directory_id();
         digest.update(format!("{state} {id}\n"));
     }
     for voter in voters {
@@ -164,11 +167,12 @@ fn digest(plan: &RecoveryPlanner<'_>, voters: &[Voter]) -> Sha256 {
     digest
 }
 
-/// A new directory id keeps a lost disk that turns up from voting.
-pub(crate) fn derived_id(facts: Sha256, node_id: i32) -> Uuid {
-    let digest = facts.chain_update(node_id.to_be_bytes()).finalize();
+/// Derives a voter's new directory id. The id must change, so that a lost disk cannot vote if it
+/// reappears.
+pub(crate) fn derived_id(plan_digest: Sha256, node_id: i32) -> Uuid {
+    let digest = plan_digest.chain_update(node_id.to_be_bytes()).finalize();
     let mut bytes = digest.first_chunk::<16>().copied().unwrap_or_default();
-    // The id is then not reserved, and its text does not begin with a dash.
+    // Fix the top two bits, so that the id is not reserved and its text does not begin with a dash.
     let [first, ..] = &mut bytes;
     *first = (*first & 0x3f) | 0x40;
     Uuid::from_bytes(bytes)

@@ -25,9 +25,9 @@ const LEVEL_OF_3_7: i16 = 15;
 /// Adds a finding for each folder.
 pub(super) fn check_folders(logs: &LiveLogs<'_>, findings: &mut Vec<Finding>) {
     let is_healthy = findings.iter().all(|finding| finding.consequence() == Note);
-    for log_dir in logs.start.listed() {
+    for log_dir in logs.startup.listed() {
         let unused_names = &mut further_asides().filter(|name| !log_dir.disk.listing.has(name));
-        findings.extend(check_legacy_name(logs.start, log_dir, unused_names));
+        findings.extend(check_legacy_name(logs.startup, log_dir, unused_names));
         rename_unmovable_directories(logs, log_dir, findings, unused_names);
         let names = log_dir.disk.listing.names(EntryKind::Directory);
         for folder in names
@@ -44,16 +44,16 @@ pub(super) fn check_folders(logs: &LiveLogs<'_>, findings: &mut Vec<Finding>) {
 
 /// Reports the folder name of version 0.3.0. Its suffix `-stray` stops Kafka before 3.6.1.
 fn check_legacy_name(
-    start: &Start<'_>,
+    startup: &Start<'_>,
     log_dir: Listed<'_>,
     unused_names: &mut dyn Iterator<Item = String>,
 ) -> Option<Finding> {
-    if !start.loads(log_dir.number)
+    if !startup.is_data_dir(log_dir.number)
         || log_dir.disk.listing.kind(OLD_ASIDE) != Some(EntryKind::Directory)
     {
         return None;
     }
-    let consequence = match start.kafka {
+    let consequence = match startup.kafka {
         Some(kafka) => {
             let ignores = kafka.release.node().ignores_old_repair_folder;
             // The patch version before the first one that is known to start was not tried.
@@ -64,7 +64,7 @@ fn check_legacy_name(
                 _ => Unknown,
             }
         }
-        None if start.metadata_level() >= Some(LEVEL_OF_3_7) => return None,
+        None if startup.metadata_level() >= Some(LEVEL_OF_3_7) => return None,
         None => Unknown,
     };
     let folder = log_dir.target(OLD_ASIDE);

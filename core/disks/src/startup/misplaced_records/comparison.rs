@@ -82,12 +82,12 @@ pub(super) fn compare_with_log<'a>(
         outcome: ComparisonResult::default(),
     };
     let id = logs.topic_id(log);
-    let is_impostor =
+    let has_other_topic_id =
         live_dir.is_some_and(|live_dir| live_dir.topic_id.is_some() && live_dir.topic_id != id);
     let original = found_files
         .iter()
         .find(|found| id.is_some() && found.directory.topic_id == id);
-    if is_impostor && original.is_some() && log != METADATA {
+    if has_other_topic_id && original.is_some() && log != METADATA {
         comparison.obstacle = Some(Obstacle::NameTaken);
     }
     // Try to rename a whole directory first, which avoids comparing a large partition.
@@ -106,7 +106,8 @@ pub(super) fn compare_with_log<'a>(
     for found_file in found_files {
         comparison.add(found_file)?;
     }
-    // Proven files go first and alone, so that an old backup never rides along with a plain repair.
+    // Files with evidence are planned first and separately, so that a repair without consent never
+    // includes an old backup.
     let mut candidates = [&comparison.proven, &comparison.doubtful].into_iter();
     if let Some(candidates) = candidates.find(|candidates| !candidates.files.is_empty()) {
         comparison.outcome.plan = Some(comparison.plan(candidates)?);
@@ -115,7 +116,7 @@ pub(super) fn compare_with_log<'a>(
 }
 
 impl<'b> Comparison<'_, 'b> {
-    /// The outer error is a read failure.
+    /// Plans the return of single files. The outer error is a read failure.
     fn plan(&self, candidates: &Candidates<'_>) -> Result<Result<RecoveryPlan, Obstacle>, NotRead> {
         let conflict = candidates.has_conflict.then_some(Obstacle::NewRecords);
         let conflict = conflict.filter(|_| self.obstacle != Some(Obstacle::NameTaken));
@@ -181,6 +182,7 @@ impl<'b> Comparison<'_, 'b> {
         }
     }
 
+    /// Records a file as proven or doubtful, if the log needs it.
     fn add(&mut self, found_file: &FoundFile<'b>) -> Result<(), NotRead> {
         let logs = self.logs;
         let log = self.log;
@@ -193,7 +195,7 @@ impl<'b> Comparison<'_, 'b> {
             }
             Content::Snapshot => {
                 let name = snapshot_in(found_file.file.name()).unwrap_or_default();
-                let latest = logs.start.log.and_then(|log| log.snapshots.last());
+                let latest = logs.startup.log.and_then(|log| log.snapshots.last());
                 is_missing_records && latest.is_none_or(|latest| *latest.name < *name)
             }
             Content::Empty | Content::Other => {
@@ -261,8 +263,8 @@ impl<'b> Comparison<'_, 'b> {
         if difference.lacking.is_none() || !found_file.is_in_copy && logs.is_copy(found_file)? {
             return Ok(Difference::default());
         }
-        // A start without the first segments looks like retention afterwards. So a single segment
-        // before the log's start stays on offer, with consent.
+        // After a start without the first segments, their loss looks like retention. A single moved
+        // segment below the log start offset is therefore still offered, with consent.
         let is_removed = self
             .live_dir
             .is_some_and(|live_dir| logs.has_removed(log, live_dir, kept, &difference));

@@ -16,6 +16,7 @@ use crate::node::names::{from_offset, numbered};
 use crate::node::search::{Content, Extent, FoundDirectory, Look, NotRead};
 use crate::node::segment_file;
 
+/// `Ok` if the evidence is sufficient.
 pub(super) type Proof = Result<(), Doubt>;
 
 pub(super) fn require(condition: bool, otherwise: Doubt) -> Proof {
@@ -28,7 +29,7 @@ enum TimeIndex {
     Matches,
     Differs,
     /// The index is missing or empty, or Kafka has not closed it.
-    Silent,
+    Inconclusive,
 }
 
 /// The checks for one log.
@@ -48,7 +49,8 @@ impl<'a> Evidence<'a, '_> {
         };
         require(self.belongs(file, live_dir)?, Doubt::Origin)?;
         let is_in_place = file.parent() == live_dir.target;
-        // Settings change without a trace in the partitions, so nothing dates a file from a copy.
+        // Settings change without a trace in the partitions, so nothing shows whether a metadata
+        // file from a copy is current.
         if self.log == METADATA {
             return require(is_in_place, Doubt::Metadata);
         }
@@ -85,7 +87,10 @@ impl<'a> Evidence<'a, '_> {
         // Without the metadata, a short log cannot be told from such a backup.
         require(self.logs.topics().is_some(), Doubt::OlderCopy)?;
         // The lost end may have had the tombstones for the returned keys.
-        require(!self.logs.start.compacts(self.log.topic), Doubt::Compacted)
+        require(
+            !self.logs.startup.compacts(self.log.topic),
+            Doubt::Compacted,
+        )
     }
 
     /// Returns whether something other than a name ties a file to the log.
@@ -100,7 +105,7 @@ impl<'a> Evidence<'a, '_> {
             }
             Content::Batches(_) => self.time_index(&extent, live_dir)?,
             Content::Snapshot if source.target == live_dir.target => return Ok(true),
-            Content::Snapshot | Content::Empty | Content::Other => TimeIndex::Silent,
+            Content::Snapshot | Content::Empty | Content::Other => TimeIndex::Inconclusive,
         };
         let is_in_place = source.target == live_dir.target;
         if !is_in_place && self.has_topic_id(&source) {
@@ -109,12 +114,13 @@ impl<'a> Evidence<'a, '_> {
         Ok(match time_index {
             TimeIndex::Matches => true,
             TimeIndex::Differs => false,
-            // Anyone can drop a file into the directory. Its own index shows that it was there before.
-            TimeIndex::Silent if is_in_place => {
+            // Anyone can drop a file into the directory. Its own index shows that it was there
+            // before.
+            TimeIndex::Inconclusive if is_in_place => {
                 has_own_index(file, live_dir) || self.fills_a_hole(&extent, live_dir)?
             }
             // A folder with the segments of several logs says nothing about its other files.
-            TimeIndex::Silent => {
+            TimeIndex::Inconclusive => {
                 self.sharing_logs(&source).iter().eq([&self.log])
                     || self.fills_a_hole(&extent, live_dir)?
             }
@@ -190,7 +196,7 @@ impl<'a> Evidence<'a, '_> {
         // An earlier topic of this name went through the same epochs, so only the exact end counts.
         let is_successor = self
             .logs
-            .start
+            .startup
             .log
             .zip(self.logs.topic_id(self.log))
             .is_some_and(|(metadata, id)| metadata.records.topics.is_successor(id));
@@ -198,7 +204,8 @@ impl<'a> Evidence<'a, '_> {
     }
 
     /// Checks that no record below the log start offset is served. Kafka applies only the
-    /// checkpoint on the log's own disk, but has also trimmed the first leader epoch to that offset.
+    /// checkpoint on the log's own disk, but has also trimmed the first leader epoch to that
+    /// offset.
     pub(super) fn for_start(
         self,
         first: i64,
@@ -206,7 +213,7 @@ impl<'a> Evidence<'a, '_> {
         first_epoch_offset: Option<i64>,
     ) -> Proof {
         let served_from = first.max(self.logs.first_needed_offset(self.log, destination));
-        let disks = self.logs.start.listed();
+        let disks = self.logs.startup.listed();
         let checkpoints =
             disks.filter_map(|disk| self.logs.checkpointed(self.log, &disk.target("")).log_start);
         require(
@@ -215,22 +222,28 @@ impl<'a> Evidence<'a, '_> {
         )
     }
 
-    /// Returns whether a metadata log was closed by the node's last shutdown, whose marker has the epoch
-    /// of the broker's last registration.
+    /// Returns whether a metadata log was closed by the node's last shutdown, whose marker has the
+    /// epoch of the broker's last registration.
     fn is_of_last_shutdown(self, copy: &FoundDirectory) -> Result<bool, NotRead> {
-        let start = self.logs.start;
-        let Some(last_epoch) = start.loaded().filter_map(|on| on.disk.broker_epoch).max() else {
+        let startup = self.logs.startup;
+        let Some(last_epoch) = startup
+            .data_dirs()
+            .filter_map(|log_dir| log_dir.disk.broker_epoch)
+            .max()
+        else {
             return Ok(false);
         };
         let loaded = self.logs.search.metadata_log(&copy.target)?;
         let broker = loaded
             .image()
-            .zip(start.node_id)
+            .zip(startup.node_id)
             .and_then(|(image, id)| image.metadata.brokers.get(&id));
-        // The metadata log has the same topic id in every cluster, but the directory ids are random.
-        let is_own = |id: &Uuid| start.disk_with(*id).is_some();
-        let is_last =
-            broker.is_some_and(|it| it.epoch == last_epoch && it.directories.iter().any(is_own));
+        // The metadata log has the same topic id in every cluster, but the directory ids are
+        // random.
+        let is_own = |id: &Uuid| startup.disk_with_id(*id).is_some();
+        let is_last = broker.is_some_and(|broker| {
+            broker.epoch == last_epoch && broker.directories.iter().any(is_own)
+        });
         Ok(is_last && self.is_closed(copy)?)
     }
 
@@ -240,7 +253,8 @@ impl<'a> Evidence<'a, '_> {
         checkpoint.unwrap_or_else(|| self.logs.compacted_to(self.log, live_dir))
     }
 
-    /// All partitions of a topic have the same id, so it does not count for the copy of a sibling.
+    /// Returns whether the topic id ties a directory to the log. All partitions of a topic share
+    /// the id, so it does not count if the directory has segments of a sibling partition instead.
     fn has_topic_id(self, directory: &FoundDirectory) -> bool {
         if self.log == METADATA
             || directory.topic_id.is_none()
@@ -256,12 +270,13 @@ impl<'a> Evidence<'a, '_> {
     fn was_shut_down(self) -> bool {
         let name = self.log.directory_name();
         self.logs
-            .start
+            .startup
             .listed()
             .any(|log_dir| log_dir.disk.is_clean && log_dir.disk.offsets.contains_key(&name))
     }
 
-    /// Returns `None` without a checkpoint. After a kill, the checkpoint may lag behind the log.
+    /// Returns whether `end` fits the checkpointed end offset, or `None` without a checkpoint.
+    /// After a kill, the checkpoint may lag behind the log.
     fn matches_checkpoint(self, end: i64) -> Option<bool> {
         let checkpoint = self.logs.checkpointed_end(self.log);
         (checkpoint > 0).then(|| end == checkpoint || end > checkpoint && !self.was_shut_down())
@@ -274,7 +289,7 @@ impl<'a> Evidence<'a, '_> {
         let current = topic.partitions.get(self.log.partition)?.leader_epoch;
         let last_led = self
             .logs
-            .start
+            .startup
             .last_led_epoch(self.log.topic, self.log.partition)?;
         Some((last_led..=current).contains(&directory.highest_epoch?))
     }
@@ -296,11 +311,11 @@ impl<'a> Evidence<'a, '_> {
         let Some(base) =
             first.and_then(|batch| self.logs.lost_segment_at(live_dir, batch.base_offset))
         else {
-            return Ok(TimeIndex::Silent);
+            return Ok(TimeIndex::Inconclusive);
         };
         let index = live_dir.target.file(&segment_file(base, "timeindex"));
         Ok(match self.logs.search.last_time_ms(&index)? {
-            None | Some(0) => TimeIndex::Silent,
+            None | Some(0) => TimeIndex::Inconclusive,
             Some(time_ms) if time_ms == extent.latest_time_ms => TimeIndex::Matches,
             Some(_) => TimeIndex::Differs,
         })

@@ -24,7 +24,8 @@ use crate::node::search::{NotRead, UnreadEntry};
 use crate::startup::misplaced_records::problems as problem;
 use crate::startup::misplaced_records::remedies::{self as remedy, Obstacle};
 
-/// A kind of finding that carries the actions of a remedy.
+/// A remedy index and a finding code. Only the first finding with each pair carries the remedy's
+/// actions.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct Carrier {
     remedy: usize,
@@ -89,7 +90,7 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
         let is_loaded = self
             .logs
             .disk(inner)
-            .is_some_and(|log_dir| self.logs.start.loads(log_dir.number));
+            .is_some_and(|log_dir| self.logs.startup.is_data_dir(log_dir.number));
         let is_at_risk = is_loaded && PartitionName::parse(inner.top()).is_some();
         let consequence = if is_at_risk {
             self.uncertain_consequence
@@ -165,7 +166,8 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
         }
     }
 
-    /// The evidence of a plain repair has shown that it returns no deleted record.
+    /// Returns the log start offset that a plan must add to the checkpoint. A plan without a doubt
+    /// needs none, because its evidence shows that it returns no deleted record.
     fn missing_start(
         &self,
         log: LogName<'_>,
@@ -200,7 +202,7 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
             self.changed_ancestors.extend(entry.ancestors());
             self.remedy_by_entry.insert(entry.clone(), index);
         }
-        for log_dir in self.logs.start.listed() {
+        for log_dir in self.logs.startup.listed() {
             self.remedy_by_log
                 .insert(log_dir.target(&log.directory_name()), index);
         }
@@ -210,21 +212,21 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
     /// Reports files with records that match no log of this node.
     pub(super) fn add_unowned(&mut self, found_files: &[FoundFile<'_>]) {
         let logs = self.logs;
-        let start = self.logs.start;
+        let startup = self.logs.startup;
         let strays = self.other_findings.iter().filter(|finding| {
             finding.code() == Code::StrayPartition && finding.consequence() != Note
         });
         let mut reported: BTreeSet<Target> = strays
-            .filter_map(|finding| start.target_at(finding.path()?))
+            .filter_map(|finding| startup.target_at(finding.path()?))
             .collect();
         for found_file in found_files {
-            // Stray partitions are normal if a topic was deleted while the broker was down. The only
-            // voter knows of every deletion, until its metadata log is trimmed.
+            // Stray partitions are normal if a topic was deleted while the broker was down. The
+            // only voter knows of every deletion, until its metadata log is trimmed.
             let is_stray = PartitionName::parse(&found_file.directory.target.entry).is_some()
                 && !found_file.directory.target.entry.contains('/')
                 && !found_file.is_aside();
             let knows_all_topics =
-                start.is_only_voter() && start.log.is_some_and(|log| log.start() == 0);
+                startup.is_only_voter() && startup.log.is_some_and(|log| log.start() == 0);
             let is_routine = is_stray && logs.are_complete() && !knows_all_topics;
             let entry = if is_stray {
                 &found_file.directory.target
@@ -267,8 +269,8 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
             .push(finding.with(remedy::make_readable()));
     }
 
-    /// Returns whether an unread entry may hold records that a start has since forgotten: it is in a
-    /// stray partition, or is named like a segment beyond the records of its directory.
+    /// Returns whether an unread entry may hold records that a start has since forgotten: it is in
+    /// a stray partition, or is named like a segment beyond the records of its directory.
     fn may_be_forgotten(&self, entry: &Target) -> bool {
         if PartitionName::parse(entry.top()).is_some_and(|name| name.state == PartitionState::Stray)
         {
@@ -322,8 +324,8 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
     }
 
     /// Returns a replacement for the remedy of another rule's finding, if the search has made that
-    /// remedy wrong. A log may have thousands of findings, so only the first with each code gets the
-    /// actions; `carriers` tracks those.
+    /// remedy wrong. A log may have thousands of findings, so only the first with each code gets
+    /// the actions; `carriers` tracks those.
     fn replacement_remedy(
         &self,
         finding: &Finding,
@@ -335,8 +337,8 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
         ) {
             return None;
         }
-        let start = self.logs.start;
-        let entry = start.target_at(finding.path()?);
+        let startup = self.logs.startup;
+        let entry = startup.target_at(finding.path()?);
         let is_on_same_disk = |inner: &&Target| {
             entry
                 .as_ref()
@@ -374,7 +376,8 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
                 remedy.in_words()
             });
         }
-        // These remedies rest on metadata that is about to change, or on files that are about to move.
+        // These remedies rest on metadata that is about to change, or on files that are about to
+        // move.
         let needs_metadata = matches!(
             finding.code(),
             Code::StrayPartition
@@ -385,7 +388,7 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
         let awaits_metadata = needs_metadata
             && self
                 .remedy_by_log
-                .contains_key(&Target::new(start.path(0), &METADATA.directory_name()));
+                .contains_key(&Target::new(startup.path(0), &METADATA.directory_name()));
         let is_source = concerns_segments && self.changed_ancestors.contains(&live_dir);
         (awaits_metadata || is_source).then(remedy::put_records_back_first)
     }

@@ -4,8 +4,8 @@
 //! - INV-13: without `--accept-old-records`, no record that may be deleted or foreign is served.
 //!   Another node's log directory is never moved.
 //!
-//! Rules may propose any action, but only a [`Guarded`] finding gets a repair command, and only this
-//! module constructs that type.
+//! Rules may propose any action, but only a [`Guarded`] finding gets a repair command, and only
+//! this module constructs that type.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
@@ -40,9 +40,10 @@ impl Guarded {
 struct Guard<'a, 'b> {
     logs: &'b LiveLogs<'a>,
     simulation: Simulation<'a, 'b>,
-    /// The entries around records that the node lacks, or may lack. They are not mere backups.
+    /// The entries, and their ancestors, with records that the node lacks or may lack. They are not
+    /// mere backups.
     needed: BTreeSet<Target>,
-    /// The entries around records that `--accept-old-records` would copy back.
+    /// The entries, and their ancestors, with records that `--accept-old-records` would copy back.
     offered: BTreeSet<Target>,
     /// True if a file in service was not read. It may be a symbolic link into any folder.
     has_unread_files: bool,
@@ -79,7 +80,7 @@ impl<'a, 'b> Guard<'a, 'b> {
         for finding in findings {
             if finding.code() == Code::RecordsElsewhere
                 && finding.consequence() != Note
-                && let Some(entry) = finding.path().and_then(|path| logs.start.target_at(path))
+                && let Some(entry) = finding.path().and_then(|path| logs.startup.target_at(path))
             {
                 guard.needed.extend(entry.ancestors());
                 if finding.remedy().is_some_and(needs_consent) {

@@ -17,14 +17,14 @@ use crate::node::names::is_auxiliary;
 use crate::node::search::NotRead;
 use crate::startup::start_offsets;
 
-/// A log start offset that a log directory's checkpoint has to get.
+/// A log start offset that must be added to a log directory's checkpoint.
 pub(super) struct MissingStart {
     disk: usize,
     partition: String,
     offset: i64,
 }
 
-/// Returns the offset that the actions need, if they return records below it.
+/// Returns the log start offset to add, if the actions put back records that lie below it.
 pub(super) fn needed(
     logs: &LiveLogs<'_>,
     log: LogName<'_>,
@@ -40,7 +40,9 @@ pub(super) fn needed(
         if logs.checkpointed(log, to).log_start >= Some(offset) {
             continue;
         }
-        let on = logs.disk(to).filter(|on| start_offsets::can_rewrite(*on));
+        let log_dir = logs
+            .disk(to)
+            .filter(|log_dir| start_offsets::can_rewrite(*log_dir));
         // The offset must not hide a record that is in service.
         let live_dir = logs
             .served_by(&to.parent())
@@ -52,7 +54,7 @@ pub(super) fn needed(
             return Err(Obstacle::CopiesDiffer.into());
         }
         return Ok(Some(MissingStart {
-            disk: on.ok_or(Obstacle::OtherError)?.number,
+            disk: log_dir.ok_or(Obstacle::OtherError)?.number,
             partition: log.directory_name(),
             offset,
         }));
@@ -60,7 +62,8 @@ pub(super) fn needed(
     Ok(None)
 }
 
-/// Returns the first leader epoch's offset of a copy, if the returned entry has earlier records.
+/// Returns the copy's log start offset, taken from its first leader epoch, if `from` has records
+/// below that offset.
 fn deleted_below(logs: &LiveLogs<'_>, from: &Target, to: &Target) -> Result<Option<i64>, NotRead> {
     let is_directory = to.entry == to.top();
     if !is_directory && (is_auxiliary(to.name()) || from.parent() == to.parent()) {
@@ -84,30 +87,33 @@ fn deleted_below(logs: &LiveLogs<'_>, from: &Target, to: &Target) -> Result<Opti
     Ok((first < log_start).then_some(log_start))
 }
 
-/// The missing offsets of all remedies. Remedies with the same advice share a command, which can
-/// write each checkpoint only once.
+/// The missing offsets of all remedies, keyed by advice. Remedies with the same advice share a
+/// command, which can write each checkpoint only once.
 #[derive(Default)]
 pub(super) struct MissingStarts(BTreeMap<String, Vec<MissingStart>>);
 
 impl MissingStarts {
-    pub(super) fn add(&mut self, remedy: &Remedy, start: MissingStart) {
+    pub(super) fn add(&mut self, remedy: &Remedy, missing: MissingStart) {
         self.0
             .entry(remedy.advice().into())
             .or_default()
-            .push(start);
+            .push(missing);
     }
 
-    /// Puts the checkpoints before the actions of the first remedy with this advice.
+    /// Prepends the checkpoint rewrites to a remedy's actions. Returns `None` if there are none, or
+    /// if an earlier remedy with the same advice got them.
     pub(super) fn complete(&mut self, logs: &LiveLogs<'_>, remedy: &Remedy) -> Option<Remedy> {
         let starts = self.0.remove(remedy.advice())?;
         let mut actions = Vec::new();
-        for on in logs.start.listed() {
-            let of_disk = starts.iter().filter(|start| start.disk == on.number);
-            let added: BTreeMap<&str, i64> = of_disk
-                .map(|start| (&*start.partition, start.offset))
+        for log_dir in logs.startup.listed() {
+            let on_disk = starts
+                .iter()
+                .filter(|missing| missing.disk == log_dir.number);
+            let added: BTreeMap<&str, i64> = on_disk
+                .map(|missing| (&*missing.partition, missing.offset))
                 .collect();
             if !added.is_empty() {
-                actions.extend(start_offsets::rewrite(on, &added));
+                actions.extend(start_offsets::rewrite(log_dir, &added));
             }
         }
         let mut completed = remedy.clone();

@@ -83,7 +83,7 @@ pub(super) struct LostSegment<'a> {
 }
 
 pub(super) struct LiveLogs<'a> {
-    pub(super) start: &'a Start<'a>,
+    pub(super) startup: &'a Start<'a>,
     pub(super) search: &'a Search<'a>,
     /// The directory names of the logs that are missing records.
     incomplete_logs: BTreeSet<String>,
@@ -100,16 +100,20 @@ pub(super) struct LiveLogs<'a> {
 }
 
 impl<'a> LiveLogs<'a> {
-    pub(super) fn new(start: &'a Start<'a>, search: &'a Search<'a>, findings: &[Finding]) -> Self {
+    pub(super) fn new(
+        startup: &'a Start<'a>,
+        search: &'a Search<'a>,
+        findings: &[Finding],
+    ) -> Self {
         let mut incomplete_logs = BTreeSet::new();
         for finding in findings.iter().filter(|finding| is_loss(finding)) {
             // A partition on a missing disk has no path but its name.
             let path = finding.path().unwrap_or_default();
-            let target = start.target_at(path);
+            let target = startup.target_at(path);
             incomplete_logs.insert(target.as_ref().map_or(path, Target::top).into());
         }
         Self {
-            start,
+            startup,
             search,
             incomplete_logs,
             directories_by_name: OnceCell::new(),
@@ -123,18 +127,18 @@ impl<'a> LiveLogs<'a> {
 
     /// Returns the topics, if the metadata shows which replicas the node has.
     pub(super) fn topics(&self) -> Option<&'a Topics> {
-        self.start.known_topics()
+        self.startup.known_topics()
     }
 
     pub(super) fn topic_id(&self, log: LogName<'_>) -> Option<Uuid> {
         if log == METADATA {
             return Some(METADATA_TOPIC_ID);
         }
-        Some(self.start.replica(log.topic, log.partition)?.topic.id)
+        Some(self.startup.replica(log.topic, log.partition)?.topic.id)
     }
 
     pub(super) fn is_deleted(&self, id: Uuid) -> bool {
-        (self.start.log).is_some_and(|log| log.records.topics.is_deleted(id))
+        (self.startup.log).is_some_and(|log| log.records.topics.is_deleted(id))
     }
 
     pub(super) fn is_missing_records(&self, log: LogName<'_>) -> bool {
@@ -163,13 +167,13 @@ impl<'a> LiveLogs<'a> {
     fn directories_by_name(&self) -> &BTreeMap<LogName<'a>, Vec<Target>> {
         self.directories_by_name.get_or_init(|| {
             let mut directories_by_name: BTreeMap<_, Vec<Target>> = BTreeMap::new();
-            if let Some(log_dir) = self.start.disk(0)
+            if let Some(log_dir) = self.startup.disk(0)
                 && log_dir.disk.listing.kind(METADATA_PARTITION) == Some(EntryKind::Directory)
             {
                 directories_by_name.insert(METADATA, [log_dir.target(METADATA_PARTITION)].into());
             }
             let mut futures = BTreeMap::new();
-            for log_dir in self.start.loaded() {
+            for log_dir in self.startup.data_dirs() {
                 for (name, parsed) in log_dir.disk.directories() {
                     let Some(parsed) = parsed else { continue };
                     let log = LogName::from(parsed);
@@ -242,9 +246,9 @@ impl<'a> LiveLogs<'a> {
 
     /// Returns whether other nodes may have a replica of the log.
     pub(super) fn has_peers(&self, log: LogName<'_>) -> bool {
-        match self.start.replica(log.topic, log.partition) {
+        match self.startup.replica(log.topic, log.partition) {
             Some(replica) => replica.peers != Peers::None,
-            None => !self.start.is_only_voter(),
+            None => !self.startup.is_only_voter(),
         }
     }
 
@@ -334,7 +338,7 @@ impl<'a> LiveLogs<'a> {
     }
 
     pub(super) fn disk(&self, entry: &Target) -> Option<Listed<'a>> {
-        self.start
+        self.startup
             .listed()
             .find(|log_dir| log_dir.path == entry.directory)
     }
@@ -350,7 +354,7 @@ impl<'a> LiveLogs<'a> {
     /// Returns the highest end offset that any disk has checkpointed for a log.
     pub(super) fn checkpointed_end(&self, log: LogName<'_>) -> i64 {
         let key = log.directory_name();
-        let disks = self.start.listed();
+        let disks = self.startup.listed();
         let ends = disks.filter_map(|log_dir| log_dir.disk.offsets.get(&key)?.reached());
         ends.max().unwrap_or(0)
     }
@@ -359,7 +363,7 @@ impl<'a> LiveLogs<'a> {
     /// a snapshot covers them.
     pub(super) fn first_needed_offset(&self, log: LogName<'_>, live_dir: &Target) -> i64 {
         if log == METADATA {
-            let with_snapshot = self.start.log.filter(|log| log.has_sound_snapshot());
+            let with_snapshot = self.startup.log.filter(|log| log.has_sound_snapshot());
             return with_snapshot.map_or(0, crate::node::LoadedLog::snapshot_end);
         }
         self.checkpointed(log, live_dir).log_start.unwrap_or(0)
@@ -367,7 +371,7 @@ impl<'a> LiveLogs<'a> {
 
     /// Returns the offset below which compaction may have removed records.
     pub(super) fn compacted_to(&self, log: LogName<'_>, live_dir: &Target) -> i64 {
-        if self.start.compacts(log.topic) {
+        if self.startup.compacts(log.topic) {
             return i64::MAX;
         }
         self.checkpointed(log, live_dir).cleaned_to.unwrap_or(0)

@@ -32,7 +32,7 @@ pub(super) struct Simulation<'a, 'b> {
     pub(super) has_seen_links: bool,
 }
 
-/// What one remedy has added to the simulation.
+/// The changes that one remedy has made to the simulation, so that they can be rolled back.
 #[derive(Default)]
 pub(super) struct Step {
     pub(super) leaving: Vec<Target>,
@@ -101,7 +101,8 @@ impl<'a, 'b> Simulation<'a, 'b> {
         }
     }
 
-    /// Lists the records that would go out of service if `entry` were set aside. `tree` is its listing.
+    /// Lists the records that would go out of service if `entry` were set aside. `tree` is its
+    /// listing.
     pub(super) fn losses(&mut self, entry: &Target, mut tree: Tree) -> Vec<Loss> {
         let mut losses = Vec::new();
         for directory in core::mem::take(&mut tree.directories) {
@@ -169,17 +170,21 @@ impl<'a, 'b> Simulation<'a, 'b> {
 
     /// A snapshot is redundant if a remaining snapshot, or a log without a gap, reaches its offset.
     fn loss_of_snapshot(&self, file: &Target) -> Option<Loss> {
-        let start = self.logs.start;
+        let startup = self.logs.startup;
         let offset = snapshot_in(file.name()).and_then(numbered);
         let offset = offset.map_or(0, |name| name.offset);
-        let is_covered = start.log.is_some_and(|log| {
+        let is_covered = startup.log.is_some_and(|log| {
             let mut kept = log.snapshots.iter().rev();
-            let kept = kept.find(|snapshot| !self.leaving.contains(&start.in_log(&snapshot.name)));
+            let kept = kept.find(|snapshot| {
+                !self
+                    .leaving
+                    .contains(&startup.metadata_file(&snapshot.name))
+            });
             let from = kept.map_or(0, |snapshot| snapshot.end.offset);
             from >= offset.max(1) || log.start() <= from && log.records.end >= offset.max(1)
         });
         // Bootstrap records are only used on a voter.
-        let is_unused = offset == 0 && start.is_observer();
+        let is_unused = offset == 0 && startup.is_observer();
         (!is_covered && !is_unused).then(|| Loss::snapshot(file))
     }
 
@@ -193,7 +198,7 @@ impl<'a, 'b> Simulation<'a, 'b> {
     ) -> Result<bool, NotRead> {
         let mut live_dirs = self.logs.live_dirs(log)?;
         live_dirs.retain(|live_dir| !self.leaving.contains(&live_dir.target));
-        for log_dir in self.logs.start.listed() {
+        for log_dir in self.logs.startup.listed() {
             if let Some(source) = self.arriving.get(&log_dir.target(&log.directory_name())) {
                 live_dirs.push(self.logs.directory(source)?);
             }

@@ -79,7 +79,7 @@ impl SearchRoots {
     /// Adds a scanned partition if it has unknown files, or if the node does not serve it.
     pub(crate) fn add(
         &mut self,
-        start: &Start<'_>,
+        startup: &Start<'_>,
         directory: PartitionDirectory<'_>,
         facts: &PartitionFacts,
     ) {
@@ -91,11 +91,11 @@ impl SearchRoots {
         if parsed.state != PartitionState::Live || facts.obstacles.hide_something() {
             return;
         }
-        let replica = start.replica(parsed.topic, parsed.partition);
+        let replica = startup.replica(parsed.topic, parsed.partition);
         let is_served =
             replica.is_some_and(|replica| Some(replica.topic.id) == facts.files.stored_topic_id());
         // A running node changes its replicas between two reads.
-        let may_be_served = (start.is_running || start.known_topics().is_none())
+        let may_be_served = (startup.is_running || startup.known_topics().is_none())
             && facts.files.stored_topic_id() != Some(METADATA_TOPIC_ID);
         if facts.files.has_strangers || !is_served && !may_be_served {
             self.0.insert(log_dir.target(name));
@@ -104,8 +104,8 @@ impl SearchRoots {
 
     /// Adds the entries whose names alone make them worth searching.
     fn add_by_name(&mut self, logs: &LiveLogs<'_>) {
-        let start = logs.start;
-        for log_dir in start.listed() {
+        let startup = logs.startup;
+        for log_dir in startup.listed() {
             let listing = &log_dir.disk.listing;
             let files = listing
                 .names(EntryKind::File)
@@ -117,7 +117,7 @@ impl SearchRoots {
                 let is_missing_records =
                     logs.has_losses() && logs.is_missing_records(parsed.into());
                 if *name == METADATA_PARTITION {
-                    let has_strangers = start.log.is_some_and(|log| log.files.has_strangers);
+                    let has_strangers = startup.log.is_some_and(|log| log.files.has_strangers);
                     return log_dir.number == 0 && (is_missing_records || has_strangers);
                 }
                 // Kafka deletes `-delete` directories and fills `-future` directories on purpose.
@@ -133,12 +133,12 @@ impl SearchRoots {
 
 /// Adds findings about misplaced records, and passes all findings through the guard.
 pub(crate) fn check(
-    start: &Start<'_>,
+    startup: &Start<'_>,
     search: &Search<'_>,
     mut roots: SearchRoots,
     findings: Vec<Finding>,
 ) -> Vec<Guarded> {
-    let logs = &LiveLogs::new(start, search, &findings);
+    let logs = &LiveLogs::new(startup, search, &findings);
     let mut builder = FindingsBuilder::new(logs, findings);
     roots.add_by_name(logs);
     let mut tree = Tree::default();
@@ -162,14 +162,14 @@ fn check_tree<'a>(logs: &LiveLogs<'a>, tree: &Tree, builder: &mut FindingsBuilde
         if log_directories.iter().any(|outer| target.is_within(outer)) {
             continue;
         }
-        let is_given = |id| logs.start.disk_with(id).is_some_and(|disk| disk > 0);
+        let is_given = |id| logs.startup.disk_with_id(id).is_some_and(|disk| disk > 0);
         let id = directory
             .marker
             .as_ref()
             .and_then(|marker| Some(marker.directory_id()?.0));
         let is_loaded = logs
             .disk(target)
-            .is_some_and(|log_dir| logs.start.loads(log_dir.number));
+            .is_some_and(|log_dir| logs.startup.is_data_dir(log_dir.number));
         // Skip whole log directories: their partitions are not misplaced one by one.
         if !is_loaded && id.is_some_and(is_given) {
             // A dedicated metadata log directory may have the node's other ones in it.
@@ -186,7 +186,7 @@ fn check_tree<'a>(logs: &LiveLogs<'a>, tree: &Tree, builder: &mut FindingsBuilde
     }
     // What the node lacks is unknown until its log directories and metadata log are in place.
     let has_layout_error =
-        builder.has_nested() || placement::misplaced_log(logs.start.node).is_some();
+        builder.has_nested() || placement::misplaced_log(logs.startup.node).is_some();
     for (log, mut found_files) in found.by_log {
         // A restore sets the old metadata log aside on purpose.
         found_files.retain(|found_file| log != METADATA || !found_file.is_aside());

@@ -46,7 +46,7 @@ pub(super) fn is_real_log_directory(logs: &LiveLogs<'_>, inner: &FoundDirectory)
             .filter(|(_, parsed)| parsed.is_some());
         return outer.all(|(name, _)| has_records(logs, &log_dir.target(name)) == Some(false));
     }
-    has_metadata && log_dir.number == 0 && !logs.start.log.is_some_and(LoadedLog::has_had_records)
+    has_metadata && log_dir.number == 0 && !logs.startup.log.is_some_and(LoadedLog::has_had_records)
 }
 
 /// Returns `None` if the directory was not read.
@@ -87,12 +87,16 @@ pub(super) fn other_node(logs: &LiveLogs<'_>, inner: &FoundDirectory) -> Option<
     };
     let node_id = marker.node_id();
     let cluster_id = marker.cluster_id_text();
-    if logs.start.cluster_id().is_some_and(|own| own != cluster_id) {
+    if logs
+        .startup
+        .cluster_id()
+        .is_some_and(|own| own != cluster_id)
+    {
         return Some(OtherNode::OtherCluster {
             node_id,
             cluster_id: cluster_id.into(),
         });
     }
-    let is_other = logs.start.node_id.is_some_and(|own| own != node_id);
+    let is_other = logs.startup.node_id.is_some_and(|own| own != node_id);
     is_other.then_some(OtherNode::SameCluster(node_id))
 }

@@ -1,4 +1,5 @@
-//! Finds the actions of a remedy that put records into service, and asks for their evidence.
+//! Finds the actions of a remedy that put records into service, and checks the evidence that those
+//! records are neither deleted nor foreign.
 //!
 //! Only the actions count, so the check covers every rule. Records come into service when they are
 //! returned, when their directory gets a topic id, when a rival copy is removed, and when the log
@@ -16,7 +17,7 @@ use crate::node::search::{FoundDirectory, Kept};
 
 /// Checks that the actions serve no record that may be deleted or foreign (INV-13).
 pub(super) fn check(logs: &LiveLogs<'_>, actions: &[Action]) -> Proof {
-    if let Some((from, to)) = actions.iter().find_map(returned_directory) {
+    if let Some(DirectoryReturn { from, to }) = actions.iter().find_map(returned_directory) {
         return evidence_for(logs, &to)?.for_directory(&*logs.directory(&from)?, &to);
     }
     let mut returned_end = 0;
@@ -58,14 +59,23 @@ pub(super) fn check(logs: &LiveLogs<'_>, actions: &[Action]) -> Proof {
     Ok(())
 }
 
+struct DirectoryReturn {
+    from: Target,
+    to: Target,
+}
+
 /// Returns the source and destination of a whole log. A log that is returned file by file brings
 /// its auxiliary files along, unlike single segments.
-fn returned_directory(action: &Action) -> Option<(Target, Target)> {
+fn returned_directory(action: &Action) -> Option<DirectoryReturn> {
     match action {
-        Action::Return { from, to, .. } if to.entry == to.top() => Some((from.clone(), to.clone())),
-        Action::Return { from, to, .. } if is_auxiliary(to.name()) => {
-            Some((from.parent(), to.parent()))
-        }
+        Action::Return { from, to, .. } if to.entry == to.top() => Some(DirectoryReturn {
+            from: from.clone(),
+            to: to.clone(),
+        }),
+        Action::Return { from, to, .. } if is_auxiliary(to.name()) => Some(DirectoryReturn {
+            from: from.parent(),
+            to: to.parent(),
+        }),
         _ => None,
     }
 }
@@ -75,7 +85,7 @@ fn evidence_for<'a, 'b>(logs: &'b LiveLogs<'a>, entry: &Target) -> Result<Eviden
     let in_metadata = || {
         let name = PartitionName::parse_as_kafka(entry.top())?;
         Some(LogName {
-            topic: &logs.start.replica(name.topic, name.partition)?.topic.name,
+            topic: &logs.startup.replica(name.topic, name.partition)?.topic.name,
             partition: name.partition,
         })
     };

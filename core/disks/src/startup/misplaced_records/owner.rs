@@ -56,7 +56,7 @@ impl<'a> LiveLogs<'a> {
 
     fn owner(&self, topic: &'a Topic, partition: i32) -> Owner<'a> {
         let topic = &topic.name;
-        match self.start.replica(topic, partition) {
+        match self.startup.replica(topic, partition) {
             Some(_) => Owner::Log(LogName { topic, partition }),
             None => Owner::OtherNodes,
         }
@@ -77,7 +77,7 @@ impl<'a> LiveLogs<'a> {
                 if let Some(topic) = self.topics().and_then(|topics| topics.named(topic))
                     && let Some(partition) = parse_partition_suffix(topic, suffix)
                 {
-                    let history = self.start.log.map(|log| &log.records.topics);
+                    let history = self.startup.log.map(|log| &log.records.topics);
                     if history.is_some_and(|topics| topics.is_successor(topic.id)) {
                         // The entry may belong to a deleted topic of the same name.
                         return Owner::Unknown;

@@ -1,5 +1,6 @@
-//! The result of planning a recovery, shared by the two planners. An obstacle is distinct from a
-//! read failure, so that an unread file is never reported as unrecoverable.
+//! The result of planning how to put misplaced records back, shared by `segments` and
+//! `whole_directory`. An obstacle is distinct from a read failure, so that an unread file is never
+//! reported as unrecoverable.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;

@@ -33,7 +33,8 @@ struct Candidate<'a> {
     must_stay: bool,
 }
 
-/// Candidates are placed by offset, the longest first. Among equal files, the cheapest to move wins.
+/// Candidates are placed by offset, the longest first. Among equal files, the cheapest to move
+/// wins.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct PlacementOrder {
     base: i64,

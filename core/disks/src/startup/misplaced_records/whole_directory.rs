@@ -1,4 +1,4 @@
-//! Plans the return of a whole directory.
+//! Plans the return of a misplaced directory that holds a whole log.
 //!
 //! This applies only if the log has no live directory, or one that has never held a record, so
 //! replacing it loses nothing. The most recent copy is chosen. Of equally recent copies, one must
@@ -98,11 +98,11 @@ impl<'a> Planner<'a, '_> {
     }
 
     fn former_disk(&self) -> Option<Listed<'a>> {
-        let start = self.logs.start;
+        let startup = self.logs.startup;
         match self.live_dir {
             Some(live_dir) => self.logs.disk(&live_dir.target),
-            None if self.log == METADATA => start.disk(0),
-            None => start.loaded().find(|log_dir| {
+            None if self.log == METADATA => startup.disk(0),
+            None => startup.data_dirs().find(|log_dir| {
                 log_dir
                     .disk
                     .offsets
@@ -116,7 +116,7 @@ impl<'a> Planner<'a, '_> {
         let is_loaded = if self.log == METADATA {
             log_dir.number == 0
         } else {
-            self.logs.start.loads(log_dir.number)
+            self.logs.startup.is_data_dir(log_dir.number)
         };
         let is_free = !log_dir.disk.listing.has(&destination.entry)
             || destination == self.copy.target
@@ -136,8 +136,8 @@ impl<'a> Planner<'a, '_> {
             actions.push(topic_id_file(&destination, id));
         }
         for other in logs
-            .start
-            .loaded()
+            .startup
+            .data_dirs()
             .filter(|other| other.number != log_dir.number)
         {
             let checkpoint = other.target(CLEANER_OFFSETS);

@@ -1,4 +1,4 @@
-//! The seeded records that a cluster lacks.
+//! Computes which of a format's bootstrap records, the *seed*, a cluster lacks.
 
 use alloc::collections::BTreeSet;
 use alloc::format;
@@ -12,12 +12,12 @@ use krabka_format_formatter::shown::{Shown, counted, noun};
 
 use crate::metadata_log::image::{AccessControl, Metadata};
 
-/// The maximum number of users that a text names.
-const MOST_NAMED: usize = 5;
+/// The maximum number of users that a message names.
+const MAX_NAMED_USERS: usize = 5;
 
-/// The records that are lost. Its text is a list.
+/// The bootstrap records that a cluster lacks. Displays as a comma-separated list.
 #[derive(Default)]
-pub(super) struct Lost<'a> {
+pub(super) struct LostRecords<'a> {
     users: BTreeSet<&'a str>,
     access_control_entries: usize,
     topics: usize,
@@ -25,24 +25,31 @@ pub(super) struct Lost<'a> {
     levels: Vec<&'a FeatureLevel>,
 }
 
-impl<'a> Lost<'a> {
-    /// Returns what a cluster lacks that begins with this `metadata.version`, and nothing else.
+impl<'a> LostRecords<'a> {
+    /// Returns the records that a cluster will lack if it bootstraps with only this default
+    /// `metadata.version`.
     pub(super) fn with_defaults(
         seed: &'a [MetadataRecord],
         version: Option<MetadataVersion>,
     ) -> Self {
         let mut lost = Self::compared_with(seed, &Metadata::default());
-        // A higher level is a loss too: the cluster cannot go back to the release that was asked for.
+        // A higher default counts as a loss too, because the cluster cannot go back to the
+        // requested version.
         let default = version.map(MetadataVersion::feature_level);
         lost.levels
-            .retain(|seeded| !is_version(seeded) || Some(seeded.level) != default);
+            .retain(|seeded| !is_metadata_version(seeded) || Some(seeded.level) != default);
         lost
     }
 
-    /// Returns what a cluster lacks now. A level may have been raised, and a password changed.
+    /// Returns the records that an existing cluster lacks. A raised level or a changed password is
+    /// not a loss.
     pub(super) fn compared_with(seed: &'a [MetadataRecord], cluster: &Metadata) -> Self {
         let mut lost = Self::default();
-        let entries: BTreeSet<Rule<'_>> = cluster.access_control.values().map(Rule::of).collect();
+        let entries: BTreeSet<AclKey<'_>> = cluster
+            .access_control
+            .values()
+            .map(AclKey::from_image)
+            .collect();
         for record in seed {
             match record {
                 MetadataRecord::FeatureLevel(seeded) if lacks_level(cluster, seeded) => {
@@ -54,7 +61,7 @@ impl<'a> Lost<'a> {
                     lost.users.insert(&seeded.user);
                 }
                 MetadataRecord::AccessControlEntry(seeded)
-                    if !entries.contains(&Rule::of_seeded(seeded)) =>
+                    if !entries.contains(&AclKey::from_seed(seeded)) =>
                 {
                     lost.access_control_entries = lost.access_control_entries.saturating_add(1);
                 }
@@ -74,8 +81,8 @@ impl<'a> Lost<'a> {
         self.has_only_levels() && self.levels.is_empty()
     }
 
-    pub(super) fn is_only_the_version(&self) -> bool {
-        self.has_only_levels() && self.levels.iter().all(|level| is_version(level))
+    pub(super) fn is_only_metadata_version(&self) -> bool {
+        self.has_only_levels() && self.levels.iter().all(|level| is_metadata_version(level))
     }
 
     fn has_only_levels(&self) -> bool {
@@ -84,11 +91,11 @@ impl<'a> Lost<'a> {
     }
 }
 
-fn is_version(level: &FeatureLevel) -> bool {
+fn is_metadata_version(level: &FeatureLevel) -> bool {
     level.name == Feature::MetadataVersion.name()
 }
 
-/// Kafka has no use for krabka's own feature.
+/// Ignores krabka's own feature, which Kafka does not use.
 fn lacks_level(cluster: &Metadata, seeded: &FeatureLevel) -> bool {
     let level = cluster.features.get(&seeded.name).copied().unwrap_or(0);
     level < seeded.level && seeded.name != Feature::KrabkaVersion.name()
@@ -96,7 +103,7 @@ fn lacks_level(cluster: &Metadata, seeded: &FeatureLevel) -> bool {
 
 /// An access control entry without its id, which krabka's record lacks.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct Rule<'a> {
+struct AclKey<'a> {
     principal: &'a str,
     host: &'a str,
     operation: i8,
@@ -106,8 +113,8 @@ struct Rule<'a> {
     pattern_type: i8,
 }
 
-impl<'a> Rule<'a> {
-    fn of(entry: &'a AccessControl) -> Self {
+impl<'a> AclKey<'a> {
+    fn from_image(entry: &'a AccessControl) -> Self {
         Self {
             principal: &entry.principal,
             host: &entry.host,
@@ -119,7 +126,7 @@ impl<'a> Rule<'a> {
         }
     }
 
-    fn of_seeded(entry: &'a AccessControlEntry) -> Self {
+    fn from_seed(entry: &'a AccessControlEntry) -> Self {
         Self {
             principal: &entry.principal,
             host: &entry.host,
@@ -132,26 +139,26 @@ impl<'a> Rule<'a> {
     }
 }
 
-impl fmt::Display for Lost<'_> {
+impl fmt::Display for LostRecords<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut parts: Vec<String> = Vec::new();
-        let named = self.users.iter().take(MOST_NAMED);
+        let named = self.users.iter().take(MAX_NAMED_USERS);
         parts.extend(named.map(|user| format!("the user {}", Shown(user))));
-        let more = self.users.len().saturating_sub(MOST_NAMED);
+        let more = self.users.len().saturating_sub(MAX_NAMED_USERS);
         if more > 0 {
             parts.push(format!("{more} more {}", noun(more, "user", "users")));
         }
-        for (count, one, several) in [
+        for (count, singular, plural) in [
             (self.access_control_entries, "ACL", "ACLs"),
             (self.topics, "topic", "topics"),
             (self.quotas, "quota", "quotas"),
         ] {
             if count > 0 {
-                parts.push(counted(count, one, several));
+                parts.push(counted(count, singular, plural));
             }
         }
         let levels = self.levels.iter().take(Feature::ALL.len());
-        parts.extend(levels.map(|one| format!("{}={}", Shown(&one.name), one.level)));
+        parts.extend(levels.map(|feature| format!("{}={}", Shown(&feature.name), feature.level)));
         f.write_str(&parts.join(", "))
     }
 }

@@ -1,6 +1,8 @@
-//! What Apache Kafka makes of the records that were seeded for krabka. No release reads
-//! `bootstrap.records.bin`. The zero checkpoint of a dynamic quorum has a copy, whose fate depends on
-//! the release: see [`ZeroCheckpointRecords`].
+//! Reports the bootstrap records, or *seed*, that Apache Kafka loses on a directory that was
+//! formatted for krabka.
+//!
+//! No Kafka version reads `bootstrap.records.bin`. In a dynamic quorum, the zero checkpoint has a
+//! copy of the records, which only some versions use: see [`ZeroCheckpointRecords`].
 
 mod lost;
 
@@ -19,7 +21,7 @@ use crate::node::LoadedLog;
 use crate::remedy::directories::{
     VersionFlag, add_seed_by_hand, format_for_kafka, keep_the_only_seed,
 };
-use lost::Lost;
+use lost::LostRecords;
 
 problems! {
     seed_will_be_lost(lost: Detail<'_>) => SeedLost,
@@ -40,14 +42,14 @@ problems! {
          read, so it is not known which of its records Kafka loses";
 }
 
-/// The records that take away something that a format can seed.
-const REMOVALS: [i16; 3] = [
+/// The record types that remove something that a format can seed.
+const REMOVAL_RECORD_TYPES: [i16; 3] = [
     key::REMOVE_USER_SCRAM_CREDENTIAL,
     key::REMOVE_ACCESS_CONTROL_ENTRY,
     key::REMOVE_TOPIC,
 ];
 
-/// The first records of a metadata log directory in krabka's layout.
+/// The bootstrap records of a metadata log directory in krabka's layout.
 struct Seed<'a> {
     path: &'a str,
     records: &'a [MetadataRecord],
@@ -55,10 +57,13 @@ struct Seed<'a> {
     is_dynamic: bool,
 }
 
-pub(super) fn judge(start: &Start<'_>, facts: &DirectoryFacts) -> Option<Finding> {
+pub(super) fn check(startup: &Start<'_>, facts: &DirectoryFacts) -> Option<Finding> {
     let files = &facts.bootstrap;
     let has_kafkas_file = !matches!(files.kafkas, Err(Unread::Missing));
-    if facts.layout != Some(Layout::Krabka) || has_kafkas_file || !may_found(start, facts) {
+    if facts.layout != Some(Layout::Krabka)
+        || has_kafkas_file
+        || !may_be_first_leader(startup, facts)
+    {
         return None;
     }
     let path = &join(&facts.path, BOOTSTRAP_RECORDS);
@@ -70,27 +75,30 @@ pub(super) fn judge(start: &Start<'_>, facts: &DirectoryFacts) -> Option<Finding
         records,
         // Kafka deletes an old zero checkpoint, like any other snapshot.
         is_dynamic: files.zero_checkpoint.is_ok()
-            || start.image().is_some_and(|image| !image.voters.is_empty()),
+            || startup
+                .image()
+                .is_some_and(|image| !image.voters.is_empty()),
     };
-    match start.log.filter(|log| log.has_begun()) {
-        Some(log) => seed.after_first_start(log, log.image()?, start.kafka),
-        None => seed.before_first_start(start.kafka),
+    match startup.log.filter(|log| log.has_begun()) {
+        Some(log) => seed.after_first_start(log, log.image()?, startup.kafka),
+        None => seed.before_first_start(startup.kafka),
     }
 }
 
-/// Only the first leader's records count, in either layout. A broker or a joiner never is that.
-fn may_found(start: &Start<'_>, facts: &DirectoryFacts) -> bool {
+/// In either layout, only the first leader's bootstrap records are used. A broker, or a controller
+/// that joins later, is never the first leader.
+fn may_be_first_leader(startup: &Start<'_>, facts: &DirectoryFacts) -> bool {
     let Ok(checkpoint) = &facts.bootstrap.zero_checkpoint else {
-        return !start.is_observer();
+        return !startup.is_observer();
     };
-    let mut founders = checkpoint.voters.iter().flatten();
-    founders.any(|voter| Some(voter.node_id) == start.node_id)
+    let mut initial_voters = checkpoint.voters.iter().flatten();
+    initial_voters.any(|voter| Some(voter.node_id) == startup.node_id)
 }
 
 impl Seed<'_> {
     fn before_first_start(&self, kafka: Option<KafkaVersion>) -> Option<Finding> {
         let default = kafka.map(|kafka| kafka.release.latest(false));
-        let lost = Lost::with_defaults(self.records, default);
+        let lost = LostRecords::with_defaults(self.records, default);
         let copy = kafka.map(|kafka| kafka.release.node().zero_checkpoint_records);
         let finding = match copy {
             Some(ZeroCheckpointRecords::Logged) if self.is_dynamic => return None,
@@ -98,7 +106,7 @@ impl Seed<'_> {
                 Degraded.at(self.path, seed_not_logged())
             }
             Some(_) if lost.is_empty() => return None,
-            None if self.is_dynamic || lost.is_only_the_version() => {
+            None if self.is_dynamic || lost.is_only_metadata_version() => {
                 Unknown.at(self.path, seed_by_release(&lost))
             }
             _ => Degraded.at(self.path, seed_will_be_lost(&lost)),
@@ -112,7 +120,7 @@ impl Seed<'_> {
         image: &ClusterImage,
         kafka: Option<KafkaVersion>,
     ) -> Option<Finding> {
-        // Other rules report a log that is not whole.
+        // Other rules report an incomplete log.
         if log.lacks_beginning() || log.obstacles.hide_something() {
             return None;
         }
@@ -120,7 +128,7 @@ impl Seed<'_> {
             let finding = Degraded.at(self.path, seed_not_logged());
             return Some(finding.with(keep_the_only_seed(self.version_flag(kafka))));
         }
-        let lost = Lost::compared_with(self.records, &image.metadata);
+        let lost = LostRecords::compared_with(self.records, &image.metadata);
         if lost.is_empty() || self.may_have_been_removed(log, image) {
             return None;
         }
@@ -138,13 +146,15 @@ impl Seed<'_> {
             .map_or(VersionFlag::Unknown, VersionFlag::AtLeast)
     }
 
-    /// Returns whether Kafka 4.4 may have taken the records, and a user has removed some since.
+    /// Returns whether Kafka 4.4 may have applied the records, and an operator may have removed
+    /// some since.
     fn may_have_been_removed(&self, log: &LoadedLog, image: &ClusterImage) -> bool {
         if !self.is_dynamic {
             return false;
         }
         if log.snapshot_end() > 0 {
-            // The snapshot hides what happened. But nobody turns off every feature.
+            // A snapshot hides the history. But nobody disables every feature, so if all seeded
+            // features are off, the seed was never applied.
             let is_on = |seeded: &FeatureLevel| image.metadata.features.contains_key(&seeded.name);
             return self.features().next().is_none() || self.features().any(is_on);
         }
@@ -154,7 +164,8 @@ impl Seed<'_> {
             levels.any(|other| other.feature == seeded.name && other.level < seeded.level)
         };
         let mut types = demands.records().map(|record| record.api_key);
-        types.any(|api_key| REMOVALS.contains(&api_key)) || self.levels().any(was_lowered)
+        types.any(|api_key| REMOVAL_RECORD_TYPES.contains(&api_key))
+            || self.levels().any(was_lowered)
     }
 
     fn levels(&self) -> impl Iterator<Item = &FeatureLevel> {
@@ -164,7 +175,7 @@ impl Seed<'_> {
         })
     }
 
-    /// Lists the levels that a cluster with defaults lacks.
+    /// Lists the seeded levels other than `metadata.version`, which a cluster with defaults lacks.
     fn features(&self) -> impl Iterator<Item = &FeatureLevel> {
         self.levels()
             .filter(|level| level.name != Feature::MetadataVersion.name())

@@ -1,4 +1,4 @@
-//! The answer of `quorum` as a value. `docs/schema/quorum.schema.json` describes it as JSON.
+//! The result of `quorum`. `docs/schema/quorum.schema.json` describes its JSON form.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -19,23 +19,24 @@ use crate::quorum::report_file::Sealed;
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Description {
-    /// The version of the layout of the JSON.
+    /// The version of the JSON schema.
     pub schema: u32,
     /// The exit code of the program.
     pub exit_code: ExitCode,
-    /// The cluster that most directories name.
+    /// The most common cluster id among the directories.
     pub cluster_id: Option<String>,
-    /// Each formatted directory, and each voter without one. Leaders come first, and observers last.
+    /// One row for each formatted directory, and for each voter without one. Leaders come first,
+    /// and observers last.
     pub nodes: Vec<Row>,
-    /// Whether the log has the voters (KIP-853).
+    /// Whether the quorum is dynamic (KIP-853). `None` if the voters are unknown.
     pub dynamic: Option<bool>,
     /// The latest voters.
     pub voters: Vec<Voter>,
-    /// The file or the record that has them.
+    /// The file or record from which the voters were read.
     pub voters_from: Option<String>,
-    /// The latest changes in the most up-to-date log.
+    /// The latest leader and voter changes in the most up-to-date log.
     pub changes: Vec<Changed>,
-    /// Whether the given disks can elect a leader, if they show it.
+    /// Whether the given disks can elect a leader. `None` if that is unknown.
     pub can_elect: Option<bool>,
     /// The findings, the worst first.
     pub findings: Vec<Entry>,
@@ -43,19 +44,19 @@ pub struct Description {
     pub brokers: Vec<Broker>,
     /// The partitions on which a shorter, damaged or empty replica could lead.
     pub risks: Vec<Risk>,
-    /// How to restore the quorum, if they cannot, or if the circumstances ask for it.
+    /// The restore plan, if no leader can be elected or the caller has asked for a plan.
     pub recovery: Option<Recovery>,
-    /// The directories with a long log, of which only the batches and the records about nodes were
-    /// checked.
+    /// The directories whose log was too long for a full replay. Only its batches and the records
+    /// about nodes were checked.
     pub not_replayed: Vec<String>,
-    /// The reports among several nodes. Their logs were compared by their epochs, and not batch by
-    /// batch.
+    /// The reports whose logs were compared with the other nodes by epoch only, not batch by batch.
     pub not_compared: Vec<String>,
-    /// What another run needs in place of the directories, if those of exactly one node were given.
+    /// The report that another run accepts in place of the directories. Present only if the
+    /// directories of exactly one node were given.
     pub(super) report: Option<Sealed>,
 }
 
-/// A node.
+/// The replication state of one node, as in `kafka-metadata-quorum describe --replication`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
@@ -74,7 +75,8 @@ pub struct Row {
     pub last_record_time: Option<String>,
     /// The end offset of the latest snapshot.
     pub snapshot: Option<i64>,
-    /// The last status that the node has stored.
+    /// The node's last Raft state, such as `Leader` or `Observer`. `NotGiven` for a voter without a
+    /// disk.
     pub status: &'static str,
     /// The epoch of that status.
     pub status_epoch: Option<i32>,
@@ -97,7 +99,7 @@ pub struct Broker {
     pub replicas: usize,
     /// True if the broker is known to have no other replica.
     pub complete: bool,
-    /// The findings of `doctor` with which the node starts. They do not count for the exit code.
+    /// The findings of `doctor` that do not stop the node. They do not affect the exit code.
     pub findings: Vec<Entry>,
 }
 
@@ -114,7 +116,7 @@ pub struct Voter {
     pub endpoints: Vec<String>,
 }
 
-/// A new leader, or a new voter set.
+/// A control record that announces a new leader or a new voter set.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Changed {
@@ -124,7 +126,7 @@ pub struct Changed {
     pub epoch: i32,
     /// Its time, in the format of RFC 3339.
     pub time: String,
-    /// The new leader, unless the voters changed.
+    /// The new leader. `None` if the record changes the voter set.
     pub leader: Option<i32>,
     /// The voters from then on.
     pub voters: Vec<i32>,
@@ -143,18 +145,18 @@ pub struct Recovery {
     pub source_ends_at: Option<String>,
     /// The reason why there are no steps.
     pub refused: Option<String>,
-    /// True if that reason is no fault of the disks: a flag or a node is missing or wrong, or a node
-    /// runs.
+    /// True if running `quorum` again can resolve the refusal, after correcting the arguments or
+    /// stopping a node.
     pub ask_again: bool,
-    /// The partitions that are known to have lost every whole replica in sync.
+    /// The partitions that are known to have lost every intact in-sync replica.
     pub losses: Vec<PartitionLoss>,
     /// The partitions that only the disks have, and that the restore keeps.
     pub kept_topics: Vec<KeptTopic>,
-    /// The topics that only the disks have, and that it does not keep.
+    /// The topics that only the disks have, and that the restore does not keep.
     pub stray_topics: Vec<StrayTopic>,
     /// The surviving brokers whose partitions were not all read.
     pub unseen_brokers: Vec<i32>,
-    /// The same in words, and what else the plan cannot know.
+    /// Messages that describe the four lists above, and what the plan cannot know.
     pub notes: Vec<Remark>,
     /// The steps, in their order.
     pub steps: Vec<Step>,
@@ -164,16 +166,17 @@ pub struct Recovery {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[non_exhaustive]
 pub struct Step {
-    /// What to do.
+    /// The instruction for the operator.
     pub text: String,
-    /// The nodes on which the command runs, or else those to start.
+    /// The nodes on which the command runs. Without a command, the nodes to start or whose reports
+    /// to copy.
     pub nodes: Vec<i32>,
     /// The command for `sh`.
     pub command: Option<String>,
 }
 
 impl Description {
-    /// Returns the answer as JSON, on one line and without control characters.
+    /// Returns the description as JSON, on one line and without control characters.
     pub fn to_json(&self) -> String {
         encoded(self)
     }

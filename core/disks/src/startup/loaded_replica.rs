@@ -1,4 +1,4 @@
-//! Where the log of a partition ends once Kafka has loaded it (`LogLoader.recoverLog`).
+//! Computes where a partition's log ends once Kafka has loaded it (`LogLoader.recoverLog`).
 
 use alloc::vec::Vec;
 
@@ -7,11 +7,11 @@ use krabka_format_formatter::Code;
 use super::segments::PartitionLog;
 use crate::node::{Checkpointed, LogEnd, NO_EPOCH};
 
-/// What a replica brings to a restore.
+/// The state of a replica after loading, by which `quorum` and `restore` compare replicas.
 #[derive(Debug)]
 pub(crate) struct Reach {
     pub(crate) end: LogEnd,
-    /// Why the log is damaged, or lacks records that it once had.
+    /// The codes of the findings about damaged or lost records. Empty for an intact log.
     pub(crate) faults: Vec<Code>,
     pub(crate) checkpointed: Checkpointed,
 }
@@ -24,8 +24,9 @@ impl PartitionLog<'_> {
             epoch: NO_EPOCH,
             offset: self.segments.first().map_or(0, |first| first.base),
         };
-        for (segment, next) in self.pairs() {
-            let (batches, is_recovered) = (&segment.batches, self.is_recovered(segment, next));
+        for (segment, next) in self.segments_with_next() {
+            let batches = &segment.batches;
+            let is_recovered = self.is_recovered(segment, next);
             if is_recovered && let Some((offset, _)) = batches.damage {
                 return LogEnd {
                     epoch: batches.epoch_before_damage.unwrap_or(end.epoch),
@@ -37,11 +38,12 @@ impl PartitionLog<'_> {
                 offset: batches.end.unwrap_or(end.offset),
             };
             if is_recovered && batches.rest.is_some() {
-                // Kafka cuts the torn batch, and deletes the later segments.
+                // Kafka truncates the torn batch, and deletes the later segments.
                 break;
             }
             if !is_recovered && next.is_none() {
-                // Kafka asks the index for the end, even if that hides batches.
+                // Without recovery, Kafka finds the end through the offset index, even if a wrong
+                // index hides batches.
                 let by_index = segment.by_index.as_ref().and_then(|tail| tail.end);
                 end.offset = end.offset.min(by_index.unwrap_or(segment.base));
             }

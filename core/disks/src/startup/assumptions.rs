@@ -1,4 +1,4 @@
-//! What the disks say about the configuration of their node, where the user has not said it.
+//! Infers a node's id, roles and voters from its disks, unless the user has given them.
 
 use alloc::vec::Vec;
 
@@ -7,7 +7,7 @@ use krabka_format_formatter::features::KafkaVersion;
 use super::Start;
 use crate::node::{NodeOnDisk, QuorumState};
 
-/// What the user knows about a node.
+/// The configuration that the user has given. Missing values are inferred.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct Given<'a> {
     pub(crate) roles: Option<Roles>,
@@ -15,16 +15,20 @@ pub(crate) struct Given<'a> {
     pub(crate) cluster_id: Option<&'a str>,
     /// The voters of a static quorum.
     pub(crate) voters: &'a [i32],
+    /// False if `metadata.log.dir` is not among `log.dirs`.
     pub(crate) metadata_holds_partitions: Option<bool>,
     pub(crate) kafka: Option<KafkaVersion>,
+    /// The uid whose permissions are checked when `doctor` runs as root.
     pub(crate) owner: Option<u32>,
     pub(crate) sight: Sight,
 }
 
-/// What the verdict is about.
+/// The subject of the verdict.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) enum Sight {
+    /// The start of this node alone, as in `doctor`.
     OneNode,
+    /// A cluster whose nodes the caller compares, as in `quorum` and `restore`.
     #[default]
     Cluster,
 }
@@ -37,8 +41,9 @@ pub(crate) struct Roles {
 }
 
 impl<'a> Start<'a> {
+    /// Combines the given configuration with what the disks show.
     pub(crate) fn assume(node: &'a NodeOnDisk, given: Given<'a>) -> Self {
-        let mut start = Self {
+        let mut startup = Self {
             node: &node.facts,
             disks: &node.disks,
             log: node.log.as_ref(),
@@ -52,24 +57,24 @@ impl<'a> Start<'a> {
             is_running: node.is_running(),
             kafka: given.kafka,
             owner: given.owner,
-            sight: given.sight,
+            scope: given.sight,
         };
-        start.voters = start.latest_voters(given.voters);
-        start.node_id = given.node_id.or_else(|| start.likely_node_id());
-        (start.is_broker, start.is_controller) = match given.roles {
+        startup.voters = startup.latest_voters(given.voters);
+        startup.node_id = given.node_id.or_else(|| startup.infer_node_id());
+        (startup.is_broker, startup.is_controller) = match given.roles {
             Some(roles) => (roles.is_broker, Some(roles.is_controller)),
-            None => (start.seems_a_broker(), start.seems_a_controller()),
+            None => (startup.infer_is_broker(), startup.infer_is_controller()),
         };
         // A broker leaves its checkpoints in each of `log.dirs`, and in no other directory.
-        let used = start.listed().find(|listed| listed.disk.is_used());
-        let first_used = used.map(|listed| listed.number);
-        start.metadata_holds_partitions = node.disks.len() == 1
+        let used = startup.listed().find(|log_dir| log_dir.disk.is_used());
+        let first_used = used.map(|log_dir| log_dir.number);
+        startup.metadata_holds_partitions = node.disks.len() == 1
             || first_used == Some(0)
             || (given.metadata_holds_partitions).unwrap_or(first_used.is_none());
-        start
+        startup
     }
 
-    /// Returns whether two views of one node agree on all that can be inferred.
+    /// Returns whether two views of one node agree on every value that can be inferred.
     pub(crate) fn assumes_the_same(&self, other: &Start<'_>) -> bool {
         self.node_id == other.node_id
             && self.is_broker == other.is_broker
@@ -78,14 +83,15 @@ impl<'a> Start<'a> {
             && self.metadata_holds_partitions == other.metadata_holds_partitions
     }
 
-    /// Returns the voters of the log, or else the configured ones, or else those that other files
-    /// still have. Kafka prefers the log too (`KRaftControlRecordStateMachine`).
+    /// Returns the first voter list found in: the log's `VotersRecord`, the configuration,
+    /// `quorum-state`, the last `LeaderChange`, the zero checkpoint. Kafka also prefers the log to
+    /// the configuration (`KRaftControlRecordStateMachine`).
     fn latest_voters(&self, configured: &[i32]) -> Vec<i32> {
         let recorded = self.image().into_iter().flat_map(|image| &image.voters);
         let election = self.log.and_then(|log| log.election());
         let metadata = self.node.directories.first();
         let checkpoint = metadata.and_then(|first| first.bootstrap.zero_checkpoint.as_ref().ok());
-        let founders = checkpoint.and_then(|file| file.voters.as_ref());
+        let initial_voters = checkpoint.and_then(|file| file.voters.as_ref());
         let sources: [Vec<i32>; 5] = [
             recorded.map(|voter| voter.voter_id).collect(),
             configured.into(),
@@ -93,7 +99,7 @@ impl<'a> Start<'a> {
             self.log
                 .map(|log| log.history().electors().into())
                 .unwrap_or_default(),
-            founders
+            initial_voters
                 .into_iter()
                 .flatten()
                 .map(|voter| voter.node_id)
@@ -105,28 +111,33 @@ impl<'a> Start<'a> {
             .unwrap_or_default()
     }
 
-    /// Returns the node that the metadata has for one of these directories, or else the one that the
-    /// directories name. A sole voter's log is no copy, so it names its node too.
-    fn likely_node_id(&self) -> Option<i32> {
+    /// Infers the node id. The metadata's owner of one of these directory ids comes first, then the
+    /// id in `meta.properties`. In a single-node cluster, the log can only belong to the sole
+    /// voter.
+    fn infer_node_id(&self) -> Option<i32> {
         let disks = 0..self.disks.len();
-        let own: Vec<_> = disks.filter_map(|disk| self.directory_id(disk)).collect();
+        let directory_ids: Vec<_> = disks.filter_map(|disk| self.directory_id(disk)).collect();
         let formatted = self.node.formatted();
         let stored: Vec<i32> = formatted.map(|(_, marker)| marker.node_id()).collect();
         let image = self.image();
         let brokers = image.into_iter().flat_map(|image| &image.metadata.brokers);
-        let brokers =
-            brokers.filter(|(_, broker)| broker.directories.iter().any(|id| own.contains(id)));
+        let brokers = brokers.filter(|(_, broker)| {
+            broker
+                .directories
+                .iter()
+                .any(|id| directory_ids.contains(id))
+        });
         let voters = image.into_iter().flat_map(|image| &image.voters);
-        let voters = voters.filter(|voter| own.contains(&voter.directory_id));
+        let voters = voters.filter(|voter| directory_ids.contains(&voter.directory_id));
         let registered = brokers.map(|(id, _)| *id);
         let registered: Vec<i32> = registered
             .chain(voters.map(|voter| voter.voter_id))
             .collect();
         let agreed = stored.iter().find(|id| registered.contains(id));
-        let is_all_in_one =
+        let are_all_nodes_combined =
             image.is_some_and(|image| image.metadata.brokers.keys().eq(&self.voters));
         let sole = match self.voters.as_slice() {
-            [sole] if is_all_in_one => Some(sole),
+            [sole] if are_all_nodes_combined => Some(sole),
             _ => None,
         };
         agreed
@@ -141,8 +152,9 @@ impl<'a> Start<'a> {
         known.is_some_and(|(image, id)| image.metadata.brokers.contains_key(&id))
     }
 
-    /// A registered broker that is none of the known voters is no controller.
-    fn seems_a_controller(&self) -> Option<bool> {
+    /// A voter or registered controller is a controller. A registered broker outside the known
+    /// voters is not. Otherwise, the role is unknown.
+    fn infer_is_controller(&self) -> Option<bool> {
         let id = self.node_id?;
         let image = self.image();
         let is_registered = image.is_some_and(|image| image.metadata.controllers.contains_key(&id));
@@ -152,12 +164,13 @@ impl<'a> Start<'a> {
         (self.is_registered_broker() && !self.voters.is_empty()).then_some(false)
     }
 
-    /// Only a controller that has run without a trace of a broker is none.
-    fn seems_a_broker(&self) -> bool {
+    /// Assumes a broker, unless the node is a controller that has run and left no trace of a
+    /// broker.
+    fn infer_is_broker(&self) -> bool {
         let has_run = self.log.is_some_and(|log| !log.files.segments.is_empty());
-        self.seems_a_controller() != Some(true)
+        self.infer_is_controller() != Some(true)
             || !has_run
             || self.is_registered_broker()
-            || self.listed().any(|listed| listed.disk.is_brokers())
+            || self.listed().any(|log_dir| log_dir.disk.is_brokers())
     }
 }
