@@ -1,5 +1,5 @@
-//! The rules that compare a configuration with the voters and users of a format. They apply until the
-//! metadata log has its first record: afterwards, the cluster may have changed both.
+//! The rules that compare a configuration with the voters and users of a format. They apply until
+//! the metadata log has its first record: afterwards, the cluster may have changed both.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -13,7 +13,8 @@ use super::finding::ConfigFinding;
 use super::history::{History, ScramUsers};
 use super::place::Place;
 
-/// What a configuration expects of the format, and the problem if the format differs.
+/// A condition that a configuration places on the format, and the problem to report if it is not
+/// met.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Expectation {
     pub place: Place,
@@ -30,11 +31,13 @@ pub enum Expected {
     NoVoter { node_id: i32 },
     /// If the format makes this node a voter, it records one of these ports.
     VoterPort { node_id: i32, ports: Vec<i32> },
-    /// The format has a credential for this login. No message has a part of a login entry.
+    /// The format has a credential for this login. `Debug` omits the fields, because no part of a
+    /// JAAS entry may be printed.
     #[debug("Credential")]
     Credential {
         mechanism: ScramMechanism,
-        /// `None` if a JAAS file has the user. Then any user may be the right one.
+        /// `None` if the user name is in a separate JAAS file. Any user then satisfies the
+        /// condition.
         user: Option<Zeroizing<String>>,
     },
     /// If the format has a credential for this login, it has this password.
@@ -49,7 +52,8 @@ pub enum Expected {
 }
 
 impl Expectation {
-    pub(super) fn judge(self, history: &History<'_>) -> Option<ConfigFinding> {
+    /// Returns a finding if the condition is known to be violated.
+    pub(super) fn check(self, history: &History<'_>) -> Option<ConfigFinding> {
         let consequence = match self.expected {
             // Each node starts, but they do not form one cluster.
             Expected::Voters(_) => Consequence::Degraded,
@@ -68,7 +72,7 @@ impl Expectation {
 
 impl Expected {
     fn holds(&self, history: &History<'_>) -> bool {
-        let voter_ports = &history.first_voter_ports;
+        let voter_ports = &history.initial_voter_ports;
         let users = history.bootstrap_users();
         match self {
             Self::Voters(ids) => voter_ports.is_empty() || voter_ports.keys().eq(ids),
@@ -81,9 +85,9 @@ impl Expected {
             Self::Credential { mechanism, user } => users.is_none_or(|users| match user {
                 Some(user) => users.has(user, *mechanism),
                 None => users
-                    .of_bootstrap()
+                    .bootstrap_credentials()
                     .iter()
-                    .any(|it| it.mechanism == *mechanism),
+                    .any(|credential| credential.mechanism == *mechanism),
             }),
             Self::Password {
                 mechanism,
@@ -96,10 +100,12 @@ impl Expected {
 }
 
 fn can_all_log_in(users: ScramUsers<'_>, enabled: &[ScramMechanism]) -> bool {
-    let credentials = users.of_bootstrap();
+    let credentials = users.bootstrap_credentials();
     let usable = credentials
         .iter()
-        .filter(|it| enabled.contains(&it.mechanism));
-    let can_log_in: BTreeSet<&str> = usable.map(|it| it.user).collect();
-    credentials.iter().all(|it| can_log_in.contains(it.user))
+        .filter(|credential| enabled.contains(&credential.mechanism));
+    let can_log_in: BTreeSet<&str> = usable.map(|credential| credential.user).collect();
+    credentials
+        .iter()
+        .all(|credential| can_log_in.contains(credential.user))
 }

@@ -1,4 +1,4 @@
-//! The result of a rule about a configuration.
+//! A finding about a configuration: its problem, its location and its consequence for the node.
 
 use alloc::boxed::Box;
 use alloc::format;
@@ -12,22 +12,22 @@ use krabka_format_formatter::mask::Quoting;
 
 use super::place::Place;
 
-/// A fault or a note about a configuration. Its problem and its consequence cannot be changed.
+/// An error or a note about a configuration. Its problem and its consequence cannot be changed.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct ConfigFinding(Box<Parts>);
+pub struct ConfigFinding(Box<Inner>);
 
-/// They are boxed, since each reader of a file returns a finding as its error.
+/// The fields are boxed to keep `Result`s small: every file parser returns a finding as its error.
 #[derive(Debug, Clone, PartialEq, Eq)]
-struct Parts {
+struct Inner {
     problem: Problem,
     consequence: Consequence,
     place: Place,
     /// The place in another node's configuration that contradicts this one.
     other: Option<Place>,
-    /// False if Kafka's tool may accept what is refused.
-    is_kafkas: bool,
-    /// True for a note that a file has no node of its own to check.
-    hides_no_node: bool,
+    /// False if only this program rejects the input, and Kafka's tool may accept it.
+    is_rejected_by_kafka: bool,
+    /// True for the note that a file defines no node, so that no node is left unchecked.
+    is_about_nodeless_file: bool,
 }
 
 impl ConfigFinding {
@@ -36,11 +36,12 @@ impl ConfigFinding {
         Self::with_history(place, problem, Consequence::Fails)
     }
 
-    /// Creates a finding whose consequence is `by_disks`, if its severity lets the disks decide.
-    pub(super) fn with_history(place: &Place, problem: Problem, by_disks: Consequence) -> Self {
+    /// Creates a finding. `from_history` is its consequence if the problem is fatal only at a
+    /// cluster's first start. Otherwise, the problem's severity decides.
+    pub(super) fn with_history(place: &Place, problem: Problem, from_history: Consequence) -> Self {
         let consequence = match problem.severity() {
             Severity::Error => Consequence::Fails,
-            Severity::ErrorAtFirstStart => by_disks,
+            Severity::ErrorAtFirstStart => from_history,
             Severity::Warning | Severity::FormatWarning | Severity::StrictNote | Severity::Note => {
                 Consequence::Note
             }
@@ -53,17 +54,17 @@ impl ConfigFinding {
         problem: Problem,
         consequence: Consequence,
     ) -> Self {
-        Self(Box::new(Parts {
+        Self(Box::new(Inner {
             problem,
             consequence,
             place: place.clone(),
             other: None,
-            is_kafkas: true,
-            hides_no_node: false,
+            is_rejected_by_kafka: true,
+            is_about_nodeless_file: false,
         }))
     }
 
-    /// Creates an error of the file with which the node starts nevertheless.
+    /// Creates a finding for a mistake that does not keep the node from starting.
     pub fn despite_start(place: &Place, problem: Problem) -> Self {
         Self::with_consequence(place, problem, Consequence::Note)
     }
@@ -73,14 +74,14 @@ impl ConfigFinding {
         Self::new(&Place::file(path), Problem::of_error(code, error))
     }
 
-    /// Names the place that contradicts this one.
+    /// Adds the location that contradicts this one.
     #[must_use]
     pub fn against(mut self, other: Place) -> Self {
         self.0.other = Some(other);
         self
     }
 
-    /// Reports the finding at another place. Its own place then contradicts that one.
+    /// Moves the finding to `place`. Its previous location becomes the contradicting one.
     #[must_use]
     pub fn moved_to(mut self, place: &Place) -> Self {
         self.0.other = Some(core::mem::replace(&mut self.0.place, place.clone()));
@@ -106,32 +107,32 @@ impl ConfigFinding {
         }
     }
 
-    /// Marks the refusal of something that Kafka's tool may accept.
+    /// Marks the input as one that Kafka's tool may accept, although this program rejects it.
     #[must_use]
     pub fn only_ours(mut self) -> Self {
-        self.0.is_kafkas = false;
+        self.0.is_rejected_by_kafka = false;
         self
     }
 
-    /// Marks the note that a file has no node of its own, which `--strict` accepts.
+    /// Marks the finding as the note that a file defines no node, which `--strict` accepts.
     #[must_use]
     pub fn without_node(mut self) -> Self {
-        self.0.hides_no_node = true;
+        self.0.is_about_nodeless_file = true;
         self
     }
 
     pub fn hides_no_node(&self) -> bool {
-        self.0.hides_no_node
+        self.0.is_about_nodeless_file
     }
 
-    /// Names the service for which the line was read.
+    /// Sets the Compose service to which the finding's line applies.
     #[must_use]
     pub fn in_service(mut self, service: Option<&Arc<str>>) -> Self {
         self.0.place = self.0.place.in_service(service);
         self
     }
 
-    /// Returns whether it says that something was not understood. `--strict` fails on each such gap.
+    /// Returns whether the finding says that something was not checked.
     pub fn is_gap(&self) -> bool {
         self.code() == Code::NotChecked
     }
@@ -150,7 +151,7 @@ impl ConfigFinding {
         self.0.problem.quoting()
     }
 
-    /// Returns the place to change.
+    /// Returns the location that the user should change.
     pub fn place(&self) -> &Place {
         &self.0.place
     }
@@ -167,11 +168,13 @@ impl ConfigFinding {
         self.0.consequence
     }
 
+    /// Returns the location that contradicts this one, if any.
     pub fn other(&self) -> Option<&Place> {
         self.0.other.as_ref()
     }
 
+    /// Returns false if Kafka's tool may accept the input.
     pub fn is_kafkas(&self) -> bool {
-        self.0.is_kafkas
+        self.0.is_rejected_by_kafka
     }
 }

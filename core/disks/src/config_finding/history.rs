@@ -1,5 +1,5 @@
-//! What is known about a node's cluster beside its configuration: from its disks, or from the format
-//! that will write them.
+//! The facts about a cluster that a node's configuration does not show. They come from the node's
+//! disks, or from a format command that has not run yet.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
@@ -41,10 +41,11 @@ impl PlannedBootstrap {
     }
 }
 
-/// What is known about a node's cluster. The default is a first start after an unknown format.
+/// The known facts about a node's cluster. The default is a first start after an unknown format.
 #[derive(Debug, Clone, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
 pub struct History<'a> {
+    /// True if the metadata log has ever had a record.
     pub(super) has_run: bool,
     pub(super) has_other_voters: bool,
     pub(super) has_other_brokers: bool,
@@ -52,17 +53,21 @@ pub struct History<'a> {
     pub(super) is_voter: bool,
     pub(super) is_sole_voter: bool,
     /// The port of each initial controller, until the metadata log has its first record.
-    pub(super) first_voter_ports: BTreeMap<i32, u16>,
+    pub(super) initial_voter_ports: BTreeMap<i32, u16>,
     pub(super) users: Option<ScramUsers<'a>>,
 }
 
 impl<'a> History<'a> {
-    pub(crate) fn of(start: &Start<'a>) -> Self {
+    pub(crate) fn from_disks(start: &Start<'a>) -> Self {
         let has_run = start.log.is_some_and(LoadedLog::has_had_records);
         let metadata = start.image().map(|image| &image.metadata);
-        let bootstrap = start.node.directories.first().map(|it| &it.bootstrap);
-        let seed = bootstrap.and_then(|files| files.records().ok());
-        let first_voters = bootstrap.and_then(|files| files.voters_before_first_record());
+        let bootstrap = start
+            .node
+            .directories
+            .first()
+            .map(|directory| &directory.bootstrap);
+        let bootstrap_records = bootstrap.and_then(|files| files.records().ok());
+        let initial_voters = bootstrap.and_then(|files| files.voters_before_first_record());
         Self {
             has_run,
             has_other_voters: start.voters.len() > 1,
@@ -70,12 +75,12 @@ impl<'a> History<'a> {
             has_access_control_entries: if has_run {
                 metadata.is_some_and(|metadata| !metadata.access_control.is_empty())
             } else {
-                let mut seeded = seed.into_iter().flatten();
-                seeded.any(|record| matches!(record, MetadataRecord::AccessControlEntry(_)))
+                let mut records = bootstrap_records.into_iter().flatten();
+                records.any(|record| matches!(record, MetadataRecord::AccessControlEntry(_)))
             },
             is_voter: start.node_id.is_some_and(|id| start.voters.contains(&id)),
             is_sole_voter: start.node_id.is_some_and(|id| start.voters == [id]),
-            first_voter_ports: first_voters
+            initial_voter_ports: initial_voters
                 .into_iter()
                 .flatten()
                 .map(|voter| (voter.node_id, voter.endpoint.port))
@@ -83,7 +88,7 @@ impl<'a> History<'a> {
             users: if start.log.is_some_and(LoadedLog::has_begun) {
                 metadata.map(ScramUsers::InLog)
             } else {
-                seed.map(ScramUsers::Seeded)
+                bootstrap_records.map(ScramUsers::InBootstrapFiles)
             },
         }
     }
@@ -94,7 +99,7 @@ impl<'a> History<'a> {
         node_id: i32,
         static_voters: &BTreeSet<i32>,
     ) -> Self {
-        // The voters of the zero checkpoint count more than those of the configuration.
+        // The voters in the zero checkpoint take precedence over those in the configuration.
         let recorded: BTreeSet<i32> = bootstrap.voter_ports.keys().copied().collect();
         let voters = if recorded.is_empty() {
             static_voters
@@ -109,7 +114,7 @@ impl<'a> History<'a> {
             has_access_control_entries: bootstrap.has_access_control_entries,
             is_voter,
             is_sole_voter: is_voter && voters.len() == 1,
-            first_voter_ports: bootstrap.voter_ports.clone(),
+            initial_voter_ports: bootstrap.voter_ports.clone(),
             users: bootstrap.credentials.as_deref().map(ScramUsers::Requested),
         }
     }
@@ -124,11 +129,12 @@ impl<'a> History<'a> {
     }
 }
 
-/// The SCRAM users of a cluster, wherever they are at present.
+/// The SCRAM users of a cluster, from the most current source.
 #[derive(Debug, Clone, Copy)]
 pub(super) enum ScramUsers<'a> {
     InLog(&'a Metadata),
-    Seeded(&'a [MetadataRecord]),
+    InBootstrapFiles(&'a [MetadataRecord]),
+    /// The `--add-scram` values of a format that has not run.
     Requested(&'a [ScramSpecification]),
 }
 
@@ -142,21 +148,21 @@ pub(super) struct UserMechanism<'a> {
 impl<'a> ScramUsers<'a> {
     pub(super) fn has(self, user: &str, mechanism: ScramMechanism) -> bool {
         match self {
-            Self::InLog(metadata) => {
-                (metadata.users.get(user)).is_some_and(|own| own.contains_key(mechanism.name()))
-            }
-            Self::Seeded(_) | Self::Requested(_) => {
-                let is_it = |it: &UserMechanism<'_>| it.user == user && it.mechanism == mechanism;
-                self.of_bootstrap().iter().any(is_it)
+            Self::InLog(metadata) => (metadata.users.get(user))
+                .is_some_and(|credentials| credentials.contains_key(mechanism.name())),
+            Self::InBootstrapFiles(_) | Self::Requested(_) => {
+                let is_match =
+                    |entry: &UserMechanism<'_>| entry.user == user && entry.mechanism == mechanism;
+                self.bootstrap_credentials().iter().any(is_match)
             }
         }
     }
 
     /// Lists the credentials of bootstrap records.
-    pub(super) fn of_bootstrap(self) -> Vec<UserMechanism<'a>> {
+    pub(super) fn bootstrap_credentials(self) -> Vec<UserMechanism<'a>> {
         match self {
             Self::InLog(_) => Vec::new(),
-            Self::Seeded(records) => seeded_credentials(records)
+            Self::InBootstrapFiles(records) => scram_credentials(records)
                 .map(|credential| UserMechanism {
                     user: &credential.user,
                     mechanism: credential.mechanism,
@@ -170,12 +176,12 @@ impl<'a> ScramUsers<'a> {
         }
     }
 
-    /// Returns true only if the user's bootstrap credential is known to have another password. Of
-    /// several credentials, the last one counts.
+    /// Returns true only if the user's bootstrap credential is known to have another password. If
+    /// there are several credentials, the last one applies.
     pub(super) fn rejects(self, user: &str, mechanism: ScramMechanism, password: &str) -> bool {
         let is_accepted = match self {
             Self::InLog(_) => None,
-            Self::Seeded(records) => seeded_credentials(records)
+            Self::InBootstrapFiles(records) => scram_credentials(records)
                 .rfind(|credential| credential.user == user && credential.mechanism == mechanism)
                 .and_then(|credential| credential.accepts_password(password)),
             Self::Requested(specifications) => specifications
@@ -187,7 +193,7 @@ impl<'a> ScramUsers<'a> {
     }
 }
 
-fn seeded_credentials(
+fn scram_credentials(
     records: &[MetadataRecord],
 ) -> impl DoubleEndedIterator<Item = &ScramCredential> {
     records.iter().filter_map(|record| match record {

@@ -1,5 +1,5 @@
-//! The findings about configurations, and the rules about them that a node's disks can decide. All
-//! other rules about configurations are in `krabka-format-check`.
+//! The finding type for configurations, and the configuration rules that depend on a node's disks.
+//! All other configuration rules are in `krabka-format-check`.
 
 mod bootstrap;
 mod finding;

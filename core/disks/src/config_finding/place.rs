@@ -1,4 +1,4 @@
-//! Where a key of a node is written.
+//! The source location of a setting: a line of a file, an environment variable or an override.
 
 use alloc::sync::Arc;
 use core::fmt;
@@ -6,15 +6,16 @@ use core::fmt;
 use krabka_format_formatter::mask::Masked;
 use krabka_format_formatter::shown::Shown;
 
-/// The place of a finding about a configuration. Places are ordered as they take effect.
+/// The location of a finding about a configuration. Locations sort in the order in which their
+/// settings are applied.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 #[non_exhaustive]
 pub enum Place {
     /// The environment as a whole: a default of the image, or a key that no variable sets.
     Defaults,
-    /// A line of a file. The first line, or that of a service, also stands for a key that is missing.
+    /// A line of a file. A missing key is reported at the first line of the file or of its service.
     Line(FileLine),
-    /// A variable of this process.
+    /// An environment variable of this process.
     Variable {
         /// Its position in the environment.
         position: usize,
@@ -23,11 +24,11 @@ pub enum Place {
     },
     /// An `--override`.
     Override,
-    /// A line of which a program for commit e6c78285 has given only the number.
+    /// A line number without a file, as the API of 0.2.0 supplies it.
     Numbered(usize),
 }
 
-/// A line of a file, and what it is read for.
+/// A line of a file, optionally narrowed to a service and a key.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct FileLine {
     pub path: Arc<str>,
@@ -35,7 +36,7 @@ pub struct FileLine {
     pub number: usize,
     /// The service of a compose file. Several services may share a line.
     pub service: Option<Arc<str>>,
-    /// The key or the variable whose value is meant.
+    /// The key or the variable whose value the finding refers to.
     pub key: Option<Arc<str>>,
 }
 
@@ -55,7 +56,7 @@ impl Place {
         Self::line(path, 1)
     }
 
-    /// Returns the number of the line. The first line stands for any other place.
+    /// Returns the line number, or 1 if this is not a line.
     pub const fn number(&self) -> usize {
         match self {
             Self::Line(FileLine { number, .. }) | Self::Numbered(number) => *number,
@@ -70,7 +71,8 @@ impl Place {
         }
     }
 
-    /// Narrows a line to the value of a key. A variable's name stays, since the file has that one.
+    /// Narrows a line to the value of `key`. An existing key is kept: it may be a variable's name,
+    /// which is what the file contains.
     #[must_use]
     pub fn of_key(mut self, key: &str) -> Self {
         if let Self::Line(line) = &mut self {
@@ -79,7 +81,7 @@ impl Place {
         self
     }
 
-    /// Returns the whole line of a value.
+    /// Returns the same location, widened to the whole line.
     #[must_use]
     pub fn without_key(&self) -> Self {
         let mut place = self.clone();

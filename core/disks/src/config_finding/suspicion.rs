@@ -1,5 +1,7 @@
-//! The rules whose answer depends on the past of a cluster. `check` judges its first start, and
-//! `doctor` has the disks of a node.
+//! Configuration rules whose result depends on the state of the cluster.
+//!
+//! A rule first produces a [`Suspicion`] from the configuration alone. `check` then resolves it for
+//! a first start, and `doctor` against the node's disks.
 
 use alloc::boxed::Box;
 use alloc::string::String;
@@ -13,17 +15,17 @@ use super::finding::ConfigFinding;
 use super::history::History;
 use super::place::Place;
 
-/// What a configuration shows, but cannot decide. It is no finding until it is judged.
+/// A possible finding, which facts about the cluster must confirm or rule out.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Suspicion {
-    /// A controller is no super user, and so could not start a new cluster.
+    /// A controller is not a super user, so it could not start a new cluster.
     LockedOut {
         place: Place,
         problem: Problem,
-        /// Replaces the problem if an access control entry may let the node in.
+        /// Reported instead of `problem` if an ACL may grant the node access.
         note: Problem,
     },
-    /// A voter listens on another port than the list of voters, at `other`, has for it.
+    /// A voter listens on a different port than the voter list at `other` gives for it.
     VoterPort {
         place: Place,
         problem: Problem,
@@ -31,18 +33,18 @@ pub enum Suspicion {
     },
     /// An internal topic needs more brokers than were seen.
     TooFewBrokers { place: Place, problem: Problem },
-    /// A controller logs in at the voters with SCRAM.
+    /// A controller authenticates to the voters with SCRAM.
     Scram(Box<ScramLogin>),
     /// The configuration works only with certain voters or users from the format.
     Format(Box<Expectation>),
 }
 
-/// The login of a controller at the voters.
+/// The SCRAM settings with which a controller authenticates to the voters.
 #[derive(derive_more::Debug, Clone, PartialEq, Eq)]
 pub struct ScramLogin {
     pub place: Place,
     pub mechanism: ScramMechanism,
-    /// The user, if a key shows it. No message has a part of a login entry.
+    /// The user name, if the configuration has it. No part of a JAAS entry may be printed.
     #[debug(skip)]
     pub user: Option<Zeroizing<String>>,
     pub lists_several_voters: bool,
@@ -55,7 +57,7 @@ pub struct ScramLogin {
 }
 
 impl ScramLogin {
-    fn judge(self, history: &History<'_>) -> Option<ConfigFinding> {
+    fn check(self, history: &History<'_>) -> Option<ConfigFinding> {
         if history.is_sole_voter {
             let problem = if self.is_user_missing(history) {
                 self.user_missing
@@ -89,6 +91,7 @@ impl Suspicion {
         Self::Format(Box::new(expectation))
     }
 
+    /// Returns the finding, or `None` if `history` rules it out.
     pub fn judge(self, history: &History<'_>) -> Option<ConfigFinding> {
         match self {
             Self::LockedOut {
@@ -104,8 +107,8 @@ impl Suspicion {
             // The configuration of one node cannot show the other brokers, but its log does.
             Self::TooFewBrokers { .. } if history.has_other_brokers => None,
             Self::TooFewBrokers { place, problem } => Some(ConfigFinding::new(&place, problem)),
-            Self::Scram(login) => login.judge(history),
-            Self::Format(expectation) => expectation.judge(history),
+            Self::Scram(login) => login.check(history),
+            Self::Format(expectation) => expectation.check(history),
         }
     }
 }
@@ -117,7 +120,7 @@ fn locked_out(
     history: &History<'_>,
 ) -> ConfigFinding {
     if !history.has_other_voters && history.has_access_control_entries {
-        // A sole voter needs no vote, and an entry may let its broker in.
+        // A sole voter needs no votes, and an ACL may grant its broker access.
         return ConfigFinding::new(place, note);
     }
     // The other voters may have a leader already.

@@ -1,17 +1,20 @@
-//! The warnings of `kafka-storage format`: what `doctor` would say after the format (INV-14).
+//! Runs `doctor` on the planned result of `kafka-storage format`, and turns its findings into
+//! warnings before anything is written (INV-14).
 
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::Filesystem;
 use krabka_format_formatter::format::{Plan, Remark};
 
-use super::answer::{Effect, Entry};
+use super::examination::{Effect, Entry};
 use super::preview::Preview;
 use super::{OpenLinked, Question, examine};
 use crate::metadata_log::Output;
 
-/// Examines the node as `plan` would leave it. Returns a warning for each prediction that the node
-/// fails or loses data, unless one of the `reported` warnings has said it.
+/// Examines the node as `plan` would leave it.
+///
+/// Returns a warning for each prediction that the node fails or loses data, except for those
+/// already in `reported`.
 #[doc(hidden)]
 pub fn warnings_before_format(
     question: &Question,
@@ -21,13 +24,13 @@ pub fn warnings_before_format(
     open_linked: OpenLinked<'_>,
     output: &mut dyn Output,
 ) -> Vec<Remark> {
-    let answer = examine(
+    let examination = examine(
         question,
         &Preview::new(plan, filesystem),
         open_linked,
         output,
     );
-    let entries = answer.findings.iter();
+    let entries = examination.findings.iter();
     entries
         .filter_map(|entry| warning(entry, reported))
         .collect()
@@ -35,8 +38,8 @@ pub fn warnings_before_format(
 
 fn warning(entry: &Entry, reported: &[Remark]) -> Option<Remark> {
     let mut reported = reported.iter().filter(|remark| remark.warning);
-    if let Some(finding) = &entry.of_configuration {
-        // A code covers many rules about a configuration, so only the text identifies one.
+    if let Some(finding) = &entry.config_finding {
+        // Many configuration rules share a code, so only the text identifies one.
         let is_new = !reported.any(|remark| remark.message.ends_with(finding.text()));
         return (is_new && finding.is_format_warning()).then(|| finding.remark());
     }

@@ -1,4 +1,4 @@
-//! Gathers findings into the entries of an answer, and draws the verdict.
+//! Groups findings into entries, and derives the verdict and the exit code from them.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -14,26 +14,27 @@ use super::{Assumed, Effect, Entry, Examination, Verdict};
 use crate::remedy::Offer;
 use crate::startup::misplaced_records::Guarded;
 
-/// The maximum number of paths and lines in an entry. Its repair covers all paths.
-const MOST_LISTED: usize = 1000;
+/// The maximum number of paths and command lines in an entry. Its repair still covers all paths.
+const MAX_PATHS: usize = 1000;
 
 /// The maximum number of further messages about the first path of an entry.
-const MOST_MESSAGES: usize = 7;
+const MAX_MESSAGES: usize = 7;
 
-/// The entries so far, in the order in which a node meets their causes.
+/// Collects findings in the order in which a starting node would run into them.
 #[derive(Default)]
 pub(super) struct Collector {
     groups: Vec<Group>,
-    /// The line for all safe remedies.
+    /// The `repair` command for all safe remedies.
     command: Option<String>,
 }
 
 impl Collector {
-    /// Adds what is wrong with the configuration, which a node reads before its disks.
-    pub(super) fn put_entries_first(&mut self, entries: Vec<Entry>) {
-        self.groups.splice(..0, entries.into_iter().map(Group::of));
+    /// Inserts the configuration's entries at the front, since a node reads it before its disks.
+    pub(super) fn prepend(&mut self, entries: Vec<Entry>) {
+        self.groups.splice(..0, entries.into_iter().map(Group::new));
     }
 
+    /// Adds a finding, merging it into an entry with the same code, consequence and remedy.
     pub(super) fn add(&mut self, guarded: &Guarded) {
         let finding = guarded.finding();
         let new = Entry::of(finding);
@@ -55,11 +56,11 @@ impl Collector {
         };
         remedies.extend(actions);
         entry.count = entry.count.saturating_add(1);
-        let says_more = new.path == entry.path && new.message != entry.message;
-        if says_more && entry.messages_of_path.len() < MOST_MESSAGES {
+        let has_new_message = new.path == entry.path && new.message != entry.message;
+        if has_new_message && entry.messages_of_path.len() < MAX_MESSAGES {
             entry.messages_of_path.push(new.message);
         }
-        if entry.paths.len() >= MOST_LISTED {
+        if entry.paths.len() >= MAX_PATHS {
             return;
         }
         entry.paths.extend(new.paths);
@@ -68,19 +69,19 @@ impl Collector {
         }
     }
 
-    /// Adds the commands that change the node, in the order of the answer.
-    pub(super) fn prescribe(
+    /// Sorts the entries by severity, and adds their `repair` commands.
+    pub(super) fn add_repair_commands(
         &mut self,
         stopped_node: &StoppedNode<'_>,
         filesystem: &dyn Filesystem,
     ) -> Vec<Offer> {
         self.groups.sort_by_key(|group| group.entry.consequence);
-        let prescription = stopped_node.prescribe(&mut self.groups, filesystem);
-        self.command = prescription.command;
-        prescription.offers
+        let commands = stopped_node.add_repair_commands(&mut self.groups, filesystem);
+        self.command = commands.command;
+        commands.offers
     }
 
-    /// `ignored` has the codes that the user accepts.
+    /// Builds the result. `ignored` has the codes of `--ignore`.
     pub(super) fn finish(
         self,
         ignored: &[Code],
@@ -92,12 +93,12 @@ impl Collector {
         // Two findings about one path may have the same command.
         let mut seen = BTreeSet::new();
         for entry in &mut findings {
-            let lines = entry.command.iter().flat_map(|all| all.lines());
+            let lines = entry.command.iter().flat_map(|script| script.lines());
             let new: Vec<&str> = lines
                 .filter(|line| seen.insert(String::from(*line)))
                 .collect();
             entry.command = (!new.is_empty()).then(|| new.join("\n"));
-            entry.ignored = entry.is_accepted(ignored);
+            entry.ignored = entry.is_ignored(ignored);
             entry.name_path_in_remedy();
         }
         let verdict = match findings.first().map(|entry| entry.consequence) {
@@ -106,16 +107,7 @@ impl Collector {
             Some(Effect::Unknown) => Verdict::Unknown,
             Some(Effect::Fails) => Verdict::Fails,
         };
-        let is_alarm = |entry: &&Entry| entry.consequence != Effect::Note && !entry.ignored;
-        let mut alarms = findings.iter().filter(is_alarm);
-        let exit_code = match alarms.clone().next().map(|entry| entry.consequence) {
-            None | Some(Effect::Note) => ExitCode::Success,
-            Some(Effect::Unknown) => ExitCode::Write,
-            Some(Effect::Fails) if alarms.all(|entry| entry.needs_only_a_format) => {
-                ExitCode::NotFormatted
-            }
-            Some(Effect::Degraded | Effect::Fails) => ExitCode::Directory,
-        };
+        let exit_code = exit_code(&findings);
         Examination {
             schema: SCHEMA,
             verdict,
@@ -125,5 +117,19 @@ impl Collector {
             command: self.command,
             not_read,
         }
+    }
+}
+
+/// Returns the exit code for findings that are sorted worst first.
+fn exit_code(findings: &[Entry]) -> ExitCode {
+    let is_problem = |entry: &&Entry| entry.consequence != Effect::Note && !entry.ignored;
+    let mut problems = findings.iter().filter(is_problem);
+    match problems.clone().next().map(|entry| entry.consequence) {
+        None | Some(Effect::Note) => ExitCode::Success,
+        Some(Effect::Unknown) => ExitCode::Write,
+        Some(Effect::Fails) if problems.all(|entry| entry.needs_only_a_format) => {
+            ExitCode::NotFormatted
+        }
+        Some(Effect::Degraded | Effect::Fails) => ExitCode::Directory,
     }
 }

@@ -1,43 +1,49 @@
-//! How the findings about a node's configuration enter the answer.
+//! Converts the findings about a node's configuration into entries of `doctor`'s result.
 
 use alloc::boxed::Box;
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::answer::{Effect, Entry, Source, SourceLine};
+use super::examination::{Effect, Entry, Source, SourceLine};
 use crate::config_finding::{ConfigFinding, History, Place, Suspicion};
 use crate::startup::{ConfiguredQuorum, Start};
 
-/// What the rules of `check` say about the node.
+/// The result of running the rules of `check` on the node's configuration.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[doc(hidden)]
 pub struct Configuration {
+    /// The findings that do not depend on the disks.
     pub found: Vec<ConfigFinding>,
-    /// What the rules decide once the disks are read.
+    /// Possible findings that only the disks can confirm or rule out.
     pub suspicions: Vec<Suspicion>,
+    /// Descriptions of the settings that could not be checked.
     pub not_checked: Vec<String>,
     pub quorum: ConfiguredQuorum,
 }
 
 impl Configuration {
-    /// Returns an entry for each finding. There is no `start` if the disks could not be opened.
+    /// Returns an entry for each finding. `start` is `None` if the disks could not be opened.
     pub(super) fn entries(&self, start: Option<&Start<'_>>) -> Vec<Entry> {
-        let history = start.map(History::of).unwrap_or_default();
+        let history = start.map(History::from_disks).unwrap_or_default();
         let suspicions = self.suspicions.iter().cloned();
         let mut found = self.found.clone();
-        found.extend(suspicions.filter_map(|one| one.judge(&history)));
+        found.extend(suspicions.filter_map(|suspicion| suspicion.judge(&history)));
         found.sort_by_key(|found| found.place().without_key());
-        found.iter().map(entry).collect()
+        found.iter().map(to_entry).collect()
     }
 }
 
-fn entry(finding: &ConfigFinding) -> Entry {
+fn to_entry(finding: &ConfigFinding) -> Entry {
     let message = format!("{}: {}", finding.place(), finding.text());
     Entry {
         source: source(finding).map(Box::new),
-        of_configuration: Some(finding.clone()),
-        ..Entry::of_configuration(finding.code(), Effect::of(finding.consequence()), message)
+        config_finding: Some(finding.clone()),
+        ..Entry::without_path(
+            finding.code(),
+            Effect::from_consequence(finding.consequence()),
+            message,
+        )
     }
 }
 

@@ -1,4 +1,4 @@
-//! The findings that one entry of an answer stands for.
+//! An entry of `doctor`'s result, together with the remedies from which its repair is built.
 
 use alloc::vec::Vec;
 
@@ -6,14 +6,15 @@ use krabka_format_formatter::diagnostics::Remedy;
 
 use super::Entry;
 
-/// An entry, and those remedies of its findings that have actions.
+/// The findings that were merged into one entry.
 pub(super) struct Group {
     pub(super) entry: Entry,
+    /// The remedies of those findings, if they have actions.
     pub(super) remedies: Vec<Remedy>,
 }
 
 impl Group {
-    pub(super) const fn of(entry: Entry) -> Self {
+    pub(super) const fn new(entry: Entry) -> Self {
         let remedies = Vec::new();
         Self { entry, remedies }
     }

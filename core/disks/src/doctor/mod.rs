@@ -1,19 +1,23 @@
-//! Whether a node will start, what it will lose, and what helps: the answer of
-//! `krabka-format doctor`. The command changes nothing, and locks nothing.
+//! `krabka-format doctor`: predicts whether a node will start and what it will lose, and suggests
+//! remedies. The command changes nothing, and locks nothing.
+//!
+//! `node` reads the disks and `startup` has the checks. This module runs them (`walk`), groups the
+//! findings (`collect`), and adds `repair` commands (`repairs`). `server_log` instead diagnoses a
+//! node from its log output.
 
-mod answer;
-mod assume;
+mod assumptions;
 mod before_format;
 mod collect;
 mod configuration;
-mod flags;
+mod examination;
 mod group;
 mod preview;
+mod repair_flags;
 mod repairs;
 mod server_log;
-mod shares;
 mod unlocked;
 pub(crate) mod walk;
+mod work_planner;
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -21,7 +25,7 @@ use alloc::vec::Vec;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::{Depth, Finding, NodeFacts, Problem, identity};
 use krabka_format_formatter::features::KafkaVersion;
-use krabka_format_formatter::filesystem::Filesystem;
+use krabka_format_formatter::filesystem::{Filesystem, NodeUser};
 use krabka_format_formatter::layout::{
     BROKER_FILES, CLEAN_SHUTDOWN, Layout, PARTITION_FILES, TEMPORARY_MARKER,
 };
@@ -36,22 +40,23 @@ use crate::remedy::Offers;
 use crate::startup::misplaced_records::Guarded;
 use crate::startup::{Given, Start};
 use collect::Collector;
-use flags::Needed;
+use repair_flags::RepairFlags;
 use repairs::StoppedNode;
 
 pub use crate::node::{OpenLinked, node_user};
-pub use answer::{Assumed, Effect, Entry, Examination, Source, SourceLine, Verdict};
 #[doc(hidden)]
 pub use before_format::warnings_before_format;
 #[doc(hidden)]
 pub use configuration::Configuration;
+pub use examination::{Assumed, Effect, Entry, Examination, Source, SourceLine, Verdict};
 #[doc(hidden)]
 pub use server_log::{
     HEAD_BYTES, OpenLog, examine_log, examine_logs, is_server_log, shows_a_cause,
 };
 pub(crate) use unlocked::may_run_unlocked;
 
-/// The log directories of a node, and what the user knows about it. The rest is inferred.
+/// The input of `doctor`: a node's log directories, and what the user knows about the node. Unset
+/// values are inferred from the disks.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Question {
@@ -59,7 +64,7 @@ pub struct Question {
     pub paths: Vec<String>,
     /// Whether the metadata log directory is among `log.dirs`.
     pub metadata_holds_partitions: Option<bool>,
-    /// The program that runs on the directories.
+    /// The broker that runs on the directories: Apache Kafka or krabka.
     pub broker: Option<Layout>,
     /// Whether `process.roles` has `broker`, and whether it has `controller`.
     pub roles: Option<(bool, bool)>,
@@ -74,14 +79,14 @@ pub struct Question {
     /// The codes of the findings that the user accepts. They do not count for the exit code, unless
     /// the node fails.
     pub ignored: Vec<Code>,
-    /// The Apache Kafka that is to start on the directories.
+    /// The Apache Kafka version that will start on the directories.
     pub kafka: Option<KafkaVersion>,
-    /// The program that the commands of `repair` name. By default, it is `krabka-format`.
+    /// The program name in printed `repair` commands. The default is `krabka-format`.
     pub program: Option<String>,
-    /// What the rules of `check` say, if the node's configuration was read.
+    /// The result of checking the node's configuration, if it was read.
     #[doc(hidden)]
     pub configuration: Option<Configuration>,
-    /// The problem that the node's Kafka is named, but is none of the known releases.
+    /// The problem to report if the node's Kafka version was named, but is unknown to this program.
     #[doc(hidden)]
     pub unknown_release: Option<Problem>,
 }
@@ -90,10 +95,10 @@ impl Question {
     /// Returns the entries that concern the configuration and the Kafka version, not the disks.
     fn entries(&self, start: Option<&Start<'_>>) -> Vec<Entry> {
         let configuration = self.configuration.as_ref();
-        let mut entries = configuration.map_or_else(Vec::new, |it| it.entries(start));
+        let mut entries = configuration.map_or_else(Vec::new, |config| config.entries(start));
         if let Some(problem) = &self.unknown_release {
             let message = problem.text().into();
-            entries.push(Entry::of_configuration(
+            entries.push(Entry::without_path(
                 problem.code(),
                 Effect::Unknown,
                 message,
@@ -103,7 +108,8 @@ impl Question {
     }
 }
 
-/// Returns whether the rules of a start read a file with this name. [`examine`] also searches others.
+/// Returns whether the startup checks read a file with this name. [`examine`] also searches other
+/// files for misplaced records.
 #[doc(hidden)]
 pub fn reads_file(name: &str) -> bool {
     let is_checkpoint = BROKER_FILES.contains(&name) && name.ends_with("-checkpoint");
@@ -118,53 +124,47 @@ pub fn reads_file(name: &str) -> bool {
         || name == TEMPORARY_MARKER
 }
 
-/// Returns whether those rules enter a directory with this name, although it is no partition.
+/// Returns whether the startup checks enter a directory with this name, although it is not a
+/// partition.
 #[doc(hidden)]
 pub fn enters_other(name: &str) -> bool {
     name == CLEAN_SHUTDOWN
 }
 
-/// Reads the disks of a node, and judges them. `output` only gets the progress.
+/// Reads the disks of a node, and predicts its next start. `output` receives only progress.
 pub fn examine(
     question: &Question,
     filesystem: &dyn Filesystem,
     open_linked: OpenLinked<'_>,
     output: &mut dyn Output,
 ) -> Examination {
-    examine_for_repair(question, filesystem, open_linked, output).answer
+    examine_for_repair(question, filesystem, open_linked, output).examination
 }
 
-/// An answer, and the repairs behind its commands.
-pub(crate) struct Examined {
-    answer: Examination,
+/// The result of `doctor`, and the repairs that its commands stand for.
+pub(crate) struct ExaminationWithRepairs {
+    examination: Examination,
     pub(crate) offers: Offers,
 }
 
-/// Does what [`examine`] does, and keeps the repairs.
+/// Like [`examine`], but also returns the repairs.
 pub(crate) fn examine_for_repair(
     question: &Question,
     filesystem: &dyn Filesystem,
     open_linked: OpenLinked<'_>,
     output: &mut dyn Output,
-) -> Examined {
+) -> ExaminationWithRepairs {
     let survey = match survey(question, filesystem) {
         Ok(survey) => survey,
-        Err(error) => return ended(question, &identity::not_surveyed(&error, question.broker)),
+        Err(error) => {
+            return stop_early(question, &identity::not_surveyed(&error, question.broker));
+        }
     };
     if let Some(finding) = identity::unfinished_restore(&survey) {
-        return ended(question, &finding);
+        return stop_early(question, &finding);
     }
     let mut directories = NodeFacts::observe(&survey, Depth::Copies).directories;
-    let opened = survey
-        .directories
-        .iter()
-        .filter_map(|it| it.opened.as_ref());
-    let existing = opened.filter(|(_, it)| it.missing.is_empty());
-    let node_user = node_user(
-        &existing
-            .map(|(_, it)| it.directory.as_ref())
-            .collect::<Vec<_>>(),
-    );
+    let node_user = surveyed_node_user(&survey);
     drop(survey);
     let files = Files {
         filesystem,
@@ -173,7 +173,7 @@ pub(crate) fn examine_for_repair(
         node_user,
     };
     let open = OpenNode::open(files, &mut directories);
-    let inferred = open.broker_despite_layout();
+    let inferred = open.detect_kafka_on_krabka_layout();
     let inferred = inferred.unwrap_or_else(|| NodeFacts::broker_of(&directories));
     let mut facts = NodeFacts::for_broker(directories, question.broker.or(Some(inferred)));
     if question.configuration.is_some() {
@@ -185,36 +185,39 @@ pub(crate) fn examine_for_repair(
         &node,
         Given {
             owner,
-            ..assume::given(question)
+            ..assumptions::given(question)
         },
     );
-    let mut found = Collector::default();
+    let mut collector = Collector::default();
     let reader = &mut SegmentReader::new(question.is_deep, output);
     let search = &Search::new(&open, files, question.is_deep);
     let findings = match node.facts.broker {
-        Layout::Kafka => walk::kafka(start, &question.ignored, &open, reader, search),
-        Layout::Krabka => walk::krabka(start, &open, reader),
+        Layout::Kafka => walk::check_kafka(start, &question.ignored, &open, reader, search),
+        Layout::Krabka => walk::check_krabka(start, &open, reader),
     };
     for finding in findings {
-        found.add(&finding);
+        collector.add(&finding);
     }
     if let Some(configuration) = &question.configuration
         && let Some(finding) = configuration.quorum.judge(start)
     {
-        found.add(&Guarded::without_actions(finding));
+        collector.add(&Guarded::without_actions(finding));
     }
-    found.put_entries_first(question.entries(Some(start)));
-    let stopped_node = StoppedNode::of(question, start, Needed::of(question, &node, inferred));
-    let offered = stopped_node.map(|stopped_node| found.prescribe(&stopped_node, filesystem));
-    let assumed = assume::told(question, start);
-    let not_read = assume::not_read(question, start);
-    Examined {
-        answer: found.finish(&question.ignored, Some(assumed), not_read),
+    collector.prepend(question.entries(Some(start)));
+    let stopped_node =
+        StoppedNode::new(question, start, RepairFlags::new(question, &node, inferred));
+    let offered =
+        stopped_node.map(|stopped_node| collector.add_repair_commands(&stopped_node, filesystem));
+    let assumed = assumptions::describe(question, start);
+    let not_read = assumptions::not_read(question, start);
+    ExaminationWithRepairs {
+        examination: collector.finish(&question.ignored, Some(assumed), not_read),
         offers: repairs::offers(start, offered.unwrap_or_default()),
     }
 }
 
-/// Surveys the log directories. Unless a known Kafka is named, the node may run a newer one.
+/// Surveys the log directories. Unless a known Kafka version is given, newer file versions are
+/// accepted.
 fn survey(question: &Question, filesystem: &dyn Filesystem) -> Result<Survey, SurveyError> {
     let mut survey = observe_nested(
         filesystem,
@@ -228,24 +231,37 @@ fn survey(question: &Question, filesystem: &dyn Filesystem) -> Result<Survey, Su
     Ok(survey)
 }
 
-/// Returns the answer if a finding ends the examination before the directories are read.
-fn ended(question: &Question, finding: &Finding) -> Examined {
-    let mut found = Collector::default();
-    found.add(&Guarded::without_actions(finding.clone()));
+/// Guesses the node's user from those log directories that exist.
+fn surveyed_node_user(survey: &Survey) -> Option<NodeUser> {
+    let existing: Vec<_> = survey
+        .directories
+        .iter()
+        .filter_map(|directory| directory.opened.as_ref())
+        .filter(|(_, opened)| opened.missing.is_empty())
+        .map(|(_, opened)| opened.directory.as_ref())
+        .collect();
+    node_user(&existing)
+}
+
+/// Returns the result for a finding that keeps the directories from being read.
+fn stop_early(question: &Question, finding: &Finding) -> ExaminationWithRepairs {
+    let mut collector = Collector::default();
+    collector.add(&Guarded::without_actions(finding.clone()));
     let mut not_read = Vec::from(["the content of the log directories".into()]);
-    found.put_entries_first(question.entries(None));
+    collector.prepend(question.entries(None));
     if let Some(configuration) = &question.configuration {
         not_read.extend_from_slice(&configuration.not_checked);
     }
-    Examined {
-        answer: found.finish(&question.ignored, None, not_read),
+    ExaminationWithRepairs {
+        examination: collector.finish(&question.ignored, None, not_read),
         offers: Offers::default(),
     }
 }
 
-/// A broker stops on a log directory inside one that it loads, but on no other nested one.
+/// Returns which log directories may contain another. A broker fails only if the outer directory is
+/// one from which it loads partitions.
 fn nesting(question: &Question) -> Nesting {
-    let given = assume::given(question);
+    let given = assumptions::given(question);
     Nesting {
         outer: Outer::of_kafka(
             given.roles.is_none_or(|roles| roles.is_broker),

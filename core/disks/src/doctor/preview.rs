@@ -1,6 +1,8 @@
-//! The file system as a plan would leave it, so that `doctor` can examine a format before it writes.
+//! The file system as a plan would leave it, so that `doctor` can examine a format before it
+//! writes.
 //!
-//! The planned files lie over the real directories. Nothing can be changed through this view.
+//! The planned files are overlaid on the real directories. Every write to a planned directory
+//! fails.
 
 use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, BTreeSet};
@@ -17,7 +19,7 @@ use krabka_format_formatter::layout::{METADATA_PARTITION, ZERO_CHECKPOINT};
 use krabka_format_formatter::log_directories::{Progress, Step};
 use krabka_format_formatter::meta_properties::{FILE_NAME, TEMPORARY_FILE_NAME};
 
-/// A file system with the result of a plan.
+/// An overlay of a format plan on the real file system.
 #[derive(derive_more::Debug)]
 #[debug("Preview {{ .. }}")]
 pub(super) struct Preview<'a> {
@@ -26,10 +28,10 @@ pub(super) struct Preview<'a> {
     changes: BTreeMap<String, Rc<Changes>>,
 }
 
-/// What a plan changes in one directory.
+/// The changes that a plan makes in one directory.
 #[derive(Debug, Default)]
 struct Changes {
-    /// The identity of the directory if the plan creates it.
+    /// A made-up inode number, used if the plan creates the directory.
     inode: u64,
     files: BTreeMap<String, Rc<[u8]>>,
     removed: BTreeSet<String>,
@@ -38,12 +40,13 @@ struct Changes {
 
 impl<'a> Preview<'a> {
     pub(super) fn new(plan: &Plan, real: &'a dyn Filesystem) -> Self {
-        // The steps that stage a directory follow its announcement.
+        // The steps for each directory follow the `Announce` step that names it.
         let groups = plan
             .steps
             .chunk_by(|_, next| !matches!(next, Step::Announce(_)));
         let mut changes = BTreeMap::new();
-        // No real file system uses the highest inode numbers.
+        // No real file system uses the highest inode numbers. Each log directory takes two: one for
+        // itself, and one for its metadata partition.
         let inodes = (0..=u64::MAX).rev().step_by(2);
         for (steps, inode) in groups.zip(inodes) {
             if let [
@@ -51,7 +54,7 @@ impl<'a> Preview<'a> {
                 staging @ ..,
             ] = steps
             {
-                changes.insert(clean(path), Rc::new(Changes::of(staging, inode)));
+                changes.insert(clean(path), Rc::new(Changes::from_steps(staging, inode)));
             }
         }
         Self { real, changes }
@@ -59,7 +62,7 @@ impl<'a> Preview<'a> {
 }
 
 impl Changes {
-    fn of(staging: &[Step], inode: u64) -> Self {
+    fn from_steps(staging: &[Step], inode: u64) -> Self {
         let mut changes = Self {
             inode,
             ..Self::default()
@@ -141,14 +144,14 @@ struct PlannedDirectory {
 
 impl PlannedDirectory {
     /// Returns the real directory, unless the plan creates it, or removes or writes this entry.
-    fn keeping(&self, name: &str) -> Option<&dyn Directory> {
+    fn real_if_unchanged(&self, name: &str) -> Option<&dyn Directory> {
         let is_kept = !self.changes.removed.contains(name) && self.changes.kind_of(name).is_none();
         self.real.as_deref().filter(|_| is_kept)
     }
 
     fn existing(&self, name: &str) -> Result<&dyn Directory, Fault> {
         let not_found = || Fault::new(Operation::Open, ErrorKind::NotFound);
-        self.keeping(name).ok_or_else(not_found)
+        self.real_if_unchanged(name).ok_or_else(not_found)
     }
 }
 
@@ -158,23 +161,23 @@ fn read_only<T>(operation: Operation) -> Result<T, Fault> {
 
 impl Directory for PlannedDirectory {
     fn identity(&self) -> Result<Identity, Fault> {
-        let of_new = Identity {
+        let made_up = Identity {
             device: self.device,
             inode: self.changes.inode,
         };
         self.real
             .as_ref()
-            .map_or(Ok(of_new), |real| real.identity())
+            .map_or(Ok(made_up), |real| real.identity())
     }
 
     fn lookup(&self, name: &str) -> Result<Option<EntryKind>, Fault> {
-        match self.keeping(name) {
+        match self.real_if_unchanged(name) {
             Some(real) => real.lookup(name),
             None => Ok(self.changes.kind_of(name)),
         }
     }
 
-    fn list(&self, most: usize) -> Result<Vec<Entry>, Fault> {
+    fn list(&self, max_entries: usize) -> Result<Vec<Entry>, Fault> {
         let names = self.changes.files.keys().map(String::as_str);
         let planned = names.chain([METADATA_PARTITION]).filter_map(|name| {
             let kind = self.changes.kind_of(name)?;
@@ -183,14 +186,14 @@ impl Directory for PlannedDirectory {
         });
         let mut entries: Vec<Entry> = planned.collect();
         if let Some(real) = &self.real {
-            let listed = real.list(most.saturating_add(self.changes.removed.len()))?;
+            let listed = real.list(max_entries.saturating_add(self.changes.removed.len()))?;
             entries.extend(
                 listed
                     .into_iter()
-                    .filter(|it| self.keeping(&it.name).is_some()),
+                    .filter(|entry| self.real_if_unchanged(&entry.name).is_some()),
             );
         }
-        entries.truncate(most);
+        entries.truncate(max_entries);
         Ok(entries)
     }
 
@@ -222,13 +225,13 @@ impl Directory for PlannedDirectory {
         }
     }
 
-    fn read(&self, name: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> {
+    fn read(&self, name: &str, max_bytes: usize) -> Result<Vec<u8>, Fault> {
         match self.changes.files.get(name) {
-            Some(bytes) if bytes.len() > most_bytes => {
+            Some(bytes) if bytes.len() > max_bytes => {
                 Err(Fault::new(Operation::Read, ErrorKind::FileTooLarge))
             }
             Some(bytes) => Ok(bytes.to_vec()),
-            None => self.existing(name)?.read(name, most_bytes),
+            None => self.existing(name)?.read(name, max_bytes),
         }
     }
 
@@ -278,7 +281,7 @@ impl Directory for PlannedDirectory {
     }
 
     fn file_locked_by(&self, name: &str) -> Option<Holder> {
-        self.keeping(name)?.file_locked_by(name)
+        self.real_if_unchanged(name)?.file_locked_by(name)
     }
 
     fn room(&self) -> Result<Option<Room>, Fault> {
@@ -287,7 +290,7 @@ impl Directory for PlannedDirectory {
 
     fn access(&self, name: Option<&str>) -> Option<Access> {
         match name {
-            Some(name) => self.keeping(name)?.access(Some(name)),
+            Some(name) => self.real_if_unchanged(name)?.access(Some(name)),
             None => self.real.as_ref()?.access(None),
         }
     }

@@ -1,4 +1,5 @@
-//! Turns the remedies of an answer into the repairs that it offers: one for each entry, and one for all.
+//! Adds `repair` commands to the result of `doctor`: one for each entry, and one that combines all
+//! safe remedies.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -8,39 +9,39 @@ use krabka_format_formatter::diagnostics::Action;
 use krabka_format_formatter::filesystem::{Filesystem, join};
 use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties};
 
-use super::flags::{self, Needed};
 use super::group::Group;
-use super::shares::Workplace;
+use super::repair_flags::{self, RepairFlags};
+use super::work_planner::WorkPlanner;
 use super::{Entry, Question, may_run_unlocked};
 use crate::node::names::is_auxiliary;
 use crate::remedy::{Consent, Identified, LastSegment, Offer, Offers, OwnerLine, Work};
 use crate::startup::Start;
 
-/// The command does not have the flag, since only the operator can say it.
+/// The printed command omits `--stopped=yes`, because only the operator can confirm it.
 const STOP_FIRST: &str = "krabka may be running here, and takes no lock: make sure that the node \
                           is stopped, and add --stopped=yes.";
 
 const COVERED: &str = "The command of another finding covers this too.";
 
-/// A stopped node whose id is known. No other gets a command that changes it.
+/// A stopped node with a known id. Only such a node gets commands that change its disks.
 pub(super) struct StoppedNode<'a> {
     question: &'a Question,
     start: &'a Start<'a>,
     node_id: i32,
-    flags: Needed<'a>,
+    flags: RepairFlags<'a>,
 }
 
-pub(super) struct Prescription {
+pub(super) struct RepairCommands {
     pub(super) offers: Vec<Offer>,
-    /// The line for all safe remedies.
+    /// The command that combines all safe remedies.
     pub(super) command: Option<String>,
 }
 
 impl<'a> StoppedNode<'a> {
-    pub(super) fn of(
+    pub(super) fn new(
         question: &'a Question,
         start: &'a Start<'a>,
-        flags: Needed<'a>,
+        flags: RepairFlags<'a>,
     ) -> Option<Self> {
         if start.is_running {
             return None;
@@ -53,33 +54,34 @@ impl<'a> StoppedNode<'a> {
         })
     }
 
-    /// Gives the entries their commands, and returns the repairs behind them.
-    pub(super) fn prescribe(
+    /// Adds a command to each repairable entry, and returns the repairs that the commands stand
+    /// for.
+    pub(super) fn add_repair_commands(
         &self,
         groups: &mut [Group],
         filesystem: &dyn Filesystem,
-    ) -> Prescription {
+    ) -> RepairCommands {
         let paths = &self.question.paths;
-        let accepted = flags::accepted(self.question, groups);
+        let ignored = repair_flags::ignored_codes_found(self.question, groups);
         let is_unlocked = LazyCell::new(|| may_run_unlocked(filesystem, paths));
-        self.prescribe_owner(groups);
-        let (start, node_id) = (self.start, self.node_id);
-        let shares = Workplace {
+        self.add_chown_command(groups);
+        let planner = WorkPlanner {
             paths,
-            start,
-            node_id,
-        }
-        .share_out(groups);
-        let (mut offers, mut safe) = (Vec::new(), Vec::new());
-        for (Group { entry, .. }, share) in groups.iter_mut().zip(shares) {
-            if share.is_helped {
+            start: self.start,
+            node_id: self.node_id,
+        };
+        let assignments = planner.assign(groups);
+        let mut offers = Vec::new();
+        let mut safe = Vec::new();
+        for (Group { entry, .. }, assignment) in groups.iter_mut().zip(assignments) {
+            if assignment.is_covered_elsewhere {
                 add_sentence(entry, COVERED);
             }
-            if share.work.is_empty() {
+            if assignment.work.is_empty() {
                 continue;
             }
-            let offer = self.offer(share.work, share.consent, &share.losses);
-            if let Some(line) = self.flags.line(&offer, &accepted) {
+            let offer = self.offer(assignment.work, assignment.consent, &assignment.losses);
+            if let Some(line) = self.flags.line(&offer, &ignored) {
                 if offer.consent != Some(Consent::Loss) {
                     add_sentence(entry, &offer.work.sentence(paths));
                 }
@@ -94,41 +96,49 @@ impl<'a> StoppedNode<'a> {
             }
             if offer.consent.is_none()
                 && !offer.work.needs_mount
-                && !entry.is_accepted(&self.question.ignored)
+                && !entry.is_ignored(&self.question.ignored)
             {
                 safe.push(offer.work.clone());
             }
             offers.push(offer);
         }
-        let all = together(safe).map(|work| self.offer(work, None, &[]));
-        let command = all.as_ref().and_then(|all| self.flags.line(all, &accepted));
-        offers.extend(all);
-        Prescription { offers, command }
+        let combined = combine(safe).map(|work| self.offer(work, None, &[]));
+        let command = combined
+            .as_ref()
+            .and_then(|combined| self.flags.line(combined, &ignored));
+        offers.extend(combined);
+        RepairCommands { offers, command }
     }
 
+    /// Computes the id by which `repair` recognises this work on this node.
     fn offer(&self, mut work: Work, consent: Option<Consent>, losses: &[String]) -> Offer {
         work.drop_repetitions();
         let last_segment = last_segment(self.start);
         let identified = |last_segment| Identified {
             is_of_restore: false,
             work: &work,
-            node_id: self.as_stored(self.node_id, MetaProperties::node_id),
-            cluster_id: self.as_stored(self.start.cluster_id(), |it| Some(it.cluster_id_text())),
+            node_id: self.stored_id(self.node_id, MetaProperties::node_id),
+            cluster_id: self
+                .stored_id(self.start.cluster_id(), |file| Some(file.cluster_id_text())),
             last_segment,
             losses,
         };
         Offer {
             id: identified(last_segment.as_ref()).id(),
-            // An earlier repair of the same answer may have given the node its log back.
+            // Another repair from the same `doctor` run may have put the metadata log back, so the
+            // id from before that stays valid.
             earlier_id: Some(identified(None).id()),
             consent,
             work,
         }
     }
 
-    /// Gives the first entry about permissions one line for all log directories with such a finding.
-    fn prescribe_owner(&self, groups: &mut [Group]) {
-        let (mut owner, mut paths, mut entries) = (None, Vec::new(), Vec::new());
+    /// Adds one command that changes the owner of all affected log directories to the first entry
+    /// about permissions.
+    fn add_chown_command(&self, groups: &mut [Group]) {
+        let mut owner = None;
+        let mut paths = Vec::new();
+        let mut entries = Vec::new();
         for Group { entry, remedies } in groups {
             let before = paths.len();
             for remedy in &*remedies {
@@ -142,7 +152,7 @@ impl<'a> StoppedNode<'a> {
         paths.sort_unstable();
         paths.dedup();
         let mut entries = entries.into_iter();
-        if let Some(line) = owner.and_then(|user| self.owner_command(user, &paths))
+        if let Some(line) = owner.and_then(|user| self.chown_command(user, &paths))
             && let Some(first) = entries.next()
         {
             add_sentence(
@@ -154,25 +164,32 @@ impl<'a> StoppedNode<'a> {
         }
     }
 
-    /// The witness is in one of these log directories, unless none has a `meta.properties`.
-    fn owner_command(&self, user: u32, paths: &[&str]) -> Option<String> {
+    /// Builds a command that first checks the ids in a `meta.properties`, so that it fails on
+    /// another node. It prefers a file in one of `paths`.
+    fn chown_command(&self, user: u32, paths: &[&str]) -> Option<String> {
         let formatted = || self.start.node.formatted();
-        let own = formatted().find(|(directory, _)| paths.contains(directory));
-        let (directory, marker) = own.or_else(|| formatted().next())?;
+        let affected = formatted().find(|(directory, _)| paths.contains(directory));
+        let (directory, properties) = affected.or_else(|| formatted().next())?;
         let line = OwnerLine {
             user,
             paths,
             witness: &join(directory, FILE_NAME),
-            node_id: marker.node_id(),
-            cluster_id: marker.cluster_id_text(),
+            node_id: properties.node_id(),
+            cluster_id: properties.cluster_id_text(),
         };
         line.render()
     }
 
-    /// Returns an assumed id, unless every `meta.properties` has another: the directories are then
-    /// those of another node. The repair of one such file does not change the result.
-    fn as_stored<T: PartialEq>(&self, assumed: T, of: fn(&'a MetaProperties) -> T) -> T {
-        let stored = || self.start.node.formatted().map(|(_, marker)| of(marker));
+    /// Returns `assumed` if some `meta.properties` has that id, or if none exists. Otherwise the
+    /// directories belong to another node, and their id is returned. Repairing a single
+    /// `meta.properties` does not change the result.
+    fn stored_id<T: PartialEq>(&self, assumed: T, read_id: fn(&'a MetaProperties) -> T) -> T {
+        let stored = || {
+            self.start
+                .node
+                .formatted()
+                .map(|(_, properties)| read_id(properties))
+        };
         if stored().any(|id| id == assumed) {
             return assumed;
         }
@@ -180,33 +197,37 @@ impl<'a> StoppedNode<'a> {
     }
 }
 
-/// Joins the work of several entries. Its order does not depend on theirs, which a release can change.
-/// Small files go last: while one is half replaced, a second run could not judge the rest again.
-fn together(mut all: Vec<Work>) -> Option<Work> {
-    all.sort_by_cached_key(|work| {
-        let has_only_small_files = work.changes().all(|it| is_auxiliary(it.entry_path.name()));
-        (has_only_small_files, work.entry_paths().next().cloned())
+/// Merges the work of several entries into one repair.
+///
+/// The order is independent of the entries' order, which can differ between releases. Auxiliary
+/// files go last: if a crash left one half replaced, a second run could not diagnose the rest.
+fn combine(mut works: Vec<Work>) -> Option<Work> {
+    works.sort_by_cached_key(|work| {
+        let is_auxiliary_only = work
+            .changes()
+            .all(|change| is_auxiliary(change.entry_path.name()));
+        (is_auxiliary_only, work.entry_paths().next().cloned())
     });
-    all.into_iter().reduce(|mut work, next| {
+    works.into_iter().reduce(|mut work, next| {
         work.add(next);
         work
     })
 }
 
-/// Returns the repairs together with the state of the node.
+/// Bundles the repairs with the current end of the metadata log.
 pub(super) fn offers(start: &Start<'_>, all: Vec<Offer>) -> Offers {
     let last_segment = last_segment(start);
     Offers { all, last_segment }
 }
 
-/// A segment without records does not count, since a repair may move it away. So the commands of
-/// one answer leave each other's ids valid, unless one puts the end of this log back.
+/// Returns the last segment of the metadata log, which is part of each repair's id.
+///
+/// A segment without records is ignored, because a repair may move it away. So the commands of one
+/// `doctor` run do not invalidate each other, unless one restores the end of this log.
 fn last_segment(start: &Start<'_>) -> Option<LastSegment> {
     let log = start.log?;
-    let (last, base) = (
-        log.last_segment.as_ref()?,
-        log.files.segments.keys().last()?,
-    );
+    let last = log.last_segment.as_ref()?;
+    let base = log.files.segments.keys().last()?;
     (last.size > 0 && log.records.end > *base).then(|| LastSegment {
         name: last.name.clone(),
         size: last.size,

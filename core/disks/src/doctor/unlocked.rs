@@ -1,6 +1,8 @@
-//! Whether a node may run on the directories although nothing is locked. krabka's broker takes no
-//! lock, and its disks get Kafka's remedies if Kafka is named, or if krabka's own files are not seen.
-//! So only what is on the disks counts here, and nothing that was given.
+//! Detects whether a broker may be running on the directories without holding a lock.
+//!
+//! krabka takes no lock, so a free lock does not prove that it is stopped. Its disks can still get
+//! repairs, if the user names Kafka or if krabka's own files are not seen. This check therefore
+//! trusts only the files, and none of the user's options.
 
 use alloc::string::String;
 
@@ -10,27 +12,27 @@ use krabka_format_formatter::layout::{
     PARTITION_METADATA,
 };
 
-/// Returns true if krabka has run on one of the directories, or if none shows Kafka: a data directory
-/// of krabka has no file that tells whose it is.
+/// Returns true if krabka has run on one of the directories, or if none has a file specific to
+/// Kafka. A krabka data directory has no file that identifies it.
 pub(crate) fn may_run_unlocked(filesystem: &dyn Filesystem, paths: &[String]) -> bool {
     let mut shows_kafka = false;
-    // A disk that cannot be opened has a finding of its own, and shows neither.
+    // A directory that cannot be opened is reported separately, and is no evidence either way.
     let opened = paths.iter().filter_map(|path| filesystem.open(path).ok());
     for opened in opened.filter(|opened| opened.missing.is_empty()) {
         let directory = opened.directory.as_ref();
         if has(directory, INCARNATION_ID) {
             return true;
         }
-        shows_kafka = shows_kafka || has_file_of_kafka(directory);
+        shows_kafka = shows_kafka || has_kafka_file(directory);
     }
     !shows_kafka
 }
 
-fn has_file_of_kafka(directory: &dyn Directory) -> bool {
-    // `repair` creates the file of the lock itself.
-    let of_broker = BROKER_FILES.into_iter().filter(|name| *name != BROKER_LOCK);
-    let mut names = of_broker.chain([BOOTSTRAP_CHECKPOINT]);
-    // A controller on krabka's layout leaves only the topic id of the metadata log.
+fn has_kafka_file(directory: &dyn Directory) -> bool {
+    // The lock file is no evidence, because `repair` creates it too.
+    let broker_files = BROKER_FILES.into_iter().filter(|name| *name != BROKER_LOCK);
+    let mut names = broker_files.chain([BOOTSTRAP_CHECKPOINT]);
+    // The only trace of a Kafka controller on krabka's layout is the metadata log's topic id.
     names.any(|name| has(directory, name))
         || (directory.open_directory(METADATA_PARTITION))
             .is_ok_and(|log| has(log.as_ref(), PARTITION_METADATA))

@@ -1,5 +1,5 @@
-//! Walks through a node in the order of its start. It reads one partition at a time, and hands the
-//! facts to the rules.
+//! Runs the startup checks over a node, in the order in which the broker loads its directories.
+//! Partitions are read and checked one at a time.
 
 use alloc::vec::Vec;
 
@@ -12,91 +12,100 @@ use crate::startup::kafka::Judge;
 use crate::startup::misplaced_records::{self, Guarded, SearchRoots};
 use crate::startup::{PartitionDirectory, Reach, Start, Tell, krabka};
 
-/// Returns the findings in the order in which the node meets their causes.
-pub(super) fn kafka(
+/// Checks an Apache Kafka node, including the search for misplaced records. Returns the findings in
+/// the order in which the node would run into them.
+pub(super) fn check_kafka(
     start: &Start<'_>,
-    accepted: &[Code],
+    ignored: &[Code],
     open: &OpenNode<'_>,
     reader: &mut SegmentReader<'_>,
     search: &Search<'_>,
 ) -> Vec<Guarded> {
-    let (mut later, mut leads) = (Vec::new(), SearchRoots::default());
-    let tell = &mut |finding| later.push(finding);
+    let mut other_findings = Vec::new();
+    let mut search_roots = SearchRoots::default();
+    let emit = &mut |finding| other_findings.push(finding);
     let purpose = Purpose::Repair {
         search,
-        leads: &mut leads,
+        search_roots: &mut search_roots,
     };
-    let mut findings = partitions(start, accepted, open, reader, tell, purpose);
-    findings.append(&mut later);
-    misplaced_records::check(start, search, leads, findings)
+    let mut findings = partitions(start, ignored, open, reader, emit, purpose);
+    findings.append(&mut other_findings);
+    misplaced_records::check(start, search, search_roots, findings)
 }
 
-/// What a walk gathers besides the findings.
+/// The purpose of a walk, which decides what it collects besides the findings.
 pub(crate) enum Purpose<'a> {
-    /// The entries in which records may be out of place.
+    /// Collects the entries that may hold misplaced records.
     Repair {
         search: &'a Search<'a>,
-        leads: &'a mut SearchRoots,
+        search_roots: &'a mut SearchRoots,
     },
-    /// The ends of the logs.
-    Compare(Collect<'a>),
+    /// Collects the end of each partition's log, for a comparison with other nodes.
+    Compare(PartitionVisitor<'a>),
 }
 
-/// The receiver of each partition that was read, with its end unless some of it is hidden.
-pub(crate) type Collect<'a> =
+/// Receives each partition that was read, with its end unless part of it was unreadable.
+pub(crate) type PartitionVisitor<'a> =
     &'a mut dyn FnMut(PartitionDirectory<'_>, &PartitionFacts, Option<Reach>);
 
-/// Judges a node of Kafka, and returns the findings on its `meta.properties`, which come first. If
-/// the ends are collected, it reads every batch at which Kafka's recovery could cut a log.
+/// Checks the directories and partitions of an Apache Kafka node.
+///
+/// Returns the findings about `meta.properties`, which must be listed first, and passes all others
+/// to `emit`. For [`Purpose::Compare`], it reads every batch that Kafka's log recovery would.
 pub(crate) fn partitions(
     start: &Start<'_>,
-    accepted: &[Code],
+    ignored: &[Code],
     open: &OpenNode<'_>,
     reader: &mut SegmentReader<'_>,
-    tell: Tell<'_>,
+    emit: Tell<'_>,
     mut purpose: Purpose<'_>,
 ) -> Vec<Finding> {
     let search = match purpose {
         Purpose::Repair { search, .. } => Some(search),
         Purpose::Compare(_) => None,
     };
-    let mut judge = Judge::begin(start, accepted, search, tell);
-    for on in judge.disks() {
-        judge.disk(on, tell);
-        for (name, parsed) in on.disk.directories() {
+    let mut checker = Judge::begin(start, ignored, search, emit);
+    for log_directory in checker.disks() {
+        checker.disk(log_directory, emit);
+        for (name, parsed) in log_directory.disk.directories() {
             let Some(parsed) = parsed else {
-                judge.foreign(on, name, tell);
+                checker.foreign(log_directory, name, emit);
                 continue;
             };
-            let directory = PartitionDirectory { on, name, parsed };
+            let directory = PartitionDirectory {
+                on: log_directory,
+                name,
+                parsed,
+            };
             reader.recovery_point = None;
-            if matches!(purpose, Purpose::Compare(_)) && !on.disk.is_clean {
-                reader.recovery_point = Some(judge.recovery_point(directory));
+            if matches!(purpose, Purpose::Compare(_)) && !log_directory.disk.is_clean {
+                reader.recovery_point = Some(checker.recovery_point(directory));
             }
-            let facts = open.partition(on.number, name, reader, &|files| {
-                judge.gaps_from(directory, files)
+            let facts = open.partition(log_directory.number, name, reader, &|files| {
+                checker.gaps_from(directory, files)
             });
-            let reach = judge.partition(directory, &facts, tell);
+            let reach = checker.partition(directory, &facts, emit);
             match &mut purpose {
-                Purpose::Repair { leads, .. } => leads.add(start, directory, &facts),
+                Purpose::Repair { search_roots, .. } => search_roots.add(start, directory, &facts),
                 Purpose::Compare(collect) => collect(directory, &facts, reach),
             }
         }
     }
-    judge.end(tell);
-    judge.markers()
+    checker.end(emit);
+    checker.markers()
 }
 
-pub(super) fn krabka(
+/// Checks a krabka node. Its findings have no repairs.
+pub(super) fn check_krabka(
     start: &Start<'_>,
     open: &OpenNode<'_>,
     reader: &mut SegmentReader<'_>,
 ) -> Vec<Guarded> {
     let mut findings = krabka::judge(start);
-    for on in start.listed() {
-        for name in krabka::served(on) {
-            let facts = open.partition(on.number, name, reader, &|_| None);
-            findings.extend(krabka::partition(on, name, &facts));
+    for log_directory in start.listed() {
+        for name in krabka::served(log_directory) {
+            let facts = open.partition(log_directory.number, name, reader, &|_| None);
+            findings.extend(krabka::partition(log_directory, name, &facts));
         }
     }
     findings.into_iter().map(Guarded::without_actions).collect()

@@ -1,4 +1,5 @@
-//! Log directories without metadata. Their state would look like that of an empty cluster.
+//! Refuses `dump --state` if it was given only *data disks*: log directories without the metadata
+//! log. Their state would be mistaken for that of an empty cluster.
 
 use alloc::format;
 use alloc::string::String;
@@ -13,29 +14,29 @@ use crate::metadata_log::Diagnosis;
 use crate::metadata_log::file_name::FileKind;
 use crate::metadata_log::order::list;
 
-/// What a replay was given.
+/// Tracks whether any input of `--state` may hold metadata.
 #[derive(Debug, Default)]
-pub(super) struct Given {
+pub(super) struct StateInputs {
     first_data_disk: Option<String>,
-    has_other: bool,
+    has_other_input: bool,
 }
 
-impl Given {
+impl StateInputs {
     pub(super) const fn add_file(&mut self) {
-        self.has_other = true;
+        self.has_other_input = true;
     }
 
     pub(super) fn add_directory(&mut self, path: &str, directory: &dyn Directory) {
         if is_data_disk(directory) {
             self.first_data_disk.get_or_insert_with(|| path.into());
         } else {
-            self.has_other = true;
+            self.has_other_input = true;
         }
     }
 
     /// Returns the reason why there is no state, if only data disks were given.
     pub(super) fn refusal(&self) -> Option<Diagnosis> {
-        if self.has_other {
+        if self.has_other_input {
             return None;
         }
         let text = format!(
@@ -47,20 +48,20 @@ impl Given {
     }
 }
 
-/// Kafka's tool may write the bootstrap records into every log directory. They are the state only
-/// until the first start.
+/// Returns whether a directory is formatted, but holds no current metadata. Kafka's tool may write
+/// bootstrap records into every log directory, but they are current only until the first start.
 fn is_data_disk(directory: &dyn Directory) -> bool {
     let entries = list(directory).unwrap_or_default();
     let has_any = |names: &[&str]| entries.iter().any(|entry| names.contains(&&*entry.name));
-    let shows_the_seed = has_any(&SEEDED_FILES) && !has_any(&BROKER_FILES);
+    let has_current_bootstrap_records = has_any(&SEEDED_FILES) && !has_any(&BROKER_FILES);
     let has_log = entries.iter().any(|entry| {
         matches!(
-            FileKind::of(&entry.name),
+            FileKind::from_name(&entry.name),
             FileKind::Segment(_) | FileKind::Checkpoint(_)
         )
     });
     has_any(&[FILE_NAME])
         && !has_any(&[METADATA_PARTITION, OBSERVER])
-        && !shows_the_seed
+        && !has_current_bootstrap_records
         && !has_log
 }

@@ -1,15 +1,15 @@
 //! Reads a metadata log offline, prints the lines of `kafka-dump-log --cluster-metadata-decoder`,
-//! and reports the faults in the log.
+//! and reports the damage in the log.
 //!
 //! [`Dump`] reads files in turn, and prints each to an [`Output`]. [`Form::Text`] has the lines of
-//! Kafka 4.4's tool; `docs/reference/dump.md` lists the differences. [`Dump`] also reads on after a fault
-//! that ends Kafka's tool in a stack trace.
+//! Kafka 4.4's tool; `docs/reference/dump.md` lists the differences. Unlike that tool, which may
+//! end in a stack trace, [`Dump`] continues after damage.
 //!
 //! The memory of a dump is bounded, except that [`Form::State`] holds the state that it prints.
 
 mod data_disks;
+mod directory_checks;
 mod filter;
-mod judge;
 mod options;
 mod sinks;
 mod time;
@@ -47,21 +47,21 @@ pub struct Dump<'a> {
     totals: Totals,
     /// The log directories that were verified.
     directories: Vec<DirectoryFacts>,
-    given: data_disks::Given,
+    state_inputs: data_disks::StateInputs,
     wait: Option<Wait<'a>>,
 }
 
 impl<'a> Dump<'a> {
     /// Begins a dump.
     pub fn new(options: &'a Options) -> Self {
-        let (purpose, sink) = sinks::choose(options);
+        let (purpose, sink) = sinks::from_options(options);
         Self {
             options,
             purpose,
             sink,
             totals: Totals::default(),
             directories: Vec::new(),
-            given: data_disks::Given::default(),
+            state_inputs: data_disks::StateInputs::default(),
             wait: None,
         }
     }
@@ -75,10 +75,9 @@ impl<'a> Dump<'a> {
         }
     }
 
-    /// Returns whether somebody still reads standard output. If nobody does, the next file is not
-    /// read.
+    /// Returns whether standard output is still open. If not, the caller should read no more files.
     pub fn goes_on(&mut self, output: &dyn Output) -> bool {
-        self.totals.goes_on(output)
+        self.totals.should_continue(output)
     }
 
     /// Notes that a file or a directory cannot be read. The dump continues with the other files.
@@ -95,7 +94,7 @@ impl<'a> Dump<'a> {
     /// Reads the file at `path`. If the file system fails midway, the error is reported, and
     /// the rest of the file is left out.
     pub fn file(&mut self, path: &str, file: &mut dyn ReadFile, output: &mut dyn Output) {
-        self.given.add_file();
+        self.state_inputs.add_file();
         self.scan(output).file(None, path, file);
     }
 
@@ -118,7 +117,7 @@ impl<'a> Dump<'a> {
 
     /// Reads a log directory: `meta.properties`, the bootstrap records, the snapshots, and
     /// then the segments, each in the order of their names. Then it reads the same files in
-    /// `__cluster_metadata-0`. For a verdict, it also reads all other partitions.
+    /// `__cluster_metadata-0`. With [`Form::Verdict`], it also reads all other partitions.
     pub fn directory(&mut self, path: &str, directory: &dyn Directory, output: &mut dyn Output) {
         match self.purpose {
             Purpose::Verify => {
@@ -127,7 +126,7 @@ impl<'a> Dump<'a> {
             }
             Purpose::Print => self.scan(output).directory(path, directory),
             Purpose::Replay => {
-                self.given.add_directory(path, directory);
+                self.state_inputs.add_directory(path, directory);
                 self.scan(output).directory(path, directory);
             }
         }
@@ -149,8 +148,9 @@ impl<'a> Dump<'a> {
     /// read. Otherwise, it is [`ExitCode::Directory`] if something is damaged, or if the dump did
     /// not verify everything that it should.
     pub fn finish(mut self, output: &mut dyn Output) -> ExitCode {
-        self.totals.found_damage |= judge::together(self.directories, output);
-        if let Some(refusal) = self.given.refusal() {
+        self.totals.found_damage |=
+            directory_checks::check_across_directories(self.directories, output);
+        if let Some(refusal) = self.state_inputs.refusal() {
             self.totals.found_damage = true;
             output.diagnosis(&refusal);
         } else {

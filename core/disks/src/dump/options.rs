@@ -6,7 +6,7 @@ use krabka_format_formatter::records::kafka::log::Log;
 
 use super::filter::Filter;
 
-/// The form of a dump, and its filters.
+/// The output format of a dump, and its filters.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[non_exhaustive]
 #[expect(clippy::struct_excessive_bools, reason = "each is a separate flag")]
@@ -33,7 +33,7 @@ pub struct Options {
     pub topic_names: bool,
 }
 
-/// The form of a dump's output.
+/// The output format of a dump.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Form {
     /// The lines of `kafka-dump-log`.

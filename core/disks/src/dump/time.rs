@@ -1,4 +1,4 @@
-//! Times of records, in milliseconds since the epoch and in the format of RFC 3339.
+//! Parses and prints record timestamps, as milliseconds since the epoch or in RFC 3339.
 
 use alloc::vec::Vec;
 use core::fmt;
@@ -21,7 +21,7 @@ impl fmt::Display for IsoTime {
     }
 }
 
-/// The way in which a time is written.
+/// The format in which a time was written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Spelling {
     Number,
@@ -150,7 +150,7 @@ mod tests {
         assert_eq!(IsoTime(-1).to_string(), "-1");
     }
 
-    /// The numbers are those of GNU `date -u`.
+    /// The expected values come from GNU `date -u`.
     #[test]
     fn parses_times_as_people_type_them() {
         for (text, ms) in [

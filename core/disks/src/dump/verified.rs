@@ -1,4 +1,4 @@
-//! The verdicts of `--verify` as one value, for scripts.
+//! The JSON output of `dump --verify`.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -16,7 +16,7 @@ use crate::metadata_log::verdict::{Contents, State, Verdict};
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Verified {
-    /// The version of the layout of the JSON.
+    /// The version of the JSON schema.
     pub schema: u32,
     /// The exit code of the program.
     pub exit_code: ExitCode,
@@ -36,15 +36,15 @@ pub struct VerifiedFile {
     pub path: String,
     /// The result.
     pub state: FileState,
-    /// The code of the first fault, or of the reason why there is no verdict.
+    /// The code of the first error, or of the reason why the file was not read.
     pub code: Option<Code>,
     /// The line of the text form, without the path.
     pub message: String,
-    /// The number of records, if it is a sound log.
+    /// The number of records, if it is a valid log.
     pub records: Option<u64>,
-    /// The first and the last offset, if it is a sound log with batches.
+    /// The first and the last offset, if it is a valid log with batches.
     pub offsets: Option<(i64, i64)>,
-    /// The number of faults.
+    /// The number of errors.
     pub faults: u64,
 }
 
@@ -53,18 +53,18 @@ pub struct VerifiedFile {
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub enum FileState {
-    /// Nothing is wrong.
+    /// Valid: no error was found.
     Sound,
-    /// Something is wrong.
+    /// At least one error was found.
     Damaged,
-    /// There is no verdict.
+    /// It was not read, or only in part.
     NotRead,
     /// The file or directory could not be read, because the file system reported an error.
     Unreadable,
 }
 
 impl Verified {
-    /// Creates the answer from the verdicts.
+    /// Creates a result without findings.
     pub const fn new(exit_code: ExitCode, files: Vec<VerifiedFile>) -> Self {
         Self {
             schema: SCHEMA,
@@ -76,7 +76,8 @@ impl Verified {
 
     /// Adds a message to the findings.
     pub fn add_finding(&mut self, diagnosis: &Diagnosis) {
-        let (code, message) = (diagnosis.code, diagnosis.text.clone());
+        let code = diagnosis.code;
+        let message = diagnosis.text.clone();
         self.findings.push(Remark::new(code, message));
     }
 

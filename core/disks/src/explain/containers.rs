@@ -1,4 +1,4 @@
-//! The codes of `check` about containers and pods.
+//! Explanations of the codes that `check` reports for containers and pods.
 
 use krabka_format_formatter::Code;
 

@@ -1,10 +1,10 @@
-//! The codes of what `dump`, `doctor` and `quorum` find.
+//! Explanations of the codes that `dump`, `doctor` and `quorum` report.
 
 use krabka_format_formatter::Code;
 
 use super::{ExplainedCodes, Section};
 
-pub(super) const FILES_THAT_DUMP_READS: Section = Section {
+pub(super) const DUMP_ERRORS: Section = Section {
     title: "Errors from dump",
     introduction: "`dump` exits with 3 after these errors, or with 0 for some files that are \
                    [not read](dump.md#verdicts-of---verify).\nIf a node has a corrupt file, [`doctor \
@@ -206,7 +206,7 @@ pub(super) const FILES_THAT_DUMP_READS: Section = Section {
     ],
 };
 
-pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
+pub(super) const DOCTOR_FINDINGS: Section = Section {
     title: "Findings from doctor",
     introduction: "[`doctor`](../guide/diagnose.md) prints a remedy with each finding. It also uses the \
                    codes of formatting and of `dump`.",
@@ -405,7 +405,7 @@ pub(super) const WHAT_DOCTOR_FINDS: Section = Section {
     ],
 };
 
-pub(super) const WHAT_QUORUM_FINDS: Section = Section {
+pub(super) const QUORUM_FINDINGS: Section = Section {
     title: "Findings from quorum",
     introduction: "[`quorum`](../guide/diagnose.md#no-leader-is-elected) also uses the codes of `doctor`.",
     rows: &[

@@ -1,4 +1,4 @@
-//! Writes `docs/reference/codes.md` from the table.
+//! Generates `docs/reference/codes.md` from the explanations and the log patterns.
 
 use alloc::format;
 use alloc::string::String;
@@ -8,7 +8,7 @@ use krabka_format_formatter::Code;
 
 use super::{SECTIONS, Section, causes};
 
-const HEAD: &str = "\
+const PAGE_HEADER: &str = "\
 <!-- Generated from core/disks/src/explain by `make reference`. -->
 # Codes
 
@@ -16,7 +16,7 @@ Every error and note has a code. `--codes` appends it to the message in brackets
 in the `code` field. `krabka-format explain CODE` prints the explanation from this page.
 ";
 
-const LOGGED: &str = "
+const LOG_PATTERNS_HEADER: &str = "
 ## What Kafka logs
 
 [`doctor`](../guide/diagnose.md#read-the-log) recognizes these patterns in the log of a failed start. Parts
@@ -29,14 +29,18 @@ separated by `…` must all occur in the same log entry.
 /// Returns the page that explains every code.
 #[doc(hidden)]
 pub fn troubleshooting() -> String {
-    let mut page = String::from(HEAD);
+    let mut page = String::from(PAGE_HEADER);
     page.extend(SECTIONS.iter().map(section));
-    page.push_str(LOGGED);
+    page.push_str(LOG_PATTERNS_HEADER);
     for cause in causes::all() {
-        let signs = cause.signs.iter().map(|sign| sign.trim().replace('`', "'"));
-        let signs: Vec<String> = signs.map(|sign| format!("`{sign}`")).collect();
-        let (signs, codes) = (signs.join(", "), listed(&cause.codes));
-        page.extend(["| ", &signs, " | ", cause.meaning, " | ", &codes, " |\n"]);
+        let patterns = cause
+            .patterns
+            .iter()
+            .map(|pattern| pattern.trim().replace('`', "'"));
+        let patterns: Vec<String> = patterns.map(|pattern| format!("`{pattern}`")).collect();
+        let patterns = patterns.join(", ");
+        let codes = code_list(&cause.codes);
+        page.extend(["| ", &patterns, " | ", cause.meaning, " | ", &codes, " |\n"]);
     }
     page
 }
@@ -48,13 +52,13 @@ fn section(section: &Section) -> String {
     }
     text.push_str("| Code | Meaning | What to do |\n|---|---|---|\n");
     for row in section.rows {
-        let codes = listed(row.codes);
+        let codes = code_list(row.codes);
         text.extend(["| ", &codes, " | ", row.meaning, " | ", row.help, " |\n"]);
     }
     text
 }
 
-fn listed<'a>(codes: impl IntoIterator<Item = &'a Code>) -> String {
+fn code_list<'a>(codes: impl IntoIterator<Item = &'a Code>) -> String {
     let names: Vec<String> = codes.into_iter().map(|code| format!("`{code}`")).collect();
     names.join(", ")
 }

@@ -1,10 +1,10 @@
-//! The codes that only the log of a node shows.
+//! Explanations of the codes that `doctor` reports only for server logs.
 
 use krabka_format_formatter::Code;
 
 use super::{ExplainedCodes, Section};
 
-pub(super) const WHAT_A_LOG_SHOWS: Section = Section {
+pub(super) const SERVER_LOG_FINDINGS: Section = Section {
     title: "Findings from server logs",
     introduction: "For a [log](../guide/diagnose.md#read-the-log), `doctor` also uses the other codes.",
     rows: &[

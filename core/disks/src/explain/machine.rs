@@ -1,4 +1,4 @@
-//! The codes with which the machine stops a run.
+//! Explanations of the codes for errors from other processes, the operating system and the sandbox.
 
 use krabka_format_formatter::Code;
 
@@ -29,7 +29,7 @@ pub(super) const OTHER_PROCESSES: Section = Section {
     ],
 };
 
-pub(super) const THE_OPERATING_SYSTEM: Section = Section {
+pub(super) const OPERATING_SYSTEM: Section = Section {
     title: "The operating system",
     introduction: "These errors have exit code 4. When formatting, the last line says whether a \
                    retry can help.",
@@ -167,7 +167,7 @@ pub(super) const THE_OPERATING_SYSTEM: Section = Section {
     ],
 };
 
-pub(super) const THE_SANDBOX: Section = Section {
+pub(super) const SANDBOX: Section = Section {
     title: "The sandbox",
     introduction: "These errors have exit code 4.",
     rows: &[

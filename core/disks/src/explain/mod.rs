@@ -1,4 +1,5 @@
-//! What each code means, and what helps. The texts are Markdown.
+//! The meaning of each diagnostic code and the advice for it, in Markdown. `krabka-format explain`
+//! prints these texts, and `docs/reference/codes.md` is generated from them.
 
 pub(crate) mod causes;
 mod containers;
@@ -17,14 +18,14 @@ pub use document::troubleshooting;
 
 use krabka_format_formatter::Code;
 
-/// The codes of one kind.
+/// A section of the reference page.
 pub(super) struct Section {
     pub(super) title: &'static str,
     pub(super) introduction: &'static str,
     pub(super) rows: &'static [ExplainedCodes],
 }
 
-/// Codes with one explanation.
+/// A table row: one or more codes that share an explanation.
 pub(super) struct ExplainedCodes {
     pub(super) codes: &'static [Code],
     pub(super) meaning: &'static str,
@@ -34,41 +35,41 @@ pub(super) struct ExplainedCodes {
 pub(super) const SECTIONS: &[Section] = &[
     notes::NOTES,
     warnings::WARNINGS,
-    runs::THE_COMMAND_LINE,
+    runs::COMMAND_LINE,
     runs::LOG_DIRECTORIES,
-    runs::NODES_THAT_DO_NOT_FORM_ONE_CLUSTER,
+    runs::CLUSTER_MISMATCHES,
     machine::OTHER_PROCESSES,
-    machine::THE_OPERATING_SYSTEM,
-    machine::THE_SANDBOX,
-    disks::FILES_THAT_DUMP_READS,
-    disks::WHAT_DOCTOR_FINDS,
-    logs::WHAT_A_LOG_SHOWS,
-    repair::A_REPAIR,
-    disks::WHAT_QUORUM_FINDS,
-    restore::A_RESTORE,
+    machine::OPERATING_SYSTEM,
+    machine::SANDBOX,
+    disks::DUMP_ERRORS,
+    disks::DOCTOR_FINDINGS,
+    logs::SERVER_LOG_FINDINGS,
+    repair::REPAIR,
+    disks::QUORUM_FINDINGS,
+    restore::RESTORE,
     runs::KAFKA_STORAGE,
-    security::SECURITY_AND_SEVERAL_NODES,
+    security::SECURITY_AND_CLUSTER,
     containers::CONTAINERS,
 ];
 
-/// What `docs/reference/codes.md` says about a code, in Markdown.
+/// The explanation of a code, as in `docs/reference/codes.md`. The texts are Markdown.
 #[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Explanation {
     /// The title of its section.
     pub title: &'static str,
-    /// What holds for all codes of the section.
+    /// The text that applies to all codes of the section.
     pub introduction: &'static str,
-    /// The codes that share it.
+    /// All codes that share this explanation.
     pub codes: &'static [Code],
-    /// What the code means.
+    /// The meaning of the code.
     pub meaning: &'static str,
-    /// What helps.
+    /// The advice.
     pub help: &'static str,
 }
 
-/// Returns the explanation of a code. A test shows that each has one.
+/// Returns the explanation of a code. A test ensures that every code has one.
 #[doc(hidden)]
 pub fn explanation(code: Code) -> Option<Explanation> {
     SECTIONS.iter().find_map(|section| {

@@ -1,4 +1,4 @@
-//! The codes of notes.
+//! Explanations of the codes of notes.
 
 use krabka_format_formatter::Code;
 

@@ -1,10 +1,10 @@
-//! The codes of `repair`.
+//! Explanations of the codes of `repair`.
 
 use krabka_format_formatter::Code;
 
 use super::{ExplainedCodes, Section};
 
-pub(super) const A_REPAIR: Section = Section {
+pub(super) const REPAIR: Section = Section {
     title: "Errors from repair",
     introduction: "A refused [repair](../guide/diagnose.md#repair-the-node) moves nothing. If the node is running, \
                    the code is `locked`.",

@@ -1,10 +1,10 @@
-//! The codes of `restore` and `--restore-from`.
+//! Explanations of the codes of `restore` and `--restore-from`.
 
 use krabka_format_formatter::Code;
 
 use super::{ExplainedCodes, Section};
 
-pub(super) const A_RESTORE: Section = Section {
+pub(super) const RESTORE: Section = Section {
     title: "Errors and notes from restore",
     introduction: "A refused [restore](../guide/restore.md) changes no log directory.",
     rows: &[

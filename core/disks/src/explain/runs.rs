@@ -1,10 +1,10 @@
-//! The codes with which a command line, a configuration or a log directory is refused.
+//! Explanations of the codes for a rejected command line, configuration or log directory.
 
 use krabka_format_formatter::Code;
 
 use super::{ExplainedCodes, Section};
 
-pub(super) const THE_COMMAND_LINE: Section = Section {
+pub(super) const COMMAND_LINE: Section = Section {
     title: "The command line",
     introduction: "These errors have exit code 2, 4 or 5. Nothing is written.",
     rows: &[
@@ -200,7 +200,7 @@ pub(super) const LOG_DIRECTORIES: Section = Section {
     ],
 };
 
-pub(super) const NODES_THAT_DO_NOT_FORM_ONE_CLUSTER: Section = Section {
+pub(super) const CLUSTER_MISMATCHES: Section = Section {
     title: "Nodes that do not form one cluster",
     introduction: "`check` exits with 3 after these errors.",
     rows: &[

@@ -1,10 +1,10 @@
-//! The codes of the rules about security, and about the nodes of a cluster together.
+//! Explanations of the codes for security settings, and for settings that must agree across nodes.
 
 use krabka_format_formatter::Code;
 
 use super::{ExplainedCodes, Section};
 
-pub(super) const SECURITY_AND_SEVERAL_NODES: Section = Section {
+pub(super) const SECURITY_AND_CLUSTER: Section = Section {
     title: "Security and cluster configuration",
     introduction: "See the [security rules](check.md#security-settings) of `check`.",
     rows: &[

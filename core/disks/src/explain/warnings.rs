@@ -1,4 +1,4 @@
-//! The codes of likely mistakes in a format.
+//! Explanations of the codes that warn about likely mistakes in a format.
 
 use krabka_format_formatter::Code;
 

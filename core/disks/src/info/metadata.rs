@@ -35,25 +35,25 @@ pub struct MetadataInfo {
 }
 
 impl MetadataInfo {
-    pub(super) fn of(directory: &DirectoryFacts) -> Self {
-        let found = &directory.bootstrap;
-        let quorum = found.zero_checkpoint.as_ref().ok();
-        let kraft_version = quorum.and_then(|quorum| quorum.kraft_version);
+    pub(super) fn from_facts(directory: &DirectoryFacts) -> Self {
+        let bootstrap = &directory.bootstrap;
+        let checkpoint = bootstrap.zero_checkpoint.as_ref().ok();
+        let kraft_version = checkpoint.and_then(|checkpoint| checkpoint.kraft_version);
         let mut info = Self {
             layout: directory.layout,
-            started: found.log == Ok(MetadataLog::Written),
+            started: bootstrap.log == Ok(MetadataLog::Written),
             dynamic: match kraft_version {
                 Some(level) => Some(level > 0),
                 None => directory.is_static().then_some(false),
             },
-            voters: quorum
-                .and_then(|one| one.voters.clone())
+            voters: checkpoint
+                .and_then(|checkpoint| checkpoint.voters.clone())
                 .unwrap_or_default(),
-            features: found.records().is_ok().then(BTreeMap::new),
+            features: bootstrap.records().is_ok().then(BTreeMap::new),
             users: Vec::new(),
             access_control_entries: 0,
         };
-        for record in found.records().unwrap_or_default() {
+        for record in bootstrap.records().unwrap_or_default() {
             info.add(record);
         }
         if let (Some(features), Some(level)) = (&mut info.features, kraft_version) {

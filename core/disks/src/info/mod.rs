@@ -1,4 +1,4 @@
-//! The state of log directories: the answer of `krabka-format info`.
+//! `krabka-format info`: reports whether log directories are formatted and agree with each other.
 //!
 //! The command changes nothing, and locks nothing. If `kafka-storage info` has a text for a
 //! problem, that text is used.
@@ -36,9 +36,9 @@ pub use metadata::MetadataInfo;
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Info {
-    /// The version of the layout of the JSON.
+    /// The version of the JSON schema.
     pub schema: u32,
-    /// The state of the set.
+    /// The overall result.
     pub result: InfoResult,
     /// The exit code of the program.
     pub exit_code: ExitCode,
@@ -49,13 +49,13 @@ pub struct Info {
     /// The problems with the directories. A directory that is not formatted yet counts as a problem
     /// too.
     pub problems: Vec<Problem>,
-    /// The notes: on files that are too large to be read or compared, and on what is a problem only
-    /// for a node with certain roles.
+    /// Findings that do not affect the result: files too large to read or compare, and conditions
+    /// that are a problem only for certain node roles.
     #[serde(default)]
     pub notes: Vec<Remark>,
 }
 
-/// The state of a set of log directories.
+/// The overall result for a set of log directories, from best to worst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
@@ -119,14 +119,15 @@ impl Info {
                 match identity::unfinished_restore(&survey) {
                     None => info.add_node(&NodeFacts::of(directories)),
                     Some(finding) => {
-                        info.directories = directories.iter().map(DirectoryInfo::of).collect();
+                        info.directories =
+                            directories.iter().map(DirectoryInfo::from_facts).collect();
                         info.add_finding(&finding);
                     }
                 }
             }
             Err(error) => {
                 if matches!(error, SurveyError::Nested { .. })
-                    && let Some(node) = nested_node_of_kafka(filesystem, paths)
+                    && let Some(node) = observe_nested_kafka_node(filesystem, paths)
                 {
                     info.add_node(&node);
                     info.add_finding(&placement::nested(error.path()));
@@ -137,25 +138,29 @@ impl Info {
                     SurveyError::Unreachable(_) => InfoResult::Unreadable,
                     _ => InfoResult::Inconsistent,
                 };
-                info.add(result, error.code(), error.to_string());
+                info.add_problem(result, error.code(), error.to_string());
             }
         }
         info.exit_code = info.result.exit_code();
         info
     }
 
-    /// Returns the answer as JSON, on one line and without control characters.
+    /// Returns the result as JSON, on one line and without control characters.
     pub fn to_json(&self) -> String {
         encoded(self)
     }
 
-    fn add(&mut self, result: InfoResult, code: Code, message: String) {
+    fn add_problem(&mut self, result: InfoResult, code: Code, message: String) {
         self.result = self.result.max(result);
         self.problems.push(Problem { code, message });
     }
 
     fn add_node(&mut self, node: &NodeFacts) {
-        self.directories = node.directories.iter().map(DirectoryInfo::of).collect();
+        self.directories = node
+            .directories
+            .iter()
+            .map(DirectoryInfo::from_facts)
+            .collect();
         let mut findings: Vec<_> = node
             .directories
             .iter()
@@ -169,7 +174,7 @@ impl Info {
             .first()
             .filter(|first| first.properties().is_some())
         {
-            self.metadata = Some(MetadataInfo::of(metadata));
+            self.metadata = Some(MetadataInfo::from_facts(metadata));
             findings.extend(bootstrap::judge(metadata));
             findings.extend(agreement::judge(metadata));
         }
@@ -179,7 +184,8 @@ impl Info {
     }
 
     fn add_finding(&mut self, finding: &Finding) {
-        let (code, message) = (finding.code(), finding.to_string());
+        let code = finding.code();
+        let message = finding.to_string();
         let result = match finding.consequence() {
             Consequence::Note => return self.notes.push(Remark::new(code, message)),
             Consequence::NeedsFormat => InfoResult::NotFormatted,
@@ -188,13 +194,13 @@ impl Info {
                 InfoResult::Inconsistent
             }
         };
-        self.add(result, code, message);
+        self.add_problem(result, code, message);
     }
 }
 
-/// Returns the facts of a node of Apache Kafka whose nested log directories are formatted. Only its
-/// configuration shows whether it starts.
-fn nested_node_of_kafka(filesystem: &dyn Filesystem, paths: &[String]) -> Option<NodeFacts> {
+/// Reads log directories that are nested in each other, if all are formatted and not for krabka.
+/// Whether Kafka starts on them depends on its configuration.
+fn observe_nested_kafka_node(filesystem: &dyn Filesystem, paths: &[String]) -> Option<NodeFacts> {
     let nesting = Nesting {
         outer: Outer::None,
         keeps_formatted: true,
@@ -202,8 +208,8 @@ fn nested_node_of_kafka(filesystem: &dyn Filesystem, paths: &[String]) -> Option
     let survey = observe_nested(filesystem, paths, Layout::Kafka, nesting).ok()?;
     let node = NodeFacts::of(NodeFacts::observe(&survey, Depth::Copies).directories);
     let is_formatted = survey.formatted().count() == survey.directories.len();
-    let is_of_krabka = node.directories.first()?.layout == Some(Layout::Krabka);
-    (is_formatted && !is_of_krabka).then_some(node)
+    let is_krabka = node.directories.first()?.layout == Some(Layout::Krabka);
+    (is_formatted && !is_krabka).then_some(node)
 }
 
 impl InfoResult {
@@ -218,12 +224,12 @@ impl InfoResult {
 }
 
 impl DirectoryInfo {
-    fn of(directory: &DirectoryFacts) -> Self {
+    fn from_facts(directory: &DirectoryFacts) -> Self {
         let properties = directory.properties();
         Self {
             path: directory.path.clone(),
             state: DirectoryState::of(&directory.state),
-            cluster_id: properties.map(|marker| marker.cluster_id_text().into()),
+            cluster_id: properties.map(|file| file.cluster_id_text().into()),
             node_id: properties.map(MetaProperties::node_id),
             directory_id: properties.and_then(MetaProperties::directory_id),
             version: properties.map(MetaProperties::version),

@@ -12,21 +12,21 @@ use krabka_format_formatter::records::krabka::{ManifestFile, record};
 
 use super::damage::Damage;
 use super::report::Report;
-use super::sink::{Event, Seeded, Sink};
+use super::sink::{BootstrapEntry, Event, Sink};
 use super::verdict::{Contents, NotRead};
 
 /// The maximum length of `bootstrap.json`. It is read into memory as a whole, with its records.
-const MOST_MANIFEST_BYTES: usize = 32 << 20;
+const MAX_MANIFEST_BYTES: usize = 32 << 20;
 
 /// The version that krabka 1.x writes at the beginning of the file.
 const VERSION: [u8; 2] = [0, 0];
 
 /// The maximum length of a record. krabka limits each string and each list in a record to 4 MiB. A
 /// record with several fields of that length exceeds this maximum, and is reported as damaged.
-const MOST_RECORD_BYTES: usize = 8 << 20;
+const MAX_RECORD_BYTES: usize = 8 << 20;
 
 /// Reads `bootstrap.records.bin` to its end, or to the first bytes that cannot be a record.
-pub(super) fn records(
+pub(super) fn read_records_file(
     window: &mut Window<'_>,
     sink: &mut dyn Sink,
     report: &mut Report<'_>,
@@ -41,8 +41,8 @@ pub(super) fn records(
 /// Reports a file without records. The formatter always writes at least the level of
 /// `metadata.version`.
 fn require_records(report: &mut Report<'_>) {
-    if report.tally.records == 0 && !report.tally.has_verdict() && report.output.is_read() {
-        report.file_damage(&Damage::Krabka("the file holds no record".into()));
+    if report.tally.records == 0 && !report.tally.has_failed() && report.output.is_read() {
+        report.file_damage(&Damage::BootstrapFile("the file holds no record".into()));
     }
 }
 
@@ -57,31 +57,31 @@ fn read_records(
     }
     if version != VERSION {
         let text = format!("the file begins with version {version:?} instead of 0");
-        report.damage_at(0, 0, &Damage::Krabka(text));
+        report.damage_at(0, 0, &Damage::BootstrapFile(text));
         return Ok(());
     }
     window.skip(to_u64(VERSION.len()))?;
     let mut index = 0_i64;
-    while window.left() > 0 && report.goes_on(window.position()) {
+    while window.left() > 0 && report.should_continue(window.position()) {
         let position = window.position();
         let length = window.peek(4)?.try_into().map(u32::from_le_bytes);
         if window.has_shrunk() {
             return Ok(());
         }
         let Ok(length) = length else {
-            report.seeded_damage(Some(position), index, "truncated length prefix");
+            report.bootstrap_damage(Some(position), index, "truncated length prefix");
             return Ok(());
         };
         let size = usize::try_from(length).unwrap_or(usize::MAX);
-        if u64::from(length).saturating_add(4) > window.left() || size > MOST_RECORD_BYTES {
-            report.seeded_damage(Some(position), index, "truncated record body");
+        if u64::from(length).saturating_add(4) > window.left() || size > MAX_RECORD_BYTES {
+            report.bootstrap_damage(Some(position), index, "truncated record body");
             return Ok(());
         }
         window.skip(4)?;
         if window.peek(size)?.len() < size {
             return Ok(()); // the file became shorter
         }
-        feed(window.peek(size)?, Some(position), index, sink, report);
+        emit_record(window.peek(size)?, Some(position), index, sink, report);
         window.skip(to_u64(size))?;
         index = index.saturating_add(1);
     }
@@ -90,35 +90,35 @@ fn read_records(
 
 /// Reads `bootstrap.json`, and returns the number of its records and its cluster id. `None` if it
 /// cannot be parsed or read whole.
-pub(super) fn manifest(
+pub(super) fn read_manifest(
     window: &mut Window<'_>,
     sink: &mut dyn Sink,
     report: &mut Report<'_>,
 ) -> Result<Option<Contents>, Fault> {
-    let most = to_u64(MOST_MANIFEST_BYTES);
-    if window.left() > most {
-        report.tally.not_read(NotRead::TooLarge(most));
+    let max_bytes = to_u64(MAX_MANIFEST_BYTES);
+    if window.left() > max_bytes {
+        report.tally.set_not_read(NotRead::TooLarge(max_bytes));
         return Ok(None);
     }
-    let file = ManifestFile::parse(window.peek(MOST_MANIFEST_BYTES)?);
-    window.skip(most)?;
+    let file = ManifestFile::parse(window.peek(MAX_MANIFEST_BYTES)?);
+    window.skip(max_bytes)?;
     if window.has_shrunk() {
         return Ok(None);
     }
     let file = match file {
         Ok(file) => file,
         Err(error) => {
-            report.file_damage(&Damage::Krabka(error.to_string()));
+            report.file_damage(&Damage::BootstrapFile(error.to_string()));
             return Ok(None);
         }
     };
     for (index, payload) in (0..).zip(file.payloads()) {
-        if !report.goes_on(window.position()) {
+        if !report.should_continue(window.position()) {
             break;
         }
         match payload {
-            Some(bytes) => feed(&bytes, None, index, sink, report),
-            None => report.seeded_damage(None, index, "not base64"),
+            Some(bytes) => emit_record(&bytes, None, index, sink, report),
+            None => report.bootstrap_damage(None, index, "not base64"),
         }
     }
     require_records(report);
@@ -129,34 +129,34 @@ pub(super) fn manifest(
 }
 
 /// Decodes a record, and passes it to the sink.
-fn feed(
+fn emit_record(
     bytes: &[u8],
     position: Option<u64>,
     index: i64,
     sink: &mut dyn Sink,
     report: &mut Report<'_>,
 ) {
-    let whole = match record::decode_if_seeded(bytes) {
+    let decoded = match record::decode_if_seeded(bytes) {
         Ok(Some(record)) => record,
-        Ok(None) => return report.tally.not_read(NotRead::OtherRecord(index)),
-        Err(error) => return report.seeded_damage(position, index, &format!("decode: {error}")),
+        Ok(None) => return report.tally.set_not_read(NotRead::OtherRecord(index)),
+        Err(error) => return report.bootstrap_damage(position, index, &format!("decode: {error}")),
     };
-    report.tally.record();
-    let is_converted = matches!(whole, TopicConfig(_) | ClientQuota(_) | FeaturesEpoch(_));
-    for part in metadata::parts(&whole) {
+    report.tally.add_record();
+    let is_converted = matches!(decoded, TopicConfig(_) | ClientQuota(_) | FeaturesEpoch(_));
+    for part in metadata::parts(&decoded) {
         let message = is_converted.then(|| metadata::to_message(&part, 0));
         let message = match message.transpose() {
-            Err(error) => return report.seeded_damage(position, index, &error.to_string()),
+            Err(error) => return report.bootstrap_damage(position, index, &error.to_string()),
             Ok(_) if !report.output.is_read() => return,
             Ok(message) => message,
         };
-        let seeded = Seeded {
+        let entry = BootstrapEntry {
             position,
             index,
             size: bytes.len(),
             record: &part,
             message,
         };
-        sink.event(Event::Seeded(&seeded), report);
+        sink.event(Event::BootstrapEntry(&entry), report);
     }
 }

@@ -1,4 +1,4 @@
-//! The content of a record: metadata, a control record, or the data of a topic.
+//! Decodes the content of a record: metadata, a control record, or the data of a topic.
 
 use krabka_format_formatter::records::kafka::control::{self, ABORT, COMMIT, ControlError};
 use krabka_format_formatter::records::kafka::log::{Batch, Log, Record};
@@ -25,7 +25,7 @@ pub(crate) enum Content {
     Data,
     /// A control record of a type that Kafka 4.4 doesn't have.
     UnknownControl(i16),
-    /// A metadata record that cannot be decoded, and Kafka's text for the fault.
+    /// A metadata record that cannot be decoded. The error has Kafka's wording.
     UnreadableMetadata(PayloadError),
     /// A control record that cannot be decoded. Kafka's tool stops at such a record.
     UnreadableControl(ControlError),
@@ -104,7 +104,7 @@ impl Content {
         }
     }
 
-    /// Returns the fault in the record, if there is one.
+    /// Returns the error in the record, if there is one.
     pub(crate) fn damage(&self) -> Option<Damage> {
         match self {
             Self::Metadata(message) | Self::Control(_, message) => (!message.has_known_version())
@@ -117,8 +117,9 @@ impl Content {
     }
 }
 
-/// Returns the fault of a record whose version is above all known ones, whether or not it decodes.
-pub(super) fn of_later_version(batch: &Batch, record: &Record<'_>) -> Option<Damage> {
+/// Returns an error if a record's version is above all known ones, whether or not the record
+/// decodes.
+pub(super) fn newer_version_damage(batch: &Batch, record: &Record<'_>) -> Option<Damage> {
     let (schema, version) = if batch.header.attributes.is_control() {
         let schema = ControlType::from_code(control::type_code(record.key).ok()?)?.schema();
         let version = Reader::new(record.value?).i16().ok()?;
@@ -140,7 +141,7 @@ fn coordinator_epoch(value: Option<&[u8]>) -> Result<i32, ControlError> {
 
 /// Returns a metadata record of a known type and version, without decoding or checking its fields.
 #[inline]
-pub(crate) fn undecoded<'a>(
+pub(crate) fn encoded_metadata<'a>(
     batch: &Batch,
     record: &Record<'a>,
     log: Log,

@@ -1,4 +1,4 @@
-//! The faults in the files and directories of a node.
+//! The kinds of damage that a scan reports, with their messages and codes.
 
 use alloc::string::String;
 use core::ops::Range;
@@ -11,7 +11,7 @@ use krabka_format_formatter::shown::{Shown, counted};
 
 use super::verdict::NotRead;
 
-/// One fault, without its place. If Kafka has a text for it, that text is used.
+/// One error, without its location. If Kafka has a message for it, that message is used.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum Damage {
     /// The log is malformed.
@@ -38,13 +38,13 @@ pub(crate) enum Damage {
     /// No node starts with this `meta.properties`.
     #[error("{0}")]
     Properties(String),
-    /// A file of krabka's records cannot be decoded.
+    /// One of krabka's bootstrap files cannot be decoded.
     #[error("{0}")]
-    Krabka(String),
+    BootstrapFile(String),
     /// The files of a log or a directory do not belong together, or a file is missing. The text can
     /// have the name of a file.
     #[error("{}", Shown(.0))]
-    Files(String),
+    FilesDisagree(String),
     /// A segment begins within the one before it.
     #[error(
         "{} begins at offset {begin}, which is also in the segment before it",
@@ -64,16 +64,16 @@ pub(crate) enum Damage {
     Conflict(String),
     /// Some files of a directory are damaged.
     #[error("{damaged} of {}", counted(*files, "file", "files"))]
-    Within { damaged: u64, files: u64 },
+    DamagedFiles { damaged: u64, files: u64 },
     /// The files of some partitions do not form a log.
     #[error("{}", counted(*.0, "partition", "partitions"))]
-    Partitions(u64),
+    DamagedPartitions(u64),
 }
 
 impl Damage {
-    /// If a later Kafka may have written the record, returns why it is not read. Kafka gives each
-    /// new type and version a higher number than all others.
-    pub(super) fn of_later_kafka(&self) -> Option<NotRead> {
+    /// Reclassifies the error as "not read" if a newer Kafka may have written the record. Kafka
+    /// numbers each new record type and version above all existing ones.
+    pub(super) fn as_newer_format(&self) -> Option<NotRead> {
         match *self {
             Self::Payload(PayloadError::UnknownType(id)) if metadata_records::is_later(id) => {
                 Some(NotRead::LaterType(id))
@@ -84,11 +84,11 @@ impl Damage {
         }
     }
 
-    /// Returns whether the fault may keep records from being read.
+    /// Returns whether the damage may keep records from being read.
     pub(crate) const fn hides_records(&self) -> bool {
         match self {
             Self::Log(damage) => damage.hides_records(),
-            Self::NoFooter | Self::Krabka(_) => true,
+            Self::NoFooter | Self::BootstrapFile(_) => true,
             _ => false,
         }
     }
@@ -104,13 +104,14 @@ impl Damage {
             Self::NoHeader => Code::NoHeader,
             Self::NoFooter => Code::NoFooter,
             Self::Properties(_) => Code::MetaProperties,
-            Self::Krabka(_) => Code::BootstrapRecords,
-            Self::Files(_) | Self::Overlap { .. } | Self::Gap { .. } | Self::NoBeginning(_) => {
-                Code::FilesDisagree
-            }
+            Self::BootstrapFile(_) => Code::BootstrapRecords,
+            Self::FilesDisagree(_)
+            | Self::Overlap { .. }
+            | Self::Gap { .. }
+            | Self::NoBeginning(_) => Code::FilesDisagree,
             Self::Conflict(_) => Code::RecordConflict,
-            Self::Within { .. } => Code::DamagedFiles,
-            Self::Partitions(_) => Code::DamagedPartitions,
+            Self::DamagedFiles { .. } => Code::DamagedFiles,
+            Self::DamagedPartitions(_) => Code::DamagedPartitions,
         }
     }
 }

@@ -11,36 +11,44 @@ use krabka_format_formatter::shown::Shown;
 
 use super::Purpose;
 use super::file_name::{FileKind, is_segment};
-use super::order::{files, list, metadata_log, to_read};
+use super::order::{files, files_to_read, list, open_metadata_partition};
 use super::output::Diagnosis;
-use super::recognition::by_listing;
+use super::recognition::log_kind_from_listing;
 use super::scan::Scan;
 
 impl Scan<'_> {
     /// Reads the files of a directory, and then those in its `__cluster_metadata-0`.
     pub(crate) fn directory(&mut self, path: &str, directory: &dyn Directory) {
-        let (mut count, mut is_followed) = (0_usize, false);
+        let mut file_count = 0_usize;
+        let mut is_followed = false;
         match list(directory) {
             Ok(entries) => {
-                let log = by_listing(&entries);
-                let names = to_read(entries);
-                count = count.saturating_add(names.len());
-                is_followed |= self.entries(log, path, directory, &names);
-                count = count.saturating_add(self.observed(path, directory, &names));
+                let log = log_kind_from_listing(&entries);
+                let names = files_to_read(entries);
+                file_count = file_count.saturating_add(names.len());
+                is_followed |= self.read_files(log, path, directory, &names);
+                file_count = file_count
+                    .saturating_add(self.read_observer_snapshots(path, directory, &names));
             }
             Err(fault) => return self.unreadable(&fault.at(path)),
         }
-        let below = join(path, METADATA_PARTITION);
-        match metadata_log(directory) {
+        let partition_path = join(path, METADATA_PARTITION);
+        match open_metadata_partition(directory) {
             Ok(None) => {}
-            Ok(Some((partition, names))) => {
-                count = count.saturating_add(names.len());
-                is_followed |= self.entries(None, &below, partition.as_ref(), &names);
-                count = count.saturating_add(self.observed(&below, partition.as_ref(), &names));
+            Ok(Some(partition)) => {
+                let handle = partition.directory.as_ref();
+                let names = &partition.names;
+                file_count = file_count.saturating_add(names.len());
+                is_followed |= self.read_files(None, &partition_path, handle, names);
+                file_count = file_count.saturating_add(self.read_observer_snapshots(
+                    &partition_path,
+                    handle,
+                    names,
+                ));
             }
-            Err(fault) => return self.unreadable(&fault.at(below)),
+            Err(fault) => return self.unreadable(&fault.at(partition_path)),
         }
-        if count == 0 {
+        if file_count == 0 {
             self.totals.found_damage = true;
             let note = format!(
                 "{} contains no log directory files: no meta.properties, bootstrap records, \
@@ -54,19 +62,30 @@ impl Scan<'_> {
         }
     }
 
-    /// For the state, reads the snapshots of a krabka node that is only a broker, and returns their
-    /// number. `read` has the files beside their directory. A log among those is a controller's, which
-    /// never loads these snapshots (krabka's `ObserverStore`).
-    fn observed(&mut self, path: &str, directory: &dyn Directory, read: &[String]) -> usize {
-        let is_there = || matches!(directory.lookup(OBSERVER), Ok(Some(EntryKind::Directory)));
-        if self.purpose != Purpose::Replay || !is_there() {
+    /// For `--state`, reads the snapshots that a broker-only krabka node keeps in its observer
+    /// directory, and returns their number.
+    ///
+    /// `siblings` lists the files next to that directory. If they include a log, the node is a
+    /// controller, which never loads these snapshots (krabka's `ObserverStore`).
+    fn read_observer_snapshots(
+        &mut self,
+        path: &str,
+        directory: &dyn Directory,
+        siblings: &[String],
+    ) -> usize {
+        let has_observer = || matches!(directory.lookup(OBSERVER), Ok(Some(EntryKind::Directory)));
+        if self.purpose != Purpose::Replay || !has_observer() {
             return 0;
         }
         let path = join(path, OBSERVER);
-        let is_of_log = |name: &String| {
-            is_segment(name) || matches!(FileKind::of(name), FileKind::Checkpoint(Some((1.., _))))
+        let is_log_file = |name: &String| {
+            is_segment(name)
+                || matches!(
+                    FileKind::from_name(name),
+                    FileKind::Checkpoint(Some((1.., _)))
+                )
         };
-        if read.iter().any(is_of_log) {
+        if siblings.iter().any(is_log_file) {
             let text = format!(
                 "{} is left out: the state comes from the metadata log next to it. To see its \
                  own state, pass only that directory",
@@ -79,7 +98,7 @@ impl Scan<'_> {
         let opened = directory.open_directory(OBSERVER);
         match opened.and_then(|observer| Ok((files(observer.as_ref())?, observer))) {
             Ok((names, observer)) => {
-                self.entries(None, &path, observer.as_ref(), &names);
+                self.read_files(None, &path, observer.as_ref(), &names);
                 names.len()
             }
             Err(fault) => {
@@ -92,9 +111,9 @@ impl Scan<'_> {
     /// Reads the named files of a directory, in the order of `names`. Returns whether the last
     /// segment was followed.
     ///
-    /// A node may remove old files after the directory was listed, which is not a fault. But if the
-    /// last segment is gone, the dump lacks the latest records.
-    fn entries(
+    /// A node may delete old files after the directory was listed, which is not an error. A missing
+    /// last segment is one, because the dump would lack the latest records.
+    fn read_files(
         &mut self,
         log: Option<Log>,
         path: &str,
@@ -113,7 +132,7 @@ impl Scan<'_> {
                 Ok(mut file) => self.file(log, &path, file.as_mut()),
                 Err(fault) if is_last => self.unreadable(&fault.at(path)),
                 Err(fault) => {
-                    self.missed(&path, fault);
+                    self.report_listed_entry_error(&path, fault);
                 }
             }
         }

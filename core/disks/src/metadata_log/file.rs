@@ -1,4 +1,4 @@
-//! Reads one file. Its name tells its kind.
+//! Scans one file: picks a reader by the file's name, feeds the sink, and checks the records.
 
 use alloc::format;
 
@@ -10,10 +10,10 @@ use krabka_format_formatter::records::kafka::log::{
 use krabka_format_formatter::records::kafka::schema::ControlType;
 use krabka_format_formatter::shown::Shown;
 
-use super::ahead::{self, Copying, Printed};
-use super::content::{Content, of_later_version, undecoded};
+use super::content::{Content, encoded_metadata, newer_version_damage};
 use super::damage::Damage;
 use super::file_name::{FileKind, file_name, is_without_records, java_path};
+use super::parallel::{self, Prerendered, PrerenderedVisitor};
 use super::recognition::recognise;
 use super::report::Report;
 use super::scan::{Purpose, Scan};
@@ -26,75 +26,80 @@ impl Scan<'_> {
     /// Returns whether the scan reads the file at `path`. If not, it reports the reason.
     pub(crate) fn reads(&mut self, path: &str) -> bool {
         let path = java_path(path);
-        let (name, shown) = (file_name(&path), Shown(&path));
-        let (code, text) = match FileKind::of(name) {
+        let name = file_name(&path);
+        let shown = Shown(&path);
+        let (code, text) = match FileKind::from_name(name) {
             FileKind::Swap(_) if self.purpose == Purpose::Verify => return true,
             FileKind::Swap(_) | FileKind::Unknown => {
                 (Code::UnknownFile, format!("Ignoring unknown file {shown}"))
             }
-            FileKind::NotRead => (
+            FileKind::NoRecords => (
                 Code::NoRecords,
                 format!("Not reading {shown}: it holds no records"),
             ),
             _ => return true,
         };
         if self.purpose != Purpose::Verify {
-            let (mut report, _) = self.begin(&path, FileKind::NotRead, 0);
+            let (mut report, _) = self.begin_file(&path, FileKind::NoRecords, 0);
             report.diagnosis(code, text);
         } else if is_without_records(name) {
-            self.conclude(path, State::NotRead(NotRead::NoRecords));
+            self.emit_verdict(path, State::NotRead(NotRead::NoRecords));
         } else {
-            self.conclude(path, State::NotRead(NotRead::Unknown));
+            self.emit_verdict(path, State::NotRead(NotRead::Unknown));
         }
         false
     }
 
-    /// Reads a file, and notes the result. `listed` is the kind of the log in its directory, if the
-    /// names of the other files there show it.
+    /// Reads a file, and emits its verdict. `listed` is the kind of log that the directory listing
+    /// suggests, if any.
     pub(crate) fn file(&mut self, listed: Option<Log>, path: &str, file: &mut dyn ReadFile) {
         let path = java_path(path);
         match self.read(listed, &path, file) {
-            Ok(Some(state)) => self.conclude(path, state),
-            Ok(None) => self.totals.is_cut_short = true,
+            Ok(Some(state)) => self.emit_verdict(path, state),
+            Ok(None) => self.totals.stopped_early = true,
             Err(fault) => self.unreadable(&fault.at(path)),
         }
     }
 
-    /// Reads a file as [`file`](Self::file) does, but returns the result. `None` if nobody reads
-    /// standard output any longer.
+    /// Reads a file as [`file`](Self::file) does, but returns the result. `None` if reading stopped
+    /// early, as when standard output is closed.
     pub(crate) fn read(
         &mut self,
         listed: Option<Log>,
         path: &str,
         file: &mut dyn ReadFile,
     ) -> Result<Option<State>, Fault> {
-        let (kind, log, purpose) = (FileKind::of(file_name(path)), self.log, self.purpose);
+        let kind = FileKind::from_name(file_name(path));
+        let log = self.log;
+        let purpose = self.purpose;
         let window = &mut Window::new(file, self.max_bytes.filter(|_| kind.is_log()));
-        let (mut report, sink) = self.begin(path, kind, window.end());
+        let (mut report, sink) = self.begin_file(path, kind, window.end());
         let contents = match kind {
             FileKind::MetaProperties => properties::read(window, sink, &mut report)?,
-            FileKind::BootstrapRecords => Some(bootstrap::records(window, sink, &mut report)?),
-            FileKind::BootstrapManifest => bootstrap::manifest(window, sink, &mut report)?,
+            FileKind::BootstrapRecords => {
+                Some(bootstrap::read_records_file(window, sink, &mut report)?)
+            }
+            FileKind::BootstrapManifest => bootstrap::read_manifest(window, sink, &mut report)?,
             _ => {
                 if !kind.is_snapshot() {
                     report.tally.log = recognise(path, listed, window, log, purpose)?;
                 }
                 let expects_metadata = log == Log::Metadata || purpose == Purpose::Verify;
-                let reading = FileScan {
+                let file_scan = FileScan {
                     checks_values: expects_metadata && report.tally.log == Log::Metadata,
                     sink,
                     report: &mut report,
                     begins_with_header: false,
                     ends_with_footer: false,
-                    printed: Printed::default(),
+                    prerendered: Prerendered::default(),
                 };
-                reading.read(window, kind)?;
+                file_scan.read(window, kind)?;
                 None
             }
         };
-        let end = if report.tally.has_verdict() {
+        let end = if report.tally.has_failed() {
             End::Whole
-        } else if report.goes_on(window.position()) {
+        } else if report.should_continue(window.position()) {
             window.ended()?
         } else {
             return Ok(None);
@@ -105,8 +110,8 @@ impl Scan<'_> {
         Ok(Some(state))
     }
 
-    /// Begins a file that is read up to the position `end`.
-    fn begin<'a>(
+    /// Announces a file to the sink, and creates its report. The file will be read up to `end`.
+    fn begin_file<'a>(
         &'a mut self,
         path: &'a str,
         kind: FileKind,
@@ -118,7 +123,7 @@ impl Scan<'_> {
             tally: Tally::default(),
             end,
             is_stopped: false,
-            names_faults: self.purpose != Purpose::Verify,
+            emits_diagnostics: self.purpose != Purpose::Verify,
         };
         self.sink.event(Event::File(kind), &mut report);
         (report, self.sink)
@@ -129,14 +134,15 @@ impl Scan<'_> {
 struct FileScan<'a, 'r> {
     sink: &'a mut dyn Sink,
     report: &'a mut Report<'r>,
-    /// True if the values have to be metadata. Users may write anything to a topic, so the content
-    /// of its records is never a fault.
+    /// True if record values must decode as metadata. Users may write anything to a topic, so a
+    /// topic's values are never checked.
     checks_values: bool,
     /// True if the first record was the header of a snapshot.
     begins_with_header: bool,
     /// True if the last record was the footer of a snapshot.
     ends_with_footer: bool,
-    printed: Printed,
+    /// The lines that a second core has rendered ahead.
+    prerendered: Prerendered,
 }
 
 impl FileScan<'_, '_> {
@@ -151,18 +157,21 @@ impl FileScan<'_, '_> {
             ..Expected::new(first_offset, self.report.tally.log)
         };
         if expected.log == Log::Metadata
-            && ahead::pays_for(window)
-            && let Some(twin) = self.sink.twin()
-            && let Some(both) = self.report.output.second_core()
+            && parallel::is_worthwhile(window)
+            && let Some(worker) = self.sink.fork()
+            && let Some(join) = self.report.output.second_core()
         {
-            ahead::read(window, expected, &mut self, twin, both)?;
+            parallel::read(window, expected, &mut self, worker, join)?;
         } else {
             read(window, expected, &mut self)?;
         }
         let report = self.report;
         if window.is_cut() {
-            self.sink.event(Event::Cut(window.end()), report);
-        } else if kind.is_snapshot() && !window.has_shrunk() && report.goes_on(window.position()) {
+            self.sink.event(Event::ByteLimit(window.end()), report);
+        } else if kind.is_snapshot()
+            && !window.has_shrunk()
+            && report.should_continue(window.position())
+        {
             if !self.begins_with_header {
                 report.damage_at(0, 0, &Damage::NoHeader);
             }
@@ -176,19 +185,19 @@ impl FileScan<'_, '_> {
 
     /// Returns the expected first offset, if it is known. Reports a name without an offset.
     fn first_offset(&mut self, kind: FileKind) -> Option<i64> {
-        let (first, what) = match kind {
+        let (first, missing_part) = match kind {
             FileKind::Segment(Some(offset)) | FileKind::Swap(offset) => return Some(offset),
             FileKind::BootstrapCheckpoint | FileKind::Checkpoint(Some(_)) => return Some(0),
             FileKind::Segment(None) => (None, "offset it begins"),
             _ => (Some(0), "offset and epoch it ends"),
         };
         let path = Shown(self.report.path);
-        let text = format!("the name of {path} does not say at which {what}");
+        let text = format!("the name of {path} does not say at which {missing_part}");
         self.report.diagnosis(Code::OffsetNotInName, text);
         first
     }
 
-    /// Returns the fault in a control record.
+    /// Tracks the snapshot header and footer, and returns the error in a control record, if any.
     fn check_control(&mut self, batch: &Batch, record: &Record<'_>) -> Option<Damage> {
         let tally = &self.report.tally;
         let content = Content::read(batch, record, tally.log);
@@ -205,23 +214,25 @@ impl FileScan<'_, '_> {
     }
 }
 
-impl Copying for FileScan<'_, '_> {
-    fn printed(&mut self) -> &mut Printed {
-        &mut self.printed
+impl PrerenderedVisitor for FileScan<'_, '_> {
+    fn prerendered(&mut self) -> &mut Prerendered {
+        &mut self.prerendered
     }
 }
 
 impl Visitor for FileScan<'_, '_> {
     fn batch(&mut self, batch: &Batch) {
-        let (first, last) = (batch.header.base_offset, batch.header.last_offset());
-        self.report.tally.batch(first, last);
+        let first = batch.header.base_offset;
+        let last = batch.header.last_offset();
+        self.report.tally.add_batch(first, last);
         self.sink.event(Event::Batch(batch), self.report);
     }
 
     fn skips_records(&mut self, batch: &Batch) -> bool {
-        if !self.printed.copy(batch, self.report.output) {
+        if !self.prerendered.copy(batch, self.report.output) {
             return self.sink.skips_records(batch);
         }
+        // The second core has already checked and rendered these records, so only count them.
         let records = &mut self.report.tally.records;
         *records = records.saturating_add(batch.header.count.unsigned_abs().into());
         self.ends_with_footer = false;
@@ -229,29 +240,30 @@ impl Visitor for FileScan<'_, '_> {
     }
 
     fn record(&mut self, batch: &Batch, record: &Record<'_>) {
-        self.report.tally.record();
+        self.report.tally.add_record();
         self.ends_with_footer = false;
         let payload = self.sink.record(batch, record, self.report);
         let damage = if batch.header.attributes.is_control() {
             self.check_control(batch, record)
         } else if self.checks_values
             && payload == Payload::Unchecked
-            && !undecoded(batch, record, Log::Metadata).is_some_and(|message| message.is_sound())
+            && !encoded_metadata(batch, record, Log::Metadata)
+                .is_some_and(|message| message.is_sound())
         {
             Content::read(batch, record, Log::Metadata).damage()
         } else {
             None
         };
         if let Some(damage) = damage {
-            let later = of_later_version(batch, record).filter(|_| batch.is_valid);
-            let damage = later.unwrap_or(damage);
+            let newer = newer_version_damage(batch, record).filter(|_| batch.is_valid);
+            let damage = newer.unwrap_or(damage);
             self.report.record_damage(batch, record.offset, &damage);
         }
     }
 
     fn unread(&mut self, position: u64, offset: i64, why: Unread) {
         if let Unread::OldFormat(_) = why {
-            self.report.tally.batch(offset, offset); // `batch` is not called for the old format
+            self.report.tally.add_batch(offset, offset); // `batch` is not called for the old format
         }
         self.report.unread(position, offset, why);
     }
@@ -269,6 +281,6 @@ impl Visitor for FileScan<'_, '_> {
     }
 
     fn goes_on(&mut self, position: u64) -> bool {
-        self.report.goes_on(position)
+        self.report.should_continue(position)
     }
 }

@@ -1,5 +1,4 @@
-//! The kind of a file, by its name: Kafka's names (`LogFileUtils`, `Snapshots`) and
-//! krabka's.
+//! Classifies files by name, following Kafka (`LogFileUtils`, `Snapshots`) and krabka.
 
 use krabka_format_formatter::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, BROKER_FILES, PARTITION_FILES,
@@ -13,11 +12,10 @@ const EPOCH_WIDTH: usize = 10;
 /// The kind of a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum FileKind {
-    /// A segment, and the offset that it begins at, if the name has one.
+    /// A segment, with its base offset if the name has one.
     Segment(Option<i64>),
-    /// A segment that replaces others after compaction, and the offset that it begins at. If a node
-    /// stops before it has renamed the file, the node renames the file at its next start. Only a
-    /// verdict reads such a file.
+    /// A compacted segment (`.log.swap`), with its base offset. If a node stops before renaming the
+    /// file, it does so at its next start. A dump reads such a file only with `--verify`.
     Swap(i64),
     /// `bootstrap.checkpoint`: the bootstrap records, in Kafka's encoding.
     BootstrapCheckpoint,
@@ -28,16 +26,15 @@ pub(crate) enum FileKind {
     /// krabka's bootstrap records, in JSON.
     BootstrapManifest,
     MetaProperties,
-    /// An index, or a snapshot of the state of producers. Kafka's tool reads such files, but this
-    /// dump does not.
-    NotRead,
+    /// An index or a producer snapshot. Kafka's tool reads such files, but this dump does not.
+    NoRecords,
     /// A file that Kafka's tool does not know either.
     Unknown,
 }
 
 impl FileKind {
     /// Returns the kind of a file with this name.
-    pub(crate) fn of(name: &str) -> Self {
+    pub(crate) fn from_name(name: &str) -> Self {
         match name {
             BOOTSTRAP_RECORDS => return Self::BootstrapRecords,
             BOOTSTRAP_MANIFEST => return Self::BootstrapManifest,
@@ -51,7 +48,7 @@ impl FileKind {
                 segment_offset(name).map_or(Self::Unknown, Self::Swap)
             }
             Some("checkpoint") => Self::Checkpoint(snapshot_id(name)),
-            Some("index" | "timeindex" | "txnindex" | "snapshot") => Self::NotRead,
+            Some("index" | "timeindex" | "txnindex" | "snapshot") => Self::NoRecords,
             _ => Self::Unknown,
         }
     }
@@ -72,7 +69,7 @@ impl FileKind {
 
 /// Returns whether this is the name of a file that Kafka writes, but that holds no records.
 pub(crate) fn is_without_records(name: &str) -> bool {
-    FileKind::of(name) == FileKind::NotRead
+    FileKind::from_name(name) == FileKind::NoRecords
         || BROKER_FILES.contains(&name)
         || PARTITION_FILES.contains(&name)
 }
@@ -99,21 +96,21 @@ pub(crate) fn java_path(path: &str) -> alloc::string::String {
 /// Returns the last component of a path, or an empty string if the path does not show it, as in
 /// `.`.
 pub(crate) fn file_name(path: &str) -> &str {
-    names(path).next().unwrap_or_default()
+    components_reversed(path).next().unwrap_or_default()
 }
 
 /// Returns the last but one component of a path, or an empty string.
 pub(crate) fn parent_name(path: &str) -> &str {
-    names(path).nth(1).unwrap_or_default()
+    components_reversed(path).nth(1).unwrap_or_default()
 }
 
 /// Returns the components of a path, the last one first. `d/.` and `d/` have the same components as
 /// `d`.
-fn names(path: &str) -> impl Iterator<Item = &str> {
+fn components_reversed(path: &str) -> impl Iterator<Item = &str> {
     path.rsplit('/').filter(|name| !matches!(*name, "" | "."))
 }
 
 /// Returns whether a file of this name is a segment, which may grow.
 pub(crate) fn is_segment(name: &str) -> bool {
-    matches!(FileKind::of(name), FileKind::Segment(_))
+    matches!(FileKind::from_name(name), FileKind::Segment(_))
 }

@@ -15,14 +15,14 @@ use krabka_format_formatter::records::kafka::log::{Window, to_u64};
 use krabka_format_formatter::shown::Shown;
 
 use super::file_name::{file_name, is_segment};
-use super::order::{files, metadata_log};
+use super::order::{files, open_metadata_partition};
 use super::output::Diagnosis;
 use super::scan::{Scan, Wait};
 
 /// A function that opens the followed segment again.
 type Reopen<'a> = &'a dyn Fn() -> Result<Box<dyn ReadFile>, Fault>;
 
-/// The maximum number of bytes that are read again, to notice that a node has replaced the last
+/// The number of bytes to read again in order to detect that the node has replaced its last
 /// records. The last batch of a metadata log is nearly always shorter.
 const COMPARED_BYTES: usize = 64 * 1024;
 
@@ -30,37 +30,39 @@ const COMPARED_BYTES: usize = 64 * 1024;
 /// records from this segment, or when `wait` returns false.
 #[derive(derive_more::Debug)]
 #[debug("Growing")]
-struct Growing<'a> {
+struct GrowingSegment<'a> {
     file: Box<dyn ReadFile>,
     reopen: Reopen<'a>,
+    /// Returns whether a later segment exists.
     has_next: &'a dyn Fn() -> Result<bool, Fault>,
     wait: Wait<'a>,
     position: u64,
     /// The last bytes before `position`.
-    last: Vec<u8>,
+    last_bytes: Vec<u8>,
     /// True once a read has reached the end of the file. The file may have grown since.
     has_caught_up: bool,
+    /// True once the next end of file is final.
     is_complete: bool,
     is_truncated: bool,
 }
 
-impl Growing<'_> {
+impl GrowingSegment<'_> {
     /// Returns whether the node has removed the last bytes that were read. It may have written
     /// others in their place.
-    fn lacks_last_bytes(&self) -> Result<bool, Fault> {
+    fn was_truncated(&self) -> Result<bool, Fault> {
         let mut file = match (self.reopen)() {
             // The segment is gone. If there is a later segment, the node did not truncate the log,
             // but loaded a snapshot.
             Err(fault) if fault.kind == ErrorKind::NotFound => return Ok(!(self.has_next)()?),
             opened => opened?,
         };
-        let length = self.last.len();
+        let length = self.last_bytes.len();
         file.skip(self.position.saturating_sub(to_u64(length)))?;
-        Ok(Window::new(file.as_mut(), None).peek(length)? != self.last)
+        Ok(Window::new(file.as_mut(), None).peek(length)? != self.last_bytes)
     }
 }
 
-impl ReadFile for Growing<'_> {
+impl ReadFile for GrowingSegment<'_> {
     fn size(&self) -> u64 {
         u64::MAX
     }
@@ -68,18 +70,18 @@ impl ReadFile for Growing<'_> {
     fn read(&mut self, buffer: &mut [u8]) -> Result<usize, Fault> {
         while !self.is_truncated {
             let length = self.file.read(buffer)?;
-            // Only a comparison after the read shows that the new bytes follow the bytes that were
-            // read before.
-            self.is_truncated = self.has_caught_up && self.lacks_last_bytes()?;
+            // Check after the read, or a truncation in between could splice unrelated bytes
+            // together.
+            self.is_truncated = self.has_caught_up && self.was_truncated()?;
             if self.is_truncated {
                 break;
             }
             self.has_caught_up |= length < buffer.len();
             self.position = self.position.saturating_add(to_u64(length));
-            self.last
+            self.last_bytes
                 .extend_from_slice(buffer.get(..length).unwrap_or_default());
-            let surplus = self.last.len().saturating_sub(COMPARED_BYTES);
-            self.last.drain(..surplus);
+            let surplus = self.last_bytes.len().saturating_sub(COMPARED_BYTES);
+            self.last_bytes.drain(..surplus);
             if length > 0 || self.is_complete {
                 return Ok(length);
             }
@@ -124,7 +126,7 @@ impl Scan<'_> {
         wait: Wait<'_>,
     ) {
         let mut next = Some(first.to_string());
-        while let Some(name) = next.take().filter(|_| self.goes_on()) {
+        while let Some(name) = next.take().filter(|_| self.should_continue()) {
             let path = join(path, &name);
             let open = || directory.open_file(&name);
             match self.follow_segment(&path, directory, &open, wait) {
@@ -145,13 +147,13 @@ impl Scan<'_> {
     ) -> Result<Option<String>, Fault> {
         let name = file_name(path);
         let has_next = || Ok(next_segment(directory, name)?.is_some());
-        let mut growing = Growing {
+        let mut growing = GrowingSegment {
             file: open()?,
             reopen: open,
             has_next: &has_next,
             wait,
             position: 0,
-            last: Vec::new(),
+            last_bytes: Vec::new(),
             has_caught_up: false,
             is_complete: false,
             is_truncated: false,
@@ -164,7 +166,7 @@ impl Scan<'_> {
                 Shown(path)
             );
             self.output.diagnosis(&Diagnosis::new(Code::Changed, text));
-            return remaining_segment(directory, name).map(Some);
+            return segment_after_truncation(directory, name).map(Some);
         }
         next_segment(directory, name)
     }
@@ -173,33 +175,34 @@ impl Scan<'_> {
     /// as it grows. The segment appears in the directory of the metadata log, which may be this
     /// directory itself.
     pub(super) fn await_segment(&mut self, path: &str, directory: &dyn Directory, wait: Wait<'_>) {
-        let below = join(path, METADATA_PARTITION);
-        while self.goes_on() {
+        let partition_path = join(path, METADATA_PARTITION);
+        while self.should_continue() {
             match next_segment(directory, "") {
                 Ok(Some(first)) => return self.follow(path, directory, &first, wait),
                 Ok(None) => {}
                 Err(fault) => return self.unreadable(&fault.at(path)),
             }
-            match metadata_log(directory) {
-                Ok(Some((partition, names))) if names.iter().any(|name| is_segment(name)) => {
-                    let first = names.iter().find(|name| is_segment(name));
+            match open_metadata_partition(directory) {
+                Ok(Some(partition)) if partition.names.iter().any(|name| is_segment(name)) => {
+                    let first = partition.names.iter().find(|name| is_segment(name));
                     let first = first.map(String::as_str).unwrap_or_default();
-                    return self.follow(&below, partition.as_ref(), first, wait);
+                    return self.follow(&partition_path, partition.directory.as_ref(), first, wait);
                 }
                 Ok(_) if wait() => {}
                 Ok(_) => return,
-                Err(fault) => return self.unreadable(&fault.at(below)),
+                Err(fault) => return self.unreadable(&fault.at(partition_path)),
             }
         }
     }
 }
 
-/// Returns the name of this segment or, if the node removed it, of the segment before it. If no
-/// segment is before it, the log has begun anew, so the name of the first segment is returned.
-fn remaining_segment(directory: &dyn Directory, name: &str) -> Result<String, Fault> {
+/// Returns the segment from which to resume: `name` or, if the node has deleted it, the one before
+/// it. If there is none, the log has restarted at a later offset, and its first segment is
+/// returned.
+fn segment_after_truncation(directory: &dyn Directory, name: &str) -> Result<String, Fault> {
     let mut names = files(directory)?;
-    names.retain(|one| is_segment(one));
-    let before = names.iter().rfind(|one| one.as_str() <= name);
+    names.retain(|other| is_segment(other));
+    let before = names.iter().rfind(|other| other.as_str() <= name);
     let found = before.or(names.first()).cloned();
     found.ok_or_else(|| Fault::new(Operation::Open, ErrorKind::NotFound))
 }
@@ -208,6 +211,6 @@ fn remaining_segment(directory: &dyn Directory, name: &str) -> Result<String, Fa
 fn next_segment(directory: &dyn Directory, name: &str) -> Result<Option<String>, Fault> {
     let names = files(directory)?.into_iter();
     Ok(names
-        .filter(|one| is_segment(one))
-        .find(|one| one.as_str() > name))
+        .filter(|other| is_segment(other))
+        .find(|other| other.as_str() > name))
 }

@@ -1,4 +1,4 @@
-//! The entries of a directory that are not read.
+//! Counts the directory entries that `--verify` does not read, for the directory's verdict.
 
 use alloc::format;
 use alloc::string::{String, ToString as _};
@@ -10,7 +10,7 @@ use krabka_format_formatter::shown::{Shown, counted};
 use super::file_name::is_without_records;
 
 /// The maximum number of names of unknown entries to keep.
-const MOST_NAMES: usize = 5;
+const MAX_NAMES: usize = 5;
 
 /// The suffix that a node adds to the name of a file before it removes the file.
 const DELETED_SUFFIX: &str = ".deleted";
@@ -40,7 +40,7 @@ impl LeftOut {
             add(&mut self.deleted);
         } else {
             add(&mut self.unknown);
-            if self.names.len() < MOST_NAMES {
+            if self.names.len() < MAX_NAMES {
                 self.names.push(name);
             }
         }
@@ -51,12 +51,12 @@ impl LeftOut {
 impl fmt::Display for LeftOut {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let mut parts: Vec<String> = Vec::new();
-        for (count, what) in [
+        for (count, label) in [
             (self.without_records, "without records"),
             (self.deleted, "to be deleted"),
         ] {
             if count > 0 {
-                parts.push(format!("{} {what}", counted(count, "file", "files")));
+                parts.push(format!("{} {label}", counted(count, "file", "files")));
             }
         }
         parts.extend(self.names.iter().map(|name| Shown(name).to_string()));

@@ -1,14 +1,14 @@
-//! Reads the files of a log directory once, finds their faults, and feeds a [`Sink`].
+//! Scans the files of a log directory in one pass, checks them for damage, and feeds a [`Sink`].
 //!
 //! ```text
 //! directory --order--> files --Scan--> batches and records --> Sink
-//!                                  \-> faults and progress --> Output
+//!                                  \-> errors and progress --> Output
 //! ```
 //!
-//! A log is read from the beginning, one batch at a time. So the memory of a scan is bounded,
-//! whatever the length of the file is, and whatever lengths the batches claim.
+//! A log is read one batch at a time, so memory use is bounded whatever the size of the file, and
+//! whatever lengths its batches claim. Each file gets a *verdict*: valid, damaged, not read or
+//! unreadable.
 
-mod ahead;
 mod bootstrap;
 pub(crate) mod content;
 pub(crate) mod continuity;
@@ -21,6 +21,7 @@ pub(crate) mod image;
 pub(crate) mod left_out;
 pub(crate) mod order;
 pub(crate) mod output;
+mod parallel;
 mod properties;
 pub(crate) mod recognition;
 mod report;
@@ -34,4 +35,4 @@ pub(crate) use output::Silent;
 pub(crate) use output::{Diagnosis, Output};
 pub(crate) use report::Report;
 pub(crate) use scan::{Purpose, Scan};
-pub(crate) use sink::{Event, Payload, Seeded, Sink, Totals};
+pub(crate) use sink::{BootstrapEntry, Event, Payload, Sink, Totals};

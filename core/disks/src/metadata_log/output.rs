@@ -1,4 +1,4 @@
-//! The destination of lines, verdicts, faults and progress.
+//! The interface through which a scan prints lines, verdicts, errors and progress.
 
 use alloc::string::String;
 
@@ -6,7 +6,7 @@ use krabka_format_formatter::Code;
 
 use super::verdict::Verdict;
 
-/// A line of standard error: a fault, or a note on something that is left out.
+/// A line for standard error: an error, or a note on something that was skipped.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Diagnosis {
@@ -23,8 +23,8 @@ impl Diagnosis {
     }
 }
 
-/// A function that calls two functions, perhaps at the same time, and returns when both have ended.
-/// Only the first may run on another thread.
+/// Runs two closures, possibly in parallel, and returns when both have finished, like
+/// `rayon::join`. Only the first may run on another thread.
 #[doc(hidden)]
 pub type Both = fn(&mut (dyn FnMut() + Send), &mut dyn FnMut());
 
@@ -36,7 +36,7 @@ pub trait Output {
     /// Ends the line that was appended to the text. The line is for standard output.
     fn end_line(&mut self);
 
-    /// Allows the text so far to be printed, although its last line goes on.
+    /// Allows the text so far to be flushed in the middle of a line.
     fn end_part(&mut self) {}
 
     /// Prints a whole line to standard output.
@@ -48,11 +48,10 @@ pub trait Output {
     /// Receives the verdict on a file or a directory, for `--verify`.
     fn verdict(&mut self, verdict: &Verdict);
 
-    /// Receives a fault, or a note on something that is left out.
+    /// Receives an error, or a note on something that was skipped.
     fn diagnosis(&mut self, diagnosis: &Diagnosis);
 
-    /// Returns whether somebody still reads standard output. If nobody does, the dump stops
-    /// reading.
+    /// Returns false once the reader of standard output has closed it. The dump then stops.
     fn is_read(&self) -> bool {
         true
     }
@@ -62,14 +61,14 @@ pub trait Output {
         let _: (&str, u64, u64) = (path, position, size);
     }
 
-    /// Prints lines with their ends, which a second core has printed into memory.
+    /// Prints complete lines, including their newlines, that a second core has rendered.
     #[doc(hidden)]
     fn printed(&mut self, text: &str) {
         self.text().push_str(text);
         self.end_part();
     }
 
-    /// Returns a way to work on two cores.
+    /// Returns a function that runs work on two cores, if the platform supports it.
     #[doc(hidden)]
     fn second_core(&self) -> Option<Both> {
         None

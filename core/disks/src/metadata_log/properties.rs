@@ -27,27 +27,31 @@ pub(super) fn read(
         return Ok(None);
     }
     if window.left() > 0 {
-        report.tally.not_read(NotRead::TooLarge(to_u64(MOST_BYTES)));
+        report
+            .tally
+            .set_not_read(NotRead::TooLarge(to_u64(MOST_BYTES)));
         return Ok(None);
     }
     sink.event(Event::Properties(&bytes), report);
     if MetaProperties::parse_for_kafka(&bytes).is_err_and(|error| error.is_newer()) {
-        report.tally.not_read(NotRead::LaterFile);
+        report.tally.set_not_read(NotRead::LaterFile);
         return Ok(None);
     }
-    Ok(contents(&bytes)
+    Ok(parse_for_startup(&bytes)
         .map_err(|text| report.file_damage(&Damage::Properties(text)))
         .ok())
 }
 
-fn contents(bytes: &[u8]) -> Result<Contents, String> {
-    let read = KafkaMetaProperties::parse(bytes).map_err(|error| error.to_string())?;
-    let (node_id, cluster_id) = read.check_start().map_err(|error| error.to_string())?;
-    let refused = MetaProperties::parse(bytes).err();
+fn parse_for_startup(bytes: &[u8]) -> Result<Contents, String> {
+    let properties = KafkaMetaProperties::parse(bytes).map_err(|error| error.to_string())?;
+    let (node_id, cluster_id) = properties
+        .check_start()
+        .map_err(|error| error.to_string())?;
+    let krabka_error = MetaProperties::parse(bytes).err();
     Ok(Contents::MetaProperties {
         node_id,
         cluster_id: cluster_id.to_string(),
-        refused_by_krabka: refused.map(|error| match error {
+        refused_by_krabka: krabka_error.map(|error| match error {
             MetaPropertiesError::Version0 => "the file is version 0".to_string(),
             other => other.to_string(),
         }),

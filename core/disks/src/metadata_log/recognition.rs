@@ -16,14 +16,14 @@ use super::file_name::parent_name;
 use super::scan::Purpose;
 
 /// The first byte of each metadata record's value.
-const FRAME: [u8; 1] = [1];
+const FRAME_VERSION: [u8; 1] = [1];
 
 /// The type of krabka's barrier markers, which are control records in the logs of topics.
 const BARRIER_MARKER: i16 = 1000;
 
-/// Recognises the kind of the log in a directory by the names of the other files there. The path may
-/// not show the name of the directory itself: it can be `.` or a symbolic link.
-pub(crate) fn by_listing(entries: &[Entry]) -> Option<Log> {
+/// Recognises the kind of the log in a directory by the names of the other files there. The path
+/// may not show the name of the directory itself: it can be `.` or a symbolic link.
+pub(crate) fn log_kind_from_listing(entries: &[Entry]) -> Option<Log> {
     let has = |name: &str| entries.iter().any(|entry| entry.name == name);
     if has(QUORUM_STATE) {
         return Some(Log::Metadata);
@@ -32,7 +32,8 @@ pub(crate) fn by_listing(entries: &[Entry]) -> Option<Log> {
 }
 
 /// Recognises the kind of a log by its directory, and by its first batch. `listed` is the result of
-/// [`by_listing`], if the directory was listed. The position of the window does not change.
+/// [`log_kind_from_listing`], if the directory was listed. The position of the window does not
+/// change.
 ///
 /// The first rule that applies decides:
 /// 1. A log in `__cluster_metadata-0`, or beside a file `quorum-state`, is a metadata log.
@@ -43,7 +44,7 @@ pub(crate) fn by_listing(entries: &[Entry]) -> Option<Log> {
 /// 4. With `--verify`, a log belongs to a topic if its directory is named like a partition, such as
 ///    `orders-0`, or if it is beside a file `partition.metadata`. Its records do not matter, since
 ///    the records of users may look like metadata.
-/// 5. The first batch decides, if it is sound and its records are conclusive.
+/// 5. The first batch decides, if it is valid and its records are conclusive.
 /// 6. The directory decides, as in rule 4. With `--state`, its name counts only if the log is
 ///    empty.
 ///
@@ -81,7 +82,7 @@ pub(super) fn recognise(
     Ok(by_records(&header, records).unwrap_or(by_directory))
 }
 
-/// Returns the header and the records of the first batch, if the batch is sound.
+/// Returns the header and the record bytes of the first batch, if its checksum is valid.
 fn first_batch<'a>(window: &'a mut Window<'_>) -> Result<Option<(BatchHeader, &'a [u8])>, Fault> {
     let prefix = Prefix::read(window.peek(LENGTH_TO_MAGIC)?).ok();
     let size = prefix.and_then(|prefix| usize::try_from(prefix.size()?).ok());
@@ -119,7 +120,10 @@ fn by_records(header: &BatchHeader, records: &[u8]) -> Option<Log> {
         if decode_metadata(record.value).is_ok() {
             return Some(Log::Metadata);
         }
-        if record.value.is_some_and(|value| value.starts_with(&FRAME)) {
+        if record
+            .value
+            .is_some_and(|value| value.starts_with(&FRAME_VERSION))
+        {
             return None; // a record type of a later release, or damaged
         }
     }

@@ -1,4 +1,4 @@
-//! The report on a file while it is read: its faults and its counts.
+//! Reports the errors in one file while it is read, and counts them for its verdict.
 
 use alloc::format;
 use alloc::string::String;
@@ -13,31 +13,31 @@ use super::output::{Diagnosis, Output};
 use super::tally::Tally;
 use super::verdict::{Contents, NotRead, State};
 
-/// The maximum number of faults to print for a file. A file can have a fault in each record.
-const MOST_NAMED: u64 = 1000;
+/// The maximum number of errors to print for one file, in which every record may be damaged.
+const MAX_PRINTED_ERRORS: u64 = 1000;
 
 /// The report on one file.
 pub(crate) struct Report<'a> {
     pub(crate) output: &'a mut dyn Output,
     pub(crate) path: &'a str,
     pub(crate) tally: Tally,
-    /// The end of the part to read, for the progress.
+    /// The position at which reading ends, for progress messages.
     pub(super) end: u64,
-    /// True if the output receives each fault and note.
-    pub(super) names_faults: bool,
-    /// True if the sink wants no more of the file.
+    /// True if each error and note is printed. With `--verify`, only the verdict is.
+    pub(super) emits_diagnostics: bool,
+    /// Set by the sink to stop reading the file.
     pub(crate) is_stopped: bool,
 }
 
 impl<'a> Report<'a> {
-    /// Creates a report that only passes lines on.
-    pub(super) fn unseen(output: &'a mut dyn Output) -> Self {
+    /// Creates a report that forwards lines, but prints no errors.
+    pub(super) fn lines_only(output: &'a mut dyn Output) -> Self {
         Self {
             output,
             path: "",
             tally: Tally::default(),
             end: 0,
-            names_faults: false,
+            emits_diagnostics: false,
             is_stopped: false,
         }
     }
@@ -45,12 +45,12 @@ impl<'a> Report<'a> {
     /// Ends the report on a file that was read up to `end`, and returns the result. `contents`
     /// is `None` for a log.
     pub(crate) fn finish(mut self, contents: Option<Contents>, end: End) -> State {
-        let more = self.tally.faults().saturating_sub(MOST_NAMED);
-        if more > 0 {
-            let text = format!("{}: and {more} more errors", Shown(self.path));
+        let unprinted = self.tally.error_count().saturating_sub(MAX_PRINTED_ERRORS);
+        if unprinted > 0 {
+            let text = format!("{}: and {unprinted} more errors", Shown(self.path));
             self.diagnosis(Code::MoreFaults, text);
         }
-        let state = core::mem::take(&mut self.tally).state(contents, end);
+        let state = core::mem::take(&mut self.tally).into_state(contents, end);
         if let State::NotRead(
             why @ (NotRead::Changed
             | NotRead::PartitionLog
@@ -64,53 +64,53 @@ impl<'a> Report<'a> {
         state
     }
 
-    /// Reports the progress, and returns whether somebody still reads standard output.
-    pub(super) fn goes_on(&mut self, position: u64) -> bool {
+    /// Reports progress. Returns false if standard output is closed, or the sink has asked to stop.
+    pub(super) fn should_continue(&mut self, position: u64) -> bool {
         self.output.progress(self.path, position, self.end);
         self.output.is_read() && !self.is_stopped
     }
 
-    /// Notes a fault in a file without batches.
+    /// Reports damage that has no position in the file.
     pub(crate) fn file_damage(&mut self, damage: &Damage) {
-        self.tally.damage(None, damage);
-        if self.tally.faults() <= MOST_NAMED {
+        self.tally.add_damage(None, damage);
+        if self.tally.error_count() <= MAX_PRINTED_ERRORS {
             self.diagnosis(damage.code(), format!("{}: {damage}", Shown(self.path)));
         }
     }
 
-    /// Notes a fault in the batch or the record with this offset, at this position.
+    /// Reports damage in the batch or record with this file position and offset.
     pub(crate) fn damage_at(&mut self, position: u64, offset: i64, damage: &Damage) {
-        self.tally.damage(Some((offset, position)), damage);
-        if self.tally.faults() <= MOST_NAMED {
+        self.tally.add_damage(Some((offset, position)), damage);
+        if self.tally.error_count() <= MAX_PRINTED_ERRORS {
             self.diagnosis_at(position, offset, damage.code(), damage);
         }
     }
 
-    /// Notes a record that cannot be decoded. If the checksum is right, a type or version of a later
-    /// Kafka is not a fault, but it leaves the file without a verdict.
+    /// Reports a record that cannot be decoded. If the checksum is valid, a type or version from a
+    /// newer Kafka is not damage, and the file counts as not read instead.
     pub(super) fn record_damage(&mut self, batch: &Batch, offset: i64, damage: &Damage) {
-        let Some(why) = damage.of_later_kafka().filter(|_| batch.is_valid) else {
+        let Some(why) = damage.as_newer_format().filter(|_| batch.is_valid) else {
             return self.damage_at(batch.position, offset, damage);
         };
-        self.tally.later_records = self.tally.later_records.saturating_add(1);
-        if self.tally.later_records <= MOST_NAMED {
+        self.tally.newer_records = self.tally.newer_records.saturating_add(1);
+        if self.tally.newer_records <= MAX_PRINTED_ERRORS {
             self.diagnosis_at(batch.position, offset, why.code(), &why);
         }
-        self.tally.not_read(why);
+        self.tally.set_not_read(why);
     }
 
-    /// Notes a fault in krabka's bootstrap record with this number.
-    pub(crate) fn seeded_damage(&mut self, position: Option<u64>, index: i64, text: &str) {
+    /// Reports damage in the krabka bootstrap record with this index.
+    pub(crate) fn bootstrap_damage(&mut self, position: Option<u64>, index: i64, text: &str) {
         match position {
-            Some(position) => self.damage_at(position, index, &Damage::Krabka(text.into())),
-            None => self.file_damage(&Damage::Krabka(format!("record {index}: {text}"))),
+            Some(position) => self.damage_at(position, index, &Damage::BootstrapFile(text.into())),
+            None => self.file_damage(&Damage::BootstrapFile(format!("record {index}: {text}"))),
         }
     }
 
     /// Notes that the records of the batch at this position are not read, from this offset on.
     pub(crate) fn unread(&mut self, position: u64, offset: i64, why: Unread) {
         self.diagnosis_at(position, offset, why.code(), &why);
-        self.tally.unread(why);
+        self.tally.add_unread_batch(why);
     }
 
     fn diagnosis_at(&mut self, position: u64, offset: i64, code: Code, text: &dyn fmt::Display) {
@@ -119,9 +119,9 @@ impl<'a> Report<'a> {
         self.diagnosis(code, text);
     }
 
-    /// Reports a fault or a note, unless only the verdict is wanted.
+    /// Prints an error or a note, unless only the verdict is wanted.
     pub(crate) fn diagnosis(&mut self, code: Code, text: String) {
-        if self.names_faults {
+        if self.emits_diagnostics {
             self.output.diagnosis(&Diagnosis::new(code, text));
         }
     }

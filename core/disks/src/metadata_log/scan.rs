@@ -1,4 +1,5 @@
-//! A scan, and the results of its files.
+//! The settings of a scan, and the reporting of each file's verdict. The methods that read are in
+//! `file`, `directory` and `follow`.
 
 use alloc::format;
 use alloc::string::{String, ToString as _};
@@ -13,15 +14,17 @@ use super::output::{Diagnosis, Output};
 use super::sink::{Sink, Totals};
 use super::verdict::{NotRead, State, Verdict};
 
-/// A function that waits for a node to write more. It returns false if nobody wants to read on.
+/// A function that waits for a node to write more. It returns false to stop following the log.
 pub type Wait<'a> = &'a dyn Fn() -> bool;
 
-/// The reason for a scan. It decides in case of doubt whether a log belongs to a topic.
+/// The purpose of a scan. It also decides whether an ambiguous log is taken for a topic's.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Purpose {
+    /// Prints the records.
     Print,
-    /// The faults of a file are only in its verdict: the output does not receive each of them.
+    /// Checks the files. Errors appear in each file's verdict instead of one by one.
     Verify,
+    /// Builds a metadata image (`--state`).
     Replay,
 }
 
@@ -40,21 +43,22 @@ pub(crate) struct Scan<'a> {
 }
 
 impl Scan<'_> {
-    pub(crate) fn goes_on(&mut self) -> bool {
-        self.totals.goes_on(self.output)
+    pub(crate) fn should_continue(&mut self) -> bool {
+        self.totals.should_continue(self.output)
     }
 
-    /// Notes that a file or a directory cannot be read.
+    /// Reports that a file or a directory cannot be read.
     pub(crate) fn unreadable(&mut self, error: &FsError) {
         let diagnosis = Diagnosis::new(error.fault.code(), error.to_string());
         self.output.diagnosis(&diagnosis);
-        self.conclude(error.path.clone(), State::Unreadable(error.fault.clone()));
+        self.emit_verdict(error.path.clone(), State::Unreadable(error.fault.clone()));
     }
 
-    /// Notes that an entry cannot be read, and returns whether it exists. A node may remove
-    /// segments and partitions at any time, so a missing entry is not a fault. An entry whose name
-    /// is not UTF-8 exists, but cannot be opened by its converted name.
-    pub(crate) fn missed(&mut self, path: &str, mut fault: Fault) -> bool {
+    /// Reports that a listed entry could not be read, and returns whether the entry still exists.
+    ///
+    /// A node may delete segments and partitions at any time, so a missing entry is not an error. A
+    /// name that is not UTF-8 also fails with `NotFound`, but that entry does exist.
+    pub(crate) fn report_listed_entry_error(&mut self, path: &str, mut fault: Fault) -> bool {
         if fault.kind == ErrorKind::NotFound
             && file_name(path).contains(char::REPLACEMENT_CHARACTER)
         {
@@ -69,21 +73,21 @@ impl Scan<'_> {
             let text = format!("{}: not read: {why}", Shown(path));
             self.output.diagnosis(&Diagnosis::new(why.code(), text));
         }
-        self.conclude(path.into(), State::NotRead(why));
+        self.emit_verdict(path.into(), State::NotRead(why));
         false
     }
 
-    /// Notes the result for a file.
-    pub(crate) fn conclude(&mut self, path: String, state: State) {
-        self.conclude_with(path, state, LeftOut::default());
+    /// Adds a file's result to the totals, and passes it to the sink.
+    pub(crate) fn emit_verdict(&mut self, path: String, state: State) {
+        self.emit_verdict_with(path, state, LeftOut::default());
     }
 
-    /// Notes the result for a file or a directory.
-    pub(crate) fn conclude_with(&mut self, path: String, state: State, left_out: LeftOut) {
+    /// Like `emit_verdict`, but also names the entries of a directory that were skipped.
+    pub(crate) fn emit_verdict_with(&mut self, path: String, state: State, left_out: LeftOut) {
         match &state {
-            State::Sound(_) => self.totals.found_sound = true,
+            State::Sound(_) => self.totals.found_valid = true,
             State::Damaged(_) => self.totals.found_damage = true,
-            State::NotRead(why) => self.totals.found_damage |= why.leaves_a_doubt(),
+            State::NotRead(why) => self.totals.found_damage |= why.fails_verification(),
             State::Unreadable(_) => self.totals.found_unreadable = true,
         }
         self.totals.lacks_records |= matches!(state, State::NotRead(_) | State::Unreadable(_));

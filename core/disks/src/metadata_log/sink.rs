@@ -1,4 +1,4 @@
-//! The receiver of what a scan reads.
+//! The interface through which a scan delivers files, batches and records.
 
 use alloc::boxed::Box;
 
@@ -12,13 +12,13 @@ use super::output::Output;
 use super::report::Report;
 use super::verdict::Verdict;
 
-/// A receiver of files, batches and records, in the order of reading. The scan finds the faults of
-/// the files, so a sink decodes only what it needs. It adds its own faults to the [`Report`].
+/// A receiver of files, batches and records, in reading order. The scan checks the files for
+/// damage, so a sink decodes only what it needs. It can add further errors to the [`Report`].
 pub(crate) trait Sink {
     /// Receives everything in a file but the records of batches.
     fn event(&mut self, _event: Event<'_>, _report: &mut Report<'_>) {}
 
-    /// Returns whether the scan is to check only the checksum of this batch, and not its records.
+    /// Returns true to skip the records of a batch. The scan then verifies only its checksum.
     fn skips_records(&self, _: &Batch) -> bool {
         false
     }
@@ -28,16 +28,16 @@ pub(crate) trait Sink {
         Payload::Unchecked
     }
 
-    /// Returns a sink that prints the same lines for the records of any batch of this file, if those
-    /// lines depend on no other batch.
-    fn twin(&self) -> Option<Box<dyn Sink + Send>> {
+    /// Returns a copy of this sink that can render any batch of the current file on another thread.
+    /// `None` if a record's line depends on earlier batches.
+    fn fork(&self) -> Option<Box<dyn Sink + Send>> {
         None
     }
 
     /// Receives the result for a file or a directory.
     fn verdict(&mut self, _verdict: &Verdict, _output: &mut dyn Output) {}
 
-    /// Ends the work after the last file.
+    /// Called after the last file.
     fn finish(&mut self, _totals: &mut Totals, _output: &mut dyn Output) {}
 }
 
@@ -46,38 +46,40 @@ pub(crate) trait Sink {
 pub(crate) enum Event<'a> {
     /// A file begins. If it is of a kind that is not read, nothing follows.
     File(FileKind),
-    /// A segment or a snapshot begins, at this offset if that is known. The tally has the kind of
-    /// the log. If the sink notes there that the file is not read, the scan leaves it out.
+    /// A segment or a snapshot begins, with its first offset if known. `report.tally.log` has the
+    /// kind of the log. The sink can skip the file by calling `report.tally.set_not_read`.
     Log(Option<i64>),
     /// A batch begins.
     Batch(&'a Batch),
     /// The file ends with this number of bytes that are not a batch.
     Trailing(u64),
-    /// The limit of bytes ended the log at this position.
-    Cut(u64),
-    Seeded(&'a Seeded<'a>),
+    /// `--max-bytes` ended the log at this position.
+    ByteLimit(u64),
+    /// A record of krabka's bootstrap files.
+    BootstrapEntry(&'a BootstrapEntry<'a>),
     /// The bytes of `meta.properties`.
     Properties(&'a [u8]),
 }
 
-/// What a sink has learned about the value of a metadata record.
+/// Tells the scan whether the sink has already validated a record's value.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Payload {
-    /// The sink has read the whole value, in a known version and without a fault.
-    Sound,
+    /// The sink has read the whole value without error, and knows its version.
+    Valid,
     /// The scan has to check the value.
     Unchecked,
 }
 
-/// A record of krabka's bootstrap files. Each setting of a topic is a record of its own here.
-pub(crate) struct Seeded<'a> {
+/// A record of krabka's bootstrap files. A topic's configuration is split into one entry per key.
+pub(crate) struct BootstrapEntry<'a> {
     /// The position in the file. `None` in `bootstrap.json`.
     pub(crate) position: Option<u64>,
     /// The number of the record in the file.
     pub(crate) index: i64,
     pub(crate) size: usize,
     pub(crate) record: &'a MetadataRecord,
-    /// For a setting, a quota or an epoch: the record that krabka writes into the metadata log.
+    /// For a topic configuration, a quota or a features epoch: the record that krabka writes into
+    /// the metadata log.
     pub(crate) message: Option<Message>,
 }
 
@@ -85,13 +87,13 @@ pub(crate) struct Seeded<'a> {
 #[derive(Debug, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "each is a separate fact")]
 pub(crate) struct Totals {
-    pub(crate) found_sound: bool,
+    pub(crate) found_valid: bool,
     pub(crate) found_damage: bool,
     pub(crate) found_unreadable: bool,
     /// True if some records may not have been read.
     pub(crate) lacks_records: bool,
-    /// True if something was left out because nobody reads standard output.
-    pub(crate) is_cut_short: bool,
+    /// True if the scan stopped early, usually because standard output was closed.
+    pub(crate) stopped_early: bool,
 }
 
 impl Totals {
@@ -105,13 +107,11 @@ impl Totals {
             ExitCode::Success
         }
     }
-}
 
-impl Totals {
-    /// Returns whether somebody still reads standard output.
-    pub(crate) fn goes_on(&mut self, output: &dyn Output) -> bool {
+    /// Returns whether standard output is still open, and remembers if it is not.
+    pub(crate) fn should_continue(&mut self, output: &dyn Output) -> bool {
         let is_read = output.is_read();
-        self.is_cut_short |= !is_read;
+        self.stopped_early |= !is_read;
         is_read
     }
 }

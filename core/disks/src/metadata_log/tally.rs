@@ -1,4 +1,4 @@
-//! The counts of a file while it is read, and the result that follows from them.
+//! Counts the batches, records and errors of a file, and derives its verdict from them.
 
 use alloc::string::ToString as _;
 
@@ -18,44 +18,44 @@ pub(crate) struct Tally {
     pub(crate) records: u64,
     /// True if some records may not have been read.
     pub(super) lacks_records: bool,
+    /// The first and the last offset of the batches.
     offsets: Option<(i64, i64)>,
     /// The number of batches with unread records, and the reason for the first of these batches.
     unread: Option<(u64, Unread)>,
-    /// The reason why there is no verdict on the file, apart from unread batches.
+    /// The reason why the file was not fully read, other than unread batches.
     pub(super) not_read: Option<NotRead>,
-    /// The number of records of a later Kafka.
-    pub(super) later_records: u64,
+    /// The number of records from a newer Kafka version.
+    pub(super) newer_records: u64,
     findings: Option<Findings>,
 }
 
 impl Tally {
-    pub(crate) fn batch(&mut self, first: i64, last: i64) {
+    pub(crate) fn add_batch(&mut self, first: i64, last: i64) {
         self.batches = self.batches.saturating_add(1);
         let (begin, _) = self.offsets.unwrap_or((first, last));
         self.offsets = Some((begin, last));
     }
 
-    pub(crate) fn record(&mut self) {
+    pub(crate) fn add_record(&mut self) {
         self.records = self.records.saturating_add(1);
     }
 
-    pub(crate) fn unread(&mut self, why: Unread) {
+    pub(crate) fn add_unread_batch(&mut self, why: Unread) {
         self.lacks_records = true;
         let (batches, _) = self.unread.get_or_insert((0, why));
         *batches = batches.saturating_add(1);
     }
 
-    /// Notes that the file is not read. The first reason counts.
-    pub(crate) fn not_read(&mut self, why: NotRead) {
+    /// Marks the file as not read. The first reason is kept.
+    pub(crate) fn set_not_read(&mut self, why: NotRead) {
         self.not_read.get_or_insert(why);
     }
 
-    /// Counts a fault. `place` is the offset and the position of its batch or record, if it
-    /// has them.
+    /// Counts an error. `place` is the offset and the file position of its batch or record, if any.
     ///
-    /// Zeros at the end of a file count as two faults: a batch of length 0, and the zeros. The
-    /// findings describe the zeros, since they are the cause.
-    pub(crate) fn damage(&mut self, place: Option<(i64, u64)>, damage: &Damage) {
+    /// Trailing zeros are reported twice: as a batch of length 0, and as zeros. The verdict
+    /// describes the zeros, since they are the cause.
+    pub(crate) fn add_damage(&mut self, place: Option<(i64, u64)>, damage: &Damage) {
         self.lacks_records |= damage.hides_records();
         let findings = self.findings.get_or_insert_with(|| Findings {
             count: 0,
@@ -76,19 +76,18 @@ impl Tally {
         self.offsets
     }
 
-    pub(crate) fn faults(&self) -> u64 {
+    pub(crate) fn error_count(&self) -> u64 {
         self.findings.as_ref().map_or(0, |findings| findings.count)
     }
 
-    /// Returns whether a fault, or a reason not to read the file, was noted. Unread batches do not
-    /// count.
-    pub(crate) const fn has_verdict(&self) -> bool {
+    /// Returns whether the file is damaged or marked as not read. Unread batches do not count.
+    pub(crate) const fn has_failed(&self) -> bool {
         self.findings.is_some() || self.not_read.is_some()
     }
 
     /// Returns the result for a file that was read up to `end`. `contents` is `None` for a
     /// log.
-    pub(crate) fn state(self, contents: Option<Contents>, end: End) -> State {
+    pub(crate) fn into_state(self, contents: Option<Contents>, end: End) -> State {
         if let Some(findings) = self.findings {
             return State::Damaged(findings);
         }

@@ -1,4 +1,4 @@
-//! The verdict on a file or a directory, as a value and as one line.
+//! The result of checking a file or a directory, and the line that `--verify` prints for it.
 
 use alloc::format;
 use alloc::string::String;
@@ -29,9 +29,9 @@ pub struct Verdict {
 /// The result of reading a file or a directory.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum State {
-    /// It was read to its end, or as far as [`Contents`] says, and nothing is wrong.
+    /// Valid: no error was found up to the end, or as far as [`Contents`] says.
     Sound(Contents),
-    /// Something is wrong.
+    /// At least one error was found.
     Damaged(Findings),
     /// It was not read, or only in part, so no verdict is possible.
     NotRead(NotRead),
@@ -39,7 +39,7 @@ pub enum State {
     Unreadable(Fault),
 }
 
-/// The content of a sound file or directory.
+/// A description of a valid file or directory.
 #[derive(Debug, Clone, PartialEq, Eq, Display)]
 #[non_exhaustive]
 pub enum Contents {
@@ -116,20 +116,20 @@ pub enum Extent {
     },
 }
 
-/// The faults in a file or a directory.
+/// The errors in a file or a directory.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Findings {
-    /// The number of faults.
+    /// The number of errors.
     pub count: u64,
-    /// The code of the first fault.
+    /// The code of the first error.
     pub code: Code,
-    /// The offset and the position of the first fault, if it has them.
+    /// The offset and the position of the first error, if it has them.
     pub place: Option<(i64, u64)>,
-    /// The description of the first fault.
+    /// The description of the first error.
     pub text: String,
 }
 
-/// The reason why there is no verdict.
+/// The reason why a file or a directory was not read, or only in part.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum NotRead {
@@ -172,7 +172,7 @@ pub enum NotRead {
     /// krabka's bootstrap record with this number has a type that the dump does not decode.
     #[error("record {0} has a type that is not decoded")]
     OtherRecord(i64),
-    /// The files of the formatter were not compared, since one of them is too large.
+    /// The copies of the bootstrap records were not compared, because one of them is too large.
     #[error("the bootstrap records are too long to be compared")]
     NotCompared,
     /// Some files of a directory were not read.
@@ -183,11 +183,10 @@ pub enum NotRead {
         /// The number of all files.
         files: u64,
     },
-    /// A batch with the right checksum has a metadata record of this type, which is of a later
-    /// Kafka.
+    /// A batch with a valid checksum has a metadata record type from a newer Kafka version.
     #[error("metadata record type {0} is not known: a later Kafka may have written it")]
     LaterType(i16),
-    /// The same for a control record.
+    /// A batch with a valid checksum has a control record type from a newer Kafka version.
     #[error("unknown type of control record {0}")]
     LaterControlType(i16),
     /// A batch with the right checksum has a record whose version is above all known ones.
@@ -237,11 +236,12 @@ impl NotRead {
         }
     }
 
-    /// Returns whether the verdict lacks something that should have been verified. A file does not
-    /// count if its name or kind excludes it, if it has no whole batch within `--max-bytes`, or if
-    /// it was removed. Neither does a directory with unread files, since each of these files has
-    /// its own verdict.
-    pub(crate) const fn leaves_a_doubt(&self) -> bool {
+    /// Returns whether something that should have been verified was not.
+    ///
+    /// This is false for a file that is excluded by its name or kind, was deleted, or has no
+    /// complete batch within `--max-bytes`. It is also false for a directory with unread files,
+    /// because each of those has its own verdict.
+    pub(crate) const fn fails_verification(&self) -> bool {
         match self {
             Self::NoRecords
             | Self::Unknown

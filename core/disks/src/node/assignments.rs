@@ -1,5 +1,7 @@
-//! The partitions of a metadata log, and their replicas. With these, a plan names the losses of a
-//! restore without the log. A cluster has few different assignments, so they are numbered.
+//! The replica assignments of all partitions, in a compact form for a node's report.
+//!
+//! They let a plan list what a restore would lose without access to the metadata log. Many
+//! partitions share an assignment, so each distinct one is stored once and referred to by index.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -10,22 +12,27 @@ use serde::{Deserialize, Serialize};
 
 use crate::metadata_log::image::{List, Partition, Topics};
 
-/// The lists of a partition.
+/// A borrowed view of one partition's leader and replica lists.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Lists<'a> {
     pub(crate) leader: i32,
     pub(crate) replicas: &'a [i32],
     pub(crate) isr: &'a [i32],
+    /// The eligible leader replicas (ELR, KIP-966).
     pub(crate) eligible: &'a [i32],
+    /// The last known ELR.
     pub(crate) last_known: &'a [i32],
 }
 
+/// The assignment of every partition of a cluster.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct Assignments {
+    /// The distinct assignments.
     kinds: Vec<Assignment>,
     pub(crate) topics: Vec<AssignedTopic>,
 }
 
+/// An owned copy of one partition's leader and replica lists.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 struct Assignment {
@@ -42,7 +49,7 @@ struct Assignment {
 pub(crate) struct AssignedTopic {
     pub(crate) name: String,
     pub(crate) id: Uuid,
-    /// For each partition from 0 on, the number of its assignment.
+    /// An index into `Assignments::kinds` for each partition, in partition order.
     partitions: Vec<usize>,
 }
 
@@ -59,30 +66,32 @@ impl<'a> Lists<'a> {
 }
 
 impl Assignments {
-    /// Returns `None` if a topic has a gap in the numbers of its partitions, as none of Kafka has.
+    /// Returns `None` if a topic's partitions are not numbered 0, 1, 2, …, as Kafka always numbers
+    /// them.
     pub(crate) fn of(topics: &Topics) -> Option<Self> {
-        let mut all = Self::default();
-        let mut numbers: BTreeMap<Lists<'_>, usize> = BTreeMap::new();
+        let mut assignments = Self::default();
+        let mut kind_indexes: BTreeMap<Lists<'_>, usize> = BTreeMap::new();
         for topic in topics.iter() {
             let mut partitions = Vec::new();
             for (index, partition) in topic.partitions.iter() {
                 if usize::try_from(index) != Ok(partitions.len()) {
                     return None;
                 }
-                let number = numbers.entry(Lists::of(partition));
-                partitions.push(*number.or_insert_with_key(|lists| all.add(lists)));
+                let kind_index = kind_indexes.entry(Lists::of(partition));
+                partitions.push(*kind_index.or_insert_with_key(|lists| assignments.add(lists)));
             }
-            all.topics.push(AssignedTopic {
+            assignments.topics.push(AssignedTopic {
                 name: topic.name.clone(),
                 id: topic.id,
                 partitions,
             });
         }
-        Some(all)
+        Some(assignments)
     }
 
+    /// Stores a new distinct assignment, and returns its index.
     fn add(&mut self, lists: &Lists<'_>) -> usize {
-        let number = self.kinds.len();
+        let kind_index = self.kinds.len();
         self.kinds.push(Assignment {
             leader: lists.leader,
             replicas: lists.replicas.into(),
@@ -90,16 +99,16 @@ impl Assignments {
             eligible: lists.eligible.into(),
             last_known: lists.last_known.into(),
         });
-        number
+        kind_index
     }
 
-    /// Lists the partitions of a topic, from 0 on.
+    /// Lists the assignments of a topic, in partition order.
     pub(crate) fn partitions<'a>(
         &'a self,
         topic: &'a AssignedTopic,
     ) -> impl Iterator<Item = Lists<'a>> {
-        let numbers = topic.partitions.iter();
-        let kinds = numbers.map_while(|number| self.kinds.get(*number));
+        let indexes = topic.partitions.iter();
+        let kinds = indexes.map_while(|index| self.kinds.get(*index));
         kinds.map(|kind| Lists {
             leader: kind.leader,
             replicas: &kind.replicas,
@@ -109,11 +118,11 @@ impl Assignments {
         })
     }
 
-    /// Returns whether no list is longer than this.
-    pub(crate) fn has_lists_within(&self, most: usize) -> bool {
+    /// Returns whether every replica list has at most `max_length` entries.
+    pub(crate) fn has_lists_within(&self, max_length: usize) -> bool {
         self.kinds.iter().all(|kind| {
             let lists = [&kind.replicas, &kind.isr, &kind.eligible, &kind.last_known];
-            lists.iter().all(|list| list.len() <= most)
+            lists.iter().all(|list| list.len() <= max_length)
         })
     }
 }

@@ -1,4 +1,4 @@
-//! The top level of a log directory that a node may have used.
+//! Reads the top level of a log directory: its lock, clean shutdown file and offset checkpoints.
 
 use alloc::collections::BTreeMap;
 use alloc::rc::Rc;
@@ -16,11 +16,11 @@ use krabka_format_formatter::log_directories::{State, Unreadable};
 use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties};
 use krabka_format_formatter::partition_name::PartitionName;
 
-use super::folder::{Files, Folder, Obstacles, whole};
+use super::folder::{Files, Folder, Obstacles, read_all};
 use super::listing::Listing;
 use super::small_files::{self, partition_key};
 
-/// The offsets that the checkpoints of a log directory have for one partition.
+/// One partition's entries in the offset checkpoint files of a log directory.
 #[derive(Debug, Clone, Copy, Default)]
 pub(crate) struct Checkpointed {
     pub(crate) recovery_point: Option<i64>,
@@ -37,15 +37,17 @@ impl Checkpointed {
     }
 }
 
-/// Whether a broker can remove the entry [`CLEAN_SHUTDOWN`], as it does at each start.
+/// Whether a broker can delete the [`CLEAN_SHUTDOWN`] file, which it does at each start.
 #[derive(Debug)]
 pub(crate) enum ShutdownMark {
     Removable,
+    /// A non-empty directory has the file's name.
     FullDirectory,
+    /// A directory has the file's name, and cannot be listed.
     NotSeen(Obstacles),
 }
 
-/// A checkpoint that Kafka refuses.
+/// A checkpoint file that Kafka fails to parse.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct RefusedFile {
     pub(crate) name: &'static str,
@@ -58,21 +60,21 @@ pub(crate) struct Disk {
     pub(crate) listing: Rc<Listing>,
     pub(crate) obstacles: Obstacles,
     pub(crate) shutdown_mark: ShutdownMark,
-    /// True if a broker has left the mark of a clean shutdown.
+    /// True if the clean shutdown file exists.
     pub(crate) is_clean: bool,
-    /// The broker epoch in that mark, if it has a valid one.
+    /// The broker epoch in the clean shutdown file, if it is valid.
     pub(crate) broker_epoch: Option<i64>,
     /// True if a restore has written its `meta.properties`.
     pub(crate) is_restored: bool,
-    /// The node that runs on it.
+    /// The process that holds the lock on the directory.
     pub(crate) holder: Option<Holder>,
-    /// True if the platform shows permissions and locks.
+    /// True if permissions were checked, which needs a platform that reports permissions and locks.
     pub(crate) shows_access: bool,
-    /// What this user may do with `meta.properties`.
+    /// The current user's permissions on `meta.properties`.
     pub(crate) marker_access: Option<Access>,
-    /// The free space, if the platform shows it, or else why nothing can be created.
+    /// The free space, if the platform reports it. An error says why no file can be created.
     pub(crate) room: Result<Option<Room>, Fault>,
-    /// The entries of the checkpoints, by the name of the partition.
+    /// The checkpointed offsets, keyed by `<topic>-<partition>`.
     pub(crate) offsets: BTreeMap<String, Checkpointed>,
     pub(crate) refused: Vec<RefusedFile>,
 }
@@ -85,9 +87,9 @@ const CHECKPOINTS: [&str; 4] = [
 ];
 
 impl<'a> Folder<'a> {
-    /// Lists a surveyed directory. If its `meta.properties` is a symbolic link, replaces the facts by
-    /// those of the link's target.
-    pub(super) fn of_log_directory(files: Files<'a>, facts: &mut DirectoryFacts) -> Option<Self> {
+    /// Lists the log directory that `facts` describes, and updates `facts` if it is unreadable or
+    /// if its `meta.properties` is a symbolic link, which Kafka follows.
+    pub(super) fn open_log_directory(files: Files<'a>, facts: &mut DirectoryFacts) -> Option<Self> {
         let folder = match Folder::open(files, &facts.path) {
             Ok(folder) => folder,
             Err(_) if matches!(facts.state, State::Absent) => return None,
@@ -97,7 +99,7 @@ impl<'a> Folder<'a> {
             }
         };
         if folder.is_linked(FILE_NAME)
-            && let Some(bytes) = folder.with(FILE_NAME, whole)
+            && let Some(bytes) = folder.with_file(FILE_NAME, read_all)
         {
             let path = join(&facts.path, FILE_NAME);
             let state = MetaProperties::parse_for_kafka(&bytes).map_or_else(
@@ -113,7 +115,7 @@ impl<'a> Folder<'a> {
 
 impl Disk {
     pub(super) fn observe(folder: &Folder<'_>) -> Self {
-        folder.doubt_links(|name| name == BROKER_LOCK);
+        folder.record_dangling_links(|name| name == BROKER_LOCK);
         let has_lock = folder.kind(BROKER_LOCK).is_some();
         if has_lock {
             folder.check_access(Some(BROKER_LOCK), true);
@@ -140,31 +142,34 @@ impl Disk {
             }
         }
         for name in CHECKPOINTS {
-            // A broker writes each checkpoint through this file, and opens one that is left over.
-            let temporary = alloc::format!("{name}.tmp");
-            if folder.kind(&temporary) == Some(EntryKind::File) {
-                folder.check_access(Some(&temporary), true);
-            }
-            let read = folder.checkpoint(name, |bytes| {
-                for (topic, partition, offset) in small_files::offsets(bytes)? {
-                    let key = partition_key(topic, partition);
-                    let entry = disk.offsets.entry(key).or_default();
-                    match name {
-                        RECOVERY_POINTS => entry.recovery_point = Some(offset),
-                        HIGH_WATERMARKS => entry.high_watermark = Some(offset),
-                        LOG_START_OFFSETS => entry.log_start = Some(offset),
-                        _ => entry.cleaned_to = Some(offset),
-                    }
-                }
-                Ok(())
-            });
-            disk.refused.extend(
-                read.and_then(Result::err)
-                    .map(|refusal| RefusedFile { name, refusal }),
-            );
+            disk.read_checkpoint(folder, name);
         }
         disk.obstacles = folder.obstacles.take();
         disk
+    }
+
+    fn read_checkpoint(&mut self, folder: &Folder<'_>, name: &'static str) {
+        // A broker writes each checkpoint through a temporary file, and reopens a leftover one.
+        let temporary = alloc::format!("{name}.tmp");
+        if folder.kind(&temporary) == Some(EntryKind::File) {
+            folder.check_access(Some(&temporary), true);
+        }
+        let parsed = folder.parse_checkpoint(name, |bytes| {
+            for entry in small_files::parse_offset_checkpoint(bytes)? {
+                let key = partition_key(entry.topic, entry.partition);
+                let offsets = self.offsets.entry(key).or_default();
+                match name {
+                    RECOVERY_POINTS => offsets.recovery_point = Some(entry.offset),
+                    HIGH_WATERMARKS => offsets.high_watermark = Some(entry.offset),
+                    LOG_START_OFFSETS => offsets.log_start = Some(entry.offset),
+                    _ => offsets.cleaned_to = Some(entry.offset),
+                }
+            }
+            Ok(())
+        });
+        if let Some(Err(refusal)) = parsed {
+            self.refused.push(RefusedFile { name, refusal });
+        }
     }
 
     /// Lists the directories that a broker loads, each with its partition if Kafka can parse the
@@ -185,33 +190,34 @@ impl Disk {
         self.is_brokers() || self.has_partitions()
     }
 
-    /// Returns whether a broker has left its own files in it.
+    /// Returns whether the directory has a clean shutdown file or an offset checkpoint.
     pub(crate) fn is_brokers(&self) -> bool {
         let has = |name: &&str| self.listing.kind(name).is_some();
         self.is_clean || CHECKPOINTS.iter().any(has)
     }
 }
 
-/// Kafka ignores a mark that it cannot read, so a read error is no obstacle.
+/// Reads the broker epoch from the clean shutdown file. Like Kafka, it ignores read errors.
 fn broker_epoch(folder: &Folder<'_>) -> Option<i64> {
     folder
         .kind(CLEAN_SHUTDOWN)
         .filter(|kind| *kind == EntryKind::File)?;
-    let mut mark = folder.file(CLEAN_SHUTDOWN).ok()?;
-    small_files::broker_epoch(&whole(mark.as_mut()).ok()?)
+    let mut file = folder.open_file(CLEAN_SHUTDOWN).ok()?;
+    small_files::parse_broker_epoch(&read_all(file.as_mut()).ok()?)
 }
 
-/// The survey has reported a `meta.properties` that cannot be read.
+/// Returns whether `meta.properties` starts with the comment that a restore writes. Read errors are
+/// ignored, because the directory survey has already reported them.
 fn is_restored(folder: &Folder<'_>) -> bool {
-    let mut beginning = [0; COMMENT.len()];
-    let marker = folder.file(FILE_NAME);
-    let read = marker.and_then(|mut marker| fill(marker.as_mut(), &mut beginning));
-    read.is_ok() && beginning == *COMMENT
+    let mut prefix = [0; COMMENT.len()];
+    let file = folder.open_file(FILE_NAME);
+    let read = file.and_then(|mut file| fill(file.as_mut(), &mut prefix));
+    read.is_ok() && prefix == *COMMENT
 }
 
 impl ShutdownMark {
     fn observe(folder: &Folder<'_>) -> Self {
-        // A link is removed whatever it leads to.
+        // Deleting a symbolic link works whatever its target is.
         if folder.kind(CLEAN_SHUTDOWN) != Some(EntryKind::Directory)
             || folder.is_linked(CLEAN_SHUTDOWN)
         {

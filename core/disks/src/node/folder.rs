@@ -1,4 +1,7 @@
-//! A directory as Kafka sees it: symbolic links stand for their targets.
+//! Read-only access to a directory that follows symbolic links, as Kafka does.
+//!
+//! I/O errors and missing permissions are collected instead of returned, so one bad file does not
+//! stop the inspection of the others.
 
 use alloc::boxed::Box;
 use alloc::rc::Rc;
@@ -20,7 +23,7 @@ use krabka_format_formatter::layout::{HIGH_WATERMARKS, METADATA_PARTITION};
 use krabka_format_formatter::meta_properties::FILE_NAME;
 
 use super::listing::Listing;
-use crate::metadata_log::order::{list_at_most, no_directory};
+use crate::metadata_log::order::{list_at_most, not_a_directory};
 
 /// The maximum number of entries in a log directory or a partition.
 const MAX_ENTRIES: usize = 1_000_000;
@@ -31,19 +34,21 @@ const MAX_BYTES: u64 = 64 << 20;
 /// A function that opens a regular file by its path, and follows symbolic links.
 pub type OpenLinked<'a> = &'a dyn Fn(&str) -> Result<Box<dyn ReadFile>, Fault>;
 
-/// The access to a node's files by their paths.
+/// The file system of a node, and the settings for checking its permissions.
 #[derive(Clone, Copy)]
 pub(crate) struct Files<'a> {
     pub(crate) filesystem: &'a dyn Filesystem,
     pub(crate) open_linked: OpenLinked<'a>,
-    /// True if this user stands for the node's, and so has to be able to read and write its files.
+    /// True if permissions are checked, on the assumption that the node runs as the current user.
     pub(crate) checks_access: bool,
-    /// The user who has to, if this one is root.
+    /// If the current user is root, the user whose permissions are checked too.
     pub(crate) node_user: Option<NodeUser>,
 }
 
-/// Returns the owner of a node's disks, if root asks. A node seldom runs as root, and a mount point
-/// often belongs to root. The file that a broker writes anew every few seconds shows its user best.
+/// Guesses the node's user from the owners of its files, if the current user is root.
+///
+/// A node seldom runs as root, but a mount point often belongs to root. The best evidence is the
+/// high watermark checkpoint, which a broker rewrites every few seconds.
 #[doc(hidden)]
 pub fn node_user(log_directories: &[&dyn Directory]) -> Option<NodeUser> {
     let names = [
@@ -55,19 +60,19 @@ pub fn node_user(log_directories: &[&dyn Directory]) -> Option<NodeUser> {
     let owner = |name| {
         log_directories
             .iter()
-            .find_map(|it| NodeUser::of(*it, name))
+            .find_map(|directory| NodeUser::of(*directory, name))
     };
     names.into_iter().find_map(owner)
 }
 
-/// What kept a directory from being read, or would keep a node from using it.
+/// The errors that kept a directory from being read, or would keep a node from using it.
 #[derive(Debug, Default)]
 pub(crate) struct Obstacles {
-    /// The first fault that is not a missing permission.
+    /// The first I/O error that does not count as a missing permission.
     pub(crate) fault: Option<FsError>,
-    /// The first path that this user may not use.
+    /// The first path for which the current user lacks permission.
     pub(crate) denied: Option<String>,
-    /// The first path that root has read, but the node's user may not use.
+    /// The first path that root can access, but the node's user cannot.
     pub(crate) denied_to_owner: Option<String>,
 }
 
@@ -78,7 +83,8 @@ impl Obstacles {
 
     fn add(&mut self, error: FsError, files: Files<'_>) {
         match error.fault.kind {
-            // A running node removes files. A name that is not UTF-8 cannot be opened.
+            // A running node deletes files, so a missing one is no error. The exception is a name
+            // that is not UTF-8: that file exists, but cannot be opened.
             NotFound if !error.path.contains(char::REPLACEMENT_CHARACTER) => {}
             ErrorKind::PermissionDenied if files.checks_access => {
                 self.denied.get_or_insert(error.path);
@@ -88,7 +94,7 @@ impl Obstacles {
     }
 }
 
-/// A listed directory. It keeps the faults of its operations, which then return `None`.
+/// An open directory and its listing. A failed read is recorded here, and returns `None`.
 pub(crate) struct Folder<'a> {
     files: Files<'a>,
     pub(super) handle: Box<dyn Directory>,
@@ -114,9 +120,11 @@ impl<'a> Folder<'a> {
         Self::list(files, opened.directory, path.into())
     }
 
+    /// Lists a directory. Each symbolic link takes the kind of its target.
     fn list(files: Files<'a>, handle: Box<dyn Directory>, path: String) -> Result<Self, Fault> {
         let mut entries = list_at_most(handle.as_ref(), MAX_ENTRIES)?;
-        let (mut linked, mut obstacles) = (Vec::new(), Obstacles::default());
+        let mut linked = Vec::new();
+        let mut obstacles = Obstacles::default();
         entries.retain_mut(|entry| {
             if entry.kind != EntryKind::SymbolicLink {
                 return true;
@@ -127,7 +135,7 @@ impl<'a> Folder<'a> {
                 Ok(_) => entry.kind = EntryKind::File,
                 Err(ErrorKind::IsADirectory) => entry.kind = EntryKind::Directory,
                 Err(NotFound | DanglingLink | TooManyLinks | NotADirectory) => return false,
-                Err(_) => obstacles.add(no_directory(entry.kind).at(path), files),
+                Err(_) => obstacles.add(not_a_directory(entry.kind).at(path), files),
             }
             true
         });
@@ -140,6 +148,7 @@ impl<'a> Folder<'a> {
         })
     }
 
+    /// Opens and lists a subdirectory.
     pub(super) fn enter(&self, name: &str) -> Result<Self, Obstacles> {
         let path = join(&self.path, name);
         let entered = if self.is_linked(name) {
@@ -155,20 +164,20 @@ impl<'a> Folder<'a> {
         })
     }
 
-    /// Notes dangling links in place of files that Kafka creates. Whether it can create their
-    /// targets is not seen.
-    pub(super) fn doubt_links(&self, is_created: impl Fn(&str) -> bool) {
+    /// Records an error for each dangling link in place of a file that Kafka creates. There is no
+    /// way to tell whether Kafka could create the link's target.
+    pub(super) fn record_dangling_links(&self, is_created_by_kafka: impl Fn(&str) -> bool) {
         for name in self
             .linked
             .iter()
-            .filter(|name| is_created(name) && self.dangles(name))
+            .filter(|name| is_created_by_kafka(name) && self.dangles(name))
         {
             let error = Fault::new(Operation::Open, DanglingLink).at(join(&self.path, name));
             self.obstacles.borrow_mut().add(error, self.files);
         }
     }
 
-    pub(super) fn file(&self, name: &str) -> Result<Box<dyn ReadFile>, Fault> {
+    pub(super) fn open_file(&self, name: &str) -> Result<Box<dyn ReadFile>, Fault> {
         if self.is_linked(name) {
             (self.files.open_linked)(&join(&self.path, name))
         } else {
@@ -177,22 +186,22 @@ impl<'a> Folder<'a> {
     }
 
     /// Opens a regular file, if there is one, and hands it to `read`.
-    pub(crate) fn with<T>(
+    pub(crate) fn with_file<T>(
         &self,
         name: &str,
         read: impl FnOnce(&mut dyn ReadFile) -> Result<T, Fault>,
     ) -> Option<T> {
         self.kind(name).filter(|kind| *kind == EntryKind::File)?;
-        let opened = self.file(name);
-        let note = |fault: Fault| {
+        let opened = self.open_file(name);
+        let record_error = |fault: Fault| {
             let error = fault.at(join(&self.path, name));
             self.obstacles.borrow_mut().add(error, self.files);
         };
         let result = opened.and_then(|mut file| read(file.as_mut()));
-        result.map_err(note).ok()
+        result.map_err(record_error).ok()
     }
 
-    /// Parses a small file, if there is an entry with its name.
+    /// Parses a small file. Returns `None` if it is missing or unreadable.
     pub(crate) fn parse<T>(
         &self,
         name: &str,
@@ -201,15 +210,15 @@ impl<'a> Folder<'a> {
         if self.kind(name)? == EntryKind::Directory {
             return Some(Err(ParserException::DIRECTORY));
         }
-        // Any other user than root learns this by reading.
+        // Root can read every file, so a successful read says nothing about the node's user.
         if self.files.node_user.is_some() {
             self.check_access(Some(name), false);
         }
-        self.with(name, whole).map(|bytes| parse(&bytes))
+        self.with_file(name, read_all).map(|bytes| parse(&bytes))
     }
 
-    /// Parses a checkpoint. Kafka creates a missing one, but not through a link.
-    pub(super) fn checkpoint<T>(
+    /// Parses a checkpoint file. Kafka creates a missing checkpoint, but fails on a dangling link.
+    pub(super) fn parse_checkpoint<T>(
         &self,
         name: &str,
         parse: impl FnOnce(&[u8]) -> Result<T, ParserException>,
@@ -220,9 +229,9 @@ impl<'a> Folder<'a> {
         dangling.or_else(|| self.parse(name, parse))
     }
 
-    /// Checks that the user may read an entry, or the directory itself, and perhaps write it.
-    /// Returns false if the platform does not show this.
-    pub(super) fn check_access(&self, name: Option<&str>, is_written: bool) -> bool {
+    /// Records missing permissions on the entry `name`, or on the directory itself if `name` is
+    /// `None`. Returns false if permissions are not checked, or the platform does not report them.
+    pub(super) fn check_access(&self, name: Option<&str>, needs_write: bool) -> bool {
         let Some(access) = self
             .files
             .checks_access
@@ -233,10 +242,10 @@ impl<'a> Folder<'a> {
         };
         let path = || name.map_or_else(|| self.path.clone(), |name| join(&self.path, name));
         let mut obstacles = self.obstacles.borrow_mut();
-        let lacks = |access: Access| !access.may_read || is_written && !access.may_write;
-        if lacks(access) {
+        let is_denied = |access: Access| !access.may_read || needs_write && !access.may_write;
+        if is_denied(access) {
             obstacles.denied.get_or_insert_with(path);
-        } else if lacks(access.of(self.files.node_user)) {
+        } else if is_denied(access.of(self.files.node_user)) {
             obstacles.denied_to_owner.get_or_insert_with(path);
         }
         true
@@ -244,7 +253,7 @@ impl<'a> Folder<'a> {
 }
 
 /// Reads the bytes that a file had when it was opened.
-pub(super) fn whole(file: &mut dyn ReadFile) -> Result<Vec<u8>, Fault> {
+pub(super) fn read_all(file: &mut dyn ReadFile) -> Result<Vec<u8>, Fault> {
     let size = usize::try_from(file.size()).ok();
     let size = size.filter(|_| file.size() <= MAX_BYTES);
     let mut bytes = vec![0; size.ok_or(Fault::new(Operation::Read, ErrorKind::FileTooLarge))?];

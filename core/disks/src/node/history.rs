@@ -1,4 +1,5 @@
-//! What a metadata log says about its quorum: the leaders, the voters, and how far it goes.
+//! Tracks the quorum's history while a metadata log is read: leaders, voter sets, epochs and the
+//! end of the log.
 
 use alloc::collections::VecDeque;
 use alloc::string::String;
@@ -8,13 +9,14 @@ use krabka_format_formatter::records::kafka::batch::BatchHeader;
 use krabka_format_formatter::records::{ControlRecord, VoterRecord};
 use serde::{Deserialize, Serialize};
 
-use crate::metadata_log::continuity::Seam;
+use crate::metadata_log::continuity::Continuity;
 
-/// The maximum number of changes of the leader, and of voter sets, that are kept of one log.
+/// The number of most recent leader changes to keep.
 const MAX_LEADERS: usize = 5;
+/// The number of most recent voter sets to keep.
 const MAX_VOTER_SETS: usize = 5;
 
-/// The maximum number of epochs that are kept of one log.
+/// The number of most recent epoch ranges to keep.
 pub(super) const MAX_EPOCHS: usize = 100;
 
 /// The end of a log or a snapshot. By Raft's rule, the greater one is more up to date.
@@ -26,7 +28,7 @@ pub(crate) struct LogEnd {
     pub(crate) offset: i64,
 }
 
-/// The batches of one epoch that a log has in a row.
+/// A run of consecutive batches with the same leader epoch.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub(crate) struct EpochRange {
     pub(crate) epoch: i32,
@@ -37,44 +39,47 @@ pub(crate) struct EpochRange {
     pub(crate) checksum: u32,
 }
 
-/// A control record, and its place in the log.
+/// A change of the leader or the voters, and the position of its control record in the log.
 #[derive(Debug, Clone)]
 pub(crate) struct Change<T> {
     pub(crate) offset: i64,
     pub(crate) epoch: i32,
     pub(crate) time_ms: i64,
+    /// The new value.
     pub(crate) to: T,
 }
 
-/// A leader, and the voters of its time.
+/// The content of a `LeaderChange` record.
 #[derive(Debug, Clone)]
 pub(crate) struct Election {
     pub(crate) leader_id: i32,
     pub(crate) voters: Vec<i32>,
 }
 
-/// The log, as far as its batches follow each other.
+/// The quorum's history, up to the first batch that is out of sequence.
 #[derive(Debug, Default)]
 pub(crate) struct History {
+    /// The end of the latest snapshot.
     pub(crate) snapshot: LogEnd,
     pub(crate) end: LogEnd,
+    /// The timestamp of the last record.
     pub(crate) last_time_ms: Option<i64>,
     pub(crate) snapshot_voters: Vec<VoterRecord>,
-    /// The voters of the log's first batch, if the disk still has it.
+    /// The voters in the batch at offset 0, if the log still has that batch.
     pub(crate) founders: Vec<VoterRecord>,
     pub(crate) voter_sets: VecDeque<Change<Vec<VoterRecord>>>,
     pub(crate) leaders: VecDeque<Change<Election>>,
     pub(super) epochs: VecDeque<EpochRange>,
-    /// The segment with the first batch that does not follow the one before it.
+    /// The path of the segment with the first batch that is out of sequence.
     pub(crate) broken_in: Option<String>,
-    /// The offset after the latest `LeaderChange` that a metadata record of its epoch follows.
+    /// The offset after the latest `LeaderChange` whose leader went on to write a metadata record.
     pub(crate) active_from: i64,
     /// The offset after the last batch.
-    due: Option<i64>,
+    next_offset: Option<i64>,
 }
 
 impl History {
-    pub(super) fn after(snapshot: LogEnd) -> Self {
+    pub(super) fn from_snapshot(snapshot: LogEnd) -> Self {
         Self {
             snapshot,
             end: snapshot,
@@ -82,7 +87,7 @@ impl History {
         }
     }
 
-    pub(super) fn add_of_snapshot(&mut self, record: ControlRecord) {
+    pub(super) fn add_snapshot_record(&mut self, record: ControlRecord) {
         match record {
             ControlRecord::KRaftVoters { voters } => self.snapshot_voters = voters,
             ControlRecord::SnapshotHeader {
@@ -95,13 +100,16 @@ impl History {
     }
 
     pub(super) fn add_batch(&mut self, header: &BatchHeader, path: &str) {
-        let follows = match self.due.map(|due| Seam::between(due, header.base_offset)) {
-            None | Some(Seam::Whole) => header.last_offset_delta >= 0,
+        let is_in_sequence = match self
+            .next_offset
+            .map(|next_offset| Continuity::between(next_offset, header.base_offset))
+        {
+            None | Some(Continuity::Contiguous) => header.last_offset_delta >= 0,
             // Segments before the snapshot may be missing.
-            Some(Seam::Gap(gap)) => gap.end <= self.snapshot.offset,
-            Some(Seam::Overlap) => false,
+            Some(Continuity::Gap(gap)) => gap.end <= self.snapshot.offset,
+            Some(Continuity::Overlap) => false,
         };
-        if !follows || self.broken_in.is_some() {
+        if !is_in_sequence || self.broken_in.is_some() {
             self.broken_in.get_or_insert_with(|| path.into());
             return;
         }
@@ -109,11 +117,12 @@ impl History {
             epoch: header.partition_leader_epoch,
             offset: header.last_offset().saturating_add(1),
         };
-        self.due = Some(end.offset);
+        self.next_offset = Some(end.offset);
         self.add_to_epoch(header, end);
         // Kafka drops a log that is behind its snapshot.
         if end >= self.end {
-            (self.end, self.last_time_ms) = (end, Some(header.max_timestamp_ms));
+            self.end = end;
+            self.last_time_ms = Some(header.max_timestamp_ms);
         }
         if let Some(change) = self.leaders.back()
             && change.epoch == end.epoch
@@ -149,7 +158,7 @@ impl History {
                     self.founders.clone_from(&voters);
                 }
                 self.voter_sets
-                    .push_back(Change::at(header, offset, voters));
+                    .push_back(Change::new(header, offset, voters));
                 if self.voter_sets.len() > MAX_VOTER_SETS {
                     self.voter_sets.pop_front();
                 }
@@ -159,7 +168,8 @@ impl History {
                     leader_id: change.leader_id,
                     voters: change.voters,
                 };
-                self.leaders.push_back(Change::at(header, offset, election));
+                self.leaders
+                    .push_back(Change::new(header, offset, election));
                 if self.leaders.len() > MAX_LEADERS {
                     self.leaders.pop_front();
                 }
@@ -182,7 +192,7 @@ impl History {
 }
 
 impl<T> Change<T> {
-    const fn at(header: &BatchHeader, offset: i64, to: T) -> Self {
+    const fn new(header: &BatchHeader, offset: i64, to: T) -> Self {
         Self {
             offset,
             epoch: header.partition_leader_epoch,

@@ -1,5 +1,6 @@
-//! The replicas that the log directories of one broker hold, and where each ends. Like a summary,
-//! this has no record, and goes to other machines as JSON.
+//! Lists the partition replicas on one broker, and where each replica's log ends.
+//!
+//! These types are sent to other machines as JSON. They contain offsets and ids, but no records.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -17,19 +18,21 @@ pub(crate) const NO_EPOCH: i32 = -1;
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct Holdings {
-    /// The ids of the log directories that were read, in rising order. A directory without one has
-    /// the zero id.
+    /// The ids of the log directories that were read, sorted. A directory without an id is listed
+    /// as the zero id.
     pub(crate) directories: Vec<Uuid>,
-    /// True if these are all log directories, so that the broker has no other replica.
+    /// True if all log directories were read, so the broker has no other replica.
     pub(crate) is_complete: bool,
     /// The highest leader epoch in any batch or checkpoint that was read.
     pub(crate) leader_epoch: i32,
     pub(crate) topics: Vec<HeldTopic>,
-    /// The log start offsets above zero, by partition directory name. Only a kit has them.
+    /// The log start offsets above zero, by partition directory name. Only the reports in a restore
+    /// kit include them.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) log_starts: BTreeMap<String, i64>,
 }
 
+/// The broker's replicas of one topic.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct HeldTopic {
@@ -38,15 +41,16 @@ pub(crate) struct HeldTopic {
     /// True if the broker's own metadata log has the topic, or deletes it.
     pub(crate) is_in_own_log: bool,
     pub(crate) replicas: Vec<HeldReplica>,
-    /// The checkpoint of each replica. A report before version 3 has none.
+    /// The checkpointed high watermark of each entry of `replicas`. Empty in reports before version
+    /// 3.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub(crate) high_watermarks: Vec<i64>,
 }
 
 impl HeldTopic {
-    /// Returns the offset before which the replica at this place shows all records to be committed.
-    pub(crate) fn high_watermark(&self, place: usize) -> i64 {
-        self.high_watermarks.get(place).copied().unwrap_or(0)
+    /// Returns the high watermark of `replicas[index]`, or 0 if it is unknown.
+    pub(crate) fn high_watermark(&self, index: usize) -> i64 {
+        self.high_watermarks.get(index).copied().unwrap_or(0)
     }
 }
 
@@ -59,13 +63,13 @@ pub(crate) struct HeldReplica {
     pub(crate) epoch: i32,
     /// The offset after that batch.
     pub(crate) offset: i64,
-    /// The place of its log directory in [`Holdings::directories`].
+    /// The index of its log directory in the broker's `directories`.
     pub(crate) directory: u16,
     /// False if the log is damaged, or lacks records that it once had.
     pub(crate) is_whole: bool,
 }
 
-/// A replica in JSON. The names of its members would take most of a large answer.
+/// The JSON form of a replica. It is an array, because field names would dominate a large report.
 type Row = (i32, i32, i64, u16, bool);
 
 impl From<Row> for HeldReplica {
@@ -102,8 +106,8 @@ impl HeldReplica {
 }
 
 impl Holdings {
-    /// A parser leaves room in each list, which a run would hold beside the image. It needs no
-    /// high watermarks.
+    /// Frees spare capacity, and drops the high watermarks. A restore does not need them, and has
+    /// to keep this value in memory together with the metadata image.
     pub(crate) fn shrink_to_fit(&mut self) {
         self.topics.shrink_to_fit();
         for topic in &mut self.topics {

@@ -1,37 +1,59 @@
-//! The indexes of offsets and of times (`OffsetIndex`, `TimeIndex`).
+//! Reads a segment's offset index and time index (Kafka's `OffsetIndex` and `TimeIndex`).
+//!
+//! Kafka preallocates the indexes of an active segment, so a file may end in zeroed entries.
 
 use krabka_format_formatter::filesystem::{Fault, ReadFile, fill};
 
-/// An entry of an offset index: an offset relative to the segment, and a position before it.
-pub(super) type IndexEntry = (i32, i32);
-
-pub(super) fn index_entry(entry: [u8; 8]) -> IndexEntry {
-    let number = |half: Option<&[u8; 4]>| half.copied().map_or(0, i32::from_be_bytes);
-    (number(entry.first_chunk()), number(entry.last_chunk()))
+/// An entry of an offset index.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) struct IndexEntry {
+    /// The offset, relative to the segment's base offset.
+    pub(super) relative_offset: i32,
+    /// The file position from which Kafka scans for that offset.
+    pub(super) position: i32,
 }
 
+impl IndexEntry {
+    /// An unused entry. It also points to the start of the segment.
+    pub(super) const ZERO: Self = Self {
+        relative_offset: 0,
+        position: 0,
+    };
+
+    pub(super) fn from_bytes(bytes: [u8; 8]) -> Self {
+        let number = |half: Option<&[u8; 4]>| half.copied().map_or(0, i32::from_be_bytes);
+        Self {
+            relative_offset: number(bytes.first_chunk()),
+            position: number(bytes.last_chunk()),
+        }
+    }
+}
+
+/// Returns the last entry of an offset index, even if it is unused.
 pub(super) fn last_entry(file: &mut dyn ReadFile) -> Result<Option<IndexEntry>, Fault> {
-    let Some(before) = (file.size() / 8).checked_sub(1) else {
+    let Some(last_index) = (file.size() / 8).checked_sub(1) else {
         return Ok(None);
     };
-    file.skip(before.saturating_mul(8))?;
+    file.skip(last_index.saturating_mul(8))?;
     let mut entry = [0; 8];
     fill(file, &mut entry)?;
-    Ok(Some(index_entry(entry)))
+    Ok(Some(IndexEntry::from_bytes(entry)))
 }
 
-/// Returns the entry before the first one of zeros.
+/// Returns the entry of an offset index that precedes the first unused or negative one.
 pub(super) fn last_used_entry(file: &mut dyn ReadFile) -> Result<IndexEntry, Fault> {
-    let (mut last, mut part) = ((0, 0), [0; 4096]);
+    let mut last = IndexEntry::ZERO;
+    let mut buffer = [0; 4096];
     loop {
-        let length = fill(file, &mut part)?;
-        for entry in part.get(..length).unwrap_or_default().as_chunks().0 {
-            match index_entry(*entry) {
-                entry @ (1.., 1..) => last = entry,
-                _ => return Ok(last),
+        let length = fill(file, &mut buffer)?;
+        for entry in buffer.get(..length).unwrap_or_default().as_chunks().0 {
+            let entry = IndexEntry::from_bytes(*entry);
+            if entry.relative_offset <= 0 || entry.position <= 0 {
+                return Ok(last);
             }
+            last = entry;
         }
-        if length < part.len() {
+        if length < buffer.len() {
             return Ok(last);
         }
     }
@@ -40,24 +62,26 @@ pub(super) fn last_used_entry(file: &mut dyn ReadFile) -> Result<IndexEntry, Fau
 /// An entry of a time index.
 pub(super) struct TimeEntry {
     time_ms: i64,
-    /// The offset, relative to the segment.
-    pub(super) relative: i64,
+    /// The offset, relative to the segment's base offset.
+    pub(super) relative_offset: i64,
 }
 
-/// Lists the entries of a time index before the first one of zeros.
+/// Lists the entries of a time index, up to the first unused one.
 pub(super) fn time_entries(bytes: &[u8]) -> impl Iterator<Item = TimeEntry> {
     let entries = bytes.as_chunks::<12>().0.iter();
     let used = entries.take_while(|entry| **entry != [0; 12]);
     used.map(|[time @ .., a, b, c, d]| TimeEntry {
         time_ms: i64::from_be_bytes(*time),
-        relative: i32::from_be_bytes([*a, *b, *c, *d]).into(),
+        relative_offset: i32::from_be_bytes([*a, *b, *c, *d]).into(),
     })
 }
 
-/// Returns whether the times of a time index rise, and its offsets are below `offsets`.
-pub(super) fn times_fit(bytes: &[u8], offsets: i64) -> bool {
-    let mut before = i64::MIN;
-    time_entries(bytes).all(|TimeEntry { time_ms, relative }| {
-        core::mem::replace(&mut before, time_ms) <= time_ms && (0..offsets).contains(&relative)
+/// Returns whether the timestamps never decrease, and all relative offsets are in
+/// `0..offset_count`.
+pub(super) fn is_time_index_valid(bytes: &[u8], offset_count: i64) -> bool {
+    let mut previous_ms = i64::MIN;
+    time_entries(bytes).all(|entry| {
+        core::mem::replace(&mut previous_ms, entry.time_ms) <= entry.time_ms
+            && (0..offset_count).contains(&entry.relative_offset)
     })
 }

@@ -1,16 +1,17 @@
-//! The entries of a directory as Kafka sees them: symbolic links stand for their targets.
+//! A directory listing in which each symbolic link has the kind of its target, as it does for
+//! Kafka.
 
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::{Entry, EntryKind};
 
-/// The entries of a directory, in the order of their names.
+/// The entries of a directory, sorted by name.
 #[derive(Debug, Default)]
 pub(crate) struct Listing {
     /// Dangling links are left out.
     pub(super) entries: Vec<Entry>,
-    /// The names of all links.
+    /// The names of all symbolic links, including dangling ones.
     pub(super) linked: Vec<String>,
 }
 
@@ -21,12 +22,12 @@ impl Listing {
             .is_ok()
     }
 
-    /// Returns whether an entry is a link that leads nowhere.
+    /// Returns whether the entry is a dangling symbolic link.
     pub(crate) fn dangles(&self, name: &str) -> bool {
         self.is_linked(name) && self.kind(name).is_none()
     }
 
-    /// Returns whether an entry has this name, even if it is a link that leads nowhere.
+    /// Returns whether an entry has this name. A dangling link counts.
     pub(crate) fn has(&self, name: &str) -> bool {
         self.kind(name).is_some() || self.is_linked(name)
     }

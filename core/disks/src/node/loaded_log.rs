@@ -1,5 +1,7 @@
-//! The metadata log as Kafka loads it (`KafkaRaftLog`): it cuts the log at the first damage, and
-//! replays the latest snapshot and the rest of the log. Every rule about that log starts from here.
+//! Loads a metadata log the way Kafka does at startup (`KafkaRaftLog`), without changing it.
+//!
+//! Kafka truncates the log at the first damage, and then replays the latest snapshot and the
+//! records after it. All startup checks of the metadata log work on the result.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -13,7 +15,7 @@ use super::folder::{Folder, Obstacles};
 use super::history::{History, LogEnd};
 use super::indexes::last_used_entry;
 use super::partition::{PartitionFiles, segment_file};
-use super::records::{Beginning, Records, Replayed, Scope};
+use super::records::{Beginning, LogReplay, Replayed, Scope};
 use super::small_files::QuorumState;
 use super::transactions::{Check, TransactionIndex};
 use crate::metadata_log::Output;
@@ -21,24 +23,24 @@ use crate::metadata_log::continuity::lacks_beginning;
 use crate::metadata_log::file_name::snapshot_id;
 use crate::metadata_log::image::ClusterImage;
 
-/// The directory of the metadata log.
+/// The result of loading `__cluster_metadata-0`.
 #[derive(Debug, Default)]
 pub(crate) struct LoadedLog {
     pub(crate) path: String,
     pub(crate) files: PartitionFiles,
     pub(crate) obstacles: Obstacles,
     pub(crate) quorum_state: Option<Result<QuorumState, ParserException>>,
-    /// True if `quorum-state` is there, and krabka's stricter parser refuses it.
+    /// True if `quorum-state` exists, and krabka's stricter parser rejects it.
     pub(crate) krabka_refuses_election: bool,
     /// The snapshots, the latest one last.
     pub(crate) snapshots: Vec<SnapshotFile>,
-    /// The result for the latest snapshot.
+    /// The result of replaying the latest snapshot.
     pub(crate) snapshot: Option<Replayed>,
     pub(crate) last_segment: Option<SegmentFile>,
     /// True if the last segment has zero bytes, but its offset index has an entry.
     pub(crate) has_index_of_empty_segment: bool,
-    pub(crate) records: Records,
-    /// The segments whose transaction index Kafka refuses.
+    pub(crate) records: LogReplay,
+    /// The base offsets of the segments whose transaction index Kafka rejects.
     pub(crate) wrong_transactions: Vec<i64>,
 }
 
@@ -55,23 +57,27 @@ pub(crate) struct SegmentFile {
 }
 
 impl LoadedLog {
-    /// Reads the names and the small files.
+    /// Reads the file names and the small text files, but no segment or snapshot.
     fn list(folder: &Folder<'_>) -> Self {
-        let suits_krabka = folder.parse(QUORUM_STATE, |bytes| Ok(QuorumState::suits_krabka(bytes)));
+        let krabka_result = folder.parse(QUORUM_STATE, |bytes| {
+            Ok(QuorumState::is_valid_for_krabka(bytes))
+        });
         let mut log = Self {
             path: folder.path.clone(),
             files: PartitionFiles::observe(folder),
             quorum_state: folder.parse(QUORUM_STATE, QuorumState::parse),
-            krabka_refuses_election: suits_krabka.is_some_and(|suits| suits != Ok(true)),
+            krabka_refuses_election: krabka_result.is_some_and(|result| result != Ok(true)),
             ..Self::default()
         };
         for name in folder.entries.iter().map(|entry| &entry.name) {
-            let left = [".part", ".deleted"].map(|suffix| name.strip_suffix(suffix));
-            let left = left.into_iter().flatten().next();
+            // Kafka also parses the names of unfinished and deleted snapshots.
+            let leftover = name
+                .strip_suffix(".part")
+                .or_else(|| name.strip_suffix(".deleted"));
             match snapshot_id(name) {
-                _ if !left.unwrap_or(name).ends_with(".checkpoint") => {}
+                _ if !leftover.unwrap_or(name).ends_with(".checkpoint") => {}
                 None => log.files.unparsed.push(name.clone()),
-                Some((offset, epoch)) if left.is_none() => log.snapshots.push(SnapshotFile {
+                Some((offset, epoch)) if leftover.is_none() => log.snapshots.push(SnapshotFile {
                     name: name.clone(),
                     end: LogEnd { epoch, offset },
                 }),
@@ -81,34 +87,36 @@ impl LoadedLog {
         log
     }
 
-    /// Reads the log. With a `beginning`, the scope holds only up to its end.
+    /// Loads the log. If `prefix` matches the start of the log, `scope` applies only to that part,
+    /// and all later records are replayed on top of `prefix`.
     pub(super) fn observe(
         folder: &Folder<'_>,
         scope: Scope,
-        mut beginning: Option<Beginning>,
+        mut prefix: Option<Beginning>,
         output: &mut dyn Output,
     ) -> Self {
         let mut log = Self::list(folder);
         let latest = log.snapshots.last();
-        let mut records = Records::new(scope, latest.map(|file| file.end).unwrap_or_default());
+        let mut records = LogReplay::new(scope, latest.map(|file| file.end).unwrap_or_default());
         log.snapshot = latest.and_then(|file| records.read_snapshot(folder, &file.name, output));
         records.end = log.start();
         for (base, name) in &log.files.segments {
-            // Without the index of the offsets, Kafka builds this index anew.
-            let aborted = TransactionIndex::read(folder, &segment_file(*base, "txnindex"), *base);
-            if aborted.check == Check::Throws
+            // If the offset index is missing, Kafka rebuilds the transaction index instead of
+            // checking it.
+            let txn_index = TransactionIndex::read(folder, &segment_file(*base, "txnindex"), *base);
+            if txn_index.check == Check::Throws
                 && folder.kind(&segment_file(*base, "index")).is_some()
             {
                 log.wrong_transactions.push(*base);
             }
-            if let Some(beginning) = beginning.take_if(|beginning| beginning.end == *base) {
-                records.go_on_from(beginning);
+            if let Some(prefix) = prefix.take_if(|prefix| prefix.end == *base) {
+                records.resume_from(prefix);
             }
             let size = records.read_segment(folder, *base, name, output);
             log.has_index_of_empty_segment = size == Some(0)
                 && folder
-                    .with(&segment_file(*base, "index"), last_used_entry)
-                    .is_some_and(|(_, position)| position > 0);
+                    .with_file(&segment_file(*base, "index"), last_used_entry)
+                    .is_some_and(|entry| entry.position > 0);
             log.last_segment = size.map(|size| SegmentFile {
                 name: name.clone(),
                 size,
@@ -120,7 +128,7 @@ impl LoadedLog {
     }
 
     /// Describes a directory that could not be listed.
-    pub(super) fn unread(path: String, obstacles: Obstacles) -> Self {
+    pub(super) fn unreadable(path: String, obstacles: Obstacles) -> Self {
         Self {
             path,
             obstacles,
@@ -128,7 +136,7 @@ impl LoadedLog {
         }
     }
 
-    /// Returns the state after the last record, unless it is too large.
+    /// Returns the metadata image after the last record, or `None` if it was too large to build.
     pub(crate) fn image(&self) -> Option<&ClusterImage> {
         self.records.replay.image().ok()
     }
@@ -137,7 +145,7 @@ impl LoadedLog {
         &self.records.history
     }
 
-    /// Returns the last election that the node knows.
+    /// Returns the content of `quorum-state`, if the file exists and is valid.
     pub(crate) fn election(&self) -> Option<&QuorumState> {
         self.quorum_state.as_ref()?.as_ref().ok()
     }
@@ -166,11 +174,12 @@ impl LoadedLog {
         self.history().active_from > 0 || self.snapshot_end() > 0 || self.start() > 0
     }
 
+    /// Returns whether records are missing between the latest snapshot and the first segment.
     pub(crate) fn lacks_beginning(&self) -> bool {
         lacks_beginning(self.start(), self.snapshot_end())
     }
 
-    /// Returns the first gap that has offsets from `from` on.
+    /// Returns the first gap between segments that ends after the offset `from`.
     pub(crate) fn gap_after(&self, from: i64) -> Option<&Range<i64>> {
         self.records.gaps.iter().find(|gap| gap.end > from)
     }

@@ -1,7 +1,19 @@
-//! What is on the disks of a node. This module only reads. The rules are in `startup`.
+//! Reads the log directories of a node into plain values. Nothing here writes to disk. The checks
+//! that turn these values into findings are in `startup`.
+//!
+//! | file | job |
+//! |---|---|
+//! | `on_disk` | the entry point: opens and reads a node |
+//! | `folder`, `listing` | directory access that follows symbolic links |
+//! | `disk`, `small_files`, `names` | a log directory, its text files, and Kafka's file names |
+//! | `partition`, `segment`, `indexes`, `transactions` | the files of a partition |
+//! | `loaded_log`, `records` | the metadata log, loaded as Kafka would load it |
+//! | `history`, `topic_history`, `required_versions` | facts collected during that load |
+//! | `replicas` | the comparison of several nodes' metadata logs |
+//! | `summary`, `holdings`, `assignments`, `survivor` | values that are sent to other machines |
+//! | `search` | records in files of any name |
 
 mod assignments;
-mod demands;
 mod disk;
 mod folder;
 mod history;
@@ -14,6 +26,7 @@ mod on_disk;
 mod partition;
 mod records;
 mod replicas;
+mod required_versions;
 pub(crate) mod search;
 mod segment;
 mod small_files;
@@ -23,7 +36,6 @@ mod topic_history;
 mod transactions;
 
 pub(crate) use assignments::{Assignments, Lists};
-pub(crate) use demands::Level;
 pub(crate) use disk::{Checkpointed, Disk, RefusedFile, ShutdownMark};
 pub(crate) use folder::{Files, Obstacles};
 pub use folder::{OpenLinked, node_user};
@@ -35,6 +47,7 @@ pub(crate) use on_disk::{NodeOnDisk, OpenNode, PartitionFacts};
 pub(crate) use partition::{NEW_EPOCHS, PartitionFiles, segment_file};
 pub(crate) use records::{Beginning, Cut, Misfit, Replayed, Scope};
 pub(crate) use replicas::{Replica, Replicas, directory};
+pub(crate) use required_versions::Level;
 pub(crate) use segment::{Segment, SegmentReader};
 pub(crate) use small_files::{EpochStart, QuorumState, partition_key};
 pub(crate) use summary::{Coverage, MAX_VOTERS, QuorumChange, RecordedVoter, ReplicaKey, Summary};

@@ -1,4 +1,5 @@
-//! The names that Kafka gives its files. A file with any other name is known only by its content.
+//! Recognises the names that Kafka gives its files. Any other file has to be identified by its
+//! content: see `search`.
 
 use krabka_format_formatter::layout::{
     BROKER_FILES, PARTITION_FILES, SEEDED_FILES, ZERO_CHECKPOINT, is_snapshot_or_segment,
@@ -9,33 +10,34 @@ const OFFSET_DIGITS: usize = 20;
 
 const SNAPSHOT_NAME_LENGTH: usize = ZERO_CHECKPOINT.len();
 
-/// A name that begins with an offset as Kafka spells it.
+/// A file name that starts with a 20-digit offset.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Numbered<'a> {
+pub(crate) struct OffsetName<'a> {
     pub(crate) offset: i64,
     /// The rest of the name, such as `.log.1`.
     pub(crate) suffix: &'a str,
 }
 
-pub(crate) fn numbered(name: &str) -> Option<Numbered<'_>> {
+pub(crate) fn numbered(name: &str) -> Option<OffsetName<'_>> {
     let (digits, suffix) = name.split_at_checked(OFFSET_DIGITS)?;
     let offset = digits.parse().ok()?;
-    (!digits.starts_with(['+', '-'])).then_some(Numbered { offset, suffix })
+    (!digits.starts_with(['+', '-'])).then_some(OffsetName { offset, suffix })
 }
 
-/// Returns the rest of a name from Kafka's spelling of an offset on, as in `copy of 00…22.log`.
+/// Removes the text before a 20-digit offset, so that `copy of 00…22.log` becomes `00…22.log`.
 pub(crate) fn from_offset(name: &str) -> Option<&str> {
     let starts = name.match_indices('0').filter_map(|(at, _)| name.get(at..));
     starts.into_iter().find(|rest| numbered(rest).is_some())
 }
 
-/// Returns the name of a snapshot that is part of this name.
+/// Finds a snapshot's file name within `name`, which may have a prefix or a suffix.
 pub(crate) fn snapshot_in(name: &str) -> Option<&str> {
     let name = from_offset(name)?.get(..SNAPSHOT_NAME_LENGTH)?;
     is_snapshot_or_segment(name).then_some(name)
 }
 
-/// Returns whether Kafka has given a file up, and was about to remove it.
+/// Returns whether this is a temporary or deleted file that Kafka would remove, or a gzipped copy
+/// of one.
 pub(crate) fn is_leftover(name: &str) -> bool {
     let name = name.strip_suffix(".gz").unwrap_or(name);
     let stems = [".deleted", ".cleaned", ".part"].map(|end| name.strip_suffix(end));
@@ -46,7 +48,7 @@ fn is_unfinished_snapshot(name: &str) -> bool {
     numbered(name).is_some_and(|file| file.suffix.ends_with(".checkpoint.part"))
 }
 
-/// Returns whether this is the name of an index or a small file, which has no records of a log.
+/// Returns whether this is one of Kafka's files that holds no log records, such as an index.
 pub(crate) fn is_auxiliary(name: &str) -> bool {
     let Some(file) = numbered(name) else {
         let name = &name.strip_suffix(".tmp").unwrap_or(name);

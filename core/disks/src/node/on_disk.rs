@@ -1,4 +1,5 @@
-//! Reads the disks of a node into values. Its partitions are read on demand, since they can be many.
+//! Opens the log directories of a node, and reads them. Partitions are read one at a time and on
+//! demand, because there can be many.
 
 use alloc::vec::Vec;
 
@@ -11,47 +12,51 @@ use krabka_format_formatter::layout::{
 use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
 
 use super::folder::{Files, Folder, Obstacles};
-use super::transactions::Open;
+use super::transactions::OpenTransactions;
 use super::{Beginning, Disk, LoadedLog, PartitionFiles, Replayed, Scope, Segment, SegmentReader};
 use crate::metadata_log::Output;
 
-/// All that was read of a node, apart from its partitions.
+/// Everything that was read from a node, except its partitions.
 #[derive(Debug, Default)]
 pub(crate) struct NodeOnDisk {
     pub(crate) facts: NodeFacts,
-    /// The directories that could be listed, in the order of the facts.
+    /// One entry for each of `facts.directories`; `None` if the directory could not be listed.
     pub(crate) disks: Vec<Option<Disk>>,
+    /// The metadata log, if its directory exists.
     pub(crate) log: Option<LoadedLog>,
     pub(crate) bootstrap_checkpoint: Option<Replayed>,
 }
 
-/// The directory of a partition.
+/// Everything that was read from the directory of one partition.
 #[derive(Debug, Default)]
 pub(crate) struct PartitionFacts {
     pub(crate) files: PartitionFiles,
     pub(crate) segments: Vec<Segment>,
-    /// The transactions without a marker, as far as the batches were read.
-    pub(crate) open_transactions: Open,
+    /// The transactions without a commit or abort marker in the batches that were read.
+    pub(crate) open_transactions: OpenTransactions,
     pub(crate) obstacles: Obstacles,
 }
 
 /// The log directories of a node, open for further reads.
 pub(crate) struct OpenNode<'a> {
+    /// The metadata log directory comes first. `None` if a directory could not be listed.
     folders: Vec<Option<Folder<'a>>>,
 }
 
 impl NodeOnDisk {
-    /// Reads only the metadata log of a directory, whether or not it is formatted. The records of a
-    /// `beginning` are not replayed again. If the log has others, its scope is [`Scope::Control`].
+    /// Reads only the metadata log of a directory, whether or not the directory is formatted.
+    ///
+    /// The records in `prefix` are not replayed again. If the log turns out not to start with
+    /// `prefix`, only its control records are replayed.
     pub(crate) fn of_log_alone(
         files: Files<'_>,
         path: &str,
-        beginning: Option<Beginning>,
+        prefix: Option<Beginning>,
         output: &mut dyn Output,
     ) -> Self {
         let mut directories = Vec::from([DirectoryFacts::absent(path)]);
-        let scope = beginning.as_ref().map_or(Scope::All, |_| Scope::Control);
-        let log = OpenNode::open(files, &mut directories).log(scope, beginning, output);
+        let scope = prefix.as_ref().map_or(Scope::All, |_| Scope::Control);
+        let log = OpenNode::open(files, &mut directories).load_metadata_log(scope, prefix, output);
         Self {
             facts: NodeFacts::for_broker(directories, Some(Layout::Kafka)),
             disks: [None].into(),
@@ -79,12 +84,11 @@ impl PartitionFacts {
 
 impl<'a> OpenNode<'a> {
     pub(crate) fn open(files: Files<'a>, directories: &mut [DirectoryFacts]) -> Self {
-        let each = directories.iter_mut();
-        Self {
-            folders: each
-                .map(|facts| Folder::of_log_directory(files, facts))
-                .collect(),
-        }
+        let folders = directories
+            .iter_mut()
+            .map(|facts| Folder::open_log_directory(files, facts))
+            .collect();
+        Self { folders }
     }
 
     fn folder(&self, disk: usize) -> Option<&Folder<'a>> {
@@ -92,64 +96,73 @@ impl<'a> OpenNode<'a> {
     }
 
     pub(super) fn folder_at(&self, path: &str) -> Option<&Folder<'a>> {
-        self.folders.iter().flatten().find(|it| it.path == path)
+        self.folders
+            .iter()
+            .flatten()
+            .find(|folder| folder.path == path)
     }
 
+    /// Reads the top level of each log directory, `bootstrap.checkpoint` and the metadata log.
     pub(crate) fn read(
         &self,
         facts: NodeFacts,
         scope: Scope,
         output: &mut dyn Output,
     ) -> NodeOnDisk {
-        let of_kafka = self.folder(0).filter(|_| facts.broker == Layout::Kafka);
-        let bootstrap_checkpoint = of_kafka
-            .and_then(|folder| Replayed::of_bootstrap_file(folder, BOOTSTRAP_CHECKPOINT, output));
+        let kafka_folder = self.folder(0).filter(|_| facts.broker == Layout::Kafka);
+        let bootstrap_checkpoint = kafka_folder
+            .and_then(|folder| Replayed::from_bootstrap_file(folder, BOOTSTRAP_CHECKPOINT, output));
         let folders = self.folders.iter();
         NodeOnDisk {
             facts,
             disks: folders
                 .map(|folder| folder.as_ref().map(Disk::observe))
                 .collect(),
-            log: self.log(scope, None, output),
+            log: self.load_metadata_log(scope, None, output),
             bootstrap_checkpoint,
         }
     }
 
-    /// Returns Kafka if it has run on krabka's layout, and krabka has not. Kafka gives the metadata
-    /// log a topic id at its first start, and krabka never does.
-    pub(crate) fn broker_despite_layout(&self) -> Option<Layout> {
+    /// Returns `Layout::Kafka` if the directories were formatted for krabka, but only Kafka has run
+    /// on them. Kafka writes a topic id for the metadata log at its first start, and krabka never
+    /// does.
+    pub(crate) fn detect_kafka_on_krabka_layout(&self) -> Option<Layout> {
         self.folder(0)?.kind(BOOTSTRAP_RECORDS)?;
         let mut folders = self.folders.iter().flatten();
         if folders.any(|folder| folder.kind(INCARNATION_ID).is_some()) {
             return None;
         }
-        self.enter_log()?.ok()?.kind(PARTITION_METADATA)?;
+        self.open_metadata_partition()?
+            .ok()?
+            .kind(PARTITION_METADATA)?;
         Some(Layout::Kafka)
     }
 
     /// Opens the directory of the metadata log, if there is one.
-    pub(super) fn enter_log(&self) -> Option<Result<Folder<'a>, Obstacles>> {
+    pub(super) fn open_metadata_partition(&self) -> Option<Result<Folder<'a>, Obstacles>> {
         let folder = self.folder(0)?;
         let is_there = folder.kind(METADATA_PARTITION) == Some(EntryKind::Directory);
         is_there.then(|| folder.enter(METADATA_PARTITION))
     }
 
-    pub(super) fn log(
+    pub(super) fn load_metadata_log(
         &self,
         scope: Scope,
-        beginning: Option<Beginning>,
+        prefix: Option<Beginning>,
         output: &mut dyn Output,
     ) -> Option<LoadedLog> {
-        Some(match self.enter_log()? {
-            Ok(folder) => LoadedLog::observe(&folder, scope, beginning, output),
+        Some(match self.open_metadata_partition()? {
+            Ok(folder) => LoadedLog::observe(&folder, scope, prefix, output),
             Err(obstacles) => {
-                LoadedLog::unread(join(&self.folder(0)?.path, METADATA_PARTITION), obstacles)
+                LoadedLog::unreadable(join(&self.folder(0)?.path, METADATA_PARTITION), obstacles)
             }
         })
     }
 
-    /// Reads a partition. `gaps_from` returns the offset from which on the neighbours of a gap are
-    /// searched for signs of compaction, if they are.
+    /// Reads the partition directory `name` of the log directory with the index `disk`.
+    ///
+    /// If `gaps_from` returns an offset, the segments around each gap from that offset on are also
+    /// searched for signs of compaction.
     pub(crate) fn partition(
         &self,
         disk: usize,
@@ -168,10 +181,10 @@ impl<'a> OpenNode<'a> {
                     .is_none_or(|name| name.state != PartitionState::Deleted)
                 {
                     facts.segments = reader.read(&folder, &facts.files);
-                    facts.open_transactions = core::mem::take(&mut reader.open);
+                    facts.open_transactions = core::mem::take(&mut reader.open_transactions);
                 }
                 if let Some(from) = gaps_from(&facts.files) {
-                    reader.look_for_holes(&folder, &mut facts.segments, from);
+                    reader.detect_compaction(&folder, &mut facts.segments, from);
                 }
                 facts.obstacles = folder.obstacles.take();
             }

@@ -1,4 +1,5 @@
-//! The names and the small files in the directory of a partition (`UnifiedLog`, `LogLoader`).
+//! Classifies the files in a partition's directory by name, and parses its topic id and leader
+//! epochs. It follows Kafka's `UnifiedLog` and `LogLoader`, but opens no segment.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -14,8 +15,8 @@ use super::folder::Folder;
 use super::names::is_kafkas;
 use super::small_files::{self, EpochStart};
 
-/// The suffixes of the files whose names Kafka takes an offset from.
-const NUMBERED: [&str; 7] = [
+/// The suffixes of the files whose names Kafka parses for an offset.
+const OFFSET_SUFFIXES: [&str; 7] = [
     "log",
     "index",
     "timeindex",
@@ -26,42 +27,43 @@ const NUMBERED: [&str; 7] = [
 ];
 
 /// The suffixes of the files that Kafka opens for writing.
-const WRITTEN: [&str; 4] = ["log", "index", "timeindex", "txnindex"];
+const WRITABLE_SUFFIXES: [&str; 4] = ["log", "index", "timeindex", "txnindex"];
 
-/// The file in which Kafka prepares its leader epochs at each start.
+/// The temporary file through which Kafka rewrites its leader epochs at each start.
 pub(crate) const NEW_EPOCHS: &str = "leader-epoch-checkpoint.tmp";
 
-/// The directory of a partition or of the metadata log.
+/// The files of a partition, or of the metadata log.
 #[derive(Debug, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "they are independent facts")]
 pub(crate) struct PartitionFiles {
     pub(crate) topic_id: Option<Result<Uuid, ParserException>>,
-    /// True if anything has the name of the file with the topic id.
+    /// True if an entry of any kind is named `partition.metadata`.
     pub(crate) has_id_entry: bool,
-    /// The offset at which the first leader epoch begins.
+    /// The start offset of the first leader epoch. `None` if `leader-epoch-checkpoint` was not
+    /// read, and `Some(Ok(None))` if it has no entry.
     pub(crate) first_epoch: Option<Result<Option<i64>, ParserException>>,
-    /// The entries of that checkpoint. A leader notes its epoch before it has a record.
+    /// The entries of `leader-epoch-checkpoint`. A leader adds its epoch before its first record.
     pub(crate) epochs: Vec<EpochStart>,
     /// The files whose names should begin with an offset, but do not.
     pub(crate) unparsed: Vec<String>,
-    /// The directories that have the name of a file of a segment, with its offset and suffix.
+    /// The base offset and suffix of each subdirectory that is named like a segment's file.
     pub(crate) directories: Vec<(i64, &'static str)>,
-    /// True if a directory has the name [`NEW_EPOCHS`].
+    /// True if `leader-epoch-checkpoint.tmp` is a directory.
     pub(crate) blocks_epochs: bool,
-    /// The file of each segment, by its first offset.
+    /// The file name of each segment, by base offset.
     pub(crate) segments: BTreeMap<i64, String>,
-    /// The offset of the latest snapshot of producers. The log has once been that long.
+    /// The offset of the latest producer snapshot. The log once reached that offset.
     pub(crate) reached: Option<i64>,
-    /// The offsets of the segments of which only an index is left.
+    /// The base offsets of the indexes whose segment is missing.
     pub(crate) orphans: BTreeSet<i64>,
-    /// The lowest offset of a segment that Kafka has begun to delete.
+    /// The lowest base offset of a segment that Kafka has begun to delete.
     pub(crate) retired: Option<i64>,
-    /// True if a compaction or a deletion has left files with a further suffix.
+    /// True if there is a `.cleaned`, `.swap` or `.deleted` file.
     pub(crate) has_leftovers: bool,
-    /// True if it has a directory, or a file with a name that Kafka does not write.
+    /// True if there is a subdirectory, or a file with a name that Kafka does not write.
     pub(crate) has_strangers: bool,
-    /// The offset from which on a compaction has not finished its files.
-    unfinished: Option<i64>,
+    /// The lowest base offset of a `.cleaned` file, which an interrupted compaction leaves behind.
+    first_cleaned_base: Option<i64>,
 }
 
 /// Returns the name that Kafka gives a file of a segment.
@@ -72,106 +74,125 @@ pub(crate) fn segment_file(base: i64, suffix: &str) -> String {
 impl PartitionFiles {
     pub(crate) fn observe(folder: &Folder<'_>) -> Self {
         let mut files = Self::default();
+        files.add_files(folder);
+        files.add_subdirectories(folder);
+        folder.record_dangling_links(|name| name.ends_with("index"));
+        files.read_topic_id_and_epochs(folder);
+        files
+    }
+
+    fn add_files(&mut self, folder: &Folder<'_>) {
         let shows_access = folder.check_access(None, true);
         let mut swaps = Vec::new();
         for name in folder.names(EntryKind::File) {
             let suffix = name.rsplit_once('.').map_or("", |(_, suffix)| suffix);
-            // These two are read below.
+            // These two files are parsed later, which checks their permissions.
             if shows_access && ![LEADER_EPOCHS, PARTITION_METADATA].contains(&name) {
-                let is_written = WRITTEN.contains(&suffix) || name == NEW_EPOCHS;
-                folder.check_access(Some(name), is_written);
+                let needs_write = WRITABLE_SUFFIXES.contains(&suffix) || name == NEW_EPOCHS;
+                folder.check_access(Some(name), needs_write);
             }
-            files.has_strangers |= !is_kafkas(name);
-            files.has_leftovers |= ["cleaned", "swap", "deleted"].contains(&suffix);
-            if !NUMBERED.contains(&suffix) {
-                files.retired = files.retired.into_iter().chain(retired(folder, name)).min();
+            self.has_strangers |= !is_kafkas(name);
+            self.has_leftovers |= ["cleaned", "swap", "deleted"].contains(&suffix);
+            if !OFFSET_SUFFIXES.contains(&suffix) {
+                self.retired = self
+                    .retired
+                    .into_iter()
+                    .chain(deleted_segment_base(folder, name))
+                    .min();
                 continue;
             }
-            let Some(offset) = name
-                .split('.')
-                .next()
-                .and_then(|offset| offset.parse().ok())
-            else {
-                files.unparsed.push(name.into());
+            let Some(offset) = parse_base_offset(name) else {
+                self.unparsed.push(name.into());
                 continue;
             };
             match suffix {
-                // If the name is spelled otherwise, Kafka creates the segment that it names.
-                "log" => drop(files.segments.insert(offset, segment_file(offset, "log"))),
-                "snapshot" => files.reached = files.reached.max(Some(offset)),
-                "index" | "timeindex" => _ = files.orphans.insert(offset),
-                "cleaned" => files.unfinished = files.unfinished.into_iter().chain([offset]).min(),
+                // For a name such as `5.log`, Kafka creates the segment with the padded name.
+                "log" => drop(self.segments.insert(offset, segment_file(offset, "log"))),
+                "snapshot" => self.reached = self.reached.max(Some(offset)),
+                "index" | "timeindex" => _ = self.orphans.insert(offset),
+                "cleaned" => {
+                    self.first_cleaned_base =
+                        self.first_cleaned_base.into_iter().chain([offset]).min();
+                }
                 "swap" if name == segment_file(offset, "log.swap") => swaps.push((offset, name)),
                 _ => {}
             }
         }
-        for name in folder.names(EntryKind::Directory) {
-            files.has_strangers = true;
-            let offset = name
-                .split('.')
-                .next()
-                .and_then(|offset| offset.parse().ok());
-            let each = offset
-                .into_iter()
-                .flat_map(|offset| NUMBERED.map(|suffix| (offset, suffix)));
-            files
-                .directories
-                .extend(each.filter(|(offset, suffix)| segment_file(*offset, suffix) == name));
+        for (offset, name) in swaps {
+            if self.is_swap_complete(offset) {
+                self.segments.insert(offset, name.into());
+            }
         }
-        folder.doubt_links(|name| name.ends_with("index"));
-        files.blocks_epochs = folder.kind(NEW_EPOCHS) == Some(EntryKind::Directory);
-        swaps.retain(|(offset, _)| files.is_finished(*offset));
-        let swaps = swaps
-            .into_iter()
-            .map(|(offset, name)| (offset, name.into()));
-        files.segments.extend(swaps);
-        files
-            .orphans
-            .retain(|base| !files.segments.contains_key(base));
-        files.has_id_entry = folder.has(PARTITION_METADATA);
-        files.topic_id = folder.parse(PARTITION_METADATA, small_files::topic_id);
-        let epochs = folder.checkpoint(LEADER_EPOCHS, small_files::epochs);
-        if let Some(read) = epochs {
-            files.first_epoch = Some(read.map(|all| {
-                files.epochs = all;
-                files.epochs.first().map(|first| first.offset)
-            }));
-        }
-        files
+        self.orphans
+            .retain(|base| !self.segments.contains_key(base));
     }
 
-    /// Returns the topic id, if the file has one.
+    fn add_subdirectories(&mut self, folder: &Folder<'_>) {
+        for name in folder.names(EntryKind::Directory) {
+            self.has_strangers = true;
+            let Some(offset) = parse_base_offset(name) else {
+                continue;
+            };
+            for suffix in OFFSET_SUFFIXES {
+                if segment_file(offset, suffix) == name {
+                    self.directories.push((offset, suffix));
+                }
+            }
+        }
+        self.blocks_epochs = folder.kind(NEW_EPOCHS) == Some(EntryKind::Directory);
+    }
+
+    fn read_topic_id_and_epochs(&mut self, folder: &Folder<'_>) {
+        self.has_id_entry = folder.has(PARTITION_METADATA);
+        self.topic_id = folder.parse(PARTITION_METADATA, small_files::parse_topic_id);
+        if let Some(parsed) =
+            folder.parse_checkpoint(LEADER_EPOCHS, small_files::parse_leader_epochs)
+        {
+            self.first_epoch = Some(parsed.map(|epochs| {
+                self.epochs = epochs;
+                self.epochs.first().map(|first| first.offset)
+            }));
+        }
+    }
+
+    /// Returns the topic id, if `partition.metadata` is valid.
     pub(crate) fn stored_topic_id(&self) -> Option<Uuid> {
         self.topic_id?.ok()
     }
 
-    /// Returns false if the checkpoint covers this offset, and lacks the epoch. Kafka syncs a new epoch
-    /// before it writes a batch of it.
+    /// Returns false if `leader-epoch-checkpoint` covers `offset` but lacks `epoch`. Kafka syncs a
+    /// new epoch to that file before it writes a batch in the epoch.
     pub(crate) fn knows_epoch(&self, epoch: i32, offset: i64) -> bool {
         self.epochs
             .first()
             .is_none_or(|first| offset < first.offset)
             || self
                 .epochs
-                .binary_search_by_key(&epoch, |it| it.epoch)
+                .binary_search_by_key(&epoch, |entry| entry.epoch)
                 .is_ok()
     }
 
-    /// Kafka finishes a compaction if none of its files has the earlier suffix any more.
-    fn is_finished(&self, base: i64) -> bool {
-        self.unfinished.is_none_or(|unfinished| base < unfinished)
+    /// Returns whether Kafka would put the `.swap` files at `base` into service. It does so unless
+    /// a `.cleaned` file has the same or a lower base offset.
+    fn is_swap_complete(&self, base: i64) -> bool {
+        self.first_cleaned_base
+            .is_none_or(|first_cleaned_base| base < first_cleaned_base)
     }
 
-    /// Returns the name of the file that Kafka renames to an index of a segment, if there is one.
-    pub(super) fn swapped(&self, folder: &Folder<'_>, base: i64, suffix: &str) -> Option<String> {
+    /// Returns the name of the `.swap` file that will replace a segment's index, if there is one.
+    pub(super) fn swap_file(&self, folder: &Folder<'_>, base: i64, suffix: &str) -> Option<String> {
         let name = format!("{base:020}.{suffix}.swap");
-        (self.is_finished(base) && folder.kind(&name).is_some()).then_some(name)
+        (self.is_swap_complete(base) && folder.kind(&name).is_some()).then_some(name)
     }
 }
 
-/// Returns the offset of a segment that Kafka has renamed in order to delete it. If an index has
-/// both names, compaction has put another segment in its place.
-fn retired(folder: &Folder<'_>, name: &str) -> Option<i64> {
+fn parse_base_offset(name: &str) -> Option<i64> {
+    name.split('.').next()?.parse().ok()
+}
+
+/// Returns the base offset of a `.log.deleted` file. Returns `None` if its time index exists both
+/// with and without `.deleted`, because compaction has then replaced the segment.
+fn deleted_segment_base(folder: &Folder<'_>, name: &str) -> Option<i64> {
     let base = name.strip_suffix(".log.deleted")?.parse().ok()?;
     let has = |suffix| folder.has(&segment_file(base, suffix));
     (!has("timeindex") || !has("timeindex.deleted")).then_some(base)

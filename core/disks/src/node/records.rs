@@ -1,9 +1,11 @@
-//! The replay of a metadata log's files, and what Kafka meets in them.
+//! Replays the snapshot and the segments of a metadata log, and records the problems that Kafka
+//! would run into: damage that makes it truncate the log, gaps, and records that it rejects.
 
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 use core::ops::Range;
 
+use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, Fault, Operation, join};
 use krabka_format_formatter::records::kafka::batch::MAGIC;
 use krabka_format_formatter::records::kafka::control;
@@ -12,19 +14,19 @@ use krabka_format_formatter::records::kafka::message::Reader;
 use krabka_format_formatter::records::kafka::schema::Frame;
 use krabka_format_formatter::records::{ControlRecord, crc32c_append};
 
-use super::demands::{Demands, Level};
 use super::folder::Folder;
 use super::history::{History, LogEnd};
+use super::required_versions::{Level, RequiredVersions};
 use super::topic_history::TopicHistory;
-use crate::metadata_log::content::{Content, undecoded};
-use crate::metadata_log::continuity::Seam;
+use crate::metadata_log::content::{Content, encoded_metadata};
+use crate::metadata_log::continuity::Continuity;
 use crate::metadata_log::file_name::FileKind;
 use crate::metadata_log::image::{Replay, key};
 use crate::metadata_log::verdict::State;
 use crate::metadata_log::{Event, Output, Payload, Purpose, Report, Scan, Sink, Totals};
 
-/// The records that nodes write again by themselves.
-const PASSING: [i16; 8] = [
+/// The record types that running nodes write again, so that losing them does not count as a loss.
+const TRANSIENT_TYPES: [i16; 8] = [
     key::PRODUCER_IDS,
     key::NO_OP,
     key::REGISTER_BROKER,
@@ -35,8 +37,8 @@ const PASSING: [i16; 8] = [
     key::PARTITION_CHANGE,
 ];
 
-/// The records that say which nodes the cluster has, and those that enclose them.
-const OF_NODES: [i16; 9] = [
+/// The record types that describe nodes and features, and the transaction markers around them.
+const NODE_TYPES: [i16; 9] = [
     key::FEATURE_LEVEL,
     key::REGISTER_BROKER,
     key::UNREGISTER_BROKER,
@@ -48,18 +50,18 @@ const OF_NODES: [i16; 9] = [
     key::ABORT_TRANSACTION,
 ];
 
-/// Which records are replayed. The batches are checked in any case.
+/// The records to replay. Batch headers and checksums are checked in every scope.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) enum Scope {
     #[default]
     All,
-    /// Only those of the voters, brokers and features. Memory then does not depend on the topics.
+    /// Only records about voters, nodes and features, so memory use is independent of the topics.
     Nodes,
     /// Only control records. The others are not even read.
     Control,
 }
 
-/// A file that was replayed.
+/// The result of replaying one file.
 #[derive(Debug)]
 pub(crate) struct Replayed {
     pub(crate) state: State,
@@ -69,21 +71,23 @@ pub(crate) struct Replayed {
     pub(crate) levels: Vec<Level>,
 }
 
-/// The place from which on Kafka drops the log.
+/// The point at which Kafka would truncate the log.
 #[derive(Debug)]
 pub(crate) struct Cut {
-    /// The first offset of the segment.
+    /// The base offset of the damaged segment.
     pub(crate) segment: i64,
+    /// The first offset that Kafka drops.
     pub(crate) offset: i64,
-    /// The number of records behind it that no node writes again, and that no snapshot has.
+    /// The number of dropped records that are neither transient nor in the snapshot.
     pub(crate) lost: u64,
-    /// The offset after the last sound batch behind it.
+    /// The offset after the last valid batch that is dropped.
     pub(crate) read_to: i64,
-    /// True if no whole batch follows in the segment.
+    /// True if no complete batch follows in the segment.
     pub(crate) is_torn: bool,
 }
 
-/// A batch that Kafka keeps, but cannot read.
+/// A batch with a wrong offset or magic. The checksum covers neither field, so Kafka keeps the
+/// batch and then fails to read it.
 #[derive(Debug)]
 pub(crate) struct Misfit {
     pub(crate) path: String,
@@ -91,7 +95,7 @@ pub(crate) struct Misfit {
     pub(crate) due: i64,
     pub(crate) found: i64,
     pub(crate) magic: i8,
-    /// True if its offset lies before its segment.
+    /// True if the batch ends below the segment's base offset.
     pub(crate) is_early: bool,
 }
 
@@ -103,24 +107,25 @@ pub(crate) struct RejectedRecord {
     pub(crate) conflict: String,
 }
 
-/// A file that was not understood.
+/// A file that could not be fully decoded, and the reason.
 #[derive(Debug)]
 pub(crate) struct UnknownFile {
     pub(crate) path: String,
     pub(crate) why: String,
 }
 
-/// The replay of a log. A copy of that log with further segments need not be replayed again.
+/// The finished replay of a log. Loading a copy of that log with additional segments can resume
+/// from it.
 #[derive(Debug)]
 pub(crate) struct Beginning {
     replay: Replay,
     fingerprint: u32,
-    /// The offset at which the further segments begin.
+    /// The offset at which the additional segments begin.
     pub(super) end: i64,
 }
 
-impl From<Records> for Beginning {
-    fn from(records: Records) -> Self {
+impl From<LogReplay> for Beginning {
+    fn from(records: LogReplay) -> Self {
         Self {
             replay: records.replay,
             fingerprint: records.fingerprint,
@@ -129,74 +134,77 @@ impl From<Records> for Beginning {
     }
 }
 
-/// What the records of the log show.
+/// The state of a replay, and the problems found so far.
 #[derive(Debug, Default)]
-pub(crate) struct Records {
+pub(crate) struct LogReplay {
     pub(crate) replay: Replay,
     pub(crate) cut: Option<Cut>,
-    /// The offsets between the segments that none of them has.
+    /// The offset ranges that are missing between segments.
     pub(crate) gaps: Vec<Range<i64>>,
     /// The first record on which the replay fails.
     pub(crate) rejected: Option<RejectedRecord>,
-    /// The first batch whose offset or magic is wrong, which no checksum covers.
+    /// The first batch with a wrong offset or magic.
     pub(crate) misfit: Option<Misfit>,
-    /// The offset up to which the log goes, if its last segment is empty and begins before that.
+    /// The true end of the log, if the last segment is empty and has a lower base offset. Kafka
+    /// takes that base offset for the end.
     pub(crate) hidden_to: Option<i64>,
+    /// The first file that was not fully read, for another reason than a newer Kafka version.
     pub(crate) not_known: Option<UnknownFile>,
-    /// The first file with a record of a newer Kafka. All other records were read.
+    /// The first file with a record from a newer Kafka version. Its other records were read.
     pub(crate) newer: Option<UnknownFile>,
     pub(crate) topics: TopicHistory,
     pub(crate) history: History,
-    pub(crate) demands: Demands,
+    pub(crate) demands: RequiredVersions,
     /// The offset after the last batch that Kafka keeps.
     pub(crate) end: i64,
-    /// True if it keeps any.
+    /// True if Kafka keeps at least one batch.
     pub(crate) has_batches: bool,
     pub(crate) scope: Scope,
     /// The size of all files that were read.
     pub(crate) bytes: u64,
     /// The checksum of the checksums of all batches that were loaded.
     fingerprint: u32,
-    /// The first offset of the present file, if it is a segment.
-    segment: Option<i64>,
-    /// The size of the present file, if it could be opened.
-    size: Option<u64>,
-    /// The position after the last batch of the present file.
+    /// The base offset of the current file. `None` while a snapshot is read.
+    segment_base: Option<i64>,
+    /// The size of the current file, if it could be read.
+    file_size: Option<u64>,
+    /// The position after the last batch of the current file.
     position: u64,
     has_wrong_checksum: bool,
     has_undecodable: bool,
 }
 
 impl Replayed {
-    /// Replays `bootstrap.checkpoint`. Kafka looks at no checksum there, but needs a
-    /// `metadata.version`.
-    pub(super) fn of_bootstrap_file(
+    /// Replays `bootstrap.checkpoint`. Kafka ignores the checksums in this file, but requires a
+    /// `metadata.version` record.
+    pub(super) fn from_bootstrap_file(
         folder: &Folder<'_>,
         name: &str,
         output: &mut dyn Output,
     ) -> Option<Self> {
-        let mut records = Records::default();
-        let mut file = records.read(folder, name, output)?;
+        let mut records = LogReplay::default();
+        let mut file = records.read_file(folder, name, output)?;
         file.is_refused |= !records.has_metadata_version();
         file.levels = records.demands.levels.into_keys().collect();
         Some(file)
     }
 }
 
-impl Records {
+impl LogReplay {
     pub(super) fn new(scope: Scope, snapshot: LogEnd) -> Self {
         Self {
             scope,
-            history: History::after(snapshot),
+            history: History::from_snapshot(snapshot),
             ..Self::default()
         }
     }
 
-    /// Replays all further records on `beginning`, if that is the replay of the batches so far.
-    /// Otherwise, the scope stays as it is.
-    pub(super) fn go_on_from(&mut self, beginning: Beginning) {
-        if beginning.fingerprint == self.fingerprint {
-            (self.replay, self.scope) = (beginning.replay, Scope::All);
+    /// Adopts the state of `prefix`, and replays all further records. Does nothing if `prefix` was
+    /// built from other batches than those read so far.
+    pub(super) fn resume_from(&mut self, prefix: Beginning) {
+        if prefix.fingerprint == self.fingerprint {
+            self.replay = prefix.replay;
+            self.scope = Scope::All;
         }
     }
 
@@ -206,7 +214,7 @@ impl Records {
         name: &str,
         output: &mut dyn Output,
     ) -> Option<Replayed> {
-        let mut file = self.read(folder, name, output)?;
+        let mut file = self.read_file(folder, name, output)?;
         file.is_refused |= self.has_wrong_checksum;
         Some(file)
     }
@@ -219,15 +227,16 @@ impl Records {
         name: &str,
         output: &mut dyn Output,
     ) -> Option<u64> {
-        if let (Seam::Gap(gap), None) = (Seam::between(self.end, base), &self.cut) {
+        if let (Continuity::Gap(gap), None) = (Continuity::between(self.end, base), &self.cut) {
             self.gaps.push(gap);
             self.end = base;
         }
-        self.segment = Some(base);
-        self.read(folder, name, output);
-        let is_hiding = self.position == 0 && Seam::between(self.end, base) == Seam::Overlap;
-        self.hidden_to = is_hiding.then_some(self.end);
-        self.size.take()
+        self.segment_base = Some(base);
+        self.read_file(folder, name, output);
+        let hides_records =
+            self.position == 0 && Continuity::between(self.end, base) == Continuity::Overlap;
+        self.hidden_to = hides_records.then_some(self.end);
+        self.file_size.take()
     }
 
     /// Returns the position after the last whole batch of the last segment.
@@ -240,9 +249,14 @@ impl Records {
         image.is_ok_and(|image| image.metadata.features.contains_key("metadata.version"))
     }
 
-    fn read(&mut self, folder: &Folder<'_>, name: &str, out: &mut dyn Output) -> Option<Replayed> {
+    fn read_file(
+        &mut self,
+        folder: &Folder<'_>,
+        name: &str,
+        output: &mut dyn Output,
+    ) -> Option<Replayed> {
         let path = join(&folder.path, name);
-        if self.segment.is_none() && folder.kind(name)? == EntryKind::Directory {
+        if self.segment_base.is_none() && folder.kind(name)? == EntryKind::Directory {
             let fault = Fault::new(Operation::Open, ErrorKind::IsADirectory);
             return Some(Replayed {
                 state: State::Unreadable(fault),
@@ -250,11 +264,12 @@ impl Records {
                 levels: Vec::new(),
             });
         }
-        (self.position, self.size) = (0, None);
-        let (size, state) = folder.with(name, |file| {
+        self.position = 0;
+        self.file_size = None;
+        let (size, state) = folder.with_file(name, |file| {
             let mut scan = Scan {
                 sink: self,
-                output: out,
+                output,
                 totals: &mut Totals::default(),
                 purpose: Purpose::Verify,
                 log: Log::Metadata,
@@ -263,11 +278,11 @@ impl Records {
             };
             Ok((file.size(), scan.read(Some(Log::Metadata), &path, file)?))
         })?;
-        self.size = Some(size);
+        self.file_size = Some(size);
         self.bytes = self.bytes.saturating_add(size);
         let state = state?;
         if self.position < size {
-            self.cut_here(true);
+            self.record_truncation(true);
         }
         if let State::NotRead(why) = &state {
             let first = if why.is_newer() {
@@ -278,8 +293,8 @@ impl Records {
             let why = why.to_string();
             first.get_or_insert(UnknownFile { path, why });
         }
-        let has_length_zero = matches!(&state, State::Damaged(found)
-            if matches!(found.code, krabka_format_formatter::Code::Zeros | krabka_format_formatter::Code::BatchLength));
+        let has_length_zero = matches!(&state, State::Damaged(findings)
+            if matches!(findings.code, Code::Zeros | Code::BatchLength));
         let is_damaged = matches!(state, State::Damaged(_));
         Some(Replayed {
             is_refused: has_length_zero || is_damaged && self.has_undecodable || size == 0,
@@ -288,11 +303,11 @@ impl Records {
         })
     }
 
-    fn control_record(&mut self, batch: &Batch, record: &Record<'_>) {
+    fn add_control_record(&mut self, batch: &Batch, record: &Record<'_>) {
         let Ok(decoded) = control::decode(record.key, record.value) else {
             return;
         };
-        if self.segment.is_some() {
+        if self.segment_base.is_some() {
             return self
                 .history
                 .add_record(&batch.header, record.offset, decoded);
@@ -303,11 +318,11 @@ impl Records {
             .image()
             .is_ok_and(|image| !image.voters.is_empty());
         self.has_undecodable |= has_voters && matches!(decoded, ControlRecord::KRaftVoters { .. });
-        self.history.add_of_snapshot(decoded);
+        self.history.add_snapshot_record(decoded);
     }
 
-    fn cut_here(&mut self, is_torn: bool) {
-        if let (Some(segment), None) = (self.segment, &self.cut) {
+    fn record_truncation(&mut self, is_torn: bool) {
+        if let (Some(segment), None) = (self.segment_base, &self.cut) {
             self.cut = Some(Cut {
                 segment,
                 offset: self.end,
@@ -318,27 +333,28 @@ impl Records {
         }
     }
 
-    fn batch(&mut self, batch: &Batch, path: &str) {
-        let (header, snapshot) = (&batch.header, self.history.snapshot);
-        let follows = core::mem::replace(
-            &mut self.position,
-            batch.position.saturating_add(batch.size()),
-        ) == batch.position;
-        if self.segment.is_none() {
+    fn add_batch(&mut self, batch: &Batch, path: &str) {
+        let header = &batch.header;
+        let snapshot = self.history.snapshot;
+        let is_adjacent = self.position == batch.position;
+        self.position = batch.position.saturating_add(batch.size());
+        if self.segment_base.is_none() {
             self.has_wrong_checksum |= !batch.is_valid || header.magic != MAGIC;
-            self.has_undecodable |= !follows;
+            self.has_undecodable |= !is_adjacent;
             self.add_to_fingerprint(batch);
             return;
         }
         let is_replayed = self.end >= snapshot.offset;
         // Kafka drops a log whose last epoch is below that of the snapshot.
-        let is_older = is_replayed && (0..snapshot.epoch).contains(&header.partition_leader_epoch);
-        let distance = header
+        let has_stale_epoch =
+            is_replayed && (0..snapshot.epoch).contains(&header.partition_leader_epoch);
+        let relative_offset = header
             .last_offset()
-            .saturating_sub(self.segment.unwrap_or(0));
-        let is_in_range = i32::try_from(distance).is_ok_and(|distance| distance >= 0);
-        if !batch.is_valid || !follows || is_older && is_in_range {
-            self.cut_here(false);
+            .saturating_sub(self.segment_base.unwrap_or(0));
+        let is_in_range =
+            i32::try_from(relative_offset).is_ok_and(|relative_offset| relative_offset >= 0);
+        if !batch.is_valid || !is_adjacent || has_stale_epoch && is_in_range {
+            self.record_truncation(false);
         }
         if self.cut.is_some() {
             return;
@@ -349,7 +365,7 @@ impl Records {
                 due: self.end,
                 found: header.base_offset,
                 magic: header.magic,
-                is_early: distance < 0,
+                is_early: relative_offset < 0,
             });
         }
         // The first batch may begin before the offset in the name of its segment.
@@ -367,13 +383,15 @@ impl Records {
     }
 }
 
-impl Sink for Records {
+impl Sink for LogReplay {
     fn event(&mut self, event: Event<'_>, report: &mut Report<'_>) {
         report.is_stopped = self.replay.image().is_err();
         match event {
-            Event::File(FileKind::Swap(base)) => self.replay.begin(FileKind::Segment(Some(base))),
-            Event::File(kind) => self.replay.begin(kind),
-            Event::Batch(batch) => self.batch(batch, report.path),
+            Event::File(FileKind::Swap(base)) => {
+                self.replay.begin_file(FileKind::Segment(Some(base)));
+            }
+            Event::File(kind) => self.replay.begin_file(kind),
+            Event::Batch(batch) => self.add_batch(batch, report.path),
             _ => {}
         }
     }
@@ -386,37 +404,43 @@ impl Sink for Records {
         let is_control = batch.header.attributes.is_control();
         let mut value = Reader::new(record.value.unwrap_or_default());
         let frame = Frame::read(&mut value).ok().filter(|_| !is_control);
-        let kind = frame.map(|frame| frame.api_key);
+        let api_key = frame.map(|frame| frame.api_key);
         if let Some(cut) = &mut self.cut {
-            let is_read = || {
-                undecoded(batch, record, Log::Metadata).is_some_and(|content| content.is_sound())
+            // Kafka drops this record, so it is only counted.
+            let is_decodable = || {
+                encoded_metadata(batch, record, Log::Metadata)
+                    .is_some_and(|content| content.is_sound())
             };
-            let lasts = kind.is_some_and(|kind| !PASSING.contains(&kind)) && is_read();
-            let is_lost = lasts && record.offset >= self.history.snapshot.offset;
+            let is_durable = api_key.is_some_and(|api_key| !TRANSIENT_TYPES.contains(&api_key))
+                && is_decodable();
+            let is_lost = is_durable && record.offset >= self.history.snapshot.offset;
             cut.lost = cut.lost.saturating_add(is_lost.into());
             if batch.is_valid {
                 cut.read_to = cut.read_to.max(record.offset.saturating_add(1));
             }
-            return Payload::Sound;
+            return Payload::Valid;
         }
-        let is_loaded = self.segment.is_none() || record.offset >= self.history.snapshot.offset;
+        let is_loaded =
+            self.segment_base.is_none() || record.offset >= self.history.snapshot.offset;
         if let (Some(frame), Some(value), true) = (frame, record.value, is_loaded) {
             self.demands.add(frame, value, report.path);
         }
-        if self.scope == Scope::Nodes && kind.is_some_and(|kind| !OF_NODES.contains(&kind)) {
-            return Payload::Sound;
+        if self.scope == Scope::Nodes
+            && api_key.is_some_and(|api_key| !NODE_TYPES.contains(&api_key))
+        {
+            return Payload::Valid;
         }
-        let is_sound =
-            undecoded(batch, record, Log::Metadata).is_some_and(|content| content.is_sound());
+        let matches_schema = encoded_metadata(batch, record, Log::Metadata)
+            .is_some_and(|content| content.is_sound());
         let content = || Content::read(batch, record, Log::Metadata);
-        let is_readable = is_sound || content().message().is_some();
+        let is_readable = matches_schema || content().message().is_some();
         self.has_undecodable |= !is_readable;
         if is_control {
-            self.control_record(batch, record);
-        } else if let (Some(key::REMOVE_TOPIC), Ok(id)) = (kind, value.uuid()) {
+            self.add_control_record(batch, record);
+        } else if let (Some(key::REMOVE_TOPIC), Ok(id)) = (api_key, value.uuid()) {
             self.topics.delete(id, self.replay.image().ok());
-        } else if kind == Some(key::TOPIC)
-            && self.segment.is_some()
+        } else if api_key == Some(key::TOPIC)
+            && self.segment_base.is_some()
             && let Some(topic) = content().message()
             && let (Some(name), Some(id)) = (topic.get::<String>("name"), topic.get("topicId"))
         {
@@ -430,8 +454,8 @@ impl Sink for Records {
                 conflict: rejected.conflict.to_string(),
             });
         }
-        if is_sound {
-            Payload::Sound
+        if matches_schema {
+            Payload::Valid
         } else {
             Payload::Unchecked
         }

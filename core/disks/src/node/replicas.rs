@@ -1,5 +1,7 @@
-//! The metadata log directories of several nodes, and where their logs differ. The logs are compared
-//! side by side and by rising offset, so memory does not depend on their length.
+//! Reads the metadata logs of several nodes, and finds the offsets at which they diverge.
+//!
+//! A *replica* here is one node's copy of the metadata log. The logs are streamed side by side in
+//! offset order, so the comparison's memory use does not depend on their length.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -21,16 +23,16 @@ use crate::metadata_log::Output;
 /// The metadata log directory of one node.
 #[derive(Debug)]
 pub(crate) struct Replica {
-    /// Its place among the given directories.
+    /// The index of its path among the given paths.
     pub(crate) number: usize,
     pub(crate) path: String,
     pub(crate) summary: Summary,
-    /// True if the path is that of a report from another machine. The node then has no directory.
+    /// True if the path is a report from another machine. `node` is then empty.
     pub(crate) is_reported: bool,
     pub(crate) node: NodeOnDisk,
 }
 
-/// How two logs differ where both have records.
+/// The difference between two logs, within the offsets that both have.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Divergence {
     /// The first offset at which they differ.
@@ -39,25 +41,28 @@ pub(crate) struct Divergence {
     pub(crate) conflict: Option<Conflict>,
 }
 
+/// Two different batches with the same offset and epoch, which Raft rules out.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Conflict {
     pub(crate) offset: i64,
     pub(crate) epoch: i32,
 }
 
-/// The nodes in the given order.
+/// The replicas, in the order in which their paths were given.
 #[derive(Debug, Default)]
 pub(crate) struct Replicas {
     pub(crate) all: Vec<Replica>,
-    /// The pairs whose logs differ, by their numbers, the lower one first.
+    /// The divergence of each pair of replicas, keyed by their numbers in ascending order.
     divergences: BTreeMap<[usize; 2], Divergence>,
 }
 
-/// The position in one log.
+/// Iterates over the batch headers of one replica's log.
 struct Cursor<'a> {
     number: usize,
     folder: Folder<'a>,
+    /// The segments that are not opened yet.
     segments: BTreeMap<i64, String>,
+    /// The offset at which Kafka would end the log.
     end: i64,
     file: Option<Steps>,
     next: Option<BatchHeader>,
@@ -66,21 +71,22 @@ struct Cursor<'a> {
 
 impl Replicas {
     /// Reads each directory as `doctor` does, but replays only the records about nodes. `reported`
-    /// has the summaries of those paths that are reports, by their numbers.
+    /// has the summary of each path that is a report, by its index in `paths`.
     pub(crate) fn observe(
         files: Files<'_>,
         paths: &[String],
         mut reported: BTreeMap<usize, Summary>,
         output: &mut dyn Output,
     ) -> Self {
-        let (mut replicas, mut cursors) = (Self::default(), Vec::new());
+        let mut replicas = Self::default();
+        let mut cursors = Vec::new();
         for (number, path) in paths.iter().enumerate() {
             if let Some(summary) = reported.remove(&number) {
                 replicas.all.push(Replica::reported(number, path, summary));
                 continue;
             }
             let (replica, open) = Replica::observe(number, files, path, Scope::Nodes, output);
-            cursors.extend(Cursor::of(&replica, &open));
+            cursors.extend(Cursor::new(&replica, &open));
             replicas.all.push(replica);
         }
         if cursors.len() > 1 {
@@ -98,7 +104,7 @@ impl Replicas {
         }
     }
 
-    /// Reads the log of a node again, and replays all its records, unless that is done.
+    /// Reads a replica's log again and replays all its records, unless they are already replayed.
     pub(crate) fn replay(&mut self, number: usize, files: Files<'_>, output: &mut dyn Output) {
         let Some(replica) = self.all.get_mut(number) else {
             return;
@@ -109,26 +115,29 @@ impl Replicas {
         }
     }
 
+    /// Visits the batches of all logs in offset order, and compares each with the overlapping batch
+    /// of every other log.
     fn compare(&mut self, mut cursors: Vec<Cursor<'_>>) {
         loop {
-            let waiting = cursors.iter_mut().filter(|cursor| cursor.next.is_some());
+            let unfinished = cursors.iter_mut().filter(|cursor| cursor.next.is_some());
             let lowest =
-                waiting.min_by_key(|cursor| cursor.next.as_ref().map(|next| next.base_offset));
+                unfinished.min_by_key(|cursor| cursor.next.as_ref().map(|next| next.base_offset));
             let Some((number, batch)) =
                 lowest.and_then(|cursor| Some((cursor.number, cursor.advance()?)))
             else {
                 return;
             };
-            let (offset, epoch) = (batch.base_offset, batch.partition_leader_epoch);
+            let offset = batch.base_offset;
+            let epoch = batch.partition_leader_epoch;
             for other in &cursors {
                 let last = other.last.as_ref();
-                // The header has the checksum of the records.
+                // Comparing headers is enough, because they include the records' checksum.
                 if let Some(last) =
                     last.filter(|last| last.last_offset() >= offset && **last != batch)
                 {
                     let conflict = (last.partition_leader_epoch == epoch)
                         .then_some(Conflict { offset, epoch });
-                    let divergence = self.divergences.entry(pair(number, other.number));
+                    let divergence = self.divergences.entry(pair_key(number, other.number));
                     let divergence = divergence.or_insert(Divergence { offset, conflict });
                     divergence.conflict = divergence.conflict.or(conflict);
                 }
@@ -138,21 +147,23 @@ impl Replicas {
 
     pub(crate) fn divergence(&self, replica: &Replica, other: &Replica) -> Option<Divergence> {
         if replica.is_reported || other.is_reported {
-            return divergence_of_epochs(&replica.summary, &other.summary);
+            return divergence_by_epochs(&replica.summary, &other.summary);
         }
         self.divergences
-            .get(&pair(replica.number, other.number))
+            .get(&pair_key(replica.number, other.number))
             .copied()
     }
 }
 
-/// Compares logs as Raft does, by the epoch at each offset, and also by the first batch of each epoch.
-/// That batch differs if two leaders have had the same epoch.
-fn divergence_of_epochs(summary: &Summary, other: &Summary) -> Option<Divergence> {
+/// Compares two logs by their summaries. As in Raft, they diverge where an offset has different
+/// epochs. They also diverge if an epoch's first batch differs, which means that it had two
+/// leaders.
+fn divergence_by_epochs(summary: &Summary, other: &Summary) -> Option<Divergence> {
     let mut divergence: Option<Divergence> = None;
     for ours in &summary.epochs {
         for theirs in &other.epochs {
-            let (offset, epoch) = (ours.from.max(theirs.from), ours.epoch);
+            let offset = ours.from.max(theirs.from);
+            let epoch = ours.epoch;
             let is_same_epoch = epoch == theirs.epoch;
             let conflicts =
                 is_same_epoch && ours.from == theirs.from && ours.checksum != theirs.checksum;
@@ -166,11 +177,11 @@ fn divergence_of_epochs(summary: &Summary, other: &Summary) -> Option<Divergence
     divergence
 }
 
-fn pair(number: usize, other: usize) -> [usize; 2] {
+fn pair_key(number: usize, other: usize) -> [usize; 2] {
     [number.min(other), number.max(other)]
 }
 
-/// Looks into one log directory.
+/// Reads the state of one log directory, which may be missing or unreadable.
 pub(crate) fn directory(files: Files<'_>, path: &str, depth: Depth) -> DirectoryFacts {
     match files.filesystem.open(path) {
         Ok(opened) if opened.missing.is_empty() => {
@@ -198,7 +209,7 @@ impl Replica {
         let replica = Self {
             number,
             path: path.into(),
-            summary: Summary::of(&node),
+            summary: Summary::from_node(&node),
             is_reported: false,
             node,
         };
@@ -218,7 +229,7 @@ impl Replica {
     /// Replaces the log by one that was read again.
     pub(crate) fn take_log(&mut self, log: Option<LoadedLog>) {
         self.node.log = log;
-        self.summary = Summary::of(&self.node);
+        self.summary = Summary::from_node(&self.node);
     }
 
     pub(crate) fn key(&self) -> ReplicaKey {
@@ -262,12 +273,12 @@ impl Replica {
         self.summary.end
     }
 
-    /// Returns whether no file of the log was hidden.
+    /// Returns false if an I/O error or a missing permission hid part of the log.
     pub(crate) fn is_read(&self) -> bool {
         self.summary.coverage != Coverage::Partial
     }
 
-    /// Returns the latest epoch that the node has heard of.
+    /// Returns the highest epoch in the node's log or `quorum-state`.
     pub(crate) fn known_epoch(&self) -> i32 {
         let election = self.summary.election.as_ref();
         let elected = election.map_or(0, |election| election.leader_epoch);
@@ -276,36 +287,36 @@ impl Replica {
 }
 
 impl<'a> Cursor<'a> {
-    fn of(replica: &Replica, open: &OpenNode<'a>) -> Option<Self> {
+    fn new(replica: &Replica, open: &OpenNode<'a>) -> Option<Self> {
         replica.cluster_id()?;
         let mut cursor = Self {
             number: replica.number,
-            folder: open.enter_log()?.ok()?,
+            folder: open.open_metadata_partition()?.ok()?,
             segments: replica.node.log.as_ref()?.files.segments.clone(),
             end: replica.end().offset,
             file: None,
             next: None,
             last: None,
         };
-        cursor.next = cursor.read();
+        cursor.next = cursor.read_header();
         Some(cursor)
     }
 
     /// Returns the next batch, and reads the one after it.
     fn advance(&mut self) -> Option<BatchHeader> {
         self.last = self.next.take();
-        self.next = self.read();
+        self.next = self.read_header();
         self.last.clone()
     }
 
-    /// Loading has checked the batches up to the end, and has reported what it could not read.
-    fn read(&mut self) -> Option<BatchHeader> {
+    /// Reads the next batch header. Errors are ignored, because loading the log has reported them.
+    fn read_header(&mut self) -> Option<BatchHeader> {
         loop {
             if let Some(header) = self.file.as_mut().and_then(|file| file.step().ok()?) {
                 return (header.last_offset() < self.end).then_some(header);
             }
             let (_, name) = self.segments.pop_first()?;
-            self.file = Some(Steps::new(self.folder.file(&name).ok()?));
+            self.file = Some(Steps::new(self.folder.open_file(&name).ok()?));
         }
     }
 }

@@ -1,4 +1,8 @@
-//! The segments of a topic's partition, and their indexes.
+//! Reads the segments of a partition, and checks their indexes.
+//!
+//! The *tail* of a segment is the part from the last offset index entry on. Like Kafka after a
+//! clean shutdown, the reader normally reads only tails. It reads a whole segment if that is small,
+//! looks damaged or would be recovered by Kafka, and with `--deep`.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -7,43 +11,42 @@ use core::ops::{ControlFlow, RangeInclusive};
 use krabka_format_formatter::filesystem::{Identity, join};
 use krabka_format_formatter::records::kafka::log::{Visited, Walk, walk};
 
-use super::folder::{Folder, whole};
-use super::indexes::{
-    IndexEntry, index_entry, last_entry, last_used_entry, time_entries, times_fit,
-};
+use super::folder::{Folder, read_all};
+use super::indexes::{IndexEntry, is_time_index_valid, last_entry, last_used_entry, time_entries};
 use super::partition::{PartitionFiles, segment_file};
-use super::transactions::{Audit, Check, Open, TransactionIndex};
+use super::transactions::{Audit, Check, OpenTransactions, TransactionIndex};
 use crate::metadata_log::Output;
 
-/// The size up to which a whole segment costs a disk no more than its tail.
-const SHORT_BYTES: u64 = 16 << 10;
+/// Segments up to this size are read whole, which costs no more I/O than reading their tails.
+const SMALL_SEGMENT_BYTES: u64 = 16 << 10;
 
-/// A segment, as far as it was read.
+/// The result of reading one segment.
 #[derive(Debug, Default)]
 pub(crate) struct Segment {
     pub(crate) name: String,
     pub(crate) base: i64,
     pub(crate) size: u64,
-    /// The identity of an empty file with several names.
+    /// The file's identity, if it is empty and has several hard links.
     pub(crate) linked: Option<Identity>,
-    /// False if Kafka has to read the whole segment, to build its index.
+    /// False if the offset index is missing, so that Kafka reads the whole segment to rebuild it.
     pub(crate) has_index: bool,
-    /// What Kafka finds from the last entry of the index on (`LogSegment.readNextOffset`). `None`
-    /// if that entry has a negative position.
+    /// The tail as Kafka reads it (`LogSegment.readNextOffset`). `None` if the last index entry has
+    /// a negative position.
     pub(crate) by_index: Option<Walk>,
-    /// The batches that were read: from that entry on if it fits, and else all.
+    /// The batches that were read: either the tail or the whole segment.
     pub(crate) batches: Walk,
-    /// The suffix of an index that does not fit the segment.
+    /// The file suffix of an index that does not match the batches.
     pub(crate) wrong_index: Option<&'static str>,
-    /// The offset in the last entry of the index.
+    /// The offset in the last entry of the offset index.
     pub(crate) last_indexed: Option<i64>,
-    /// The same for the time index. It is read only if the segment may have lost its end.
+    /// The offset in the last entry of the time index. It is read only if the segment may be
+    /// truncated.
     pub(crate) last_timed: Option<i64>,
-    /// What Kafka does with the index of aborted transactions.
+    /// The result of Kafka's sanity check of the transaction index.
     pub(crate) aborts: Check,
-    /// True if that index ends inside an entry.
+    /// True if the transaction index ends within an entry.
     pub(crate) has_torn_aborts: bool,
-    /// The offsets of an aborted transaction that this index lacks.
+    /// The offsets of an aborted transaction that the transaction index lacks.
     pub(crate) unlisted_abort: Option<RangeInclusive<i64>>,
 }
 
@@ -53,19 +56,19 @@ impl Segment {
         self.batches.end.unwrap_or(self.base)
     }
 
-    /// Returns whether an offset fits into the indexes, which store its distance from the first one.
+    /// Returns whether the indexes can store `offset`, as a 31-bit distance from the base offset.
     pub(crate) fn can_hold(&self, offset: i64) -> bool {
         i32::try_from(offset.saturating_sub(self.base)).is_ok_and(|distance| distance >= 0)
     }
 
-    /// The cleaner writes a time index for each swap. Without one, the old index shows what the
-    /// swap replaces.
-    fn read_last_time(&mut self, folder: &Folder<'_>, files: &PartitionFiles) {
-        let name = files.swapped(folder, self.base, "timeindex");
+    /// Reads the last offset in the time index. The log cleaner writes a time index for each
+    /// `.swap` segment. If that is missing, the old index shows which offsets the swap replaces.
+    fn read_time_index_end(&mut self, folder: &Folder<'_>, files: &PartitionFiles) {
+        let name = files.swap_file(folder, self.base, "timeindex");
         let name = name.unwrap_or_else(|| segment_file(self.base, "timeindex"));
-        let bytes = folder.with(&name, whole).unwrap_or_default();
+        let bytes = folder.with_file(&name, read_all).unwrap_or_default();
         let last = time_entries(&bytes).last();
-        self.last_timed = last.map(|entry| self.base.saturating_add(entry.relative));
+        self.last_timed = last.map(|entry| self.base.saturating_add(entry.relative_offset));
     }
 }
 
@@ -73,29 +76,30 @@ impl Segment {
 pub(crate) struct SegmentReader<'a> {
     /// True if every batch and index is read, and not only the tails.
     is_deep: bool,
-    /// The offset from which on every batch is read, as Kafka does after a kill. A power cut can leave
-    /// a hole before a sound tail.
+    /// The offset from which every batch is read, as Kafka does after an unclean shutdown. A power
+    /// loss can leave damage before a valid tail.
     pub(crate) recovery_point: Option<i64>,
-    /// True if the present segment lies after that offset.
-    is_recovered: bool,
+    /// True if the current segment contains or follows the recovery point.
+    needs_recovery: bool,
     pub(crate) output: &'a mut dyn Output,
     buffer: Vec<u8>,
-    /// The transaction index of the present segment.
-    aborted: TransactionIndex,
-    /// The transactions that are open where that segment begins, as far as they were seen.
-    pub(super) open: Open,
-    /// The result of the latest walk through it.
+    /// The transaction index of the current segment.
+    txn_index: TransactionIndex,
+    /// The transactions that are known to be open at the start of the current segment.
+    pub(super) open_transactions: OpenTransactions,
+    /// The comparison of the transaction index with the batches of the latest `walk`.
     audit: Audit,
 }
 
-/// The part of a segment to read, by its first position.
+/// The part of a segment to read.
 #[derive(Clone, Copy)]
 enum SegmentRange {
+    /// From this file position to the end.
     From(u64),
-    /// The same, but a short segment is read whole.
+    /// Like `From`, but a small segment is read whole.
     Tail(u64),
-    /// The batches up to the first that leaves out offsets.
-    UpToAHole,
+    /// From the start to the first batch that skips offsets.
+    UpToFirstHole,
 }
 
 impl<'a> SegmentReader<'a> {
@@ -103,11 +107,11 @@ impl<'a> SegmentReader<'a> {
         Self {
             is_deep,
             recovery_point: None,
-            is_recovered: false,
+            needs_recovery: false,
             output,
             buffer: Vec::new(),
-            aborted: TransactionIndex::default(),
-            open: Open::new(),
+            txn_index: TransactionIndex::default(),
+            open_transactions: OpenTransactions::new(),
             audit: Audit::default(),
         }
     }
@@ -115,47 +119,52 @@ impl<'a> SegmentReader<'a> {
     /// Reads the segments that Kafka loads.
     pub(crate) fn read(&mut self, folder: &Folder<'_>, files: &PartitionFiles) -> Vec<Segment> {
         let mut segments: Vec<Segment> = Vec::new();
-        self.open.clear();
+        self.open_transactions.clear();
         let mut next_bases = files.segments.keys().skip(1);
         for (base, name) in &files.segments {
             let next = next_bases.next();
-            self.is_recovered =
+            self.needs_recovery =
                 (self.recovery_point).is_some_and(|from| next.is_none_or(|next| *next > from));
             if let Some(last) = segments.last_mut() {
+                // A `.swap` segment replaces all segments whose base offsets it covers.
                 if last.name.ends_with("swap") && *base < last.end() {
                     continue;
                 }
                 if last.end() < *base {
-                    // A marker may have been among the missing offsets.
-                    self.open.clear();
-                    last.read_last_time(folder, files);
+                    // A transaction marker may have been among the missing offsets.
+                    self.open_transactions.clear();
+                    last.read_time_index_end(folder, files);
                 }
             }
-            segments.push(self.segment(folder, files, *base, name));
+            segments.push(self.read_segment(folder, files, *base, name));
         }
         if let Some(last) = segments.last_mut()
             && last.last_indexed >= Some(last.end())
         {
-            last.read_last_time(folder, files);
+            last.read_time_index_end(folder, files);
         }
         segments
     }
 
-    /// Reads the neighbours of each gap from the offset `from` on, until batches show that compaction
-    /// has passed it. The tails alone may not show that.
-    pub(crate) fn look_for_holes(
+    /// Looks for evidence that compaction caused the gaps between segments, from the offset `from`
+    /// on.
+    ///
+    /// The evidence is a batch that skips offsets (`has_holes`), which a tail alone may not show.
+    /// So the segments around each gap are read, latest first, until such a batch is found.
+    pub(crate) fn detect_compaction(
         &mut self,
         folder: &Folder<'_>,
         segments: &mut [Segment],
         from: i64,
     ) {
+        // A deep read has already seen every batch.
         let mut rest = if self.is_deep { &mut [] } else { segments };
         while let [.., segment, next] = rest {
             if (from..next.base).contains(&segment.end()) {
                 for neighbour in [&mut *segment, &mut *next] {
                     if !neighbour.batches.has_holes {
                         let found =
-                            self.walk(folder, neighbour, SegmentRange::UpToAHole, &mut |_| ());
+                            self.walk(folder, neighbour, SegmentRange::UpToFirstHole, &mut |_| ());
                         neighbour.batches.has_holes = found.has_holes;
                     }
                     if neighbour.batches.has_holes {
@@ -169,48 +178,49 @@ impl<'a> SegmentReader<'a> {
         }
     }
 
-    fn segment(
+    fn read_segment(
         &mut self,
         folder: &Folder<'_>,
         files: &PartitionFiles,
         base: i64,
         name: &str,
     ) -> Segment {
-        // With a swap, Kafka deletes the indexes of the segment that it replaces (`LogLoader.load`).
+        // With a swap, Kafka deletes the indexes of the segment that it replaces
+        // (`LogLoader.load`).
         let index_file = |suffix| {
             let plain = || (!name.ends_with("swap")).then(|| segment_file(base, suffix));
-            let swapped = files.swapped(folder, base, suffix);
+            let swapped = files.swap_file(folder, base, suffix);
             swapped.or_else(plain).unwrap_or_default()
         };
         let index = index_file("index");
-        self.aborted = TransactionIndex::read(folder, &index_file("txnindex"), base);
+        self.txn_index = TransactionIndex::read(folder, &index_file("txnindex"), base);
         let mut segment = Segment {
             name: name.into(),
             base,
             has_index: folder.kind(&index).is_some(),
-            has_torn_aborts: self.aborted.is_torn,
+            has_torn_aborts: self.txn_index.is_torn,
             ..Segment::default()
         };
-        // Without the index of the offsets, Kafka builds all indexes anew, and checks none.
+        // If the offset index is missing, Kafka rebuilds all indexes and checks none.
         if segment.has_index {
-            segment.aborts = self.aborted.check;
+            segment.aborts = self.txn_index.check;
         }
-        let last = folder.with(&index, last_entry).flatten();
-        let (relative, position) = last.filter(|(relative, _)| *relative > 0).unwrap_or((0, 0));
-        // A node gives the index of an active segment its full size at once, in zeros.
-        let (relative, position) = match last {
-            Some((0, 0)) => folder.with(&index, last_used_entry).unwrap_or((0, 0)),
-            _ => (relative, position),
-        };
-        segment.last_indexed = (relative > 0).then(|| base.saturating_add(relative.into()));
+        let IndexEntry {
+            relative_offset,
+            position,
+        } = tail_start(folder, &index);
+        segment.last_indexed =
+            (relative_offset > 0).then(|| base.saturating_add(relative_offset.into()));
         let from = u64::try_from(position).ok();
-        let mut is_reached = from == Some(0);
-        let mut visit = |batch: &Visited<'_>| is_reached |= Some(batch.position) == from;
+        let mut is_batch_boundary = from == Some(0);
+        let mut visit = |batch: &Visited<'_>| is_batch_boundary |= Some(batch.position) == from;
         let mut batches =
             from.map(|from| self.walk(folder, &mut segment, SegmentRange::Tail(from), &mut visit));
         let mut audit = core::mem::take(&mut self.audit);
+        // A small segment was read whole. If the index points to none of its batches, read it again
+        // from that position to see what Kafka sees.
         let mut tail = match from {
-            Some(from) if !is_reached && segment.size <= SHORT_BYTES => {
+            Some(from) if !is_batch_boundary && segment.size <= SMALL_SEGMENT_BYTES => {
                 Some(self.walk(folder, &mut segment, SegmentRange::From(from), &mut |_| ()))
             }
             _ => batches.clone(),
@@ -219,61 +229,66 @@ impl<'a> SegmentReader<'a> {
         if let Some(tail) = &mut tail {
             tail.end = tail
                 .end
-                .filter(|end| end.saturating_sub(base) > relative.into());
+                .filter(|end| end.saturating_sub(base) > relative_offset.into());
         }
-        let fits = tail
+        let is_tail_valid = tail
             .as_ref()
             .is_some_and(|tail| tail.end.is_some() && tail.damage.is_none());
-        let is_doubted = !fits || segment.has_torn_aborts || segment.aborts == Check::Recovers;
-        let needs_all = is_doubted || self.is_recovered && segment.size > SHORT_BYTES;
-        batches.take_if(|_| self.is_deep || needs_all && from != Some(0));
+        let is_suspect =
+            !is_tail_valid || segment.has_torn_aborts || segment.aborts == Check::Recovers;
+        let needs_full_read =
+            is_suspect || self.needs_recovery && segment.size > SMALL_SEGMENT_BYTES;
+        batches.take_if(|_| self.is_deep || needs_full_read && from != Some(0));
         segment.batches = batches.unwrap_or_else(|| {
-            let batches = self.whole(folder, &mut segment, [&index, &index_file("timeindex")]);
+            let batches =
+                self.walk_and_check_indexes(folder, &mut segment, &index, &index_file("timeindex"));
             audit = core::mem::take(&mut self.audit);
             batches
         });
         segment.by_index = tail;
-        // Damage may have hidden a marker.
+        // Damage may have hidden a transaction marker.
         if segment.batches.damage.is_some() {
             audit = Audit::default();
         } else if segment.batches.rest.is_some() {
             audit.open.clear();
         }
-        (self.open, segment.unlisted_abort) = (audit.open, audit.unlisted);
+        self.open_transactions = audit.open;
+        segment.unlisted_abort = audit.unlisted;
         segment
     }
 
+    /// Reads a range of a segment, and passes each batch to `visit` and to a fresh `self.audit`.
     fn walk(
         &mut self,
         folder: &Folder<'_>,
         segment: &mut Segment,
-        part: SegmentRange,
+        range: SegmentRange,
         visit: &mut dyn FnMut(&Visited<'_>),
     ) -> Walk {
         let path = self.is_deep.then(|| join(&folder.path, &segment.name));
-        let read = folder.with(&segment.name, |file| {
+        let read = folder.with_file(&segment.name, |file| {
             let size = file.size();
             segment.size = size;
             if size == 0 {
                 segment.linked = file.linked_identity();
             }
-            let from = match part {
-                SegmentRange::UpToAHole => 0,
-                SegmentRange::Tail(_) if size <= SHORT_BYTES => 0,
+            let from = match range {
+                SegmentRange::UpToFirstHole => 0,
+                SegmentRange::Tail(_) if size <= SMALL_SEGMENT_BYTES => 0,
                 SegmentRange::Tail(from) | SegmentRange::From(from) => from,
             };
             self.audit = Audit::default();
             if from == 0 {
-                self.audit.open.clone_from(&self.open);
+                self.audit.open.clone_from(&self.open_transactions);
             }
             let mut visit = |batch: &Visited<'_>| {
                 if let Some(path) = &path {
                     self.output.progress(path, batch.position, size);
                 }
-                self.audit.add(batch, &self.aborted);
+                self.audit.add(batch, &self.txn_index);
                 visit(batch);
-                match part {
-                    SegmentRange::UpToAHole if batch.has_holes => ControlFlow::Break(()),
+                match range {
+                    SegmentRange::UpToFirstHole if batch.has_holes => ControlFlow::Break(()),
                     _ => ControlFlow::Continue(()),
                 }
             };
@@ -282,36 +297,64 @@ impl<'a> SegmentReader<'a> {
         read.unwrap_or_default()
     }
 
-    /// Reads all batches, and compares the indexes of the offsets and of the times with them.
-    fn whole(&mut self, folder: &Folder<'_>, segment: &mut Segment, names: [&str; 2]) -> Walk {
-        let [index, times] = names;
-        let bytes = folder.with(index, whole).unwrap_or_default();
-        let entries = bytes.as_chunks().0.iter().map(|entry| index_entry(*entry));
-        let mut entries: Vec<IndexEntry> = entries.filter(|(_, at)| *at != 0).collect();
-        entries.sort_unstable_by_key(|(_, position)| *position);
+    /// Reads all batches, and checks the offset index against them. A deep read checks the time
+    /// index too.
+    fn walk_and_check_indexes(
+        &mut self,
+        folder: &Folder<'_>,
+        segment: &mut Segment,
+        index: &str,
+        time_index: &str,
+    ) -> Walk {
+        let bytes = folder.with_file(index, read_all).unwrap_or_default();
+        let entries = bytes
+            .as_chunks()
+            .0
+            .iter()
+            .map(|entry| IndexEntry::from_bytes(*entry));
+        let mut entries: Vec<IndexEntry> = entries.filter(|entry| entry.position != 0).collect();
+        entries.sort_unstable_by_key(|entry| entry.position);
         let base = segment.base;
         let offset = |relative: i32| base.saturating_add(relative.into());
-        // The lowest offset whose entry leads into a batch, or behind that offset.
-        let mut wrong: Option<i32> = None;
-        let mut note =
-            |relative: i32| wrong = Some(wrong.map_or(relative, |lowest| lowest.min(relative)));
+        // The lowest relative offset whose entry points between batch boundaries, or past that
+        // offset.
+        let mut first_wrong: Option<i32> = None;
+        let mut mark_wrong = |relative: i32| {
+            first_wrong = Some(first_wrong.map_or(relative, |lowest| lowest.min(relative)));
+        };
         let mut entries = entries.into_iter().peekable();
         let batches = self.walk(folder, segment, SegmentRange::From(0), &mut |batch| {
             let position = i64::try_from(batch.position).unwrap_or(i64::MAX);
-            while let Some((relative, at)) = entries.next_if(|(_, at)| i64::from(*at) <= position) {
-                if i64::from(at) != position || offset(relative) < batch.first {
-                    note(relative);
+            while let Some(entry) = entries.next_if(|entry| i64::from(entry.position) <= position) {
+                if i64::from(entry.position) != position
+                    || offset(entry.relative_offset) < batch.first
+                {
+                    mark_wrong(entry.relative_offset);
                 }
             }
         });
-        entries.for_each(|(relative, _)| note(relative));
+        entries.for_each(|entry| mark_wrong(entry.relative_offset));
         let end = batches.end.unwrap_or(base);
-        let times = self.is_deep.then(|| folder.with(times, whole)).flatten();
-        if wrong.is_some_and(|relative| offset(relative) < end) {
+        let times = self
+            .is_deep
+            .then(|| folder.with_file(time_index, read_all))
+            .flatten();
+        if first_wrong.is_some_and(|relative| offset(relative) < end) {
             segment.wrong_index = Some("index");
-        } else if times.is_some_and(|times| !times_fit(&times, end.saturating_sub(base))) {
+        } else if times.is_some_and(|times| !is_time_index_valid(&times, end.saturating_sub(base)))
+        {
             segment.wrong_index = Some("timeindex");
         }
         batches
     }
+}
+
+/// Returns the offset index entry at which a segment's tail starts.
+fn tail_start(folder: &Folder<'_>, index: &str) -> IndexEntry {
+    let entry = match folder.with_file(index, last_entry).flatten() {
+        // Kafka preallocates the index of an active segment with zeros.
+        Some(IndexEntry::ZERO) => folder.with_file(index, last_used_entry),
+        last => last.filter(|entry| entry.relative_offset > 0),
+    };
+    entry.unwrap_or(IndexEntry::ZERO)
 }

@@ -1,4 +1,5 @@
-//! The small files that Kafka reads at each start, parsed as Kafka parses them.
+//! Parses the text files that Kafka reads at each start: checkpoints, `partition.metadata`,
+//! `.kafka_cleanshutdown` and `quorum-state`. An error names the exception that Kafka would throw.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -21,8 +22,9 @@ fn lines(bytes: &[u8]) -> Result<impl Iterator<Item = &str>, ParserException> {
     }))
 }
 
-/// Splits a line at white space, if it has exactly `N` fields. A blank at its beginning counts.
-fn fields<const N: usize>(line: &str) -> Result<[&str; N], ParserException> {
+/// Splits a line at whitespace into exactly `N` fields. As in Java, leading whitespace yields an
+/// empty first field.
+fn split_fields<const N: usize>(line: &str) -> Result<[&str; N], ParserException> {
     let words = line.split(is_java_space).enumerate();
     let mut words = words.filter_map(|(at, word)| (at == 0 || !word.is_empty()).then_some(word));
     let mut fields = [""; N];
@@ -35,7 +37,7 @@ fn fields<const N: usize>(line: &str) -> Result<[&str; N], ParserException> {
 }
 
 /// Reads a version, a count, and that many entries (`CheckpointFile`).
-fn checkpoint<'a, T>(
+fn parse_checkpoint<'a, T>(
     bytes: &'a [u8],
     entry: impl Fn(&'a str) -> Result<T, ParserException>,
 ) -> Result<Vec<T>, ParserException> {
@@ -59,16 +61,25 @@ fn checkpoint<'a, T>(
     Ok(entries)
 }
 
-/// Reads a checkpoint of offsets: the topic, the partition and the offset of each entry.
-pub(super) fn offsets(bytes: &[u8]) -> Result<Vec<(&str, i32, i64)>, ParserException> {
-    checkpoint(bytes, |line| {
-        let [topic, partition, offset] = fields(line)?;
+/// A line of an offset checkpoint file.
+pub(super) struct OffsetEntry<'a> {
+    pub(super) topic: &'a str,
+    pub(super) partition: i32,
+    pub(super) offset: i64,
+}
+
+/// Reads an offset checkpoint file, such as `replication-offset-checkpoint`.
+pub(super) fn parse_offset_checkpoint(
+    bytes: &[u8],
+) -> Result<Vec<OffsetEntry<'_>>, ParserException> {
+    parse_checkpoint(bytes, |line| {
+        let [topic, partition, offset] = split_fields(line)?;
         let partition = parse_i32(partition).ok_or(ParserException::NOT_A_NUMBER)?;
-        Ok((
+        Ok(OffsetEntry {
             topic,
             partition,
-            offset.parse().or(Err(ParserException::NOT_A_NUMBER))?,
-        ))
+            offset: offset.parse().or(Err(ParserException::NOT_A_NUMBER))?,
+        })
     })
 }
 
@@ -80,23 +91,27 @@ pub(crate) struct EpochStart {
 }
 
 /// Reads `leader-epoch-checkpoint`.
-pub(super) fn epochs(bytes: &[u8]) -> Result<Vec<EpochStart>, ParserException> {
-    let entries = checkpoint(bytes, |line| {
-        let [epoch, offset] = fields(line)?;
+pub(super) fn parse_leader_epochs(bytes: &[u8]) -> Result<Vec<EpochStart>, ParserException> {
+    let entries = parse_checkpoint(bytes, |line| {
+        let [epoch, offset] = split_fields(line)?;
         let entry = parse_i32(epoch).zip(offset.parse::<i64>().ok());
         let (epoch, offset) = entry.ok_or(ParserException::NOT_A_NUMBER)?;
         Ok(EpochStart { epoch, offset })
     })?;
-    if entries.iter().any(|it| it.epoch < 0 || it.offset < 0) {
+    if entries
+        .iter()
+        .any(|start| start.epoch < 0 || start.offset < 0)
+    {
         return Err(ParserException::NEGATIVE_EPOCH);
     }
     Ok(entries)
 }
 
 /// Reads `partition.metadata` (`PartitionMetadataReadBuffer`).
-pub(super) fn topic_id(bytes: &[u8]) -> Result<Uuid, ParserException> {
+pub(super) fn parse_topic_id(bytes: &[u8]) -> Result<Uuid, ParserException> {
     let mut lines = lines(bytes)?;
-    let mut value = || {
+    // Each line is `key: value`. The first has the version, and the second the topic id.
+    let mut next_value = || {
         let line = lines.next().ok_or(ParserException::TOPIC_ID_MISSING)?;
         let is_separator = |(at, _): &(usize, &str)| {
             let rest = line.get(at.saturating_add(1)..);
@@ -112,26 +127,27 @@ pub(super) fn topic_id(bytes: &[u8]) -> Result<Uuid, ParserException> {
             .then_some(rest)
             .ok_or(ParserException::TOPIC_ID_LINE)
     };
-    if parse_i32(value()?).ok_or(ParserException::TOPIC_ID_LINE)? < 0 {
+    if parse_i32(next_value()?).ok_or(ParserException::TOPIC_ID_LINE)? < 0 {
         return Err(ParserException::TOPIC_ID_VERSION);
     }
-    match Uuid::parse(value()?) {
+    match Uuid::parse(next_value()?) {
         Ok(Uuid::ZERO) => Err(ParserException::TOPIC_ID_ZERO),
         Ok(id) => Ok(id),
         Err(_) => Err(ParserException::TOPIC_ID_MALFORMED),
     }
 }
 
-/// Reads `.kafka_cleanshutdown` (`CleanShutdownFileHandler`). A broker that never registered writes -1.
-pub(super) fn broker_epoch(bytes: &[u8]) -> Option<i64> {
+/// Reads `.kafka_cleanshutdown` (`CleanShutdownFileHandler`). A broker that never registered writes
+/// -1.
+pub(super) fn parse_broker_epoch(bytes: &[u8]) -> Option<i64> {
     #[derive(Deserialize)]
     #[serde(rename_all = "camelCase")]
-    struct Mark {
+    struct CleanShutdownFile {
         version: i32,
         broker_epoch: i64,
     }
-    let mark: Mark = serde_json::from_slice(bytes).ok()?;
-    (mark.version == 0 && mark.broker_epoch >= 0).then_some(mark.broker_epoch)
+    let content: CleanShutdownFile = serde_json::from_slice(bytes).ok()?;
+    (content.version == 0 && content.broker_epoch >= 0).then_some(content.broker_epoch)
 }
 
 /// The content of `quorum-state`: the last election that a node knows.
@@ -157,7 +173,7 @@ struct StaticVoter {
 
 /// The field that every version of `quorum-state` has.
 #[derive(Deserialize)]
-struct Versioned {
+struct VersionHeader {
     data_version: i16,
 }
 
@@ -167,7 +183,7 @@ impl QuorumState {
         self.version > 0
     }
 
-    /// Reads the first value in the first line (`FileQuorumStateStore`).
+    /// Parses the first JSON value of the first line, as Kafka's `FileQuorumStateStore` does.
     pub(crate) fn parse(bytes: &[u8]) -> Result<Self, ParserException> {
         let line = lines(bytes)
             .or(Err(ParserException::NOT_JSON))?
@@ -179,11 +195,11 @@ impl QuorumState {
             return Err(ParserException::NOT_JSON);
         }
         // A newer version may have other fields, so the version is read first.
-        if Versioned::deserialize(&mut json()).is_ok_and(|file| file.data_version > 1) {
+        if VersionHeader::deserialize(&mut json()).is_ok_and(|file| file.data_version > 1) {
             return Err(ParserException::UNUSABLE_ELECTION.of_newer_file());
         }
         let state = Self::deserialize(&mut json()).or(Err(ParserException::UNUSABLE_ELECTION))?;
-        let is_whole = match (state.version, &state.voted_directory_id) {
+        let has_required_fields = match (state.version, &state.voted_directory_id) {
             (0, _) => {
                 state.cluster_id.is_some()
                     && state.applied_offset.is_some()
@@ -193,26 +209,26 @@ impl QuorumState {
             _ => false,
         };
         if state.leader_epoch == i32::MAX {
-            // No election can follow, and no leader is accepted.
+            // The epoch cannot rise, so no election can follow and no leader is accepted.
             return Err(ParserException::UNUSABLE_ELECTION);
         }
         if state.leader_id < -1 {
             return Err(ParserException::NEGATIVE_LEADER);
         }
-        is_whole
+        has_required_fields
             .then_some(state)
             .ok_or(ParserException::UNUSABLE_ELECTION)
     }
 
-    /// Returns whether krabka parses the file (`load_quorum_state`). Unlike Kafka, it takes all of
-    /// it for one value, and refuses a field that it does not know or that the version lacks.
-    pub(crate) fn suits_krabka(bytes: &[u8]) -> bool {
+    /// Returns whether krabka accepts the file (`load_quorum_state`). Unlike Kafka, krabka parses
+    /// the whole file as one value, and rejects any field that the file's version does not define.
+    pub(crate) fn is_valid_for_krabka(bytes: &[u8]) -> bool {
         let Ok(state) = serde_json::from_slice::<Self>(bytes) else {
             return false;
         };
         #[expect(clippy::zero_sized_map_values, reason = "a set is no JSON object")]
         let fields = serde_json::from_slice::<BTreeMap<String, IgnoredAny>>(bytes);
-        let is_whole = match (state.version, fields.map(|fields| fields.len())) {
+        let has_required_fields = match (state.version, fields.map(|fields| fields.len())) {
             (0, Ok(7)) => {
                 state.cluster_id.is_some()
                     && state.applied_offset == Some(0)
@@ -221,7 +237,7 @@ impl QuorumState {
             (1, Ok(5)) => state.voted_directory_id.is_some(),
             _ => false,
         };
-        is_whole && state.leader_epoch >= 0
+        has_required_fields && state.leader_epoch >= 0
     }
 
     /// Returns the voters, which only the file of a static quorum lists.

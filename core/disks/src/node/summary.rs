@@ -1,5 +1,7 @@
-//! All that a comparison of nodes needs to know of one metadata log directory. It has no record, and
-//! so no secret: as JSON, it goes from the node's machine to the one that plans.
+//! Summarises a metadata log directory, so that it can be compared with those of other nodes.
+//!
+//! A summary is sent as JSON to the machine that plans a recovery. It contains no records, and
+//! therefore no secrets.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -36,18 +38,18 @@ pub(crate) struct RecordedVoter {
     pub(crate) endpoints: Vec<Endpoint>,
 }
 
-/// The last election that a node has stored.
+/// The content of a node's `quorum-state` file.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct StoredElection {
     pub(crate) leader_id: i32,
     pub(crate) leader_epoch: i32,
     pub(crate) voted_id: i32,
-    /// Only the file of a static quorum lists them.
+    /// Empty unless the quorum is static.
     pub(crate) voters: Vec<i32>,
 }
 
-/// A new leader, or else a new voter set.
+/// A change of the leader or, if `leader` is `None`, of the voter set.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct QuorumChange {
@@ -72,16 +74,16 @@ pub(crate) struct Owner {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) enum Coverage {
-    /// All that there is.
+    /// Every record.
     #[default]
     Whole,
     /// Every batch, but only the records about nodes.
     Skimmed,
-    /// Some file was hidden.
+    /// An I/O error or a missing permission hid part of the log.
     Partial,
 }
 
-/// One metadata log directory.
+/// The summary of one metadata log directory.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 #[expect(clippy::struct_excessive_bools, reason = "independent facts")]
@@ -91,53 +93,54 @@ pub(crate) struct Summary {
     pub(crate) layout: Layout,
     pub(crate) coverage: Coverage,
     pub(crate) is_running: bool,
-    /// True if the log has bytes after its last whole batch.
+    /// True if Kafka would truncate the log because of damage or an incomplete batch.
     pub(crate) is_cut: bool,
-    /// True if the log has the voters (KIP-853).
+    /// True if the quorum is dynamic (KIP-853).
     pub(crate) is_dynamic: bool,
     pub(crate) end: LogEnd,
     pub(crate) last_time_ms: Option<i64>,
     pub(crate) last_segment: Option<SegmentFile>,
     /// The end offset of the latest snapshot.
     pub(crate) snapshot: i64,
-    /// The offset at which the first metadata transaction after it begins.
+    /// The start offset of the first metadata transaction after the snapshot.
     pub(crate) earliest_transaction: Option<i64>,
-    /// The offset at which a metadata transaction begins that the log does not end.
+    /// The start offset of a metadata transaction that is still open at the end of the log.
     pub(crate) open_transaction: Option<i64>,
-    /// The offset after the latest `LeaderChange` that a metadata record of its epoch follows.
+    /// The offset after the latest `LeaderChange` whose leader went on to write a metadata record.
     pub(crate) active_from: i64,
     pub(crate) epochs: Vec<EpochRange>,
     pub(crate) election: Option<StoredElection>,
     /// The latest voters of a dynamic quorum.
     pub(crate) voters: Vec<RecordedVoter>,
-    /// The voters with which the quorum began, if the disk still has them.
+    /// The initial voters, if the log or the zero checkpoint still has them.
     pub(crate) founders: BTreeSet<ReplicaKey>,
-    /// By rising offset.
+    /// The most recent changes, sorted by offset.
     pub(crate) changes: Vec<QuorumChange>,
     /// The registered brokers, if the log could be replayed.
     pub(crate) brokers: Option<BTreeSet<i32>>,
     /// The registered controllers.
     pub(crate) controllers: BTreeSet<i32>,
-    /// True if a restore has formatted the directory. The checksum of a report of version 1 does not
-    /// cover this member.
+    /// True if a restore has formatted the directory. The checksum of a version 1 report does not
+    /// cover this field.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub(crate) is_restored: bool,
 }
 
 impl Summary {
-    pub(super) fn of(node: &NodeOnDisk) -> Self {
-        let (facts, log) = (node.facts.directories.first(), node.log.as_ref());
+    pub(super) fn from_node(node: &NodeOnDisk) -> Self {
+        let facts = node.facts.directories.first();
+        let log = node.log.as_ref();
         let no_history = History::default();
         let history = log.map_or(&no_history, LoadedLog::history);
-        let (image, election) = (
-            log.and_then(LoadedLog::image),
-            log.and_then(LoadedLog::election),
-        );
+        let image = log.and_then(LoadedLog::image);
+        let election = log.and_then(LoadedLog::election);
         let metadata = image.map(|image| &image.metadata);
         let level = image.and_then(|image| image.kraft_version);
-        let controllers = metadata.iter().flat_map(|all| all.controllers.keys());
+        let controllers = metadata
+            .iter()
+            .flat_map(|metadata| metadata.controllers.keys());
         Self {
-            owner: facts.and_then(Owner::of),
+            owner: facts.and_then(Owner::from_facts),
             layout: node.facts.broker,
             coverage: match log {
                 Some(log) if log.obstacles.hide_something() => Coverage::Partial,
@@ -146,7 +149,8 @@ impl Summary {
             },
             is_running: node.is_running(),
             is_cut: log.is_some_and(|log| log.records.cut.is_some()),
-            // The snapshot of a broker can lack the voters. Its election then still shows the kind.
+            // A broker's snapshot can lack the voters, but the version of its `quorum-state` still
+            // shows that the quorum is dynamic.
             is_dynamic: level.is_some_and(|level| level > 0)
                 || election.is_some_and(QuorumState::is_dynamic),
             end: history.end,
@@ -157,11 +161,15 @@ impl Summary {
             open_transaction: log.and_then(|log| log.records.replay.open_transaction()),
             active_from: history.active_from,
             epochs: history.epochs.iter().copied().collect(),
-            election: election.map(StoredElection::of),
-            voters: history.voters().iter().map(RecordedVoter::of).collect(),
-            founders: founders(history, facts),
-            changes: changes(history),
-            brokers: metadata.map(|all| all.brokers.keys().copied().collect()),
+            election: election.map(StoredElection::from_quorum_state),
+            voters: history
+                .voters()
+                .iter()
+                .map(RecordedVoter::from_record)
+                .collect(),
+            founders: initial_voters(history, facts),
+            changes: quorum_changes(history),
+            brokers: metadata.map(|metadata| metadata.brokers.keys().copied().collect()),
             controllers: controllers.copied().collect(),
             is_restored: node.disks.iter().flatten().any(|disk| disk.is_restored),
         }
@@ -178,22 +186,24 @@ impl Summary {
         last.map_or(&[], |change| &change.voters)
     }
 
-    /// Returns whether the lists are so short that comparing all with all is quick.
+    /// Returns whether the lists are short enough for the quadratic comparisons between nodes.
     pub(crate) fn is_within_limits(&self) -> bool {
-        let of_voters = self.voters.iter().map(|voter| voter.endpoints.len());
-        let elected = self.election.iter().map(|election| election.voters.len());
-        let own = [
+        let endpoint_counts = self.voters.iter().map(|voter| voter.endpoints.len());
+        let static_voter_count = self.election.iter().map(|election| election.voters.len());
+        let other_counts = [
             self.voters.len(),
             self.controllers.len(),
             self.electors().len(),
         ];
-        let mut lengths = of_voters.chain(elected).chain(own);
+        let mut lengths = endpoint_counts
+            .chain(static_voter_count)
+            .chain(other_counts);
         lengths.all(|length| length <= MAX_VOTERS) && self.epochs.len() <= MAX_EPOCHS
     }
 }
 
 impl Owner {
-    fn of(facts: &DirectoryFacts) -> Option<Self> {
+    fn from_facts(facts: &DirectoryFacts) -> Option<Self> {
         let properties = facts.properties()?;
         Some(Self {
             cluster_id: properties.cluster_id_text().into(),
@@ -204,7 +214,7 @@ impl Owner {
 }
 
 impl StoredElection {
-    fn of(state: &QuorumState) -> Self {
+    fn from_quorum_state(state: &QuorumState) -> Self {
         Self {
             leader_id: state.leader_id,
             leader_epoch: state.leader_epoch,
@@ -215,7 +225,7 @@ impl StoredElection {
 }
 
 impl RecordedVoter {
-    fn of(record: &VoterRecord) -> Self {
+    fn from_record(record: &VoterRecord) -> Self {
         let endpoint = |endpoint: &VoterEndpoint| {
             Endpoint::as_stored(endpoint.name.clone(), endpoint.host.clone(), endpoint.port)
         };
@@ -234,7 +244,7 @@ impl RecordedVoter {
     }
 }
 
-fn founders(history: &History, facts: Option<&DirectoryFacts>) -> BTreeSet<ReplicaKey> {
+fn initial_voters(history: &History, facts: Option<&DirectoryFacts>) -> BTreeSet<ReplicaKey> {
     let key = |node_id, directory_id| ReplicaKey {
         node_id,
         directory_id,
@@ -251,7 +261,7 @@ fn founders(history: &History, facts: Option<&DirectoryFacts>) -> BTreeSet<Repli
 }
 
 impl QuorumChange {
-    fn of<T>(change: &Change<T>, leader: Option<i32>, mut voters: Vec<i32>) -> Self {
+    fn new<T>(change: &Change<T>, leader: Option<i32>, mut voters: Vec<i32>) -> Self {
         voters.sort_unstable();
         Self {
             offset: change.offset,
@@ -263,13 +273,13 @@ impl QuorumChange {
     }
 }
 
-fn changes(history: &History) -> Vec<QuorumChange> {
+fn quorum_changes(history: &History) -> Vec<QuorumChange> {
     let leaders = history.leaders.iter().map(|change| {
-        QuorumChange::of(change, Some(change.to.leader_id), change.to.voters.clone())
+        QuorumChange::new(change, Some(change.to.leader_id), change.to.voters.clone())
     });
     let voters = history.voter_sets.iter().map(|change| {
         let ids = change.to.iter().map(|voter| voter.voter_id);
-        QuorumChange::of(change, None, ids.collect())
+        QuorumChange::new(change, None, ids.collect())
     });
     let mut changes: Vec<QuorumChange> = leaders.chain(voters).collect();
     changes.sort_by_key(|change| change.offset);

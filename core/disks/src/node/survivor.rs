@@ -1,4 +1,4 @@
-//! How far the metadata log of a surviving node goes, as a text that fits on a command line.
+//! The end of a surviving node's metadata log, in a text form that can be passed on a command line.
 
 use core::fmt;
 use core::str::FromStr;
@@ -10,11 +10,11 @@ use super::LogEnd;
 pub struct Survivor {
     pub(crate) node_id: i32,
     pub(crate) end: LogEnd,
-    /// The latest epoch that the node has heard of.
+    /// The highest epoch in the node's log or `quorum-state`.
     pub(crate) known_epoch: i32,
 }
 
-/// A text that is not that of a [`Survivor`].
+/// The error for text that does not parse as a [`Survivor`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error(
     "it must be node=ID,offset=N,epoch=N,known-epoch=N, in this order. krabka-format quorum prints \
@@ -25,7 +25,9 @@ pub struct InvalidSurvivor;
 
 impl fmt::Display for Survivor {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (node, known, LogEnd { epoch, offset }) = (self.node_id, self.known_epoch, self.end);
+        let node = self.node_id;
+        let known = self.known_epoch;
+        let LogEnd { epoch, offset } = self.end;
         write!(
             f,
             "node={node},offset={offset},epoch={epoch},known-epoch={known}"
@@ -33,7 +35,7 @@ impl fmt::Display for Survivor {
     }
 }
 
-fn number<T: FromStr>(field: Option<&str>, name: &str) -> Result<T, InvalidSurvivor> {
+fn parse_field<T: FromStr>(field: Option<&str>, name: &str) -> Result<T, InvalidSurvivor> {
     let digits = field.and_then(|field| field.strip_prefix(name));
     let digits = digits.filter(|digits| digits.bytes().all(|byte| byte.is_ascii_digit()));
     digits
@@ -46,10 +48,10 @@ impl FromStr for Survivor {
 
     fn from_str(text: &str) -> Result<Self, InvalidSurvivor> {
         let mut fields = text.split(',');
-        let node_id = number(fields.next(), "node=")?;
-        let offset = number(fields.next(), "offset=")?;
-        let epoch = number(fields.next(), "epoch=")?;
-        let known_epoch: i32 = number(fields.next(), "known-epoch=")?;
+        let node_id = parse_field(fields.next(), "node=")?;
+        let offset = parse_field(fields.next(), "offset=")?;
+        let epoch = parse_field(fields.next(), "epoch=")?;
+        let known_epoch: i32 = parse_field(fields.next(), "known-epoch=")?;
         let survivor = Self {
             node_id,
             end: LogEnd { epoch, offset },
@@ -66,7 +68,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn reads_only_the_whole_text() {
+    fn requires_exactly_the_four_fields_in_order() {
         let text = "node=1,offset=26,epoch=3,known-epoch=4";
         assert_eq!(text.parse::<Survivor>().unwrap().to_string(), text);
         for wrong in [

@@ -1,4 +1,5 @@
-//! The topics that the metadata log on a disk creates and deletes, also before its snapshot.
+//! Tracks topic creations and deletions in a metadata log, including those in segments that the
+//! snapshot already covers. The metadata image alone shows neither deleted topics nor reused names.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -13,25 +14,25 @@ pub(crate) struct TopicHistory {
     created: BTreeMap<Uuid, String>,
     deleted: BTreeSet<Uuid>,
     deleted_names: BTreeSet<String>,
-    /// True if a topic was deleted whose name the disk no longer has.
-    has_deleted_nameless: bool,
-    /// The topics that may have the name of an earlier one.
-    successors: BTreeSet<Uuid>,
+    /// True if a deleted topic's name is unknown, because its creation is no longer in the log.
+    has_unnamed_deletion: bool,
+    /// The topics that may reuse the name of a deleted topic.
+    possibly_recreated: BTreeSet<Uuid>,
 }
 
 impl TopicHistory {
     pub(super) fn create(&mut self, name: &str, id: Uuid) {
-        if self.has_deleted_nameless || self.deleted_names.contains(name) {
-            self.successors.insert(id);
+        if self.has_unnamed_deletion || self.deleted_names.contains(name) {
+            self.possibly_recreated.insert(id);
         }
         self.created.insert(id, name.into());
     }
 
-    /// Notes a deletion. `image` is the state before it, or that of a later snapshot.
+    /// Records a deletion. `image` is the state before the deletion, or that of a later snapshot.
     pub(super) fn delete(&mut self, id: Uuid, image: Option<&ClusterImage>) {
         let in_image = || Some(String::from(&*image?.metadata.topics.with_id(id)?.name));
         let name = self.created.remove(&id).or_else(in_image);
-        self.has_deleted_nameless |= name.is_none();
+        self.has_unnamed_deletion |= name.is_none();
         self.deleted_names.extend(name);
         self.deleted.insert(id);
     }
@@ -40,8 +41,8 @@ impl TopicHistory {
         self.deleted.contains(&id)
     }
 
-    /// Returns whether a deleted topic may have had the name of this one.
+    /// Returns whether the topic `id` may reuse the name of a deleted topic.
     pub(crate) fn is_successor(&self, id: Uuid) -> bool {
-        self.successors.contains(&id)
+        self.possibly_recreated.contains(&id)
     }
 }

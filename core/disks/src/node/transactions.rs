@@ -1,5 +1,7 @@
-//! The index of a segment's aborted transactions (`TransactionIndex`), against the markers in the
-//! log. Consumers learn only from this index which records to leave out.
+//! Reads a segment's `.txnindex` (Kafka's `TransactionIndex`), and checks it against the abort
+//! markers in the log.
+//!
+//! Consumers rely on this index to skip aborted records, so a missing entry exposes those records.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -8,12 +10,12 @@ use core::ops::RangeInclusive;
 use krabka_format_formatter::records::kafka::log::Visited;
 use krabka_format_formatter::records::kafka::message::Reader;
 
-use super::folder::{Folder, whole};
+use super::folder::{Folder, read_all};
 
 /// The size of an entry (`AbortedTxn`).
 const ENTRY_BYTES: usize = 34;
 
-/// The maximum number of open transactions that are followed in one partition.
+/// The maximum number of open transactions to track in one partition.
 const MAX_OPEN: usize = 100_000;
 
 /// What Kafka does with the index when it loads the segment (`TransactionIndex.sanityCheck`).
@@ -27,46 +29,46 @@ pub(crate) enum Check {
     Recovers,
 }
 
-/// An entry: the transaction of a producer, from its first record to its marker.
+/// An index entry: one aborted transaction, from its first record to its abort marker.
 #[derive(Debug, Clone, Copy)]
-struct Aborted {
+struct AbortedTxn {
     version: i16,
-    producer: i64,
-    first: i64,
-    marker: i64,
-    last_stable: i64,
+    producer_id: i64,
+    first_offset: i64,
+    marker_offset: i64,
+    last_stable_offset: i64,
 }
 
 /// The content of an index. A segment without aborted transactions has no file.
 #[derive(Debug, Default)]
 pub(super) struct TransactionIndex {
-    /// The entries, by the offsets of their markers.
-    entries: Vec<Aborted>,
+    /// The entries, sorted by marker offset.
+    entries: Vec<AbortedTxn>,
     pub(super) check: Check,
     /// True if the file ends inside an entry.
     pub(super) is_torn: bool,
 }
 
-/// The offsets of the records that each producer has written since its last marker.
-pub(crate) type Open = BTreeMap<i64, RangeInclusive<i64>>;
+/// The offsets of each producer's records since its last transaction marker, by producer id.
+pub(crate) type OpenTransactions = BTreeMap<i64, RangeInclusive<i64>>;
 
-/// The comparison of an index with batches that follow each other.
+/// Finds aborted transactions that the index lacks. Batches must be added in log order.
 #[derive(Debug, Default)]
 pub(super) struct Audit {
-    pub(super) open: Open,
+    pub(super) open: OpenTransactions,
     /// The offsets of the last aborted transaction that the index lacks.
     pub(super) unlisted: Option<RangeInclusive<i64>>,
 }
 
-impl Aborted {
+impl AbortedTxn {
     fn read(bytes: &[u8]) -> Option<Self> {
         let mut reader = Reader::new(bytes);
         Some(Self {
             version: reader.i16().ok()?,
-            producer: reader.i64().ok()?,
-            first: reader.i64().ok()?,
-            marker: reader.i64().ok()?,
-            last_stable: reader.i64().ok()?,
+            producer_id: reader.i64().ok()?,
+            first_offset: reader.i64().ok()?,
+            marker_offset: reader.i64().ok()?,
+            last_stable_offset: reader.i64().ok()?,
         })
     }
 }
@@ -74,15 +76,15 @@ impl Aborted {
 impl TransactionIndex {
     /// Reads the file `name` of the segment that begins at `base`.
     pub(super) fn read(folder: &Folder<'_>, name: &str, base: i64) -> Self {
-        let bytes = folder.with(name, whole).unwrap_or_default();
+        let bytes = folder.with_file(name, read_all).unwrap_or_default();
         let (entries, rest) = bytes.as_chunks::<ENTRY_BYTES>();
-        let entries = entries.iter().filter_map(|entry| Aborted::read(entry));
-        let mut entries: Vec<Aborted> = entries.collect();
+        let entries = entries.iter().filter_map(|entry| AbortedTxn::read(entry));
+        let mut entries: Vec<AbortedTxn> = entries.collect();
         let check = entries.iter().find_map(|entry| match entry.version {
             1.. => Some(Check::Throws),
-            _ => (entry.marker < base).then_some(Check::Recovers),
+            _ => (entry.marker_offset < base).then_some(Check::Recovers),
         });
-        entries.sort_unstable_by_key(|entry| entry.marker);
+        entries.sort_unstable_by_key(|entry| entry.marker_offset);
         Self {
             entries,
             check: check.unwrap_or_default(),
@@ -90,17 +92,19 @@ impl TransactionIndex {
         }
     }
 
-    /// Returns whether a consumer is told to leave out the records from `first` to a marker.
-    fn lists(&self, producer: i64, first: i64, marker: i64) -> bool {
+    /// Returns whether the index makes consumers skip a producer's records from `first_offset` to
+    /// the marker.
+    fn covers(&self, producer_id: i64, first_offset: i64, marker_offset: i64) -> bool {
         let found = self
             .entries
-            .binary_search_by_key(&marker, |entry| entry.marker);
+            .binary_search_by_key(&marker_offset, |entry| entry.marker_offset);
         let entry = found.ok().and_then(|at| self.entries.get(at));
-        // A search ends at the first entry with a high last stable offset (`collectAbortedTxns`).
+        // Kafka stops searching at the first entry with a high last stable offset
+        // (`collectAbortedTxns`).
         entry.is_some_and(|entry| {
-            entry.producer == producer
-                && entry.first <= first
-                && entry.last_stable <= marker.saturating_add(1)
+            entry.producer_id == producer_id
+                && entry.first_offset <= first_offset
+                && entry.last_stable_offset <= marker_offset.saturating_add(1)
         })
     }
 }
@@ -114,20 +118,27 @@ impl Audit {
         if !header.attributes.is_transactional() || header.count <= 0 {
             return;
         }
-        let (producer, first, last) = (header.producer_id, batch.first, header.last_offset());
+        let producer_id = header.producer_id;
+        let first_offset = batch.first;
+        let last_offset = header.last_offset();
         if !header.attributes.is_control() {
             if self.open.len() < MAX_OPEN {
-                let offsets = self.open.entry(producer).or_insert(first..=last);
-                *offsets = *offsets.start()..=last;
+                let offsets = self
+                    .open
+                    .entry(producer_id)
+                    .or_insert(first_offset..=last_offset);
+                *offsets = *offsets.start()..=last_offset;
             }
             return;
         }
-        // A marker without records has no entry: the transaction was empty, or was compacted
-        // (`CleanedTransactionMetadata`). But a torn index has lost one.
-        let records = self.open.remove(&producer);
-        let records = records.or_else(|| index.is_torn.then_some(first..=last));
-        let is_unlisted =
-            |records: &RangeInclusive<i64>| !index.lists(producer, *records.start(), last);
+        // A marker without records needs no entry: the transaction was empty, or was compacted away
+        // (`CleanedTransactionMetadata`). But a torn index is known to have lost an entry, so every
+        // marker is then checked.
+        let records = self.open.remove(&producer_id);
+        let records = records.or_else(|| index.is_torn.then_some(first_offset..=last_offset));
+        let is_unlisted = |records: &RangeInclusive<i64>| {
+            !index.covers(producer_id, *records.start(), last_offset)
+        };
         if let Some(records) = records.filter(|records| batch.aborts && is_unlisted(records)) {
             self.unlisted = Some(records);
         }

@@ -1,4 +1,6 @@
-//! An entry of a log: a line with a level and its stack trace, or a run of lines without a level.
+//! Groups log lines into entries, and finds the known cause that an entry matches.
+//!
+//! An *entry* is a line with a log level and its stack trace, or a run of lines without a level.
 
 use alloc::vec::Vec;
 
@@ -6,21 +8,22 @@ use krabka_format_formatter::Code;
 use memchr::memmem;
 
 use super::line::{Level, Line};
-use super::signs::Signs;
+use super::matcher::Matcher;
 use crate::explain::causes::CauseKind;
 
-/// The number of bytes that are kept of a line.
-const MOST_QUOTED_BYTES: usize = 1024;
+/// The maximum number of bytes to quote on each side of a match.
+const MAX_QUOTED_BYTES: usize = 1024;
 
-/// The maximum number of texts that are noted for an entry. A real one has a dozen.
-const MOST_SEEN: usize = 48;
+/// The maximum number of fragments to track per entry. A real entry has about a dozen.
+const MAX_FRAGMENTS: usize = 48;
 
-/// Where the next frame begins, in a trace that has lost its line ends.
-const FRAMES: [&str; 5] = ["\tat ", " at java.", " at kafka.", " at org.", " at scala."];
+/// The starts of stack frames, for a trace whose newlines were removed.
+const FRAME_PREFIXES: [&str; 5] = ["\tat ", " at java.", " at kafka.", " at org.", " at scala."];
 
-/// A part of a line, as the log has it. It may hold secrets.
+/// An unmasked excerpt of a log line. It may hold secrets.
 #[derive(Debug, Clone, Default)]
 pub(super) struct Quote {
+    /// The line number.
     pub(super) number: u64,
     pub(super) bytes: Vec<u8>,
     /// True if the beginning is missing, which may have shown that the rest is a secret.
@@ -28,21 +31,21 @@ pub(super) struct Quote {
 }
 
 impl Quote {
-    /// Keeps the exception, or else the message, that has the byte at `position`.
-    pub(super) fn of(number: u64, message: &[u8], position: usize) -> Self {
-        let (before, from) = message.split_at_checked(position).unwrap_or((&[], message));
-        let from = from.get(..MOST_QUOTED_BYTES).unwrap_or(from);
-        let mut end = from.len();
-        if message.len() > MOST_QUOTED_BYTES / 4 {
-            let frames = FRAMES
+    /// Quotes the exception that contains the byte at `position`, or else the message around it.
+    pub(super) fn new(number: u64, message: &[u8], position: usize) -> Self {
+        let (before, after) = message.split_at_checked(position).unwrap_or((&[], message));
+        let after = after.get(..MAX_QUOTED_BYTES).unwrap_or(after);
+        let mut end = after.len();
+        if message.len() > MAX_QUOTED_BYTES / 4 {
+            let frames = FRAME_PREFIXES
                 .iter()
-                .filter_map(|frame| memmem::find(from, frame.as_bytes()));
+                .filter_map(|frame| memmem::find(after, frame.as_bytes()));
             end = frames.min().unwrap_or(end);
         }
-        let near = before.len().saturating_sub(MOST_QUOTED_BYTES);
-        let before = before.get(near..).unwrap_or_default();
+        let skipped = before.len().saturating_sub(MAX_QUOTED_BYTES);
+        let before = before.get(skipped..).unwrap_or_default();
         let cause =
-            (before.len() > MOST_QUOTED_BYTES / 4).then(|| memmem::rfind(before, b"Caused by: "));
+            (before.len() > MAX_QUOTED_BYTES / 4).then(|| memmem::rfind(before, b"Caused by: "));
         // A script may have joined other output to the front of the exception.
         let start = cause
             .flatten()
@@ -50,31 +53,33 @@ impl Quote {
         let before = before.get(start.unwrap_or(0)..).unwrap_or_default();
         Self {
             number,
-            bytes: [before, from.get(..end).unwrap_or(from)].concat(),
-            is_cut: near > 0 && start.is_none(),
+            bytes: [before, after.get(..end).unwrap_or(after)].concat(),
+            is_cut: skipped > 0 && start.is_none(),
         }
     }
 }
 
-/// A row whose sign an entry has.
+/// A known cause whose pattern occurs in an entry.
 #[derive(Debug, Clone)]
-pub(super) struct Hit {
-    pub(super) cause: usize,
+pub(super) struct CauseMatch {
+    /// The index in `Matcher::causes`. A lower index takes precedence.
+    pub(super) cause_index: usize,
     pub(super) kind: CauseKind,
-    /// The row's first code.
+    /// The cause's most likely code.
     pub(super) code: Code,
     pub(super) quote: Quote,
 }
 
-impl Hit {
-    /// Returns whether many different faults end in this line.
+impl CauseMatch {
+    /// Returns whether this is only a symptom, which many different causes produce.
     pub(super) fn is_symptom(&self) -> bool {
-        self.kind == CauseKind::Sums || self.code == Code::NoLeader
+        self.kind == CauseKind::Summary || self.code == Code::NoLeader
     }
 
-    /// Returns whether a healthy node logs this line while a peer is down or a client is misconfigured.
+    /// Returns whether a healthy node logs this line while a peer is down or a client is
+    /// misconfigured.
     pub(super) fn is_routine(&self) -> bool {
-        self.kind == CauseKind::Waits
+        self.kind == CauseKind::Waiting
             && matches!(
                 self.code,
                 Code::ControllerUnreachable | Code::HostUnknown | Code::ListenerProtocolsDiffer
@@ -82,30 +87,40 @@ impl Hit {
     }
 }
 
+/// A pattern fragment that occurs in an entry.
+#[derive(Debug)]
+struct SeenFragment {
+    id: usize,
+    /// The line with the fragment, if the fragment is the last one of some pattern.
+    quote: Option<Quote>,
+}
+
 /// The entry whose lines are being read.
 #[derive(Debug, Default)]
 pub(super) struct LogEntry {
-    /// `None` for what scripts and Java print.
+    /// `None` for the output of scripts and of the JVM.
     level: Option<Level>,
     has_trace: bool,
-    /// The texts so far. The last ones of signs have their lines.
-    seen: Vec<(usize, Option<Quote>)>,
-    /// The innermost exception, or else the first line that speaks of an error.
+    seen: Vec<SeenFragment>,
+    /// The innermost exception, or else the first line that mentions an error.
     pub(super) error: Option<Quote>,
 }
 
 impl LogEntry {
     pub(super) const fn begin(&mut self, level: Option<Level>) {
-        (self.level, self.has_trace) = (level, false);
+        self.level = level;
+        self.has_trace = false;
     }
 
-    /// Scripts and Java have no levels, and print mostly when they fail.
+    /// Output without a level counts as an error, because scripts and the JVM mostly print on
+    /// failure.
     pub(super) const fn is_error(&self) -> bool {
         matches!(self.level, None | Some(Level::Error))
     }
 
-    /// Returns whether a line belongs to this entry. After a harmless one, Java may print its last words.
-    pub(super) fn takes(&mut self, line: &Line<'_>) -> bool {
+    /// Returns whether `line` continues this entry. An `INFO` or `WARN` entry accepts only what
+    /// looks like its own continuation, because a fatal message of the JVM may follow it.
+    pub(super) fn accepts_continuation(&mut self, line: &Line<'_>) -> bool {
         if line.level.is_some() {
             return false;
         }
@@ -116,7 +131,7 @@ impl LogEntry {
             Some(Level::Warning) => {
                 let is_inner = [b"Caused by: ", &b"at "[..], b"... "]
                     .iter()
-                    .any(|it| line.message.starts_with(it));
+                    .any(|prefix| line.message.starts_with(prefix));
                 let begins_trace = !self.has_trace && is_exception(line.message);
                 self.has_trace = true;
                 is_indented || is_inner || begins_trace
@@ -124,14 +139,14 @@ impl LogEntry {
         }
     }
 
-    pub(super) fn note(&mut self, part: usize, quote: impl FnOnce() -> Option<Quote>) {
-        if self.seen.len() < MOST_SEEN && self.seen.iter().all(|(seen, _)| *seen != part) {
-            self.seen.push((part, quote()));
+    pub(super) fn add_fragment(&mut self, id: usize, quote: impl FnOnce() -> Option<Quote>) {
+        if self.seen.len() < MAX_FRAGMENTS && self.seen.iter().all(|seen| seen.id != id) {
+            self.seen.push(SeenFragment { id, quote: quote() });
         }
     }
 
-    /// Keeps the line, if it says more about an error than the earlier ones.
-    pub(super) fn note_error(&mut self, number: u64, line: &Line<'_>) {
+    /// Stores `line` as the entry's error, if it is more specific than the earlier lines.
+    pub(super) fn update_error(&mut self, number: u64, line: &Line<'_>) {
         let message = line.message.trim_ascii_start();
         let has = |word: &str| memmem::find(message, word.as_bytes()).is_some();
         let is_better = if message.starts_with(b"at ") {
@@ -145,35 +160,42 @@ impl LogEntry {
                     .any(has)
         };
         if is_better {
-            self.error = Some(Quote::of(number, message, 0));
+            self.error = Some(Quote::new(number, message, 0));
         }
     }
 
-    /// Ends the entry, and returns the first row whose sign it has.
-    pub(super) fn close(&mut self, signs: &Signs) -> Option<Hit> {
+    /// Ends the entry, and returns the first cause in the table that it matches.
+    pub(super) fn close(&mut self, matcher: &Matcher) -> Option<CauseMatch> {
         if self.seen.is_empty() {
             return None;
         }
-        let has = |part: &usize| self.seen.iter().any(|(seen, _)| seen == part);
+        let has = |id: &usize| self.seen.iter().any(|seen| seen.id == *id);
         let mut best: Option<(usize, usize)> = None;
-        for (position, (part, _)) in self.seen.iter().enumerate() {
-            for sign in signs.part(*part).into_iter().flat_map(|part| &part.signs) {
-                let kind = signs.causes.get(sign.cause).map(|cause| cause.kind);
-                let counts = self.is_error() || kind.is_some_and(CauseKind::counts_at_any_level);
-                if counts
-                    && sign.parts.iter().all(has)
-                    && best.is_none_or(|(cause, _)| sign.cause < cause)
+        for (position, seen) in self.seen.iter().enumerate() {
+            for pattern in matcher
+                .fragment(seen.id)
+                .into_iter()
+                .flat_map(|fragment| &fragment.patterns)
+            {
+                let kind = matcher
+                    .causes
+                    .get(pattern.cause_index)
+                    .map(|cause| cause.kind);
+                let applies = self.is_error() || kind.is_some_and(CauseKind::matches_at_any_level);
+                if applies
+                    && pattern.fragments.iter().all(has)
+                    && best.is_none_or(|(cause_index, _)| pattern.cause_index < cause_index)
                 {
-                    best = Some((sign.cause, position));
+                    best = Some((pattern.cause_index, position));
                 }
             }
         }
-        let hit = best.and_then(|(cause, position)| {
-            Some(Hit {
-                cause,
-                kind: signs.causes.get(cause)?.kind,
-                code: *signs.causes.get(cause)?.codes.first()?,
-                quote: self.seen.get_mut(position)?.1.take()?,
+        let hit = best.and_then(|(cause_index, position)| {
+            Some(CauseMatch {
+                cause_index,
+                kind: matcher.causes.get(cause_index)?.kind,
+                code: *matcher.causes.get(cause_index)?.codes.first()?,
+                quote: self.seen.get_mut(position)?.quote.take()?,
             })
         });
         self.seen.clear();

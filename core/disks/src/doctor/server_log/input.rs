@@ -1,4 +1,4 @@
-//! The bytes of a log: a look at the first ones, and size limits.
+//! Reads a server log in blocks, after peeking at its first bytes to detect the format.
 
 use alloc::string::{String, ToString as _};
 use alloc::vec;
@@ -7,13 +7,13 @@ use alloc::vec::Vec;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation, ReadFile, fill};
 use zeroize::Zeroizing;
 
-/// The number of bytes that are read at once, and that show whether a file is a log.
+/// The size of a read, and of the prefix that decides whether a file is a log.
 pub const HEAD_BYTES: usize = 64 << 10;
 
-/// A small gzip file can expand a thousandfold.
+/// Limits decompression, because a small gzip file can expand a thousandfold.
 pub(super) const MAX_DECOMPRESSED_BYTES: u64 = 1 << 30;
 
-/// An export is sorted in memory.
+/// Limits a Loki export, because it is sorted in memory.
 pub(super) const MAX_EXPORT_BYTES: usize = 32 << 20;
 
 /// The reason why a log is not read. No message quotes the log, which may hold secrets.

@@ -1,14 +1,15 @@
-//! The parts of one line: what Compose, kubectl or the journal put before it, its time and its level.
+//! Parses one log line into its source, time, level and message. Prefixes that Compose, kubectl or
+//! the systemd journal have added are stripped.
 
 use memchr::{memchr, memchr_iter, memmem};
 
-/// The number of bytes among which the level has to be. The name of a thread may come before it.
-const LEVEL_WITHIN: usize = 200;
+/// The number of leading bytes to search for the level. A thread name may precede it.
+const LEVEL_SEARCH_BYTES: usize = 200;
 
-/// The same for a line without a time.
-const LEVEL_AT_ONCE: usize = 16;
+/// The highest position of the level in a line that has neither a time nor a leading bracket.
+const MAX_BARE_LEVEL_POSITION: usize = 16;
 
-const MOST_NAME_BYTES: usize = 160;
+const MAX_NAME_BYTES: usize = 160;
 
 /// The level of a logger.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -19,15 +20,15 @@ pub(super) enum Level {
     Error,
 }
 
-/// Who has written a line.
+/// The writer of a line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Origin {
     Node,
-    /// The node, in a layout of JSON.
+    /// The node, in a JSON layout that is not parsed yet.
     Json,
-    /// Compose or systemd, which says that the process has ended.
+    /// Compose or systemd, reporting that the process has exited.
     Exit,
-    /// systemd, about something else.
+    /// systemd, reporting anything else.
     Supervisor,
 }
 
@@ -39,14 +40,14 @@ pub(super) struct Line<'a> {
     pub(super) origin: Origin,
     /// The second of the day.
     pub(super) time: Option<u32>,
-    /// `None` for the lines of a stack trace, and for what scripts and Java print.
+    /// `None` for stack traces, and for the output of scripts and of the JVM.
     pub(super) level: Option<Level>,
-    /// The line from its level on, or all behind the prefixes.
+    /// The text from the level on or, without a level, after the prefixes.
     pub(super) message: &'a [u8],
 }
 
 impl<'a> Line<'a> {
-    pub(super) fn of(bytes: &'a [u8]) -> Self {
+    pub(super) fn parse(bytes: &'a [u8]) -> Self {
         let mut line = Self {
             source: &[],
             origin: Origin::Node,
@@ -54,26 +55,27 @@ impl<'a> Line<'a> {
             level: None,
             message: bytes,
         };
-        // The list of settings and the frames of a trace are most of a log.
+        // Fast path: most of a log is Kafka's list of settings and stack frames, both indented.
         if bytes.first() == Some(&b'\t') {
             return line;
         }
-        line.take_source();
-        // Kafka's own layout begins with a bracket, and the prefixes with a time do not.
+        line.strip_source();
+        // Kafka's own layout starts with a bracket, whereas timestamp and journal prefixes do not.
         if line.message.first().is_some_and(u8::is_ascii_alphanumeric) {
-            line.take_timestamp();
-            line.take_journal();
+            line.strip_timestamp();
+            line.strip_journal_prefix();
         }
         if line.message.starts_with(b"{\"") || line.message.starts_with(b"{ \"") {
             line.origin = Origin::Json;
         } else if line.origin == Origin::Node {
-            line.take_level();
+            line.parse_level();
         }
         line
     }
 
-    /// Returns whether no configuration has such a line. JSON has to be parsed for that.
-    pub(super) fn is_of_a_log(&self) -> bool {
+    /// Returns whether the line can only come from a log, and not from a configuration file. For
+    /// JSON, use `json::looks_like_log`.
+    pub(super) fn looks_like_log(&self) -> bool {
         let has = |text: &[u8]| memmem::find(self.message, text).is_some();
         let is_frame = self.message.trim_ascii_start().starts_with(b"at ") && has(b".java:");
         match self.origin {
@@ -83,20 +85,20 @@ impl<'a> Line<'a> {
         }
     }
 
-    /// Takes `NAME  | ` of Compose, `[NAME] | ` of Podman, or `[pod/POD/CONTAINER] ` of kubectl.
-    fn take_source(&mut self) {
+    /// Strips `NAME  | ` of Compose, `[NAME] | ` of Podman, or `[pod/POD/CONTAINER] ` of kubectl.
+    fn strip_source(&mut self) {
         let bracketed = self.message.strip_prefix(b"[");
         let from_name = bracketed.unwrap_or(self.message);
         if !from_name.first().is_some_and(u8::is_ascii_alphabetic) && bracketed.is_some() {
             return;
         }
-        let is_of_name = |byte: &&u8| {
+        let is_name_byte = |byte: &&u8| {
             byte.is_ascii_alphanumeric() || matches!(byte, b'_' | b'.' | b'-' | b'@' | b'/')
         };
         let length = from_name
             .iter()
-            .take(MOST_NAME_BYTES)
-            .take_while(is_of_name)
+            .take(MAX_NAME_BYTES)
+            .take_while(is_name_byte)
             .count();
         let (name, mut rest) = from_name.split_at_checked(length).unwrap_or_default();
         if bracketed.is_some() {
@@ -115,21 +117,22 @@ impl<'a> Line<'a> {
             }
             _ => return,
         };
-        // A logger may put a bar behind the date or the level.
+        // A logger may put `|` after the date or the level. Neither has a lower-case letter.
         if name.iter().any(u8::is_ascii_lowercase) {
             self.source = name.strip_prefix(b"pod/").unwrap_or(name);
             self.message = message.strip_prefix(b" ").unwrap_or(message);
         }
     }
 
-    /// Takes the time of `--timestamps`, and the fields of a runtime's own file behind it.
-    fn take_timestamp(&mut self) {
+    /// Strips the prefix of `--timestamps`, and the stream fields of a container runtime's log
+    /// file.
+    fn strip_timestamp(&mut self) {
         if self.message.get(10) != Some(&b'T') || self.message.get(4) != Some(&b'-') {
             return;
         }
         let end = memchr(b' ', self.message).unwrap_or(self.message.len());
         let (stamp, rest) = self.message.split_at_checked(end).unwrap_or_default();
-        self.time = time_in(stamp);
+        self.time = find_time(stamp);
         let fields: [&[u8]; 5] = [
             b" stdout F ",
             b" stderr F ",
@@ -141,9 +144,12 @@ impl<'a> Line<'a> {
         self.message = message.unwrap_or(rest);
     }
 
-    /// Takes `[DATE TIME] HOST PROGRAM[PID]: `.
-    fn take_journal(&mut self) {
-        let head = self.message.get(..LEVEL_WITHIN).unwrap_or(self.message);
+    /// Strips the journal's `[DATE TIME] HOST PROGRAM[PID]: `.
+    fn strip_journal_prefix(&mut self) {
+        let head = self
+            .message
+            .get(..LEVEL_SEARCH_BYTES)
+            .unwrap_or(self.message);
         let Some((before, after)) =
             memchr(b'[', head).and_then(|at| self.message.split_at_checked(at.saturating_add(1)))
         else {
@@ -156,10 +162,10 @@ impl<'a> Line<'a> {
         let message = after
             .get(digits..)
             .and_then(|rest| rest.strip_prefix(b"]:"));
-        let Some(message) = message.filter(|_| digits > 0 && level_in(before).is_none()) else {
+        let Some(message) = message.filter(|_| digits > 0 && find_level(before).is_none()) else {
             return;
         };
-        let Some(time) = self.time.or_else(|| time_in(before)) else {
+        let Some(time) = self.time.or_else(|| find_time(before)) else {
             return;
         };
         self.time = Some(time);
@@ -177,18 +183,22 @@ impl<'a> Line<'a> {
         }
     }
 
-    pub(super) fn take_level(&mut self) {
-        let head = self.message.get(..LEVEL_WITHIN).unwrap_or(self.message);
+    pub(super) fn parse_level(&mut self) {
+        let head = self
+            .message
+            .get(..LEVEL_SEARCH_BYTES)
+            .unwrap_or(self.message);
         // The list of settings and the frames of a trace are indented.
         if head.first() == Some(&b'\t') {
             return;
         }
-        let Some((at, level)) = level_in(head) else {
+        let Some((at, level)) = find_level(head) else {
             return;
         };
         let (before, from_level) = self.message.split_at_checked(at).unwrap_or_default();
-        let own_time = time_in(before);
-        let is_first_word = || at <= LEVEL_AT_ONCE && !before.trim_ascii().contains(&b' ');
+        let own_time = find_time(before);
+        let is_first_word =
+            || at <= MAX_BARE_LEVEL_POSITION && !before.trim_ascii().contains(&b' ');
         if own_time.is_some() || before.starts_with(b"[") || is_first_word() {
             self.time = own_time.or(self.time);
             self.level = Some(level);
@@ -197,20 +207,20 @@ impl<'a> Line<'a> {
     }
 }
 
-/// Finds the first word that is a level.
-pub(super) fn level_in(text: &[u8]) -> Option<(usize, Level)> {
-    let is_of_word = |byte: &u8| byte.is_ascii_alphanumeric() || *byte == b'_';
+/// Finds the first word that is a log level, and its position.
+pub(super) fn find_level(text: &[u8]) -> Option<(usize, Level)> {
+    let is_word_byte = |byte: &u8| byte.is_ascii_alphanumeric() || *byte == b'_';
     let capitals = text
         .iter()
         .enumerate()
-        .skip(without_capitals(text))
+        .skip(skip_to_capitals(text))
         .filter(|(_, byte)| byte.is_ascii_uppercase());
     capitals.into_iter().find_map(|(at, _)| {
         let (before, from) = text.split_at_checked(at)?;
-        if before.last().is_some_and(is_of_word) {
+        if before.last().is_some_and(is_word_byte) {
             return None;
         }
-        let level = match from.get(..from.iter().take_while(|byte| is_of_word(byte)).count())? {
+        let level = match from.get(..from.iter().take_while(|byte| is_word_byte(byte)).count())? {
             b"INFO" | b"DEBUG" | b"TRACE" => Level::Info,
             b"WARN" | b"WARNING" => Level::Warning,
             b"ERROR" | b"FATAL" | b"SEVERE" => Level::Error,
@@ -220,8 +230,9 @@ pub(super) fn level_in(text: &[u8]) -> Option<(usize, Level)> {
     })
 }
 
-/// Counts bytes before the first capital, eight at once. Most lines begin with a time and a thread.
-fn without_capitals(text: &[u8]) -> usize {
+/// Returns the length of the leading 8-byte chunks that have no capital letter. This quickly skips
+/// the time and the thread name that start most lines.
+fn skip_to_capitals(text: &[u8]) -> usize {
     let has_capital = |bytes: &[u8; 8]| {
         // Of the printable characters, only capitals and `@[\]^_` have the bit 0x40 without 0x20.
         let word = u64::from_le_bytes(*bytes);
@@ -232,8 +243,8 @@ fn without_capitals(text: &[u8]) -> usize {
     words.count().saturating_mul(8)
 }
 
-/// Finds the first `HH:MM:SS`.
-pub(super) fn time_in(text: &[u8]) -> Option<u32> {
+/// Finds the first `HH:MM:SS`, and returns it as the second of the day.
+pub(super) fn find_time(text: &[u8]) -> Option<u32> {
     memchr_iter(b':', text).find_map(|colon| {
         let [h1, h2, _, m1, m2, b':', s1, s2] =
             *text.get(colon.checked_sub(2)?..)?.first_chunk()?

@@ -1,5 +1,5 @@
-//! Loki's JSON exports. Their default order is newest first, and the lines of one node may be spread
-//! over several streams, so the records are sorted by time.
+//! Loki's JSON exports. Their default order is newest first, and the lines of one node may be
+//! spread over several streams, so the records are sorted by time.
 
 use alloc::collections::BTreeMap;
 use alloc::rc::Rc;
@@ -17,8 +17,8 @@ use super::input::InputError;
 use super::json;
 use super::timestamp::Timestamp;
 
-/// The labels that identify a node. The first label of each group counts. Other labels, such as
-/// `level` or `stream`, differ between the lines of one node.
+/// The labels that identify a node. From each group, the first label that is present is used. Other
+/// labels, such as `level` or `stream`, differ between the lines of one node.
 const NODE_LABELS: [&[&str]; 3] = [
     &[
         "namespace",
@@ -107,7 +107,7 @@ impl From<Option<BTreeMap<String, Value>>> for NodeName {
             let value = group
                 .iter()
                 .find_map(|name| labels.as_ref()?.get(*name)?.as_str())?;
-            // The name is printed, so it ends before any character that a name does not have.
+            // The name is printed, so cut it at the first character that no real name has.
             let characters = value.trim_start_matches('/').chars();
             let name =
                 characters.take_while(|next| is_of_name(*next) || matches!(next, '/' | ':' | '@'));
@@ -139,7 +139,7 @@ impl ExportFormat {
         }
         // A JSON layout may have the fields `timestamp` and `line` too.
         let first_line = head.split(|byte| *byte == b'\n').next()?;
-        if !head.starts_with(b"{") || json::is_of_a_log(first_line) {
+        if !head.starts_with(b"{") || json::looks_like_log(first_line) {
             None
         } else if has("\"result\"") && (has("\"streams\"") || has("\"stream\"")) {
             Some(Self::QueryRange)

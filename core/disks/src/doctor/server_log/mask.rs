@@ -1,4 +1,8 @@
-//! A line of Kafka's log. Kafka, Java and shells repeat what they cannot parse, and that may be a secret.
+//! Masks possible secrets in a log line before `doctor` quotes it.
+//!
+//! Kafka, Java and shells echo input that they cannot parse, which may be a password. Each word is
+//! shown or hidden according to the [`Trust`] in its line. Once a line mentions a secret or assigns
+//! to an unknown key, only allow-listed words are shown.
 
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
@@ -8,13 +12,13 @@ use krabka_format_formatter::mask::HIDDEN;
 use krabka_format_formatter::mask::known::{is_harmless, is_known, is_of_name};
 use krabka_format_formatter::shown::Shown;
 
-use super::fields::{directory_of_secret, known_messages};
+use super::known_messages::{directory_of_secret, known_messages};
 
-/// The number of characters that are shown, so that an answer fits a screen.
-const MOST_SHOWN: usize = 280;
+/// The maximum number of characters to quote, so that the result fits on a screen.
+const MAX_SHOWN_CHARS: usize = 280;
 
-/// Near these words, any other word may be a secret.
-const OF_SECRETS: [&str; 17] = [
+/// If a line contains one of these, any other word in it may be a secret.
+const SECRET_KEYWORDS: [&str; 17] = [
     "passw",
     "passphrase",
     "pwd",
@@ -29,14 +33,14 @@ const OF_SECRETS: [&str; 17] = [
     "bearer",
     "api.key",
     "access.key",
-    // A shell has taken the rest of a password after a `$` or a blank for a variable.
+    // A shell has read the part of a password after a `$` or a space as a variable.
     "unbound variable",
     "bad substitution",
     "not a valid identifier",
 ];
 
-/// The fields with which Kafka's loggers begin a message.
-const FIELDS: [&str; 10] = [
+/// The harmless keys in Kafka's log prefixes, as in `[RaftManager id=1]`.
+const LOG_PREFIX_KEYS: [&str; 10] = [
     "id",
     "apiKey",
     "name",
@@ -49,8 +53,9 @@ const FIELDS: [&str; 10] = [
     "size",
 ];
 
-/// The beginnings of classes and of the usual paths. A shorter one, such as `kafka.`, also begins passwords.
-const BEGINNINGS: [&str; 31] = [
+/// The prefixes of class names and common paths. A shorter one, such as `kafka.`, could start a
+/// password.
+const SAFE_PREFIXES: [&str; 31] = [
     "java.io.",
     "java.lang.",
     "java.net.",
@@ -96,10 +101,10 @@ const TOOLS: [&str; 8] = [
     "kafka-topics",
 ];
 
-/// These are also passwords of test clusters.
+/// These are not in `SAFE_WORDS`, because test clusters use them as passwords.
 const ROLES: [&str; 2] = ["broker", "controller"];
 
-const WORDS: [&str; 16] = [
+const SAFE_WORDS: [&str; 16] = [
     "ERROR",
     "WARN",
     "INFO",
@@ -118,58 +123,60 @@ const WORDS: [&str; 16] = [
     "metadata.version",
 ];
 
-/// How much is known about the words of a line.
+/// Decides which words of a line are shown.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Trust {
-    /// A row of the table has it. It shows no secret, unless it speaks of one.
+    /// The line matches a known cause. Words outside quotation marks are shown.
     Known,
-    /// No row has it, so its words are shown only if they are plain words, numbers or known names.
+    /// The line matches no known cause. Only plain words, small numbers and known names are shown.
     Unknown,
-    /// It is known to repeat a word of the user. Only known names are shown.
-    None,
+    /// The line may echo user input. Only known names are shown.
+    Sensitive,
 }
 
-/// Returns a line without what may be a secret, and escaped. `texts` are Kafka's own words.
-pub(crate) fn masked_log_line(line: &str, texts: &[&str], trust: Trust) -> String {
+/// Masks, escapes and shortens a line. `fragments` is the literal text of the cause's patterns,
+/// which is safe to show.
+pub(crate) fn masked_log_line(line: &str, fragments: &[&str], trust: Trust) -> String {
     let line = line.trim().trim_start_matches("Caused by: ");
     let line = line.trim_start_matches("Exception in thread \"main\" ");
     let mut harmless = harmless_ranges(line, trust);
     let mut trust = if may_have_secret(line) {
-        Trust::None
+        Trust::Sensitive
     } else {
         trust
     };
-    let (mut shown, mut rest, mut quote) = (String::new(), line, None);
-    while let Some(sign) = rest.chars().next() {
+    let mut shown = String::new();
+    let mut rest = line;
+    let mut quote = None;
+    while let Some(character) = rest.chars().next() {
         let before = line.strip_suffix(rest).unwrap_or_default();
-        let length = rest.find(|next| !is_of_word(next)).unwrap_or(rest.len());
+        let length = rest.find(|next| !is_word_char(next)).unwrap_or(rest.len());
         let (word, after) = rest.split_at_checked(length).unwrap_or_default();
         if word.is_empty() {
             let was_open = quote.is_some();
-            quote = quoting(quote, sign, before);
-            // The signs between hidden words are parts of the secret.
-            if !shown.ends_with(HIDDEN) || (quote.is_none() && (sign == ' ' || was_open)) {
-                shown.push(sign);
+            quote = open_quote_after(quote, character, before);
+            // Punctuation between hidden words is part of the secret.
+            if !shown.ends_with(HIDDEN) || (quote.is_none() && (character == ' ' || was_open)) {
+                shown.push(character);
             }
-            rest = rest.strip_prefix(sign).unwrap_or_default();
+            rest = rest.strip_prefix(character).unwrap_or_default();
             continue;
         }
-        let place = before.len()..before.len().saturating_add(length);
-        let is_own = is_in_texts(line, place, texts);
+        let span = before.len()..before.len().saturating_add(length);
+        let is_literal = is_in_fragment(line, span, fragments);
         let end = before
             .len()
             .saturating_add(word.trim_end_matches('.').len());
-        let message_end = harmless
-            .iter()
-            .filter(|range| range.contains(&before.len()) && end <= range.end)
-            .map(|range| range.end)
-            .max();
+        let message_end = end_of_enclosing(&harmless, before.len()..end);
         let is_shown = match trust {
             _ if message_end.is_some() => true,
-            _ if is_own || is_name(word) || (before.ends_with(": line ") && is_number(word)) => {
+            _ if is_literal
+                || is_safe_name(word)
+                || (before.ends_with(": line ") && is_number(word)) =>
+            {
                 true
             }
-            Trust::None => false,
+            Trust::Sensitive => false,
             _ if ROLES.contains(&word) => true,
             _ if quote.is_some() => trust == Trust::Known && is_number(word),
             Trust::Known => true,
@@ -185,52 +192,64 @@ pub(crate) fn masked_log_line(line: &str, texts: &[&str], trust: Trust) -> Strin
         } else {
             shown.push_str(HIDDEN);
         }
-        // Nothing shows where the value of an unknown key ends.
+        // The value of an unknown key has no visible end, so distrust the rest of the line.
         let is_assigned = after.trim_start().starts_with('=') && !after.starts_with(" ==> ");
-        let has_known_value = is_own || message_end.is_some_and(|it| end < it);
-        let begins_value = is_assigned && !has_known_value && !is_field(word) && !is_harmless(word);
+        let has_known_value = is_literal || message_end.is_some_and(|limit| end < limit);
+        let begins_value =
+            is_assigned && !has_known_value && !is_log_field(word) && !is_harmless(word);
         if begins_value || secret_directory.is_some() {
             harmless.clear();
-            trust = Trust::None;
+            trust = Trust::Sensitive;
         }
         rest = after;
     }
     escaped_and_shortened(&shown)
 }
 
+/// Returns the furthest end of the ranges that contain `word`.
+fn end_of_enclosing(ranges: &[Range<usize>], word: Range<usize>) -> Option<usize> {
+    ranges
+        .iter()
+        .filter(|range| range.contains(&word.start) && word.end <= range.end)
+        .map(|range| range.end)
+        .max()
+}
+
 fn escaped_and_shortened(line: &str) -> String {
     let shown = Shown(line).to_string();
-    match shown.char_indices().nth(MOST_SHOWN) {
+    match shown.char_indices().nth(MAX_SHOWN_CHARS) {
         Some((end, _)) => [shown.get(..end).unwrap_or_default(), "…"].concat(),
         None => shown,
     }
 }
 
-/// Returns the places of known messages. After a mention of a secret, a field may be a part of it.
+/// Returns the byte ranges of the known messages in a line. One with fields is excluded if the line
+/// is sensitive or a secret is mentioned before it, because a field may be part of that secret.
 fn harmless_ranges(line: &str, trust: Trust) -> Vec<Range<usize>> {
     known_messages(line)
         .filter(|message| {
             let before = line.get(..message.range.start).unwrap_or(line);
-            !message.has_fields || (trust != Trust::None && !may_have_secret(before))
+            !message.has_fields || (trust != Trust::Sensitive && !may_have_secret(before))
         })
         .map(|message| message.range)
         .collect()
 }
 
-/// A text may begin or end inside a word, but no secret may be joined to it.
-fn is_in_texts(line: &str, word: Range<usize>, texts: &[&str]) -> bool {
-    let mut places = texts.iter().flat_map(|text| line.match_indices(text));
-    places.any(|(begin, text)| {
+/// Returns whether a word lies in one of `fragments`. It may stick out by at most two bytes on each
+/// side, so that no secret can be attached to the fragment.
+fn is_in_fragment(line: &str, word: Range<usize>, fragments: &[&str]) -> bool {
+    let mut occurrences = fragments.iter().flat_map(|text| line.match_indices(text));
+    occurrences.any(|(begin, text)| {
         let end = begin.saturating_add(text.len());
-        let beyond = begin
+        let overhang = begin
             .saturating_sub(word.start)
             .max(word.end.saturating_sub(end));
-        begin < word.end && word.start < end && beyond <= 2
+        begin < word.end && word.start < end && overhang <= 2
     })
 }
 
-fn is_field(name: &str) -> bool {
-    FIELDS.contains(&name)
+fn is_log_field(name: &str) -> bool {
+    LOG_PREFIX_KEYS.contains(&name)
         || ["Id", "Epoch", "Level", "Offset", "Version"]
             .iter()
             .any(|end| name.ends_with(end))
@@ -240,24 +259,24 @@ fn is_number(word: &str) -> bool {
     word.len() <= 5 && word.chars().all(|next| next.is_ascii_digit())
 }
 
-fn is_of_word(character: char) -> bool {
+fn is_word_char(character: char) -> bool {
     character.is_alphanumeric() || is_of_name(character) || matches!(character, '/' | '+' | '$')
 }
 
-/// Returns the quotation mark that is open after a sign. An apostrophe in a word opens none.
-fn quoting(open: Option<char>, sign: char, before: &str) -> Option<char> {
+/// Returns the quotation mark that is open after `character`. An apostrophe in a word opens none.
+fn open_quote_after(open: Option<char>, character: char, before: &str) -> Option<char> {
     match open {
         // Kafka also quotes as in `1'.
-        Some('`') if sign == '\'' => None,
-        Some(mark) => (mark != sign).then_some(mark),
+        Some('`') if character == '\'' => None,
+        Some(mark) => (mark != character).then_some(mark),
         None if before.ends_with(char::is_alphanumeric) => None,
-        None => matches!(sign, '"' | '\'' | '`').then_some(sign),
+        None => matches!(character, '"' | '\'' | '`').then_some(character),
     }
 }
 
 fn may_have_secret(line: &str) -> bool {
     let lower = line.to_ascii_lowercase();
-    // A folder of mounted files is often named so.
+    // `/secrets/` is a common mount directory, and does not indicate a secret in the line.
     let lower = lower.replace("/secrets/", "/");
     let refused_key = line.split_once(" for configuration ").map(|(_, rest)| {
         rest.split(|next| !is_of_name(next))
@@ -268,24 +287,24 @@ fn may_have_secret(line: &str) -> bool {
         word.split_once("://")
             .is_some_and(|(_, address)| address.contains(['@', '?']))
     });
-    OF_SECRETS.iter().any(|word| lower.contains(word))
+    SECRET_KEYWORDS.iter().any(|word| lower.contains(word))
         || refused_key.is_some_and(|key| !is_harmless(key))
         || has_user_or_query
 }
 
-fn is_name(word: &str) -> bool {
+fn is_safe_name(word: &str) -> bool {
     let word = word.trim_end_matches('.');
-    WORDS.contains(&word)
+    SAFE_WORDS.contains(&word)
         || TOOLS.contains(&word.strip_suffix(".sh").unwrap_or(word))
         || is_known(word)
-        || BEGINNINGS.iter().any(|start| word.starts_with(start))
+        || SAFE_PREFIXES.iter().any(|start| word.starts_with(start))
 }
 
-/// Returns whether a word is one of a sentence, a name in camel case, or a small number.
+/// Returns whether a word looks like prose, a camel-case name or a small number.
 fn is_plain(word: &str) -> bool {
     let word = word.trim_end_matches('.');
-    let is_of_letters = word
+    let is_alphabetic = word
         .chars()
         .all(|next| next.is_ascii_alphabetic() || matches!(next, '-' | '_'));
-    is_number(word) || (word.len() <= 32 && is_of_letters)
+    is_number(word) || (word.len() <= 32 && is_alphabetic)
 }

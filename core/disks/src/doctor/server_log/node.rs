@@ -1,4 +1,5 @@
-//! The lines of one service or pod, as entries and starts.
+//! Processes the log lines of one service or pod: groups them into entries, and the entries into
+//! start attempts. Only the last two attempts are kept.
 
 use alloc::vec::Vec;
 use core::mem;
@@ -6,36 +7,36 @@ use core::mem;
 use memchr::memmem;
 use smallvec::SmallVec;
 
-use super::entry::{Hit, LogEntry, Quote};
+use super::entry::{CauseMatch, LogEntry, Quote};
 use super::line::{Level, Line, Origin};
-use super::signs::Signs;
-use super::start::{Outcome, Start};
+use super::matcher::Matcher;
+use super::start::{Outcome, StartAttempt};
 use crate::explain::causes::{Mark, STRIMZI_BANNER};
 
-/// The last words of the names of services that are nodes.
+/// A service whose name ends in one of these words is taken for a Kafka node.
 const NODE_NAMES: [&str; 5] = ["kafka", "broker", "controller", "kraft", "node"];
 
 pub(super) struct Node {
-    /// Empty if the lines name none.
+    /// The service or pod. Empty if the lines name none.
     pub(super) name: Vec<u8>,
     /// The Kubernetes operator that generates the node's configuration.
     pub(super) operator: Option<&'static str>,
-    has_text_of_kafka: bool,
-    /// True if any line has a known layout, or is a known line of a start.
+    has_kafka_output: bool,
+    /// True if any line has a known layout, or a known startup message.
     pub(super) is_understood: bool,
     /// True if the previous line has [`Mark::Formats`].
     follows_format: bool,
     entry: LogEntry,
-    start: Start,
-    /// What came of the start before this one.
+    start: StartAttempt,
+    /// The outcome of the previous start attempt.
     previous: Option<Outcome>,
     earlier_starts: u64,
 }
 
-/// What the log of a node shows.
-pub(super) struct Story {
+/// The result of reading one node's log.
+pub(super) struct NodeSummary {
     pub(super) last: Outcome,
-    pub(super) note: Option<Hit>,
+    pub(super) note: Option<CauseMatch>,
     pub(super) is_understood: bool,
     /// True if the log includes the beginning of the last start.
     pub(super) has_beginning: bool,
@@ -50,139 +51,153 @@ impl Node {
         Self {
             name: name.into(),
             operator: None,
-            has_text_of_kafka: false,
+            has_kafka_output: false,
             is_understood: false,
             follows_format: false,
             entry: LogEntry::default(),
-            start: Start::default(),
+            start: StartAttempt::default(),
             previous: None,
             earlier_starts: 0,
         }
     }
 
-    /// Databases and clients in the same log have errors with the same words.
-    pub(super) fn seems_kafka(&self) -> bool {
+    /// Distinguishes nodes from databases and clients in the same log, whose errors can be alike.
+    pub(super) fn looks_like_kafka(&self) -> bool {
         let mut words = self.name.rsplit(|byte| !byte.is_ascii_alphabetic());
         let last = words.find(|word| word.len() > 1).unwrap_or_default();
-        self.has_text_of_kafka
+        self.has_kafka_output
             || NODE_NAMES
                 .iter()
                 .any(|name| last.ends_with(name.as_bytes()))
     }
 
-    pub(super) fn add(&mut self, number: u64, line: &Line<'_>, signs: &Signs) {
+    pub(super) fn add(&mut self, line_number: u64, line: &Line<'_>, matcher: &Matcher) {
         match line.origin {
-            Origin::Exit => return self.add_exit(number, line, signs),
+            Origin::Exit => return self.add_exit(line_number, line, matcher),
             Origin::Supervisor => return,
             Origin::Node | Origin::Json => {}
         }
         if self.start.has_exited() {
-            // A pasted log may end with blank lines, which are no new start.
+            // A pasted log may end with blank lines, which do not begin a new start.
             if line.message.trim_ascii().is_empty() {
                 return;
             }
             self.begin_start();
             self.entry.begin(None);
         }
-        // The format's output may begin with a harmless level and end with its error.
+        // An image prints the failed format's whole output as one line. It may start with `INFO`
+        // and end with the error, so its level is ignored.
         if mem::take(&mut self.follows_format) {
             return self.add(
-                number,
+                line_number,
                 &Line {
                     level: None,
                     ..*line
                 },
-                signs,
+                matcher,
             );
         }
-        if !self.entry.takes(line) {
-            self.close_entry(signs);
+        if !self.entry.accepts_continuation(line) {
+            self.close_entry(matcher);
             self.entry.begin(line.level);
             self.start.next_entry(line.time);
         }
+        self.match_fragments(line_number, line, matcher);
+    }
+
+    /// Adds the pattern fragments and the marks in a line to the current entry and start attempt.
+    fn match_fragments(&mut self, line_number: u64, line: &Line<'_>, matcher: &Matcher) {
         let mut found = SmallVec::<[(usize, usize); 4]>::new();
-        signs.search(line.message, self.entry.is_error(), &mut |part, at| {
-            found.push((part, at));
+        matcher.search(line.message, self.entry.is_error(), &mut |id, at| {
+            found.push((id, at));
         });
-        for &(position, at) in &found {
-            let Some(part) = signs.part(position) else {
+        for &(id, at) in &found {
+            let Some(fragment) = matcher.fragment(id) else {
                 continue;
             };
-            if part.text == STRIMZI_BANNER {
+            if fragment.text == STRIMZI_BANNER {
                 self.operator = Some("Strimzi");
             }
-            self.has_text_of_kafka |= part.is_of_node;
-            if part.mark == Some(Mark::Uncaught) && !self.entry.is_error() && line.level.is_some() {
+            self.has_kafka_output |= fragment.identifies_kafka;
+            // A script has appended an uncaught exception to a harmless line. Treat it as a new
+            // line.
+            if fragment.mark == Some(Mark::Uncaught)
+                && !self.entry.is_error()
+                && line.level.is_some()
+            {
                 let message = line.message.get(at..).unwrap_or_default();
                 return self.add(
-                    number,
+                    line_number,
                     &Line {
                         level: None,
                         message,
                         ..*line
                     },
-                    signs,
+                    matcher,
                 );
             }
-            if let Some(mark) = part.mark {
-                self.add_mark(mark, number, line, signs);
+            if let Some(mark) = fragment.mark {
+                self.add_mark(mark, line_number, line, matcher);
             }
-            let quote = || (!part.signs.is_empty()).then(|| Quote::of(number, line.message, at));
-            self.entry.note(position, quote);
+            let quote = || {
+                (!fragment.patterns.is_empty()).then(|| Quote::new(line_number, line.message, at))
+            };
+            self.entry.add_fragment(id, quote);
         }
         if self.entry.is_error() && self.start.lacks_error() {
-            self.entry.note_error(number, line);
+            self.entry.update_error(line_number, line);
         }
     }
 
-    fn add_exit(&mut self, number: u64, line: &Line<'_>, signs: &Signs) {
-        // systemd's own exit codes, from 200 on, are causes.
+    fn add_exit(&mut self, line_number: u64, line: &Line<'_>, matcher: &Matcher) {
+        // Exit codes from 200 on are systemd's own, and match known causes.
         if !self.start.has_exited() && memmem::find(line.message, b"status=2").is_some() {
             let origin = Origin::Node;
-            self.add(number, &Line { origin, ..*line }, signs);
+            self.add(line_number, &Line { origin, ..*line }, matcher);
         }
-        self.close_entry(signs);
+        self.close_entry(matcher);
         self.start.exit();
     }
 
-    fn add_mark(&mut self, mark: Mark, number: u64, line: &Line<'_>, signs: &Signs) {
+    fn add_mark(&mut self, mark: Mark, line_number: u64, line: &Line<'_>, matcher: &Matcher) {
         self.is_understood = true;
         self.follows_format |= mark == Mark::Formats;
         if mark == Mark::Harmless && line.level.is_some() {
             self.entry.begin(Some(Level::Info));
         }
         if let Mark::Begins(stage) = mark {
-            // A banner may follow the last words of the start before it, and neither has a level.
-            self.close_entry(signs);
+            // A banner may directly follow the previous start's error. Neither has a level, so they
+            // would otherwise form one entry.
+            self.close_entry(matcher);
             self.entry.begin(line.level);
-            if !self.start.goes_on_with(stage) {
+            if !self.start.continues_with(stage) {
                 self.begin_start();
                 self.start.next_entry(line.time);
             }
         }
-        self.start.mark(mark, number);
+        self.start.mark(mark, line_number);
     }
 
-    fn close_entry(&mut self, signs: &Signs) {
+    fn close_entry(&mut self, matcher: &Matcher) {
         if let Some(error) = self.entry.error.take() {
             self.start.add_error(error);
         }
-        if let Some(hit) = self.entry.close(signs) {
+        if let Some(hit) = self.entry.close(matcher) {
             self.start.add(hit);
         }
     }
 
     fn begin_start(&mut self) {
         let start = mem::take(&mut self.start);
-        if start.shows_anything() {
+        if start.has_events() {
             self.earlier_starts = self.earlier_starts.saturating_add(1);
             self.previous = Some(start.outcome());
         }
     }
 
-    pub(super) fn finish(mut self, signs: &Signs) -> Story {
-        self.close_entry(signs);
-        Story {
+    pub(super) fn finish(mut self, matcher: &Matcher) -> NodeSummary {
+        self.close_entry(matcher);
+        NodeSummary {
             note: self.start.note.take(),
             is_understood: self.is_understood,
             has_beginning: self.start.has_beginning(),

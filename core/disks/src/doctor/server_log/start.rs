@@ -1,31 +1,35 @@
-//! One start of a node: how far it has come, and its first cause.
+//! Tracks one start attempt of a node through its log entries, and decides its outcome.
+//!
+//! The first fatal cause normally wins. An error is discarded if the node later comes up, or keeps
+//! running long after it. A *wait* is a message that healthy nodes also log for a while, such as a
+//! failed connection to a controller. It counts as the cause only if the start is stuck.
 
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
 
-use super::entry::{Hit, Quote};
+use super::entry::{CauseMatch, Quote};
 use crate::explain::causes::{CauseKind, Mark, Stage};
 
-const SECONDS_A_DAY: u32 = 24 * 60 * 60;
+const SECONDS_PER_DAY: u32 = 24 * 60 * 60;
 
-/// The seconds after which a start that still waits is stuck. Nodes that start together need a few.
-const STUCK_AFTER: u32 = 10;
+/// A start that waits this long is stuck. Nodes that start together wait for a few seconds.
+const STUCK_AFTER_SECONDS: u32 = 10;
 
 /// A node that has run on for this many seconds or entries after an error has survived it.
-const SURVIVED_AFTER: Moment = Moment {
+const SURVIVED_AFTER: LogPosition = LogPosition {
     seconds: 120,
     entries: 2000,
 };
 
-/// A place in a start, or a distance. A log without times has only entries.
+/// A position in the log of a start, or a distance. Without timestamps, only `entries` advances.
 #[derive(Debug, Clone, Copy, Default)]
-struct Moment {
+struct LogPosition {
     seconds: u32,
     entries: u64,
 }
 
-impl Moment {
+impl LogPosition {
     const fn seconds_since(self, earlier: Self) -> u32 {
         self.seconds.saturating_sub(earlier.seconds)
     }
@@ -37,41 +41,41 @@ impl Moment {
 }
 
 #[derive(Debug)]
-struct Timed {
-    hit: Hit,
-    at: Moment,
+struct TimedMatch {
+    hit: CauseMatch,
+    at: LogPosition,
 }
 
-/// How a process has ended.
+/// The way in which a process has ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum End {
+enum Termination {
     Died,
-    /// In this line.
+    /// A signal stopped it. The value is the line number.
     Signalled(u64),
 }
 
-/// What came of a start.
+/// The outcome of a start attempt.
 #[derive(Debug)]
 pub(super) enum Outcome {
     Failed {
-        hit: Hit,
-        /// The line in which the node had come up before.
+        hit: CauseMatch,
+        /// The number of the line that reported a successful start, if the node failed only later.
         started: Option<u64>,
-        /// The cause of the start script, if the node has only lacked what that should have done.
-        of_script: Option<Hit>,
+        /// An error from an earlier stage, such as the start script, after which the start went on.
+        script_error: Option<CauseMatch>,
     },
-    /// The log ends before it shows that this lasts.
-    Waiting(Hit),
+    /// The node is waiting, but the log ends too early to show that it is stuck.
+    Waiting(CauseMatch),
     /// The node runs, but does not serve all of its data.
     Degraded {
-        hits: Vec<Hit>,
+        hits: Vec<CauseMatch>,
         /// The error that has taken a log directory offline.
-        directory_error: Option<Hit>,
+        directory_error: Option<CauseMatch>,
     },
     /// The log lacks the beginning of the start, and has only a symptom.
-    CutOff(Hit),
-    /// No row fits.
-    Open {
+    BeginningMissing(CauseMatch),
+    /// No known cause matches. `started` and `signalled` are line numbers.
+    NoKnownCause {
         started: Option<u64>,
         signalled: Option<u64>,
         error: Option<Quote>,
@@ -79,54 +83,59 @@ pub(super) enum Outcome {
 }
 
 #[derive(Debug, Default)]
-pub(super) struct Start {
-    now: Moment,
+pub(super) struct StartAttempt {
+    now: LogPosition,
     /// The second of the day of the latest entry that has one.
     clock: Option<u32>,
-    /// The latest program that has begun.
+    /// The latest stage that has begun.
     stage: Option<Stage>,
+    /// The number of the line that reported a successful start.
     started: Option<u64>,
-    /// `None` until a line says either.
+    /// Whether the node has reached the quorum leader. `None` until a line shows it.
     has_leader: Option<bool>,
-    end: Option<End>,
-    /// The number of the entry with which the process has begun to die.
+    end: Option<Termination>,
+    /// The number of the entry that first reported the death of the process.
     fatal_entry: Option<u64>,
     has_exited: bool,
-    cause: Option<Timed>,
-    /// The cause that the node had when it came up. Another thread may still end the node for it.
-    before_up: Option<Timed>,
-    of_script: Option<Hit>,
-    /// The latest entry of each thing that the node waits for.
-    waits: Vec<Timed>,
-    waits_since: Option<Moment>,
-    gave_up: Option<Hit>,
+    /// The best explanation of a failure so far.
+    cause: Option<TimedMatch>,
+    /// The value of `cause` when the node came up. Another thread may still stop the node because
+    /// of it.
+    cause_before_up: Option<TimedMatch>,
+    script_error: Option<CauseMatch>,
+    /// The latest occurrence of each kind of wait.
+    waits: Vec<TimedMatch>,
+    waits_since: Option<LogPosition>,
+    gave_up: Option<CauseMatch>,
+    /// The first error, for the case that no known cause matches.
     error: Option<Quote>,
     has_initialized: bool,
     pub(super) has_formatted: bool,
-    /// One entry for each code of data that is not served.
-    degradations: Vec<Hit>,
+    /// The reasons why data is not served, one for each code.
+    degradations: Vec<CauseMatch>,
     /// The number of the latest entry with [`Mark::DirectoryError`].
     directory_error_entry: Option<u64>,
-    directory_error: Option<Hit>,
-    pub(super) note: Option<Hit>,
+    directory_error: Option<CauseMatch>,
+    pub(super) note: Option<CauseMatch>,
 }
 
-impl Start {
+impl StartAttempt {
     /// Returns whether the log includes the beginning of this start.
     pub(super) const fn has_beginning(&self) -> bool {
         self.stage.is_some() || self.has_initialized
     }
 
+    /// Advances to the next entry. `time` is its second of the day, which wraps at midnight.
     pub(super) fn next_entry(&mut self, time: Option<u32>) {
         self.now.entries = self.now.entries.saturating_add(1);
         let Some(time) = time else {
             return;
         };
         let since =
-            |clock| time.saturating_add(SECONDS_A_DAY).saturating_sub(clock) % SECONDS_A_DAY;
+            |clock| time.saturating_add(SECONDS_PER_DAY).saturating_sub(clock) % SECONDS_PER_DAY;
         let passed = self.clock.map_or(0, since);
-        // Threads log slightly out of order, which is no new day.
-        if passed < SECONDS_A_DAY - 60 {
+        // A small step back is not a new day: threads log slightly out of order.
+        if passed < SECONDS_PER_DAY - 60 {
             self.now.seconds = self.now.seconds.saturating_add(passed);
             self.clock = Some(time);
         }
@@ -136,7 +145,7 @@ impl Start {
         self.started.is_some() && self.has_leader != Some(false)
     }
 
-    /// Returns whether the lines are known to be those of a start, and not of a node that runs.
+    /// Returns whether the node is known to be still starting, as opposed to running.
     fn is_starting(&self) -> bool {
         !self.is_up() && (self.stage.is_some() || self.has_leader == Some(false))
     }
@@ -149,7 +158,7 @@ impl Start {
         self.error.is_none()
     }
 
-    pub(super) const fn shows_anything(&self) -> bool {
+    pub(super) const fn has_events(&self) -> bool {
         self.cause.is_some()
             || self.started.is_some()
             || self.end.is_some()
@@ -158,8 +167,9 @@ impl Start {
             || !self.degradations.is_empty()
     }
 
-    /// Returns whether a program that begins belongs to this start. A script runs several JVMs.
-    pub(super) fn goes_on_with(&self, stage: Stage) -> bool {
+    /// Returns whether `stage` continues this attempt instead of beginning a new one. A start
+    /// script runs several JVMs.
+    pub(super) fn continues_with(&self, stage: Stage) -> bool {
         let has_run = self.stage == Some(Stage::Node)
             || self.started.is_some()
             || self.has_leader.is_some()
@@ -168,21 +178,26 @@ impl Start {
         stage != Stage::Script && !has_run && self.end.is_none()
     }
 
-    pub(super) fn mark(&mut self, mark: Mark, number: u64) {
+    pub(super) fn mark(&mut self, mark: Mark, line_number: u64) {
         let was_up = self.is_up();
         match mark {
             Mark::Begins(stage) => {
                 self.stage = Some(stage);
-                // What came before has not ended the start.
-                self.of_script = self.cause.take().map(|it| it.hit).or(self.of_script.take());
-                (self.error, self.waits_since) = (None, None);
+                // The next stage has begun, so earlier errors were not fatal.
+                self.script_error = self
+                    .cause
+                    .take()
+                    .map(|timed| timed.hit)
+                    .or(self.script_error.take());
+                self.error = None;
+                self.waits_since = None;
                 self.waits.clear();
             }
             Mark::Initializes => self.has_initialized = true,
             Mark::DirectoryError => self.directory_error_entry = Some(self.now.entries),
             Mark::Formatted => self.has_formatted = true,
             Mark::Formats | Mark::Uncaught | Mark::Harmless => {}
-            // Threads may log the two in either order.
+            // Threads may log `LacksLeader` and `HasLeader` in either order.
             Mark::LacksLeader => self.has_leader = self.has_leader.or(Some(false)),
             Mark::HasLeader => {
                 self.has_leader = Some(true);
@@ -191,16 +206,18 @@ impl Start {
                     .retain(|wait| !wait.hit.is_routine() && !wait.hit.is_symptom());
                 self.waits_since.take_if(|_| self.waits.is_empty());
             }
-            Mark::Started => self.started = Some(number),
+            Mark::Started => self.started = Some(line_number),
             Mark::Dies => self.die(),
-            Mark::Signalled => self.end = self.end.or(Some(End::Signalled(number))),
+            Mark::Signalled => self.end = self.end.or(Some(Termination::Signalled(line_number))),
         }
         if self.is_up() && !was_up {
-            self.before_up = self
+            self.cause_before_up = self
                 .cause
                 .take()
-                .filter(|it| it.hit.kind == CauseKind::Ends);
-            (self.error, self.gave_up, self.waits_since) = (None, None, None);
+                .filter(|timed| timed.hit.kind == CauseKind::Fatal);
+            self.error = None;
+            self.gave_up = None;
+            self.waits_since = None;
             self.waits.clear();
         }
     }
@@ -211,26 +228,29 @@ impl Start {
     }
 
     fn die(&mut self) {
-        self.forget_survived();
-        self.end = self.end.or(Some(End::Died));
+        self.discard_survived_cause();
+        self.end = self.end.or(Some(Termination::Died));
         self.fatal_entry.get_or_insert(self.now.entries);
     }
 
-    fn forget_survived(&mut self) {
+    /// Discards the cause if the node has kept running long after it.
+    fn discard_survived_cause(&mut self) {
         if !self.is_starting() && self.end.is_none() {
             self.cause.take_if(|cause| self.now.is_long_after(cause.at));
         }
     }
 
-    /// A shutdown has errors of its own.
+    /// Errors after a signal are ignored, because the shutdown itself causes them.
     const fn is_signalled(&self) -> bool {
-        matches!(self.end, Some(End::Signalled(_)))
+        matches!(self.end, Some(Termination::Signalled(_)))
     }
 
-    /// Returns whether this entry may still explain a sum. Those after the fatal one show its effects.
-    fn has_only_a_sum(&self) -> bool {
+    /// Returns whether the cause so far is only a summary that the current entry may replace.
+    /// Entries after the fatal one may not, since they show its effects.
+    fn can_replace_summary(&self) -> bool {
         let is_in_time = (self.fatal_entry).is_none_or(|fatal| fatal == self.now.entries);
-        is_in_time && (self.cause.as_ref()).is_some_and(|it| it.hit.kind == CauseKind::Sums)
+        is_in_time
+            && (self.cause.as_ref()).is_some_and(|timed| timed.hit.kind == CauseKind::Summary)
     }
 
     pub(super) fn add_error(&mut self, error: Quote) {
@@ -239,69 +259,78 @@ impl Start {
         }
     }
 
-    pub(super) fn add(&mut self, hit: Hit) {
+    pub(super) fn add(&mut self, hit: CauseMatch) {
         if self.is_signalled() {
             return;
         }
-        self.forget_survived();
+        self.discard_survived_cause();
         let at = self.now;
-        if hit.kind == CauseKind::Ends && self.directory_error_entry == Some(at.entries) {
+        if hit.kind == CauseKind::Fatal && self.directory_error_entry == Some(at.entries) {
             self.directory_error.get_or_insert_with(|| hit.clone());
         }
         match hit.kind {
-            CauseKind::Offline | CauseKind::Degrades => self.add_degradation(hit),
-            CauseKind::Notes => {
+            CauseKind::Offline | CauseKind::Degraded => self.add_degradation(hit),
+            CauseKind::Note => {
                 self.note.get_or_insert(hit);
             }
-            // Clients of a node that is up are refused too.
-            CauseKind::Refuses | CauseKind::Waits if self.is_up() => {}
-            CauseKind::Sums if self.cause.is_none() => {
-                let recent = self.before_up.take().filter(|it| !at.is_long_after(it.at));
-                let hit = recent.map_or(hit, |it| it.hit);
-                self.cause = Some(Timed { hit, at });
+            // A running node logs the same messages about misconfigured clients.
+            CauseKind::Rejected | CauseKind::Waiting if self.is_up() => {}
+            CauseKind::Summary if self.cause.is_none() => {
+                let recent = self
+                    .cause_before_up
+                    .take()
+                    .filter(|timed| !at.is_long_after(timed.at));
+                let hit = recent.map_or(hit, |timed| timed.hit);
+                self.cause = Some(TimedMatch { hit, at });
             }
-            CauseKind::Ends if self.has_only_a_sum() => self.cause = Some(Timed { hit, at }),
-            CauseKind::Ends | CauseKind::Quotes | CauseKind::Sums | CauseKind::Refuses => {
-                self.cause.get_or_insert(Timed { hit, at });
+            CauseKind::Fatal if self.can_replace_summary() => {
+                self.cause = Some(TimedMatch { hit, at });
             }
-            CauseKind::GivesUp => {
+            CauseKind::Fatal
+            | CauseKind::FatalWithInput
+            | CauseKind::Summary
+            | CauseKind::Rejected => {
+                self.cause.get_or_insert(TimedMatch { hit, at });
+            }
+            CauseKind::GaveUp => {
                 self.gave_up.get_or_insert(hit);
             }
-            CauseKind::Waits if self.end.is_some() || self.gave_up.is_some() => {}
-            CauseKind::Waits => {
+            CauseKind::Waiting if self.end.is_some() || self.gave_up.is_some() => {}
+            CauseKind::Waiting => {
                 self.waits_since.get_or_insert(at);
-                self.waits.retain(|wait| wait.hit.cause != hit.cause);
-                self.waits.push(Timed { hit, at });
+                self.waits
+                    .retain(|wait| wait.hit.cause_index != hit.cause_index);
+                self.waits.push(TimedMatch { hit, at });
             }
         }
     }
 
-    fn add_degradation(&mut self, hit: Hit) {
+    fn add_degradation(&mut self, hit: CauseMatch) {
         match self
             .degradations
             .iter_mut()
             .find(|old| old.code == hit.code)
         {
-            Some(old) if hit.cause < old.cause => *old = hit,
+            Some(old) if hit.cause_index < old.cause_index => *old = hit,
             Some(_) => {}
             None => self.degradations.push(hit),
         }
     }
 
-    /// Returns the most special thing that the node has waited for to the end, and for how long it has
-    /// waited.
-    fn wait(&mut self) -> Option<(Hit, u32)> {
+    /// Returns the most specific wait that lasted to the end, and the total seconds of waiting.
+    fn take_final_wait(&mut self) -> Option<(CauseMatch, u32)> {
         let last = self.waits.last()?.at;
         let lasting = self.waits.drain(..);
-        let lasting = lasting.filter(|wait| last.seconds_since(wait.at) <= STUCK_AFTER);
-        let wait = lasting.min_by_key(|wait| wait.hit.cause)?;
+        let lasting = lasting.filter(|wait| last.seconds_since(wait.at) <= STUCK_AFTER_SECONDS);
+        let wait = lasting.min_by_key(|wait| wait.hit.cause_index)?;
         let is_current = self.is_starting() || !self.now.is_long_after(last);
         is_current.then_some((wait.hit, last.seconds_since(self.waits_since?)))
     }
 
+    /// Decides the outcome after the last entry of this attempt.
     pub(super) fn outcome(mut self) -> Outcome {
-        let is_cut_off = !self.has_beginning();
-        let has_died = self.end == Some(End::Died);
+        let lacks_beginning = !self.has_beginning();
+        let has_died = self.end == Some(Termination::Died);
         let outcome = self.apparent_outcome();
         let has_run = match &outcome {
             // A running node survives the error that takes one of its directories offline.
@@ -310,7 +339,7 @@ impl Start {
                     .degradations
                     .iter()
                     .any(|hit| hit.kind == CauseKind::Offline);
-                is_offline && is_cut_off && !has_died && !self.is_starting()
+                is_offline && lacks_beginning && !has_died && !self.is_starting()
             }
             _ => self.is_up() || !has_died,
         };
@@ -319,15 +348,17 @@ impl Start {
                 hits: self.degradations,
                 directory_error: self.directory_error,
             },
-            Outcome::Failed { hit, .. } if is_cut_off && hit.is_symptom() => Outcome::CutOff(hit),
-            Outcome::Waiting(hit) if is_cut_off && (hit.is_symptom() || hit.is_routine()) => {
-                Outcome::CutOff(hit)
+            Outcome::Failed { hit, .. } if lacks_beginning && hit.is_symptom() => {
+                Outcome::BeginningMissing(hit)
+            }
+            Outcome::Waiting(hit) if lacks_beginning && (hit.is_symptom() || hit.is_routine()) => {
+                Outcome::BeginningMissing(hit)
             }
             // The node has given up although the quorum had a leader.
             Outcome::Failed { hit, started, .. }
                 if hit.code == Code::NoLeader && self.has_leader == Some(true) =>
             {
-                Outcome::Open {
+                Outcome::NoKnownCause {
                     started,
                     signalled: None,
                     error: self.error.or(Some(hit.quote)),
@@ -337,34 +368,38 @@ impl Start {
         }
     }
 
-    /// Returns what the errors and the waits suggest, without regard to missing lines or unserved data.
+    /// Returns the outcome that the errors and waits suggest, ignoring a missing beginning and
+    /// unserved data.
     fn apparent_outcome(&mut self) -> Outcome {
-        self.forget_survived();
-        let (started, wait) = (self.started.filter(|_| self.is_up()), self.wait());
-        let has_died = self.end == Some(End::Died);
+        self.discard_survived_cause();
+        let started = self.started.filter(|_| self.is_up());
+        let wait = self.take_final_wait();
+        let has_died = self.end == Some(Termination::Died);
         let cause = self.cause.take().filter(|_| has_died || started.is_none());
         let hit = match (cause, self.gave_up.take(), wait) {
             (Some(cause), ..) => Some(cause.hit),
             (None, Some(gave_up), wait) => Some(wait.map_or(gave_up, |(hit, _)| hit)),
-            // The warnings of a sound start do not explain an error that no row has.
+            // Routine waits do not explain why a node died with an unknown error.
             (None, None, Some(_)) if has_died && self.error.is_some() => None,
-            (None, None, Some((hit, seconds))) if self.is_starting() && seconds >= STUCK_AFTER => {
+            (None, None, Some((hit, seconds)))
+                if self.is_starting() && seconds >= STUCK_AFTER_SECONDS =>
+            {
                 Some(hit)
             }
             (None, None, Some((hit, _))) => return Outcome::Waiting(hit),
             (None, None, None) => None,
         };
         let signalled = match self.end {
-            Some(End::Signalled(number)) => Some(number),
+            Some(Termination::Signalled(line_number)) => Some(line_number),
             _ => None,
         };
         match hit {
             Some(hit) => Outcome::Failed {
                 hit,
                 started,
-                of_script: self.of_script.take(),
+                script_error: self.script_error.take(),
             },
-            None => Outcome::Open {
+            None => Outcome::NoKnownCause {
                 started,
                 signalled,
                 error: self.error.take(),

@@ -6,9 +6,10 @@ use serde::Deserialize;
 use serde_json::Value;
 use time::{Date, Month, UtcOffset};
 
-const NANOSECONDS_A_SECOND: i128 = 1_000_000_000;
+const NANOSECONDS_PER_SECOND: i128 = 1_000_000_000;
 
-/// Grafana may count milliseconds. As nanoseconds, a smaller number would be in January 1970.
+/// Smaller numbers are taken as milliseconds, which Grafana may use. As nanoseconds, they would
+/// fall in January 1970.
 const MAX_MILLISECONDS: i128 = 100_000_000_000_000;
 
 /// Nanoseconds since 1970.
@@ -18,7 +19,7 @@ pub(super) struct Timestamp(i128);
 
 impl Timestamp {
     pub(super) fn second_of_day(self) -> Option<u32> {
-        let seconds = self.0.checked_div(NANOSECONDS_A_SECOND)?;
+        let seconds = self.0.checked_div(NANOSECONDS_PER_SECOND)?;
         seconds.checked_rem(24 * 60 * 60)?.try_into().ok()
     }
 

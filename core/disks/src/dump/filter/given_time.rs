@@ -1,4 +1,4 @@
-//! The values of `--since` and `--until`, and the notes on how they are understood.
+//! Parses `--since` and `--until`, and warns about values that the user may have meant differently.
 
 use alloc::format;
 use core::ops::Range;
@@ -12,12 +12,12 @@ use crate::metadata_log::Diagnosis;
 const TO_END_OF_DAY_MS: i64 = 86_399_999;
 
 /// The numbers that are in the years 1973 to 2286 if they are seconds.
-const SECONDS: Range<i64> = 100_000_000..10_000_000_000;
+const PLAUSIBLE_SECONDS: Range<i64> = 100_000_000..10_000_000_000;
 
 /// The numbers that are in the same years if they are milliseconds.
-const MILLISECONDS: Range<i64> = 100_000_000_000..10_000_000_000_000;
+const PLAUSIBLE_MILLISECONDS: Range<i64> = 100_000_000_000..10_000_000_000_000;
 
-/// The first or the last time that a dump shows, as it was given.
+/// The value of `--since` or `--until`, and the format in which it was written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct GivenTime {
     flag: &'static str,
@@ -60,7 +60,7 @@ impl GivenTime {
                      end the time with its offset, as in 2026-01-31T12:00+02:00."
                 ),
             ),
-            Spelling::Number if SECONDS.contains(&ms) => (
+            Spelling::Number if PLAUSIBLE_SECONDS.contains(&ms) => (
                 Code::TimeNotMilliseconds,
                 format!(
                     "{flag} {ms} looks like seconds, but is taken as milliseconds: {time}. For \
@@ -68,14 +68,18 @@ impl GivenTime {
                     IsoTime(ms.saturating_mul(1000)),
                 ),
             ),
-            // The lowest and the highest number stand for no limit.
-            Spelling::Number if !MILLISECONDS.contains(&ms) && ms != 0 && ms != i64::MAX => (
-                Code::TimeNotMilliseconds,
-                format!(
-                    "{flag} {ms} is taken as milliseconds since 1970, which is far from the \
+            // 0 and `i64::MAX` are the usual ways to say "no limit".
+            Spelling::Number
+                if !PLAUSIBLE_MILLISECONDS.contains(&ms) && ms != 0 && ms != i64::MAX =>
+            {
+                (
+                    Code::TimeNotMilliseconds,
+                    format!(
+                        "{flag} {ms} is taken as milliseconds since 1970, which is far from the \
                      present. Write a date as 2026-01-31."
-                ),
-            ),
+                    ),
+                )
+            }
             Spelling::Number | Spelling::WithZone => return None,
         };
         Some(Diagnosis::new(code, text))

@@ -1,4 +1,4 @@
-//! The filter for records.
+//! Selects the records that a dump shows, by type, offset, time and topic.
 
 mod given_time;
 mod topic;
@@ -13,14 +13,13 @@ use krabka_format_formatter::records::kafka::metadata;
 use krabka_format_formatter::seed::is_mistaken_for_comma;
 use krabka_format_formatter::shown::Shown;
 
-use crate::metadata_log::content::{Content, undecoded};
-use crate::metadata_log::{Diagnosis, Seeded};
+use crate::metadata_log::content::{Content, encoded_metadata};
+use crate::metadata_log::{BootstrapEntry, Diagnosis};
 
 pub use given_time::GivenTime;
 pub(super) use topic::TopicIds;
 
-/// The rules for the records to show. Without a rule, all records are shown, and empty
-/// batches too.
+/// The conditions that a record must meet to be shown. Without any, empty batches are shown too.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Filter {
@@ -39,8 +38,8 @@ pub struct Filter {
 }
 
 impl Filter {
-    /// Returns whether there is any rule.
-    pub(super) fn is_any(&self) -> bool {
+    /// Returns whether any condition is set.
+    pub(super) fn is_active(&self) -> bool {
         *self != Self::default()
     }
 
@@ -54,11 +53,12 @@ impl Filter {
         ids: &mut TopicIds,
     ) -> bool {
         let content = || Content::read(batch, record, log);
-        let has_type = || match undecoded(batch, record, log) {
+        let has_type = || match encoded_metadata(batch, record, log) {
             Some(message) => self.allows_type(message.type_name()) && message.is_sound(),
             None => (content().type_name()).is_some_and(|name| self.allows_type(name)),
         };
-        let (topic, time) = (self.topic.as_deref(), record.timestamp_ms);
+        let topic = self.topic.as_deref();
+        let time = record.timestamp_ms;
         topic.is_none_or(|topic| ids.is_about(topic, &content()))
             && self.allows_offset(record.offset)
             && self.since_ms.is_none_or(|since| time >= since)
@@ -66,13 +66,14 @@ impl Filter {
             && (self.types.is_empty() || has_type())
     }
 
-    /// Returns whether a bootstrap record is shown. It has no time, so a rule for times excludes it.
-    pub(super) fn shows_seeded(&self, seeded: &Seeded<'_>, ids: &mut TopicIds) -> bool {
+    /// Returns whether a bootstrap record is shown. It has no timestamp, so any time limit excludes
+    /// it.
+    pub(super) fn shows_bootstrap(&self, entry: &BootstrapEntry<'_>, ids: &mut TopicIds) -> bool {
         let topic = self.topic.as_deref();
-        topic.is_none_or(|topic| ids.is_seeded_for(topic, seeded.record))
-            && self.allows_offset(seeded.index)
+        topic.is_none_or(|topic| ids.is_bootstrap_about(topic, entry.record))
+            && self.allows_offset(entry.index)
             && self.since_ms.or(self.until_ms).is_none()
-            && self.allows_type(metadata::schema(seeded.record).type_name())
+            && self.allows_type(metadata::schema(entry.record).type_name())
     }
 
     fn allows_offset(&self, offset: i64) -> bool {

@@ -10,7 +10,7 @@ use crate::metadata_log::content::Content;
 
 /// The maximum number of ids to keep in a set. A topic that is deleted and created again gets a new
 /// id.
-const MOST_IDS: usize = 100_000;
+const MAX_IDS: usize = 100_000;
 
 /// `ConfigResource.Type.TOPIC`.
 const TOPIC_CONFIG: i64 = 2;
@@ -21,7 +21,7 @@ pub(crate) struct TopicIds {
     topics: BTreeSet<Uuid>,
     /// The ids of the access control entries that name the topic. A record that removes an entry
     /// has only the entry's id.
-    entries: BTreeSet<Uuid>,
+    acls: BTreeSet<Uuid>,
 }
 
 impl TopicIds {
@@ -31,10 +31,10 @@ impl TopicIds {
     }
 
     /// Returns whether a bootstrap record is about the topic.
-    pub(super) fn is_seeded_for(&mut self, topic: &str, record: &MetadataRecord) -> bool {
+    pub(super) fn is_bootstrap_about(&mut self, topic: &str, record: &MetadataRecord) -> bool {
         match record {
             MetadataRecord::Topic(created) if created.name == topic => {
-                learn(&mut self.topics, Some(created.topic_id))
+                remember(&mut self.topics, Some(created.topic_id))
             }
             MetadataRecord::Partition(partition) => partition.topic == topic,
             MetadataRecord::TopicConfig(config) => config.topic == topic,
@@ -45,31 +45,33 @@ impl TopicIds {
         }
     }
 
-    /// Returns whether the record is about the topic.
+    /// Returns whether the record is about the topic, and remembers the ids that it introduces.
     pub(super) fn is_about(&mut self, topic: &str, content: &Content) -> bool {
         let Content::Metadata(message) = content else {
             return false;
         };
-        let names = |field| message.get::<String>(field).map(String::as_str) == Some(topic);
-        let is_of = |kind: i64| message.get("resourceType") == Some(&kind) && names("resourceName");
+        let names_topic = |field| message.get::<String>(field).map(String::as_str) == Some(topic);
+        let is_topic_resource =
+            |kind: i64| message.get("resourceType") == Some(&kind) && names_topic("resourceName");
         let id = |field| message.get::<Uuid>(field).copied();
         match message.type_name() {
-            "TOPIC_RECORD" => names("name") && learn(&mut self.topics, id("topicId")),
-            "CONFIG_RECORD" => is_of(TOPIC_CONFIG),
+            "TOPIC_RECORD" => names_topic("name") && remember(&mut self.topics, id("topicId")),
+            "CONFIG_RECORD" => is_topic_resource(TOPIC_CONFIG),
             "ACCESS_CONTROL_ENTRY_RECORD" => {
-                is_of(ResourceType::Topic.code().into()) && learn(&mut self.entries, id("id"))
+                is_topic_resource(ResourceType::Topic.code().into())
+                    && remember(&mut self.acls, id("id"))
             }
             "REMOVE_ACCESS_CONTROL_ENTRY_RECORD" => {
-                id("id").is_some_and(|id| self.entries.contains(&id))
+                id("id").is_some_and(|id| self.acls.contains(&id))
             }
-            "CLEAR_ELR_RECORD" => names("topicName"),
+            "CLEAR_ELR_RECORD" => names_topic("topicName"),
             _ => id("topicId").is_some_and(|id| self.topics.contains(&id)),
         }
     }
 }
 
-/// Keeps an id if there is room. Returns true, since its record is about the topic.
-fn learn(ids: &mut BTreeSet<Uuid>, id: Option<Uuid>) -> bool {
-    ids.extend(id.filter(|_| ids.len() < MOST_IDS));
+/// Stores an id unless the set is full. Always returns true, because its record matches the topic.
+fn remember(ids: &mut BTreeSet<Uuid>, id: Option<Uuid>) -> bool {
+    ids.extend(id.filter(|_| ids.len() < MAX_IDS));
     true
 }

@@ -1,4 +1,4 @@
-//! One JSON object per record, for `jq`.
+//! Prints one JSON object per record, for tools such as `jq`.
 
 use alloc::boxed::Box;
 use alloc::format;
@@ -13,50 +13,50 @@ use krabka_format_formatter::records::kafka::log::{Batch, Record};
 use krabka_format_formatter::records::kafka::metadata;
 
 use super::text::size;
-use super::{payload, seeded};
+use super::{bootstrap, payload};
 use crate::dump::options::Options;
 use crate::metadata_log::content::Content;
 use crate::metadata_log::{Event, Payload, Report, Sink};
 
 #[derive(Clone)]
-pub(super) struct Json {
+pub(super) struct JsonSink {
     options: Options,
     /// The path of the file, as a JSON string.
     file: String,
-    /// The text with which each record of the batch begins.
-    batch: String,
+    /// The JSON text that starts the line of every record in the current batch.
+    line_prefix: String,
 }
 
-impl Json {
+impl JsonSink {
     pub(super) fn new(options: &Options) -> Self {
         Self {
             options: options.clone(),
             file: String::new(),
-            batch: String::new(),
+            line_prefix: String::new(),
         }
     }
 }
 
-impl Sink for Json {
+impl Sink for JsonSink {
     fn event(&mut self, event: Event<'_>, report: &mut Report<'_>) {
         match event {
             Event::File(_) => self.file = encoded(report.path),
             Event::Batch(batch) => {
-                let out = &mut self.batch;
+                let out = &mut self.line_prefix;
                 out.clear();
                 out.extend(["{\"file\":", &self.file]);
                 append::labelled(out, ",\"position\":", batch.position);
                 append::labelled(out, ",\"baseOffset\":", batch.header.base_offset);
                 out.push_str(",\"offset\":");
             }
-            Event::Seeded(seeded) => report.output.line(&format!(
+            Event::BootstrapEntry(entry) => report.output.line(&format!(
                 "{{\"file\":{},\"position\":{},\"baseOffset\":null,\"offset\":{},\"epoch\":null,\
                  \"timestamp\":null,\"type\":\"{}\",\"version\":null,\"data\":{}}}",
                 self.file,
-                encoded(&seeded.position),
-                seeded.index,
-                metadata::schema(seeded.record).type_name(),
-                seeded::data(seeded, self.options.redact)
+                encoded(&entry.position),
+                entry.index,
+                metadata::schema(entry.record).type_name(),
+                bootstrap::to_json(entry, self.options.redact)
             )),
             Event::Properties(bytes) if let Ok(properties) = properties::load(bytes) => {
                 let members = properties.iter();
@@ -74,8 +74,9 @@ impl Sink for Json {
     }
 
     fn record(&mut self, batch: &Batch, record: &Record<'_>, report: &mut Report<'_>) -> Payload {
-        let (header, out) = (&batch.header, report.output.text());
-        append::labelled(out, &self.batch, record.offset);
+        let header = &batch.header;
+        let out = report.output.text();
+        append::labelled(out, &self.line_prefix, record.offset);
         append::labelled(out, ",\"epoch\":", header.partition_leader_epoch);
         append::labelled(out, ",\"timestamp\":", record.timestamp_ms);
         append::flag(out, ",\"control\":", header.attributes.is_control());
@@ -84,22 +85,22 @@ impl Sink for Json {
         append::labelled(out, ",\"valueSize\":", size(record.value));
         let decoded = payload::print_or_decode(out, ",", batch, record, &self.options);
         if let Some(decoded) = &decoded {
-            content(out, decoded).ok();
+            write_content(out, decoded).ok();
             out.push('}');
         }
         report.output.end_line();
-        decoded.map_or(Payload::Sound, |_| Payload::Unchecked)
+        decoded.map_or(Payload::Valid, |_| Payload::Unchecked)
     }
 
-    fn twin(&self) -> Option<Box<dyn Sink + Send>> {
+    fn fork(&self) -> Option<Box<dyn Sink + Send>> {
         Some(Box::new(self.clone()))
     }
 }
 
 /// Writes the type, the version and the data of a record.
-fn content(out: &mut String, content: &Content) -> fmt::Result {
+fn write_content(out: &mut String, content: &Content) -> fmt::Result {
     if let Some(message) = content.message() {
-        payload::begin(out, ",", message.type_name(), message.version());
+        payload::write_header(out, ",", message.type_name(), message.version());
         message.write_json(out);
         return Ok(());
     }

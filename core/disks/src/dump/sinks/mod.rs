@@ -1,8 +1,8 @@
-//! The sinks of a dump, and the choice between them.
+//! The sinks that turn scanned records into a dump's output, one for each output format.
 
+mod bootstrap;
 mod json;
 mod payload;
-mod seeded;
 mod selection;
 mod state;
 mod state_tree;
@@ -14,33 +14,33 @@ use alloc::boxed::Box;
 use super::options::{Form, Options};
 use crate::metadata_log::verdict::Verdict;
 use crate::metadata_log::{Output, Purpose, Sink, Totals};
-use selection::Selection;
+use selection::FilterSink;
 
-/// Returns the purpose of the scan and its sink.
-pub(super) fn choose(options: &Options) -> (Purpose, Box<dyn Sink>) {
+/// Returns the scan purpose and the sink for the requested output.
+pub(super) fn from_options(options: &Options) -> (Purpose, Box<dyn Sink>) {
     let (printer, is_json): (Box<dyn Sink>, _) = match options.form {
-        Form::Verdict => return (Purpose::Verify, Box::new(Verdicts)),
+        Form::Verdict => return (Purpose::Verify, Box::new(VerdictSink)),
         Form::State => return (Purpose::Replay, Box::new(state::StateSink::new(options))),
-        Form::Text => (Box::new(text::Text::new(options.clone())), false),
-        Form::Json => (Box::new(json::Json::new(options)), true),
+        Form::Text => (Box::new(text::TextSink::new(options.clone())), false),
+        Form::Json => (Box::new(json::JsonSink::new(options)), true),
     };
     let mut sinks = alloc::vec![printer];
     if options.summary {
         sinks.push(Box::new(summary::Summary::new(options.log, is_json)));
     }
-    (Purpose::Print, Box::new(Selection::new(options, sinks)))
+    (Purpose::Print, Box::new(FilterSink::new(options, sinks)))
 }
 
 /// Prints only the verdicts.
-struct Verdicts;
+struct VerdictSink;
 
-impl Sink for Verdicts {
+impl Sink for VerdictSink {
     fn verdict(&mut self, verdict: &Verdict, output: &mut dyn Output) {
         output.verdict(verdict);
     }
 
     /// Fails the dump if it has verified nothing, or not everything.
     fn finish(&mut self, totals: &mut Totals, _: &mut dyn Output) {
-        totals.found_damage |= !totals.found_sound || totals.is_cut_short;
+        totals.found_damage |= !totals.found_valid || totals.stopped_early;
     }
 }

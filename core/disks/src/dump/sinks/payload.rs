@@ -1,4 +1,4 @@
-//! Prints metadata records for both text and JSON.
+//! Prints the payload of a metadata record, for both the text and the JSON output.
 
 use alloc::string::String;
 
@@ -6,20 +6,24 @@ use krabka_format_formatter::append;
 use krabka_format_formatter::records::kafka::log::{Batch, Record};
 
 use crate::dump::options::Options;
-use crate::metadata_log::content::{Content, undecoded};
+use crate::metadata_log::content::{Content, encoded_metadata};
 
-/// Appends `before`, and the type, version and data of a sound metadata record, without decoding
-/// it. If that is not possible, appends nothing, and returns the decoded content.
+/// Appends `prefix` and a metadata record's type, version and data straight from its encoded bytes,
+/// and returns `None`.
+///
+/// This fast path works only for valid metadata without redaction. Otherwise nothing is appended,
+/// and the decoded content is returned for the caller to print.
 pub(super) fn print_or_decode(
     out: &mut String,
-    before: &str,
+    prefix: &str,
     batch: &Batch,
     record: &Record<'_>,
     options: &Options,
 ) -> Option<Content> {
-    if let Some(message) = undecoded(batch, record, options.log).filter(|_| !options.redact) {
+    if let Some(message) = encoded_metadata(batch, record, options.log).filter(|_| !options.redact)
+    {
         let length = out.len();
-        begin(out, before, message.type_name(), message.version());
+        write_header(out, prefix, message.type_name(), message.version());
         if message.write_json(out).is_some() {
             out.push('}');
             return None;
@@ -33,10 +37,10 @@ pub(super) fn print_or_decode(
     Some(content)
 }
 
-/// Appends `before`, and the members of a JSON object up to the value of `data`.
+/// Appends `prefix`, followed by `"type":…,"version":…,"data":`.
 #[inline]
-pub(super) fn begin(out: &mut String, before: &str, type_name: &str, version: i16) {
-    append::short(out, before);
+pub(super) fn write_header(out: &mut String, prefix: &str, type_name: &str, version: i16) {
+    append::short(out, prefix);
     out.push_str("\"type\":\"");
     append::short(out, type_name);
     append::labelled(out, "\",\"version\":", version);

@@ -1,4 +1,4 @@
-//! Passes the records that the filter shows to other sinks.
+//! Applies a dump's filter, and forwards the matching records to the printing sinks.
 
 use alloc::boxed::Box;
 use alloc::format;
@@ -12,24 +12,24 @@ use crate::dump::filter::{Filter, TopicIds, topic_not_found};
 use crate::dump::options::Options;
 use crate::metadata_log::{Event, Output, Payload, Report, Sink, Totals};
 
-pub(super) struct Selection {
+pub(super) struct FilterSink {
     sinks: Vec<Box<dyn Sink>>,
-    /// The filter, if it has any rule.
+    /// `None` if all records are shown.
     filter: Option<Filter>,
     log: Log,
     ids: TopicIds,
-    /// True if the batch is held back until one of its records is shown.
-    batch_is_due: bool,
+    /// True while a batch's header is held back, until one of its records matches.
+    is_batch_pending: bool,
 }
 
-impl Selection {
+impl FilterSink {
     pub(super) fn new(options: &Options, sinks: Vec<Box<dyn Sink>>) -> Self {
         Self {
             sinks,
-            filter: Some(options.filter.clone()).filter(Filter::is_any),
+            filter: Some(options.filter.clone()).filter(Filter::is_active),
             log: options.log,
             ids: TopicIds::default(),
-            batch_is_due: false,
+            is_batch_pending: false,
         }
     }
 
@@ -37,13 +37,13 @@ impl Selection {
         self.filter.as_ref()?.topic.as_deref()
     }
 
-    fn pass(&mut self, event: Event<'_>, report: &mut Report<'_>) {
+    fn forward(&mut self, event: Event<'_>, report: &mut Report<'_>) {
         for sink in &mut self.sinks {
             sink.event(event, report);
         }
     }
 
-    fn note_log_of_topic(&self, report: &mut Report<'_>) {
+    fn warn_not_metadata(&self, report: &mut Report<'_>) {
         // `--deep-iteration` cannot be used with `--topic`.
         let advice = match self.topic() {
             None => " Add --deep-iteration to read them as records of a topic.",
@@ -57,19 +57,19 @@ impl Selection {
     }
 }
 
-impl Sink for Selection {
+impl Sink for FilterSink {
     fn event(&mut self, event: Event<'_>, report: &mut Report<'_>) {
         if let (Event::Log(_), Log::Partition, Log::Metadata) = (event, report.tally.log, self.log)
         {
-            self.note_log_of_topic(report);
+            self.warn_not_metadata(report);
         }
         match (event, &self.filter) {
-            (Event::Batch(_), Some(_)) => self.batch_is_due = true,
-            (Event::Seeded(seeded), Some(filter))
-                if !filter.shows_seeded(seeded, &mut self.ids) => {}
+            (Event::Batch(_), Some(_)) => self.is_batch_pending = true,
+            (Event::BootstrapEntry(entry), Some(filter))
+                if !filter.shows_bootstrap(entry, &mut self.ids) => {}
             // A filter selects records, and this file has none.
             (Event::Properties(_), Some(_)) => {}
-            _ => self.pass(event, report),
+            _ => self.forward(event, report),
         }
     }
 
@@ -77,22 +77,22 @@ impl Sink for Selection {
         let mut payload = Payload::Unchecked;
         let filter = self.filter.as_ref();
         if filter.is_none_or(|filter| filter.shows(batch, record, self.log, &mut self.ids)) {
-            if core::mem::take(&mut self.batch_is_due) {
-                self.pass(Event::Batch(batch), report);
+            if core::mem::take(&mut self.is_batch_pending) {
+                self.forward(Event::Batch(batch), report);
             }
             for sink in &mut self.sinks {
-                if sink.record(batch, record, report) == Payload::Sound {
-                    payload = Payload::Sound;
+                if sink.record(batch, record, report) == Payload::Valid {
+                    payload = Payload::Valid;
                 }
             }
         }
         payload
     }
 
-    /// A filter and a summary remember earlier records.
-    fn twin(&self) -> Option<Box<dyn Sink + Send>> {
+    /// A filter or a summary depends on earlier records, so neither can be forked.
+    fn fork(&self) -> Option<Box<dyn Sink + Send>> {
         match (&self.filter, self.sinks.as_slice()) {
-            (None, [only]) => only.twin(),
+            (None, [only]) => only.fork(),
             _ => None,
         }
     }

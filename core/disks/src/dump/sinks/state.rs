@@ -10,15 +10,15 @@ use krabka_format_formatter::shown::Shown;
 
 use super::state_tree::{print, print_topic_names};
 use crate::dump::options::Options;
-use crate::metadata_log::content::{Content, undecoded};
+use crate::metadata_log::content::{Content, encoded_metadata};
 use crate::metadata_log::damage::Damage;
 use crate::metadata_log::image::Replay;
 use crate::metadata_log::verdict::{NotRead, State, Verdict};
 use crate::metadata_log::{Diagnosis, Event, Output, Payload, Report, Sink, Totals};
 
-/// The maximum number of bytes that the state takes from compressed batches. No node compresses a
-/// metadata log, and a compressed batch of a few KB can have records of many GB.
-const MOST_DECOMPRESSED: usize = 8 << 20;
+/// The maximum number of bytes to replay from compressed batches. No node compresses its metadata
+/// log, and a compressed batch of a few KB can expand to many GB.
+const MAX_DECOMPRESSED_BYTES: usize = 8 << 20;
 
 pub(super) struct StateSink {
     replay: Replay,
@@ -36,22 +36,31 @@ impl StateSink {
         }
     }
 
-    /// Notes that the log has the records in this range, and reports those missing before it.
-    fn follow(&mut self, position: u64, records: &Range<i64>, report: &mut Report<'_>) {
-        if let Some(missing) = self.replay.follow(records) {
-            report.damage_at(position, records.start, &Damage::Files(missing.to_string()));
+    /// Advances the replay past the offsets `records`, and reports a gap before them.
+    fn check_continuity(&mut self, position: u64, records: &Range<i64>, report: &mut Report<'_>) {
+        if let Some(missing) = self.replay.advance(records) {
+            report.damage_at(
+                position,
+                records.start,
+                &Damage::FilesDisagree(missing.to_string()),
+            );
         }
     }
 
     /// Counts a record of a compressed batch, and returns whether it is within the limit.
-    fn has_room(&mut self, position: u64, record: &Record<'_>, report: &mut Report<'_>) -> bool {
+    fn is_within_limit(
+        &mut self,
+        position: u64,
+        record: &Record<'_>,
+        report: &mut Report<'_>,
+    ) -> bool {
         let before = self.decompressed;
         self.decompressed = before.saturating_add(record.value.map_or(0, <[u8]>::len));
-        if (before..self.decompressed).contains(&MOST_DECOMPRESSED) {
+        if (before..self.decompressed).contains(&MAX_DECOMPRESSED_BYTES) {
             let text = "the state has no room for more records of compressed batches";
             report.unread(position, record.offset, Unread::TooLarge(text.into()));
         }
-        self.decompressed <= MOST_DECOMPRESSED
+        self.decompressed <= MAX_DECOMPRESSED_BYTES
     }
 }
 
@@ -60,18 +69,17 @@ impl Sink for StateSink {
         report.is_stopped = self.replay.image().is_err();
         match event {
             _ if report.is_stopped => {}
-            Event::File(kind) => self.replay.begin(kind),
+            Event::File(kind) => self.replay.begin_file(kind),
             Event::Log(_) if report.tally.log == Log::Partition => {
-                report.tally.not_read(NotRead::PartitionLog);
+                report.tally.set_not_read(NotRead::PartitionLog);
             }
-            Event::Log(Some(first)) => self.follow(0, &(first..first), report),
-            Event::Cut(end) if !self.replay.cut() => report.tally.not_read(NotRead::TooLarge(end)),
-            Event::Seeded(seeded) => {
-                if let Err(error) = self
-                    .replay
-                    .add_bootstrap(seeded.index, seeded.record.clone())
-                {
-                    report.seeded_damage(seeded.position, seeded.index, &error.to_string());
+            Event::Log(Some(first)) => self.check_continuity(0, &(first..first), report),
+            Event::ByteLimit(end) if !self.replay.stop_at_byte_limit() => {
+                report.tally.set_not_read(NotRead::TooLarge(end));
+            }
+            Event::BootstrapEntry(entry) => {
+                if let Err(error) = self.replay.add_bootstrap(entry.index, entry.record.clone()) {
+                    report.bootstrap_damage(entry.position, entry.index, &error.to_string());
                 }
             }
             _ => {}
@@ -79,13 +87,15 @@ impl Sink for StateSink {
     }
 
     fn record(&mut self, batch: &Batch, record: &Record<'_>, report: &mut Report<'_>) -> Payload {
-        let (position, offset, attributes) =
-            (batch.position, record.offset, batch.header.attributes);
-        self.follow(position, &(offset..offset.saturating_add(1)), report);
-        let is_sound = undecoded(batch, record, Log::Metadata).is_some_and(|one| one.is_sound());
+        let position = batch.position;
+        let offset = record.offset;
+        let attributes = batch.header.attributes;
+        self.check_continuity(position, &(offset..offset.saturating_add(1)), report);
+        let matches_schema = encoded_metadata(batch, record, Log::Metadata)
+            .is_some_and(|message| message.is_sound());
         let is_readable = (attributes.compression().is_none()
-            || self.has_room(position, record, report))
-            && (is_sound
+            || self.is_within_limit(position, record, report))
+            && (matches_schema
                 || Content::read(batch, record, Log::Metadata)
                     .message()
                     .is_some());
@@ -93,8 +103,8 @@ impl Sink for StateSink {
         while let Some(rejected) = self.replay.rejected.pop_front() {
             report.damage_at(position, offset, &Damage::Conflict(rejected.to_string()));
         }
-        if is_sound {
-            Payload::Sound
+        if matches_schema {
+            Payload::Valid
         } else {
             Payload::Unchecked
         }
@@ -102,7 +112,7 @@ impl Sink for StateSink {
 
     fn verdict(&mut self, verdict: &Verdict, _: &mut dyn Output) {
         if !matches!(verdict.state, State::Sound(_)) {
-            self.replay.doubt();
+            self.replay.mark_file_invalid();
         }
     }
 
@@ -118,7 +128,7 @@ impl Sink for StateSink {
                 return output.diagnosis(&Diagnosis::new(Code::StateTooLarge, text));
             }
         };
-        if let Some(missing) = self.replay.end().filter(|_| !totals.is_cut_short) {
+        if let Some(missing) = self.replay.missing_tail().filter(|_| !totals.stopped_early) {
             totals.found_damage = true;
             output.diagnosis(&Diagnosis::new(Code::FilesDisagree, missing.to_string()));
         }

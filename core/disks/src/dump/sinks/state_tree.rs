@@ -1,4 +1,5 @@
-//! Prints an image as text or as JSON, piece by piece: a million partitions are 180 MB.
+//! Prints a metadata image as indented text or as JSON. The output is streamed, because a million
+//! partitions take 180 MB.
 
 use alloc::format;
 use alloc::string::{String, ToString};
@@ -43,7 +44,8 @@ pub(super) fn print_topic_names(
     output.line(&format!("],\"exitCode\":{}}}", exit_code.number()));
 }
 
-/// Prints the whole image, or what it has about one topic: as JSON if there is an exit code to include.
+/// Prints the whole image, or only what concerns `topic`. The output is JSON if `json_exit_code` is
+/// set.
 pub(super) fn print(
     image: &ClusterImage,
     topic: Option<&str>,
@@ -51,7 +53,7 @@ pub(super) fn print(
     output: &mut dyn Output,
 ) {
     let is_json = json_exit_code.is_some();
-    let mut tree = Tree {
+    let mut tree = TreePrinter {
         output,
         is_json,
         depth: 0,
@@ -70,12 +72,12 @@ pub(super) fn print(
         )
     });
     tree.section("accessControlEntries", entries, |tree, (id, entry)| {
-        tree.value(id, &in_words(entry).unwrap_or_else(|| json!(entry)));
+        tree.value(id, &acl_with_names(entry).unwrap_or_else(|| json!(entry)));
     });
     let configurations = (metadata.configurations.iter())
         .filter(|((kind, name), _)| shows(*kind == Configured::Topic, name));
     tree.section("configurations", configurations, |tree, (owner, values)| {
-        tree.object(&resource(owner), true, |tree| tree.values(values));
+        tree.object(&resource_label(owner), true, |tree| tree.values(values));
     });
     if topic.is_none() {
         tree.cluster(image);
@@ -84,9 +86,12 @@ pub(super) fn print(
         tree.values([("endOffset", offset), ("epoch", epoch.into())]);
         tree.values((image.skipped > 0).then_some(("skippedRecords", image.skipped)));
     });
-    let topics = metadata.topics.iter().filter(|one| shows(true, &one.name));
-    tree.section("topics", topics, |tree, one| {
-        tree.topic(one, &metadata.topics);
+    let topics = metadata
+        .topics
+        .iter()
+        .filter(|topic| shows(true, &topic.name));
+    tree.section("topics", topics, |tree, topic| {
+        tree.topic(topic, &metadata.topics);
     });
     if let Some(exit_code) = json_exit_code {
         output.line(&format!(",\"exitCode\":{}}}", exit_code.number()));
@@ -95,7 +100,7 @@ pub(super) fn print(
 
 /// A printer of nested objects. In text, each member has an indented line, except in an inline
 /// object, whose members follow its name as `name=value`.
-struct Tree<'a> {
+struct TreePrinter<'a> {
     output: &'a mut dyn Output,
     is_json: bool,
     depth: usize,
@@ -104,7 +109,8 @@ struct Tree<'a> {
     is_inline: bool,
 }
 
-impl Tree<'_> {
+impl TreePrinter<'_> {
+    /// Prints the sections that concern no particular topic.
     fn cluster(&mut self, image: &ClusterImage) {
         let metadata = &image.metadata;
         self.section("brokers", &metadata.brokers, |tree, (id, broker)| {
@@ -118,24 +124,30 @@ impl Tree<'_> {
             });
             tree.value(id, &broker);
         });
-        self.section("controllers", &metadata.controllers, |tree, (id, at)| {
-            tree.value(id, &json!({"endPoints": addresses(at)}));
+        self.section(
+            "controllers",
+            &metadata.controllers,
+            |tree, (id, endpoints)| {
+                tree.value(id, &json!({"endPoints": addresses(endpoints)}));
+            },
+        );
+        self.section("delegationTokens", &metadata.tokens, |tree, member| {
+            tree.values([member]);
         });
-        self.section("delegationTokens", &metadata.tokens, |tree, one| {
-            tree.values([one]);
+        self.section("features", &metadata.features, |tree, member| {
+            tree.values([member]);
         });
-        self.section("features", &metadata.features, |tree, one| {
-            tree.values([one]);
-        });
-        // Released programs compare the text of a joining node with that of a static one.
+        // Text omits a quorum without voters, because existing callers compare the text of a
+        // joining node with that of a node in a static quorum.
         if self.is_json && image.kraft_version.is_some() || !image.voters.is_empty() {
             self.object("quorum", false, |tree| {
                 tree.values(image.kraft_version.map(|level| ("kraft.version", level)));
                 tree.section("voters", &image.voters, |tree, voter| {
-                    let (id, at) = (voter.directory_id, addresses(&voter.endpoints));
+                    let id = voter.directory_id;
+                    let endpoints = addresses(&voter.endpoints);
                     tree.value(
                         &voter.voter_id,
-                        &json!({"directoryId": id, "endPoints": at}),
+                        &json!({"directoryId": id, "endPoints": endpoints}),
                     );
                 });
             });
@@ -156,8 +168,8 @@ impl Tree<'_> {
             tree.section(
                 "partitions",
                 topic.partitions.iter(),
-                |tree, (index, one)| {
-                    let members = |tree: &mut Self| tree.partition(one, topics);
+                |tree, (index, partition)| {
+                    let members = |tree: &mut Self| tree.partition(partition, topics);
                     tree.object(itoa::Buffer::new().format(index), true, members);
                 },
             );
@@ -207,7 +219,9 @@ impl Tree<'_> {
     ) {
         let mut members = members.into_iter().peekable();
         if members.peek().is_some() {
-            self.object(name, false, |tree| members.for_each(|one| print(tree, one)));
+            self.object(name, false, |tree| {
+                members.for_each(|member| print(tree, member));
+            });
         }
     }
 
@@ -217,10 +231,14 @@ impl Tree<'_> {
             self.output.text().push('{');
         }
         let depth = self.depth;
-        (self.depth, self.is_first, self.is_inline) = (depth.saturating_add(1), true, is_inline);
+        self.depth = depth.saturating_add(1);
+        self.is_first = true;
+        self.is_inline = is_inline;
         self.end_member();
         members(self);
-        (self.depth, self.is_first, self.is_inline) = (depth, false, false);
+        self.depth = depth;
+        self.is_first = false;
+        self.is_inline = false;
         if self.is_json {
             self.output.text().push('}');
         } else if is_inline {
@@ -294,8 +312,8 @@ impl Tree<'_> {
 
 fn array<T>(out: &mut String, values: impl Iterator<Item = T>, write: impl Fn(&mut String, T)) {
     out.push('[');
-    for (at, value) in values.enumerate() {
-        if at > 0 {
+    for (index, value) in values.enumerate() {
+        if index > 0 {
             out.push(',');
         }
         write(out, value);
@@ -304,11 +322,13 @@ fn array<T>(out: &mut String, values: impl Iterator<Item = T>, write: impl Fn(&m
 }
 
 fn addresses(endpoints: &[VoterEndpoint]) -> Json {
-    let address = |at: &VoterEndpoint| format!("{}://{}:{}", at.name, at.host, at.port);
+    let address = |endpoint: &VoterEndpoint| {
+        format!("{}://{}:{}", endpoint.name, endpoint.host, endpoint.port)
+    };
     endpoints.iter().map(address).collect()
 }
 
-fn resource((kind, name): &(Configured, String)) -> String {
+fn resource_label((kind, name): &(Configured, String)) -> String {
     let kind = match kind {
         Configured::Broker => "broker",
         Configured::ClientMetrics => "client metrics",
@@ -320,7 +340,7 @@ fn resource((kind, name): &(Configured, String)) -> String {
 }
 
 /// Returns an access control entry with names for its codes, if all of them are known.
-fn in_words(entry: &AccessControl) -> Option<Json> {
+fn acl_with_names(entry: &AccessControl) -> Option<Json> {
     let resource = ResourceType::from_code(entry.resource_type)?;
     Some(json!({
         "principal": entry.principal,

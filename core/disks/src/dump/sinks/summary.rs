@@ -18,45 +18,52 @@ use crate::metadata_log::content::Content;
 use crate::metadata_log::{Event, Output, Payload, Report, Sink, Totals};
 
 /// The maximum number of entries to keep in a list, so that no log fills the memory.
-const MOST_KEPT: usize = 100_000;
+const MAX_LIST_ENTRIES: usize = 100_000;
 
 /// The maximum number of bytes to keep for the names of topics. A name has at most 249 bytes in
 /// Kafka, but a damaged name may be much longer.
-const MOST_NAME_BYTES: usize = 16 << 20;
+const MAX_NAME_BYTES: usize = 16 << 20;
 
 /// The maximum number of entries of a list to print.
-const MOST_PRINTED: usize = 100;
+const MAX_PRINTED_ENTRIES: usize = 100;
 
 /// The number of records by type, the leaders, the registered brokers, and the existing topics.
 #[derive(Debug, Default)]
 pub(super) struct Summary {
     types: BTreeMap<&'static str, u64>,
+    /// The number of records that cannot be decoded.
     unreadable: u64,
+    /// The number of records in batches with a wrong checksum.
     invalid: u64,
+    /// The lowest and the highest offset.
     offsets: Option<(i64, i64)>,
+    /// The lowest and the highest leader epoch.
     epochs: Option<(i32, i32)>,
+    /// The epoch and the leader id of each election.
     leaders: Vec<(i32, i64)>,
     brokers: BTreeSet<i64>,
     topics: BTreeMap<Uuid, String>,
     /// The total length of the names in `topics`, in bytes.
     name_bytes: usize,
-    is_short: bool,
+    /// True if a list has dropped entries because of a limit.
+    is_truncated: bool,
     log: Log,
     is_json: bool,
 }
 
 impl Sink for Summary {
     fn event(&mut self, event: Event<'_>, _: &mut Report<'_>) {
-        if let Event::Seeded(seeded) = event {
-            self.count(metadata::schema(seeded.record).type_name());
-            if let MetadataRecord::Topic(topic) = seeded.record {
-                self.topic(topic.topic_id, &topic.name);
+        if let Event::BootstrapEntry(entry) = event {
+            self.count(metadata::schema(entry.record).type_name());
+            if let MetadataRecord::Topic(topic) = entry.record {
+                self.add_topic(topic.topic_id, &topic.name);
             }
         }
     }
 
     fn record(&mut self, batch: &Batch, record: &Record<'_>, _: &mut Report<'_>) -> Payload {
-        let (offset, content) = (record.offset, &Content::read(batch, record, self.log));
+        let offset = record.offset;
+        let content = &Content::read(batch, record, self.log);
         self.invalid = self.invalid.saturating_add(u64::from(!batch.is_valid));
         let (first, last) = self.offsets.unwrap_or((offset, offset));
         self.offsets = Some((first.min(offset), last.max(offset)));
@@ -70,7 +77,7 @@ impl Sink for Summary {
         match content {
             Content::Control(ControlType::LeaderChange, message) => {
                 if let Some(leader) = message.get::<i64>("leaderId").copied() {
-                    self.leader(epoch, leader);
+                    self.add_leader(epoch, leader);
                 }
             }
             Content::Metadata(message) => match message.type_name() {
@@ -85,7 +92,7 @@ impl Sink for Summary {
                 }
                 "TOPIC_RECORD" => {
                     if let Some(id) = message.get("topicId").copied() {
-                        self.topic(id, message.get("name").map_or("", String::as_str));
+                        self.add_topic(id, message.get("name").map_or("", String::as_str));
                     }
                 }
                 "REMOVE_TOPIC_RECORD" => {
@@ -126,11 +133,11 @@ impl Summary {
     }
 
     /// Adds a topic, or replaces the name of a topic that was added before.
-    fn topic(&mut self, id: Uuid, name: &str) {
+    fn add_topic(&mut self, id: Uuid, name: &str) {
         self.remove_topic(id);
         let name_bytes = self.name_bytes.saturating_add(name.len());
-        if name_bytes > MOST_NAME_BYTES {
-            self.is_short = true;
+        if name_bytes > MAX_NAME_BYTES {
+            self.is_truncated = true;
         } else if self.has_room(self.topics.len()) {
             self.name_bytes = name_bytes;
             self.topics.insert(id, name.to_string());
@@ -142,15 +149,15 @@ impl Summary {
         self.name_bytes = self.name_bytes.saturating_sub(length);
     }
 
-    fn leader(&mut self, epoch: i32, leader: i64) {
+    fn add_leader(&mut self, epoch: i32, leader: i64) {
         if self.leaders.last() != Some(&(epoch, leader)) && self.has_room(self.leaders.len()) {
             self.leaders.push((epoch, leader));
         }
     }
 
     fn has_room(&mut self, length: usize) -> bool {
-        let has_room = length < MOST_KEPT;
-        self.is_short |= !has_room;
+        let has_room = length < MAX_LIST_ENTRIES;
+        self.is_truncated |= !has_room;
         has_room
     }
 
@@ -166,12 +173,12 @@ impl Summary {
         for (name, count) in &self.types {
             lines.push(format!("  {name}: {count}"));
         }
-        for (what, count) in [
+        for (label, count) in [
             ("unreadable", self.unreadable),
             ("in batches with a wrong checksum", self.invalid),
         ] {
             if count > 0 {
-                lines.push(format!("  {what}: {count}"));
+                lines.push(format!("  {label}: {count}"));
             }
         }
         if let Some((first, last)) = self.offsets {
@@ -182,19 +189,22 @@ impl Summary {
         }
         let leaders = self.leaders.iter();
         let leaders = leaders.map(|(epoch, leader)| format!("{leader} (epoch {epoch})"));
-        lines.push(list("Leaders", leaders));
-        lines.push(list("Brokers", self.brokers.iter().map(i64::to_string)));
+        lines.push(format_list("Leaders", leaders));
+        lines.push(format_list(
+            "Brokers",
+            self.brokers.iter().map(i64::to_string),
+        ));
         let topics = self.topics.iter();
         let topics = topics.map(|(id, name)| format!("{} ({id})", Shown(name)));
-        lines.push(list("Topics", topics));
+        lines.push(format_list("Topics", topics));
         if lacks_records {
             lines.push("Some records were not read, and are not counted.".to_string());
         }
-        if self.is_short {
+        if self.is_truncated {
             lines.push(format!(
-                "The lists are incomplete: each list has at most {MOST_KEPT} entries, and the \
-                 names of all topics together have at most {} MiB.",
-                MOST_NAME_BYTES >> 20
+                "The lists are incomplete: each list has at most {MAX_LIST_ENTRIES} entries, and \
+                 the names of all topics together have at most {} MiB.",
+                MAX_NAME_BYTES >> 20
             ));
         }
         lines
@@ -213,28 +223,31 @@ impl Summary {
             ("invalid", encoded(&self.invalid)),
             ("offsets", encoded(&self.offsets)),
             ("epochs", encoded(&self.epochs)),
-            ("leaders", array(leaders)),
+            ("leaders", json_array(leaders)),
             ("brokers", encoded(&self.brokers)),
-            ("topics", array(topics)),
-            ("whole", encoded(&!(self.is_short || lacks_records))),
+            ("topics", json_array(topics)),
+            ("whole", encoded(&!(self.is_truncated || lacks_records))),
         ]);
         object(&[("summary", summary)])
     }
 }
 
 /// Encodes the elements one by one, since their text needs far less memory than their values.
-fn array(elements: impl Iterator<Item = serde_json::Value>) -> String {
+fn json_array(elements: impl Iterator<Item = serde_json::Value>) -> String {
     let elements: Vec<String> = elements.map(|element| encoded(&element)).collect();
     format!("[{}]", elements.join(","))
 }
 
 /// Formats a list on one line, with the number of its entries first.
-fn list(what: &str, entries: impl ExactSizeIterator<Item = String>) -> String {
+fn format_list(label: &str, entries: impl ExactSizeIterator<Item = String>) -> String {
     let count = entries.len();
-    let printed: Vec<String> = entries.take(MOST_PRINTED).collect();
-    match (printed.join(", "), count.saturating_sub(MOST_PRINTED)) {
-        _ if count == 0 => format!("{what}: 0"),
-        (printed, 0) => format!("{what}: {count}: {printed}"),
-        (printed, more) => format!("{what}: {count}: {printed} and {more} more"),
+    let printed: Vec<String> = entries.take(MAX_PRINTED_ENTRIES).collect();
+    match (
+        printed.join(", "),
+        count.saturating_sub(MAX_PRINTED_ENTRIES),
+    ) {
+        _ if count == 0 => format!("{label}: 0"),
+        (printed, 0) => format!("{label}: {count}: {printed}"),
+        (printed, more) => format!("{label}: {count}: {printed} and {more} more"),
     }
 }

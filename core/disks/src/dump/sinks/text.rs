@@ -14,7 +14,7 @@ use krabka_format_formatter::records::kafka::log::{Batch, Log, Record};
 use krabka_format_formatter::records::kafka::metadata;
 use krabka_format_formatter::shown::Shown;
 
-use super::{payload, seeded};
+use super::{bootstrap, payload};
 use crate::dump::options::Options;
 use crate::dump::time::IsoTime;
 use crate::metadata_log::content::Content;
@@ -24,38 +24,39 @@ use crate::metadata_log::{Event, Payload, Report, Sink};
 /// The text before a metadata record.
 const PAYLOAD: &str = " payload: {";
 
-pub(super) struct Text {
+pub(super) struct TextSink {
     options: Options,
-    time: Time,
+    time: TimestampCache,
 }
 
-/// The text of the last record's time. The records of a metadata batch have the same one.
+/// Caches the last formatted timestamp, because the records of a metadata batch share one.
 #[derive(Default)]
-struct Time {
+struct TimestampCache {
     ms: Option<i64>,
     text: String,
 }
 
-impl Text {
+impl TextSink {
     pub(super) fn new(options: Options) -> Self {
-        let time = Time::default();
+        let time = TimestampCache::default();
         Self { options, time }
     }
 }
 
-impl Time {
-    fn of(&mut self, header: &BatchHeader, ms: i64, iso: bool) -> &str {
+impl TimestampCache {
+    fn format(&mut self, header: &BatchHeader, ms: i64, iso: bool) -> &str {
         if self.ms.replace(ms) != Some(ms) {
             self.text.clear();
-            timestamp(&mut self.text, header, ms, iso).ok();
+            write_timestamp(&mut self.text, header, ms, iso).ok();
         }
         &self.text
     }
 }
 
-impl Sink for Text {
+impl Sink for TextSink {
     fn event(&mut self, event: Event<'_>, report: &mut Report<'_>) {
-        let (options, output) = (&self.options, &mut *report.output);
+        let options = &self.options;
+        let output = &mut *report.output;
         match event {
             Event::File(kind) => {
                 output.line(&format!("Dumping {}", Shown(report.path)));
@@ -70,38 +71,39 @@ impl Sink for Text {
                     _ => return,
                 });
             }
-            Event::Batch(begun) => {
-                // The batch says of which kind its times are.
+            Event::Batch(batch) => {
+                // The cached text includes the timestamp type, which can differ between batches.
                 self.time.ms = None;
                 // Writing to memory doesn't fail.
-                batch(output.text(), begun, options.iso_time).ok();
+                write_batch_line(output.text(), batch, options.iso_time).ok();
                 output.end_line();
             }
             Event::Trailing(bytes) if options.max_bytes.is_none() => {
                 let name = Shown(file_name(report.path));
                 output.line(&format!("Found {bytes} invalid bytes at the end of {name}"));
             }
-            Event::Seeded(seeded) => output.line(&format!(
+            Event::BootstrapEntry(entry) => output.line(&format!(
                 r#"| record: {} size: {} payload: {{"type":"{}","data":{}}}"#,
-                seeded.index,
-                seeded.size,
-                metadata::schema(seeded.record).type_name(),
-                seeded::data(seeded, options.redact)
+                entry.index,
+                entry.size,
+                metadata::schema(entry.record).type_name(),
+                bootstrap::to_json(entry, options.redact)
             )),
             Event::Properties(bytes) => {
                 for (name, value) in properties::load(bytes).iter().flatten() {
                     output.line(&format!("| {}: {}", Shown(name), Shown(value)));
                 }
             }
-            Event::Log(_) | Event::Trailing(_) | Event::Cut(_) => {}
+            Event::Log(_) | Event::Trailing(_) | Event::ByteLimit(_) => {}
         }
     }
 
     fn record(&mut self, batch: &Batch, record: &Record<'_>, report: &mut Report<'_>) -> Payload {
-        let (options, out) = (&self.options, report.output.text());
+        let options = &self.options;
+        let out = report.output.text();
         if !options.skip_record_metadata {
-            let time = (self.time).of(&batch.header, record.timestamp_ms, options.iso_time);
-            record_metadata(out, record, time).ok();
+            let time = (self.time).format(&batch.header, record.timestamp_ms, options.iso_time);
+            write_record_metadata(out, record, time).ok();
         } else if options.log == Log::Metadata && !batch.header.attributes.is_control() {
             out.push('|');
         } else {
@@ -110,19 +112,19 @@ impl Sink for Text {
         }
         let decoded = payload::print_or_decode(out, PAYLOAD, batch, record, options);
         if let Some(decoded) = &decoded {
-            content(out, record.offset, decoded).ok();
+            write_content(out, record.offset, decoded).ok();
         }
         report.output.end_line();
-        decoded.map_or(Payload::Sound, |_| Payload::Unchecked)
+        decoded.map_or(Payload::Valid, |_| Payload::Unchecked)
     }
 
-    fn twin(&self) -> Option<Box<dyn Sink + Send>> {
+    fn fork(&self) -> Option<Box<dyn Sink + Send>> {
         Some(Box::new(Self::new(self.options.clone())))
     }
 }
 
 /// Writes the line of a batch (`printBatchLevel`).
-fn batch(out: &mut String, batch: &Batch, iso: bool) -> fmt::Result {
+fn write_batch_line(out: &mut String, batch: &Batch, iso: bool) -> fmt::Result {
     let header = &batch.header;
     let attributes = header.attributes;
     append::labelled(out, "baseOffset: ", header.base_offset);
@@ -155,7 +157,7 @@ fn batch(out: &mut String, batch: &Batch, iso: bool) -> fmt::Result {
         out.push_str("OptionalLong.empty");
     }
     append::labelled(out, " position: ", batch.position);
-    timestamp(out, header, header.max_timestamp_ms, iso)?;
+    write_timestamp(out, header, header.max_timestamp_ms, iso)?;
     append::labelled(out, " size: ", batch.size());
     append::labelled(out, " magic: ", header.magic);
     out.push_str(" compresscodec: ");
@@ -169,8 +171,8 @@ fn batch(out: &mut String, batch: &Batch, iso: bool) -> fmt::Result {
     Ok(())
 }
 
-/// Appends a time after the name of its kind.
-fn timestamp(out: &mut String, header: &BatchHeader, ms: i64, iso: bool) -> fmt::Result {
+/// Appends the timestamp type and the timestamp.
+fn write_timestamp(out: &mut String, header: &BatchHeader, ms: i64, iso: bool) -> fmt::Result {
     if header.attributes.is_log_append_time() {
         out.push_str(" LogAppendTime: ");
     } else {
@@ -184,10 +186,10 @@ fn timestamp(out: &mut String, header: &BatchHeader, ms: i64, iso: bool) -> fmt:
 }
 
 /// Writes the end of the line of a record (`printControlRecord`, `printRecordContents`).
-fn content(out: &mut String, offset: i64, content: &Content) -> fmt::Result {
+fn write_content(out: &mut String, offset: i64, content: &Content) -> fmt::Result {
     match content {
         Content::Metadata(message) => {
-            payload::begin(out, PAYLOAD, message.type_name(), message.version());
+            payload::write_header(out, PAYLOAD, message.type_name(), message.version());
             message.write_json(out);
             out.push('}');
         }
@@ -215,7 +217,7 @@ fn content(out: &mut String, offset: i64, content: &Content) -> fmt::Result {
 }
 
 /// Writes the beginning of the line of a record (`printRecordMetadata`).
-fn record_metadata(out: &mut String, record: &Record<'_>, time: &str) -> fmt::Result {
+fn write_record_metadata(out: &mut String, record: &Record<'_>, time: &str) -> fmt::Result {
     append::labelled(out, "| offset: ", record.offset);
     append::short(out, time);
     append::labelled(out, " keySize: ", size(record.key));

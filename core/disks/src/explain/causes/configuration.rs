@@ -1,80 +1,82 @@
-//! What Kafka refuses in its configuration.
+//! Log patterns for configurations that Kafka rejects.
+//!
+//! Each row is `Kind Codes, patterns, meaning, advice;`. The parent module defines the syntax.
 
-use super::{ASK_CHECK, ASK_DISKS, KEEP_FILES};
+use super::{KEEP_FILES, RUN_CHECK, RUN_DOCTOR};
 
 causes! {
     // The file, and the roles
-    Ends FileNotMounted, "Utils.loadProps…NoSuchFileException" | "Utils.loadProps…FileNotFoundException",
+    Fatal FileNotMounted, "Utils.loadProps…NoSuchFileException" | "Utils.loadProps…FileNotFoundException",
         "Kafka cannot find its server.properties.",
         "Correct the path. In Kafka 4, the file is in config, not in config/kraft.";
-    Ends ServerProperties,
+    Fatal ServerProperties,
         "Setting default values of environment variables…Missing required configuration"
             | "KafkaDockerWrapper…Missing required configuration",
         "A required key is not set. The image apache/kafka drops its default server.properties as soon \
          as one KAFKA_* variable sets a key, or a file is mounted.",
         "Set the whole KRaft configuration: roles, node id, listeners and controllers. A cluster that \
-         has run with ZooKeeper needs a migration first.", ASK_CHECK;
-    Ends ServerProperties,
+         has run with ZooKeeper needs a migration first.", RUN_CHECK;
+    Fatal ServerProperties,
         "Missing required configuration…zookeeper.connect" | "Missing required configuration \"process.roles"
             | "appears to be for a legacy cluster" | "ZooKeeperClientTimeoutException",
         "process.roles is not set. The configuration is for ZooKeeper, or the variables are \
          named for a different image.",
         "For a new cluster, set the KRaft keys. A cluster that has run with ZooKeeper needs a \
-         migration before Kafka 4.", ASK_CHECK;
-    Ends ServerProperties,
+         migration before Kafka 4.", RUN_CHECK;
+    Fatal ServerProperties,
         "must be included in the set of voters" | "must not be included in the set of voters",
         "node.id and process.roles do not match controller.quorum.voters, which must list all \
          controllers and no other node.",
-        "Correct the list. A node that has run must keep its id.", ASK_CHECK;
-    Ends ServerProperties,
+        "Correct the list. A node that has run must keep its id.", RUN_CHECK;
+    Fatal ServerProperties,
         "must contain a parseable set of" | "Each entry should be in the form" | "Failed to parse voter ID",
         "The list of controllers is missing, or does not parse.",
         "Write ID@HOST:PORT in controller.quorum.voters, or HOST:PORT in \
          controller.quorum.bootstrap.servers, with commas and without quotation marks.";
 
     // Listeners
-    Ends ServerProperties, "cannot use the nonroutable meta-address",
+    Fatal ServerProperties, "cannot use the nonroutable meta-address",
         "The node would advertise 0.0.0.0. Kafka advertises a listener's bind address unless \
          advertised.listeners overrides it. Kafka 3.9.0 also does this for the controller \
          listener.",
         "Leave the host empty in listeners, and set a real host in advertised.listeners.";
-    Ends ServerProperties, "inter.broker.listener.name must be a listener name",
+    Fatal ServerProperties, "inter.broker.listener.name must be a listener name",
         "The inter-broker listener is not advertised. Its default name is PLAINTEXT.",
-        "Set inter.broker.listener.name to a name in advertised.listeners.", ASK_CHECK;
-    Ends ServerProperties,
+        "Set inter.broker.listener.name to a name in advertised.listeners.", RUN_CHECK;
+    Fatal ServerProperties,
         "No security protocol defined for listener" | "not found in listener.security.protocol.map"
             | "Invalid security protocol",
         "A listener has no valid entry in listener.security.protocol.map.",
         "Add a NAME:PROTOCOL entry for each listener. Brokers also need an entry for the \
          controller listener.";
-    Ends ServerProperties, "to a broker endpoint",
+    Fatal ServerProperties, "to a broker endpoint",
         "A listener does not parse. It may contain an empty or unexpanded variable.",
-        "Write NAME://HOST:PORT, with commas between the listeners.", ASK_CHECK;
-    Ends ServerProperties,
+        "Write NAME://HOST:PORT, with commas between the listeners.", RUN_CHECK;
+    Fatal ServerProperties,
         "Each listener must have a different" | "two listeners on the same port",
         "Two listeners have the same name or the same port.", "Give each listener a unique name and \
                                                                port.";
-    Ends ServerProperties,
+    Fatal ServerProperties,
         "controller.listener.names must" | "must only contain KRaft controller listeners"
             | "must not contain KRaft controller listeners" | "advertised.listeners config must be empty"
             | "advertised.listeners listener names must be" | "at least one broker advertised listener"
             | "at least one advertised listener",
         "listeners, advertised.listeners and controller.listener.names are inconsistent with \
-         each other or with the node's roles.", ASK_CHECK;
-    Ends ServerProperties, "port out of range" | "invalid port number",
+         each other or with the node's roles.", RUN_CHECK;
+    Fatal ServerProperties, "port out of range" | "invalid port number",
         "A listener's port is above 65535.", "Correct the port.";
 
     // Values
-    Ends SettingRefused, "fetchLogConfig…Invalid value" | "LogConfig.fromProps…Invalid value",
+    Fatal SettingRefused, "fetchLogConfig…Invalid value" | "LogConfig.fromProps…Invalid value",
         "A topic has a stored setting that this Kafka version rejects.",
-        "Start the previous Kafka version again, and change the setting there.", ASK_DISKS, KEEP_FILES;
-    Ends ServerProperties, "Missing required configuration",
-        "A key that Kafka needs is not set.", ASK_CHECK;
-    Ends ServerProperties,
+        "Start the previous Kafka version again, and change the setting there.", RUN_DOCTOR, KEEP_FILES;
+    Fatal ServerProperties, "Missing required configuration",
+        "A key that Kafka needs is not set.", RUN_CHECK;
+    Fatal ServerProperties,
         "Invalid value…for configuration" | ".ConfigException"
             | "KafkaConfig…requirement failed" | "KafkaConfig…IllegalArgumentException"
             | "KafkaConfig…NumberFormatException" | "IllegalArgumentException: requirement failed"
             | "Invalid rule" | "PatternSyntaxException" | "principalType:principalName"
             | "No enum constant" | "Malformed \\uxxxx encoding",
-        "Kafka rejects a configuration value.", ASK_CHECK;
+        "Kafka rejects a configuration value.", RUN_CHECK;
 }

@@ -1,12 +1,14 @@
-//! The rows that count last. They only say where to look.
+//! Fallback log patterns, which apply only if no more specific one matches.
+//!
+//! Each row is `Kind Codes, patterns, meaning, advice;`. The parent module defines the syntax.
 
-use super::{ASK_DISKS, KEEP_FILES};
+use super::{KEEP_FILES, RUN_DOCTOR};
 
 causes! {
-    Ends NoAccess | VolumeOfRoot, "Error while writing meta.properties",
-        "Kafka cannot write to a log directory.", "Check that it belongs to the node's user.", ASK_DISKS;
-    Sums DamagedFiles,
+    Fatal NoAccess | VolumeOfRoot, "Error while writing meta.properties",
+        "Kafka cannot write to a log directory.", "Check that it belongs to the node's user.", RUN_DOCTOR;
+    Summary DamagedFiles,
         "Shutdown broker because" | "Error while loading log dir" | "LogLoader.load…Exception"
             | "There was an error in one of the threads during logs loading",
-        "Kafka cannot load or use a log directory.", ASK_DISKS, KEEP_FILES;
+        "Kafka cannot load or use a log directory.", RUN_DOCTOR, KEEP_FILES;
 }

@@ -1,51 +1,53 @@
-//! Failures before Kafka has its configuration: in systemd, the Windows scripts or a config provider.
-//! `check` sees none of them, so no row recommends it.
+//! Log patterns for failures before Kafka has its configuration: in systemd, the Windows scripts or
+//! a config provider. `check` detects none of them, so no row recommends it.
+//!
+//! Each row is `Kind Codes, patterns, meaning, advice;`. The parent module defines the syntax.
 
 causes! {
     // systemd
-    Ends CommandFails, "Failed at step EXEC" | "status=203/EXEC",
+    Fatal CommandFails, "Failed at step EXEC" | "status=203/EXEC",
         "systemd cannot execute the unit's command, so Kafka has not run.",
         "Check the path in ExecStart=, the script's execute permission and its #! line. A noexec \
          mount or an SELinux label has the same effect.";
-    Ends CommandFails,
+    Fatal CommandFails,
         "Failed at step USER" | "status=217/USER" | "Failed at step GROUP" | "status=216/GROUP",
         "systemd cannot switch to the unit's user or group, so Kafka has not run.",
         "Create the account, or correct User= and Group=.";
-    Ends CommandFails, "Failed at step CHDIR" | "status=200/CHDIR",
+    Fatal CommandFails, "Failed at step CHDIR" | "status=200/CHDIR",
         "systemd cannot enter the unit's working directory, so Kafka has not run.",
         "Correct WorkingDirectory=, or let the unit's user enter that directory.";
 
     // The Windows scripts
-    Ends CommandFails, "The input line is too long",
+    Fatal CommandFails, "The input line is too long",
         "The classpath that Kafka's .bat scripts build exceeds the line limit of cmd.exe.",
         "Install Kafka at a short path, such as C:\\kafka. Keep log.dirs pointing to the same data.";
-    Ends CommandFails, "'wmic' is not recognized",
+    Fatal CommandFails, "'wmic' is not recognized",
         "kafka-server-start.bat calls wmic to choose a heap size, and this Windows has no wmic.",
         "Set KAFKA_HEAP_OPTS, for example to -Xmx1G -Xms1G. The script then skips that call.";
-    Ends JavaUnfit, "java' is not recognized" | "java\"' is not recognized",
+    Fatal JavaUnfit, "java' is not recognized" | "java\"' is not recognized",
         "Kafka's .bat scripts cannot find Java.",
         "Install Java 17 or later, and set JAVA_HOME or PATH.";
-    Quotes CommandFails, "is not recognized as an internal or external",
+    FatalWithInput CommandFails, "is not recognized as an internal or external",
         "cmd.exe cannot find a command.",
         "Use the .bat scripts in bin\\windows, from a path without spaces.";
-    Notes NoCauseInLog, "Reconfiguration failed: No configuration found",
+    Note NoCauseInLog, "Reconfiguration failed: No configuration found",
         "log4j has not found its configuration. That is harmless, and affects only logging.",
         "To get Kafka's usual log, correct the path in KAFKA_LOG4J_OPTS.";
 
     // Config providers
-    Ends ServerProperties, "Failed to retrieve…from Kubernetes namespace",
+    Fatal ServerProperties, "Failed to retrieve…from Kubernetes namespace",
         "A config provider cannot get a Secret or ConfigMap from the Kubernetes API.",
         "Check that the object exists, that the pod's service account may get it, and that no \
          NetworkPolicy blocks the API server.";
-    Ends NamedFileUnreadable,
+    Fatal NamedFileUnreadable,
         "Could not read properties from file" | "DirectoryConfigProvider…Could not",
         "A config provider cannot read its file or directory.",
         "Check the path in the ${PROVIDER:PATH:KEY} reference, its mount and its permissions.";
-    Ends ServerProperties,
+    Fatal ServerProperties,
         "Could not load config provider" | "instantiateConfigProviders…Exception",
         "Kafka cannot load a config provider.",
         "Check config.providers.NAME.class, and put the provider's jar on the classpath.";
-    Ends ServerProperties, "ConfigTransformer.transform…Exception",
+    Fatal ServerProperties, "ConfigTransformer.transform…Exception",
         "A config provider cannot supply a value.",
         "Check that the node can reach the provider's source, and may read the value.";
 }

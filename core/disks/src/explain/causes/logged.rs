@@ -1,8 +1,9 @@
-//! The log lines that the problems of disks predict.
+//! Gathers the log lines that disk checks declare for their problems ("Kafka will log …"), so that
+//! `doctor` also recognises those lines in a server log.
 
 use krabka_format_formatter::diagnostics::Logged;
 
-/// One line for each file that uses `problems!`.
+/// The table that `problems!` generates, for each module that uses the macro.
 ///
 /// If several problems predict the same log line, the first problem has the likeliest code. `raft`
 /// therefore comes before `files` and `segments`.

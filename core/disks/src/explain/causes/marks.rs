@@ -1,6 +1,6 @@
-//! The texts that show how far a start has come.
+//! Log messages that mark the progress of a start, from the script's banner to the process's exit.
 
-/// The programs that begin a start, in their order.
+/// The stages of a start, in order.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Stage {
     /// The start script of an image.
@@ -11,7 +11,7 @@ pub(crate) enum Stage {
     Node,
 }
 
-/// What a line says about the start.
+/// The event that a log line reports.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Mark {
     Begins(Stage),
@@ -21,24 +21,25 @@ pub(crate) enum Mark {
     Formats,
     /// The format has accepted its input, and writes a directory.
     Formatted,
-    /// The line has the level of an error, but stops nothing.
+    /// The line is logged at `ERROR`, but stops nothing.
     Harmless,
     /// Java's report of an uncaught exception, which a script may have joined to another line.
     Uncaught,
     /// The error of this entry takes a log directory offline.
     DirectoryError,
-    /// The node has no metadata yet. A controller logs that it has started all the same.
+    /// The node has no metadata yet. A controller logs "started" even in this state.
     LacksLeader,
     HasLeader,
     Started,
     /// The process ends by itself.
     Dies,
-    /// The process is told to end.
+    /// The process has received a termination signal.
     Signalled,
 }
 
 pub(crate) const STRIMZI_BANNER: &str = "STRIMZI_BROKER_ID=";
 
+/// Each substring of a log line, with the event that it marks.
 pub(crate) const MARKS: &[(&str, Mark)] = &[
     ("===> User", Mark::Begins(Stage::Script)),
     ("Welcome to the Bitnami kafka", Mark::Begins(Stage::Script)),

@@ -1,8 +1,9 @@
-//! The causes of a failed start, by what Kafka's log shows of them. A new cause is a new row.
+//! The known causes of a failed start, with the log patterns that identify them. To add a cause,
+//! add a row to one of the `causes!` tables.
 //!
-//! A *sign* is a text, or several with `…` between them. All have to be in one entry of the log, which
-//! is a line with its stack trace. The line with the last of them is shown. If an entry has the signs
-//! of several rows, the first row counts, so a special row comes before a general one.
+//! A *pattern* is one or more literal fragments, separated by `…`. All fragments must occur in the
+//! same log entry, which is a line with its stack trace. The line with the last fragment is quoted.
+//! If an entry matches several rows, the first one wins, so specific rows precede general ones.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -12,15 +13,16 @@ use krabka_format_formatter::Code;
 use super::explanation;
 use logged::logged;
 
-/// Defines the rows of a file: kind, codes, signs, meaning, and the sentences of the next step.
+/// Defines a table. Each row has a kind, codes, alternative patterns, a meaning, and sentences of
+/// advice.
 macro_rules! causes {
-    ($($kind:ident $($code:ident)|+, $($sign:literal)|+, $meaning:literal, $($step:expr),+;)+) => {
+    ($($kind:ident $($code:ident)|+, $($pattern:literal)|+, $meaning:literal, $($advice:expr),+;)+) => {
         pub(super) const ROWS: &[super::CauseRow] = &[$(super::CauseRow {
             kind: super::CauseKind::$kind,
             codes: &[$(krabka_format_formatter::Code::$code),+],
-            signs: &[$($sign),+],
+            patterns: &[$($pattern),+],
             meaning: $meaning,
-            step: &[$($step),+],
+            advice: &[$($advice),+],
         }),+];
     };
 }
@@ -40,19 +42,20 @@ mod security;
 
 pub(crate) use marks::{MARKS, Mark, STRIMZI_BANNER, Stage};
 
-/// A log cannot show that a change to a disk is safe.
-const ASK_DISKS: &str =
+/// A log cannot show that changing a disk is safe, so the advice is to inspect the disks.
+const RUN_DOCTOR: &str =
     "Stop the node, and run krabka-format doctor -c server.properties on its disks.";
-const ASK_QUORUM: &str = "Stop the nodes, and run krabka-format quorum on their log directories.";
-pub(crate) const ASK_CHECK: &str =
+const RUN_QUORUM: &str = "Stop the nodes, and run krabka-format quorum on their log directories.";
+pub(crate) const RUN_CHECK: &str =
     "Run krabka-format check on the server.properties, compose file or manifests.";
 
-// The usual advice for these causes loses data.
+// These warn against the popular fixes, which lose data.
 const KEEP_IDENTITY: &str = "Do not delete meta.properties or the data, and do not format: the node \
     would lose its records, and can then erase other replicas.";
 const KEEP_FILES: &str = "Do not delete files or the data: they may be the only copy.";
 
-/// The lines of the rows about disks that other faults, or sound nodes, log too.
+/// Predicted log lines that are not used as patterns, because other failures or healthy nodes log
+/// them too.
 const AMBIGUOUS_LINES: [&str; 5] = [
     "Encountered fatal fault",
     "Invalid value",
@@ -61,58 +64,63 @@ const AMBIGUOUS_LINES: [&str; 5] = [
     "meta.properties",
 ];
 
-/// When a sign counts.
+/// The role of a matching log entry in the diagnosis.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum CauseKind {
-    /// In an error, or in what a script or Java prints.
-    Ends,
-    /// Likewise. The line repeats a word of a command, which may be a part of a secret.
-    Quotes,
-    /// Likewise, but it only sums up. The entry with the fault comes shortly before it, or after it.
-    Sums,
-    /// At any level: another node refuses this one for good.
-    Refuses,
-    /// At any level, but a sound start logs it for a while. So it counts only if the start is stuck.
-    Waits,
-    /// The node has stopped waiting. What it has waited for counts first.
-    GivesUp,
+    /// An error that stops the node. Matches only at `ERROR`, or in the output of a script or the
+    /// JVM.
+    Fatal,
+    /// Like `Fatal`, but the line echoes user input, which may be part of a secret.
+    FatalWithInput,
+    /// Like `Fatal`, but only a summary. The actual error is logged shortly before or after it.
+    Summary,
+    /// At any level: another node rejects this one permanently.
+    Rejected,
+    /// At any level: a healthy start also logs this for a while, so it matters only if the start is
+    /// stuck.
+    Waiting,
+    /// The node has timed out. An earlier `Waiting` match is the better explanation.
+    GaveUp,
     /// At any level: the node runs without a log directory. An earlier error has the reason.
     Offline,
     /// At any level: the node runs, but has stopped serving some records.
-    Degrades,
+    Degraded,
     /// At any level: worth knowing, but a healthy node logs it too.
-    Notes,
+    Note,
 }
 
 impl CauseKind {
-    pub(crate) const fn counts_at_any_level(self) -> bool {
-        !matches!(self, Self::Ends | Self::Quotes | Self::Sums | Self::GivesUp)
+    pub(crate) const fn matches_at_any_level(self) -> bool {
+        !matches!(
+            self,
+            Self::Fatal | Self::FatalWithInput | Self::Summary | Self::GaveUp
+        )
     }
 }
 
 struct CauseRow {
     kind: CauseKind,
     codes: &'static [Code],
-    signs: &'static [&'static str],
+    patterns: &'static [&'static str],
     meaning: &'static str,
-    step: &'static [&'static str],
+    advice: &'static [&'static str],
 }
 
-/// A row of the table.
+/// A known cause, from a `causes!` table or from a disk check's predicted log line.
 #[derive(Debug)]
 pub(crate) struct Cause {
     pub(crate) kind: CauseKind,
-    /// The likeliest code first. The log does not tell them apart.
+    /// The possible codes, the likeliest first. The log does not distinguish them.
     pub(crate) codes: Vec<Code>,
-    pub(crate) signs: Vec<&'static str>,
+    pub(crate) patterns: Vec<&'static str>,
     pub(crate) meaning: &'static str,
-    pub(crate) step: &'static [&'static str],
+    pub(crate) advice: &'static [&'static str],
 }
 
-/// Returns all rows, in the order in which they count. Each line that a row about disks foretells is a
-/// sign too.
+/// Returns all causes in order of precedence: the specific tables, then the log lines that disk
+/// checks predict, then the fallbacks.
 pub(crate) fn all() -> Vec<Cause> {
-    let special = [
+    let specific = [
         launchers::ROWS,
         security::ROWS,
         java::ROWS,
@@ -123,33 +131,33 @@ pub(crate) fn all() -> Vec<Cause> {
         quorum::ROWS,
         degraded::ROWS,
     ];
-    let written = |row: &CauseRow| Cause {
+    let from_row = |row: &CauseRow| Cause {
         kind: row.kind,
         codes: row.codes.into(),
-        signs: row.signs.into(),
+        patterns: row.patterns.into(),
         meaning: row.meaning,
-        step: row.step,
+        advice: row.advice,
     };
-    let mut causes: Vec<Cause> = special.into_iter().flatten().map(written).collect();
-    let mut foretold = BTreeMap::<&str, Vec<Code>>::new();
+    let mut causes: Vec<Cause> = specific.into_iter().flatten().map(from_row).collect();
+    let mut predicted = BTreeMap::<&str, Vec<Code>>::new();
     for row in logged().filter(|row| !AMBIGUOUS_LINES.contains(&row.line)) {
-        let codes = foretold.entry(row.line).or_default();
+        let codes = predicted.entry(row.line).or_default();
         if !codes.contains(&row.code) {
             codes.push(row.code);
         }
     }
-    for (line, codes) in foretold {
-        if !causes.iter().any(|cause| cause.signs.contains(&line)) {
+    for (line, codes) in predicted {
+        if !causes.iter().any(|cause| cause.patterns.contains(&line)) {
             let explained = codes.first().and_then(|code| explanation(*code));
             causes.push(Cause {
-                kind: CauseKind::Ends,
+                kind: CauseKind::Fatal,
                 codes,
-                signs: [line].into(),
-                meaning: explained.map_or("", |it| it.meaning),
-                step: &[ASK_DISKS, KEEP_FILES],
+                patterns: [line].into(),
+                meaning: explained.map_or("", |text| text.meaning),
+                advice: &[RUN_DOCTOR, KEEP_FILES],
             });
         }
     }
-    causes.extend(general::ROWS.iter().map(written));
+    causes.extend(general::ROWS.iter().map(from_row));
     causes
 }

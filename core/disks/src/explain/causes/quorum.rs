@@ -1,72 +1,74 @@
-//! Quorums that never form, and controllers that refuse a broker.
+//! Log patterns for quorums that never form, and for controllers that reject a broker.
+//!
+//! Each row is `Kind Codes, patterns, meaning, advice;`. The parent module defines the syntax.
 
-use super::{ASK_CHECK, ASK_DISKS, ASK_QUORUM, KEEP_FILES, KEEP_IDENTITY};
+use super::{KEEP_FILES, KEEP_IDENTITY, RUN_CHECK, RUN_DOCTOR, RUN_QUORUM};
 
 causes! {
-    // Another node refuses this one
-    Refuses ClusterIdMismatch, "INCONSISTENT_CLUSTER_ID" | "InconsistentClusterIdException",
+    // Permanent rejections by another node
+    Rejected ClusterIdMismatch, "INCONSISTENT_CLUSTER_ID" | "InconsistentClusterIdException",
         "The nodes were formatted with different cluster ids.",
-        ASK_QUORUM, "It shows whether the node with the other id holds a topic or a partition. If it \
+        RUN_QUORUM, "It shows whether the node with the other id holds a topic or a partition. If it \
          holds none, and has never run in this cluster, move its directories aside, and format new \
          ones with the shared id. Never delete meta.properties.";
-    Refuses VoterSetsDiffer, "INCONSISTENT_VOTER_SET",
+    Rejected VoterSetsDiffer, "INCONSISTENT_VOTER_SET",
         "The controllers have different lists of voters.",
-        "Give all nodes the same controller.quorum.voters.", ASK_CHECK;
-    Refuses LevelNotSupported,
+        "Give all nodes the same controller.quorum.voters.", RUN_CHECK;
+    Rejected LevelNotSupported,
         "controller returned error UNSUPPORTED_VERSION" | "Unable to register because the broker does not support",
         "This broker's Kafka version does not support one of the cluster's feature levels.",
         "Run a Kafka version that is no older than the cluster's metadata.version.", KEEP_FILES;
-    Refuses ListenerMismatch,
+    Rejected ListenerMismatch,
         "does not support VOTE" | "does not support BROKER_REGISTRATION" | "api key VOTE"
             | "api key BROKER_REGISTRATION",
         "A controller address points to a broker listener.",
-        "Use the port of the controller listener in the voter list.", ASK_CHECK;
-    Refuses ClonedDirectory, "controller returned error INVALID_REGISTRATION",
+        "Use the port of the controller listener in the voter list.", RUN_CHECK;
+    Rejected ClonedDirectory, "controller returned error INVALID_REGISTRATION",
         "The controller rejects this broker's directory ids. The disk may be a copy of another \
          broker's disk.",
-        ASK_DISKS, KEEP_IDENTITY;
+        RUN_DOCTOR, KEEP_IDENTITY;
 
-    // What a sound start logs for a while
-    Waits NodeIdRepeated, "DUPLICATE_BROKER_REGISTRATION",
+    // Messages that a healthy start also logs for a while
+    Waiting NodeIdRepeated, "DUPLICATE_BROKER_REGISTRATION",
         "Another broker is registered with this node id. A killed broker stays registered until \
          broker.session.timeout.ms has passed.",
         "Stop the other broker, or give a new node another id.", KEEP_IDENTITY;
-    Waits NotAVoter, "INVALID_VOTER_KEY" | "doesn't match the local key" | "didn't match the local key",
+    Waiting NotAVoter, "INVALID_VOTER_KEY" | "doesn't match the local key" | "didn't match the local key",
         "A voter's directory id differs from the id in the voter set, or its address points to \
          another node.",
-        ASK_CHECK, "If that finds nothing:", ASK_QUORUM,
+        RUN_CHECK, "If that finds nothing:", RUN_QUORUM,
         KEEP_IDENTITY;
-    Waits NodeLockedOut | SuperUserMissing, "AuthorizerNotReadyException" | "UNKNOWN_SERVER_ERROR in VOTE",
+    Waiting NodeLockedOut | SuperUserMissing, "AuthorizerNotReadyException" | "UNKNOWN_SERVER_ERROR in VOTE",
         "The nodes are not super users, and the authorizer allows only super users until the \
          node has loaded metadata.",
         "Add the nodes' principals to super.users, separated by semicolons.";
-    Waits ListenerProtocolsDiffer,
+    Waiting ListenerProtocolsDiffer,
         "Unexpected Kafka request of type" | "Invalid receive (size" | "terminated during authentication",
         "Two nodes, or a client and a node, use different security protocols on the same \
          listener.",
-        "Give all nodes the same listener.security.protocol.map.", ASK_CHECK;
-    Waits HostUnknown | NameNeedsReadiness,
+        "Give all nodes the same listener.security.protocol.map.", RUN_CHECK;
+    Waiting HostUnknown | NameNeedsReadiness,
         "RaftManager…UnknownHostException" | "ToControllerChannelManager…UnknownHostException"
             | "Couldn't resolve server" | "InetAddress…java.net.UnknownHostException",
         "A controller's hostname does not resolve.",
         "Check the hostname, and that the controller is running. In Kubernetes, its headless \
-         Service needs publishNotReadyAddresses: true.", ASK_CHECK;
-    Waits ControllerUnreachable | VoterAddressesChanged,
+         Service needs publishNotReadyAddresses: true.", RUN_CHECK;
+    Waiting ControllerUnreachable | VoterAddressesChanged,
         "RaftManager…could not be established" | "ToControllerChannelManager…could not be established"
             | "RaftManager…socket connection setup timeout" | "RaftManager…Error connecting to node",
         "The node cannot connect to a controller.",
         "If that controller has exited, look for the cause in its log. Otherwise, check that it \
-         listens on this host and port, and that no firewall or Service blocks the connection.", ASK_CHECK;
-    Waits NoLeader | ListenerMismatch | NotAVoter | VotersNotConfigured | MetadataLogMissing,
+         listens on this host and port, and that no firewall or Service blocks the connection.", RUN_CHECK;
+    Waiting NoLeader | ListenerMismatch | NotAVoter | VotersNotConfigured | MetadataLogMissing,
         "still don't know the high water" | "Unable to register the broker because the RPC",
         "The node cannot find the quorum leader, and its log does not show why.",
         "A majority of the voters must be running and able to reach each other. Read their logs \
-         too.", ASK_CHECK,
-        "If that finds nothing:", ASK_QUORUM, KEEP_IDENTITY;
-    GivesUp NoLeader | ListenerMismatch | NotAVoter | VotersNotConfigured | MetadataLogMissing,
+         too.", RUN_CHECK,
+        "If that finds nothing:", RUN_QUORUM, KEEP_IDENTITY;
+    GaveUp NoLeader | ListenerMismatch | NotAVoter | VotersNotConfigured | MetadataLogMissing,
         "unable to register with the controller quorum" | "Timed out while waiting for"
             | "controller to acknowledge that we are caught up",
         "The broker has given up waiting for a quorum leader.",
-        "A majority of the voters must be running and reachable. Read their logs too.", ASK_CHECK,
-        "If that finds nothing:", ASK_QUORUM, KEEP_IDENTITY;
+        "A majority of the voters must be running and reachable. Read their logs too.", RUN_CHECK,
+        "If that finds nothing:", RUN_QUORUM, KEEP_IDENTITY;
 }

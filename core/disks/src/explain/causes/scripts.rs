@@ -1,80 +1,82 @@
-//! The start scripts of images, and the format that they run.
+//! Log patterns for the start scripts of container images, and the format command that they run.
+//!
+//! Each row is `Kind Codes, patterns, meaning, advice;`. The parent module defines the syntax.
 
-use super::{ASK_CHECK, KEEP_IDENTITY};
+use super::{KEEP_IDENTITY, RUN_CHECK};
 
 const NO_LINKS: &str = "Set enableServiceLinks: false in the pod.";
 
 causes! {
     // The variables of Kubernetes
-    Ends ServiceVariable | StartScript,
+    Fatal ServiceVariable | StartScript,
         "port is deprecated. Please use KAFKA_ADVERTISED" | "Invalid value tcp://",
         "The image reads a variable, such as KAFKA_PORT, that Kubernetes sets for a Service.", NO_LINKS;
 
     // The images' own checks
-    Ends StartScript, "\"KAFKA_PROCESS_ROLES\" is not set" | "ensure KAFKA_PROCESS_ROLES",
+    Fatal StartScript, "\"KAFKA_PROCESS_ROLES\" is not set" | "ensure KAFKA_PROCESS_ROLES",
         "The image needs KAFKA_PROCESS_ROLES. Confluent's images have no ZooKeeper mode from 8.0 on, \
          which includes the tag latest.",
         "If the cluster uses ZooKeeper, pin the 7.x image that it has run with, and migrate to KRaft \
-         before upgrading. For a new cluster, set the KRaft variables.", ASK_CHECK;
-    Ends StartScript,
+         before upgrading. For a new cluster, set the KRaft variables.", RUN_CHECK;
+    Fatal StartScript,
         "KAFKA_ZOOKEEPER_CONNECT is required" | "dub ensure KAFKA_ZOOKEEPER_CONNECT"
             | "been configured to work in either Raft or Zook",
         "No roles are set, so the image does not start in KRaft mode.",
         "Set KAFKA_PROCESS_ROLES, or KAFKA_CFG_PROCESS_ROLES for Bitnami, and use an image that \
-         supports KRaft.", ASK_CHECK;
-    Ends StartScript,
+         supports KRaft.", RUN_CHECK;
+    Fatal StartScript,
         "environment variable…is not set" | "environment variable not set" | "dub ensure…FAILED"
             | "CLUSTER_ID is required" | "KRaft requires KAFKA_" | "KRaft mode requires"
             | "requires at least one process role" | ": unbound variable",
-        "A variable that the start script needs is not set, or cannot be parsed.", ASK_CHECK;
-    Ends StartScript, "is not supported on a KRaft controller",
+        "A variable that the start script needs is not set, or cannot be parsed.", RUN_CHECK;
+    Fatal StartScript, "is not supported on a KRaft controller",
         "The image rejects KAFKA_ADVERTISED_LISTENERS on a dedicated controller.",
         "Remove the variable from the controller.";
-    Ends StartScript, "host is deprecated. Please use" | "advertised.port is deprecated",
+    Fatal StartScript, "host is deprecated. Please use" | "advertised.port is deprecated",
         "The image rejects a deprecated variable.", "Use KAFKA_ADVERTISED_LISTENERS instead.";
-    Ends NotWritable, "writable] FAILED" | "file not writable",
+    Fatal NotWritable, "writable] FAILED" | "file not writable",
         "The start script cannot write the configuration or the data.",
         "Run the container as the image's user, and make that user the owner of the mounted \
-         volume.", ASK_CHECK;
-    Ends FileNotMounted | StartScript, "dub path…exists] FAILED" | "certs directory",
+         volume.", RUN_CHECK;
+    Fatal FileNotMounted | StartScript, "dub path…exists] FAILED" | "certs directory",
         "The start script cannot find a key store or its password file.",
-        "Mount it where the image expects it.", ASK_CHECK;
+        "Mount it where the image expects it.", RUN_CHECK;
 
     // The format
-    Ends StartScript | ClusterIdText, "does not appear to be a valid UUID",
+    Fatal StartScript | ClusterIdText, "does not appear to be a valid UUID",
         "The format command rejects the cluster id.",
         "For a new cluster, generate an id with krabka-format random-uuid, and use it on all \
          nodes.";
-    Ends StartScript, "argument --cluster-id",
+    Fatal StartScript, "argument --cluster-id",
         "The format command received no cluster id.",
         "Set the cluster id variable. If the id begins with a dash, write --cluster-id=ID.";
-    Ends QuorumModeMismatch | StartScript,
+    Fatal QuorumModeMismatch | StartScript,
         "you must specify one of the following" | "You cannot specify controller.quorum.voters"
             | "Cannot set kraft.version to",
         "The format flags do not match the configured quorum mode.",
         "A static quorum uses controller.quorum.voters and no quorum flag. A dynamic quorum uses \
-         controller.quorum.bootstrap.servers and a flag such as --initial-controllers.", ASK_CHECK;
-    Ends InvalidVoter, "in dynamic voter string" | "No colon following",
+         controller.quorum.bootstrap.servers and a flag such as --initial-controllers.", RUN_CHECK;
+    Fatal InvalidVoter, "in dynamic voter string" | "No colon following",
         "The format command cannot parse --initial-controllers.",
         "Write each voter as ID@HOST:PORT:DIRECTORY_ID, and give all nodes the same list.";
-    Ends AlreadyFormatted, "is already formatted. Use --ignore-formatted",
+    Fatal AlreadyFormatted, "is already formatted. Use --ignore-formatted",
         "The format command runs at each start, and fails because the directory is already \
          formatted.",
         "Add --ignore-formatted.", KEEP_IDENTITY;
-    Quotes CommandFails, "kafka-storage: error:" | "Found non argument parameters" | "USAGE: ",
-        "A Kafka command rejects its arguments.", "Correct the command.", ASK_CHECK;
+    FatalWithInput CommandFails, "kafka-storage: error:" | "Found non argument parameters" | "USAGE: ",
+        "A Kafka command rejects its arguments.", "Correct the command.", RUN_CHECK;
 
     // Shells and runtimes
-    Ends CommandFails, "$'\\r'" | "bad interpreter" | "bash\\r",
+    Fatal CommandFails, "$'\\r'" | "bad interpreter" | "bash\\r",
         "A script has Windows (CRLF) line endings, or its interpreter is missing.",
         "Save the script with LF line endings, and check its #! line.";
-    Ends CommandFails, "exec format error",
+    Fatal CommandFails, "exec format error",
         "The image is for a different CPU architecture, or a script has no #! line.",
         "Use an image for this architecture.";
-    Quotes CommandFails,
+    FatalWithInput CommandFails,
         "command not found" | "sh: …: not found" | "executable file not found" | "syntax error",
         "The container's command does not run.",
-        "Correct the command. The names and paths of Kafka's tools differ between images.", ASK_CHECK;
-    Ends StartScript, "ERROR ==> ",
-        "Bitnami's start script refuses the container's variables.", ASK_CHECK;
+        "Correct the command. The names and paths of Kafka's tools differ between images.", RUN_CHECK;
+    Fatal StartScript, "ERROR ==> ",
+        "Bitnami's start script refuses the container's variables.", RUN_CHECK;
 }

@@ -1,4 +1,4 @@
-//! What each metadata record does to the image (`MetadataDelta.replay`).
+//! Applies metadata records to the image, as Kafka's `MetadataDelta.replay` does.
 
 use alloc::collections::BTreeMap;
 use alloc::collections::btree_map::Entry;
@@ -14,61 +14,73 @@ use krabka_format_formatter::records::kafka::message::Reader;
 use krabka_format_formatter::records::kafka::schema::{Frame, Struct, Value, decode_metadata};
 
 use super::error::Conflict;
-use super::partition::Update;
+use super::partition::PartitionUpdate;
 use super::{AccessControl, Configured, Grouped, Metadata, Registration, Token, key};
 
-/// What decides the effect of a record, besides the image.
+/// The context that affects how a record is applied.
 #[derive(Debug, Default)]
-pub(super) struct Rules {
+pub(super) struct ReplayContext {
     /// True if krabka wrote the log, as far as the files and records so far show.
     pub(super) is_krabka: bool,
     /// True if the image has more than bootstrap records.
     pub(super) has_log: bool,
-    /// The only topic whose partitions are held.
+    /// If set, only the partitions of this topic are kept.
     pub(super) topic: Option<String>,
 }
 
 impl Metadata {
-    /// Applies the value of a record. After a conflict, the image is that of a broker. This is the
-    /// unchanged image, except for the few records that only Kafka's controller rejects.
-    pub(super) fn apply(&mut self, value: &[u8], rules: &mut Rules) -> Result<(), Conflict> {
+    /// Applies one encoded record. After an error, the image is what a broker would have:
+    /// unchanged, except for the few records that only Kafka's controller rejects.
+    pub(super) fn apply(
+        &mut self,
+        value: &[u8],
+        context: &mut ReplayContext,
+    ) -> Result<(), Conflict> {
         let mut reader = Reader::new(value);
         let frame = Frame::read(&mut reader)?;
         match frame.api_key {
-            kind @ (key::PARTITION | key::PARTITION_CHANGE) => {
-                let is_change = kind == key::PARTITION_CHANGE;
-                let update = Update::read(reader.rest(), frame.version, is_change)?;
-                self.topics.update(&update, rules.is_krabka)
+            api_key @ (key::PARTITION | key::PARTITION_CHANGE) => {
+                let is_change = api_key == key::PARTITION_CHANGE;
+                let update = PartitionUpdate::read(reader.rest(), frame.version, is_change)?;
+                self.topics.update(&update, context.is_krabka)
             }
             key::NO_OP => {
-                // krabka puts each of its own records into one tagged field.
+                // krabka wraps each of its own records in a `NoOpRecord` with a single tagged
+                // field, whose tag is above 1000.
                 let tagged = (reader.unsigned_varint(), reader.unsigned_varint());
-                rules.is_krabka |= matches!(tagged, (Ok(1), Ok(1001..)));
+                context.is_krabka |= matches!(tagged, (Ok(1), Ok(1001..)));
                 Ok(())
             }
-            key::FENCE_BROKER | key::UNFENCE_BROKER | key::CLEAR_ELR if rules.is_krabka => {
-                Err(Conflict::NotOfKrabka)
+            key::FENCE_BROKER | key::UNFENCE_BROKER | key::CLEAR_ELR if context.is_krabka => {
+                Err(Conflict::UnsupportedByKrabka)
             }
-            kind => {
+            api_key => {
                 let mut message = decode_metadata(Some(value))?;
                 message.redact();
                 let fields = message.body_mut();
-                self.of_topics(kind, fields, rules)?;
-                self.of_nodes(kind, fields, rules)?;
-                self.of_clients(kind, fields, rules)
+                // Each of these ignores the record types that it does not handle.
+                self.apply_topic_record(api_key, fields, context)?;
+                self.apply_node_record(api_key, fields, context)?;
+                self.apply_client_record(api_key, fields, context)
             }
         }
     }
 
-    fn of_topics(&mut self, kind: i16, fields: &mut Struct, rules: &Rules) -> Result<(), Conflict> {
-        match kind {
+    fn apply_topic_record(
+        &mut self,
+        api_key: i16,
+        fields: &mut Struct,
+        context: &ReplayContext,
+    ) -> Result<(), Conflict> {
+        match api_key {
             key::TOPIC => {
                 let name: String = fields.take("name")?;
                 let exists = self.topics.named(&name).is_some();
-                if !(exists && rules.is_krabka) {
-                    let is_held = rules.topic.as_ref().is_none_or(|topic| *topic == name);
+                if !(exists && context.is_krabka) {
+                    let keeps_partitions =
+                        context.topic.as_ref().is_none_or(|topic| *topic == name);
                     self.topics
-                        .create(name.clone(), fields.take("topicId")?, is_held);
+                        .create(name.clone(), fields.take("topicId")?, keeps_partitions);
                 }
                 if exists {
                     return Err(Conflict::TopicExists(name));
@@ -81,12 +93,12 @@ impl Metadata {
             key::CLEAR_ELR => self.topics.clear_eligible(fields.take("topicName")?)?,
             key::CONFIG => {
                 let owner: String = fields.take("resourceName")?;
-                let configured = match fields.int("resourceType")? {
-                    2 if rules.is_krabka
-                        && rules.has_log
+                let resource_type = match fields.int("resourceType")? {
+                    2 if context.is_krabka
+                        && context.has_log
                         && self.topics.named(&owner).is_none() =>
                     {
-                        return Err(Conflict::Absent("topic", owner));
+                        return Err(Conflict::NotFound("topic", owner));
                     }
                     2_i8 => Configured::Topic,
                     4 => Configured::Broker,
@@ -94,21 +106,27 @@ impl Metadata {
                     32 => Configured::Group,
                     _ => Configured::Unknown,
                 };
-                let (name, value) = (fields.take("name")?, fields.take("value").ok());
-                set(&mut self.configurations, (configured, owner), name, value);
+                let name = fields.take("name")?;
+                let value = fields.take("value").ok();
+                set_or_remove(
+                    &mut self.configurations,
+                    (resource_type, owner),
+                    name,
+                    value,
+                );
             }
             _ => {}
         }
         Ok(())
     }
 
-    fn of_nodes(
+    fn apply_node_record(
         &mut self,
-        kind: i16,
+        api_key: i16,
         fields: &mut Struct,
-        rules: &mut Rules,
+        context: &mut ReplayContext,
     ) -> Result<(), Conflict> {
-        match kind {
+        match api_key {
             key::FEATURE_LEVEL => {
                 match (fields.take::<String>("name")?, fields.int("featureLevel")?) {
                     // Only a control record sets this level.
@@ -118,7 +136,7 @@ impl Metadata {
                 }
             }
             key::REGISTER_BROKER => {
-                rules.recognise(fields)?;
+                context.detect_krabka(fields)?;
                 let broker = Registration {
                     epoch: fields.int("brokerEpoch")?,
                     endpoints: fields.each("endPoints", endpoint)?,
@@ -132,21 +150,21 @@ impl Metadata {
             key::UNREGISTER_BROKER => {
                 let id = fields.int("brokerId")?;
                 let found = self.broker(id, fields.int("brokerEpoch")?).map(drop);
-                if found.is_ok() || !rules.is_krabka {
+                if found.is_ok() || !context.is_krabka {
                     self.brokers.remove(&id);
                 }
                 found?;
             }
             key::FENCE_BROKER | key::UNFENCE_BROKER => {
                 let broker = self.broker(fields.int("id")?, fields.int("epoch")?)?;
-                broker.is_fenced = kind == key::FENCE_BROKER;
+                broker.is_fenced = api_key == key::FENCE_BROKER;
             }
             key::BROKER_REGISTRATION_CHANGE => {
                 let broker = self.broker(fields.int("brokerId")?, fields.int("brokerEpoch")?)?;
                 // 0 keeps a flag, 1 sets it, and -1 clears it. An empty list keeps the directories.
-                let from = |least| move |code| (least..=1).contains(&code).then_some(code);
-                let fenced = fields.code("fenced", from(-1))?;
-                broker.is_shutting_down |= fields.code("inControlledShutdown", from(0))? == 1;
+                let at_least = |min| move |code| (min..=1).contains(&code).then_some(code);
+                let fenced = fields.code("fenced", at_least(-1))?;
+                broker.is_shutting_down |= fields.code("inControlledShutdown", at_least(0))? == 1;
                 broker.is_fenced = fenced == 1 || fenced == 0 && broker.is_fenced;
                 let directories = fields.each("logDirs", Ok)?;
                 if !directories.is_empty() {
@@ -154,7 +172,7 @@ impl Metadata {
                 }
             }
             key::REGISTER_CONTROLLER => {
-                rules.recognise(fields)?;
+                context.detect_krabka(fields)?;
                 let endpoints = fields.each("endPoints", |mut part: Struct| {
                     part.code("securityProtocol", |code| {
                         matches!(code, 0..=3).then_some(())
@@ -166,7 +184,7 @@ impl Metadata {
             }
             key::UNREGISTER_CONTROLLER => {
                 let id: i32 = fields.int("controllerId")?;
-                let absent = || Conflict::Absent("controller", id.to_string());
+                let absent = || Conflict::NotFound("controller", id.to_string());
                 self.controllers.remove(&id).ok_or_else(absent)?;
             }
             _ => {}
@@ -175,25 +193,29 @@ impl Metadata {
     }
 
     fn broker(&mut self, id: i32, epoch: i64) -> Result<&mut Registration, Conflict> {
-        let broker = self.brokers.get_mut(&id).filter(|one| one.epoch == epoch);
+        let broker = self
+            .brokers
+            .get_mut(&id)
+            .filter(|broker| broker.epoch == epoch);
         broker.ok_or(Conflict::NoBroker(id, epoch))
     }
 
-    fn of_clients(
+    fn apply_client_record(
         &mut self,
-        kind: i16,
+        api_key: i16,
         fields: &mut Struct,
-        rules: &Rules,
+        context: &ReplayContext,
     ) -> Result<(), Conflict> {
-        match kind {
+        match api_key {
             key::USER_SCRAM_CREDENTIAL | key::REMOVE_USER_SCRAM_CREDENTIAL => {
                 let mechanism = ScramMechanism::from_code(fields.int("mechanism")?);
                 let mechanism = mechanism.map_or("unknown mechanism", ScramMechanism::name);
                 let user: String = fields.take("name")?;
                 let iterations = fields.int("iterations").ok();
-                let former = set(&mut self.users, user.clone(), mechanism.into(), iterations);
-                if former.or(iterations).is_none() && !rules.is_krabka {
-                    return Err(Conflict::Absent("such credential of the user", user));
+                let previous =
+                    set_or_remove(&mut self.users, user.clone(), mechanism.into(), iterations);
+                if previous.or(iterations).is_none() && !context.is_krabka {
+                    return Err(Conflict::NotFound("such credential of the user", user));
                 }
             }
             key::ACCESS_CONTROL_ENTRY => {
@@ -210,7 +232,7 @@ impl Metadata {
             }
             key::REMOVE_ACCESS_CONTROL_ENTRY => {
                 let id: Uuid = fields.take("id")?;
-                let absent = || Conflict::Absent("access control entry", id.to_string());
+                let absent = || Conflict::NotFound("access control entry", id.to_string());
                 self.access_control.remove(&id).ok_or_else(absent)?;
             }
             key::CLIENT_QUOTA => {
@@ -218,9 +240,9 @@ impl Metadata {
                     Some(Value::Float(value)) if !is_set(fields, "remove") => Some(*value),
                     _ => None,
                 };
-                set(
+                set_or_remove(
                     &mut self.quotas,
-                    entity(fields)?,
+                    quota_entity(fields)?,
                     fields.take("key")?,
                     value,
                 );
@@ -246,9 +268,9 @@ impl Metadata {
     }
 }
 
-impl Rules {
-    /// Learns from the features that a node supports whether it is krabka.
-    fn recognise(&mut self, registration: &mut Struct) -> Result<(), FieldError> {
+impl ReplayContext {
+    /// Detects from a registration's supported features whether the node runs krabka.
+    fn detect_krabka(&mut self, registration: &mut Struct) -> Result<(), FieldError> {
         let names = registration.each("features", |mut feature: Struct| {
             feature.take::<String>("name")
         })?;
@@ -260,16 +282,21 @@ impl Rules {
 }
 
 /// Sets or removes a value, and returns the former one.
-fn set<K: Ord, V>(all: &mut Grouped<K, V>, owner: K, name: String, value: Option<V>) -> Option<V> {
-    match (all.entry(owner), value) {
+fn set_or_remove<K: Ord, V>(
+    groups: &mut Grouped<K, V>,
+    owner: K,
+    name: String,
+    value: Option<V>,
+) -> Option<V> {
+    match (groups.entry(owner), value) {
         (values, Some(value)) => values.or_default().insert(name, value),
         (Entry::Vacant(_), None) => None,
         (Entry::Occupied(mut values), None) => {
-            let former = values.get_mut().remove(&name);
+            let previous = values.get_mut().remove(&name);
             if values.get().is_empty() {
                 values.remove();
             }
-            former
+            previous
         }
     }
 }
@@ -279,7 +306,7 @@ fn is_set(fields: &Struct, name: &str) -> bool {
 }
 
 /// Returns the entity of a quota. The order of its parts in the record does not matter.
-fn entity(fields: &mut Struct) -> Result<String, FieldError> {
+fn quota_entity(fields: &mut Struct) -> Result<String, FieldError> {
     let parts = fields.each("entity", |mut part: Struct| {
         let kind: String = part.take("entityType")?;
         let name = part.take::<String>("entityName");

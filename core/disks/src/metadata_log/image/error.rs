@@ -1,4 +1,4 @@
-//! The reasons why an image lacks records.
+//! The errors of a replay: rejected records, missing records, and an image that is too large.
 
 use alloc::string::String;
 
@@ -9,15 +9,15 @@ use krabka_format_formatter::shown::Shown;
 use thiserror::Error;
 
 /// The maximum number of partitions in an image.
-pub(super) const MOST_PARTITIONS: usize = 4_000_000;
+pub(super) const MAX_PARTITIONS: usize = 4_000_000;
 
-/// A record that does not fit the records before it.
+/// A record that contradicts the records before it.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 #[error(
     "Kafka cannot replay the record at offset {offset}: {conflict}. Compare the log with that of \
      another controller"
 )]
-pub(crate) struct Rejected {
+pub(crate) struct Rejection {
     pub(crate) offset: i64,
     pub(crate) conflict: Conflict,
 }
@@ -26,7 +26,7 @@ pub(crate) struct Rejected {
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 pub(crate) enum Conflict {
     #[error("there is no {} {}", .0, Shown(.1))]
-    Absent(&'static str, String),
+    NotFound(&'static str, String),
     #[error("the topic {} already exists", Shown(.0))]
     TopicExists(String),
     #[error("the topic with the id {0} has no partition {1}")]
@@ -42,7 +42,7 @@ pub(crate) enum Conflict {
     #[error("it ends a transaction, but none is open")]
     NoTransaction,
     #[error("krabka has no such record")]
-    NotOfKrabka,
+    UnsupportedByKrabka,
     #[error(transparent)]
     Control(#[from] ControlError),
     #[error(transparent)]
@@ -51,15 +51,15 @@ pub(crate) enum Conflict {
     Payload(#[from] PayloadError),
 }
 
-/// The first and the last offset of records that no file had.
+/// The first and the last offset of a gap in the log.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 #[error("the records from offset {0} to {1} were not read, so the state lacks them")]
-pub(crate) struct Missing(pub(crate) i64, pub(crate) i64);
+pub(crate) struct MissingOffsets(pub(crate) i64, pub(crate) i64);
 
 /// The reason why a replay gave up.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 pub(crate) enum TooLarge {
-    #[error("the state has more than {MOST_PARTITIONS} partitions, which is the limit")]
+    #[error("the state has more than {MAX_PARTITIONS} partitions, which is the limit")]
     Partitions,
     #[error("the state needs more memory than is available, after {0} partitions")]
     Memory(usize),

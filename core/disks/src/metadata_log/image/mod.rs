@@ -1,7 +1,7 @@
 //! The metadata of a cluster as of one record of its log: Kafka's `MetadataImage`, and the quorum.
 //!
-//! [`Replay`] chooses the records that count, `apply` says what each one changes, and `topics`
-//! holds the partitions. The image has no secrets.
+//! [`Replay`] selects the records to apply, `apply` implements each record type, and `topics`
+//! stores the partitions. Secrets are redacted before they reach the image.
 
 mod apply;
 mod error;
@@ -23,7 +23,7 @@ pub(crate) use partition::{List, Partition, SinceElection};
 pub(crate) use replay::Replay;
 pub(crate) use topics::{Topic, Topics};
 
-/// Values by their owner and their name. Each owner has at least one value.
+/// Named values, grouped by their owner `K`. No group is empty.
 pub(crate) type Grouped<K, V> = BTreeMap<K, BTreeMap<String, V>>;
 
 /// The result of a replay.
@@ -35,11 +35,11 @@ pub(crate) struct ClusterImage {
     pub(crate) voters: Vec<VoterRecord>,
     /// The offset after the last record, and the leader epoch of that record.
     pub(crate) end: Option<(i64, i32)>,
-    /// The number of records that krabka skips.
+    /// The number of conflicting records that krabka would skip.
     pub(crate) skipped: u64,
 }
 
-/// What the metadata records describe.
+/// The state that metadata records build up, as opposed to control records.
 #[derive(Debug, Default)]
 pub(crate) struct Metadata {
     pub(crate) access_control: BTreeMap<Uuid, AccessControl>,
@@ -53,7 +53,7 @@ pub(crate) struct Metadata {
     pub(crate) quotas: Grouped<String, f64>,
     pub(crate) tokens: BTreeMap<String, Token>,
     pub(crate) topics: Topics,
-    /// The iterations of each user's credentials, by mechanism.
+    /// The SCRAM iteration count of each user, by mechanism.
     pub(crate) users: Grouped<String, i32>,
 }
 
@@ -68,7 +68,7 @@ pub(crate) struct Registration {
     pub(crate) directories: Vec<Uuid>,
 }
 
-/// The kind of thing that a configuration belongs to (`ConfigResource.Type`).
+/// The type of resource that a configuration belongs to (`ConfigResource.Type`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Configured {
     Broker,
@@ -78,7 +78,7 @@ pub(crate) enum Configured {
     Unknown,
 }
 
-/// An access control entry. It keeps the codes of its record, since a later Kafka can add some.
+/// An ACL. Its enums stay numeric, because a newer Kafka can add values.
 #[derive(Debug, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub(crate) struct AccessControl {

@@ -1,15 +1,19 @@
-//! A partition, and its two records. A large log has millions of them, so they are read in place.
+//! The state of a partition, and a decoder for `PartitionRecord` and `PartitionChangeRecord`.
+//!
+//! A large log has millions of these records, so they are decoded without allocation.
 
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::records::kafka::message::{FieldError, Reader};
 use smallvec::SmallVec;
 
-/// The lists of a partition. Those that are usually empty come last, where they take no room.
+/// Selects one of a partition's lists. The lists are stored in this order, with those that are
+/// usually empty at the end, where they take no space.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum List {
     Replicas,
     Isr,
-    /// The numbers that [`Topics::directories`](super::Topics::directories) turns into ids.
+    /// The log directory of each replica, as a number that
+    /// [`Topics::directories`](super::Topics::directories) resolves to an id.
     Directories,
     Eligible,
     LastKnownEligible,
@@ -24,13 +28,13 @@ impl List {
     }
 }
 
-/// What the replayed records show about a partition since its last election.
+/// The changes to a partition since its last leader election.
 #[derive(Debug, Default, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum SinceElection {
     /// No election was replayed, as when a snapshot covers it.
     #[default]
     Unknown,
-    /// At most the leader was fenced.
+    /// Nothing relevant has changed, except that the leader may have been fenced.
     Unchanged,
     /// A replica has moved to another log directory, or the epoch has risen without a leader.
     Changed,
@@ -44,8 +48,8 @@ pub(crate) struct Partition {
     pub(crate) epoch: i32,
     pub(crate) is_recovering: bool,
     pub(crate) since_election: SinceElection,
-    /// The length and the elements of each [`List`]. Empty lists at the end may be left out.
-    /// Three replicas with their directories need no allocation.
+    /// All lists in a row, each as its length followed by its elements. Trailing empty lists may be
+    /// omitted. Three replicas with their directories fit without a heap allocation.
     pub(super) packed: SmallVec<[i32; 12]>,
 }
 
@@ -55,8 +59,8 @@ impl Partition {
         self.lists().nth(list.index()).unwrap_or_default()
     }
 
-    /// Notes the effect of a change record, before the record is applied.
-    pub(super) fn track_election(&mut self, change: &Update<'_>) {
+    /// Updates `since_election`. Must be called before `change` is applied.
+    pub(super) fn track_election(&mut self, change: &PartitionUpdate<'_>) {
         let [_, _, directories, ..] = change.lists;
         let stays_leaderless = change.leader.is_some() && self.leader < 0;
         if change.leader >= Some(0) {
@@ -75,20 +79,20 @@ impl Partition {
     }
 }
 
-/// A `PartitionRecord` or a `PartitionChangeRecord`. `None` keeps a value.
-pub(super) struct Update<'a> {
+/// A decoded `PartitionRecord` or `PartitionChangeRecord`. `None` leaves a field unchanged.
+pub(super) struct PartitionUpdate<'a> {
     pub(super) index: i32,
     pub(super) topic: Uuid,
     pub(super) leader: Option<i32>,
-    /// The leader epoch and the partition epoch. A change has none.
+    /// The leader epoch and the partition epoch. `None` in a `PartitionChangeRecord`.
     pub(super) epochs: Option<(i32, i32)>,
     pub(super) is_recovering: Option<bool>,
-    /// The encoded elements of each [`List`].
+    /// The encoded elements of each list, in storage order.
     pub(super) lists: [Option<&'a [u8]>; 7],
 }
 
-impl<'a> Update<'a> {
-    /// Reads the fields of a record that matches its schema.
+impl<'a> PartitionUpdate<'a> {
+    /// Decodes a record that the caller has already validated against its schema.
     pub(super) fn read(
         fields: &'a [u8],
         version: i16,
@@ -113,10 +117,13 @@ impl<'a> Update<'a> {
                 update.read_list(reader, List::Directories)?;
             }
         }
+        // The two record types number their tagged fields differently.
         for _ in 0..reader.unsigned_varint()? {
-            let (tag, size) = (reader.unsigned_varint()?, reader.unsigned_varint()?);
+            let tag = reader.unsigned_varint()?;
+            let size = reader.unsigned_varint()?;
             match (is_change, tag) {
                 (true, 0) => update.read_list(reader, List::Isr)?,
+                // -2 means that the leader does not change.
                 (true, 1) => update.leader = Some(reader.i32()?).filter(|id| *id != -2),
                 (true, 2) => update.read_list(reader, List::Replicas)?,
                 (true, 3) => update.read_list(reader, List::Removing)?,
@@ -140,6 +147,7 @@ impl<'a> Update<'a> {
 
     fn read_list(&mut self, reader: &mut Reader<'a>, list: List) -> Result<(), FieldError> {
         let width = if list == List::Directories { 16 } else { 4 };
+        // A compact array stores its length plus one, and 0 for null.
         let length = usize::try_from(reader.unsigned_varint()?.wrapping_sub(1).cast_signed()).ok();
         let bytes = length.map(|length| reader.raw(length.saturating_mul(width)));
         if let Some(slot) = self.lists.get_mut(list.index()) {

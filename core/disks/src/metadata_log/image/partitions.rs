@@ -1,19 +1,22 @@
-//! The partitions of a topic, by their index. Kafka numbers them from 0, and writes them in that
-//! order, so an array has nearly all. A map has those that other records create.
+//! A map from partition index to partition, optimised for the usual case.
+//!
+//! Kafka creates partitions in the order 0, 1, 2, …, so nearly all fit in a vector. Any others go
+//! into a `BTreeMap`.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use super::partition::Partition;
 
-/// The array grows in one piece. `Replay::has_room` needs small steps.
-const MOST_IN_ARRAY: usize = 256;
+/// Caps the vector's reallocations, because `Replay::has_room` assumes small allocations.
+const MAX_DENSE: usize = 256;
 
 #[derive(Debug, Default)]
 pub(crate) struct Partitions {
-    first: Vec<Partition>,
-    /// It has no index of `first`.
-    others: BTreeMap<i32, Partition>,
+    /// The partitions `0..dense.len()`.
+    dense: Vec<Partition>,
+    /// All other partitions.
+    sparse: BTreeMap<i32, Partition>,
 }
 
 impl Partitions {
@@ -22,46 +25,46 @@ impl Partitions {
     }
 
     pub(super) fn len(&self) -> usize {
-        self.first.len().saturating_add(self.others.len())
+        self.dense.len().saturating_add(self.sparse.len())
     }
 
     pub(crate) fn get(&self, index: i32) -> Option<&Partition> {
-        let in_array = usize::try_from(index)
+        let in_dense = usize::try_from(index)
             .ok()
-            .and_then(|at| self.first.get(at));
-        in_array.or_else(|| self.others.get(&index))
+            .and_then(|at| self.dense.get(at));
+        in_dense.or_else(|| self.sparse.get(&index))
     }
 
     pub(super) fn get_mut(&mut self, index: i32) -> Option<&mut Partition> {
-        let in_array = usize::try_from(index)
+        let in_dense = usize::try_from(index)
             .ok()
-            .and_then(|at| self.first.get_mut(at));
-        in_array.or_else(|| self.others.get_mut(&index))
+            .and_then(|at| self.dense.get_mut(at));
+        in_dense.or_else(|| self.sparse.get_mut(&index))
     }
 
-    /// Adds or replaces a partition. Returns true if it is added.
+    /// Adds or replaces a partition. Returns true if the index is new.
     pub(super) fn insert(&mut self, index: i32, new: Partition) -> bool {
         if let Some(old) = self.get_mut(index) {
             *old = new;
             return false;
         }
-        if usize::try_from(index) == Ok(self.first.len()) && self.first.len() < MOST_IN_ARRAY {
-            self.first.push(new);
+        if usize::try_from(index) == Ok(self.dense.len()) && self.dense.len() < MAX_DENSE {
+            self.dense.push(new);
         } else {
-            self.others.insert(index, new);
+            self.sparse.insert(index, new);
         }
         true
     }
 
     pub(super) fn shrink_to_fit(&mut self) {
-        self.first.shrink_to_fit();
+        self.dense.shrink_to_fit();
     }
 
-    /// Returns each partition with its index, by rising index.
+    /// Returns each partition with its index, in ascending order.
     pub(crate) fn iter(&self) -> impl Iterator<Item = (i32, &Partition)> {
-        let [below, above] = [self.others.range(..0), self.others.range(0..)]
-            .map(|others| others.map(|(index, partition)| (*index, partition)));
-        below.chain((0..i32::MAX).zip(&self.first)).chain(above)
+        let [below, above] = [self.sparse.range(..0), self.sparse.range(0..)]
+            .map(|sparse| sparse.map(|(index, partition)| (*index, partition)));
+        below.chain((0..i32::MAX).zip(&self.dense)).chain(above)
     }
 
     pub(crate) fn values(&self) -> impl Iterator<Item = &Partition> {
@@ -69,7 +72,7 @@ impl Partitions {
     }
 
     pub(super) fn values_mut(&mut self) -> impl Iterator<Item = &mut Partition> {
-        self.first.iter_mut().chain(self.others.values_mut())
+        self.dense.iter_mut().chain(self.sparse.values_mut())
     }
 }
 
@@ -86,7 +89,8 @@ mod tests {
             [i32::MAX, 0, -1, 1, i32::MIN, -1].into(),
         ];
         for order in orders {
-            let (mut partitions, mut map) = (Partitions::default(), BTreeMap::new());
+            let mut partitions = Partitions::default();
+            let mut map = BTreeMap::new();
             for (leader, index) in (0..).zip(order) {
                 let new = Partition {
                     leader,
@@ -99,7 +103,9 @@ mod tests {
             assert_eq!(partitions.len(), map.len());
             assert_eq!(partitions.values_mut().count(), map.len());
             assert!(partitions.get(300).is_none());
-            let listed = partitions.iter().map(|(index, one)| (index, one.leader));
+            let listed = partitions
+                .iter()
+                .map(|(index, partition)| (index, partition.leader));
             assert!(listed.eq(map));
         }
     }

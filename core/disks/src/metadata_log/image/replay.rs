@@ -1,4 +1,5 @@
-//! Chooses the records that count: the latest snapshot, the log after it, and whole transactions.
+//! Builds a metadata image from the records that a node would apply: the latest snapshot, the log
+//! after it, and only committed transactions.
 
 use alloc::collections::LinkedList;
 use alloc::string::String;
@@ -13,15 +14,15 @@ use krabka_format_formatter::records::kafka::schema::Frame;
 use krabka_format_formatter::records::kafka::{EncodeError, control, metadata};
 use krabka_format_formatter::records::{ControlRecord, MetadataRecord};
 
-use super::apply::Rules;
-use super::error::{Conflict, MOST_PARTITIONS, Missing, Rejected, TooLarge};
+use super::apply::ReplayContext;
+use super::error::{Conflict, MAX_PARTITIONS, MissingOffsets, Rejection, TooLarge};
 use super::{ClusterImage, Metadata, key};
 use crate::metadata_log::file_name::FileKind;
 
-/// The most memory that one byte of a record takes, when it is decoded or in the image.
-const GROWTH: usize = 128;
-/// The memory that the image may take between two checks for free memory.
-const STEP_BYTES: usize = 4 << 20;
+/// An upper bound for the memory that one byte of a record needs, when decoded or in the image.
+const MAX_EXPANSION: usize = 128;
+/// The number of bytes by which the image may grow between two checks for free memory.
+const MEMORY_CHECK_INTERVAL: usize = 4 << 20;
 /// The memory that the image leaves free, for the next batch and for the output.
 const SPARE_BYTES: usize = 20 << 20;
 
@@ -30,12 +31,12 @@ const SPARE_BYTES: usize = 20 << 20;
 #[expect(clippy::linkedlist, reason = "`has_room` needs growth in small steps")]
 pub(crate) struct Replay {
     image: ClusterImage,
-    rules: Rules,
+    context: ReplayContext,
     /// The records that Kafka rejects, until the caller takes them.
-    pub(crate) rejected: LinkedList<Rejected>,
+    pub(crate) rejected: LinkedList<Rejection>,
     too_large: Option<TooLarge>,
-    /// The most memory that was taken since the last check.
-    taken: usize,
+    /// An upper bound for the memory allocated since the last check.
+    bytes_since_check: usize,
     /// The offsets and values of the records in the open transaction.
     transaction: Option<LinkedList<(i64, Vec<u8>)>>,
     /// The offset at which the first transaction after the snapshot begins.
@@ -43,40 +44,42 @@ pub(crate) struct Replay {
     /// The offset at which the latest transaction begins.
     last_transaction: i64,
     source: ReplaySource,
-    /// The first offset that counts in this file. A snapshot or another segment had those before.
-    first: i64,
-    /// The last offset that counts.
-    last: Option<i64>,
+    /// The first offset to apply from this file. A snapshot or an earlier segment covers lower
+    /// ones.
+    first_offset: i64,
+    /// The last offset to apply.
+    last_offset: Option<i64>,
     /// The offset after the last record that was read.
-    next: i64,
-    /// True if records are missing. Later records then conflict through no fault of their own.
+    next_offset: i64,
+    /// True if records are missing. Conflicts are then expected, and are not reported.
     has_gap: bool,
     /// True until the first metadata record of a file.
-    is_first: bool,
-    /// The offset at which a limit ended the last segment.
+    is_start_of_file: bool,
+    /// The offset at which `--max-bytes` ended the previous segment.
     cut_at: Option<i64>,
 }
 
-/// The file whose records follow.
+/// The kind of file that is being replayed.
 #[derive(Debug, Default, PartialEq, Eq)]
 enum ReplaySource {
-    /// The first records of a cluster. They count until a snapshot or the log has metadata records.
+    /// Bootstrap records. They apply only until a snapshot or a segment has metadata records.
     #[default]
     Bootstrap,
     Segment,
     Snapshot,
-    /// A snapshot with records after the last offset that counts.
+    /// A snapshot that ends after `last_offset`, and is therefore ignored.
     LaterSnapshot,
 }
 
 impl Replay {
-    /// Begins a replay up to the offset `last`. With a `topic`, other topics get no partitions.
-    pub(crate) fn new(last: Option<i64>, topic: Option<String>) -> Self {
+    /// Creates a replay that stops after `last_offset`. If `topic` is set, only its partitions are
+    /// kept.
+    pub(crate) fn new(last_offset: Option<i64>, topic: Option<String>) -> Self {
         let mut replay = Self {
-            last,
+            last_offset,
             ..Self::default()
         };
-        replay.rules.topic = topic;
+        replay.context.topic = topic;
         replay
     }
 
@@ -90,21 +93,28 @@ impl Replay {
         self.transaction.as_ref().map(|_| self.last_transaction)
     }
 
-    /// Begins a file. A snapshot replaces the image, but the zero checkpoint has bootstrap records.
-    pub(crate) fn begin(&mut self, file: FileKind) {
-        self.is_first = true;
-        self.first = self.image.end.map_or(0, |(end, _)| end);
+    /// Starts the next file. A snapshot replaces the image, except that the zero checkpoint counts
+    /// as bootstrap records.
+    pub(crate) fn begin_file(&mut self, file: FileKind) {
+        self.is_start_of_file = true;
+        self.first_offset = self.image.end.map_or(0, |(end, _)| end);
         self.source = match file {
             FileKind::Segment(_) => ReplaySource::Segment,
             FileKind::Checkpoint(None) => ReplaySource::Snapshot,
             FileKind::Checkpoint(Some((end @ 1.., epoch))) => {
-                if self.last.is_some_and(|last| end > last.saturating_add(1)) {
+                if self
+                    .last_offset
+                    .is_some_and(|last_offset| end > last_offset.saturating_add(1))
+                {
                     ReplaySource::LaterSnapshot
                 } else {
                     self.image = ClusterImage::default();
                     self.image.end = Some((end, epoch));
-                    (self.next, self.rules.has_log, self.has_gap) = (end, true, false);
-                    (self.transaction, self.cut_at) = (None, None);
+                    self.next_offset = end;
+                    self.context.has_log = true;
+                    self.has_gap = false;
+                    self.transaction = None;
+                    self.cut_at = None;
                     self.earliest_transaction = None;
                     ReplaySource::Snapshot
                 }
@@ -113,46 +123,54 @@ impl Replay {
         };
     }
 
-    /// Notes that a limit ended the file early. Returns false if the image needs the whole file.
-    pub(crate) fn cut(&mut self) -> bool {
-        self.cut_at = (self.source == ReplaySource::Segment).then_some(self.next);
+    /// Records that `--max-bytes` ended the file early. Returns false if the image needs the whole
+    /// file.
+    pub(crate) fn stop_at_byte_limit(&mut self) -> bool {
+        self.cut_at = (self.source == ReplaySource::Segment).then_some(self.next_offset);
         matches!(
             self.source,
             ReplaySource::Segment | ReplaySource::LaterSnapshot
         )
     }
 
-    /// Notes that the last file was not sound. In a snapshot, no offsets show what is missing.
-    pub(crate) fn doubt(&mut self) {
+    /// Records that the last file was damaged or not fully read. This matters only for a snapshot,
+    /// whose offsets do not reveal missing records.
+    pub(crate) fn mark_file_invalid(&mut self) {
         self.has_gap |= self.source == ReplaySource::Snapshot;
     }
 
-    /// Notes that the log has this range of offsets, and returns the gap before it. If a limit left
-    /// the gap, the image ends before it instead.
-    pub(crate) fn follow(&mut self, records: &Range<i64>) -> Option<Missing> {
-        let due = self.next;
-        if self.source != ReplaySource::Segment || self.last.is_some_and(|last| due > last) {
+    /// Advances past the offsets `records`, and returns the gap before them, if any. A gap that
+    /// `--max-bytes` caused is not returned: the replay ends there instead.
+    pub(crate) fn advance(&mut self, records: &Range<i64>) -> Option<MissingOffsets> {
+        let expected = self.next_offset;
+        if self.source != ReplaySource::Segment
+            || self
+                .last_offset
+                .is_some_and(|last_offset| expected > last_offset)
+        {
             return None;
         }
         if let Some(cut) = self.cut_at.take().filter(|cut| records.start > *cut) {
-            self.last = Some(cut.saturating_sub(1));
+            self.last_offset = Some(cut.saturating_sub(1));
             return None;
         }
-        self.next = due.max(records.end);
-        self.has_gap |= records.start > due;
-        (records.start > due).then(|| Missing(due, records.start.saturating_sub(1)))
+        self.next_offset = expected.max(records.end);
+        self.has_gap |= records.start > expected;
+        (records.start > expected)
+            .then(|| MissingOffsets(expected, records.start.saturating_sub(1)))
     }
 
-    /// Returns the gap between the end of the log and the last offset that counts.
-    pub(crate) fn end(&self) -> Option<Missing> {
-        let last = self.last.filter(|_| self.cut_at.is_none())?;
-        (self.next <= last).then_some(Missing(self.next, last))
+    /// Returns the gap between the end of the log and the requested `last_offset`.
+    pub(crate) fn missing_tail(&self) -> Option<MissingOffsets> {
+        let last_offset = self.last_offset.filter(|_| self.cut_at.is_none())?;
+        (self.next_offset <= last_offset).then_some(MissingOffsets(self.next_offset, last_offset))
     }
 
-    /// Adds a record. One that does not match its schema is not readable, and leaves a gap.
+    /// Adds a record. An unreadable record is treated as a gap.
     pub(crate) fn add(&mut self, batch: &Batch, record: &Record<'_>, is_readable: bool) {
-        let (offset, value) = (record.offset, record.value.unwrap_or_default());
-        if !self.counts(offset) || !self.has_room(value.len()) {
+        let offset = record.offset;
+        let value = record.value.unwrap_or_default();
+        if !self.should_apply(offset) || !self.has_room(value.len()) {
             return;
         }
         if self.source == ReplaySource::Segment {
@@ -194,17 +212,19 @@ impl Replay {
             _ => {}
         }
         let value = metadata::encode(&record, metadata::version_for(&record, i16::MAX))?;
-        if self.counts(number) && self.has_room(value.len()) {
-            self.rules.is_krabka = true;
+        if self.should_apply(number) && self.has_room(value.len()) {
+            self.context.is_krabka = true;
             self.add_metadata(number, &value);
         }
         Ok(())
     }
 
-    fn counts(&self, offset: i64) -> bool {
+    fn should_apply(&self, offset: i64) -> bool {
         match self.source {
-            ReplaySource::Bootstrap => !self.rules.has_log,
-            ReplaySource::Segment => (self.first..=self.last.unwrap_or(i64::MAX)).contains(&offset),
+            ReplaySource::Bootstrap => !self.context.has_log,
+            ReplaySource::Segment => {
+                (self.first_offset..=self.last_offset.unwrap_or(i64::MAX)).contains(&offset)
+            }
             ReplaySource::Snapshot => true,
             ReplaySource::LaterSnapshot => false,
         }
@@ -212,10 +232,12 @@ impl Replay {
 
     /// Applies a record, or keeps it until its transaction ends (`MetadataBatchLoader`).
     fn add_metadata(&mut self, offset: i64, value: &[u8]) {
-        if mem::take(&mut self.is_first) && !self.rules.has_log {
-            (self.image.metadata, self.image.skipped) = (Metadata::default(), 0);
+        if mem::take(&mut self.is_start_of_file) && !self.context.has_log {
+            // Each file replaces the bootstrap records of earlier files.
+            self.image.metadata = Metadata::default();
+            self.image.skipped = 0;
         }
-        self.rules.has_log |= self.source != ReplaySource::Bootstrap;
+        self.context.has_log |= self.source != ReplaySource::Bootstrap;
         let frame = Frame::read(&mut Reader::new(value)).ok();
         match (frame.map(|frame| frame.api_key), &mut self.transaction) {
             (Some(key::BEGIN_TRANSACTION), None) => {
@@ -241,41 +263,43 @@ impl Replay {
     }
 
     fn apply(&mut self, offset: i64, value: &[u8]) {
-        if let Err(conflict) = self.image.metadata.apply(value, &mut self.rules) {
+        if let Err(conflict) = self.image.metadata.apply(value, &mut self.context) {
             self.reject(offset, conflict);
         }
-        if self.image.metadata.topics.count > MOST_PARTITIONS {
+        if self.image.metadata.topics.partition_count > MAX_PARTITIONS {
             self.too_large = Some(TooLarge::Partitions);
         }
     }
 
-    /// In krabka, two racing writes can both commit. Each node then skips the second one.
+    /// Records a conflict. In krabka this is no error: two racing writes can both commit, and every
+    /// node then skips the second.
     fn reject(&mut self, offset: i64, conflict: Conflict) {
-        if self.rules.is_krabka {
+        if self.context.is_krabka {
             self.image.skipped = self.image.skipped.saturating_add(1);
         } else if !self.has_gap {
-            self.rejected.push_back(Rejected { offset, conflict });
+            self.rejected.push_back(Rejection { offset, conflict });
         }
     }
 
-    /// Returns whether there is memory for a record of this length, and gives up otherwise.
+    /// Returns whether there is memory for a record of this length. If not, the replay is
+    /// abandoned.
     ///
-    /// A map aborts the process if it cannot grow. So the replay asks for the memory of the next
-    /// records in one piece, which may fail, and returns it untouched.
+    /// A `BTreeMap` aborts the process if it cannot grow. So this probes with one fallible
+    /// allocation that is large enough for the next records, and frees it untouched.
     fn has_room(&mut self, length: usize) -> bool {
-        let needed = length.saturating_mul(GROWTH);
-        self.taken = self.taken.saturating_add(needed);
-        if self.taken > STEP_BYTES && self.too_large.is_none() {
-            self.taken = 0;
-            let needed = needed.saturating_add(self.image.metadata.topics.largest_step());
-            let mut room = Vec::<u8>::new();
-            if room
-                .try_reserve_exact(needed.saturating_add(STEP_BYTES + SPARE_BYTES))
+        let needed = length.saturating_mul(MAX_EXPANSION);
+        self.bytes_since_check = self.bytes_since_check.saturating_add(needed);
+        if self.bytes_since_check > MEMORY_CHECK_INTERVAL && self.too_large.is_none() {
+            self.bytes_since_check = 0;
+            let needed = needed.saturating_add(self.image.metadata.topics.max_next_allocation());
+            let mut probe = Vec::<u8>::new();
+            if probe
+                .try_reserve_exact(needed.saturating_add(MEMORY_CHECK_INTERVAL + SPARE_BYTES))
                 .is_err()
             {
-                self.too_large = Some(TooLarge::Memory(self.image.metadata.topics.count));
+                self.too_large = Some(TooLarge::Memory(self.image.metadata.topics.partition_count));
             }
-            hint::black_box(room);
+            hint::black_box(probe);
         }
         self.too_large.is_none()
     }

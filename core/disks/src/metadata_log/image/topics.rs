@@ -1,4 +1,4 @@
-//! The topics of an image, and what records do to them (`TopicsDelta`, `TopicDelta`).
+//! Stores the topics of an image, and applies their records (Kafka's `TopicsDelta`, `TopicDelta`).
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeMap;
@@ -10,7 +10,7 @@ use krabka_format_formatter::ids::Uuid;
 use smallvec::SmallVec;
 
 use super::error::Conflict;
-use super::partition::{List, Partition, Update};
+use super::partition::{List, Partition, PartitionUpdate};
 use super::partitions::Partitions;
 
 #[derive(Debug)]
@@ -19,29 +19,29 @@ pub(crate) struct Topic {
     pub(crate) id: Uuid,
     pub(crate) partitions: Partitions,
     /// False if the replay leaves out the partitions.
-    is_held: bool,
+    keeps_partitions: bool,
 }
 
 #[derive(Debug, Default)]
 pub(crate) struct Topics {
     #[expect(clippy::vec_box, reason = "`Replay::has_room` needs small steps")]
     all: Vec<Box<Topic>>,
-    /// The place in `all` of the last record's topic. Records of one topic mostly follow each other.
-    latest: usize,
-    /// The places in `all`. The key is the id as a number, which is faster to compare.
+    /// The index in `all` of the last topic used. Records of one topic are mostly consecutive.
+    last_used: usize,
+    /// Indexes into `all`. The key is the topic id as a number, which is faster to compare.
     by_id: BTreeMap<u128, usize>,
     by_name: BTreeMap<String, u128>,
     packer: Packer,
-    /// The number of partitions.
-    pub(super) count: usize,
+    /// The total number of partitions of all topics.
+    pub(super) partition_count: usize,
 }
 
 const fn key(id: Uuid) -> u128 {
     u128::from_be_bytes(*id.as_bytes())
 }
 
-fn absent(id: Uuid) -> Conflict {
-    Conflict::Absent("topic with the id", id.to_string())
+fn unknown_topic(id: Uuid) -> Conflict {
+    Conflict::NotFound("topic with the id", id.to_string())
 }
 
 impl Topics {
@@ -64,19 +64,19 @@ impl Topics {
 
     /// Returns the id of each replica's directory. If no record named one, each is the zero id,
     /// which Kafka calls `MIGRATING`.
-    pub(crate) fn directories(&self, of: &Partition) -> impl Iterator<Item = &str> {
-        let numbers = of.list(List::Directories);
-        let unnamed = if numbers.is_empty() {
-            of.list(List::Replicas)
+    pub(crate) fn directories(&self, partition: &Partition) -> impl Iterator<Item = &str> {
+        let numbers = partition.list(List::Directories);
+        let unassigned = if numbers.is_empty() {
+            partition.list(List::Replicas)
         } else {
             &[]
         };
         let id = |number: &i32| Some(&**self.packer.ids.get(usize::try_from(*number).ok()?)?);
         let ids = numbers.iter().filter_map(id);
-        ids.chain(iter::repeat_n("AAAAAAAAAAAAAAAAAAAAAA", unnamed.len()))
+        ids.chain(iter::repeat_n("AAAAAAAAAAAAAAAAAAAAAA", unassigned.len()))
     }
 
-    /// Returns the ids of the directories, in the order of the numbers in [`List::Directories`].
+    /// Returns all directory ids, indexed by the numbers that partitions store for them.
     pub(crate) fn directory_ids(&self) -> Vec<Uuid> {
         let texts = self.packer.ids.iter();
         texts
@@ -84,52 +84,67 @@ impl Topics {
             .collect()
     }
 
-    /// Returns the most bytes that the topics may soon allocate in one piece.
-    pub(super) fn largest_step(&self) -> usize {
+    /// Returns an upper bound for the next single allocation, which is the growth of a vector.
+    pub(super) fn max_next_allocation(&self) -> usize {
         let Packer { ids, scratch, .. } = &self.packer;
         let longest = ids.capacity().max(scratch.capacity());
         longest.max(self.all.capacity() / 4).saturating_mul(64)
     }
 
-    pub(super) fn create(&mut self, name: String, id: Uuid, is_held: bool) {
+    pub(super) fn create(&mut self, name: String, id: Uuid, keeps_partitions: bool) {
         if self.by_id.contains_key(&key(id)) {
             self.remove(id).ok();
         }
         self.by_name.insert(name.clone(), key(id));
-        // A topic's partitions follow its record, so the topic before has all of its own.
-        if let Some(before) = self.all.last_mut() {
-            before.partitions.shrink_to_fit();
+        // A topic's partitions directly follow its record, so the previous topic is complete.
+        if let Some(previous) = self.all.last_mut() {
+            previous.partitions.shrink_to_fit();
         }
-        self.latest = self.all.len();
-        self.by_id.insert(key(id), self.latest);
+        self.last_used = self.all.len();
+        self.by_id.insert(key(id), self.last_used);
         self.all.push(Box::new(Topic {
             name,
             id,
             partitions: Partitions::default(),
-            is_held,
+            keeps_partitions,
         }));
     }
 
     /// Removes a topic, and returns its name.
     pub(super) fn remove(&mut self, id: Uuid) -> Result<String, Conflict> {
-        let place = self.by_id.remove(&key(id)).ok_or_else(|| absent(id))?;
-        let topic = self.all.swap_remove(place);
-        if let Some(moved) = self.all.get(place) {
-            self.by_id.insert(key(moved.id), place);
+        let slot = self
+            .by_id
+            .remove(&key(id))
+            .ok_or_else(|| unknown_topic(id))?;
+        let topic = self.all.swap_remove(slot);
+        if let Some(moved) = self.all.get(slot) {
+            self.by_id.insert(key(moved.id), slot);
         }
         self.by_name.remove(&topic.name);
-        self.count = self.count.saturating_sub(topic.partitions.len());
+        self.partition_count = self.partition_count.saturating_sub(topic.partitions.len());
         Ok(topic.name)
     }
 
     /// Adds, replaces or changes a partition.
-    pub(super) fn update(&mut self, update: &Update<'_>, is_krabka: bool) -> Result<(), Conflict> {
-        let (id, index) = (update.topic, update.index);
-        if self.all.get(self.latest).is_none_or(|topic| topic.id != id) {
-            self.latest = *self.by_id.get(&key(id)).ok_or_else(|| absent(id))?;
+    pub(super) fn update(
+        &mut self,
+        update: &PartitionUpdate<'_>,
+        is_krabka: bool,
+    ) -> Result<(), Conflict> {
+        let id = update.topic;
+        let index = update.index;
+        if self
+            .all
+            .get(self.last_used)
+            .is_none_or(|topic| topic.id != id)
+        {
+            self.last_used = *self.by_id.get(&key(id)).ok_or_else(|| unknown_topic(id))?;
         }
-        let topic = self.all.get_mut(self.latest).ok_or_else(|| absent(id))?;
-        if !topic.is_held {
+        let topic = self
+            .all
+            .get_mut(self.last_used)
+            .ok_or_else(|| unknown_topic(id))?;
+        if !topic.keeps_partitions {
             return Ok(());
         }
         let mut new = Partition::default();
@@ -150,7 +165,7 @@ impl Topics {
         if let Some(epochs) = update.epochs {
             (new.leader_epoch, new.epoch) = epochs;
             let is_added = topic.partitions.insert(index, new);
-            self.count = self.count.saturating_add(is_added.into());
+            self.partition_count = self.partition_count.saturating_add(is_added.into());
         }
         Ok(())
     }
@@ -160,12 +175,12 @@ impl Topics {
         let ids = match self.by_name.get(&name) {
             _ if name.is_empty() => 0..=u128::MAX,
             Some(id) => *id..=*id,
-            None => return Err(Conflict::Absent("topic", name)),
+            None => return Err(Conflict::NotFound("topic", name)),
         };
         let cleared = [None, None, None, Some(&[][..]), Some(&[]), None, None];
         let lists = [List::Eligible, List::LastKnownEligible];
-        for (_, place) in self.by_id.range(ids) {
-            let Some(topic) = self.all.get_mut(*place) else {
+        for (_, slot) in self.by_id.range(ids) {
+            let Some(topic) = self.all.get_mut(*slot) else {
                 continue;
             };
             for partition in topic.partitions.values_mut() {
@@ -178,26 +193,28 @@ impl Topics {
     }
 }
 
-/// Checks that each replica has a directory after an update. krabka checks only the directories of
-/// a change. Kafka fits a list of zero ids to the replicas, unless one record has both lists.
+/// Checks that an update leaves exactly one directory per replica.
+///
+/// krabka checks only a change record that sets directories. Kafka resizes an all-zero directory
+/// list to match the replicas, unless the same record sets both lists.
 fn check_directories(
     old: &Partition,
-    update: &Update<'_>,
+    update: &PartitionUpdate<'_>,
     is_krabka: bool,
 ) -> Result<(), Conflict> {
     let [replicas, _, directories, ..] = update.lists;
     if replicas.or(directories).is_none() {
         return Ok(());
     }
-    let due = replicas.map_or(old.list(List::Replicas).len(), |ids| ids.len() / 4);
+    let replica_count = replicas.map_or(old.list(List::Replicas).len(), |ids| ids.len() / 4);
     let count = directories.map_or(old.list(List::Directories).len(), |ids| ids.len() / 16);
     let is_checked = if is_krabka {
         update.epochs.is_none() && directories.is_some()
     } else {
         count > 0 && (replicas.is_some() || !directories.is_some_and(are_zero))
     };
-    if is_checked && count != due {
-        return Err(Conflict::Directories(count, due));
+    if is_checked && count != replica_count {
+        return Err(Conflict::Directories(count, replica_count));
     }
     Ok(())
 }
@@ -206,32 +223,37 @@ fn are_zero(ids: &[u8]) -> bool {
     ids.as_chunks().0.iter().all(|id| *id == [0; 16])
 }
 
-/// Packs the lists of partitions. A cluster has few directories, so it numbers them.
+/// Writes `Partition::packed`. A cluster has few log directories, so their ids are interned as
+/// small numbers.
 #[derive(Debug, Default)]
 struct Packer {
+    /// The number of each directory id.
     numbers: BTreeMap<u128, i32>,
-    /// A cache of `numbers`. The last byte of an id chooses its place.
-    recent: Vec<Option<Numbered>>,
+    /// A cache of `numbers`, indexed by the last byte of the id.
+    cache: Vec<Option<CachedDirectory>>,
+    /// The text of each directory id, indexed by its number.
     ids: Vec<String>,
     scratch: Vec<i32>,
 }
 
 #[derive(Debug, Clone, Copy)]
-struct Numbered {
+struct CachedDirectory {
     id: [u8; 16],
     number: i32,
 }
 
 impl Packer {
-    /// Replaces some lists of a partition, which begins its next epoch.
+    /// Replaces the lists that are `Some` in `lists`, and increments the partition epoch.
     fn merge(&mut self, partition: &mut Partition, lists: &[Option<&[u8]>; 7]) {
         let mut packed = mem::take(&mut self.scratch);
         packed.clear();
+        // The index of the last element of the last non-empty list.
         let mut end = 0;
-        let mut present = partition.lists();
-        for (at, new) in lists.iter().enumerate() {
-            let old = present.next().unwrap_or_default();
+        let mut old_lists = partition.lists();
+        for (list_index, new) in lists.iter().enumerate() {
+            let old = old_lists.next().unwrap_or_default();
             let begin = packed.len();
+            // A placeholder for the list's length.
             packed.push(0);
             // The lists are so short that `extend` takes longer than these loops.
             match new {
@@ -242,7 +264,7 @@ impl Packer {
                         packed.push(*id);
                     }
                 }
-                Some(ids) if at != List::Directories.index() => {
+                Some(ids) if list_index != List::Directories.index() => {
                     for id in ids.as_chunks().0 {
                         packed.push(i32::from_be_bytes(*id));
                     }
@@ -250,17 +272,18 @@ impl Packer {
                 Some(ids) if are_zero(ids) => {}
                 Some(ids) => {
                     for id in ids.as_chunks().0 {
-                        packed.push(self.number(*id));
+                        packed.push(self.intern(*id));
                     }
                 }
             }
             if let Some([length, elements @ ..]) = packed.get_mut(begin..)
                 && let Ok(count @ 1..) = i32::try_from(elements.len())
             {
-                (*length, end) = (count, begin.saturating_add(elements.len()));
+                *length = count;
+                end = begin.saturating_add(elements.len());
             }
         }
-        drop(present);
+        drop(old_lists);
         let used = packed.get(..=end).unwrap_or_default();
         match partition.packed.split_at_mut_checked(used.len()) {
             Some((front, rest)) => {
@@ -274,25 +297,25 @@ impl Packer {
     }
 
     #[inline]
-    fn number(&mut self, id: [u8; 16]) -> i32 {
+    fn intern(&mut self, id: [u8; 16]) -> i32 {
         let [.., last] = id;
-        match self.recent.get(usize::from(last)) {
-            Some(Some(recent)) if recent.id == id => recent.number,
-            _ => self.look_up(id, last),
+        match self.cache.get(usize::from(last)) {
+            Some(Some(cache)) if cache.id == id => cache.number,
+            _ => self.intern_uncached(id, last),
         }
     }
 
     #[inline(never)]
-    fn look_up(&mut self, id: [u8; 16], place: u8) -> i32 {
+    fn intern_uncached(&mut self, id: [u8; 16], slot: u8) -> i32 {
         let uuid = Uuid::from_bytes(id);
         let number = *self.numbers.entry(key(uuid)).or_insert_with(|| {
             let number = i32::try_from(self.ids.len()).unwrap_or(i32::MAX);
             self.ids.push(uuid.to_string());
             number
         });
-        self.recent.resize(256, None);
-        if let Some(recent) = self.recent.get_mut(usize::from(place)) {
-            *recent = Some(Numbered { id, number });
+        self.cache.resize(256, None);
+        if let Some(cache) = self.cache.get_mut(usize::from(slot)) {
+            *cache = Some(CachedDirectory { id, number });
         }
         number
     }

@@ -1,4 +1,7 @@
-//! The whole batches in a file of any name, wherever they begin. A batch is known by its checksum.
+//! Finds the valid record batches in an arbitrary file.
+//!
+//! A batch may start at any position, such as after damage. It counts as valid if its header is
+//! plausible and its checksum matches. All other bytes are skipped.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -14,15 +17,15 @@ use krabka_format_formatter::records::kafka::log::{Records, is_old_message, to_u
 use super::{Budget, NotRead};
 
 /// Many files are only opened for their first batch, so reads begin small, and then double.
-const FIRST_PART_BYTES: usize = 4 << 10;
-const PART_BYTES: usize = 256 << 10;
+const FIRST_READ_BYTES: usize = 4 << 10;
+const MAX_READ_BYTES: usize = 256 << 10;
 
 /// The size of the largest batch that is read. Kafka's default is 1 MiB.
 const MAX_BATCH_BYTES: usize = 64 << 20;
 
-/// The bytes of one file that may look like a batch, and be none. Without a limit, headers that
-/// overlap would take quadratic time.
-const MAX_FALSE_BYTES: usize = 256 << 20;
+/// The maximum total size of the candidates in one file whose checksum is wrong. Without a limit,
+/// overlapping headers would take quadratic time.
+const MAX_BAD_CHECKSUM_BYTES: usize = 256 << 20;
 
 const MAGIC_POSITION: usize = 16;
 
@@ -32,9 +35,10 @@ const TAR_MAGIC_RANGE: core::ops::Range<usize> = 257..262;
 /// Kafka's `ControlRecordType.SNAPSHOT_HEADER`.
 const SNAPSHOT_HEADER: i16 = 3;
 
-/// The beginnings of files whose content is not seen: gzip within gzip, zip, Zstandard, xz, bzip2,
-/// LZ4, 7-Zip, compress, lzop, lzip, Snappy, RAR, and the ciphers of OpenSSL, age and PGP.
-const PACKED: [&[u8]; 15] = [
+/// The magic numbers of formats that cannot be searched: gzip within gzip, zip, Zstandard, xz,
+/// bzip2, LZ4, 7-Zip, compress, lzop, lzip, Snappy, RAR, and files encrypted by OpenSSL, age or
+/// PGP.
+const ARCHIVE_MAGICS: [&[u8]; 15] = [
     b"\x1f\x8b",
     b"PK\x03\x04",
     b"\x28\xb5\x2f\xfd",
@@ -52,51 +56,53 @@ const PACKED: [&[u8]; 15] = [
     b"-----BEGIN PGP MESSAGE",
 ];
 
-/// A file, read from batch to batch.
-pub(super) struct Batches<'a> {
+/// A buffered reader that yields the header of each valid batch in a file.
+pub(super) struct BatchScanner<'a> {
     file: Box<dyn ReadFile>,
     budget: &'a Budget,
     buffer: Vec<u8>,
     /// The index of `position` in the buffer.
     start: usize,
-    part_bytes: usize,
-    has_ended: bool,
-    false_bytes: usize,
+    read_size: usize,
+    is_at_eof: bool,
+    bad_checksum_bytes: usize,
     /// The position after the last batch that was returned, or after the skipped bytes.
     pub(super) position: u64,
-    /// The number of bytes so far that are in no whole batch.
+    /// The number of bytes so far that belong to no valid batch.
     pub(super) skipped: u64,
+    /// True if the file starts with a snapshot header.
     pub(super) is_snapshot: bool,
 }
 
-impl<'a> Batches<'a> {
+impl<'a> BatchScanner<'a> {
     pub(super) fn new(file: Box<dyn ReadFile>, budget: &'a Budget) -> Self {
         Self {
             file,
             budget,
             buffer: Vec::new(),
             start: 0,
-            part_bytes: FIRST_PART_BYTES,
-            has_ended: false,
-            false_bytes: 0,
+            read_size: FIRST_READ_BYTES,
+            is_at_eof: false,
+            bad_checksum_bytes: 0,
             position: 0,
             skipped: 0,
             is_snapshot: false,
         }
     }
 
-    /// Returns the held bytes from the position on: at least `least`, or all that are left.
-    pub(super) fn peek(&mut self, least: usize) -> Result<&[u8], NotRead> {
-        while self.buffer.len().saturating_sub(self.start) < least && !self.has_ended {
+    /// Returns the buffered bytes from `position` on: at least `min_length`, unless the file ends.
+    pub(super) fn peek(&mut self, min_length: usize) -> Result<&[u8], NotRead> {
+        while self.buffer.len().saturating_sub(self.start) < min_length && !self.is_at_eof {
             self.buffer.drain(..core::mem::take(&mut self.start));
-            let held = self.buffer.len();
-            self.buffer.resize(held.saturating_add(self.part_bytes), 0);
-            let room = self.buffer.get_mut(held..).unwrap_or_default();
-            let read = fill(self.file.as_mut(), room)?;
-            self.buffer.truncate(held.saturating_add(read));
+            let buffered = self.buffer.len();
+            self.buffer
+                .resize(buffered.saturating_add(self.read_size), 0);
+            let spare = self.buffer.get_mut(buffered..).unwrap_or_default();
+            let read = fill(self.file.as_mut(), spare)?;
+            self.buffer.truncate(buffered.saturating_add(read));
             self.budget.take_bytes(read)?;
-            self.has_ended = read < self.part_bytes;
-            self.part_bytes = self.part_bytes.saturating_mul(2).min(PART_BYTES);
+            self.is_at_eof = read < self.read_size;
+            self.read_size = self.read_size.saturating_mul(2).min(MAX_READ_BYTES);
         }
         Ok(self.buffer.get(self.start..).unwrap_or_default())
     }
@@ -106,21 +112,21 @@ impl<'a> Batches<'a> {
         self.position = self.position.saturating_add(to_u64(bytes));
     }
 
-    /// Refuses a file that may have records in a form that is not read.
+    /// Fails if the file may hold records in a format that this scanner cannot read.
     pub(super) fn require_readable(&mut self) -> Result<(), NotRead> {
-        let front = self.peek(TAR_MAGIC_RANGE.end)?;
+        let prefix = self.peek(TAR_MAGIC_RANGE.end)?;
         // A tar archive mixes the batches of many logs. It starts with a file name, whereas a
         // segment starts with the high byte of an offset.
-        if front.get(TAR_MAGIC_RANGE) == Some(TAR_MAGIC) && front.first() != Some(&0) {
+        if prefix.get(TAR_MAGIC_RANGE) == Some(TAR_MAGIC) && prefix.first() != Some(&0) {
             return Err(NotRead::Tar);
         }
-        if PACKED.iter().any(|magic| front.starts_with(magic)) {
+        if ARCHIVE_MAGICS.iter().any(|magic| prefix.starts_with(magic)) {
             return Err(NotRead::Packed);
         }
-        let length = front.get(8..).and_then(<[u8]>::first_chunk).copied();
+        let length = prefix.get(8..).and_then(<[u8]>::first_chunk).copied();
         let length = length.and_then(|bytes| usize::try_from(i32::from_be_bytes(bytes)).ok());
         if let Some(length @ ..MAX_BATCH_BYTES) = length
-            && matches!(front.get(MAGIC_POSITION), Some(0 | 1))
+            && matches!(prefix.get(MAGIC_POSITION), Some(0 | 1))
             && is_old_message(self.peek(length.saturating_add(MAGIC_POSITION))?)
         {
             return Err(NotRead::OldFormat);
@@ -128,16 +134,18 @@ impl<'a> Batches<'a> {
         Ok(())
     }
 
-    /// Returns the next whole batch, unless more than `most_skipped` bytes of the file were in none.
-    pub(super) fn next(&mut self, most_skipped: u64) -> Result<Option<BatchHeader>, NotRead> {
-        while self.skipped <= most_skipped {
-            if let Some(batch) = self.batch_here()? {
+    /// Returns the next valid batch. Gives up once more than `max_skipped` bytes of the file are
+    /// skipped.
+    pub(super) fn next(&mut self, max_skipped: u64) -> Result<Option<BatchHeader>, NotRead> {
+        while self.skipped <= max_skipped {
+            if let Some(batch) = self.read_batch_at_position()? {
                 return Ok(Some(batch));
             }
-            let held = self.peek(HEADER_LENGTH)?;
-            let distance = match held.get(MAGIC_POSITION + 1..) {
-                _ if held.is_empty() => break,
-                None => held.len(),
+            // Skip to the next position at which the magic byte would be right.
+            let buffered = self.peek(HEADER_LENGTH)?;
+            let distance = match buffered.get(MAGIC_POSITION + 1..) {
+                _ if buffered.is_empty() => break,
+                None => buffered.len(),
                 Some(later) => {
                     let magic = memchr::memchr(MAGIC.cast_unsigned(), later);
                     magic.unwrap_or(later.len()).saturating_add(1)
@@ -149,7 +157,7 @@ impl<'a> Batches<'a> {
         Ok(None)
     }
 
-    fn batch_here(&mut self) -> Result<Option<BatchHeader>, NotRead> {
+    fn read_batch_at_position(&mut self) -> Result<Option<BatchHeader>, NotRead> {
         let is_first = self.position == 0;
         let header = BatchHeader::read(self.peek(HEADER_LENGTH)?).ok();
         let Some(header) = header.filter(is_plausible) else {
@@ -159,14 +167,14 @@ impl<'a> Batches<'a> {
         if to_u64(size) > self.file.size().saturating_sub(self.position) {
             return Ok(None);
         }
-        if size > MAX_BATCH_BYTES || self.false_bytes > MAX_FALSE_BYTES {
+        if size > MAX_BATCH_BYTES || self.bad_checksum_bytes > MAX_BAD_CHECKSUM_BYTES {
             return Err(NotRead::TooLarge);
         }
         let Some(bytes) = self.peek(size)?.get(..size) else {
             return Ok(None);
         };
         if bytes.get(UNCHECKED_LENGTH..).map(crc32c) != Some(header.checksum) {
-            self.false_bytes = self.false_bytes.saturating_add(size);
+            self.bad_checksum_bytes = self.bad_checksum_bytes.saturating_add(size);
             return Ok(None);
         }
         self.is_snapshot |= is_first && begins_snapshot(&header, bytes);
@@ -175,8 +183,8 @@ impl<'a> Batches<'a> {
     }
 }
 
-/// Other bytes pass this so rarely that few checksums are computed in vain. It looks at no field
-/// that damage could change without changing the checksum, apart from the length and the magic.
+/// Rules out most random bytes before a checksum is computed. Apart from the length and the magic,
+/// it tests only fields that the checksum covers, so a damaged offset or epoch hides no batch.
 fn is_plausible(header: &BatchHeader) -> bool {
     header.magic == MAGIC
         && header.size().is_some()

@@ -1,4 +1,5 @@
-//! The batches of a file that a log lacks. Both are read side by side, so memory stays flat.
+//! Finds the batches of a file that are missing from a reference log. The file and the log are
+//! streamed side by side, so memory use is constant.
 
 use alloc::collections::BTreeMap;
 use core::ops::RangeInclusive;
@@ -6,57 +7,68 @@ use core::ops::RangeInclusive;
 use krabka_format_formatter::diagnostics::Target;
 use krabka_format_formatter::records::kafka::batch::BatchHeader;
 
-use super::batches::Batches;
+use super::batches::BatchScanner;
 use super::{Fingerprint, NotRead, Search};
 use crate::node::names::numbered;
 
-/// The files of a log, by their first offsets.
+/// The segment files of a log, by base offset.
 pub(crate) type Segments = BTreeMap<i64, Target>;
 
 /// The log that a file is compared with.
 #[derive(Clone, Copy)]
 pub(crate) struct Kept<'a> {
     pub(crate) segments: &'a Segments,
-    /// The offset below which it need not have a record.
+    /// Records below this offset do not count as missing.
     pub(crate) from: i64,
-    /// True if the batches behind damage count, although no consumer gets them.
+    /// True if batches after damage count as present, although no consumer can fetch them.
     pub(crate) counts_unserved: bool,
 }
 
+/// The batches of a file that the reference log lacks.
 #[derive(Debug, Default)]
 pub(crate) struct Difference {
     /// The lowest and the highest offset of the batches that the log lacks.
     pub(crate) lacking: Option<RangeInclusive<i64>>,
-    /// True if it has other records at some of them.
+    /// True if the log has different records at some of those offsets.
     pub(crate) has_others: bool,
-    /// True if some lie beyond the segment that would have them. Compaction leaves out the others.
+    /// True if some of those offsets lie outside every segment. Offsets that are missing within a
+    /// segment may have been compacted away.
     pub(crate) has_absent: bool,
 }
 
-/// A place in one segment.
+/// The read position in one segment of the reference log.
 struct Cursor<'a> {
     base: i64,
-    batches: Batches<'a>,
+    batches: BatchScanner<'a>,
     batch: Option<BatchHeader>,
-    /// The offset that was last asked for.
-    asked: i64,
+    /// The offset of the previous seek.
+    last_seek: i64,
 }
 
 impl Search<'_> {
-    pub(crate) fn compare(&self, file: &Target, kept: Kept<'_>) -> Result<Difference, NotRead> {
-        let (mut difference, mut cursor) = (Difference::default(), None);
+    pub(crate) fn compare(
+        &self,
+        file: &Target,
+        reference: Kept<'_>,
+    ) -> Result<Difference, NotRead> {
+        let mut difference = Difference::default();
+        let mut cursor = None;
         let mut batches = self.batches(file)?;
         let mut expected = numbered(file.name()).map(|name| name.offset);
         while let Some(batch) = batches.next(u64::MAX)? {
             let first = plausible_offset(&batch, expected);
             let last = first.saturating_add(batch.last_offset_delta.into());
             expected = Some(last.saturating_add(1));
-            match self.seek(&mut cursor, kept, batch.base_offset)? {
-                Some(same) if Fingerprint::of(&same) == Fingerprint::of(&batch) => continue,
-                Some(other) if other.base_offset <= last && !is_thinned(&batch, &other) => {
+            match self.seek(&mut cursor, reference, batch.base_offset)? {
+                Some(same)
+                    if Fingerprint::from_header(&same) == Fingerprint::from_header(&batch) =>
+                {
+                    continue;
+                }
+                Some(other) if other.base_offset <= last && !is_compacted_into(&batch, &other) => {
                     difference.has_others = true;
                 }
-                _ if (0..kept.from).contains(&last) || batch.count == 0 => continue,
+                _ if (0..reference.from).contains(&last) || batch.count == 0 => continue,
                 Some(_) => {}
                 None => difference.has_absent = true,
             }
@@ -70,17 +82,22 @@ impl Search<'_> {
     fn seek<'a>(
         &'a self,
         cursor: &mut Option<Cursor<'a>>,
-        kept: Kept<'_>,
+        reference: Kept<'_>,
         offset: i64,
     ) -> Result<Option<BatchHeader>, NotRead> {
-        let Some((base, segment)) = kept.segments.range(..=offset).next_back() else {
+        let Some((base, segment)) = reference.segments.range(..=offset).next_back() else {
             return Ok(None);
         };
-        let most_skipped = if kept.counts_unserved { u64::MAX } else { 0 };
+        let max_skipped = if reference.counts_unserved {
+            u64::MAX
+        } else {
+            0
+        };
         let cursor = match cursor {
-            Some(cursor) if cursor.base == *base && cursor.asked <= offset => cursor,
+            Some(cursor) if cursor.base == *base && cursor.last_seek <= offset => cursor,
             _ => {
-                // A file that is yet to be put back may be gzipped. A segment in service may not.
+                // A file that is yet to be moved into the log may be gzipped. Kafka reads a `.log`
+                // file as it is.
                 let mut batches = if segment.name().ends_with("log") {
                     self.plain_batches(segment)?
                 } else {
@@ -88,15 +105,15 @@ impl Search<'_> {
                 };
                 cursor.insert(Cursor {
                     base: *base,
-                    batch: batches.next(most_skipped)?,
+                    batch: batches.next(max_skipped)?,
                     batches,
-                    asked: offset,
+                    last_seek: offset,
                 })
             }
         };
-        cursor.asked = offset;
+        cursor.last_seek = offset;
         while (cursor.batch.as_ref()).is_some_and(|batch| batch.last_offset() < offset) {
-            cursor.batch = cursor.batches.next(most_skipped)?;
+            cursor.batch = cursor.batches.next(max_skipped)?;
         }
         Ok(cursor.batch.clone())
     }
@@ -111,8 +128,9 @@ fn plausible_offset(batch: &BatchHeader, expected: Option<i64>) -> i64 {
     expected.filter(is_damaged).unwrap_or(batch.base_offset)
 }
 
-/// Compaction keeps the offsets, the epoch and the producer of a batch (`MemoryRecords.filterTo`).
-fn is_thinned(batch: &BatchHeader, later: &BatchHeader) -> bool {
+/// Returns whether `later` looks like `batch` after compaction, which keeps the offsets, the epoch
+/// and the producer of a batch (`MemoryRecords.filterTo`).
+fn is_compacted_into(batch: &BatchHeader, later: &BatchHeader) -> bool {
     later.base_offset == batch.base_offset
         && later.last_offset_delta == batch.last_offset_delta
         && later.partition_leader_epoch == batch.partition_leader_epoch

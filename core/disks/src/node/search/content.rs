@@ -1,4 +1,4 @@
-//! What a file is, and which offsets it has.
+//! Classifies a file by its content, and summarises its batches.
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
@@ -8,58 +8,60 @@ use krabka_format_formatter::filesystem::fill;
 use krabka_format_formatter::records::kafka::batch::BatchHeader;
 use krabka_format_formatter::records::kafka::compression::GzipFile;
 
-use super::batches::Batches;
+use super::batches::BatchScanner;
 use super::{NotRead, Search};
 
-/// The bytes in which a glance looks for a batch. A heap dump is no reason for a slow answer.
-const GLANCED_BYTES: u64 = 1 << 20;
+/// The number of bytes that a quick search skips before it gives up, so that a large unrelated
+/// file, such as a heap dump, does not slow it down.
+const MAX_PROBE_BYTES: u64 = 1 << 20;
 
 /// The size of an entry of a time index.
 const TIME_ENTRY_BYTES: u64 = 12;
 
-/// How far a file is read if it has no batch at its beginning.
+/// How far to search a file that does not start with a batch.
 #[derive(Debug, Clone, Copy)]
 pub(crate) enum Look {
     Glance,
     Whole,
 }
 
-/// What tells a batch from all others.
+/// Identifies a batch by its base offset and checksum.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct Fingerprint {
     pub(crate) offset: i64,
     checksum: u32,
 }
 
+/// The kind of data in a file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Content {
     Empty,
-    /// Bytes without a whole batch.
+    /// Bytes in which no valid batch was found.
     Other,
-    /// A snapshot of the metadata, or its first records.
+    /// A metadata snapshot, which may be truncated.
     Snapshot,
-    /// Batches of a log, from this one on.
+    /// Log batches. The value identifies the first one.
     Batches(Fingerprint),
 }
 
-/// The batches of a file, as a whole.
+/// A summary of all valid batches in a file.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Extent {
     pub(crate) is_gzipped: bool,
     pub(crate) first: Option<BatchHeader>,
     pub(crate) last: Option<BatchHeader>,
-    /// The position after the last whole batch.
+    /// The position after the last valid batch.
     pub(crate) size: u64,
-    /// True if a whole batch follows damage, or is out of order. Kafka's recovery would drop it.
+    /// True if a valid batch follows damage, or is out of order. Kafka's recovery would drop it.
     pub(crate) is_broken: bool,
     pub(crate) latest_time_ms: i64,
     pub(crate) has_transactions: bool,
-    /// The producers whose transactions go on after the last batch.
+    /// The producers whose transactions are still open after the last batch.
     pub(crate) open_producers: BTreeSet<i64>,
 }
 
 impl Fingerprint {
-    pub(super) const fn of(batch: &BatchHeader) -> Self {
+    pub(super) const fn from_header(batch: &BatchHeader) -> Self {
         Self {
             offset: batch.base_offset,
             checksum: batch.checksum,
@@ -90,36 +92,37 @@ impl Extent {
 }
 
 impl Search<'_> {
-    /// Opens a file as Kafka would read it.
-    pub(super) fn plain_batches(&self, file: &Target) -> Result<Batches<'_>, NotRead> {
-        Ok(Batches::new(self.open(file)?, &self.budget))
+    /// Opens a file without decompressing it, as Kafka would.
+    pub(super) fn plain_batches(&self, file: &Target) -> Result<BatchScanner<'_>, NotRead> {
+        Ok(BatchScanner::new(self.open(file)?, &self.budget))
     }
 
-    /// Opens a file, and unpacks it if it is gzipped.
-    pub(super) fn batches(&self, file: &Target) -> Result<Batches<'_>, NotRead> {
+    /// Opens a file, and decompresses it if it is gzipped.
+    pub(super) fn batches(&self, file: &Target) -> Result<BatchScanner<'_>, NotRead> {
         let mut batches = self.plain_batches(file)?;
         if GzipFile::begins(batches.peek(2)?) {
-            batches = Batches::new(Box::new(GzipFile::new(self.open(file)?)), &self.budget);
+            batches = BatchScanner::new(Box::new(GzipFile::new(self.open(file)?)), &self.budget);
         }
         batches.require_readable()?;
         Ok(batches)
     }
 
-    pub(crate) fn content(&self, file: &Target, look: Look) -> Result<Content, NotRead> {
+    /// Classifies a file by its first valid batch.
+    pub(crate) fn content(&self, file: &Target, depth: Look) -> Result<Content, NotRead> {
         let mut batches = self.batches(file)?;
-        let most_skipped = match look {
-            Look::Glance => GLANCED_BYTES,
+        let max_skipped = match depth {
+            Look::Glance => MAX_PROBE_BYTES,
             Look::Whole => u64::MAX,
         };
-        Ok(match batches.next(most_skipped)? {
+        Ok(match batches.next(max_skipped)? {
             Some(_) if batches.is_snapshot => Content::Snapshot,
-            Some(first) => Content::Batches(Fingerprint::of(&first)),
+            Some(first) => Content::Batches(Fingerprint::from_header(&first)),
             None if batches.position == 0 => Content::Empty,
             None => Content::Other,
         })
     }
 
-    /// Reads a whole file.
+    /// Reads a file to its end, and summarises its batches.
     pub(crate) fn extent(&self, file: &Target) -> Result<Extent, NotRead> {
         let mut extent = Extent {
             is_gzipped: GzipFile::begins(self.plain_batches(file)?.peek(2)?),
@@ -138,13 +141,14 @@ impl Search<'_> {
         Ok(self.open(file)?.size())
     }
 
-    /// Returns the time in the last entry of a time index. It is 0 unless Kafka has closed the file.
+    /// Returns the time in the last entry of a time index. It is 0 unless Kafka has closed the
+    /// file.
     pub(crate) fn last_time_ms(&self, index: &Target) -> Result<Option<i64>, NotRead> {
         let mut file = self.open(index)?;
-        let Some(before) = (file.size() / TIME_ENTRY_BYTES).checked_sub(1) else {
+        let Some(last_index) = (file.size() / TIME_ENTRY_BYTES).checked_sub(1) else {
             return Ok(None);
         };
-        file.skip(before.saturating_mul(TIME_ENTRY_BYTES))?;
+        file.skip(last_index.saturating_mul(TIME_ENTRY_BYTES))?;
         let mut time = [0; 8];
         fill(file.as_mut(), &mut time)?;
         Ok(Some(i64::from_be_bytes(time)))

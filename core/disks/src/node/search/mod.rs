@@ -1,13 +1,16 @@
-//! Looks into entries by their content, whatever their names are. It reads only on demand, so a node
-//! that has nothing but Kafka's own files costs nothing.
+//! Searches log directories for records by file content, whatever the files are named. This finds
+//! renamed, copied and gzipped segments.
+//!
+//! Files are read only on demand, so the search costs nothing on a node that has only Kafka's
+//! files.
 //!
 //! | file | job |
 //! |---|---|
 //! | `tree` | the directories and files below an entry |
-//! | `batches` | the whole batches in any file |
-//! | `content` | what a file is, and which offsets it has |
+//! | `batches` | the valid batches in any file |
+//! | `content` | the kind of a file, and its offsets |
 //! | `compare` | the batches of a file that a log lacks |
-//! | `salvage` | the sound batches of a damaged segment |
+//! | `salvage` | the valid batches of a damaged segment |
 
 mod batches;
 mod compare;
@@ -37,7 +40,7 @@ const MAX_ENTRIES: usize = 1_000_000;
 const MAX_LEVELS: usize = 16;
 const MAX_BYTES_UNLESS_DEEP: u64 = 4 << 30;
 
-/// Why an entry was not read. It then counts as holding records (INV-11).
+/// The reason why an entry was not searched. Such an entry is assumed to hold records (INV-11).
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub(crate) enum NotRead {
     #[error("the search has read 4 GiB, and only --deep reads more")]
@@ -69,7 +72,7 @@ impl From<Fault> for NotRead {
     }
 }
 
-/// What is left of the limits.
+/// The number of directory entries and bytes that the search may still read.
 struct Budget {
     entries: Cell<usize>,
     bytes: Cell<u64>,
@@ -83,12 +86,12 @@ impl Budget {
     }
 }
 
-/// The disks of a node, open for a search.
+/// A search in the log directories of one node.
 pub(crate) struct Search<'a> {
     node: &'a OpenNode<'a>,
     files: Files<'a>,
     budget: Budget,
-    most_bytes: u64,
+    max_bytes: u64,
 }
 
 impl<'a> Search<'a> {
@@ -105,48 +108,48 @@ impl<'a> Search<'a> {
                 entries: MAX_ENTRIES.into(),
                 bytes: bytes.into(),
             },
-            most_bytes: bytes,
+            max_bytes: bytes,
         }
     }
 
-    /// Begins with the whole limits again.
+    /// Restores the full limits on entries and bytes.
     pub(crate) fn renew(&self) {
         self.budget.entries.set(MAX_ENTRIES);
-        self.budget.bytes.set(self.most_bytes);
+        self.budget.bytes.set(self.max_bytes);
     }
 
-    /// Calls a function with a directory. The empty entry is the log directory itself.
-    fn within<T>(
+    /// Opens `directory`, and passes it to `call`. An empty `entry` means the log directory itself.
+    fn with_directory<T>(
         &self,
         directory: &Target,
         call: impl FnOnce(&dyn Directory) -> Result<T, Fault>,
     ) -> Result<T, Fault> {
         let not_found = || Fault::new(Operation::Open, ErrorKind::NotFound);
-        let top = self.node.folder_at(&directory.directory);
-        let top = top.ok_or_else(not_found)?;
+        let log_directory = self.node.folder_at(&directory.directory);
+        let log_directory = log_directory.ok_or_else(not_found)?;
         let mut names = directory.entry.split_terminator('/');
         let Some(first) = names.next() else {
-            return call(top.handle.as_ref());
+            return call(log_directory.handle.as_ref());
         };
-        let mut reached = if top.is_linked(first) {
-            let path = Target::new(&top.path, first).path();
+        let mut current = if log_directory.is_linked(first) {
+            let path = Target::new(&log_directory.path, first).path();
             let opened = self.files.filesystem.open(&path)?;
             if !opened.missing.is_empty() {
                 return Err(not_found());
             }
             opened.directory
         } else {
-            top.handle.open_directory(first)?
+            log_directory.handle.open_directory(first)?
         };
         for name in names {
-            reached = reached.open_directory(name)?;
+            current = current.open_directory(name)?;
         }
-        call(reached.as_ref())
+        call(current.as_ref())
     }
 
-    /// Opens a file. As Kafka does, it takes a symbolic link for its target.
+    /// Opens a file, following a symbolic link as Kafka does.
     fn open(&self, file: &Target) -> Result<Box<dyn ReadFile>, Fault> {
-        match self.within(&file.parent(), |parent| parent.open_file(file.name())) {
+        match self.with_directory(&file.parent(), |parent| parent.open_file(file.name())) {
             Err(fault) if fault.kind == ErrorKind::NotARegularFile => {
                 (self.files.open_linked)(&file.path())
             }
@@ -169,8 +172,8 @@ impl<'a> Search<'a> {
         ))
     }
 
-    /// Returns whether a directory is on another device than its log directory, or is mounted
-    /// read-only unlike its log directory. No rename reaches into such a mount.
+    /// Returns whether a directory differs from its log directory in its device or in being
+    /// read-only. It is then on another mount, and a rename cannot cross mounts.
     pub(crate) fn is_on_other_mount(&self, directory: &Target) -> bool {
         #[derive(PartialEq)]
         struct Mount {
@@ -178,7 +181,7 @@ impl<'a> Search<'a> {
             is_read_only: bool,
         }
         let mount_of = |directory: &Target| {
-            self.within(directory, |handle| {
+            self.with_directory(directory, |handle| {
                 Ok(Mount {
                     device: handle.identity()?.device,
                     is_read_only: handle
@@ -199,7 +202,9 @@ impl<'a> Search<'a> {
 
     /// Returns false if the user of the node is known to be unable to write an entry.
     pub(crate) fn may_write(&self, entry: &Target) -> bool {
-        let access = self.within(&entry.parent(), |it| Ok(it.access(Some(entry.name()))));
+        let access = self.with_directory(&entry.parent(), |handle| {
+            Ok(handle.access(Some(entry.name())))
+        });
         let access = access.ok().flatten();
         access.is_none_or(|access| access.of(self.files.node_user).may_write)
     }

@@ -6,7 +6,7 @@ use core::ops::Range;
 use krabka_format_formatter::diagnostics::Target;
 use krabka_format_formatter::records::kafka::log::to_u64;
 
-use super::batches::Batches;
+use super::batches::BatchScanner;
 use super::{NotRead, Search};
 use crate::node::PartitionFiles;
 
@@ -15,16 +15,16 @@ use crate::node::PartitionFiles;
 pub(crate) struct BatchRun {
     pub(crate) bytes: Range<u64>,
     pub(crate) offsets: Range<i64>,
-    /// The leader epoch of the last one.
+    /// The leader epoch of the last batch.
     pub(crate) epoch: i32,
 }
 
-/// What a segment has. No checksum covers the offset and the epoch of a batch, so those have to fit
-/// their neighbours.
+/// The usable parts of a segment. The checksum covers neither the offset nor the epoch of a batch,
+/// so both must be consistent with the neighbouring batches.
 #[derive(Debug, Default)]
 pub(crate) struct SegmentScan {
     pub(crate) valid_runs: Vec<BatchRun>,
-    /// The number of batches with the right checksum that do not fit.
+    /// The number of batches with a valid checksum, but an inconsistent offset or epoch.
     pub(crate) out_of_order_batches: u64,
 }
 
@@ -36,22 +36,27 @@ impl Search<'_> {
         bounds: &Range<i64>,
         files: &PartitionFiles,
     ) -> Result<SegmentScan, NotRead> {
-        let mut batches = Batches::new(self.open(segment)?, &self.budget);
+        let mut batches = BatchScanner::new(self.open(segment)?, &self.budget);
         batches.require_readable()?;
         let mut scan = SegmentScan::default();
         let mut next = next_batch(&mut batches)?;
         while let Some(batch) = next {
             next = next_batch(&mut batches)?;
-            let (last, Range { start, end }) = (scan.valid_runs.last(), batch.offsets.clone());
-            let due = last.map_or(bounds.start, |it| it.offsets.end);
-            let overtakes = start > due
+            let last = scan.valid_runs.last();
+            let Range { start, end } = batch.offsets.clone();
+            let expected_start = last.map_or(bounds.start, |run| run.offsets.end);
+            let jumps_past_next = start > expected_start
                 && next
                     .as_ref()
-                    .is_some_and(|it| (due..end).contains(&it.offsets.start));
+                    .is_some_and(|run| (expected_start..end).contains(&run.offsets.start));
             let mut neighbours = last.into_iter().chain(&next);
-            let has_epoch = files.knows_epoch(batch.epoch, start)
-                || neighbours.any(|it| it.epoch == batch.epoch);
-            if start >= due && end <= bounds.end && !overtakes && has_epoch {
+            let is_epoch_plausible = files.knows_epoch(batch.epoch, start)
+                || neighbours.any(|run| run.epoch == batch.epoch);
+            if start >= expected_start
+                && end <= bounds.end
+                && !jumps_past_next
+                && is_epoch_plausible
+            {
                 scan.append(batch);
             } else {
                 scan.out_of_order_batches = scan.out_of_order_batches.saturating_add(1);
@@ -61,7 +66,7 @@ impl Search<'_> {
     }
 }
 
-fn next_batch(batches: &mut Batches<'_>) -> Result<Option<BatchRun>, NotRead> {
+fn next_batch(batches: &mut BatchScanner<'_>) -> Result<Option<BatchRun>, NotRead> {
     Ok(batches.next(u64::MAX)?.map(|header| {
         let size = to_u64(header.size().unwrap_or_default());
         BatchRun {

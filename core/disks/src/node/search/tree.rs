@@ -1,4 +1,4 @@
-//! The directories and files below an entry.
+//! Lists directory trees for a search, and notes the entries that cannot be read.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -12,20 +12,20 @@ use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties};
 
 use super::{MAX_LEVELS, NotRead, Search, Segments};
 use crate::metadata_log::order::list_at_most;
-use crate::node::folder::whole;
+use crate::node::folder::read_all;
 use crate::node::names::numbered;
 use crate::node::small_files;
 
-/// A directory, and the small files that say whose it is.
+/// A directory's listing, and the ids that show which topic or node it belongs to.
 #[derive(Debug, Clone)]
 pub(crate) struct FoundDirectory {
     pub(crate) target: Target,
-    /// The regular files, and the links to such.
+    /// The regular files, including symbolic links to regular files.
     pub(crate) files: BTreeSet<String>,
     pub(crate) directories: BTreeSet<String>,
-    /// Those of the files that are links, or are reached through one.
+    /// The subset of `files` that are symbolic links, or are reached through one.
     pub(crate) linked_files: BTreeSet<String>,
-    /// The links that may lead to a directory.
+    /// The symbolic links that may point to a directory. They are not followed.
     links: Vec<String>,
     pub(crate) topic_id: Option<Uuid>,
     pub(crate) marker: Option<MetaProperties>,
@@ -40,7 +40,7 @@ pub(crate) struct UnreadEntry {
     pub(crate) why: NotRead,
 }
 
-/// All that is below some entries. A directory comes before those in it.
+/// The directories with files below some entries. A parent comes before its subdirectories.
 #[derive(Debug, Default)]
 pub(crate) struct Tree {
     pub(crate) directories: Vec<FoundDirectory>,
@@ -66,7 +66,8 @@ impl FoundDirectory {
         self.files.contains(name) || self.directories.contains(name)
     }
 
-    /// Returns whether the directory has the files that Kafka keeps beside a log's segments.
+    /// Returns whether the directory has a topic id or leader epochs, as a partition's directory
+    /// does.
     pub(crate) const fn is_whole_log(&self) -> bool {
         self.topic_id.is_some() || self.highest_epoch.is_some()
     }
@@ -87,7 +88,8 @@ impl FoundDirectory {
             .map(|file| file.offset)
     }
 
-    /// Returns the files that Kafka would load as segments. A swap sorts after the one it replaces.
+    /// Returns the files that Kafka would load as segments. A `.log.swap` sorts after the `.log`
+    /// with the same base offset, and so replaces it.
     pub(crate) fn segments(&self) -> Segments {
         self.segments_without(&|_| false)
     }
@@ -109,32 +111,35 @@ impl FoundDirectory {
 impl Search<'_> {
     /// Lists one directory.
     pub(crate) fn directory(&self, target: &Target) -> Result<FoundDirectory, NotRead> {
-        let left = self.budget.entries.get();
-        if left == 0 || target.entry.split('/').count() > MAX_LEVELS {
+        let remaining = self.budget.entries.get();
+        if remaining == 0 || target.entry.split('/').count() > MAX_LEVELS {
             return Err(NotRead::TooManyEntries);
         }
         let list = |handle: &dyn Directory| list_at_most(handle, super::MAX_ENTRIES);
-        let entries = self.within(target, list)?;
-        self.budget.entries.set(left.saturating_sub(entries.len()));
+        let entries = self.with_directory(target, list)?;
+        self.budget
+            .entries
+            .set(remaining.saturating_sub(entries.len()));
         let mut found = FoundDirectory::new(target.clone());
         for entry in entries {
             self.add_entry(&mut found, entry.name, entry.kind);
         }
-        let top = self.node.folder_at(&target.directory);
-        if top.is_some_and(|top| top.is_linked(target.top())) {
+        let log_directory = self.node.folder_at(&target.directory);
+        if log_directory.is_some_and(|log_directory| log_directory.is_linked(target.top())) {
             found.linked_files.clone_from(&found.files);
         }
-        // A file that does not read says nothing about the owner.
+        // An unreadable file identifies no topic or node, so errors are ignored.
         let read = |name: &str| {
             let mut file = self.open(&target.file(found.files.get(name)?)).ok()?;
-            whole(file.as_mut()).ok()
+            read_all(file.as_mut()).ok()
         };
-        let [id, marker, epochs] = [PARTITION_METADATA, FILE_NAME, LEADER_EPOCHS].map(read);
-        found.topic_id = id.and_then(|bytes| small_files::topic_id(&bytes).ok());
-        found.marker = marker.and_then(|bytes| MetaProperties::parse_for_kafka(&bytes).ok());
-        if let Some(epochs) = epochs.and_then(|bytes| small_files::epochs(&bytes).ok()) {
-            found.first_epoch_offset = epochs.first().map(|it| it.offset);
-            found.highest_epoch = epochs.iter().map(|it| it.epoch).max();
+        let [id, properties, epochs] = [PARTITION_METADATA, FILE_NAME, LEADER_EPOCHS].map(read);
+        found.topic_id = id.and_then(|bytes| small_files::parse_topic_id(&bytes).ok());
+        found.marker = properties.and_then(|bytes| MetaProperties::parse_for_kafka(&bytes).ok());
+        if let Some(epochs) = epochs.and_then(|bytes| small_files::parse_leader_epochs(&bytes).ok())
+        {
+            found.first_epoch_offset = epochs.first().map(|start| start.offset);
+            found.highest_epoch = epochs.iter().map(|start| start.epoch).max();
         }
         Ok(found)
     }
@@ -143,7 +148,8 @@ impl Search<'_> {
         use ErrorKind::{DanglingLink, NotADirectory, NotFound, TooManyLinks};
         match kind {
             EntryKind::Directory => _ = found.directories.insert(name),
-            // It may be a link to the node's, and a process loses its lock by closing the file.
+            // Never open a lock file. It may be a link to the one that this process has locked, and
+            // closing any descriptor of a file releases the lock.
             _ if name == BROKER_LOCK => {}
             EntryKind::File => _ = found.files.insert(name),
             EntryKind::SymbolicLink => {
@@ -157,19 +163,20 @@ impl Search<'_> {
                     Err(_) => found.links.push(name),
                 }
             }
-            // A pipe, a socket or a device stores nothing here.
+            // A pipe, a socket or a device holds no records.
             EntryKind::Other => {}
         }
     }
 
-    /// Adds an entry, and all below it. A file is added as the only one of its directory.
+    /// Adds an entry and everything below it to `tree`. A file is added as a directory that
+    /// contains only that file.
     pub(crate) fn add_to(&self, tree: &mut Tree, entry: &Target) {
         let mut parent = FoundDirectory::new(entry.parent());
-        let top = self.node.folder_at(&entry.directory);
+        let log_directory = self.node.folder_at(&entry.directory);
         // Kafka follows the links in a log directory.
-        let kind = match top.and_then(|top| top.kind(&entry.entry)) {
+        let kind = match log_directory.and_then(|log_directory| log_directory.kind(&entry.entry)) {
             Some(kind) => Ok(Some(kind)),
-            None => self.within(&parent.target, |handle| handle.lookup(entry.name())),
+            None => self.with_directory(&parent.target, |handle| handle.lookup(entry.name())),
         };
         match kind {
             Ok(Some(kind)) => self.add_entry(&mut parent, entry.name().into(), kind),
@@ -180,15 +187,15 @@ impl Search<'_> {
     }
 
     fn descend(&self, tree: &mut Tree, found: FoundDirectory) {
-        let inner = found.directories.iter().map(|name| found.target.file(name));
-        let inner: Vec<Target> = inner.collect();
+        let children = found.directories.iter().map(|name| found.target.file(name));
+        let children: Vec<Target> = children.collect();
         for name in &found.links {
             tree.note(found.target.file(name), NotRead::Link);
         }
         if !found.files.is_empty() {
             tree.directories.push(found);
         }
-        for target in inner {
+        for target in children {
             match self.directory(&target) {
                 Ok(found) => self.descend(tree, found),
                 Err(why) => tree.note(target, why),
@@ -198,7 +205,8 @@ impl Search<'_> {
 }
 
 impl Tree {
-    /// Notes an entry that was not read, unless it is gone. A name that is not UTF-8 only seems so.
+    /// Records an entry that was not read, unless it no longer exists. A name that is not UTF-8
+    /// also fails with `NotFound`, but that entry does exist.
     pub(crate) fn note(&mut self, entry: Target, why: NotRead) {
         let is_gone = why == NotRead::File(ErrorKind::NotFound)
             && !entry.entry.contains(char::REPLACEMENT_CHARACTER);

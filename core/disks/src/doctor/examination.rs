@@ -1,4 +1,4 @@
-//! The answer of `doctor` as a value.
+//! The result of `doctor`: a verdict, the findings behind it, and the assumptions made.
 
 use alloc::boxed::Box;
 use alloc::format;
@@ -23,9 +23,9 @@ use crate::config_finding::ConfigFinding;
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Examination {
-    /// The version of the layout of the JSON.
+    /// The version of the JSON schema.
     pub schema: u32,
-    /// What the node does.
+    /// The predicted outcome of the node's next start.
     pub verdict: Verdict,
     /// The exit code of the program.
     pub exit_code: ExitCode,
@@ -33,45 +33,45 @@ pub struct Examination {
     pub assumed: Option<Assumed>,
     /// The findings, the worst first.
     pub findings: Vec<Entry>,
-    /// One call of `repair` for all remedies that need no statement and accept no loss.
+    /// One `repair` command for all remedies that need no confirmation and lose no data.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub command: Option<String>,
-    /// What the verdict does not cover.
+    /// Descriptions of everything that was not checked.
     pub not_read: Vec<String>,
 }
 
-/// What a node does at its next start.
+/// The predicted outcome of a node's next start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub enum Verdict {
-    /// It comes up, and serves its data.
+    /// The node starts, and serves its data.
     Starts,
-    /// It comes up, but loses or cannot serve data.
+    /// The node starts, but loses or cannot serve data.
     Degraded,
-    /// It stops, or never serves.
+    /// The node stops, or never serves.
     Fails,
-    /// Something that decides this could not be seen.
+    /// The outcome depends on something that could not be checked.
     Unknown,
 }
 
-/// What one finding means for the node.
+/// The consequence of one finding for the node, from worst to mildest.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub enum Effect {
     /// The node stops, or never serves.
     Fails,
-    /// It is not known.
+    /// The consequence could not be determined.
     Unknown,
     /// The node loses or cannot serve data.
     Degraded,
-    /// The node mends it, or does without.
+    /// The node fixes the problem itself, or is not affected.
     Note,
 }
 
 impl Effect {
-    pub(super) const fn of(consequence: Consequence) -> Self {
+    pub(super) const fn from_consequence(consequence: Consequence) -> Self {
         match consequence {
             Consequence::Note => Self::Note,
             Consequence::Degraded => Self::Degraded,
@@ -81,12 +81,12 @@ impl Effect {
     }
 }
 
-/// The configuration that a verdict is for.
+/// The configuration that a verdict assumes, whether given by the user or inferred from the disks.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Assumed {
-    /// The program whose rules apply.
+    /// The broker whose startup is predicted: Apache Kafka or krabka.
     pub broker: Layout,
     /// The roles, as in `process.roles`.
     pub roles: Vec<String>,
@@ -103,55 +103,59 @@ pub struct Assumed {
     pub kafka_version: Option<String>,
     /// Whether a node runs on the directories, if the platform shows it.
     pub running: Option<bool>,
-    /// The user whose permissions count, if root has asked.
+    /// The uid whose permissions were checked, if `doctor` ran as root.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub user: Option<u32>,
     /// The fields that the user gave. The others were inferred.
     pub given: Vec<String>,
 }
 
-/// All findings of one kind. The texts are those of the first.
+/// A group of findings with the same code, consequence and remedy. The texts describe the first
+/// one.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Entry {
     /// The code of the cause.
     pub code: Code,
-    /// What it means for the node.
+    /// The consequence for the node.
     pub consequence: Effect,
     /// The file or the directory.
     pub path: Option<String>,
     /// The number of findings.
     pub count: u64,
-    /// The paths of the first thousand.
+    /// The paths of the first 1,000 findings.
     pub paths: Vec<String>,
-    /// What is wrong, and what the node will do.
+    /// The problem, and how the node will react to it.
     pub message: String,
-    /// A part of the line that Kafka will log, if it logs one. For a log, the line that shows the cause.
+    /// Part of the line that Kafka will log, if any. If a server log was examined, the line that
+    /// shows the cause.
     pub kafka_logs: Option<String>,
-    /// The number of that line in a log, from 1.
+    /// The number of that line in the server log, starting at 1.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub line: Option<u64>,
     /// The services, pods or files with this finding, if a log has several.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub nodes: Vec<String>,
-    /// Further codes that a log does not tell from `code`.
+    /// Other codes that produce the same log line as `code`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub other_codes: Vec<Code>,
-    /// What helps, and what it costs.
+    /// The advice, including what following it costs.
     pub remedy: Option<String>,
-    /// The remedy for `sh`: one call of `repair`, or one line for each path.
+    /// The remedy as shell commands: one `repair` command, or one line for each path.
     pub command: Option<String>,
-    /// The call of `repair` that sets records aside which the node lacks. No script should run it.
+    /// A `repair` command that moves aside the node's only copy of some records. No script should
+    /// run it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub loss_command: Option<String>,
-    /// The call of `repair` that may serve deleted or foreign records. No script should run it.
+    /// A `repair` command after which the node may serve deleted or foreign records. No script
+    /// should run it.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub old_records_command: Option<String>,
     /// True if the user accepts these findings, so that they do not count for the exit code.
     #[serde(skip_serializing_if = "core::ops::Not::not")]
     pub ignored: bool,
-    /// The messages of some further findings about `path`, which the path alone would not tell apart.
+    /// Differing messages of further findings about the same `path`.
     #[doc(hidden)]
     #[serde(skip)]
     pub messages_of_path: Vec<String>,
@@ -161,7 +165,7 @@ pub struct Entry {
     pub(super) source: Option<Box<Source>>,
     /// The finding about the configuration, if the entry has one.
     #[serde(skip)]
-    pub(super) of_configuration: Option<ConfigFinding>,
+    pub(super) config_finding: Option<ConfigFinding>,
 }
 
 /// The parts of a message about a line of the configuration, for a terminal that shows the line.
@@ -169,11 +173,11 @@ pub struct Entry {
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Source {
-    /// The message without its place.
+    /// The message, without the file name and line number.
     pub text: String,
     /// The line to change.
     pub line: SourceLine,
-    /// The key whose value is meant.
+    /// The key whose value the message refers to.
     pub key: Option<String>,
     /// The line that contradicts it.
     pub other: Option<SourceLine>,
@@ -191,29 +195,29 @@ pub struct SourceLine {
 }
 
 impl Examination {
-    /// Returns the answer as JSON, on one line and without control characters.
+    /// Returns the result as JSON, on one line and without control characters.
     pub fn to_json(&self) -> String {
         encoded(self)
     }
 }
 
 impl Entry {
-    /// Returns the message as a note, with a sentence after it.
+    /// Returns the message as a note, followed by the sentence `advice`.
     #[doc(hidden)]
-    pub fn remark(&self, then: &str) -> Remark {
-        let message = alloc::format!("{}. {then}", self.message.trim_end_matches('.'));
+    pub fn remark(&self, advice: &str) -> Remark {
+        let message = alloc::format!("{}. {advice}", self.message.trim_end_matches('.'));
         let code = self.code;
         Remark::new(code, message)
     }
 
-    /// Returns the place of a finding about a line of the configuration.
+    /// Returns the configuration line that the finding refers to, if any.
     #[doc(hidden)]
     pub fn source(&self) -> Option<&Source> {
         self.source.as_deref()
     }
 
     /// Creates the entry of a finding without a path.
-    pub(super) const fn of_configuration(code: Code, consequence: Effect, message: String) -> Self {
+    pub(super) const fn without_path(code: Code, consequence: Effect, message: String) -> Self {
         Self {
             code,
             consequence,
@@ -233,29 +237,29 @@ impl Entry {
             ignored: false,
             needs_only_a_format: false,
             source: None,
-            of_configuration: None,
+            config_finding: None,
         }
     }
 
-    /// A node that stops is no loss to accept.
-    pub(super) fn is_accepted(&self, ignored: &[Code]) -> bool {
-        // Released gates accept the records of a newer Kafka with the wider code.
+    /// Returns whether `--ignore` covers this entry. A failure to start cannot be ignored.
+    pub(super) fn is_ignored(&self, ignored: &[Code]) -> bool {
+        // Existing scripts ignore the records of a newer Kafka with the broader `files-not-read`.
         let is_included = self.code == Code::NewerFormat && ignored.contains(&Code::FilesNotRead);
         matches!(self.consequence, Effect::Degraded | Effect::Unknown)
             && (ignored.contains(&self.code) || is_included)
     }
 
-    /// Adds a line to the command, unless it has that one.
+    /// Appends a line to the command, unless the line is already there.
     pub(super) fn add_command(&mut self, line: String) {
         match &mut self.command {
             None => self.command = Some(line),
-            Some(all) if all.lines().any(|known| known == line) => {}
-            Some(all) => all.extend(["\n", &line]),
+            Some(script) if script.lines().any(|existing| existing == line) => {}
+            Some(script) => script.extend(["\n", &line]),
         }
     }
 
-    /// Replaces the placeholder in the remedy. A pronoun would be ambiguous, since the message may
-    /// have several paths.
+    /// Replaces the path placeholder in the remedy. A remedy spells out its path, because the
+    /// message may mention several.
     pub(crate) fn name_path_in_remedy(&mut self) {
         let Some((remedy, path)) = self.remedy.as_mut().zip(self.path.as_ref()) else {
             return;
@@ -269,12 +273,13 @@ impl Entry {
         *remedy = remedy.replace(PATH, &format!("{}{others}", Shown(path)));
     }
 
-    /// The entry has no command that changes a disk.
+    /// Converts a finding. The entry gets only read-only commands: repairs are added later.
     pub(crate) fn of(finding: &Finding) -> Self {
-        let (path, remedy) = (finding.path().map(String::from), finding.remedy());
+        let path = finding.path().map(String::from);
+        let remedy = finding.remedy();
         Self {
             code: finding.code(),
-            consequence: Effect::of(finding.consequence()),
+            consequence: Effect::from_consequence(finding.consequence()),
             paths: path.iter().cloned().collect(),
             path,
             count: 1,
@@ -291,7 +296,7 @@ impl Entry {
             ignored: false,
             needs_only_a_format: finding.consequence() == Consequence::NeedsFormat,
             source: None,
-            of_configuration: None,
+            config_finding: None,
         }
     }
 }

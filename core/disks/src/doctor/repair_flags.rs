@@ -1,5 +1,7 @@
-//! The flags with which `repair` judges a node as `doctor` has. What the disks show anyway is left
-//! out, so that the line stays short.
+//! Builds the `repair` command lines that `doctor` prints.
+//!
+//! `repair` diagnoses the node again, so it needs the flags that `doctor` was given. To keep the
+//! line short, a flag is omitted if the same value would be inferred from the disks.
 
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -9,59 +11,63 @@ use krabka_format_formatter::layout::{BOOTSTRAP_CHECKPOINT, Layout, OLD_ASIDE};
 use krabka_format_formatter::log_directories::Outer;
 
 use super::group::Group;
-use super::{Question, assume, nesting};
+use super::{Question, assumptions, nesting};
 use crate::node::NodeOnDisk;
 use crate::remedy::{Flag, Offer, RepairLine, Work};
 use crate::startup::{Given, Roles, Start};
 
-/// What was given to `doctor`, and differs from what it would have inferred.
-pub(super) struct Needed<'a> {
+/// The options of `doctor` that `repair` cannot infer.
+pub(super) struct RepairFlags<'a> {
     question: &'a Question,
     given: Given<'a>,
     broker: Option<Layout>,
-    /// True if the release decides whether a folder is renamed.
-    has_old_aside: bool,
+    /// True if a repair folder has its 0.3.0 name. Whether it is renamed depends on the Kafka
+    /// version.
+    has_old_repair_folder: bool,
 }
 
-impl<'a> Needed<'a> {
-    /// `inferred` is the broker that the files show.
-    pub(super) fn of(question: &'a Question, node: &NodeOnDisk, inferred: Layout) -> Self {
-        let mut given = assume::given(question);
+impl<'a> RepairFlags<'a> {
+    /// Drops each option that makes no difference. `inferred` is the broker that the files suggest.
+    pub(super) fn new(question: &'a Question, node: &NodeOnDisk, inferred: Layout) -> Self {
+        let mut given = assumptions::given(question);
         let assumed = Start::assume(node, given);
-        let mut leave_out = |forget: fn(&mut Given<'a>)| {
-            let mut fewer = given;
-            forget(&mut fewer);
-            if Start::assume(node, fewer).assumes_the_same(&assumed) {
-                given = fewer;
+        let mut omit_if_redundant = |clear: fn(&mut Given<'a>)| {
+            let mut reduced = given;
+            clear(&mut reduced);
+            if Start::assume(node, reduced).assumes_the_same(&assumed) {
+                given = reduced;
             }
         };
-        leave_out(|given| given.voters = &[]);
-        leave_out(|given| given.node_id = None);
-        // Which directories may be nested is decided before anything is inferred.
+        omit_if_redundant(|given| given.voters = &[]);
+        omit_if_redundant(|given| given.node_id = None);
+        // These two options also decide which directories may be nested, and that happens before
+        // anything is inferred.
         let outer = nesting(question).outer;
         if outer != Outer::All {
-            leave_out(|given| given.roles = None);
+            omit_if_redundant(|given| given.roles = None);
         }
         if outer != Outer::Metadata || question.paths.len() == 1 {
-            leave_out(|given| given.metadata_holds_partitions = None);
+            omit_if_redundant(|given| given.metadata_holds_partitions = None);
         }
-        // If the directories differ, only a given id says which is right.
+        // If the directories disagree on the cluster id, only the given id says which one is right.
         let mut stored = node.facts.formatted().peekable();
         if stored.peek().is_some()
-            && stored.all(|(_, marker)| Some(marker.cluster_id_text()) == given.cluster_id)
+            && stored.all(|(_, properties)| Some(properties.cluster_id_text()) == given.cluster_id)
         {
             given.cluster_id = None;
         }
         Self {
             question,
             given,
-            has_old_aside: assumed.listed().any(|on| on.disk.listing.has(OLD_ASIDE)),
+            has_old_repair_folder: assumed
+                .listed()
+                .any(|directory| directory.disk.listing.has(OLD_ASIDE)),
             broker: question.broker.filter(|named| *named != inferred),
         }
     }
 
-    /// Returns the line for one repair. `accepted` has the value of `--ignore`.
-    pub(super) fn line(&self, offer: &Offer, accepted: &[String]) -> Option<String> {
+    /// Returns the command line for one repair. `ignored` has the codes for `--ignore`.
+    pub(super) fn line(&self, offer: &Offer, ignored: &[String]) -> Option<String> {
         let work = &offer.work;
         let paths = self.question.paths.as_slice();
         let first = paths.first().map(String::as_str);
@@ -74,7 +80,7 @@ impl<'a> Needed<'a> {
             program: self.question.program.as_deref().unwrap_or("krabka-format"),
             id: offer.id,
             consent: offer.consent,
-            flags: &self.flags(work, accepted),
+            flags: &self.flags(work, ignored),
             needs_mount: work.needs_mount,
             metadata_directory,
             directories,
@@ -82,8 +88,9 @@ impl<'a> Needed<'a> {
         line.render()
     }
 
-    fn flags(&self, work: &Work, accepted: &[String]) -> Vec<Flag> {
-        let (given, mut flags) = (self.given, Vec::new());
+    fn flags(&self, work: &Work, ignored: &[String]) -> Vec<Flag> {
+        let given = self.given;
+        let mut flags = Vec::new();
         if self.question.is_deep {
             flags.push(Flag {
                 long: "deep",
@@ -97,8 +104,8 @@ impl<'a> Needed<'a> {
             }
         };
         add("broker", 'b', self.broker.map(broker_name));
-        // No other file is moved for the sake of a release.
-        if self.has_old_aside
+        // Only these two repairs depend on the Kafka version.
+        if self.has_old_repair_folder
             || work
                 .entry_paths()
                 .any(|entry_path| entry_path.name() == BOOTSTRAP_CHECKPOINT)
@@ -108,14 +115,15 @@ impl<'a> Needed<'a> {
         add("roles", 'r', given.roles.and_then(role_names));
         add("node-id", 'n', given.node_id.map(|id| id.to_string()));
         add("cluster-id", 't', given.cluster_id.map(String::from));
-        add("voters", 'v', listed(given.voters));
-        add("ignore", 'i', listed(accepted));
+        add("voters", 'v', comma_separated(given.voters));
+        add("ignore", 'i', comma_separated(ignored));
         flags
     }
 }
 
-/// Lists the codes of `--ignore` that the answer has. Behind their findings, others have shown.
-pub(super) fn accepted(question: &Question, groups: &[Group]) -> Vec<String> {
+/// Lists the `--ignore` codes that occur in the result. `repair` needs them, because ignoring a
+/// finding can reveal further ones.
+pub(super) fn ignored_codes_found(question: &Question, groups: &[Group]) -> Vec<String> {
     let codes = question.ignored.iter();
     let found = codes.filter(|code| groups.iter().any(|group| group.entry.code == **code));
     found.map(|code| code.name().into()).collect()
@@ -137,7 +145,7 @@ fn role_names(roles: Roles) -> Option<String> {
     }
 }
 
-fn listed(items: &[impl ToString]) -> Option<String> {
+fn comma_separated(items: &[impl ToString]) -> Option<String> {
     let texts: Vec<String> = items.iter().map(ToString::to_string).collect();
     (!texts.is_empty()).then(|| texts.join(","))
 }

@@ -1,4 +1,5 @@
-//! What the records that a node loads demand of its release of Kafka.
+//! Collects the feature levels and record versions in a metadata log. A Kafka version must support
+//! all of them to load that log.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -7,19 +8,19 @@ use krabka_format_formatter::records::kafka::schema::{Frame, decode_metadata};
 
 use crate::metadata_log::image::key;
 
-/// More types of records than Kafka has.
-const TYPES: usize = 64;
+/// An upper bound for the `apiKey` of Kafka's metadata records.
+const MAX_RECORD_TYPES: usize = 64;
 
 /// The maximum number of feature levels that are kept. A real log has a few dozen.
 const MAX_LEVELS: usize = 1000;
 
-/// The feature levels and the versions of records, also those that later records replace.
+/// The feature levels and record versions seen so far, including those that later records override.
 #[derive(Debug)]
-pub(crate) struct Demands {
-    /// The levels, and the first file that has each.
+pub(crate) struct RequiredVersions {
+    /// Each feature level, with the path of the first file that sets it.
     pub(crate) levels: BTreeMap<Level, String>,
     /// The highest version of each type of record, by `apiKey`.
-    versions: [Option<i16>; TYPES],
+    versions: [Option<i16>; MAX_RECORD_TYPES],
 }
 
 /// The content of a `FeatureLevelRecord`.
@@ -29,25 +30,25 @@ pub(crate) struct Level {
     pub(crate) level: i16,
 }
 
-impl Default for Demands {
+impl Default for RequiredVersions {
     fn default() -> Self {
         Self {
             levels: BTreeMap::new(),
-            versions: [None; TYPES],
+            versions: [None; MAX_RECORD_TYPES],
         }
     }
 }
 
-impl Demands {
-    /// Adds the value of a metadata record of the file `path`.
+impl RequiredVersions {
+    /// Adds one metadata record, which was read from the file at `path`.
     pub(super) fn add(&mut self, frame: Frame, value: &[u8], path: &str) {
-        let at = usize::try_from(frame.api_key).ok();
-        if let Some(highest) = at.and_then(|at| self.versions.get_mut(at)) {
+        let index = usize::try_from(frame.api_key).ok();
+        if let Some(highest) = index.and_then(|index| self.versions.get_mut(index)) {
             *highest = Some(frame.version).max(*highest);
         }
         if frame.api_key == key::FEATURE_LEVEL
             && self.levels.len() < MAX_LEVELS
-            && let Some(level) = Level::of(value)
+            && let Some(level) = Level::decode(value)
         {
             self.levels.entry(level).or_insert_with(|| path.into());
         }
@@ -55,13 +56,14 @@ impl Demands {
 
     /// Lists the highest version of each type of record.
     pub(crate) fn records(&self) -> impl Iterator<Item = Frame> {
-        let all = (0..i16::MAX).zip(self.versions);
-        all.filter_map(|(api_key, version)| version.map(|version| Frame { api_key, version }))
+        let by_api_key = (0..i16::MAX).zip(self.versions);
+        by_api_key
+            .filter_map(|(api_key, version)| version.map(|version| Frame { api_key, version }))
     }
 }
 
 impl Level {
-    fn of(value: &[u8]) -> Option<Self> {
+    fn decode(value: &[u8]) -> Option<Self> {
         let mut fields = decode_metadata(Some(value)).ok()?.into_body();
         Some(Self {
             feature: fields.take("name").ok()?,

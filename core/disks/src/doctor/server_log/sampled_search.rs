@@ -1,5 +1,10 @@
-//! Finds long texts in a line, and looks at every fourth position only. An automaton takes a step for
-//! each byte, which makes the whole reader three times as slow.
+//! A fast search for many long strings at once, which inspects only every fourth position of a
+//! line.
+//!
+//! A *sample* is 8 consecutive bytes. The first four samples of each string are hashed into a
+//! table. The search hashes the line's sample at every fourth position, and compares strings only
+//! on a hit. An automaton takes a step for each byte, which makes reading a log three times as
+//! slow.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;
@@ -8,22 +13,23 @@ const STRIDE: usize = 4;
 const SAMPLE_BYTES: usize = 8;
 const SLOTS: usize = 1 << u16::BITS;
 
-/// Wherever a text of this length begins, one sample lies within it.
-pub(super) const LEAST_TEXT_BYTES: usize = SAMPLE_BYTES + STRIDE - 1;
+/// The shortest string that contains a whole sample of the line, wherever the string starts.
+pub(super) const MIN_TEXT_BYTES: usize = SAMPLE_BYTES + STRIDE - 1;
 
-/// A sample that a text has.
+/// One sample of a search string.
 struct Candidate {
     slot: u16,
     text: &'static str,
-    /// The position of the text among all.
-    position: usize,
-    /// The position of the sample in the text.
+    /// The caller's id for the string.
+    id: usize,
+    /// The position of the sample in the string.
     offset: usize,
 }
 
-pub(super) struct Sieve {
-    is_taken: Box<[bool]>,
-    /// Sorted by their slots.
+pub(super) struct SampledSearch {
+    /// True for each hash slot that has a candidate.
+    is_occupied: Box<[bool]>,
+    /// Sorted by slot.
     candidates: Vec<Candidate>,
 }
 
@@ -33,43 +39,43 @@ fn slot_of(sample: [u8; SAMPLE_BYTES]) -> u16 {
     u16::from_le_bytes([low, high])
 }
 
-impl Sieve {
-    /// Takes texts of at least [`LEAST_TEXT_BYTES`], with their positions.
+impl SampledSearch {
+    /// Builds the table from `(id, string)` pairs. Each string needs at least [`MIN_TEXT_BYTES`].
     pub(super) fn new(texts: impl Iterator<Item = (usize, &'static str)>) -> Self {
-        let mut is_taken: Box<[bool]> = alloc::vec![false; SLOTS].into();
+        let mut is_occupied: Box<[bool]> = alloc::vec![false; SLOTS].into();
         let mut candidates = Vec::new();
-        for (position, text) in texts {
+        for (id, text) in texts {
             let samples = text.as_bytes().windows(SAMPLE_BYTES).take(STRIDE);
             for (offset, sample) in samples.filter_map(<[u8]>::first_chunk).enumerate() {
                 let slot = slot_of(*sample);
-                if let Some(is_taken) = is_taken.get_mut(usize::from(slot)) {
-                    *is_taken = true;
+                if let Some(is_occupied) = is_occupied.get_mut(usize::from(slot)) {
+                    *is_occupied = true;
                 }
                 candidates.push(Candidate {
                     slot,
                     text,
-                    position,
+                    id,
                     offset,
                 });
             }
         }
         candidates.sort_by_key(|candidate| candidate.slot);
         Self {
-            is_taken,
+            is_occupied,
             candidates,
         }
     }
 
-    /// Visits the position of each text in a line, and where it begins.
+    /// Calls `visit` with the id and the start position of each match.
     pub(super) fn search(&self, line: &[u8], visit: &mut dyn FnMut(usize, usize)) {
-        // With its length known, the table needs no check of bounds.
-        let Some(is_taken) = self.is_taken.first_chunk::<SLOTS>() else {
+        // An array of known length lets the compiler remove the bounds check.
+        let Some(is_occupied) = self.is_occupied.first_chunk::<SLOTS>() else {
             return;
         };
         let mut rest = line;
         while let Some(sample) = rest.first_chunk() {
             let slot = slot_of(*sample);
-            if is_taken.get(usize::from(slot)) == Some(&true) {
+            if is_occupied.get(usize::from(slot)) == Some(&true) {
                 self.compare(slot, line, line.len().saturating_sub(rest.len()), visit);
             }
             rest = rest.get(STRIDE..).unwrap_or_default();
@@ -78,15 +84,17 @@ impl Sieve {
 
     #[cold]
     fn compare(&self, slot: u16, line: &[u8], at: usize, visit: &mut dyn FnMut(usize, usize)) {
-        let first = self.candidates.partition_point(|it| it.slot < slot);
+        let first = self
+            .candidates
+            .partition_point(|candidate| candidate.slot < slot);
         let from_first = self.candidates.iter().skip(first);
-        for candidate in from_first.take_while(|it| it.slot == slot) {
+        for candidate in from_first.take_while(|candidate| candidate.slot == slot) {
             let Some(start) = at.checked_sub(candidate.offset) else {
                 continue;
             };
             let from_start = line.get(start..).unwrap_or_default();
             if from_start.starts_with(candidate.text.as_bytes()) {
-                visit(candidate.position, start);
+                visit(candidate.id, start);
             }
         }
     }

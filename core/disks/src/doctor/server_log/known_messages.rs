@@ -1,5 +1,7 @@
-//! Known messages and the types of their fields. The mask shows a message whose fields all have the
-//! syntax of their types. A field that can hold a part of a password is never listed here.
+//! Lists the log messages that are safe to print unmasked, as templates with typed fields.
+//!
+//! A message matches only if each field has the syntax of its type. A field that can hold part of a
+//! password is never listed here.
 
 use core::ops::Range;
 
@@ -10,9 +12,9 @@ use Token::{Address, Host, Name, Number, Path, Text};
 /// A part of a message.
 #[derive(Debug, Clone, Copy)]
 enum Token {
-    /// The program's own words.
+    /// Literal text.
     Text(&'static str),
-    /// A host that ends its clause. `user:password@host` is none.
+    /// A host name at the end of a clause, which rules out `user:password@host`.
     Host,
     /// A socket address as Java prints it: `host/127.0.0.1:9093`.
     Address,
@@ -23,7 +25,7 @@ enum Token {
     Path,
 }
 
-/// Each message begins with a text.
+/// Each template must start with `Text`.
 #[rustfmt::skip]
 const MESSAGES: &[&[Token]] = &[
     // Hosts
@@ -66,7 +68,7 @@ const MESSAGES: &[&[Token]] = &[
     &[Text("(stored crc = "), Number, Text(", computed crc = "), Number, Text(")")],
 ];
 
-/// The endings of the files that a directory of secrets has.
+/// The endings of real file names in a `secrets` directory.
 const SECRET_FILE_ENDINGS: [&str; 16] = [
     ".jks",
     ".p12",
@@ -86,7 +88,7 @@ const SECRET_FILE_ENDINGS: [&str; 16] = [
     "credentials",
 ];
 
-/// The place of a known message in a line.
+/// The byte range of a known message in a line.
 pub(super) struct KnownMessage {
     pub(super) range: Range<usize>,
     pub(super) has_fields: bool,
@@ -128,7 +130,8 @@ pub(super) fn known_messages(line: &str) -> impl Iterator<Item = KnownMessage> {
 }
 
 /// Returns the directory of a path whose file name may be a password. The images read
-/// `KAFKA_SSL_KEY_CREDENTIALS` as the name of a file in `secrets`, and users set it to the password.
+/// `KAFKA_SSL_KEY_CREDENTIALS` as the name of a file in `secrets`, and users set it to the
+/// password.
 pub(super) fn directory_of_secret(path: &str) -> Option<&str> {
     let (_, name) = path.split_once("/secrets/")?;
     let is_file = SECRET_FILE_ENDINGS

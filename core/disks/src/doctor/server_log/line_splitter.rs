@@ -1,35 +1,36 @@
-//! Splits the bytes of a log into lines, without colours and typography.
+//! Splits a stream of log bytes into lines. It removes ANSI colours, and converts UTF-16 and
+//! typographic punctuation to ASCII.
 
 use alloc::vec::Vec;
 use core::mem;
 
 use memchr::{memchr, memchr2, memchr3};
 
-/// The length up to which a line is read. A line of JSON has a whole stack trace.
-pub(super) const MOST_LINE_BYTES: usize = 64 << 10;
+/// Longer lines are truncated. The limit is high, because a JSON line holds a whole stack trace.
+pub(super) const MAX_LINE_BYTES: usize = 64 << 10;
 
 const ESCAPE: u8 = 0x1b;
 
-/// Gets each line that is not empty, with its number.
+/// Receives the number and the bytes of each non-empty line.
 pub(super) type Visitor<'a> = &'a mut dyn FnMut(u64, &[u8]);
 
-/// The state between two parts of a log.
+/// An incremental line splitter, which is fed one block at a time.
 #[derive(Default)]
-pub(super) struct Lines {
-    /// The beginning of a line whose end has not come yet.
-    begun: Vec<u8>,
+pub(super) struct LineSplitter {
+    /// The start of a line that continues in the next block.
+    pending: Vec<u8>,
     is_too_long: bool,
-    ended: u64,
+    line_number: u64,
     /// True if the last byte was CR, so that an LF ends no further line.
     is_after_return: bool,
-    /// `None` before the first part.
-    is_wide: Option<bool>,
+    /// `None` before the first block.
+    is_utf16: Option<bool>,
     /// The number of lines that were too long.
-    pub(super) cut: u64,
+    pub(super) truncated_lines: u64,
 }
 
-/// PowerShell redirects into UTF-16.
-fn is_wide(head: &[u8]) -> bool {
+/// Detects UTF-16, which PowerShell's `>` writes.
+fn is_utf16(head: &[u8]) -> bool {
     matches!(
         head,
         [0xff, 0xfe, ..] | [0xfe, 0xff, ..] | [1..=0xff, 0, 1..=0xff, 0, ..]
@@ -37,27 +38,29 @@ fn is_wide(head: &[u8]) -> bool {
 }
 
 /// Returns whether a file begins as gzip, Zstandard, xz, zip or tar do.
-pub(super) fn is_packed(head: &[u8]) -> bool {
+pub(super) fn is_archive(head: &[u8]) -> bool {
     let magics: [&[u8]; 4] = [b"\x1f\x8b", b"\x28\xb5\x2f\xfd", b"\xfd7zXZ", b"PK\x03\x04"];
     magics.iter().any(|magic| head.starts_with(magic))
         || matches!(head.get(257..263), Some(b"ustar\0" | b"ustar ") if head.contains(&0))
 }
 
-/// A segment is named `.log` too, and its records may be lines of logs.
+/// Detects archives and segments. A segment is also named `.log`, and its records may be log lines.
 pub(super) fn is_binary(head: &[u8]) -> bool {
-    is_packed(head) || (!is_wide(head) && head.iter().take(8).any(|byte| *byte == 0))
+    is_archive(head) || (!is_utf16(head) && head.iter().take(8).any(|byte| *byte == 0))
 }
 
-impl Lines {
+impl LineSplitter {
     pub(super) fn feed(&mut self, mut bytes: &[u8], visit: Visitor<'_>) {
-        if self.is_wide.is_none() {
-            self.is_wide = Some(is_wide(bytes));
-            let marks: [&[u8]; 3] = [b"\xef\xbb\xbf", b"\xff\xfe", b"\xfe\xff"];
-            let unmarked = marks.iter().find_map(|mark| bytes.strip_prefix(*mark));
+        if self.is_utf16.is_none() {
+            self.is_utf16 = Some(is_utf16(bytes));
+            let byte_order_marks: [&[u8]; 3] = [b"\xef\xbb\xbf", b"\xff\xfe", b"\xfe\xff"];
+            let unmarked = byte_order_marks
+                .iter()
+                .find_map(|mark| bytes.strip_prefix(*mark));
             bytes = unmarked.unwrap_or(bytes);
         }
-        if self.is_wide == Some(true) {
-            // All signs are ASCII.
+        if self.is_utf16 == Some(true) {
+            // All patterns are ASCII, so dropping the zero bytes is enough.
             let narrow: Vec<u8> = bytes.iter().copied().filter(|byte| *byte != 0).collect();
             return self.split(&narrow, visit);
         }
@@ -75,7 +78,7 @@ impl Lines {
                 bytes = bytes.get(1..).unwrap_or_default();
                 continue;
             }
-            // Most lines are whole and without colours, and are not copied.
+            // Most lines are complete and have no colours, so they need no copy.
             let special = memchr3(b'\n', b'\r', ESCAPE, bytes);
             let is_plain = special.is_some_and(|at| bytes.get(at) != Some(&ESCAPE));
             let end = if is_plain {
@@ -83,42 +86,43 @@ impl Lines {
             } else {
                 memchr2(b'\n', b'\r', bytes)
             };
-            let Some((line, [sign, rest @ ..])) = end.and_then(|end| bytes.split_at_checked(end))
+            let Some((line, [terminator, rest @ ..])) =
+                end.and_then(|end| bytes.split_at_checked(end))
             else {
-                return self.keep(bytes);
+                return self.buffer(bytes);
             };
-            let is_whole = self.begun.is_empty() && line.len() <= MOST_LINE_BYTES;
+            let is_whole = self.pending.is_empty() && line.len() <= MAX_LINE_BYTES;
             if is_plain && is_ascii && is_whole {
-                self.ended = self.ended.saturating_add(1);
+                self.line_number = self.line_number.saturating_add(1);
                 if !line.is_empty() {
-                    visit(self.ended, line);
+                    visit(self.line_number, line);
                 }
             } else {
-                self.keep(line);
+                self.buffer(line);
                 self.end_line(visit);
             }
-            self.is_after_return = *sign == b'\r';
+            self.is_after_return = *terminator == b'\r';
             bytes = rest;
         }
     }
 
-    fn keep(&mut self, bytes: &[u8]) {
-        let room = MOST_LINE_BYTES.saturating_sub(self.begun.len());
-        self.is_too_long |= bytes.len() > room;
-        self.begun
-            .extend_from_slice(bytes.get(..room).unwrap_or(bytes));
+    fn buffer(&mut self, bytes: &[u8]) {
+        let capacity = MAX_LINE_BYTES.saturating_sub(self.pending.len());
+        self.is_too_long |= bytes.len() > capacity;
+        self.pending
+            .extend_from_slice(bytes.get(..capacity).unwrap_or(bytes));
     }
 
     fn end_line(&mut self, visit: Visitor<'_>) {
-        self.ended = self.ended.saturating_add(1);
+        self.line_number = self.line_number.saturating_add(1);
         let is_too_long = mem::take(&mut self.is_too_long);
-        self.cut = self.cut.saturating_add(is_too_long.into());
-        remove_colours(&mut self.begun);
-        remove_typography(&mut self.begun);
-        if !self.begun.is_empty() {
-            visit(self.ended, &self.begun);
+        self.truncated_lines = self.truncated_lines.saturating_add(is_too_long.into());
+        remove_colours(&mut self.pending);
+        remove_typography(&mut self.pending);
+        if !self.pending.is_empty() {
+            visit(self.line_number, &self.pending);
         }
-        self.begun.clear();
+        self.pending.clear();
     }
 }
 
@@ -127,7 +131,8 @@ pub(super) fn remove_colours(line: &mut Vec<u8>) {
     if memchr(ESCAPE, line).is_none() {
         return;
     }
-    let (mut is_in_sequence, mut is_after_escape) = (false, false);
+    let mut is_in_sequence = false;
+    let mut is_after_escape = false;
     line.retain(|&byte| {
         if mem::replace(&mut is_after_escape, byte == ESCAPE) && byte == b'[' {
             is_in_sequence = true;
@@ -139,7 +144,7 @@ pub(super) fn remove_colours(line: &mut Vec<u8>) {
     });
 }
 
-/// A log that was pasted through a chat or a mail has their blanks, quotes and dashes.
+/// Replaces the non-breaking spaces, curly quotes and dashes that chat and mail programs insert.
 fn remove_typography(line: &mut Vec<u8>) {
     if line.is_ascii() {
         return;

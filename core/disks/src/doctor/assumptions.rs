@@ -1,4 +1,4 @@
-//! What an answer says about its assumptions and its limits.
+//! Describes what a verdict assumes about the node, and what it does not cover.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -8,9 +8,10 @@ use krabka_format_formatter::features::KafkaVersion;
 use krabka_format_formatter::layout::Layout;
 
 use super::Question;
-use super::answer::Assumed;
+use super::examination::Assumed;
 use crate::startup::{Given, Roles, Sight, Start};
 
+/// Converts the user's options into the input of the startup checks.
 pub(super) fn given(question: &Question) -> Given<'_> {
     Given {
         roles: question.roles.map(|(is_broker, is_controller)| Roles {
@@ -27,7 +28,8 @@ pub(super) fn given(question: &Question) -> Given<'_> {
     }
 }
 
-pub(super) fn told(question: &Question, start: &Start<'_>) -> Assumed {
+/// Describes the node as the checks saw it, and lists which values came from the user.
+pub(super) fn describe(question: &Question, start: &Start<'_>) -> Assumed {
     let roles = [
         start.is_broker.then_some("broker"),
         (start.is_controller == Some(true)).then_some("controller"),
@@ -39,7 +41,7 @@ pub(super) fn told(question: &Question, start: &Start<'_>) -> Assumed {
         ("clusterId", question.cluster_id.is_some()),
     ];
     let given = given.into_iter().filter(|(_, is_given)| *is_given);
-    let shows_locks = start.listed().any(|on| on.disk.shows_access);
+    let shows_locks = start.listed().any(|directory| directory.disk.shows_access);
     Assumed {
         broker: start.node.broker,
         roles: roles.into_iter().flatten().map(String::from).collect(),
@@ -58,9 +60,11 @@ pub(super) fn told(question: &Question, start: &Start<'_>) -> Assumed {
 pub(super) fn not_read(question: &Question, start: &Start<'_>) -> Vec<String> {
     let is_krabka = start.node.broker == Layout::Krabka;
     let has_partitions = start.has_partitions();
-    let shows_access = start.listed().all(|on| on.disk.shows_access);
+    let shows_access = start.listed().all(|directory| directory.disk.shows_access);
     let configuration = question.configuration.as_ref();
-    let of_configuration = configuration.into_iter().flat_map(|read| &read.not_checked);
+    let unchecked_settings = configuration
+        .into_iter()
+        .flat_map(|config| &config.not_checked);
     [
         (
             configuration.is_none(),
@@ -118,6 +122,6 @@ pub(super) fn not_read(question: &Question, start: &Start<'_>) -> Vec<String> {
     .into_iter()
     .filter(|(applies, _)| *applies)
     .map(|(_, text)| text.into())
-    .chain(of_configuration.cloned())
+    .chain(unchecked_settings.cloned())
     .collect()
 }

@@ -1,4 +1,5 @@
-//! What `--verify` does about the findings of the rules.
+//! Runs the checks that `dump --verify` shares with `info`: those on the ids and the bootstrap
+//! files of log directories. Decides which findings fail the verification.
 
 use alloc::format;
 use alloc::string::ToString as _;
@@ -16,49 +17,54 @@ use crate::metadata_log::verdict::NotRead;
 use crate::startup::agreement;
 
 /// Prints a finding with its remedy.
-pub(super) fn tell(finding: &Finding, output: &mut dyn Output) {
+pub(super) fn emit(finding: &Finding, output: &mut dyn Output) {
     output.diagnosis(&Diagnosis::new(finding.code(), finding.to_string()));
 }
 
-/// Judges a log directory. A finding about one file changes the directory's verdict only if all
-/// files are sound by themselves.
-pub(super) fn directory(
+/// Checks one log directory. A finding about a single file changes the directory's verdict only if
+/// the scan has found no damaged file.
+pub(super) fn check_directory(
     facts: &DirectoryFacts,
-    is_sound: bool,
+    are_files_valid: bool,
     tally: &mut Tally,
     output: &mut dyn Output,
 ) {
     let state = identity::state(facts).filter(|finding| finding.code() == Code::BrokerDirectory);
-    state.inspect(|finding| tell(finding, output));
+    state.inspect(|finding| emit(finding, output));
     for finding in bootstrap::judge(facts)
         .into_iter()
         .chain(agreement::judge(facts))
     {
         match (finding.consequence(), finding.code()) {
-            (_, Code::NotCompared) => tally.not_read(NotRead::NotCompared),
+            (_, Code::NotCompared) => tally.set_not_read(NotRead::NotCompared),
             // The scan has reported the error, or has read the large file.
             (Consequence::Unknown, _) | (_, Code::TooLarge) => {}
             (Consequence::Degraded | Consequence::MayNotStart, _)
-                if is_sound || finding.is_of_directory() =>
+                if are_files_valid || finding.is_of_directory() =>
             {
-                tell(&finding, output);
-                tally.damage(
+                emit(&finding, output);
+                tally.add_damage(
                     None,
-                    &Damage::Files(if finding.is_of_directory() {
+                    &Damage::FilesDisagree(if finding.is_of_directory() {
                         finding.problem().text().into()
                     } else {
                         finding.message()
                     }),
                 );
             }
-            _ => tell(&finding, output),
+            _ => emit(&finding, output),
         }
     }
 }
 
-/// Judges the formatted directories together, and returns whether something is wrong. They may be
-/// those of several nodes, or copies, so only different clusters are wrong in any case.
-pub(super) fn together(mut directories: Vec<DirectoryFacts>, output: &mut dyn Output) -> bool {
+/// Compares the formatted directories with each other, and returns true on an error.
+///
+/// They may belong to several nodes, or be copies. So only differing cluster ids and an invalid
+/// `meta.properties` are errors, and other findings are printed as notes.
+pub(super) fn check_across_directories(
+    mut directories: Vec<DirectoryFacts>,
+    output: &mut dyn Output,
+) -> bool {
     directories.retain(|facts| facts.properties().is_some());
     directories.sort_by_key(|facts| !facts.holds_metadata_log());
     let node = NodeFacts::of(directories);
@@ -73,14 +79,14 @@ pub(super) fn together(mut directories: Vec<DirectoryFacts>, output: &mut dyn Ou
             placement::judge(&node).filter(|finding| finding.code() != Code::DataDirectory),
         );
     }
-    let mut is_wrong = false;
+    let mut has_error = false;
     for finding in findings {
         if matches!(
             finding.code(),
             Code::ClusterIdMismatch | Code::MetaProperties
         ) {
-            is_wrong = true;
-            tell(&finding, output);
+            has_error = true;
+            emit(&finding, output);
         } else if node.directories.len() > 1 {
             let text = format!("If these are the log directories of one node: {finding}");
             output.diagnosis(&Diagnosis::new(finding.code(), text));
@@ -95,5 +101,5 @@ pub(super) fn together(mut directories: Vec<DirectoryFacts>, output: &mut dyn Ou
              that.";
         output.diagnosis(&Diagnosis::new(Code::StartNotChecked, text));
     }
-    is_wrong
+    has_error
 }

@@ -1,4 +1,4 @@
-//! krabka's bootstrap records as JSON.
+//! Renders krabka's bootstrap records as JSON.
 
 use alloc::string::{String, ToString};
 use alloc::vec::Vec;
@@ -9,10 +9,10 @@ use krabka_format_formatter::json::{encoded, object};
 use krabka_format_formatter::records::MetadataRecord;
 use krabka_format_formatter::records::kafka::schema::REDACTED;
 
-use crate::metadata_log::Seeded;
+use crate::metadata_log::BootstrapEntry;
 
 /// Returns the fields of a record, in the order in which krabka writes them.
-pub(super) fn data(seeded: &Seeded<'_>, redact: bool) -> String {
+pub(super) fn to_json(entry: &BootstrapEntry<'_>, redact: bool) -> String {
     let secret = |bytes: &[u8]| {
         if redact {
             encoded(REDACTED)
@@ -20,7 +20,7 @@ pub(super) fn data(seeded: &Seeded<'_>, redact: bool) -> String {
             encoded(&STANDARD.encode(bytes))
         }
     };
-    match seeded.record {
+    match entry.record {
         MetadataRecord::Topic(topic) => object(&[
             ("name", encoded(&topic.name)),
             ("topicId", encoded(&topic.topic_id.to_string())),
@@ -50,14 +50,14 @@ pub(super) fn data(seeded: &Seeded<'_>, redact: bool) -> String {
             ("serverKey", secret(&credential.server_key)),
             ("iterations", encoded(&credential.iterations)),
         ]),
-        MetadataRecord::AccessControlEntry(entry) => object(&[
-            ("resourceType", encoded(&entry.resource_type.code())),
-            ("resourceName", encoded(&entry.resource_name)),
-            ("patternType", encoded(&entry.pattern_type.code())),
-            ("principal", encoded(&entry.principal)),
-            ("host", encoded(&entry.host)),
-            ("operation", encoded(&entry.operation.code())),
-            ("permissionType", encoded(&entry.permission.code())),
+        MetadataRecord::AccessControlEntry(acl) => object(&[
+            ("resourceType", encoded(&acl.resource_type.code())),
+            ("resourceName", encoded(&acl.resource_name)),
+            ("patternType", encoded(&acl.pattern_type.code())),
+            ("principal", encoded(&acl.principal)),
+            ("host", encoded(&acl.host)),
+            ("operation", encoded(&acl.operation.code())),
+            ("permissionType", encoded(&acl.permission.code())),
         ]),
         MetadataRecord::FeatureLevel(feature) => object(&[
             ("name", encoded(&feature.name)),
@@ -65,7 +65,7 @@ pub(super) fn data(seeded: &Seeded<'_>, redact: bool) -> String {
         ]),
         _ => {
             let mut data = String::new();
-            if let Some(mut message) = seeded.message.clone() {
+            if let Some(mut message) = entry.message.clone() {
                 if redact {
                     message.redact();
                 }

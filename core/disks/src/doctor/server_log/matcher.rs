@@ -1,0 +1,188 @@
+//! Searches a log line for all known strings in one pass.
+//!
+//! A cause's *pattern* consists of one or more *fragments*, which must all occur in one log entry.
+//! The strings of startup marks are fragments too. Each distinct fragment has a numeric id.
+
+use alloc::collections::{BTreeMap, BTreeSet};
+use alloc::vec::Vec;
+
+use aho_corasick::Input;
+use aho_corasick::automaton::Automaton;
+use aho_corasick::nfa::contiguous::NFA;
+
+use super::sampled_search::{MIN_TEXT_BYTES, SampledSearch};
+use crate::explain::causes::{self, Cause, MARKS, Mark};
+
+/// Strings that only a Kafka node or its formatter prints. They identify its service in a shared
+/// log.
+const KAFKA_IDENTIFIERS: [&str; 7] = [
+    "kafka.Kafka",
+    "at kafka.server.",
+    "kafka.tools.StorageTool",
+    "KafkaDockerWrapper",
+    "RaftManager",
+    "Bitnami kafka container",
+    "kafka.Log4jController",
+];
+
+/// A string to search for, and what a match means.
+#[derive(Debug, Default)]
+pub(super) struct Fragment {
+    pub(super) text: &'static str,
+    pub(super) mark: Option<Mark>,
+    pub(super) identifies_kafka: bool,
+    /// The patterns whose last fragment this is.
+    pub(super) patterns: Vec<Pattern>,
+    /// True if it is also searched for in `INFO` and `WARN` lines.
+    is_for_any_level: bool,
+}
+
+/// A pattern, as the index of its cause and the ids of its fragments.
+#[derive(Debug)]
+pub(super) struct Pattern {
+    pub(super) cause_index: usize,
+    pub(super) fragments: Vec<usize>,
+}
+
+/// The known causes, compiled for searching.
+pub(super) struct Matcher {
+    pub(super) causes: Vec<Cause>,
+    fragments: Vec<Fragment>,
+    /// The fast search for lines below `ERROR`, which are almost all lines.
+    any_level: SampledSearch,
+    /// The search for all fragments, used for errors.
+    all: Option<NFA>,
+}
+
+impl Matcher {
+    pub(super) fn new() -> Self {
+        let causes = causes::all();
+        let mut fragments = Vec::<Fragment>::new();
+        let mut id_by_text = BTreeMap::new();
+        // Registers a fragment unless it is known, applies `change` to it, and returns its id.
+        let mut add = |text: &'static str, change: &mut dyn FnMut(&mut Fragment)| {
+            let id = *id_by_text.entry(text).or_insert(fragments.len());
+            if id == fragments.len() {
+                fragments.push(Fragment {
+                    text,
+                    ..Fragment::default()
+                });
+            }
+            fragments.get_mut(id).map(change);
+            id
+        };
+        for &(text, mark) in MARKS {
+            // The only shorter mark is a script's banner, which has no level and so counts as an
+            // error.
+            let is_for_any_level = text.len() >= MIN_TEXT_BYTES;
+            add(text, &mut |fragment| {
+                fragment.mark = Some(mark);
+                fragment.is_for_any_level = is_for_any_level;
+            });
+        }
+        for text in KAFKA_IDENTIFIERS {
+            add(text, &mut |fragment| {
+                fragment.identifies_kafka = true;
+                fragment.is_for_any_level = true;
+            });
+        }
+        for (cause_index, cause) in causes.iter().enumerate() {
+            let is_for_any_level = cause.kind.matches_at_any_level();
+            for pattern in &cause.patterns {
+                let mut ids = Vec::new();
+                for text in pattern.split('…') {
+                    ids.push(add(text, &mut |fragment| {
+                        fragment.is_for_any_level |= is_for_any_level;
+                    }));
+                }
+                let last = pattern.rsplit('…').next().unwrap_or(pattern);
+                let pattern = || Pattern {
+                    cause_index,
+                    fragments: ids.clone(),
+                };
+                add(last, &mut |fragment| fragment.patterns.push(pattern()));
+            }
+        }
+        let any_level = fragments
+            .iter()
+            .enumerate()
+            .filter(|(_, fragment)| fragment.is_for_any_level);
+        Self {
+            any_level: SampledSearch::new(any_level.map(|(id, fragment)| (id, fragment.text))),
+            // Building fails only for gigabytes of patterns.
+            all: NFA::builder()
+                .prefilter(false)
+                .build(fragments.iter().map(|fragment| fragment.text))
+                .ok(),
+            causes,
+            fragments,
+        }
+    }
+
+    pub(super) fn fragment(&self, id: usize) -> Option<&Fragment> {
+        self.fragments.get(id)
+    }
+
+    /// Calls `visit` with the id and the start position of each fragment in `line`.
+    pub(super) fn search(&self, line: &[u8], is_error: bool, visit: &mut dyn FnMut(usize, usize)) {
+        if is_error {
+            search(self.all.as_ref(), line, visit);
+        } else {
+            self.any_level.search(line, visit);
+        }
+    }
+
+    pub(super) fn matches_below_error(&self, line: &[u8]) -> bool {
+        let mut has_any = false;
+        self.search(line, false, &mut |_, _| has_any = true);
+        has_any
+    }
+
+    pub(super) fn matches_any_pattern(&self, text: &[u8]) -> bool {
+        let mut seen = BTreeSet::new();
+        self.search(text, true, &mut |fragment, _| {
+            seen.insert(fragment);
+        });
+        let mut patterns = seen
+            .iter()
+            .filter_map(|fragment| self.fragment(*fragment))
+            .flat_map(|fragment| &fragment.patterns);
+        patterns.any(|pattern| {
+            pattern
+                .fragments
+                .iter()
+                .all(|fragment| seen.contains(fragment))
+        })
+    }
+}
+
+fn search(automaton: Option<&NFA>, line: &[u8], visit: &mut dyn FnMut(usize, usize)) {
+    let matches = automaton.and_then(|nfa| nfa.try_find_overlapping_iter(Input::new(line)).ok());
+    for found in matches.into_iter().flatten() {
+        visit(found.pattern().as_usize(), found.start());
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn sampled_search_agrees_with_the_automaton() {
+        let matcher = Matcher::new();
+        for fragment in &matcher.fragments {
+            for indent in 0..8 {
+                let line = alloc::format!("{:indent$}{}", "", fragment.text);
+                let found = |is_error| {
+                    let mut found = BTreeSet::new();
+                    matcher.search(line.as_bytes(), is_error, &mut |id, at| {
+                        found.insert((id, at));
+                    });
+                    found.retain(|(id, _)| matcher.fragments[*id].is_for_any_level);
+                    found
+                };
+                assert_eq!(found(false), found(true), "{line}");
+            }
+        }
+    }
+}
