@@ -1,4 +1,5 @@
-//! The interface of commit e6c78285, in which a place is the number of a line. No command uses it.
+//! The API of 0.2.0, deprecated since 0.3.0. It locates a finding by a bare line number instead of
+//! a [`Place`]. No command uses it.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -12,15 +13,15 @@ use crate::image_table::Image;
 use crate::images::{Container, Translation, Variable, run_script};
 use crate::properties::dialect::Dialect;
 use crate::properties::entry::Entry;
+use crate::properties::line_findings::{RefusedLine, ValueNote, to_refused_lines};
 use crate::properties::node::NodeConfig;
-use crate::properties::numbered::{RefusedLine, ValueNote, lines_of};
 use crate::properties::providers::Sources;
 use crate::properties::refusal::Refusal;
 use crate::properties::review::Review;
 use crate::properties::server_properties::ServerProperties;
 
 impl Refusal {
-    /// Places the refusal in a line of a file.
+    /// Attaches a line number to the refusal.
     #[deprecated(note = "use `ConfigFinding`")]
     pub fn in_line(self, line: usize) -> RefusedLine {
         RefusedLine {
@@ -57,7 +58,7 @@ impl<'a> Container<'a> {
     }
 }
 
-/// Does what the start script of an image does before it starts Kafka.
+/// Simulates an image's start script, up to the point where it starts Kafka.
 #[deprecated(note = "use `run_script`")]
 pub fn translate(
     image: Image,
@@ -69,9 +70,10 @@ pub fn translate(
         place,
         ..*container
     };
-    let mut translation = run_script(image, dialect, container).map_err(RefusedLine::of)?;
-    translation.refusals = lines_of(&translation.script_faults, &[]);
-    translation.notes = lines_of(&translation.script_notes, &[]);
+    let mut translation =
+        run_script(image, dialect, container).map_err(RefusedLine::from_finding)?;
+    translation.refusals = to_refused_lines(&translation.script_faults, &[]);
+    translation.notes = to_refused_lines(&translation.script_notes, &[]);
     Ok(translation)
 }
 
@@ -84,10 +86,10 @@ impl<'a> ServerProperties<'a> {
         dialect: Dialect,
         sources: &'a dyn Sources,
     ) -> Result<Self, RefusedLine> {
-        Self::of_file(path, bytes, dialect, sources).map_err(RefusedLine::of)
+        Self::of_file(path, bytes, dialect, sources).map_err(RefusedLine::from_finding)
     }
 
-    /// Creates the keys that a start script writes. Of two entries for a key, the later one counts.
+    /// Creates a configuration from entries. The last entry for a key wins.
     #[deprecated(note = "use `of_keys`")]
     pub fn of_entries(entries: Vec<Entry>, dialect: Dialect, sources: &'a dyn Sources) -> Self {
         Self::of_keys(Place::Numbered(1), entries, dialect, sources)
@@ -123,7 +125,8 @@ impl Cluster {
 }
 
 impl NodeConfig {
-    /// Returns the question with all that `check` would find. `place` names the line of a key.
+    /// Builds the `doctor` request for this node, with the findings of `review`. `place` turns a
+    /// line number into the location that messages show.
     #[deprecated(note = "use `question_with`")]
     pub fn question_after(
         &self,
@@ -131,18 +134,19 @@ impl NodeConfig {
         _source: &str,
         place: &dyn Fn(usize) -> String,
     ) -> Question {
-        let named = |position: usize| {
+        let place_of_line = |position: usize| {
             let name = place(position).into();
             Place::Variable { position, name }
         };
-        // The caller may have changed this list. The disks still decide the suspicions in it.
-        let suspected = lines_of(&[], &review.suspicions);
+        // The caller may have edited `review.found`, so the findings are rebuilt from it. Findings
+        // that depend on the disks are left out, because `doctor` decides them itself.
+        let conditional = to_refused_lines(&[], &review.suspicions);
         let found = core::mem::take(&mut review.found).into_iter();
         let finding = |found: RefusedLine| {
-            let place = named(found.line);
+            let place = place_of_line(found.line);
             found.into_finding(&place)
         };
-        let certain = found.filter(|found| !suspected.contains(found));
+        let certain = found.filter(|found| !conditional.contains(found));
         review.findings = certain.map(finding).collect();
         self.question_with(review)
     }

@@ -6,6 +6,13 @@
 //!       --cluster, deployment--> report
 //! ```
 //!
+//! Terms used throughout the crate:
+//!
+//! - A *finding* is an error or a note, with its *place*: a line of a file, or a variable.
+//! - A *gap* is a note that something was not checked. `--strict` fails on it.
+//! - A value is *unknown* if it cannot be resolved before the node runs.
+//! - A *dialect* is the Kafka version whose validation rules apply.
+//!
 //! This crate is internal: programs use the paths of `krabka-format-core`, which are stable.
 #![no_std]
 #![forbid(unsafe_code)]

@@ -1,4 +1,5 @@
-//! The list of all rules, the look-ups by a rule's name, and `docs/reference/rules.md`.
+//! The registry of all rules. It looks up rules by name for `--ignore` and `explain`, and generates
+//! the reference pages that list them.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -13,14 +14,16 @@ use krabka_format_formatter::format::{DeclaredWarning, declared_warnings};
 use crate::discovery::selector::Selector;
 use crate::properties::Refusal;
 use crate::report::result::Finding;
-use crate::rule::Row;
+use crate::rule::RuleTexts;
 
-/// Collects the rules of each module. Only [`rule_list`] and [`rule_explanation`] may read `ROWS`:
-/// a program that links them contains each text twice.
+/// Collects the rules of each module.
+///
+/// `RULE_TEXTS` holds a second copy of every message. Only explanations, hints and reference pages
+/// read it, so that the linker can drop it from a program without them.
 macro_rules! register {
     ($($($module:ident)::+,)+) => {
         const RULES: &[&[Rule]] = &[$($($module)::+::DECLARED_RULES),+];
-        const ROWS: &[&[Row]] = &[$($($module)::+::DECLARED_ROWS),+];
+        const RULE_TEXTS: &[&[RuleTexts]] = &[$($($module)::+::DECLARED_TEXTS),+];
     };
 }
 
@@ -84,7 +87,7 @@ register! {
     crate::deployment::rules::writes,
     crate::deployment::unreplaced,
     crate::deployment::volumes,
-    crate::discovery::unread,
+    crate::discovery::unsupported,
     crate::discovery::walk,
     crate::images::apache,
     crate::images::bitnami::format,
@@ -93,7 +96,7 @@ register! {
     crate::images::bitnami::validation,
     crate::images::configure,
     crate::images::confluent,
-    crate::images::links,
+    crate::images::service_links,
     crate::images::misnamed,
     crate::images::shell,
     crate::kubernetes::chart,
@@ -111,9 +114,9 @@ register! {
     crate::kubernetes::traps,
     crate::kubernetes::variables,
     crate::properties::dialect,
-    crate::properties::first_voters,
+    crate::properties::initial_controllers,
     crate::properties::format::levels,
-    crate::properties::format::named,
+    crate::properties::format::kafka_version,
     crate::properties::format::restart,
     crate::properties::format::settings,
     crate::properties::hidden_keys,
@@ -128,10 +131,10 @@ register! {
     crate::properties::quorum,
     crate::properties::release,
     crate::properties::review,
-    crate::properties::security::allowed,
+    crate::properties::security::allow_lists,
     crate::properties::security::authorizer,
     crate::properties::security::classes,
-    crate::properties::security::first_users,
+    crate::properties::security::bootstrap_users,
     crate::properties::security::principals,
     crate::properties::security::sasl,
     crate::properties::security::tls,
@@ -142,14 +145,14 @@ register! {
     crate::properties::values::broker,
     crate::properties::values::coordinators,
     crate::properties::values::ignored,
-    crate::properties::values::rules,
-    crate::properties::values::start,
+    crate::properties::values::validator,
+    crate::properties::values::startup,
     crate::report::result,
     crate::shell::builtins,
     crate::shell::processes,
 }
 
-const HEAD: &str = "\
+const RULES_PAGE_HEADER: &str = "\
 <!-- Generated from the rule declarations by `make reference`. -->
 # Check rules
 
@@ -163,35 +166,36 @@ Notes marked \"strict\" make [`--strict`](check.md) fail.
 |---|---|---|
 ";
 
-fn rule_named(name: &str) -> Option<&'static Rule> {
+fn find_rule(name: &str) -> Option<&'static Rule> {
     let mut rules = RULES.iter().copied().flatten();
     rules.find(|rule| rule.name == name)
 }
 
 impl Selector {
-    /// Returns `None` if no code and no rule has this name.
+    /// Parses the name of a code or a rule. Returns `None` for an unknown name.
     pub fn parse(name: &str) -> Option<Self> {
         let code = Code::from_name(name).map(Self::Code);
-        code.or_else(|| rule_named(name).map(|rule| Self::Rule(rule.name.into())))
+        code.or_else(|| find_rule(name).map(|rule| Self::Rule(rule.name.into())))
     }
 }
 
 impl Finding {
-    /// Returns whether this note says that something does not work, and the user does not accept it.
+    /// Returns whether this is a note that something does not work, and is not ignored. `--strict`
+    /// fails on such a note.
     pub fn is_defect(&self) -> bool {
         // A finding that was read from JSON has only the name of its rule.
-        let rule = self.rule.as_deref().and_then(rule_named);
+        let rule = self.rule.as_deref().and_then(find_rule);
         !self.ignored && rule.is_some_and(|rule| rule.severity.is_strict_note())
     }
 }
 
-/// Returns the code with this name, or that of the rule with it.
+/// Resolves the name of a code or a rule to its code.
 ///
 /// # Errors
-/// The name that is probably meant, if there is one.
+/// The name is unknown. The error suggests a code with a similar name, if there is one.
 #[doc(hidden)]
 pub fn code_named(name: &str) -> Result<Code, Option<&'static str>> {
-    let code = Code::from_name(name).or_else(|| Some(rule_named(name)?.code));
+    let code = Code::from_name(name).or_else(|| Some(find_rule(name)?.code));
     let mut names = Code::ALL.iter().map(|code| code.name());
     code.ok_or_else(|| names.find(|known| is_within(name.as_bytes(), known.as_bytes(), 2)))
 }
@@ -210,7 +214,7 @@ pub struct RuleExplanation {
 
 /// Returns the explanation of the rule with this name.
 pub fn rule_explanation(name: &str) -> Option<RuleExplanation> {
-    let mut rows = ROWS.iter().copied().flatten();
+    let mut rows = RULE_TEXTS.iter().copied().flatten();
     let row = rows.find(|row| row.rule.name == name)?;
     Some(RuleExplanation {
         rule: row.rule,
@@ -220,10 +224,10 @@ pub fn rule_explanation(name: &str) -> Option<RuleExplanation> {
 }
 
 impl Refusal {
-    /// Returns the advice of the rule, if the text has only Kafka's message.
+    /// Returns the rule's advice, unless the message already includes a help text.
     #[doc(hidden)]
     pub fn hint(&self) -> Option<String> {
-        let mut rows = ROWS.iter().copied().flatten();
+        let mut rows = RULE_TEXTS.iter().copied().flatten();
         let row = rows.find(|row| Some(row.rule.name) == self.rule && row.help.is_empty())?;
         Some(with_readable_placeholders(row.advice))
     }
@@ -247,9 +251,9 @@ fn with_readable_placeholders(template: &str) -> String {
 /// Returns the page that lists every rule.
 #[doc(hidden)]
 pub fn rule_list() -> String {
-    let rows = ROWS.iter().copied().flatten();
-    let sorted: BTreeMap<&str, &Row> = rows.map(|row| (row.rule.name, row)).collect();
-    let line = |(name, row): (&str, &Row)| {
+    let rows = RULE_TEXTS.iter().copied().flatten();
+    let sorted: BTreeMap<&str, &RuleTexts> = rows.map(|row| (row.rule.name, row)).collect();
+    let line = |(name, row): (&str, &RuleTexts)| {
         let text = [row.message, row.help].join(" ");
         let text = text.trim_end().replace("{{", "{").replace("}}", "}");
         let text = text.replace('|', "\\|").replace('`', "'");
@@ -257,12 +261,12 @@ pub fn rule_list() -> String {
         let mark = if is_strict { ", strict" } else { "" };
         format!("| `{name}` | `{}`{mark} | `{text}` |\n", row.rule.code)
     };
-    let mut page = String::from(HEAD);
+    let mut page = String::from(RULES_PAGE_HEADER);
     page.extend(sorted.into_iter().map(line));
     page
 }
 
-const WARNINGS_HEAD: &str = "\
+const WARNINGS_PAGE_HEADER: &str = "\
 <!-- Generated from the declarations of the notes and rules by `make reference`. -->
 # Format warnings
 
@@ -275,7 +279,7 @@ With [`--strict`](format.md#warnings-and---strict), each of these warnings refus
 |---|---|
 ";
 
-const WARNINGS_OF_CONFIGURATION: &str = "
+const CONFIG_WARNINGS_HEADER: &str = "
 A [finding about the disks](codes.md) is a warning too if the node fails or loses data, such as
 `new-cluster-beside-partitions`. So are the losses that `--restore-from` reports.
 
@@ -292,20 +296,25 @@ are these notes:
 /// Returns the page that lists the warnings of a format.
 #[doc(hidden)]
 pub fn warning_list() -> String {
-    let mut page = String::from(WARNINGS_HEAD);
+    let mut page = String::from(WARNINGS_PAGE_HEADER);
     let mut warnings = declared_warnings();
     warnings.sort_by_key(|warning| warning.code.name());
     for DeclaredWarning { code, meaning } in warnings {
         page.extend(["| `", code.name(), "` | ", meaning, " |\n"]);
     }
-    page.push_str(WARNINGS_OF_CONFIGURATION);
-    let is_warning = |row: &&Row| {
+    page.push_str(CONFIG_WARNINGS_HEADER);
+    let is_warning = |row: &&RuleTexts| {
         matches!(
             row.rule.severity,
             Severity::Warning | Severity::FormatWarning
         )
     };
-    let mut rows: Vec<&Row> = ROWS.iter().copied().flatten().filter(is_warning).collect();
+    let mut rows: Vec<&RuleTexts> = RULE_TEXTS
+        .iter()
+        .copied()
+        .flatten()
+        .filter(is_warning)
+        .collect();
     rows.sort_by_key(|row| (row.rule.code.name(), row.rule.name));
     for row in rows {
         let Rule { name, code, .. } = row.rule;

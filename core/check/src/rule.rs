@@ -1,4 +1,4 @@
-//! How a rule of `check` is declared.
+//! The macro that declares the rules of `check`, and the formatting of their message arguments.
 //!
 //! To add a rule, declare it with [`declare_rules!`] in the file that has its logic, and list that
 //! file in `registry.rs`. Then add an input to `tests/data/rules`, and run
@@ -21,11 +21,11 @@ use krabka_format_formatter::shown::Shown;
 /// | `severity` | a [`Severity`](krabka_format_formatter::diagnostics::Severity) |
 /// | `message` | what is wrong. If Kafka refuses the same input, begin with Kafka's message |
 /// | `help` | optional: what to do. It is printed after the message and a space |
-/// | `meaning` | optional: what `explain` prints instead of a `message` that is unclear without its values |
+/// | `meaning` | optional: replaces a `message` that is unclear without values in `explain` |
 /// | `advice` | what `explain` prints instead of `help`. A rule without a `help` needs it |
 ///
-/// `message` and `help` are format strings, which get each parameter as its [`Filling`]. No
-/// parameter may hold a part of a JAAS login entry.
+/// `message` and `help` are format strings. Each parameter is rendered through [`MessageArgument`].
+/// No parameter may hold any part of a JAAS login entry.
 macro_rules! declare_rules {
     ($(
         $(#[$attribute:meta])*
@@ -46,7 +46,7 @@ macro_rules! declare_rules {
                     $crate::rule::declare_rules!(@rule $name, $code, $severity);
                 krabka_format_formatter::diagnostics::Problem::of_rule(&RULE, format_args!(
                     concat!($message $(, " ", $help)?),
-                    $($parameter = $crate::rule::Filling::filling($parameter),)*
+                    $($parameter = $crate::rule::MessageArgument::render($parameter),)*
                 ))
             }
         )+
@@ -54,7 +54,7 @@ macro_rules! declare_rules {
         pub(crate) const DECLARED_RULES: &[krabka_format_formatter::diagnostics::Rule] =
             &[$($crate::rule::declare_rules!(@rule $name, $code, $severity)),+];
 
-        pub(crate) const DECLARED_ROWS: &[$crate::rule::Row] = &[$($crate::rule::Row {
+        pub(crate) const DECLARED_TEXTS: &[$crate::rule::RuleTexts] = &[$($crate::rule::RuleTexts {
             rule: $crate::rule::declare_rules!(@rule $name, $code, $severity),
             message: $message,
             help: concat!($($help)?),
@@ -76,7 +76,7 @@ macro_rules! declare_rules {
 pub(crate) use declare_rules;
 
 /// The texts of a rule, with their placeholders, for `docs/reference/rules.md` and `explain`.
-pub(crate) struct Row {
+pub(crate) struct RuleTexts {
     pub(crate) rule: Rule,
     pub(crate) message: &'static str,
     pub(crate) help: &'static str,
@@ -84,55 +84,56 @@ pub(crate) struct Row {
     pub(crate) advice: &'static str,
 }
 
-/// Words of this program or of Kafka. They are constant, so they have nothing of a file.
+/// Constant text for a message. It cannot come from the user's files, so it needs no masking.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Words(pub(crate) &'static str);
 
-/// What a parameter of a rule becomes in the text. All that may come from a file is [`Quoted`].
-pub(crate) trait Filling {
-    fn filling(self) -> impl Display;
+/// A parameter of a rule's message. Anything that may come from the user's files is wrapped in
+/// [`Quoted`], so that it can be redacted later.
+pub(crate) trait MessageArgument {
+    fn render(self) -> impl Display;
 }
 
-/// Any text may come from a file.
-impl Filling for &str {
-    fn filling(self) -> impl Display {
+/// Any string may come from a file, so it is masked.
+impl MessageArgument for &str {
+    fn render(self) -> impl Display {
         Quoted(Masked(self))
     }
 }
 
-impl Filling for Words {
-    fn filling(self) -> impl Display {
+impl MessageArgument for Words {
+    fn render(self) -> impl Display {
         self.0
     }
 }
 
-impl Filling for &Problem {
-    fn filling(self) -> impl Display {
+impl MessageArgument for &Problem {
+    fn render(self) -> impl Display {
         self.quoting()
     }
 }
 
-/// A place, an id, or an error with a text of its own. Its maker has masked what it quotes.
-impl Filling for Detail<'_> {
-    fn filling(self) -> impl Display {
+/// A location, an id or an error. The caller must already have masked any secret in it.
+impl MessageArgument for Detail<'_> {
+    fn render(self) -> impl Display {
         Quoted(Shown(&self.to_string()).to_string())
     }
 }
 
-impl Filling for &InvalidValue {
-    fn filling(self) -> impl Display {
+impl MessageArgument for &InvalidValue {
+    fn render(self) -> impl Display {
         self.message(&|value| Quoted(Shown(value)).to_string())
     }
 }
 
-macro_rules! numbers {
+macro_rules! impl_for_numbers {
     ($($number:ty),+) => {
-        $(impl Filling for $number {
-            fn filling(self) -> impl Display {
+        $(impl MessageArgument for $number {
+            fn render(self) -> impl Display {
                 Quoted(self)
             }
         })+
     };
 }
 
-numbers!(i16, u16, i32, i64, usize);
+impl_for_numbers!(i16, u16, i32, i64, usize);

@@ -1,4 +1,5 @@
-//! Whether each address that a node advertises leads to that node.
+//! Checks that each advertised address reaches its node: no two nodes share an address, and nodes
+//! on different machines do not use `localhost` to reach each other.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
@@ -52,11 +53,12 @@ declare_rules! {
 }
 
 pub(super) fn compare(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
-    let mut found = advertised_twice(nodes);
-    found.extend(localhost_among_machines(nodes));
-    found
+    let mut findings = check_duplicate_addresses(nodes);
+    findings.extend(check_localhost_use(nodes));
+    findings
 }
 
+/// Returns the key from which Kafka takes the node's advertised addresses.
 fn advertising_key(node: &ClusterNode) -> &'static str {
     if node.config.listeners.advertised.is_some() {
         ADVERTISED
@@ -65,26 +67,27 @@ fn advertising_key(node: &ClusterNode) -> &'static str {
     }
 }
 
-fn is_between_brokers(node: &ClusterNode, listener: &Listener) -> bool {
+fn is_inter_broker(node: &ClusterNode, listener: &Listener) -> bool {
     node.config.roles.is_broker && listener.name == node.config.inter_broker_listener
 }
 
-/// For such a host, Kafka advertises the name of the machine, or refuses the configuration.
-fn is_every_interface(host: &str) -> bool {
+/// For a wildcard host, Kafka advertises the machine's name, or refuses the configuration.
+fn is_wildcard_host(host: &str) -> bool {
     matches!(host, "" | "0.0.0.0" | "::")
 }
 
-/// Returns the listeners that others learn from the node itself. A static quorum has its own list.
-fn advertised(node: &ClusterNode) -> Vec<Listener> {
+/// Returns the listeners that the node advertises. A static voter's controller listener is not
+/// included, because other nodes take its address from `controller.quorum.voters`.
+fn advertised_listeners(node: &ClusterNode) -> Vec<Listener> {
     let config = &node.config;
-    let mut all = Vec::new();
+    let mut listeners = Vec::new();
     if config.roles.is_broker {
-        all.extend(config.listeners.of_broker().cloned());
+        listeners.extend(config.listeners.of_broker().cloned());
     }
     if config.roles.is_controller && !config.quorum.is_static() {
-        all.extend(config.listeners.of_controller().into_iter().take(1));
+        listeners.extend(config.listeners.of_controller().into_iter().take(1));
     }
-    all
+    listeners
 }
 
 /// Returns where an advertised listener leads, if that is known.
@@ -96,7 +99,7 @@ fn destination(node: &ClusterNode, listener: &Listener) -> Option<Destination> {
     if is_unknown_host(&listener.host) {
         return None;
     }
-    let host = if is_every_interface(&listener.host) {
+    let host = if is_wildcard_host(&listener.host) {
         node.machine()?
     } else {
         &listener.host
@@ -104,111 +107,118 @@ fn destination(node: &ClusterNode, listener: &Listener) -> Option<Destination> {
     Some(Destination::new(host, port))
 }
 
-/// Only one node answers at an address, so nobody reaches the other one. The controller registers
-/// both nevertheless (`ClusterControlManager`).
-fn advertised_twice(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
-    let (mut first_at, mut found) = (BTreeMap::new(), Vec::new());
+/// Finds nodes that advertise the same address. The controller registers both
+/// (`ClusterControlManager`), but only one is reachable.
+fn check_duplicate_addresses(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
+    let mut first_by_address = BTreeMap::new();
+    let mut findings = Vec::new();
     for node in nodes {
-        for listener in advertised(node) {
+        for listener in advertised_listeners(node) {
             let Some(destination) = destination(node, &listener) else {
                 continue;
             };
-            let first = *first_at.entry(destination).or_insert(node);
-            // Two files with one id have a finding of their own.
+            let first = *first_by_address.entry(destination).or_insert(node);
+            // A duplicate node id is reported by another rule.
             if first.config.node_id == node.config.node_id {
                 continue;
             }
             let other = first.place(advertising_key(first));
-            let is_between_nodes = is_between_brokers(node, &listener)
+            let is_inter_node = is_inter_broker(node, &listener)
                 || node
                     .config
                     .listeners
                     .controller_names
                     .contains(&listener.name);
-            let is_one_machine = node.machine().is_some() && node.machine() == first.machine();
-            let may_be_local = is_own_machine(&listener.host) && !is_one_machine;
-            // A Service leads each connection to one of its pods, and a client tries again.
-            let may_be_balanced =
-                (node.surroundings.container.as_ref()).is_some_and(|it| it.runner.has_pods());
+            let is_same_machine = node.machine().is_some() && node.machine() == first.machine();
+            let may_be_local = is_own_machine(&listener.host) && !is_same_machine;
+            // A Kubernetes Service sends each connection to any of its pods, and clients retry.
+            let may_be_load_balanced = node
+                .surroundings
+                .container
+                .as_ref()
+                .is_some_and(|container| container.runner.has_pods());
             let Listener { name, host, port } = &listener;
-            let problem = if (may_be_local || may_be_balanced) && !is_between_nodes {
+            let problem = if (may_be_local || may_be_load_balanced) && !is_inter_node {
                 local_address_twice(name, host, *port, &other)
             } else {
                 address_twice(name, host, *port, &other)
             };
-            found.push(node.finding(advertising_key(node), problem).against(other));
+            findings.push(node.finding(advertising_key(node), problem).against(other));
         }
     }
-    found
+    findings
 }
 
-/// A host that nodes connect to, and the place that names it.
-struct NamedHost<'a> {
+/// A host that nodes connect to, with the node and key that configure it.
+struct HostReference<'a> {
     node: &'a ClusterNode,
     key: &'static str,
     host: &'a str,
 }
 
 /// Returns the hosts of the controllers, and those at which other nodes reach this node.
-fn hosts_between_nodes(node: &ClusterNode, has_other_brokers: bool) -> Vec<NamedHost<'_>> {
-    let (quorum, listeners) = (&node.config.quorum, &node.config.listeners);
-    let named = |key, host| NamedHost { node, key, host };
+fn inter_node_hosts(node: &ClusterNode, has_other_brokers: bool) -> Vec<HostReference<'_>> {
+    let quorum = &node.config.quorum;
+    let listeners = &node.config.listeners;
+    let reference = |key, host| HostReference { node, key, host };
     let mut hosts = Vec::new();
     for voter in quorum.voters.values() {
-        hosts.push(named(VOTERS, voter.host.as_str()));
+        hosts.push(reference(VOTERS, voter.host.as_str()));
     }
     for server in &quorum.bootstrap_servers {
-        hosts.push(named(BOOTSTRAP_SERVERS, server.host.as_str()));
+        hosts.push(reference(BOOTSTRAP_SERVERS, server.host.as_str()));
     }
     let key = advertising_key(node);
-    let own = listeners.advertised.as_ref().unwrap_or(&listeners.bound);
-    for listener in own {
-        // Clients on the node's machine may have a listener of their own.
-        let is_between_nodes = if listeners.controller_names.contains(&listener.name) {
+    let endpoints = listeners.advertised.as_ref().unwrap_or(&listeners.bound);
+    for listener in endpoints {
+        // Client listeners are skipped: `localhost` is valid for clients on the same machine.
+        let is_inter_node = if listeners.controller_names.contains(&listener.name) {
             node.config.roles.is_controller
         } else {
-            has_other_brokers && is_between_brokers(node, listener)
+            has_other_brokers && is_inter_broker(node, listener)
         };
-        if is_between_nodes && !is_every_interface(&listener.host) {
-            hosts.push(named(key, &listener.host));
+        if is_inter_node && !is_wildcard_host(&listener.host) {
+            hosts.push(reference(key, &listener.host));
         }
     }
     hosts
 }
 
-/// Each node resolves `localhost` to itself (`NetworkClient`). That is right only if all nodes share
-/// one machine. Where the machines are not known, another host in the files shows that they do not.
-fn localhost_among_machines(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
+/// Finds `localhost` addresses between nodes on different machines. Each node resolves `localhost`
+/// to itself (`NetworkClient`). If the machines are unknown, a remote host anywhere in the files
+/// shows that there are several.
+fn check_localhost_use(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
     let machines: Option<BTreeSet<&str>> = nodes.iter().map(ClusterNode::machine).collect();
     if machines.as_ref().map_or(nodes.len(), BTreeSet::len) < 2 {
         return Vec::new();
     }
-    // Files may be a part of their cluster. Containers are taken for all of it.
+    // Properties files may cover only part of a cluster. Containers are assumed to cover all of it.
     let has_other_brokers = machines.is_none() || brokers(nodes).nth(1).is_some();
     let hosts = nodes
         .iter()
-        .flat_map(|node| hosts_between_nodes(node, has_other_brokers));
-    let (mut local, remote): (Vec<_>, Vec<_>) = hosts.partition(|named| is_own_machine(named.host));
+        .flat_map(|node| inter_node_hosts(node, has_other_brokers));
+    let (mut local, remote): (Vec<_>, Vec<_>) =
+        hosts.partition(|reference| is_own_machine(reference.host));
     local.dedup_by(|a, b| ptr::eq(a.node, b.node) && a.key == b.key);
-    let found = |named: &NamedHost<'_>| {
-        let NamedHost { node, key, host } = *named;
+    let to_finding = |reference: &HostReference<'_>| {
+        let HostReference { node, key, host } = *reference;
         if machines.is_some() {
             let problem = || localhost_in_container(key, host);
-            return is_misled(named).then(|| node.finding(key, problem()));
+            return reaches_wrong_container(reference).then(|| node.finding(key, problem()));
         }
         let remote = remote.first()?;
         let other = remote.node.place(remote.key);
         let problem = localhost_among_hosts(key, host, &other, remote.host);
         Some(node.finding(key, problem).against(other))
     };
-    local.iter().filter_map(found).collect()
+    local.iter().filter_map(to_finding).collect()
 }
 
-/// Returns whether `localhost` leads to another container than is meant. A controller may find itself
-/// there, if it is the only one.
-fn is_misled(named: &NamedHost<'_>) -> bool {
-    let config = &named.node.config;
+/// Returns whether `localhost` misses the intended container. It does, unless a sole controller
+/// uses it as the quorum address.
+fn reaches_wrong_container(reference: &HostReference<'_>) -> bool {
+    let config = &reference.node.config;
     let is_sole_controller = config.roles.is_controller && !config.quorum.names_several();
-    let names_the_quorum = matches!(named.key, VOTERS | BOOTSTRAP_SERVERS);
-    !(names_the_quorum && is_sole_controller)
+    let is_quorum_key = matches!(reference.key, VOTERS | BOOTSTRAP_SERVERS);
+    !(is_quorum_key && is_sole_controller)
 }

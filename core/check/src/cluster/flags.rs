@@ -1,5 +1,5 @@
-//! The rules about the flags of `krabka-format`: do the command lines of several nodes form one
-//! cluster?
+//! Checks that the `krabka-format` command lines of several nodes form one cluster: node ids are
+//! unique, and the cluster id, quorum and bootstrap records agree.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -21,31 +21,31 @@ use krabka_format_formatter::voters::VoterSet;
 
 use crate::report::result::{Checked, Finding};
 
-/// A node, and the line of the input that has its arguments.
+/// One node's parsed format command, and its line in the input.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct CheckedNode {
     /// The number of the line, from 1.
     pub line: usize,
-    /// The request that the arguments make, without the credentials of a file.
+    /// The parsed request. It does not include the credentials of `--add-scram-file`.
     pub request: Request,
-    /// True if the arguments name a file of credentials. This file is not read.
+    /// True if the command has `--add-scram-file`. That file is not read.
     pub has_scram_file: bool,
-    /// The options of the run, which say whether it is strict.
+    /// The run options, such as `--strict`.
     #[doc(hidden)]
     pub options: Option<RunOptions>,
-    /// The errors and warnings about the configuration that a line of `kafka-storage format` names.
+    /// The errors and warnings about the `--config` file of a `kafka-storage format` command.
     #[doc(hidden)]
     pub config_findings: Vec<ConfigFinding>,
     /// True if that configuration makes the node a static voter, whatever its quorum flag is.
     #[doc(hidden)]
     pub is_static_voter: bool,
-    /// The name of its pod, which messages have in place of the line.
+    /// The pod's name. If it is set, messages identify the node by it instead of by the line.
     pub(crate) name: Option<Arc<str>>,
 }
 
 impl CheckedNode {
-    /// Creates a node from the request of a line without a file of credentials.
+    /// Creates a node whose command has no `--add-scram-file`.
     pub const fn new(line: usize, request: Request) -> Self {
         Self {
             line,
@@ -65,8 +65,8 @@ impl CheckedNode {
         }
     }
 
-    /// Returns the word for a node in the input.
-    const fn kind(&self) -> &'static str {
+    /// Returns what messages call this node's input.
+    const fn input_noun(&self) -> &'static str {
         if self.name.is_some() { "pod" } else { "line" }
     }
 
@@ -74,7 +74,7 @@ impl CheckedNode {
         Finding::new(self.line, code, message)
     }
 
-    /// Returns the error of a first format that has `--strict` and does not accept this note.
+    /// Returns an error if the command has `--strict`, and a first format would fail on this note.
     fn strict_refusal(&self, note: &Note) -> Option<Finding> {
         let code = note.code();
         let is_refused = note.is_warning() && self.options.as_ref()?.refuses_warning(code);
@@ -87,7 +87,7 @@ impl CheckedNode {
         })
     }
 
-    /// Reports a finding about the configuration in the line of the command.
+    /// Moves a finding about the configuration to the line of the command.
     fn config_finding(&self, found: &ConfigFinding) -> Finding {
         let places = [Some(found.place()), found.other()];
         let in_file = places
@@ -116,27 +116,27 @@ impl CheckedNode {
     }
 
     /// Returns whether the node joins a quorum that other nodes start.
-    fn joins(&self) -> bool {
+    fn only_joins(&self) -> bool {
         let has_flag = *self.request.quorum() == Quorum::NoInitialControllers;
         has_flag && !self.is_static_voter || self.request.is_known_broker()
     }
 }
 
 impl Checked {
-    /// Compares the nodes with each other. `refused` has the faults of the lines that are not valid
-    /// requests. If a run would refuse any line, the nodes are not compared.
+    /// Compares the nodes with each other. `refused` has the errors of the lines that are not valid
+    /// requests. If a format would refuse any line, the nodes are not compared.
     pub fn of(nodes: &[CheckedNode], refused: Vec<Finding>) -> Self {
         let mut findings = refused;
-        findings.extend(nodes.iter().filter_map(invalid_value));
-        findings.extend(nodes.iter().filter_map(nested_log_directories));
-        // Any of these faults keeps the nodes from being compared.
+        findings.extend(nodes.iter().filter_map(check_first_format_values));
+        findings.extend(nodes.iter().filter_map(check_nested_directories));
+        // Any of these errors prevents the comparison.
         for finding in &mut findings {
-            finding.stops_the_rules = !finding.code.is_note();
+            finding.blocks_other_rules = !finding.code.is_note();
         }
         if findings.is_empty() {
             findings = compare(nodes);
         }
-        let told = |line, note: Note| {
+        let note_to_finding = |line, note: Note| {
             let code = match note.code() {
                 // A run accepts voters with the same address, as Kafka does. But other nodes can
                 // reach only one of them.
@@ -145,18 +145,18 @@ impl Checked {
             };
             Finding::new(line, code, note.to_string())
         };
-        let mut of_newer_kafka = nodes.iter().filter(|node| node.request.is_kafka_newer);
-        findings.extend(of_newer_kafka.next().map(|node| {
+        let mut for_newer_kafka = nodes.iter().filter(|node| node.request.is_kafka_newer);
+        findings.extend(for_newer_kafka.next().map(|node| {
             let text = "not checked: whether the Kafka of this format accepts it, since that version \
                         is newer than the known ones.";
             node.finding(Code::NotChecked, text)
         }));
         for node in nodes {
-            let of_configuration = node.config_findings.iter();
-            findings.extend(of_configuration.map(|found| node.config_finding(found)));
+            let config_findings = node.config_findings.iter();
+            findings.extend(config_findings.map(|found| node.config_finding(found)));
             for note in notes_on_request(&node.request) {
                 let refusal = node.strict_refusal(&note);
-                findings.push(refusal.unwrap_or_else(|| told(node.line, note)));
+                findings.push(refusal.unwrap_or_else(|| note_to_finding(node.line, note)));
             }
             if let Some(options) = &node.options {
                 let warnings = notes_on_first_format(&node.request, options, node.has_scram_file);
@@ -165,8 +165,12 @@ impl Checked {
         }
         // One note is enough, since all nodes need the same cluster id.
         let mut all = nodes.iter();
-        findings
-            .extend(all.find_map(|node| Some(told(node.line, note_on_sample_id(&node.request)?))));
+        findings.extend(all.find_map(|node| {
+            Some(note_to_finding(
+                node.line,
+                note_on_sample_id(&node.request)?,
+            ))
+        }));
         findings.sort_by_key(|finding| finding.line);
         Self {
             unread_files: nodes.iter().filter(|node| node.has_scram_file).count(),
@@ -176,15 +180,15 @@ impl Checked {
     }
 }
 
-/// Returns the fault of a node whose first run would be refused for a value that a rerun does not need.
-fn invalid_value(node: &CheckedNode) -> Option<Finding> {
+/// Returns the error for a value that a first format refuses, although a rerun would not need it.
+fn check_first_format_values(node: &CheckedNode) -> Option<Finding> {
     let invalid_value = node.request.deferred.first_error().cloned();
     let error = invalid_value.or_else(|| node.request.check_newer_kafka().err())?;
     Some(Finding::refused(node.line, &error))
 }
 
-/// Returns the fault of a node with a log directory inside another.
-fn nested_log_directories(node: &CheckedNode) -> Option<Finding> {
+/// Returns an error if one log directory is inside another.
+fn check_nested_directories(node: &CheckedNode) -> Option<Finding> {
     let request = &node.request;
     let error = refuse_nested_paths(request.log_directories(), request.nesting.outer).err()?;
     Some(Finding::refused(node.line, &error.into()))
@@ -194,38 +198,38 @@ fn compare(nodes: &[CheckedNode]) -> Vec<Finding> {
     let Some((first, others)) = nodes.split_first() else {
         return Vec::new();
     };
-    let mut findings = repeated(nodes, Code::NodeIdRepeated, "node id", |request| {
+    let mut findings = check_unique(nodes, Code::NodeIdRepeated, "node id", |request| {
         Some(request.node_id())
     });
-    findings.extend(repeated(
+    findings.extend(check_unique(
         nodes,
         Code::DuplicateDirectoryId,
         "directory id",
         Request::requested_directory_id,
     ));
     if !others.is_empty() {
-        findings.extend(cluster_ids(first, others));
+        findings.extend(check_cluster_ids(first, others));
     }
-    findings.extend(quorum(first, others));
-    findings.extend(voters(nodes));
-    findings.extend(first_records(nodes));
+    findings.extend(check_quorum_modes(first, others));
+    findings.extend(check_initial_controllers(nodes));
+    findings.extend(check_bootstrap_records(nodes));
     findings
 }
 
 /// Finds nodes that have the same id. `id` returns the id of a node, if it is known.
-fn repeated<I: Ord + Copy + fmt::Display>(
+fn check_unique<I: Ord + Copy + fmt::Display>(
     nodes: &[CheckedNode],
     code: Code,
     name: &str,
     id: impl Fn(&Request) -> Option<I>,
 ) -> Vec<Finding> {
-    let mut lines = BTreeMap::new();
+    let mut node_by_id = BTreeMap::new();
     let mut findings = Vec::new();
     for node in nodes {
         let Some(id) = id(&node.request) else {
             continue;
         };
-        if let Some(earlier) = lines.insert(id, node) {
+        if let Some(earlier) = node_by_id.insert(id, node) {
             let other = earlier.name();
             let text = format!("{other} has {name} {id} too. Give each node a different id.");
             findings.push(node.finding(code, text).against(earlier.line));
@@ -234,7 +238,7 @@ fn repeated<I: Ord + Copy + fmt::Display>(
     findings
 }
 
-fn cluster_ids(first: &CheckedNode, others: &[CheckedNode]) -> Vec<Finding> {
+fn check_cluster_ids(first: &CheckedNode, others: &[CheckedNode]) -> Vec<Finding> {
     // Kafka compares cluster ids as text. krabka compares the decoded ids.
     let id = |node: &CheckedNode| {
         let given = node.request.cluster_id()?;
@@ -267,7 +271,7 @@ fn cluster_ids(first: &CheckedNode, others: &[CheckedNode]) -> Vec<Finding> {
 }
 
 /// Returns the flag of a quorum mode, or its name if it has no flag.
-const fn mode(quorum: &Quorum) -> &'static str {
+const fn quorum_mode_name(quorum: &Quorum) -> &'static str {
     match quorum {
         Quorum::Static => "a static quorum",
         Quorum::Standalone(_) => "--standalone",
@@ -279,43 +283,43 @@ const fn mode(quorum: &Quorum) -> &'static str {
 /// Checks that all nodes have the same quorum mode. Nodes with `--no-initial-controllers` may join
 /// a dynamic quorum. With `--kafka-layout`, they may also join a static one, since their
 /// directories do not depend on the kind of quorum.
-fn quorum(first: &CheckedNode, others: &[CheckedNode]) -> Vec<Finding> {
-    let of = |node: &CheckedNode| mode(node.request.quorum());
+fn check_quorum_modes(first: &CheckedNode, others: &[CheckedNode]) -> Vec<Finding> {
+    let mode_of = |node: &CheckedNode| quorum_mode_name(node.request.quorum());
     let all = || core::iter::once(first).chain(others);
-    let Some(founder) = all().find(|node| !node.joins()) else {
+    let Some(bootstrapper) = all().find(|node| !node.only_joins()) else {
         return Vec::from([first.finding(
             Code::NoFirstVoter,
             "every node joins a quorum, but no node bootstraps one. Pass --standalone on one \
              node, or --initial-controllers on each initial controller.",
         )]);
     };
-    let is_static = *founder.request.quorum() == Quorum::Static;
+    let is_static = *bootstrapper.request.quorum() == Quorum::Static;
     let mut findings = Vec::new();
-    for node in all().filter(|node| node.line != founder.line) {
-        let may_join = node.joins() && (!is_static || node.request.layout() == Layout::Kafka);
-        if of(node) != of(founder) && !may_join {
+    for node in all().filter(|node| node.line != bootstrapper.line) {
+        let may_join = node.only_joins() && (!is_static || node.request.layout() == Layout::Kafka);
+        if mode_of(node) != mode_of(bootstrapper) && !may_join {
             let text = format!(
                 "the quorum mode is {}, but {} has {}. These nodes would not form one \
                  quorum.",
-                of(node),
-                founder.name(),
-                of(founder)
+                mode_of(node),
+                bootstrapper.name(),
+                mode_of(bootstrapper)
             );
             findings.push(
                 node.finding(Code::QuorumModesMixed, text)
-                    .against(founder.line),
+                    .against(bootstrapper.line),
             );
         } else if matches!(node.request.quorum(), Quorum::Standalone(_)) {
             let text = format!(
                 "{} has --standalone too, so each of these nodes would start its own \
                  cluster. Keep --standalone on one {}, and use --no-initial-controllers on \
                  the others.",
-                founder.name(),
-                founder.kind()
+                bootstrapper.name(),
+                bootstrapper.input_noun()
             );
             findings.push(
                 node.finding(Code::SeveralStandalone, text)
-                    .against(founder.line),
+                    .against(bootstrapper.line),
             );
         }
     }
@@ -323,7 +327,7 @@ fn quorum(first: &CheckedNode, others: &[CheckedNode]) -> Vec<Finding> {
 }
 
 /// Returns how the initial controllers differ from those of the node `other`.
-fn other_voters(voters: &VoterSet, other: &str, expected: &VoterSet) -> Option<String> {
+fn describe_voter_mismatch(voters: &VoterSet, other: &str, expected: &VoterSet) -> Option<String> {
     // The listener name is compared below. All voters of a list have the same name.
     let nodes = |voters: &VoterSet| -> Vec<_> {
         let nodes = voters
@@ -337,7 +341,8 @@ fn other_voters(voters: &VoterSet, other: &str, expected: &VoterSet) -> Option<S
         ));
     }
     let name = |voters: &VoterSet| Some(voters.iter().next()?.endpoint.listener.clone());
-    let (found, expected) = (name(voters)?, name(expected)?);
+    let found = name(voters)?;
+    let expected = name(expected)?;
     (found != expected).then(|| {
         format!(
             "the controller listener name is {}, but {other} has {}. Give all nodes the same \
@@ -350,7 +355,7 @@ fn other_voters(voters: &VoterSet, other: &str, expected: &VoterSet) -> Option<S
 
 /// Checks that all nodes name the same initial controllers, if they name any, and that each
 /// of these controllers has a line.
-fn voters(nodes: &[CheckedNode]) -> Vec<Finding> {
+fn check_initial_controllers(nodes: &[CheckedNode]) -> Vec<Finding> {
     let mut findings = Vec::new();
     let mut first = None;
     for node in nodes {
@@ -358,7 +363,7 @@ fn voters(nodes: &[CheckedNode]) -> Vec<Finding> {
             continue;
         };
         let (other, expected) = *first.get_or_insert((node, voters));
-        if let Some(message) = other_voters(voters, &other.name(), expected) {
+        if let Some(message) = describe_voter_mismatch(voters, &other.name(), expected) {
             findings.push(
                 node.finding(Code::VoterSetsDiffer, message)
                     .against(other.line),
@@ -370,20 +375,20 @@ fn voters(nodes: &[CheckedNode]) -> Vec<Finding> {
     };
     let line = first.line;
     for voter in voters {
-        let is_it = |node: &&CheckedNode| node.request.node_id().get() == voter.node_id;
-        let Some(node) = nodes.iter().find(is_it) else {
+        let is_this_voter = |node: &&CheckedNode| node.request.node_id().get() == voter.node_id;
+        let Some(node) = nodes.iter().find(is_this_voter) else {
             findings.push(Finding::new(
                 line,
                 Code::VoterWithoutNode,
                 format!(
                     "--initial-controllers names node {}, which has no {}.",
                     voter.node_id,
-                    first.kind()
+                    first.input_noun()
                 ),
             ));
             continue;
         };
-        if node.joins() {
+        if node.only_joins() {
             let text = format!(
                 "node {} is one of the --initial-controllers of {}: give this node \
                  the same list.",
@@ -406,8 +411,8 @@ fn voters(nodes: &[CheckedNode]) -> Vec<Finding> {
     findings
 }
 
-/// Returns whether a node seeds all credentials and entries of another node. If one of them has a
-/// file of credentials, it is enough if the node has any credentials.
+/// Returns whether `node` seeds every credential and ACL that `other` does. Credentials files are
+/// not read, so if either node has one, any credentials count as a match.
 fn seeds_all_of(node: &CheckedNode, other: &CheckedNode) -> bool {
     let [seed, other_seed] = [node, other].map(|node| node.request.seed());
     let has_credentials = if node.has_scram_file || other.has_scram_file {
@@ -415,17 +420,17 @@ fn seeds_all_of(node: &CheckedNode, other: &CheckedNode) -> bool {
     } else {
         let known = seed.counting_credentials();
         let mut others = other_seed.counting_credentials().into_iter();
-        others.all(|(whose, one)| known.get(&whose) == Some(&one))
+        others.all(|(key, credential)| known.get(&key) == Some(&credential))
     };
     has_credentials && other_seed.acls.iter().all(|acl| seed.acls.contains(acl))
 }
 
-/// Returns a finding if the credentials or entries of a node do not fit those of the first node. A
-/// node that joins gets them from the other nodes, so it may have fewer of them, but no others.
-fn other_seeds(node: &CheckedNode, first: &CheckedNode) -> Option<Finding> {
-    let lacks_some = !seeds_all_of(first, node);
-    if node.joins() {
-        return lacks_some.then(|| {
+/// Compares a node's credentials and ACLs with those of `first`. A joining node receives them from
+/// the quorum, so it may omit some, but must not add any.
+fn check_seeds(node: &CheckedNode, first: &CheckedNode) -> Option<Finding> {
+    let has_extra_seeds = !seeds_all_of(first, node);
+    if node.only_joins() {
+        return has_extra_seeds.then(|| {
             let text = format!(
                 "some of the credentials or ACLs have no effect, since {} does not have them. \
                  Pass them to the initial controllers.",
@@ -435,7 +440,7 @@ fn other_seeds(node: &CheckedNode, first: &CheckedNode) -> Option<Finding> {
                 .against(first.line)
         });
     }
-    (lacks_some || !seeds_all_of(node, first)).then(|| {
+    (has_extra_seeds || !seeds_all_of(node, first)).then(|| {
         let text = format!(
             "the credentials or ACLs differ from those of {}. Only those of the first elected \
              controller take effect. Give all nodes the same credentials and ACLs.",
@@ -445,30 +450,40 @@ fn other_seeds(node: &CheckedNode, first: &CheckedNode) -> Option<Finding> {
     })
 }
 
-/// Returns the first feature whose level contradicts the level of the first node, with both levels.
+/// A feature whose level differs between two nodes.
+struct LevelMismatch {
+    feature: Feature,
+    found: i16,
+    expected: i16,
+}
+
+/// Returns the first feature whose level conflicts with that of `first`.
 ///
 /// A node that joins gets its levels from the other nodes. But a node of Apache Kafka does not
 /// start if its own files have a metadata.version that it does not know.
-fn other_level(node: &CheckedNode, first: &CheckedNode) -> Option<(Feature, i16, i16)> {
+fn find_level_mismatch(node: &CheckedNode, first: &CheckedNode) -> Option<LevelMismatch> {
     let levels = node.request.features().all();
-    let mut levels = levels.map(|(feature, found)| {
-        let expected = first.request.features().level(feature);
-        (feature, found, expected)
+    let mut candidates = levels.map(|(feature, found)| LevelMismatch {
+        feature,
+        found,
+        expected: first.request.features().level(feature),
     });
-    levels.find(|(feature, found, expected)| {
-        if node.joins() {
+    candidates.find(|level| {
+        if node.only_joins() {
             let is_for_kafka = node.request.layout() == Layout::Kafka;
-            is_for_kafka && *feature == Feature::MetadataVersion && found > expected
+            is_for_kafka
+                && level.feature == Feature::MetadataVersion
+                && level.found > level.expected
         } else {
-            found != expected
+            level.found != level.expected
         }
     })
 }
 
 /// Checks that all nodes have the same layout, features and seeds. The nodes that join later
 /// (`--no-initial-controllers`) get their features and seeds from the others.
-fn first_records(nodes: &[CheckedNode]) -> Vec<Finding> {
-    let Some(first) = nodes.iter().find(|node| !node.joins()) else {
+fn check_bootstrap_records(nodes: &[CheckedNode]) -> Vec<Finding> {
+    let Some(first) = nodes.iter().find(|node| !node.only_joins()) else {
         return Vec::new();
     };
     let mut findings = Vec::new();
@@ -485,14 +500,19 @@ fn first_records(nodes: &[CheckedNode]) -> Vec<Finding> {
             );
             findings.push(node.finding(Code::LayoutsMixed, text).against(first.line));
         }
-        if let Some((feature, found, expected)) = other_level(node, first) {
+        if let Some(LevelMismatch {
+            feature,
+            found,
+            expected,
+        }) = find_level_mismatch(node, first)
+        {
             let text = format!("{feature} is {found}, but {} has {expected}.", first.name());
             findings.push(
                 node.finding(Code::FeaturesMismatch, text)
                     .against(first.line),
             );
         }
-        findings.extend(other_seeds(node, first));
+        findings.extend(check_seeds(node, first));
     }
     findings
 }

@@ -1,5 +1,6 @@
-//! `krabka-format initial-controllers`: the value of `--initial-controllers`, from the controllers'
-//! configurations or addresses. A format stores that list for good, so files that disagree are refused.
+//! `krabka-format initial-controllers`: builds the value of `--initial-controllers` from the
+//! controllers' configurations or addresses. A format stores that list permanently, so files that
+//! disagree are refused.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -52,7 +53,7 @@ declare_rules! {
     }
 }
 
-/// The controllers that the operands of the command name.
+/// Collects the controllers from the command's operands.
 #[derive(Debug, Default)]
 pub struct InitialControllers {
     nodes: Vec<ClusterNode>,
@@ -77,13 +78,14 @@ struct ControllerAddress {
 }
 
 impl InitialControllers {
-    /// Returns whether an operand is a value instead of a file.
+    /// Returns whether an operand looks like `ID@HOST:PORT` rather than a file name.
     pub fn is_value(operand: &str) -> bool {
         let is_id = |id: &str| id.bytes().all(|byte| byte.is_ascii_digit());
         let Some((id, address)) = operand.split_once('@') else {
             return false;
         };
-        // A value may lack its port or have a mistyped id, but a file name rarely has either shape.
+        // Accept a missing port or a mistyped id here, so that it is reported as a malformed value.
+        // File names rarely have either shape.
         (is_id(id) || address.contains(':')) && !operand.contains('/')
     }
 
@@ -96,21 +98,23 @@ impl InitialControllers {
         Ok(())
     }
 
-    /// Adds the configuration of a node. That of a broker is only compared with the others.
+    /// Adds the configuration of a node. A broker is compared with the others, but is not listed.
     pub fn add_file(&mut self, path: &str, file: &ServerProperties<'_>) -> Result<(), Refusal> {
         let config = NodeConfig::read(file).map_err(|found| refusal(&found))?;
         if config.quorum.is_static() {
             return Err(refusal(&file.finding(VOTERS, static_quorum())));
         }
         match config.listeners.of_controller().first() {
-            Some(own) if config.roles.is_controller => {
-                let port = u16::try_from(own.port).ok().filter(|port| *port != 0);
-                let Some(port) = port.filter(|_| is_host(&own.host)) else {
-                    return Err(refusal(&file.finding(LISTENERS, host_unknown(&own.name))));
+            Some(listener) if config.roles.is_controller => {
+                let port = u16::try_from(listener.port).ok().filter(|port| *port != 0);
+                let Some(port) = port.filter(|_| is_host(&listener.host)) else {
+                    return Err(refusal(
+                        &file.finding(LISTENERS, host_unknown(&listener.name)),
+                    ));
                 };
                 self.addresses.push(ControllerAddress {
                     node_id: config.node_id,
-                    host: own.host.clone(),
+                    host: listener.host.clone(),
                     port,
                     source: Shown(path).to_string(),
                 });
@@ -121,7 +125,7 @@ impl InitialControllers {
                     .push(Remark::new(Code::VotersWithoutThisNode, text));
             }
         }
-        self.nodes.push(ClusterNode::alone(config));
+        self.nodes.push(ClusterNode::from_config(config));
         Ok(())
     }
 
@@ -131,13 +135,16 @@ impl InitialControllers {
             let text = "no file has the controller role. Pass the controllers' server.properties.";
             return Err(Refusal::new(Code::NoFirstVoter, text));
         }
-        let between_files = rules::all(&self.nodes, false).into_iter();
+        let between_files = rules::check_all(&self.nodes, false).into_iter();
         let mut errors = between_files.filter(|found| !found.severity().is_note());
-        if let Some(error) = errors.next().or_else(|| other_servers(&self.nodes)) {
+        if let Some(error) = errors
+            .next()
+            .or_else(|| check_same_bootstrap_servers(&self.nodes))
+        {
             return Err(refusal(&error));
         }
-        self.refuse_repeated()?;
-        self.notes.extend(self.unlisted_servers());
+        self.refuse_duplicates()?;
+        self.notes.extend(self.unlisted_server_notes());
 
         let mut directory_ids = Vec::new();
         let mut entries = Vec::new();
@@ -147,7 +154,7 @@ impl InitialControllers {
             directory_ids.push(id);
             entries.push(format!("{address}:{id}"));
         }
-        // The format's own parser has the last word on the list.
+        // Parse the list as a format would, so that the format accepts it.
         let voters = parse_initial_controllers(&entries.join(","), &ListenerName::default());
         Ok(VoterList {
             voters: voters.map_err(|error| Refusal::new(error.code(), error))?,
@@ -155,7 +162,7 @@ impl InitialControllers {
         })
     }
 
-    fn refuse_repeated(&self) -> Result<(), Refusal> {
+    fn refuse_duplicates(&self) -> Result<(), Refusal> {
         let mut by_id = BTreeMap::new();
         let mut by_address = BTreeMap::new();
         for address in &self.addresses {
@@ -178,16 +185,17 @@ impl InitialControllers {
         Ok(())
     }
 
-    /// A bootstrap server may be a load balancer, or a controller that joins later. It may also be a
-    /// controller whose file was forgotten.
-    fn unlisted_servers(&self) -> Vec<Remark> {
+    /// Returns a note for each bootstrap server that is not in the list. It may be a forgotten
+    /// controller, but also a load balancer or a controller that joins later.
+    fn unlisted_server_notes(&self) -> Vec<Remark> {
         let listed: BTreeSet<Destination> = self
             .addresses
             .iter()
             .map(ControllerAddress::destination)
             .collect();
-        let servers: BTreeSet<Destination> =
-            controllers(&self.nodes).flat_map(servers_of).collect();
+        let servers: BTreeSet<Destination> = controllers(&self.nodes)
+            .flat_map(bootstrap_destinations)
+            .collect();
         let note = |server: &Destination| {
             let text = format!(
                 "controller.quorum.bootstrap.servers has {server}, which is not in the list. If it \
@@ -252,21 +260,22 @@ fn refusal(found: &ConfigFinding) -> Refusal {
     Refusal::new(found.code(), found.remark().message)
 }
 
-fn servers_of(node: &ClusterNode) -> BTreeSet<Destination> {
+fn bootstrap_destinations(node: &ClusterNode) -> BTreeSet<Destination> {
     let servers = node.config.quorum.bootstrap_servers.iter();
     servers.map(Address::destination).collect()
 }
 
-/// Each controller may leave its own address out of its list.
-fn other_servers(nodes: &[ClusterNode]) -> Option<ConfigFinding> {
-    let with_own = |node: &ClusterNode| {
-        let mut servers = servers_of(node);
+/// Checks that all controllers have the same bootstrap servers. Each may omit its own address.
+fn check_same_bootstrap_servers(nodes: &[ClusterNode]) -> Option<ConfigFinding> {
+    let with_own_address = |node: &ClusterNode| {
+        let mut servers = bootstrap_destinations(node);
         servers.extend(node.config.configured_quorum().own);
         servers
     };
     let first = controllers(nodes).next()?;
     let differs = |node: &&ClusterNode| {
-        servers_of(node) != servers_of(first) && with_own(node) != with_own(first)
+        bootstrap_destinations(node) != bootstrap_destinations(first)
+            && with_own_address(node) != with_own_address(first)
     };
     let other = controllers(nodes).find(differs)?;
     let problem = servers_differ(&first.place(BOOTSTRAP_SERVERS));

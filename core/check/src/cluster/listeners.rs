@@ -1,4 +1,4 @@
-//! Whether the nodes agree on the names and the security protocols of their listeners.
+//! Checks that the nodes agree on the names and security protocols of their listeners.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -49,43 +49,49 @@ declare_rules! {
 }
 
 pub(super) fn compare(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
-    let mut found = missing_controller_listeners(nodes);
-    found.extend(missing_inter_broker_listeners(nodes));
-    found.extend(protocols_of_controllers(nodes));
-    found.extend(protocols_of_brokers(nodes));
-    found
+    let mut findings = missing_controller_listeners(nodes);
+    findings.extend(missing_inter_broker_listeners(nodes));
+    findings.extend(compare_controller_protocols(nodes));
+    findings.extend(compare_broker_protocols(nodes));
+    findings
 }
 
 /// A node looks up the leader's endpoint by the name of its own first controller listener
 /// (`KafkaRaftClient`), and each controller may become the leader.
 fn missing_controller_listeners(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
     let controllers: Vec<&ClusterNode> = controllers(nodes).collect();
-    let mut lacking = BTreeMap::new();
+    let mut first_lacking_by_name = BTreeMap::new();
     let missing = |node: &ClusterNode| {
         let name = node.config.listeners.of_quorum()?;
-        let lacks_it =
+        let lacks_listener =
             |other: &&&ClusterNode| !other.config.listeners.controller_names.contains(&name);
-        let search = || controllers.iter().find(lacks_it);
-        let other = (*lacking.entry(name.clone()).or_insert_with(search))?.place(CONTROLLER_NAMES);
+        let search = || controllers.iter().find(lacks_listener);
+        let other = (*first_lacking_by_name
+            .entry(name.clone())
+            .or_insert_with(search))?
+        .place(CONTROLLER_NAMES);
         let problem = controller_listener_missing(&name, &other);
         Some(node.finding(CONTROLLER_NAMES, problem).against(other))
     };
     nodes.iter().filter_map(missing).collect()
 }
 
-/// A follower looks up the leader's endpoint by the name of its own listener between brokers
+/// A follower looks up the leader's endpoint by the name of its own inter-broker listener
 /// (`ReplicaManager`), and each broker may lead a partition.
 fn missing_inter_broker_listeners(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
     let brokers: Vec<&ClusterNode> = brokers(nodes).collect();
-    let mut lacking = BTreeMap::new();
+    let mut first_lacking_by_name = BTreeMap::new();
     let missing = |node: &&ClusterNode| {
         let name = node.config.inter_broker_listener.clone();
-        let lacks_it = |other: &&&ClusterNode| {
+        let lacks_listener = |other: &&&ClusterNode| {
             let mut listeners = other.config.listeners.of_broker();
             listeners.all(|listener| listener.name != name)
         };
-        let search = || brokers.iter().find(lacks_it);
-        let other = (*lacking.entry(name.clone()).or_insert_with(search))?.place(LISTENERS);
+        let search = || brokers.iter().find(lacks_listener);
+        let other = (*first_lacking_by_name
+            .entry(name.clone())
+            .or_insert_with(search))?
+        .place(LISTENERS);
         let problem = inter_broker_listener_missing(&name, &other);
         Some(node.finding(INTER_BROKER, problem).against(other))
     };
@@ -99,63 +105,69 @@ enum ConnectingSide {
     Clients,
 }
 
-/// Returns a finding if a node has another protocol for a listener than the first node.
-fn differing(
+/// Returns a finding if `node` and `first` map the listener to different protocols.
+fn protocol_mismatch(
     name: &str,
-    users: ConnectingSide,
+    side: ConnectingSide,
     node: &ClusterNode,
     first: &ClusterNode,
 ) -> Option<ConfigFinding> {
-    let [own, others] = [node, first].map(|node| node.config.listeners.protocol(name));
-    let (own, others) = own.zip(others).filter(|(own, others)| own != others)?;
+    let [protocol, expected] = [node, first].map(|node| node.config.listeners.protocol(name));
+    let (protocol, expected) = protocol
+        .zip(expected)
+        .filter(|(protocol, expected)| protocol != expected)?;
     let other = first.place(PROTOCOL_MAP);
-    let problem = match users {
-        ConnectingSide::Nodes => protocols_of_nodes(name, own.name(), &other, others.name()),
-        ConnectingSide::Clients => protocols_for_clients(name, own.name(), &other, others.name()),
+    let problem = match side {
+        ConnectingSide::Nodes => protocols_of_nodes(name, protocol.name(), &other, expected.name()),
+        ConnectingSide::Clients => {
+            protocols_for_clients(name, protocol.name(), &other, expected.name())
+        }
     };
     Some(node.finding(PROTOCOL_MAP, problem).against(other))
 }
 
-/// A node connects with the protocol of its own map, whatever the controller speaks
-/// (`KafkaRaftManager.buildNetworkClient`). Only the first controller listener of a node is used.
-fn protocols_of_controllers(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
+/// A node connects with the protocol from its own map, regardless of the controller's
+/// (`KafkaRaftManager.buildNetworkClient`). It uses only its first controller listener.
+fn compare_controller_protocols(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
     let of_quorum = |node: &ClusterNode| node.config.listeners.of_quorum();
     let used: BTreeSet<String> = nodes.iter().filter_map(of_quorum).collect();
-    let (mut first_with, mut found) = (BTreeMap::new(), Vec::new());
+    let mut first_by_name = BTreeMap::new();
+    let mut findings = Vec::new();
     for node in controllers(nodes) {
         let names = node.config.listeners.controller_names.iter();
         for name in names.filter(|name| used.contains(*name)) {
-            let first = first_with.entry(name).or_insert(node);
-            found.extend(differing(name, ConnectingSide::Nodes, node, first));
+            let first = first_by_name.entry(name).or_insert(node);
+            findings.extend(protocol_mismatch(name, ConnectingSide::Nodes, node, first));
         }
     }
     for node in nodes.iter().filter(|node| !node.config.roles.is_controller) {
         if let Some(name) = of_quorum(node)
-            && let Some(first) = first_with.get(&name)
+            && let Some(first) = first_by_name.get(&name)
         {
-            found.extend(differing(&name, ConnectingSide::Nodes, node, first));
+            findings.extend(protocol_mismatch(&name, ConnectingSide::Nodes, node, first));
         }
     }
-    found
+    findings
 }
 
-/// A follower does the same towards a leader (`BrokerBlockingSender`), and a client has one protocol
-/// for all brokers.
-fn protocols_of_brokers(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
+/// A follower connects with the protocol from its own map (`BrokerBlockingSender`), and a client
+/// uses one protocol for all brokers.
+fn compare_broker_protocols(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
     let used = brokers(nodes).map(|node| &node.config.inter_broker_listener);
     let used: BTreeSet<&String> = used.collect();
-    let (mut first_with, mut found) = (BTreeMap::new(), Vec::new());
+    let mut first_by_name = BTreeMap::new();
+    let mut findings = Vec::new();
     for node in brokers(nodes) {
         for listener in node.config.listeners.of_broker() {
             let name = &listener.name;
-            let users = if used.contains(name) {
+            let side = if used.contains(name) {
                 ConnectingSide::Nodes
             } else {
                 ConnectingSide::Clients
             };
-            let first = first_with.entry(name).or_insert(node);
-            found.extend(differing(name, users, node, first));
+            let first = first_by_name.entry(name).or_insert(node);
+            findings.extend(protocol_mismatch(name, side, node, first));
         }
     }
-    found
+    findings
 }

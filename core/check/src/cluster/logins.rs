@@ -1,4 +1,5 @@
-//! Whether the nodes accept each other's PLAIN credentials. No message has a user or a password.
+//! Checks that the nodes accept each other's SASL/PLAIN credentials. No message includes a user
+//! name or a password.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -27,7 +28,8 @@ struct NodeLogin<'a> {
     login: &'a PlainLogin,
 }
 
-/// Any controller may lead the quorum, and any broker a partition, so each must accept every node.
+/// Any controller may lead the quorum, and any broker may lead a partition, so each server must
+/// accept every node that uses its listener.
 pub(super) fn compare(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
     let mut by_listener = BTreeMap::<&str, Vec<NodeLogin<'_>>>::new();
     for node in nodes {
@@ -45,12 +47,12 @@ pub(super) fn compare(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
 }
 
 fn compare_listener(logins: &[NodeLogin<'_>]) -> Vec<ConfigFinding> {
-    let servers: Vec<_> = logins.iter().filter(|own| own.login.is_server).collect();
+    let servers: Vec<_> = logins.iter().filter(|peer| peer.login.is_server).collect();
     // Most nodes share one credential, which is then compared once.
-    let mut refusing = BTreeMap::new();
-    let mut found = Vec::new();
+    let mut refusing_server_by_credential = BTreeMap::new();
+    let mut findings = Vec::new();
     for NodeLogin { node, login } in logins {
-        // A node that refuses its own login has a finding already.
+        // A node that refuses its own login is already reported by the single-node rules.
         let credential = login.credential();
         let Some(credential) = credential.filter(|own| !login.is_server || login.accepts(*own))
         else {
@@ -61,11 +63,14 @@ fn compare_listener(logins: &[NodeLogin<'_>]) -> Vec<ConfigFinding> {
                 .iter()
                 .find(|server| !server.login.accepts(credential))
         };
-        if let Some(server) = refusing.entry(credential).or_insert_with(search) {
+        if let Some(server) = refusing_server_by_credential
+            .entry(credential)
+            .or_insert_with(search)
+        {
             let other = server.node.place(&server.login.key);
             let problem = plain_login_refused(&login.listener, &other);
-            found.push(node.finding(&login.key, problem).against(other));
+            findings.push(node.finding(&login.key, problem).against(other));
         }
     }
-    found
+    findings
 }

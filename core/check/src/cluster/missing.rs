@@ -1,4 +1,5 @@
-//! Whether a set of `server.properties` may lack a controller that its nodes name.
+//! Detects controllers that the nodes refer to, but whose `server.properties` is not among the
+//! checked files. The user can declare such a controller with `--outside-name`.
 
 use alloc::collections::BTreeSet;
 
@@ -30,43 +31,47 @@ declare_rules! {
     }
 }
 
-/// Returns whether the user has declared a controller that the nodes name, and that is no file.
-pub(super) fn any_declared(nodes: &[ClusterNode], outside: &OutsideNames) -> bool {
-    let ids = ids(nodes);
+/// Returns whether a bootstrap server, or a voter without a file, matches `--outside-name`.
+pub(super) fn has_outside_controller(nodes: &[ClusterNode], outside: &OutsideNames) -> bool {
+    let controller_ids = controller_ids(nodes);
     nodes.iter().any(|node| {
         let quorum = &node.config.quorum;
-        let (mut voters, mut servers) = (quorum.voters.iter(), quorum.bootstrap_servers.iter());
-        voters.any(|(id, address)| !ids.contains(id) && outside.has(&address.host))
+        let mut voters = quorum.voters.iter();
+        let mut servers = quorum.bootstrap_servers.iter();
+        voters.any(|(id, address)| !controller_ids.contains(id) && outside.has(&address.host))
             || servers.any(|server| outside.has(&server.host))
     })
 }
 
-fn ids(nodes: &[ClusterNode]) -> BTreeSet<i32> {
-    let ids = controllers(nodes).map(|node| node.config.node_id.get());
-    ids.collect()
+fn controller_ids(nodes: &[ClusterNode]) -> BTreeSet<i32> {
+    let controller_ids = controllers(nodes).map(|node| node.config.node_id.get());
+    controller_ids.collect()
 }
 
-/// Returns the gap of the first controller that is named, but is neither a file nor declared.
-/// `are_voters_counted` is true if the rule about static voters has been applied.
-pub(super) fn controller(
+/// Returns a "not checked" note for the first controller that has no file and does not match
+/// `--outside-name`. `are_static_voters_checked` is true if missing static voters have already been
+/// reported as errors.
+pub(super) fn find_unchecked_controller(
     nodes: &[ClusterNode],
     outside: &OutsideNames,
-    are_voters_counted: bool,
+    are_static_voters_checked: bool,
 ) -> Option<ConfigFinding> {
-    let ids = ids(nodes);
+    let controller_ids = controller_ids(nodes);
     nodes.iter().find_map(|node| {
         let quorum = &node.config.quorum;
         if quorum.is_static() {
-            let mut voters = quorum.voters.iter().filter(|_| !are_voters_counted);
-            let (id, address) =
-                voters.find(|(id, address)| !ids.contains(id) && !outside.has(&address.host))?;
+            let mut voters = quorum.voters.iter().filter(|_| !are_static_voters_checked);
+            let (id, address) = voters.find(|(id, address)| {
+                !controller_ids.contains(id) && !outside.has(&address.host)
+            })?;
             return Some(node.finding(VOTERS, voter_not_given(*id, &address.host)));
         }
-        // A file does not show the names of its machine, so only the number tells.
+        // Bootstrap servers have no node ids, and a file does not list its machine's host names, so
+        // only the counts can be compared.
         let servers = quorum.bootstrap_servers.iter();
         let servers = servers.filter(|server| !outside.has(&server.host));
         let servers: BTreeSet<_> = servers.map(Address::destination).collect();
-        let problem = || more_servers_than_controllers(servers.len(), ids.len());
-        (servers.len() > ids.len()).then(|| node.finding(BOOTSTRAP_SERVERS, problem()))
+        let problem = || more_servers_than_controllers(servers.len(), controller_ids.len());
+        (servers.len() > controller_ids.len()).then(|| node.finding(BOOTSTRAP_SERVERS, problem()))
     })
 }

@@ -1,5 +1,5 @@
-//! `kafka-storage check`: whether the configurations of several nodes form one cluster. Kafka checks
-//! each by itself, and shows these faults only once the nodes run.
+//! Checks that the configurations of several nodes form one cluster. Kafka validates each node in
+//! isolation, so these errors otherwise appear only once the nodes run.
 
 pub(crate) mod addresses;
 pub(crate) mod flags;
@@ -36,12 +36,12 @@ pub(crate) use node::ClusterNode;
 pub use outside::OutsideName;
 use report::ClusterReport;
 
-/// The files of a cluster, or its containers.
+/// Collects the nodes of a cluster, from files or containers, and the findings about them.
 #[derive(Debug, Default)]
 pub struct Cluster {
-    /// The number of files.
-    files: usize,
-    /// The files that Kafka accepts.
+    /// The number of added files, including invalid ones.
+    file_count: usize,
+    /// The nodes of the files that Kafka accepts.
     nodes: Vec<ClusterNode>,
     report: ClusterReport,
 }
@@ -49,8 +49,8 @@ pub struct Cluster {
 impl Cluster {
     /// Adds the file of a node, or the reason why it cannot be read.
     pub fn add_file(&mut self, path: &str, file: Result<ServerProperties<'_>, ConfigFinding>) {
-        self.files = self.files.saturating_add(1);
-        self.report.name_file(path);
+        self.file_count = self.file_count.saturating_add(1);
+        self.report.register_file(path);
         match file {
             Ok(file) => {
                 let surroundings = Surroundings::default();
@@ -62,10 +62,11 @@ impl Cluster {
         }
     }
 
-    /// Adds a file that was found in a directory, and so may have only some keys of its node.
+    /// Adds a file that a directory search found. It may hold only part of its node's
+    /// configuration.
     pub(crate) fn add_discovered_file(&mut self, path: &str, mut file: ServerProperties<'_>) {
-        self.files = self.files.saturating_add(1);
-        self.report.name_file(path);
+        self.file_count = self.file_count.saturating_add(1);
+        self.report.register_file(path);
         let node = self.add_review(None, fragment::review(&mut file), Surroundings::default());
         self.nodes.extend(node);
     }
@@ -75,55 +76,58 @@ impl Cluster {
         self.check_with(&OutsideNames::default())
     }
 
-    /// Compares the files of a cluster whose other controllers have these names.
+    /// Compares the files. `outside` has the hosts of controllers that are defined elsewhere.
     pub(crate) fn check_with(mut self, outside: &OutsideNames) -> Checked {
         let nodes = mem::take(&mut self.nodes);
-        // A refused file may be that of a voter, and has a finding of its own.
-        let has_all_files = nodes.len() == self.files;
-        let is_whole = has_all_files && nodes.len() > 1 && !missing::any_declared(&nodes, outside);
-        self.compare(&nodes, is_whole);
+        // An invalid file may belong to a voter, which must not also be reported as missing.
+        let has_all_files = nodes.len() == self.file_count;
+        let is_whole_cluster =
+            has_all_files && nodes.len() > 1 && !missing::has_outside_controller(&nodes, outside);
+        self.compare(&nodes, is_whole_cluster);
         if has_all_files {
-            // A voter that a whole cluster lacks is a fault.
-            let gap = missing::controller(&nodes, outside, is_whole);
-            let ports = servers::compare(&nodes, &|host| outside.has(host));
-            for found in gap.into_iter().chain(ports) {
-                self.report.add(&found);
+            // For a whole cluster, `compare` has already reported missing static voters as errors.
+            let unchecked = missing::find_unchecked_controller(&nodes, outside, is_whole_cluster);
+            let port_findings = servers::compare(&nodes, &|host| outside.has(host));
+            for finding in unchecked.into_iter().chain(port_findings) {
+                self.report.add(&finding);
             }
         }
         self.report.finish()
     }
 
-    /// Checks one file, and asks for no other node.
+    /// Checks one file, without reporting the other nodes as missing.
     pub(crate) fn check_alone(mut self) -> Checked {
         let nodes = mem::take(&mut self.nodes);
         self.compare(&nodes, false);
         self.report.finish()
     }
 
-    /// Adds what the rules say about one node. Returns the node if it can be compared with others.
+    /// Adds the findings about one node. Returns the node if it can be compared with others.
     pub(crate) fn add_review(
         &mut self,
         service: Option<Arc<str>>,
         review: Review,
         surroundings: Surroundings,
     ) -> Option<ClusterNode> {
-        let has_fault = review
+        let has_error = review
             .findings
             .iter()
-            .any(|found| !found.severity().is_note());
+            .any(|finding| !finding.severity().is_note());
         let suspicions = review.suspicions.into_iter();
-        let at_first_start = suspicions.filter_map(|one| one.judge(&History::default()));
-        for found in review.findings.into_iter().chain(at_first_start) {
-            self.report.add(&found.in_service(service.as_ref()));
+        let at_first_start =
+            suspicions.filter_map(|conditional| conditional.judge(&History::default()));
+        for finding in review.findings.into_iter().chain(at_first_start) {
+            self.report.add(&finding.in_service(service.as_ref()));
         }
         self.report.not_checked.extend(review.not_checked);
         self.report.releases.insert(review.dialect.in_words());
-        if review.config.is_some() || !has_fault {
-            (self.report).add_counted(service.as_ref(), review.config.as_ref());
+        if review.config.is_some() || !has_error {
+            self.report
+                .record_checked_node(service.as_ref(), review.config.as_ref());
         }
         let Some(config) = review.config else {
-            if !has_fault {
-                self.count_node_in_part();
+            if !has_error {
+                self.count_partial_node();
             }
             return None;
         };
@@ -131,7 +135,7 @@ impl Cluster {
         Some(ClusterNode {
             service,
             surroundings,
-            ..ClusterNode::alone(config)
+            ..ClusterNode::from_config(config)
         })
     }
 
@@ -148,17 +152,17 @@ impl Cluster {
         self.report.nodes = self.report.nodes.saturating_add(1);
     }
 
-    const fn count_node_in_part(&mut self) {
+    const fn count_partial_node(&mut self) {
         self.report.nodes_in_part = self.report.nodes_in_part.saturating_add(1);
     }
 
-    /// Gives a file its position among the others, by which the findings are sorted.
+    /// Registers a file. Findings are sorted in the order in which their files were registered.
     pub(crate) fn name_file(&mut self, path: &str) {
-        self.report.name_file(path);
+        self.report.register_file(path);
     }
 
-    pub(crate) fn add_found(&mut self, found: &ConfigFinding) {
-        self.report.add(found);
+    pub(crate) fn add_found(&mut self, finding: &ConfigFinding) {
+        self.report.add(finding);
     }
 
     /// Adds a phrase to the verdict's list of what was not checked.
@@ -166,11 +170,11 @@ impl Cluster {
         self.report.not_checked.insert(what.into());
     }
 
-    /// Applies the rules between the nodes of one cluster. `is_whole` is true if it has no others.
-    pub(crate) fn compare(&mut self, nodes: &[ClusterNode], is_whole: bool) {
+    /// Applies the cross-node rules. `is_whole_cluster` is true if the cluster has no other nodes.
+    pub(crate) fn compare(&mut self, nodes: &[ClusterNode], is_whole_cluster: bool) {
         self.report.add_group(nodes);
-        for found in rules::all(nodes, is_whole) {
-            self.report.add(&found);
+        for finding in rules::check_all(nodes, is_whole_cluster) {
+            self.report.add(&finding);
         }
     }
 }

@@ -1,4 +1,4 @@
-//! A node whose configuration Kafka accepts, as the rules between nodes see it.
+//! A node with a valid configuration: the input of the cross-node rules.
 
 use alloc::sync::Arc;
 
@@ -11,18 +11,19 @@ use crate::properties::surroundings::Surroundings;
 /// A node, and where it runs.
 #[derive(Debug, Clone)]
 pub(crate) struct ClusterNode {
-    /// Its service or its pod, if it runs in a container.
+    /// The Compose service or Kubernetes pod, if the node runs in a container.
     pub(crate) service: Option<Arc<str>>,
-    /// A name that it shares with its replicas, if it runs in a container.
+    /// The name that all replicas of the container share.
     pub(crate) workload: Option<Arc<str>>,
-    /// True if other nodes may reach its container through a port that leads to another one.
+    /// True if other nodes may reach the container through a port mapping.
     pub(crate) may_have_forwarded_port: bool,
     pub(crate) config: NodeConfig,
     pub(crate) surroundings: Surroundings,
 }
 
 impl ClusterNode {
-    pub(crate) fn alone(config: NodeConfig) -> Self {
+    /// Creates a node that has no container.
+    pub(crate) fn from_config(config: NodeConfig) -> Self {
         Self {
             service: None,
             workload: None,

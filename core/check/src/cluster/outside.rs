@@ -1,4 +1,4 @@
-//! The hosts that the user declares to be outside the checked files.
+//! `--outside-name`: hosts that the user declares to be defined outside the checked files.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -6,39 +6,37 @@ use core::str::FromStr;
 
 use krabka_format_formatter::voters::reach::{Destination, is_host};
 
-/// A value of `--outside-name`: a host, an address, or with `*.DOMAIN` all names in a domain.
+/// A value of `--outside-name`: a host name, an IP address, or `*.DOMAIN` for a whole domain.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct OutsideName {
-    /// The host, or the domain with a dot before it.
+    /// The normalised host, or the domain with a leading dot.
     text: String,
 }
 
-/// All values of `--outside-name`. A check takes it on trust that they lead to the nodes that are
-/// meant.
+/// All values of `--outside-name`. The check assumes that these hosts reach the intended nodes.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub struct OutsideNames(Vec<OutsideName>);
 
-/// A value of `--outside-name` that is no host and no domain.
+/// The error for a value of `--outside-name` that is neither a host nor a domain.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
 #[display("it must be a host name or an address without a port, or *.DOMAIN")]
 #[non_exhaustive]
-pub struct NotAHost;
+pub struct InvalidOutsideName;
 
-impl core::error::Error for NotAHost {}
+impl core::error::Error for InvalidOutsideName {}
 
-/// Returns the one spelling of a host.
-fn spelling(host: &str) -> String {
+fn normalize_host(host: &str) -> String {
     Destination::new(host, 0).host
 }
 
 impl FromStr for OutsideName {
-    type Err = NotAHost;
+    type Err = InvalidOutsideName;
 
-    fn from_str(name: &str) -> Result<Self, NotAHost> {
+    fn from_str(name: &str) -> Result<Self, InvalidOutsideName> {
         let text = match name.strip_prefix("*.") {
-            Some(domain) if is_host(domain) => [".", &spelling(domain)].concat(),
-            None if is_host(name) => spelling(name),
-            _ => return Err(NotAHost),
+            Some(domain) if is_host(domain) => [".", &normalize_host(domain)].concat(),
+            None if is_host(name) => normalize_host(name),
+            _ => return Err(InvalidOutsideName),
         };
         Ok(Self { text })
     }
@@ -51,11 +49,12 @@ impl FromIterator<OutsideName> for OutsideNames {
 }
 
 impl OutsideNames {
+    /// Returns whether any value matches `host`.
     pub(crate) fn has(&self, host: &str) -> bool {
         if self.0.is_empty() {
             return false;
         }
-        let host = spelling(host);
+        let host = normalize_host(host);
         self.0.iter().any(|OutsideName { text }| {
             host == *text || (text.starts_with('.') && host.ends_with(text))
         })

@@ -1,4 +1,4 @@
-//! The question to `doctor` about a node whose configuration is known.
+//! Builds a `doctor` request (a [`Question`]) from a node's configuration and its Kafka version.
 
 use alloc::format;
 
@@ -12,12 +12,13 @@ use crate::properties::release::Kafka;
 use crate::properties::review::Review;
 
 impl NodeConfig {
-    /// Returns the question with all that `check` would find.
+    /// Builds the `doctor` request for this node, including the findings that `check` would report.
     pub fn question_with(&self, review: Review) -> Question {
-        let (mut found, mut suspicions) = (review.findings, review.suspicions);
-        let node = ClusterNode::alone(self.clone());
-        found.extend(node.findings_alone());
-        suspicions.extend(node.suspicions_alone());
+        let mut found = review.findings;
+        let mut suspicions = review.suspicions;
+        let node = ClusterNode::from_config(self.clone());
+        found.extend(node.single_node_findings());
+        suspicions.extend(node.single_node_conditional_findings());
         let configuration = Configuration {
             found,
             suspicions,
@@ -33,7 +34,7 @@ impl NodeConfig {
         question
     }
 
-    /// Adds the Kafka that is to start to the result of [`Self::question_with`].
+    /// Sets the Kafka version in a request from [`Self::question_with`].
     pub fn name_kafka(&self, kafka: &Kafka, question: &mut Question) {
         kafka.name_in(question);
         question.kafka = self.kafka_version(kafka.dialect);
@@ -41,7 +42,8 @@ impl NodeConfig {
 }
 
 impl Kafka {
-    /// Adds this Kafka to a question. A version that is not known makes the verdict `unknown`.
+    /// Sets this Kafka version in a `doctor` request. An unknown version makes the verdict
+    /// `unknown`.
     #[doc(hidden)]
     pub fn name_in(&self, question: &mut Question) {
         question.kafka = self.dialect.version();

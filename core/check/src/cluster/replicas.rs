@@ -1,4 +1,4 @@
-//! Whether a cluster has enough brokers for its internal topics.
+//! Checks that a cluster has enough brokers for the replication factors of its internal topics.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
@@ -8,7 +8,7 @@ use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::shown::counted;
 
 use super::node::{ClusterNode, brokers};
-use crate::properties::internal_topics::Replication;
+use crate::properties::internal_topics::ReplicaRequirement;
 use crate::rule::{Words, declare_rules};
 
 declare_rules! {
@@ -34,45 +34,46 @@ declare_rules! {
     }
 }
 
-/// The controller creates no topic with more replicas than brokers (`StripedReplicaPlacer`). The nodes
-/// start nevertheless, and more brokers may come, so this is a note.
+/// The controller cannot create a topic with more replicas than brokers (`StripedReplicaPlacer`).
+/// This is only a note, because the nodes still start and more brokers may be added.
 pub(super) fn compare(nodes: &[ClusterNode], is_whole_cluster: bool) -> Vec<Suspicion> {
-    if !is_whole_cluster && !matches!(nodes, [node] if seems_alone(node)) {
+    if !is_whole_cluster && !matches!(nodes, [node] if is_sole_controller(node)) {
         return Vec::new();
     }
-    let count = brokers(nodes).count();
-    let (mut seen, mut found) = (BTreeSet::new(), Vec::new());
+    let broker_count = brokers(nodes).count();
+    let mut seen = BTreeSet::new();
+    let mut findings = Vec::new();
     for node in brokers(nodes) {
         for replication in node.config.internal_topics.iter().copied() {
-            if replication.replicas > count && seen.insert(replication) {
-                found.push(Suspicion::TooFewBrokers {
+            if replication.replicas > broker_count && seen.insert(replication) {
+                findings.push(Suspicion::TooFewBrokers {
                     place: node.place(replication.key),
-                    problem: too_few(replication, count),
+                    problem: describe_shortage(replication, broker_count),
                 });
             }
         }
     }
-    found
+    findings
 }
 
-fn too_few(replication: Replication, count: usize) -> Problem {
-    let Replication {
+fn describe_shortage(replication: ReplicaRequirement, broker_count: usize) -> Problem {
+    let ReplicaRequirement {
         key,
         replicas,
         is_default,
-        users,
+        needed_by,
     } = replication;
     let source = Words(if is_default { " by default" } else { "" });
-    let brokers = counted(count, "broker", "brokers");
-    let fault = too_few_brokers(key, replicas, source, Words(users), &brokers);
-    // Many clusters have no transactions, so `--strict` passes a default that only they need.
+    let brokers = counted(broker_count, "broker", "brokers");
+    let problem = too_few_brokers(key, replicas, source, Words(needed_by), &brokers);
+    // Many clusters use no transactions, so a default transaction setting must not fail `--strict`.
     if is_default && key.starts_with("transaction.") {
-        return too_few_for_transactions(&fault);
+        return too_few_for_transactions(&problem);
     }
-    fault
+    problem
 }
 
-/// Returns whether a node is the only controller that it names.
-fn seems_alone(node: &ClusterNode) -> bool {
+/// Returns whether the node is a controller whose quorum settings list at most one address.
+fn is_sole_controller(node: &ClusterNode) -> bool {
     node.config.roles.is_controller && !node.config.quorum.names_several()
 }

@@ -1,4 +1,5 @@
-//! The rules between the nodes of a cluster. Each takes a time that is linear in the number of nodes.
+//! Runs all cross-node rules, and defines those for node ids and log directory paths. Each rule
+//! takes linear time in the number of nodes.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -34,33 +35,37 @@ declare_rules! {
     }
 }
 
-/// Applies every rule, as at the first start of a cluster. `is_whole_cluster` is true if each of its
-/// nodes is among `nodes`.
-pub(super) fn all(nodes: &[ClusterNode], is_whole_cluster: bool) -> Vec<ConfigFinding> {
+/// Applies every rule, assuming the cluster's first start. `is_whole_cluster` is true if the
+/// cluster has no nodes besides `nodes`.
+pub(super) fn check_all(nodes: &[ClusterNode], is_whole_cluster: bool) -> Vec<ConfigFinding> {
     let at_first_start = |suspicions: Vec<Suspicion>| {
-        (suspicions.into_iter()).filter_map(|one| one.judge(&History::default()))
+        suspicions
+            .into_iter()
+            .filter_map(|conditional| conditional.judge(&History::default()))
     };
-    let mut found: Vec<ConfigFinding> = nodes.iter().flat_map(directories).collect();
-    found.extend(repeated_node_ids(nodes));
-    found.extend(voters::compare(nodes, is_whole_cluster));
-    found.extend(at_first_start(voters::compare_ports(nodes)));
-    found.extend(listeners::compare(nodes));
-    found.extend(logins::compare(nodes));
-    found.extend(addresses::compare(nodes));
-    found.extend(at_first_start(replicas::compare(nodes, is_whole_cluster)));
-    found
+    let mut findings: Vec<ConfigFinding> = nodes.iter().flat_map(check_log_directories).collect();
+    findings.extend(check_unique_node_ids(nodes));
+    findings.extend(voters::compare(nodes, is_whole_cluster));
+    findings.extend(at_first_start(voters::compare_ports(nodes)));
+    findings.extend(listeners::compare(nodes));
+    findings.extend(logins::compare(nodes));
+    findings.extend(addresses::compare(nodes));
+    findings.extend(at_first_start(replicas::compare(nodes, is_whole_cluster)));
+    findings
 }
 
-/// For `doctor`, which has rules of its own about the directories. The others need two nodes.
+/// The subset of the rules that `doctor` runs on one node. It checks the directories itself, and
+/// the remaining rules need two nodes.
 impl ClusterNode {
-    pub(crate) fn findings_alone(&self) -> Vec<ConfigFinding> {
+    pub(crate) fn single_node_findings(&self) -> Vec<ConfigFinding> {
         let nodes = slice::from_ref(self);
-        let mut found = voters::compare(nodes, false);
-        found.extend(listeners::compare(nodes));
-        found
+        let mut findings = voters::compare(nodes, false);
+        findings.extend(listeners::compare(nodes));
+        findings
     }
 
-    pub(crate) fn suspicions_alone(&self) -> Vec<Suspicion> {
+    /// Returns the findings that depend on the state of the node's disks.
+    pub(crate) fn single_node_conditional_findings(&self) -> Vec<Suspicion> {
         let nodes = slice::from_ref(self);
         let mut suspicions = voters::compare_ports(nodes);
         suspicions.extend(replicas::compare(nodes, false));
@@ -69,20 +74,21 @@ impl ClusterNode {
 }
 
 /// Returns the request of a format without flags. The paths do not depend on the release.
-fn request(node: &ClusterNode) -> Option<Request> {
+fn default_format_request(node: &ClusterNode) -> Option<Request> {
     let mut settings = node.config.settings();
     settings.features.release = Some(KafkaRelease::LATEST.latest(false).name().into());
     settings.check().ok()
 }
 
-/// Returns what a format would say about the paths. A broker takes each directory in a log directory
-/// for a partition, and stops on another name (`LogManager.loadLogs`).
-fn directories(node: &ClusterNode) -> Vec<ConfigFinding> {
-    // These messages quote whole paths, and a comment may hold a secret. It has a note of its own.
+/// Returns the findings that a format would report about the paths. Nested log directories are an
+/// error, because a broker parses every subdirectory name as a partition (`LogManager.loadLogs`).
+fn check_log_directories(node: &ClusterNode) -> Vec<ConfigFinding> {
+    // These messages quote whole paths, and a trailing comment in a path may hold a secret. The
+    // comment is reported by another rule.
     if node.config.storage.has_comment() {
         return Vec::new();
     }
-    let Some(request) = request(node) else {
+    let Some(request) = default_format_request(node) else {
         return Vec::new();
     };
     let nested = refuse_nested_paths(request.log_directories(), request.nesting.outer).err();
@@ -90,14 +96,15 @@ fn directories(node: &ClusterNode) -> Vec<ConfigFinding> {
     let nested = nested.map(|error| Problem::of_error(error.code(), &error));
     let notes = notes_on_request(&request).into_iter();
     let notes = notes.map(|note| Problem::of_error(note.code(), &note));
-    let found = |problem| node.finding(node.config.storage.log_dirs_key, problem);
-    nested.into_iter().chain(notes).map(found).collect()
+    let to_finding = |problem| node.finding(node.config.storage.log_dirs_key, problem);
+    nested.into_iter().chain(notes).map(to_finding).collect()
 }
 
 /// Brokers and controllers share one space of ids. The controller refuses the second broker with an
 /// id (`ClusterControlManager.registerBroker`).
-fn repeated_node_ids(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
-    let (mut last_with_id, mut found) = (BTreeMap::new(), Vec::new());
+fn check_unique_node_ids(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
+    let mut last_with_id = BTreeMap::new();
+    let mut findings = Vec::new();
     for node in nodes {
         let id = node.config.node_id;
         if let Some(earlier) = last_with_id.insert(id, node) {
@@ -107,8 +114,8 @@ fn repeated_node_ids(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
             } else {
                 node_id_repeated(id.get(), &other)
             };
-            found.push(node.finding(NODE_ID, problem).against(other));
+            findings.push(node.finding(NODE_ID, problem).against(other));
         }
     }
-    found
+    findings
 }

@@ -1,4 +1,5 @@
-//! Whether a controller listens on the port of each bootstrap server.
+//! Checks that a controller listens on the port of each entry in
+//! `controller.quorum.bootstrap.servers`.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -38,26 +39,30 @@ declare_rules! {
 pub(crate) enum ServerPort {
     /// A controller listens on it, or nothing shows otherwise.
     MayBeOpen,
-    /// No controller has this port, but the host may be one that forwards it.
+    /// No controller has this port, but the host may be a proxy that forwards it.
     OfNoController,
-    /// The host is that of a node, which has no controller listener on this port.
+    /// The host is a known node without a controller listener on this port.
     Closed,
 }
 
-/// Returns the finding about the bootstrap servers of a node. A broker needs one that answers, or it
-/// cannot register and ends (`RequestManager`). A controller may know the voters from its log.
+/// Checks the bootstrap servers of one node. A broker exits if none of them answers, because it
+/// cannot register (`RequestManager`). A controller only gets a note, because it may know the
+/// voters from its log.
 pub(crate) fn judge_ports(
     node: &ClusterNode,
-    port_of: &dyn Fn(&Address) -> ServerPort,
+    port_state: &dyn Fn(&Address) -> ServerPort,
 ) -> Option<ConfigFinding> {
     let config = &node.config;
-    // The list of voters wins.
+    // `controller.quorum.voters` takes precedence.
     if config.quorum.is_static() {
         return None;
     }
     let mut servers = config.quorum.bootstrap_servers.iter();
-    let all_are_closed = (servers.clone()).all(|server| port_of(server) == ServerPort::Closed);
-    let Address { host, port } = servers.find(|server| port_of(server) != ServerPort::MayBeOpen)?;
+    let all_are_closed = servers
+        .clone()
+        .all(|server| port_state(server) == ServerPort::Closed);
+    let Address { host, port } =
+        servers.find(|server| port_state(server) != ServerPort::MayBeOpen)?;
     let problem = if all_are_closed && !config.roles.is_controller {
         no_server_listens(host, *port)
     } else {
@@ -66,39 +71,43 @@ pub(crate) fn judge_ports(
     Some(node.finding(BOOTSTRAP_SERVERS, problem))
 }
 
-/// Applies the rule to files, in which only a listener shows the host of a controller.
+/// Applies the rule to properties files, where a controller's hosts are known only from its
+/// listeners. `is_outside` matches the hosts of `--outside-name`.
 pub(super) fn compare(
     nodes: &[ClusterNode],
-    is_declared: &dyn Fn(&str) -> bool,
+    is_outside: &dyn Fn(&str) -> bool,
 ) -> Vec<ConfigFinding> {
-    let mut by_host = BTreeMap::<String, BTreeSet<i32>>::new();
+    let mut ports_by_host = BTreeMap::<String, BTreeSet<i32>>::new();
     for node in controllers(nodes) {
         let listeners = &node.config.listeners;
-        let all = (listeners.bound.iter()).chain(listeners.advertised.iter().flatten());
-        let is_of_controller =
+        let endpoints = listeners
+            .bound
+            .iter()
+            .chain(listeners.advertised.iter().flatten());
+        let is_controller_listener =
             |listener: &&Listener| listeners.controller_names.contains(&listener.name);
         // The advertised port counts too, since a port may be forwarded.
-        let ports = all.clone().filter(is_of_controller);
+        let ports = endpoints.clone().filter(is_controller_listener);
         let ports: Vec<i32> = ports.map(|listener| listener.port).collect();
-        for listener in all {
+        for listener in endpoints {
             let host = Destination::new(&listener.host, 0).host;
-            by_host.entry(host).or_default().extend(&ports);
+            ports_by_host.entry(host).or_default().extend(&ports);
         }
     }
-    let all_ports: BTreeSet<i32> = by_host.values().flatten().copied().collect();
-    let count = controllers(nodes).count();
-    let judge = |node: &ClusterNode| {
-        // Controllers that the files lack may share a host with those that they have.
-        let has_all = node.config.quorum.bootstrap_servers.len() <= count;
+    let all_ports: BTreeSet<i32> = ports_by_host.values().flatten().copied().collect();
+    let controller_count = controllers(nodes).count();
+    let check_node = |node: &ClusterNode| {
+        // A controller whose file is missing may use another port on a known host.
+        let has_all_controllers = node.config.quorum.bootstrap_servers.len() <= controller_count;
         judge_ports(node, &|server| {
             let port = i32::from(server.port);
-            match by_host.get(&server.destination().host) {
-                _ if !has_all || is_declared(&server.host) => ServerPort::MayBeOpen,
+            match ports_by_host.get(&server.destination().host) {
+                _ if !has_all_controllers || is_outside(&server.host) => ServerPort::MayBeOpen,
                 _ if all_ports.contains(&port) => ServerPort::MayBeOpen,
                 Some(_) => ServerPort::Closed,
                 None => ServerPort::OfNoController,
             }
         })
     };
-    nodes.iter().filter_map(judge).collect()
+    nodes.iter().filter_map(check_node).collect()
 }

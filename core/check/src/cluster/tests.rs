@@ -1,4 +1,4 @@
-//! Tests of the rules between files. Each changes the second of two sound nodes.
+//! Tests of the cross-node rules. Most start with two valid nodes, and change the second.
 
 use alloc::format;
 use alloc::string::String;
@@ -18,13 +18,13 @@ const TWO_REPLICAS: [&str; 2] = [
 fn check(changes: &[&str]) -> Vec<Finding> {
     let mut cluster = Cluster::default();
     for (id, changes) in [(1, &[][..]), (2, changes)] {
-        let own = [
+        let base = [
             format!("node.id={id}"),
             format!("listeners=PLAINTEXT://h{id}:9092,CONTROLLER://h{id}:9093"),
             "advertised.listeners".into(),
             "controller.quorum.voters=1@h1:9093,2@h2:9093".into(),
         ];
-        let lines = own
+        let lines = base
             .iter()
             .map(String::as_str)
             .chain(changes.iter().copied());
@@ -36,23 +36,23 @@ fn check(changes: &[&str]) -> Vec<Finding> {
 }
 
 #[track_caller]
-fn assert_found(changes: &[&str], expected: &[&str]) {
-    let placed = |Finding {
-                      file, line, code, ..
-                  }| format!("{}:{line} {code}", file.unwrap());
-    let found: Vec<String> = check(changes).into_iter().map(placed).collect();
+fn assert_findings(changes: &[&str], expected: &[&str]) {
+    let summarize = |Finding {
+                         file, line, code, ..
+                     }| format!("{}:{line} {code}", file.unwrap());
+    let found: Vec<String> = check(changes).into_iter().map(summarize).collect();
     assert_eq!(found, expected);
 }
 
 #[test]
-fn finds_nothing_in_a_sound_cluster() {
-    assert_found(&[], &[]);
+fn finds_nothing_in_a_valid_cluster() {
+    assert_findings(&[], &[]);
 }
 
 #[test]
 fn names_the_other_file_of_a_repeated_id() {
     let changes = ["node.id=1"];
-    assert_found(
+    assert_findings(
         &changes,
         &["n1:3 voter-without-node", "n2:2 node-id-repeated"],
     );
@@ -64,24 +64,24 @@ fn names_the_other_file_of_a_repeated_id() {
 }
 
 #[test]
-fn misses_no_voter_while_a_file_is_refused() {
-    assert_found(&["process.roles=boss"], &["n2:1 server-properties"]);
+fn an_invalid_file_is_not_a_missing_voter() {
+    assert_findings(&["process.roles=boss"], &["n2:1 server-properties"]);
 }
 
 #[test]
 fn compares_the_quorums() {
-    assert_found(
+    assert_findings(
         &["controller.quorum.voters=2@h2:9093"],
         &["n2:3 voter-sets-differ"],
     );
-    assert_found(
+    assert_findings(
         &[
             "controller.quorum.voters",
             "controller.quorum.bootstrap.servers=h1:9093",
         ],
         &["n2:10 quorum-modes-mixed"],
     );
-    assert_found(
+    assert_findings(
         &["listeners=PLAINTEXT://h2:9092,CONTROLLER://h2:9094"],
         &["n2:4 listener-mismatch"],
     );
@@ -89,7 +89,7 @@ fn compares_the_quorums() {
 
 #[test]
 fn compares_the_listeners_between_brokers() {
-    assert_found(
+    assert_findings(
         &[
             "listeners=INTERNAL://h2:9092,CONTROLLER://h2:9093",
             "listener.security.protocol.map=INTERNAL:PLAINTEXT,CONTROLLER:PLAINTEXT",
@@ -101,11 +101,11 @@ fn compares_the_listeners_between_brokers() {
 
 #[test]
 fn accepts_localhost_only_for_clients() {
-    assert_found(
+    assert_findings(
         &["listeners=PLAINTEXT://localhost:9092,CONTROLLER://h2:9093"],
         &["n2:4 localhost-among-hosts"],
     );
-    assert_found(
+    assert_findings(
         &[
             "listeners=PLAINTEXT://h2:9092,CONTROLLER://h2:9093,HOST://localhost:9094",
             "listener.security.protocol.map=PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,HOST:PLAINTEXT",
@@ -116,18 +116,18 @@ fn accepts_localhost_only_for_clients() {
 
 /// Kafka 4.3.1 does not start with the first layout, but starts with the second.
 #[test]
-fn judges_the_directories_of_each_node() {
-    assert_found(
+fn checks_the_directories_of_each_node() {
+    assert_findings(
         &["metadata.log.dir=data/metadata"],
         &["n2:9 nested-log-directories"],
     );
-    assert_found(&["log.dirs=data/topics", "metadata.log.dir=data"], &[]);
-    assert_found(&["log.dirs=/tmp/kafka"], &["n2:9 temporary-log-directory"]);
+    assert_findings(&["log.dirs=data/topics", "metadata.log.dir=data"], &[]);
+    assert_findings(&["log.dirs=/tmp/kafka"], &["n2:9 temporary-log-directory"]);
 }
 
 #[test]
 fn reports_a_repeated_id_beside_nested_directories() {
-    assert_found(
+    assert_findings(
         &["node.id=1", "metadata.log.dir=data/metadata"],
         &[
             "n1:3 voter-without-node",
@@ -139,19 +139,19 @@ fn reports_a_repeated_id_beside_nested_directories() {
 
 #[test]
 fn compares_addresses_and_protocols() {
-    assert_found(
+    assert_findings(
         &["advertised.listeners=PLAINTEXT://H1:9092"],
         &["n2:10 address-advertised-twice"],
     );
-    assert_found(&["advertised.listeners=PLAINTEXT://h1:9094"], &[]);
-    assert_found(
+    assert_findings(&["advertised.listeners=PLAINTEXT://h1:9094"], &[]);
+    assert_findings(
         &["share.coordinator.state.topic.replication.factor=3"],
         &["n2:10 too-few-brokers"],
     );
 }
 
-/// Returns the codes for a controller and some brokers. Each broker is its machine, and its listeners
-/// between brokers and for clients.
+/// Returns the finding codes for one controller and some brokers. Each broker is given as
+/// `[machine, inter-broker address, client address]`.
 fn codes_on_machines(brokers: &[[&str; 3]]) -> Vec<&'static str> {
     let node = |machine: &str, lines: &[&str]| {
         let shared = [
@@ -164,7 +164,7 @@ fn codes_on_machines(brokers: &[[&str; 3]]) -> Vec<&'static str> {
                 machine: Some(machine.into()),
                 ..Surroundings::default()
             },
-            ..ClusterNode::alone(accepted(&[&shared[..], lines].concat()))
+            ..ClusterNode::from_config(accepted(&[&shared[..], lines].concat()))
         }
     };
     let controller = [
@@ -173,17 +173,17 @@ fn codes_on_machines(brokers: &[[&str; 3]]) -> Vec<&'static str> {
         "listeners=CONTROLLER://:9093",
     ];
     let mut nodes = Vec::from([node("c", &controller)]);
-    for (id, [machine, between, clients]) in brokers.iter().enumerate() {
+    for (id, [machine, inter_broker, clients]) in brokers.iter().enumerate() {
         let id = format!("node.id={id}");
-        let listeners = format!("listeners=PLAINTEXT://{between},HOST://{clients}");
+        let listeners = format!("listeners=PLAINTEXT://{inter_broker},HOST://{clients}");
         nodes.push(node(machine, &["process.roles=broker", &id, &listeners]));
     }
-    let found = rules::all(&nodes, false);
+    let found = rules::check_all(&nodes, false);
     found.iter().map(|found| found.code().name()).collect()
 }
 
 #[test]
-fn gives_each_container_a_localhost_of_its_own() {
+fn localhost_differs_between_containers() {
     let first = ["a", "a:1", "localhost:2"];
     for (second, expected) in [
         (["b", "b:1", "localhost:3"], &[][..]),
@@ -193,7 +193,7 @@ fn gives_each_container_a_localhost_of_its_own() {
     ] {
         assert_eq!(codes_on_machines(&[first, second]), expected, "{second:?}");
     }
-    // A sole broker finds itself there, and an empty host is the name of each container.
+    // A sole broker may use `localhost`. An empty host resolves to each container's own name.
     assert_eq!(codes_on_machines(&[["a", "localhost:1", "a:2"]]), [""; 0]);
     assert_eq!(
         codes_on_machines(&[["a", ":1", ":2"], ["b", ":1", ":2"]]),

@@ -1,4 +1,5 @@
-//! Whether the nodes agree on a static quorum.
+//! Checks that the nodes agree on a static quorum: they have the same `controller.quorum.voters`,
+//! and each entry matches a controller.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
@@ -61,34 +62,33 @@ declare_rules! {
 }
 
 pub(super) fn compare(nodes: &[ClusterNode], is_whole_cluster: bool) -> Vec<ConfigFinding> {
-    let Some(reference) = with_static_voters(nodes) else {
+    let Some(reference) = reference_node(nodes) else {
         return Vec::new();
     };
-    let other_quorum = |node| other_quorum(node, reference);
-    let mut found: Vec<ConfigFinding> = nodes.iter().filter_map(other_quorum).collect();
-    let (by_id, mut destinations) = (controllers_by_id(nodes), BTreeSet::new());
+    let quorum_mismatch = |node| quorum_mismatch(node, reference);
+    let mut findings: Vec<ConfigFinding> = nodes.iter().filter_map(quorum_mismatch).collect();
+    let by_id = controllers_by_id(nodes);
+    let mut destinations = BTreeSet::new();
     for (id, address) in &reference.config.quorum.voters {
         if !is_unknown_host(&address.host) && !destinations.insert(address.destination()) {
-            found.push(repeated_address(reference, *id, address));
+            findings.push(repeated_address(reference, *id, address));
         }
         if is_whole_cluster && !by_id.contains_key(id) {
-            found.push(voter_without_node(reference, *id));
+            findings.push(voter_without_node(reference, *id));
         }
     }
-    found
+    findings
 }
 
-/// Compares the port of each voter with the one that the list of voters has for it.
+/// Compares each voter's listener port with its entry in `controller.quorum.voters`.
 pub(super) fn compare_ports(nodes: &[ClusterNode]) -> Vec<Suspicion> {
-    let Some(reference) = with_static_voters(nodes) else {
+    let Some(reference) = reference_node(nodes) else {
         return Vec::new();
     };
-    let (by_id, listed) = (
-        controllers_by_id(nodes),
-        reference.config.quorum.voters.iter(),
-    );
+    let by_id = controllers_by_id(nodes);
+    let listed = reference.config.quorum.voters.iter();
     listed
-        .filter_map(|(id, address)| other_port(by_id.get(id)?, address, reference))
+        .filter_map(|(id, address)| port_mismatch(by_id.get(id)?, address, reference))
         .collect()
 }
 
@@ -100,25 +100,27 @@ fn controllers_by_id(nodes: &[ClusterNode]) -> BTreeMap<i32, &ClusterNode> {
     by_id
 }
 
-fn have_other_voters(node: &ClusterNode, other: &ClusterNode) -> bool {
-    let (own, others) = (&node.config.quorum.voters, &other.config.quorum.voters);
+fn voters_differ(node: &ClusterNode, other: &ClusterNode) -> bool {
+    let own = &node.config.quorum.voters;
+    let others = &other.config.quorum.voters;
     let mut addresses = own.values().zip(others.values());
     own.keys().ne(others.keys()) || addresses.any(|(own, other)| own.differs_from(other))
 }
 
-/// Returns the node whose voters the others are compared with. A controller's list counts more than
-/// a broker's, since it decides the elections.
-fn with_static_voters(nodes: &[ClusterNode]) -> Option<&ClusterNode> {
+/// Returns the node whose voter list the others are compared with. A controller is preferred,
+/// because its list decides the elections.
+fn reference_node(nodes: &[ClusterNode]) -> Option<&ClusterNode> {
     controllers(nodes)
         .chain(nodes)
         .find(|node| node.config.quorum.is_static())
 }
 
-/// Each node of a static quorum counts a majority among its own voters (`QuorumState`). A broker may
-/// find a static quorum through bootstrap servers, but a controller would only observe it.
-fn other_quorum(node: &ClusterNode, reference: &ClusterNode) -> Option<ConfigFinding> {
-    let (quorum, other) = (&node.config.quorum, reference.place(VOTERS));
-    let finding = if quorum.is_static() && have_other_voters(node, reference) {
+/// Each node of a static quorum counts a majority among its own voters (`QuorumState`). A broker
+/// may find a static quorum through bootstrap servers, but a controller would only observe it.
+fn quorum_mismatch(node: &ClusterNode, reference: &ClusterNode) -> Option<ConfigFinding> {
+    let quorum = &node.config.quorum;
+    let other = reference.place(VOTERS);
+    let finding = if quorum.is_static() && voters_differ(node, reference) {
         node.finding(VOTERS, voter_sets_differ(&other))
     } else if !quorum.is_static() && node.config.roles.is_controller {
         node.finding(BOOTSTRAP_SERVERS, quorum_modes_mixed(&other))
@@ -142,7 +144,11 @@ fn voter_without_node(reference: &ClusterNode, id: i32) -> ConfigFinding {
 
 /// The other nodes connect to the port in the voter set, with the first controller listener
 /// (`KafkaRaftManager`). The advertised port counts too, since a port may be forwarded.
-fn other_port(voter: &ClusterNode, listed: &Address, reference: &ClusterNode) -> Option<Suspicion> {
+fn port_mismatch(
+    voter: &ClusterNode,
+    listed: &Address,
+    reference: &ClusterNode,
+) -> Option<Suspicion> {
     if voter.may_have_forwarded_port {
         return None;
     }
@@ -150,14 +156,15 @@ fn other_port(voter: &ClusterNode, listed: &Address, reference: &ClusterNode) ->
     let name = listeners.controller_names.first()?;
     let advertised = listeners.advertised.iter().flatten();
     let all = listeners.bound.iter().chain(advertised);
-    let own: Vec<&Listener> = all.filter(|listener| listener.name == *name).collect();
-    if own
+    let quorum_listeners: Vec<&Listener> = all.filter(|listener| listener.name == *name).collect();
+    if quorum_listeners
         .iter()
         .any(|listener| listener.port == i32::from(listed.port))
     {
         return None;
     }
-    let (id, port) = (voter.config.node_id.get(), own.first()?.port);
+    let id = voter.config.node_id.get();
+    let port = quorum_listeners.first()?.port;
     let other = reference.place(VOTERS);
     Some(Suspicion::VoterPort {
         place: voter.place(LISTENERS),

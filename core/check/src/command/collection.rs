@@ -1,4 +1,4 @@
-//! Reads the files of a check, each once, and sorts them by their kinds.
+//! Reads the input files of a check, skips duplicates, and groups the files by kind.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -14,20 +14,21 @@ use zeroize::Zeroizing;
 use super::manifests::ManifestFiles;
 use crate::container::files::split_path;
 use crate::discovery::NameIndex;
-use crate::discovery::comments::Comments;
+use crate::discovery::comments::IgnoreComments;
 use crate::discovery::evidence::{configures_node, has_server_image, runs_client_tool};
-use crate::discovery::file_kind::{FileKind, is_named_compose, is_named_yaml};
+use crate::discovery::file_kind::{FileKind, has_compose_name, has_yaml_name};
 use crate::discovery::input::{Input, InputResult};
-use crate::discovery::marks::{ShortHash, has, searchable};
+use crate::discovery::keywords::{ShortHash, contains_text, searchable};
 use crate::discovery::patterns::Patterns;
 use crate::discovery::request::{Inputs, MOST_FILE_BYTES, Request};
-use crate::discovery::unread::{Unread, alone};
-use crate::discovery::walk::{Chart, DirectoryWalk, DiscoveredFiles, gap_for};
+use crate::discovery::unsupported::{Unsupported, single_finding_result};
+use crate::discovery::walk::{Chart, DirectoryWalk, DiscoveredFiles, unreadable_note};
 
-/// The words with which a compose file takes its image or its keys from another file.
-const REFERS_ELSEWHERE: [&str; 5] = ["env_file", "extends", "include", "image: $", "image: \"$"];
+/// Keywords with which a compose file takes its image or settings from another file.
+const EXTERNAL_REFERENCE_KEYWORDS: [&str; 5] =
+    ["env_file", "extends", "include", "image: $", "image: \"$"];
 
-/// A `server.properties`. One that cannot be read has no bytes.
+/// A `server.properties`. If it cannot be read, `input` is empty and `unreadable` has the error.
 pub(super) struct PropertiesFile {
     pub(super) input: Input,
     pub(super) unreadable: Option<ConfigFinding>,
@@ -39,11 +40,11 @@ pub(super) struct Collection {
     pub(super) properties: Vec<PropertiesFile>,
     pub(super) compose: Vec<Input>,
     pub(super) manifests: ManifestFiles,
-    /// The results of the files that no other file matters for.
-    pub(super) parts: Vec<InputResult>,
+    /// The finished results of the files that depend on no other file.
+    pub(super) results: Vec<InputResult>,
     /// The comments of each file that has been read.
-    pub(super) comments: BTreeMap<String, Comments>,
-    /// False if all files have flags.
+    pub(super) comments: BTreeMap<String, IgnoreComments>,
+    /// False if all inputs are files of command lines.
     pub(super) has_configuration: bool,
     /// The number of paths that a `.gitignore` excluded.
     pub(super) gitignored_paths: usize,
@@ -52,27 +53,28 @@ pub(super) struct Collection {
 }
 
 impl Collection {
-    /// Fails if the only path of `krabka-format` cannot be read.
-    pub(super) fn of(request: &Request, inputs: &dyn Inputs) -> Result<Self, Fault> {
+    /// Reads all inputs. An unreadable path is an error only if it is the single path of
+    /// `krabka-format`. Otherwise it becomes a finding.
+    pub(super) fn read(request: &Request, inputs: &dyn Inputs) -> Result<Self, Fault> {
         let excluded = request.excluded.iter();
         let excluded = excluded.map(|pattern| match pattern.strip_prefix('.') {
-            // A shell completes `./web`, which fits nothing for Git.
+            // Shell completion gives `./web`, which matches nothing in Git. Treat it as `/web`.
             Some(anchored) if anchored.starts_with('/') => anchored.as_bytes(),
             _ => pattern.as_bytes(),
         });
         let mut collector = Collector {
             request,
             inputs,
-            excluded: Patterns::of(excluded),
+            excluded: Patterns::parse(excluded),
             index: NameIndex::default(),
             seen: BTreeSet::new(),
             by_content: BTreeMap::new(),
-            all: Self::default(),
+            collection: Self::default(),
         };
-        // A file that is named and also found counts as named.
+        // Files come before directories, so that a file that is also discovered counts as explicit.
         let mut directories = Vec::new();
         for path in &request.paths {
-            if let Err(fault) = collector.add_named(path) {
+            if let Err(fault) = collector.add_explicit(path) {
                 directories.push((path, fault));
             }
         }
@@ -83,12 +85,12 @@ impl Collection {
                 Ok(()) => {}
             }
         }
-        let mut manifests = mem::take(&mut collector.all.manifests);
+        let mut manifests = mem::take(&mut collector.collection.manifests);
         let index = mem::take(&mut collector.index);
-        manifests.add_used(index, &mut |path| collector.read_found(path));
+        manifests.add_referenced(index, &mut |path| collector.read_discovered(path));
         Ok(Self {
             manifests,
-            ..collector.all
+            ..collector.collection
         })
     }
 }
@@ -102,12 +104,12 @@ struct Collector<'a> {
     seen: BTreeSet<String>,
     /// The paths of the files so far, by a hash of their content.
     by_content: BTreeMap<ShortHash, Vec<String>>,
-    all: Collection,
+    collection: Collection,
 }
 
 impl Collector<'_> {
-    /// Adds a file that the user has named. Fails for a directory, and for the only path.
-    fn add_named(&mut self, path: &str) -> Result<(), Fault> {
+    /// Adds a file that the user passed. Fails for a directory, and if the only path is unreadable.
+    fn add_explicit(&mut self, path: &str) -> Result<(), Fault> {
         if !self.seen.insert(clean(path)) {
             return Ok(());
         }
@@ -118,19 +120,19 @@ impl Collector<'_> {
         }
         match read {
             Ok(bytes) => {
-                if let Some(input) = self.input(path, bytes, true) {
+                if let Some(input) = self.register_input(path, bytes, true) {
                     let kind = FileKind::of(path, &input.bytes);
                     self.add(kind.unwrap_or(self.request.default_kind()), input);
                 }
             }
-            // A hook gives each YAML file of a repository.
+            // A commit hook passes every YAML file of a repository, so a large one is not an error.
             Err(fault)
                 if fault.kind == ErrorKind::FileTooLarge
                     && self.request.is_each_alone
-                    && is_named_yaml(path)
-                    && !is_named_compose(path) =>
+                    && has_yaml_name(path)
+                    && !has_compose_name(path) =>
             {
-                self.add_gap(&Unread::TooLarge.gap(path));
+                self.add_unchecked(&Unsupported::TooLarge.note(path));
             }
             Err(fault) if is_directory || self.request.has_one_path() => return Err(fault),
             Err(fault) => self.add_unreadable(path, fault),
@@ -138,7 +140,8 @@ impl Collector<'_> {
         Ok(())
     }
 
-    /// Adds the files below a path that `fault` has kept from being read as a file.
+    /// Searches `path` if `fault`, the error from reading it as a file, says that it is a
+    /// directory. Returns `fault` if it is not one, or has no candidate files.
     fn add_directory(&mut self, path: &str, fault: Fault) -> Result<(), Fault> {
         if fault.kind != ErrorKind::IsADirectory {
             return Err(fault);
@@ -149,29 +152,32 @@ impl Collector<'_> {
             other_compose_files,
             in_other_languages,
             charts,
-            gaps,
-            has_any,
+            unchecked,
+            has_candidates,
             gitignored_paths,
         } = found;
-        self.all.gitignored_paths = self.all.gitignored_paths.saturating_add(gitignored_paths);
-        self.all
+        self.collection.gitignored_paths = self
+            .collection
+            .gitignored_paths
+            .saturating_add(gitignored_paths);
+        self.collection
             .in_other_languages
             .extend(in_other_languages.iter().map(|path| clean(path)));
-        if !has_any && gaps.is_empty() && gitignored_paths == 0 {
+        if !has_candidates && unchecked.is_empty() && gitignored_paths == 0 {
             return Err(fault);
         }
-        self.all.has_configuration = true;
+        self.collection.has_configuration = true;
         for chart in charts {
             if (chart.path == path && files.is_empty()) || self.may_install_kafka(&chart) {
-                self.add_gap(&Unread::Chart.gap(&chart.path));
+                self.add_unchecked(&Unsupported::Chart.note(&chart.path));
             }
         }
-        for gap in &gaps {
-            self.add_gap(gap);
+        for note in &unchecked {
+            self.add_unchecked(note);
         }
         for path in &files {
-            if let Some(input) = self.read_found(path)
-                && let Some(kind) = FileKind::of_found(path, &input.bytes)
+            if let Some(input) = self.read_discovered(path)
+                && let Some(kind) = FileKind::detect_discovered(path, &input.bytes)
             {
                 self.add(kind, input);
             }
@@ -180,7 +186,7 @@ impl Collector<'_> {
         Ok(())
     }
 
-    /// The chart of a client mentions Kafka too.
+    /// Distinguishes a Kafka server's chart from a client's chart, which also mentions Kafka.
     fn may_install_kafka(&self, chart: &Chart) -> bool {
         let mut has_image = false;
         let mut is_client = false;
@@ -198,88 +204,108 @@ impl Collector<'_> {
         has_image && !is_client
     }
 
-    /// Adds those that may change a file with Kafka beside them, or have Kafka from another file.
+    /// Adds compose files that do not mention Kafka, if they are in the same folder as one that
+    /// does, or refer to other files.
     fn add_other_compose_files(&mut self, paths: &[String]) {
         let folder = |path: &str| clean(split_path(path).0);
-        let with_kafka = self.all.compose.iter().map(|input| folder(&input.path));
+        let with_kafka = self
+            .collection
+            .compose
+            .iter()
+            .map(|input| folder(&input.path));
         let with_kafka: BTreeSet<String> = with_kafka.collect();
         for path in paths {
             let refers_elsewhere = |bytes: Vec<u8>| {
                 let bytes = Zeroizing::new(bytes);
                 let text = searchable(&bytes);
-                REFERS_ELSEWHERE.iter().any(|word| has(&text, word))
+                EXTERNAL_REFERENCE_KEYWORDS
+                    .iter()
+                    .any(|word| contains_text(&text, word))
             };
             let is_wanted = with_kafka.contains(&folder(path))
                 || self.inputs.found_file(path).is_ok_and(refers_elsewhere);
-            if is_wanted && let Some(input) = self.read_found(path) {
-                self.all.compose.push(input);
+            if is_wanted && let Some(input) = self.read_discovered(path) {
+                self.collection.compose.push(input);
             }
         }
     }
 
     /// Returns `None` for a file that has been read before, or that cannot be read.
-    fn read_found(&mut self, path: &str) -> Option<Input> {
+    fn read_discovered(&mut self, path: &str) -> Option<Input> {
         if !self.seen.insert(clean(path)) {
             return None;
         }
-        let gap = match self.inputs.found_file(path) {
-            Ok(bytes) => return self.input(path, Zeroizing::new(bytes), false),
-            Err(fault) if fault.kind == ErrorKind::FileTooLarge => Unread::TooLarge.gap(path),
-            Err(fault) => gap_for(path, &fault)?,
+        let note = match self.inputs.found_file(path) {
+            Ok(bytes) => return self.register_input(path, Zeroizing::new(bytes), false),
+            Err(fault) if fault.kind == ErrorKind::FileTooLarge => Unsupported::TooLarge.note(path),
+            Err(fault) => unreadable_note(path, &fault)?,
         };
-        self.add_gap(&gap);
+        self.add_unchecked(&note);
         None
     }
 
-    /// Returns `None` for an earlier file under another path.
-    fn input(&mut self, path: &str, bytes: Zeroizing<Vec<u8>>, is_named: bool) -> Option<Input> {
-        let equal = self.by_content.entry(ShortHash::of(&bytes)).or_default();
+    /// Creates an input. Returns `None` if the same file was already read under another path.
+    fn register_input(
+        &mut self,
+        path: &str,
+        bytes: Zeroizing<Vec<u8>>,
+        is_explicit: bool,
+    ) -> Option<Input> {
+        let same_hash = self.by_content.entry(ShortHash::new(&bytes)).or_default();
         let is_same = |other: &String| is_same_file(path, other, &bytes, self.inputs);
-        // Many equal files are copies, and a search among them all would take quadratic time.
-        if equal.iter().rev().take(8).any(is_same) {
+        // Compare only the latest few: with many identical copies, comparing all would be
+        // quadratic.
+        if same_hash.iter().rev().take(8).any(is_same) {
             return None;
         }
-        equal.push(path.into());
-        let comments = Comments::of(path, &bytes);
-        self.all.comments.insert(path.into(), comments);
+        same_hash.push(path.into());
+        let comments = IgnoreComments::parse(path, &bytes);
+        self.collection.comments.insert(path.into(), comments);
         Some(Input {
             path: path.into(),
             bytes,
-            is_named,
+            is_explicit,
             position: self.seen.len(),
         })
     }
 
     fn add(&mut self, kind: FileKind, input: Input) {
-        self.all.has_configuration |= kind != FileKind::Flags;
+        self.collection.has_configuration |= kind != FileKind::Flags;
         match kind {
             FileKind::Flags => {
                 let mut checked = self.inputs.check_flags(&input.path, &input.bytes);
-                if !input.is_named || !self.request.has_one_path() {
-                    checked.name_file(&input.path);
+                if !input.is_explicit || !self.request.has_one_path() {
+                    checked.label_with_path(&input.path);
                 }
                 let position = input.position;
-                self.all.parts.push(InputResult { position, checked });
+                self.collection
+                    .results
+                    .push(InputResult { position, checked });
             }
-            FileKind::Compose => self.all.compose.push(input),
-            FileKind::Manifest => self.all.manifests.add(&input),
-            FileKind::Unread(kind) => self.add_gap(&kind.gap(&input.path)),
+            FileKind::Compose => self.collection.compose.push(input),
+            FileKind::Manifest => self.collection.manifests.add(&input),
+            FileKind::Unsupported(kind) => self.add_unchecked(&kind.note(&input.path)),
             FileKind::Properties => {
                 let unreadable = None;
-                (self.all.properties).push(PropertiesFile { input, unreadable });
+                self.collection
+                    .properties
+                    .push(PropertiesFile { input, unreadable });
             }
         }
     }
 
-    fn add_gap(&mut self, gap: &ConfigFinding) {
-        self.all.has_configuration = true;
-        let (position, checked) = (self.seen.len(), alone(gap));
-        self.all.parts.push(InputResult { position, checked });
+    fn add_unchecked(&mut self, note: &ConfigFinding) {
+        self.collection.has_configuration = true;
+        let position = self.seen.len();
+        let checked = single_finding_result(note);
+        self.collection
+            .results
+            .push(InputResult { position, checked });
     }
 
-    /// The file may be that of any node, so it stays among those of properties.
+    /// Records an unreadable file among the properties files, since it may configure any node.
     fn add_unreadable(&mut self, path: &str, fault: Fault) {
-        self.all.has_configuration = true;
+        self.collection.has_configuration = true;
         let code = fault.code();
         let text: String = if fault.kind == ErrorKind::FileTooLarge {
             format!(
@@ -293,27 +319,31 @@ impl Collector<'_> {
         let input = Input {
             path: path.into(),
             bytes: Zeroizing::default(),
-            is_named: true,
+            is_explicit: true,
             position: self.seen.len(),
         };
         let unreadable = Some(ConfigFinding::unreadable(path, code, &text));
-        (self.all.properties).push(PropertiesFile { input, unreadable });
+        self.collection
+            .properties
+            .push(PropertiesFile { input, unreadable });
     }
 }
 
-/// Returns whether `other` has these bytes, and is the same entry of a directory or a link to it.
+/// Returns whether two paths count as one file: `other` has the same bytes, and either both are the
+/// same directory entry, or one of them is a symlink.
 fn is_same_file(path: &str, other: &str, bytes: &[u8], inputs: &dyn Inputs) -> bool {
-    let look = |path: &str| {
+    let locate = |path: &str| {
         let (folder, name) = split_path(path);
         let directory = inputs.filesystem().open(folder).ok()?.directory;
         let is_link = directory.lookup(name).ok()? == Some(EntryKind::SymbolicLink);
         Some((directory.identity().ok()?, is_link))
     };
-    let (Some((folder, is_link)), Some((other_folder, is_other_link))) = (look(path), look(other))
+    let (Some((folder, is_link)), Some((other_folder, is_other_link))) =
+        (locate(path), locate(other))
     else {
         return false;
     };
-    // Some WASI runtimes number no directory.
+    // Some WASI runtimes report inode 0 for every directory.
     let is_same_folder = folder == other_folder && folder.inode != 0;
     let is_same_entry = is_same_folder && split_path(path).1 == split_path(other).1;
     let has_bytes = |others: Vec<u8>| *Zeroizing::new(others) == bytes;

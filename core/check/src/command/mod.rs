@@ -8,8 +8,8 @@
 
 mod collection;
 pub(crate) mod compose;
+mod disjoint_sets;
 pub(crate) mod manifests;
-mod partition;
 mod properties;
 mod run;
 

@@ -1,4 +1,4 @@
-//! The command `check` as a function, from paths to the verdict.
+//! The entry point of `check`: collects the files, checks each kind, and merges the results.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -13,32 +13,33 @@ use super::collection::{Collection, PropertiesFile};
 use super::{compose, properties};
 use crate::cluster::Cluster;
 use crate::compose::ComposeOptions;
-use crate::discovery::comments::Comments;
+use crate::discovery::comments::IgnoreComments;
 use crate::discovery::input::{Input, InputResult};
 use crate::discovery::request::{Inputs, Program, Request};
-use crate::discovery::unread::alone;
+use crate::discovery::unsupported::single_finding_result;
 use crate::discovery::walk::{nothing_found, version_unknown};
 use crate::properties::dialect::Dialect;
 use crate::properties::release::Kafka;
 use crate::properties::server_properties::ServerProperties;
 use crate::report::result::{Checked, Finding};
 
-/// The answer of [`run`].
+/// The result of [`run`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Answer {
     /// The findings and the verdicts.
     pub checked: Checked,
-    /// False if all files have flags.
+    /// False if all inputs are files of command lines.
     pub has_configuration: bool,
 }
 
-/// Checks files and directories. `kafka` has the rules for a node whose image names no release.
+/// Checks files and directories. `kafka` is the version to assume unless a node's image names one.
 ///
 /// # Errors
-/// The only path of [`Program::KrabkaFormat`] cannot be read. Other such faults are findings.
+/// The only path of [`Program::KrabkaFormat`] cannot be read. Other I/O errors become findings.
 pub fn run(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result<Answer, Fault> {
-    let (mut files, dialect) = (Collection::of(request, inputs)?, kafka.dialect);
+    let mut files = Collection::read(request, inputs)?;
+    let dialect = kafka.dialect;
     let outside = &request.outside;
     let options = ComposeOptions {
         dialect,
@@ -54,38 +55,40 @@ pub fn run(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result<Answ
     files.has_configuration |= !request.compose_files.is_empty();
     // A mounted file has been checked with the variables of its container.
     let is_mounted = |input: &Input| projects.read.contains(&clean(&input.path));
-    (files.properties).retain(|file| file.input.is_named || !is_mounted(&file.input));
-    let mut parts = check_properties(files.properties, request, dialect, inputs);
-    parts.extend(files.parts.into_iter().chain(projects.parts));
-    parts.sort_by_key(|part| part.position);
-    let mut parts: Vec<Checked> = parts.into_iter().map(|part| part.checked).collect();
-    parts.extend(files.manifests.check(dialect, inputs, outside));
+    files
+        .properties
+        .retain(|file| file.input.is_explicit || !is_mounted(&file.input));
+    let mut results = check_properties(files.properties, request, dialect, inputs);
+    results.extend(files.results.into_iter().chain(projects.results));
+    results.sort_by_key(|result| result.position);
+    let mut results: Vec<Checked> = results.into_iter().map(|result| result.checked).collect();
+    results.extend(files.manifests.check(dialect, inputs, outside));
     let first_path = request.paths.first().map_or("-", String::as_str);
-    if parts.is_empty() {
+    if results.is_empty() {
         let note = ConfigFinding::new(&Place::file(first_path), nothing_found());
-        parts.push(alone(&note.without_node()));
+        results.push(single_finding_result(&note.without_node()));
         files.has_configuration = true;
     }
-    // Only a node whose image names no release gets the rules of `kafka`.
-    let uses_dialect = |part: &Checked| part.releases.contains(&dialect.in_words());
+    // An unknown version matters only if some node fell back to it.
+    let uses_dialect = |result: &Checked| result.releases.contains(&dialect.in_words());
     if let Some(version) = kafka
         .unknown_version()
-        .filter(|_| parts.iter().any(uses_dialect))
+        .filter(|_| results.iter().any(uses_dialect))
     {
-        let gap = ConfigFinding::new(&Place::file(first_path), version_unknown(&version));
-        parts.push(alone(&gap));
+        let note = ConfigFinding::new(&Place::file(first_path), version_unknown(&version));
+        results.push(single_finding_result(&note));
     }
-    let mut checked = Checked::joined(parts);
+    let mut checked = Checked::joined(results);
     checked.gitignored_paths = files.gitignored_paths;
     // A mounted script or a Dockerfile has been checked with its container.
     let unread = files.in_other_languages.into_iter();
     checked.files_in_other_languages = unread
         .filter(|path| !projects.read.contains(path))
         .collect();
-    accept(&mut checked, request, files.comments, inputs);
+    apply_ignores(&mut checked, request, files.comments, inputs);
     let needs_a_node = request.is_strict || request.program == Program::KrabkaFormat;
-    let is_green = !checked.has_gaps() && !checked.findings.iter().any(Finding::is_defect);
-    if (needs_a_node && !checked.has_looked()) || (request.is_strict && !is_green) {
+    let passes_strict = !checked.has_gaps() && !checked.findings.iter().any(Finding::is_defect);
+    if (needs_a_node && !checked.has_looked()) || (request.is_strict && !passes_strict) {
         checked.refuse_success();
     }
     Ok(Answer {
@@ -104,10 +107,11 @@ fn check_properties(
         (0..files.len()).map(|file| Vec::from([file])).collect()
     } else {
         let inputs: Vec<_> = files.iter().map(|file| &file.input).collect();
-        properties::clusters(&inputs)
+        properties::group_into_clusters(&inputs)
     };
     let check = |members: Vec<usize>| {
-        let (mut cluster, mut position) = (Cluster::default(), usize::MAX);
+        let mut cluster = Cluster::default();
+        let mut position = usize::MAX;
         for member in members {
             let Some(PropertiesFile { input, unreadable }) = files.get_mut(member) else {
                 continue;
@@ -115,7 +119,7 @@ fn check_properties(
             let bytes = mem::take(&mut *input.bytes);
             let read = || ServerProperties::of_file(&input.path, bytes, dialect, inputs);
             match unreadable.take().map_or_else(read, Err) {
-                Ok(file) if !input.is_named => cluster.add_discovered_file(&input.path, file),
+                Ok(file) if !input.is_explicit => cluster.add_discovered_file(&input.path, file),
                 file => cluster.add_file(&input.path, file),
             }
             position = position.min(input.position);
@@ -130,22 +134,26 @@ fn check_properties(
     clusters.into_iter().map(check).collect()
 }
 
-/// Marks the findings that `--ignore` or a comment accepts.
-fn accept(
+/// Marks the findings that `--ignore` or an ignore comment selects.
+fn apply_ignores(
     checked: &mut Checked,
     request: &Request,
-    mut comments: BTreeMap<String, Comments>,
+    mut comments: BTreeMap<String, IgnoreComments>,
     inputs: &dyn Inputs,
 ) {
     let first_path = request.paths.first().map_or("-", String::as_str);
-    checked.accept(&mut |finding: &Finding| {
+    checked.ignore_matching(&mut |finding: &Finding| {
         let path = finding.file.as_deref().unwrap_or(first_path);
-        // A compose file names further files.
+        // The finding may be in a file that only a compose file refers to, so read comments on
+        // demand.
         let comments = comments.entry(path.into()).or_insert_with(|| {
             let bytes = Zeroizing::new(inputs.found_file(path).unwrap_or_default());
-            Comments::of(path, &bytes)
+            IgnoreComments::parse(path, &bytes)
         });
-        let mut selectors = request.ignored.iter().chain(comments.about(finding.line));
+        let mut selectors = request
+            .ignored
+            .iter()
+            .chain(comments.for_line(finding.line));
         selectors.any(|selector| selector.selects_finding(finding))
     });
 }

@@ -1,4 +1,4 @@
-//! The comments that accept a finding: `# krabka-format: ignore NAME, NAME`.
+//! Parses the comments that ignore a finding: `# krabka-format: ignore NAME, NAME`.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -6,40 +6,41 @@ use alloc::vec::Vec;
 use krabka_format_formatter::text_file::TextFile;
 use memchr::memmem;
 
-use super::file_kind::has_ending;
-use super::marks::{has, searchable};
+use super::file_kind::has_extension;
+use super::keywords::{contains_text, searchable};
 use super::selector::Selector;
 
-const MARK: &str = "krabka-format: ignore ";
+const DIRECTIVE: &str = "krabka-format: ignore ";
 
-/// What the comments of a file accept, by the number of the line that they are about.
+/// The ignore comments of one file, by the number of the line that they apply to.
 #[derive(Default)]
-pub(crate) struct Comments(BTreeMap<usize, Vec<Selector>>);
+pub(crate) struct IgnoreComments(BTreeMap<usize, Vec<Selector>>);
 
-impl Comments {
-    pub(crate) fn of(path: &str, bytes: &[u8]) -> Self {
+impl IgnoreComments {
+    pub(crate) fn parse(path: &str, bytes: &[u8]) -> Self {
         let mut comments = Self::default();
-        if !has(&searchable(bytes), MARK) {
+        if !contains_text(&searchable(bytes), DIRECTIVE) {
             return comments;
         }
         let Ok(file) = TextFile::decode(bytes) else {
             return comments;
         };
         for (number, line) in file.lines() {
-            let Some(at) = memmem::find(line, MARK.as_bytes()) else {
+            let Some(at) = memmem::find(line, DIRECTIVE.as_bytes()) else {
                 continue;
             };
             let (before, comment) = line.split_at_checked(at).unwrap_or_default();
             let Some(before) = before.trim_ascii_end().strip_suffix(b"#") else {
                 continue;
             };
-            let selectors = selectors(comment.get(MARK.len()..).unwrap_or_default());
+            let selectors = parse_selectors(comment.get(DIRECTIVE.len()..).unwrap_or_default());
             if before.trim_ascii().is_empty() {
                 comments.add(number.saturating_add(1), &selectors);
-                // The first line also stands for the whole file.
+                // The comment also covers its own line: findings about the whole file have line 1.
                 comments.add(number, &selectors);
-            } else if !has_ending(path, &["properties"]) {
-                // Kafka takes a comment behind a value for a part of it.
+            } else if !has_extension(path, &["properties"]) {
+                // A trailing comment. In a properties file, Kafka would read it as part of the
+                // value.
                 comments.add(number, &selectors);
             }
         }
@@ -50,13 +51,13 @@ impl Comments {
         self.0.entry(line).or_default().extend_from_slice(selectors);
     }
 
-    pub(crate) fn about(&self, line: usize) -> &[Selector] {
+    pub(crate) fn for_line(&self, line: usize) -> &[Selector] {
         self.0.get(&line).map_or(&[], Vec::as_slice)
     }
 }
 
-/// Reads a list with commas. A reason may follow its last name.
-fn selectors(text: &[u8]) -> Vec<Selector> {
+/// Parses a comma-separated list of names. A free-text reason may follow the last one.
+fn parse_selectors(text: &[u8]) -> Vec<Selector> {
     let mut selectors = Vec::new();
     for item in text.split(|byte| *byte == b',') {
         let mut words = item.trim_ascii().split(u8::is_ascii_whitespace);

@@ -1,12 +1,12 @@
-//! Whether YAML that `check` cannot evaluate defines a node, and so has to be listed as not checked.
-//! Templates do not parse, so the text is read line by line.
+//! Guesses whether YAML that `check` cannot evaluate defines a Kafka node, and so must be reported
+//! as not checked. Templates are not valid YAML, so the text is read line by line.
 
 use alloc::vec::Vec;
 
-use super::marks::{has, has_marks_of_a_node};
+use super::keywords::{contains_text, has_node_keywords};
 use crate::container::server_name::is_server_name;
 
-/// A server's image that runs one of these programs is a client.
+/// A container that runs one of these programs is a client, even if it has a server image.
 const CLIENT_TOOLS: [&str; 5] = [
     "connect-distributed",
     "kafka-acls",
@@ -66,10 +66,11 @@ pub(crate) fn has_server_image(text: &[u8]) -> bool {
 }
 
 pub(crate) fn runs_client_tool(text: &[u8]) -> bool {
-    CLIENT_TOOLS.iter().any(|tool| has(text, tool))
+    CLIENT_TOOLS.iter().any(|tool| contains_text(text, tool))
 }
 
-/// Returns whether a file has a node's keys, an operator's cluster, or a server's chart or its values.
+/// Returns whether a file has node settings, a Kafka operator's custom resource, or a Kafka
+/// server's Helm chart or values.
 pub(crate) fn configures_node(path: &str, text: &[u8]) -> bool {
     let lists_charts = path.ends_with("Chart.yaml") || path.ends_with("requirements.yaml");
     let installs_server = |field: Field<'_>| match field.key {
@@ -81,12 +82,13 @@ pub(crate) fn configures_node(path: &str, text: &[u8]) -> bool {
         }
         _ => false,
     };
-    (has_marks_of_a_node(text) && lines(text).any(|line| has_marks_of_a_node(line.as_bytes())))
+    (has_node_keywords(text) && lines(text).any(|line| has_node_keywords(line.as_bytes())))
         || fields(text).any(installs_server)
         || has_server_values(path, text)
 }
 
-/// Values often leave the image to the chart. A client's values have no controllers or broker count.
+/// Recognises the Helm values of a Kafka server, which often name no image. Unlike a client's
+/// values, they set replica counts, KRaft options or server listeners.
 fn has_server_values(path: &str, text: &[u8]) -> bool {
     let is_named_kafka = path.contains("kafka");
     let mut parents: Vec<Field<'_>> = Vec::new();
@@ -98,21 +100,21 @@ fn has_server_values(path: &str, text: &[u8]) -> bool {
             parents.pop();
         }
         let is_count = matches!(field.key, "replicaCount" | "replicas");
-        let is_of_kafka = match &*parents {
+        let is_under_kafka = match &*parents {
             [.., chart, _] => chart.key == "kafka",
             _ => is_named_kafka,
         };
-        let is_of_server = match parents.last().map(|parent| parent.key) {
+        let is_server_setting = match parents.last().map(|parent| parent.key) {
             Some("kraft") => matches!(field.key, "enabled" | "clusterId"),
             Some("kafka") => field.key == "replicaCount",
-            Some("controller" | "broker") => is_of_kafka && is_count,
+            Some("controller" | "broker") => is_under_kafka && is_count,
             Some("listeners") => {
                 field.key == "interbroker"
-                    || (is_of_kafka && matches!(field.key, "client" | "controller"))
+                    || (is_under_kafka && matches!(field.key, "client" | "controller"))
             }
             _ => false,
         };
         parents.push(field);
-        is_of_server
+        is_server_setting
     })
 }

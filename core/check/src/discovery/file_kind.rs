@@ -1,4 +1,4 @@
-//! Which kind of file a user has given.
+//! Detects the kind of an input file from its name and content.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -7,30 +7,30 @@ use krabka_format_disks::doctor::{HEAD_BYTES, is_server_log};
 use krabka_format_formatter::text_file::TextFile;
 
 use super::evidence::{defines_node, has_server_image, is_playbook};
-use super::marks::{has, has_marks_of_a_node, searchable};
-use super::unread::Unread;
+use super::keywords::{contains_text, has_node_keywords, searchable};
+use super::unsupported::Unsupported;
 use crate::container::limits::MAX_COMPOSE_BYTES;
 use crate::kubernetes::is_manifest;
 
-/// What a file holds.
+/// The kind of an input file.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum FileKind {
-    /// The arguments of `krabka-format`, for one node in each line.
+    /// `krabka-format` arguments, one node per line.
     Flags,
     /// A `server.properties`.
     Properties,
     /// A compose file.
     Compose,
-    /// Objects of Kubernetes.
+    /// Kubernetes objects.
     Manifest,
-    /// Something that only another program can turn into the keys of a node.
-    Unread(Unread),
+    /// A file that `check` cannot evaluate, such as a template or a script.
+    Unsupported(Unsupported),
 }
 
-const TEMPLATES: [&str; 7] = ["erb", "j2", "jinja", "jinja2", "template", "tmpl", "tpl"];
+const TEMPLATE_EXTENSIONS: [&str; 7] = ["erb", "j2", "jinja", "jinja2", "template", "tmpl", "tpl"];
 
-/// The beginnings of the keys that only a node of `KRaft` has.
+/// The prefixes of the keys that only a KRaft node has.
 const KRAFT_KEYS: [&str; 3] = [
     "process.roles",
     "controller.quorum.",
@@ -38,82 +38,88 @@ const KRAFT_KEYS: [&str; 3] = [
 ];
 
 /// The beginnings of lines that only a script or a Dockerfile has.
-const COMMANDS: [&str; 7] = [
+const SCRIPT_PREFIXES: [&str; 7] = [
     "docker ", "podman ", "sudo ", "exec ", "export ", "FROM ", "cat ",
 ];
 
 /// Returns the last part of a path, in lower case.
-fn name_of(path: &str) -> String {
+fn lowercase_file_name(path: &str) -> String {
     path.rsplit('/').next().unwrap_or(path).to_ascii_lowercase()
 }
 
-pub(super) fn has_ending(path: &str, endings: &[&str]) -> bool {
-    let ending = path.rsplit_once('.').map_or("", |(_, ending)| ending);
-    endings
+pub(super) fn has_extension(path: &str, extensions: &[&str]) -> bool {
+    let extension = path.rsplit_once('.').map_or("", |(_, extension)| extension);
+    extensions
         .iter()
-        .any(|known| known.eq_ignore_ascii_case(ending))
+        .any(|known| known.eq_ignore_ascii_case(extension))
 }
 
-pub(crate) fn is_named_yaml(path: &str) -> bool {
-    has_ending(path, &["yaml", "yml"])
+pub(crate) fn has_yaml_name(path: &str) -> bool {
+    has_extension(path, &["yaml", "yml"])
 }
 
-pub(crate) fn is_named_compose(path: &str) -> bool {
-    is_named_yaml(path) && name_of(path).contains("compose")
+pub(crate) fn has_compose_name(path: &str) -> bool {
+    has_yaml_name(path) && lowercase_file_name(path).contains("compose")
 }
 
-pub(super) fn is_named_values(path: &str) -> bool {
-    is_named_yaml(path) && name_of(path).contains("values")
+pub(super) fn has_values_name(path: &str) -> bool {
+    has_yaml_name(path) && lowercase_file_name(path).contains("values")
 }
 
-pub(super) fn is_named_kustomization(path: &str) -> bool {
-    matches!(&*name_of(path), "kustomization.yaml" | "kustomization.yml")
+pub(super) fn has_kustomization_name(path: &str) -> bool {
+    matches!(
+        &*lowercase_file_name(path),
+        "kustomization.yaml" | "kustomization.yml"
+    )
 }
 
 /// Returns `server.properties` for `server.properties.j2`.
-pub(super) fn without_template_ending(path: &str) -> &str {
+pub(super) fn without_template_extension(path: &str) -> &str {
     let stem = path
         .rsplit_once('.')
-        .filter(|_| has_ending(path, &TEMPLATES));
+        .filter(|_| has_extension(path, &TEMPLATE_EXTENSIONS));
     stem.map_or(path, |(stem, _)| stem)
 }
 
 impl FileKind {
-    /// Returns the kind of a file that nobody has named, or `None` if it seems to have no node.
-    pub(crate) fn of_found(path: &str, bytes: &[u8]) -> Option<Self> {
-        let (kind, text) = (Self::of(path, bytes), &*searchable(bytes));
-        if has_ending(path, &["properties"]) {
-            return Self::of_found_properties(kind, text);
+    /// Detects the kind of a file that a directory search found. Returns `None` if it seems to
+    /// define no node.
+    pub(crate) fn detect_discovered(path: &str, bytes: &[u8]) -> Option<Self> {
+        let kind = Self::of(path, bytes);
+        let text = &*searchable(bytes);
+        if has_extension(path, &["properties"]) {
+            return Self::detect_discovered_properties(kind, text);
         }
-        if has_ending(path, &["nodes"]) {
+        if has_extension(path, &["nodes"]) {
             return Some(Self::Flags);
         }
-        let other_yaml = Self::Unread(Unread::OtherYaml);
-        // A task that searches or edits a key defines no node. A task that runs a container does.
-        if is_named_yaml(path) && !is_named_compose(path) && is_playbook(text) {
+        let other_yaml = Self::Unsupported(Unsupported::OtherYaml);
+        // An Ansible task that greps or edits a key defines no node. One that runs a container
+        // does.
+        if has_yaml_name(path) && !has_compose_name(path) && is_playbook(text) {
             return (has_server_image(text) && defines_node(path, text)).then_some(other_yaml);
         }
         match kind? {
-            // Values may embed objects, as in `extraDeploy`.
+            // Helm values may embed Kubernetes objects, as in `extraDeploy`.
             Self::Manifest
-                if is_named_values(path)
+                if has_values_name(path)
                     && !text.starts_with(b"kind:")
-                    && !has(text, "\nkind:") =>
+                    && !contains_text(text, "\nkind:") =>
             {
                 defines_node(path, text).then_some(other_yaml)
             }
-            Self::Compose if name_of(path).starts_with(".gitlab-ci") => {
-                has_marks_of_a_node(text).then_some(Self::Compose)
+            Self::Compose if lowercase_file_name(path).starts_with(".gitlab-ci") => {
+                has_node_keywords(text).then_some(Self::Compose)
             }
-            Self::Compose if is_named_yaml(path) => kind,
+            Self::Compose if has_yaml_name(path) => kind,
             Self::Manifest => kind,
-            Self::Compose | Self::Unread(_) => kind.filter(|_| defines_node(path, text)),
+            Self::Compose | Self::Unsupported(_) => kind.filter(|_| defines_node(path, text)),
             Self::Flags | Self::Properties => None,
         }
     }
 
-    /// Clients, Connect and loggers have such files too.
-    fn of_found_properties(kind: Option<Self>, text: &[u8]) -> Option<Self> {
+    /// Distinguishes a node's properties from those of clients, Kafka Connect and loggers.
+    fn detect_discovered_properties(kind: Option<Self>, text: &[u8]) -> Option<Self> {
         let sets = |key: &str| {
             let mut lines = text.split(|byte| matches!(byte, b'\r' | b'\n' | 0x80..));
             lines.any(|line| line.trim_ascii_start().starts_with(key.as_bytes()))
@@ -122,31 +128,32 @@ impl FileKind {
             let has_id = sets("node.id") || sets("broker.id");
             let has_server_key = sets("log.dir") || sets("advertised.listeners");
             if sets("zookeeper.connect") && (has_id || has_server_key) {
-                return Some(Self::Unread(Unread::ZooKeeper));
+                return Some(Self::Unsupported(Unsupported::ZooKeeper));
             }
-            // With both, this is the file of a node whose roles are set elsewhere.
+            // A file with both an id and a server key belongs to a node whose roles are set
+            // elsewhere.
             if !has_id || !has_server_key {
                 return None;
             }
         }
-        // Without a provider, a script replaces `${…}` before Kafka reads the file.
+        // Without a config provider, `${…}` must be a placeholder that a script replaces.
         let mut lines = text.split(|byte| matches!(byte, b'\r' | b'\n'));
-        let has_variable = lines.any(|line| !line.starts_with(b"#") && has(line, "${"));
-        let is_template = kind == Some(Self::Unread(Unread::Template))
+        let has_variable = lines.any(|line| !line.starts_with(b"#") && contains_text(line, "${"));
+        let is_template = kind == Some(Self::Unsupported(Unsupported::Template))
             || (has_variable && !sets("config.providers"));
         Some(if is_template {
-            Self::Unread(Unread::Template)
+            Self::Unsupported(Unsupported::Template)
         } else {
             Self::Properties
         })
     }
 
-    /// Returns `None` if nothing shows the kind.
+    /// Detects the kind of a file, or returns `None` if it is not recognised.
     pub fn of(path: &str, bytes: &[u8]) -> Option<Self> {
         if is_log(path, bytes) {
-            return Some(Self::Unread(Unread::Log));
+            return Some(Self::Unsupported(Unsupported::Log));
         }
-        // Such a compose file is refused, so its lines need not be listed.
+        // An oversized compose file is refused anyway, so detect it from its head alone.
         let head = bytes
             .get(..HEAD_BYTES)
             .filter(|_| bytes.len() > MAX_COMPOSE_BYTES);
@@ -154,36 +161,43 @@ impl FileKind {
             return Some(Self::Compose);
         }
         let Ok(file) = TextFile::decode(bytes) else {
-            return is_named_yaml(path).then_some(Self::Compose);
+            return has_yaml_name(path).then_some(Self::Compose);
         };
-        let is_said = |line: &&[u8]| !matches!(line.trim_ascii().first(), None | Some(b'#'));
-        let lines: Vec<&[u8]> = file.lines().map(|(_, line)| line).filter(is_said).collect();
-        let any = |holds: fn(&[u8]) -> bool| lines.iter().copied().any(holds);
+        let has_content = |line: &&[u8]| !matches!(line.trim_ascii().first(), None | Some(b'#'));
+        let lines: Vec<&[u8]> = file
+            .lines()
+            .map(|(_, line)| line)
+            .filter(has_content)
+            .collect();
+        let any_line = |predicate: fn(&[u8]) -> bool| lines.iter().copied().any(predicate);
         // Only the first line counts, since a compose file may have flags in a command.
         let first = lines.first().copied().unwrap_or_default().trim_ascii();
         if has_flags(first) {
             return Some(Self::Flags);
         }
-        if has_ending(path, &TEMPLATES) {
-            return Some(Self::Unread(Unread::Template));
+        if has_extension(path, &TEMPLATE_EXTENSIONS) {
+            return Some(Self::Unsupported(Unsupported::Template));
         }
         let is_command = |start: &&str| first.starts_with(start.as_bytes());
-        if bytes.starts_with(b"#!/") || has_ending(path, &["sh"]) || COMMANDS.iter().any(is_command)
+        if bytes.starts_with(b"#!/")
+            || has_extension(path, &["sh"])
+            || SCRIPT_PREFIXES.iter().any(is_command)
         {
-            return Some(Self::Unread(Unread::Script));
+            return Some(Self::Unsupported(Unsupported::Script));
         }
-        let is_properties = !is_named_yaml(path) && any(|line| line.starts_with(b"process.roles"));
-        if !is_properties && let Some(kind) = Self::of_yaml(path, &lines) {
+        let is_properties =
+            !has_yaml_name(path) && any_line(|line| line.starts_with(b"process.roles"));
+        if !is_properties && let Some(kind) = Self::detect_yaml(path, &lines) {
             return Some(kind);
         }
-        if any(has_placeholder) {
-            return Some(Self::Unread(Unread::Template));
+        if any_line(has_placeholder) {
+            return Some(Self::Unsupported(Unsupported::Template));
         }
-        any(|line| sets_a_key(line.trim_ascii())).then_some(Self::Properties)
+        any_line(|line| sets_a_key(line.trim_ascii())).then_some(Self::Properties)
     }
 
-    fn of_yaml(path: &str, lines: &[&[u8]]) -> Option<Self> {
-        let any = |holds: fn(&[u8]) -> bool| lines.iter().copied().any(holds);
+    fn detect_yaml(path: &str, lines: &[&[u8]]) -> Option<Self> {
+        let any_line = |predicate: fn(&[u8]) -> bool| lines.iter().copied().any(predicate);
         // All keys of a document may be indented.
         let first = lines.iter().find(|line| !line.starts_with(b"---"));
         let indent = first.map_or(0, |line| {
@@ -196,44 +210,47 @@ impl FileKind {
             lines.any(|(before, rest)| before.trim_ascii().is_empty() && rest.starts_with(key))
         };
         let has_inner_services = |line: &[u8]| line.trim_ascii_start().starts_with(b"services:");
-        // A pipeline of GitHub or GitLab has services as Compose does, and may have manifests in a script.
-        let is_pipeline = has_key(b"jobs:") || name_of(path).starts_with(".gitlab-ci");
-        if is_pipeline && any(has_inner_services) {
+        // GitHub and GitLab pipelines define services as Compose does. Test for them first, because
+        // their scripts may embed manifests.
+        let is_pipeline = has_key(b"jobs:") || lowercase_file_name(path).starts_with(".gitlab-ci");
+        if is_pipeline && any_line(has_inner_services) {
             Some(Self::Compose)
-        } else if is_manifest(lines.iter().copied()) || is_named_kustomization(path) {
+        } else if is_manifest(lines.iter().copied()) || has_kustomization_name(path) {
             Some(Self::Manifest)
-        } else if is_named_compose(path)
-            || ((has_key(b"services:") || any(begins_services))
-                && !name_of(path).starts_with("values"))
+        } else if has_compose_name(path)
+            || ((has_key(b"services:") || any_line(begins_services))
+                && !lowercase_file_name(path).starts_with("values"))
         {
             Some(Self::Compose)
-        } else if is_named_yaml(path) || any(begins_map) {
-            Some(Self::Unread(Unread::OtherYaml))
+        } else if has_yaml_name(path) || any_line(begins_map) {
+            Some(Self::Unsupported(Unsupported::OtherYaml))
         } else {
             None
         }
     }
 }
 
-/// A script or a `ConfigMap` may have lines of a log in it, and a log has lines of a configuration.
+/// Returns whether a file is a server log. A script or `ConfigMap` that only quotes log lines is
+/// not. Logs must be detected first, because they contain configuration lines.
 fn is_log(path: &str, bytes: &[u8]) -> bool {
     let head = bytes.get(..HEAD_BYTES).unwrap_or(bytes);
     let is_document =
         |line: &[u8]| line.starts_with(b"apiVersion:") || line.starts_with(b"services:");
-    !has_ending(path, &["yaml", "yml", "properties", "nodes", "sh"])
+    !has_extension(path, &["yaml", "yml", "properties", "nodes", "sh"])
         && !head.split(|byte| *byte == b'\n').any(is_document)
         && is_server_log(head)
 }
 
-/// JSON has the key in any line.
+/// Returns whether a line starts a compose file's `services` or `include`. In JSON and flow style,
+/// the key can be anywhere in the line.
 fn begins_services(line: &[u8]) -> bool {
     line.starts_with(b"services:")
         || line.starts_with(b"include:")
-        || has(line, "\"services\":")
-        || has(line, "{services:")
+        || contains_text(line, "\"services\":")
+        || contains_text(line, "{services:")
 }
 
-/// A key of Kafka has dots.
+/// Returns whether a line is a top-level YAML `key:`. Kafka's keys have dots, except `listeners`.
 fn begins_map(line: &[u8]) -> bool {
     let key = line.trim_ascii_end().strip_suffix(b":").unwrap_or_default();
     !key.is_empty() && key != b"listeners" && key.iter().all(u8::is_ascii_alphabetic)
@@ -241,14 +258,14 @@ fn begins_map(line: &[u8]) -> bool {
 
 /// Returns whether a line has `{{…}}`, `{%…%}` or `<%…%>`, or a value such as `{0}`.
 fn has_placeholder(line: &[u8]) -> bool {
-    let has_sign = |sign: &[u8; 2]| line.windows(2).any(|pair| pair == sign);
+    let has_delimiter = |delimiter: &[u8; 2]| line.windows(2).any(|pair| pair == delimiter);
     if !line.contains(&b'{') && !line.contains(&b'<') {
         return false;
     }
     matches!(line.trim_ascii_end(), [.., b'=', b'{', b'0'..=b'9', b'}'])
         || [[b"{{", b"}}"], [b"{%", b"%}"], [b"<%", b"%>"]]
             .into_iter()
-            .any(|signs| signs.into_iter().all(has_sign))
+            .any(|delimiters| delimiters.into_iter().all(has_delimiter))
 }
 
 fn has_flags(line: &[u8]) -> bool {
@@ -264,7 +281,7 @@ fn has_flags(line: &[u8]) -> bool {
     is_flag || commands.iter().any(|command| line.starts_with(command))
 }
 
-/// Almost all keys of Kafka have dots, and no capitals.
+/// Returns whether a line looks like a Kafka property: almost all keys are dotted and lower case.
 fn sets_a_key(line: &[u8]) -> bool {
     let mut parts = line.split(|byte| b"=: \t".contains(byte));
     let key = parts.next().unwrap_or_default();
@@ -303,27 +320,31 @@ mod tests {
             (
                 "-",
                 "image:\n  a.b: 1",
-                Some(FileKind::Unread(Unread::OtherYaml)),
+                Some(FileKind::Unsupported(Unsupported::OtherYaml)),
             ),
             (
                 "values.yaml",
                 "services:",
-                Some(FileKind::Unread(Unread::OtherYaml)),
+                Some(FileKind::Unsupported(Unsupported::OtherYaml)),
             ),
             (
                 "-",
                 "node.id={{ id }}",
-                Some(FileKind::Unread(Unread::Template)),
+                Some(FileKind::Unsupported(Unsupported::Template)),
             ),
             (
                 "-",
                 "#!/bin/sh\nnode.id=1",
-                Some(FileKind::Unread(Unread::Script)),
+                Some(FileKind::Unsupported(Unsupported::Script)),
             ),
             ("-", "#!/bin/sh\nkrabka-format -g", Some(FileKind::Flags)),
             ("-", "! a\r\nnode.id : 1\r\n", Some(FileKind::Properties)),
             ("-", "\u{feff}listeners=A://:1", Some(FileKind::Properties)),
-            ("-", "node.id={0}", Some(FileKind::Unread(Unread::Template))),
+            (
+                "-",
+                "node.id={0}",
+                Some(FileKind::Unsupported(Unsupported::Template)),
+            ),
             ("-", "node-id 1 --log-dir d", None),
             ("-", "", None),
         ] {

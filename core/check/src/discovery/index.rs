@@ -1,30 +1,34 @@
-//! The manifests that do not mention Kafka. One is read only if a node names one of its objects.
+//! Indexes the manifests that do not mention Kafka by the names in them. Such a file is parsed only
+//! if a node refers to one of those names.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use crate::container::files::resolve;
-use crate::discovery::marks::ShortHash;
+use crate::discovery::keywords::ShortHash;
 
 #[derive(Default)]
 pub(crate) struct NameIndex {
-    /// All paths, each followed by a zero byte. Texts of their own would take twice the memory.
+    /// All paths, each followed by a zero byte. Separate `String`s would take twice the memory.
     paths: String,
     names: Vec<NameInFile>,
 }
 
 struct NameInFile {
     name: ShortHash,
-    /// The place of the file's path in `paths`.
-    path: usize,
+    /// The offset of the file's path in `paths`.
+    path_offset: usize,
 }
 
 impl NameIndex {
     pub(crate) fn add(&mut self, path: &str, names: BTreeSet<ShortHash>) {
-        let place = self.paths.len();
+        let offset = self.paths.len();
         self.paths.extend([path, "\0"]);
-        let in_file = |name| NameInFile { name, path: place };
+        let in_file = |name| NameInFile {
+            name,
+            path_offset: offset,
+        };
         self.names.extend(names.into_iter().map(in_file));
     }
 
@@ -45,11 +49,12 @@ impl NameIndex {
 
     /// Removes the files that have one of these names, and returns their paths.
     pub(crate) fn take(&mut self, wanted: &BTreeSet<ShortHash>) -> Vec<String> {
-        let fitting = self.names.iter().filter(|name| wanted.contains(&name.name));
-        let places: BTreeSet<usize> = fitting.map(|name| name.path).collect();
-        self.names.retain(|name| !places.contains(&name.path));
-        let path = |place: usize| self.paths.get(place..)?.split('\0').next();
-        let paths = places.into_iter().filter_map(path);
+        let matching = self.names.iter().filter(|name| wanted.contains(&name.name));
+        let offsets: BTreeSet<usize> = matching.map(|name| name.path_offset).collect();
+        self.names
+            .retain(|name| !offsets.contains(&name.path_offset));
+        let path = |offset: usize| self.paths.get(offset..)?.split('\0').next();
+        let paths = offsets.into_iter().filter_map(path);
         paths.map(String::from).collect()
     }
 }

@@ -1,4 +1,4 @@
-//! A file that takes part in a check.
+//! An input file of a check, and helpers that compare the locations of files.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -6,15 +6,15 @@ use alloc::vec::Vec;
 use krabka_format_formatter::filesystem::components;
 use zeroize::Zeroizing;
 
-use super::marks::{has_marks_of_a_node, mentions_kafka, searchable};
+use super::keywords::{has_node_keywords, mentions_kafka, searchable};
 use crate::container::files::split_path;
 use crate::report::result::Checked;
 
 pub(crate) struct Input {
     pub(crate) path: String,
     pub(crate) bytes: Zeroizing<Vec<u8>>,
-    /// True if the user has named the file, and false if it was found in a directory.
-    pub(crate) is_named: bool,
+    /// True if the user passed the file's path, and false if a directory search found it.
+    pub(crate) is_explicit: bool,
     /// Its position among all inputs, by which the results are ordered.
     pub(crate) position: usize,
 }
@@ -30,17 +30,17 @@ impl Input {
         mentions_kafka(&searchable(&self.bytes))
     }
 
-    pub(crate) fn has_marks_of_a_node(&self) -> bool {
-        has_marks_of_a_node(&searchable(&self.bytes))
+    pub(crate) fn has_node_keywords(&self) -> bool {
+        has_node_keywords(&searchable(&self.bytes))
     }
 }
 
-/// Returns the names of the folders above a file.
+/// Returns the components of a file's parent directory.
 pub(crate) fn folders(path: &str) -> Vec<&str> {
     components(split_path(path).0)
 }
 
-/// Returns the number of folders that two files have above them in common.
+/// Returns the number of leading components that two directories share.
 pub(crate) fn common_depth(first: &[&str], second: &[&str]) -> usize {
     let pairs = first.iter().zip(second);
     pairs.take_while(|(first, second)| first == second).count()

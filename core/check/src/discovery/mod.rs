@@ -3,15 +3,15 @@
 pub(crate) mod comments;
 pub(crate) mod evidence;
 pub(crate) mod file_kind;
-mod glance;
 pub(crate) mod index;
 pub(crate) mod input;
-pub(crate) mod marks;
+pub(crate) mod keywords;
 mod other_languages;
 pub(crate) mod patterns;
 pub(crate) mod request;
+mod scanner;
 pub(crate) mod selector;
-pub(crate) mod unread;
+pub(crate) mod unsupported;
 pub(crate) mod walk;
 
 pub use file_kind::FileKind;

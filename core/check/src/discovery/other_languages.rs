@@ -1,10 +1,11 @@
-//! Files that may define a node in a language that `check` does not read. They are only counted.
+//! Recognises files that may define a node in a language that `check` does not read. They are only
+//! listed in the result.
 
 use krabka_format_formatter::filesystem::Directory;
 use zeroize::Zeroizing;
 
-use super::file_kind::has_ending;
-use super::marks::{has_marks_of_a_node, searchable};
+use super::file_kind::has_extension;
+use super::keywords::{has_node_keywords, searchable};
 
 const EXTENSIONS: [&str; 28] = [
     "bash",
@@ -40,11 +41,11 @@ const EXTENSIONS: [&str; 28] = [
 /// A larger source file is generated or bundled.
 const MAX_BYTES: usize = 1 << 20;
 
-pub(super) fn is_named_as_source(name: &str) -> bool {
-    has_ending(name, &EXTENSIONS) || matches!(name, "Dockerfile" | "Containerfile" | "Makefile")
+pub(super) fn has_source_name(name: &str) -> bool {
+    has_extension(name, &EXTENSIONS) || matches!(name, "Dockerfile" | "Containerfile" | "Makefile")
 }
 
 pub(super) fn mentions_node(directory: &dyn Directory, name: &str) -> bool {
     let bytes = directory.read(name, MAX_BYTES).map(Zeroizing::new);
-    bytes.is_ok_and(|bytes| has_marks_of_a_node(&searchable(&bytes)))
+    bytes.is_ok_and(|bytes| has_node_keywords(&searchable(&bytes)))
 }

@@ -1,4 +1,5 @@
-//! The patterns of `.gitignore` and `--exclude`, as gitignore(5) defines them.
+//! Matches paths against the patterns of `.gitignore` and `--exclude`, as gitignore(5) defines
+//! them.
 
 use alloc::vec::Vec;
 
@@ -8,16 +9,16 @@ pub(crate) struct Patterns(Vec<Pattern>);
 
 #[derive(Debug)]
 struct Pattern {
-    /// True after `!`, which takes a path in again.
+    /// True for a pattern with `!`, which re-includes a path.
     is_negated: bool,
     is_for_directories: bool,
     segments: Vec<PatternSegment>,
 }
 
-/// What stands between two slashes.
+/// The part of a pattern between two slashes.
 #[derive(Debug)]
 enum PatternSegment {
-    /// `**`, for any number of names.
+    /// `**`, which matches any number of path components.
     AnyNames,
     Name(Vec<GlobToken>),
 }
@@ -35,11 +36,12 @@ enum GlobToken {
 }
 
 impl Patterns {
-    pub(crate) fn of<'a>(lines: impl Iterator<Item = &'a [u8]>) -> Self {
+    pub(crate) fn parse<'a>(lines: impl Iterator<Item = &'a [u8]>) -> Self {
         Self(lines.filter_map(Pattern::parse).collect())
     }
 
-    /// Returns whether the last pattern that fits a path excludes it, or `None` if none fits.
+    /// Returns whether the last matching pattern excludes the path, or `None` if no pattern
+    /// matches.
     pub(crate) fn excludes(&self, path: &str, is_directory: bool) -> Option<bool> {
         if self.0.is_empty() {
             return None;
@@ -47,13 +49,13 @@ impl Patterns {
         let names = path.split('/').filter(|name| !matches!(*name, "" | "."));
         let names: Vec<&str> = names.collect();
         let mut patterns = self.0.iter().rev();
-        let last = patterns.find(|pattern| pattern.fits(&names, is_directory))?;
+        let last = patterns.find(|pattern| pattern.is_match(&names, is_directory))?;
         Some(!last.is_negated)
     }
 }
 
 impl Pattern {
-    /// Returns `None` for a comment, and for a pattern that fits nothing.
+    /// Returns `None` for a blank line, a comment, and a malformed or unsupported pattern.
     fn parse(mut line: &[u8]) -> Option<Self> {
         while !line.ends_with(b"\\ ")
             && let Some(rest) = line.strip_suffix(b" ")
@@ -67,17 +69,17 @@ impl Pattern {
         let line = line.strip_prefix(b"!").unwrap_or(line);
         let is_for_directories = line.ends_with(b"/");
         let line = line.strip_suffix(b"/").unwrap_or(line);
-        // Without a slash, a pattern fits at any depth.
+        // Without a slash, a pattern matches at any depth.
         let mut segments =
             Vec::from_iter((!line.contains(&b'/')).then_some(PatternSegment::AnyNames));
         let line = line.strip_prefix(b"/").unwrap_or(line);
         for segment in line.split(|byte| *byte == b'/') {
             segments.push(match segment {
                 b"**" => PatternSegment::AnyNames,
-                _ => PatternSegment::Name(signs(segment)?),
+                _ => PatternSegment::Name(parse_glob(segment)?),
             });
         }
-        // `folder/**` is all below the folder, but not the folder itself.
+        // `folder/**` matches everything inside the folder, but not the folder itself.
         if matches!(segments.last(), Some(PatternSegment::AnyNames)) {
             segments.push(PatternSegment::Name(Vec::from([GlobToken::AnyBytes])));
         }
@@ -88,24 +90,27 @@ impl Pattern {
         })
     }
 
-    fn fits(&self, names: &[&str], is_directory: bool) -> bool {
-        let fits_name = |segment: &PatternSegment, name: &&str| match segment {
+    fn is_match(&self, names: &[&str], is_directory: bool) -> bool {
+        let matches_name = |segment: &PatternSegment, name: &&str| match segment {
             PatternSegment::AnyNames => None,
-            PatternSegment::Name(signs) => Some(fits(signs, name.as_bytes(), GlobToken::fits)),
+            PatternSegment::Name(tokens) => {
+                Some(fits(tokens, name.as_bytes(), GlobToken::is_match))
+            }
         };
-        (is_directory || !self.is_for_directories) && fits(&self.segments, names, fits_name)
+        (is_directory || !self.is_for_directories) && fits(&self.segments, names, matches_name)
     }
 }
 
 impl GlobToken {
+    /// Returns whether the token matches a byte, or `None` for `*`.
     #[expect(
         clippy::trivially_copy_pass_by_ref,
         reason = "`fits` passes references"
     )]
-    fn fits(&self, byte: &u8) -> Option<bool> {
+    fn is_match(&self, byte: &u8) -> Option<bool> {
         match self {
             Self::AnyBytes => None,
-            Self::Byte(own) => Some(own == byte),
+            Self::Byte(expected) => Some(expected == byte),
             Self::Class { is_negated, ranges } => {
                 let mut ranges = ranges.iter();
                 Some(ranges.any(|[first, last]| (first..=last).contains(&byte)) != *is_negated)
@@ -114,32 +119,35 @@ impl GlobToken {
     }
 }
 
-fn signs(mut text: &[u8]) -> Option<Vec<GlobToken>> {
-    let mut signs = Vec::new();
+fn parse_glob(mut text: &[u8]) -> Option<Vec<GlobToken>> {
+    let mut tokens = Vec::new();
     loop {
-        let (sign, rest) = match text {
-            [] => return Some(signs),
+        let (token, rest) = match text {
+            [] => return Some(tokens),
             [b'\\'] => return None,
             [b'*', rest @ ..] => (GlobToken::AnyBytes, rest),
             [b'?', rest @ ..] => {
-                let (is_negated, ranges) = (true, Vec::new());
-                (GlobToken::Class { is_negated, ranges }, rest)
+                let any_byte = GlobToken::Class {
+                    is_negated: true,
+                    ranges: Vec::new(),
+                };
+                (any_byte, rest)
             }
-            [b'[', b'!' | b'^', rest @ ..] => class(rest, true)?,
-            [b'[', rest @ ..] => class(rest, false)?,
+            [b'[', b'!' | b'^', rest @ ..] => parse_class(rest, true)?,
+            [b'[', rest @ ..] => parse_class(rest, false)?,
             [b'\\', byte, rest @ ..] | [byte, rest @ ..] => (GlobToken::Byte(*byte), rest),
         };
-        signs.push(sign);
+        tokens.push(token);
         text = rest;
     }
 }
 
-/// Reads what follows a `[`, and returns the text behind the `]`.
-fn class(mut text: &[u8], is_negated: bool) -> Option<(GlobToken, &[u8])> {
+/// Parses a character class after its `[`. Also returns the text after the `]`.
+fn parse_class(mut text: &[u8], is_negated: bool) -> Option<(GlobToken, &[u8])> {
     let mut ranges = Vec::new();
     loop {
         let (range, rest) = match text {
-            // A named class, such as `[:digit:]`, excludes nothing, so its files are checked.
+            // Named classes such as `[:digit:]` are unsupported. The pattern then excludes nothing.
             [] | [b'[', b':', ..] => return None,
             [b']', rest @ ..] if !ranges.is_empty() => {
                 return Some((GlobToken::Class { is_negated, ranges }, rest));
@@ -154,37 +162,39 @@ fn class(mut text: &[u8], is_negated: bool) -> Option<(GlobToken, &[u8])> {
     }
 }
 
-/// Matches items against a pattern. `fits_item` returns `None` for a wildcard. Only the latest
-/// wildcard is tried again, so the time is at most the product of both lengths.
+/// Matches items against a pattern. `matches_item` returns `None` for a wildcard. Backtracking goes
+/// only to the latest wildcard, so the time is at most the product of both lengths.
 fn fits<P, I>(
     mut pattern: &[P],
     mut items: &[I],
-    fits_item: impl Fn(&P, &I) -> Option<bool>,
+    matches_item: impl Fn(&P, &I) -> Option<bool>,
 ) -> bool
 where
     I: Default,
 {
-    let mut retry = None;
+    let mut backtrack = None;
     while let [item, other_items @ ..] = items {
         if let [first, rest @ ..] = pattern {
-            match fits_item(first, item) {
+            match matches_item(first, item) {
                 None => {
-                    (retry, pattern) = (Some((rest, other_items)), rest);
+                    backtrack = Some((rest, other_items));
+                    pattern = rest;
                     continue;
                 }
                 Some(true) => {
-                    (pattern, items) = (rest, other_items);
+                    pattern = rest;
+                    items = other_items;
                     continue;
                 }
                 Some(false) => {}
             }
         }
-        let Some(again) = retry else {
+        let Some(resume) = backtrack else {
             return false;
         };
-        (pattern, items) = again;
-        retry = Some((pattern, items.get(1..).unwrap_or_default()));
+        (pattern, items) = resume;
+        backtrack = Some((pattern, items.get(1..).unwrap_or_default()));
     }
-    let is_wildcard = |rest: &P| fits_item(rest, &I::default()).is_none();
+    let is_wildcard = |rest: &P| matches_item(rest, &I::default()).is_none();
     pattern.iter().all(is_wildcard)
 }

@@ -1,4 +1,4 @@
-//! What the caller of a check gives: the options, and the access to files.
+//! The caller's side of a check: its options, and its access to files.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -25,38 +25,39 @@ pub struct Request {
     pub compose_files: Vec<String>,
     /// True if each `server.properties` is checked by itself.
     pub is_each_alone: bool,
-    /// True if a gap is no success, nor a note that something does not work.
+    /// True if "not checked" notes, and notes that something does not work, fail the check.
     pub is_strict: bool,
-    /// The findings that the user accepts.
+    /// The values of `--ignore`.
     pub ignored: Vec<Selector>,
-    /// The hosts that the user declares to be outside the files.
+    /// The values of `--outside-name`.
     pub outside: OutsideNames,
     /// The paths to leave out, as lines of a `.gitignore`.
     pub excluded: Vec<String>,
-    /// The program whose habits apply.
+    /// The program that was invoked.
     pub program: Program,
 }
 
-/// The two programs differ in what scripts already rely on.
+/// The program that runs the check. Their defaults differ, and existing scripts rely on both.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Program {
-    /// A check without a node fails, and a single file of no known kind has flags.
+    /// A check without a node fails. A single unrecognised file is read as command lines.
     #[default]
     KrabkaFormat,
-    /// A check without a node succeeds, and a file of no known kind has properties.
+    /// A check without a node succeeds. An unrecognised file is read as properties.
     KafkaStorage,
 }
 
 impl Request {
-    /// Returns whether `krabka-format` was given one path. If its file has flags, no finding names it.
+    /// Returns whether `krabka-format` was given exactly one path. If that is a file of command
+    /// lines, findings omit the file name.
     pub(crate) fn has_one_path(&self) -> bool {
         self.program == Program::KrabkaFormat
             && self.paths.len() == 1
             && self.compose_files.is_empty()
     }
 
-    /// Returns the kind of a named file that shows none.
+    /// Returns the kind to assume for an explicitly passed file that is not recognised.
     pub(crate) fn default_kind(&self) -> FileKind {
         if self.has_one_path() {
             FileKind::Flags
@@ -66,24 +67,24 @@ impl Request {
     }
 }
 
-/// The I/O of a check, and the parser of this program's command line. [`Sources`] has the files and
-/// variables that other files name.
+/// The I/O of a check, and the parser of this program's command line. [`Sources`] supplies the
+/// files and variables that the inputs refer to.
 pub trait Inputs: Sources + Formatter {
     /// Reads a file of [`Request::paths`], which may be a pipe.
     ///
     /// # Errors
-    /// Those of the platform. `FileTooLarge` beyond [`MOST_FILE_BYTES`].
+    /// Any I/O error, or `FileTooLarge` beyond [`MOST_FILE_BYTES`].
     fn named_file(&self, path: &str) -> Result<Vec<u8>, Fault>;
 
-    /// Reads a regular file below such a path. Never waits for a pipe.
+    /// Reads a regular file that a directory search found. Never blocks on a pipe.
     ///
     /// # Errors
-    /// The same, and `NotARegularFile`.
+    /// As for [`Self::named_file`], and `NotARegularFile`.
     fn found_file(&self, path: &str) -> Result<Vec<u8>, Fault>;
 
-    /// Returns the file system of the directories.
+    /// Returns the file system for directory searches.
     fn filesystem(&self) -> &dyn Filesystem;
 
-    /// Checks a file with the flags of one node in each line.
+    /// Checks a file of command lines, one node per line.
     fn check_flags(&self, path: &str, bytes: &[u8]) -> Checked;
 }

@@ -1,4 +1,4 @@
-//! What `--ignore` and a comment name: one rule, or all rules with a code.
+//! Matches findings against a name in `--ignore` or in an ignore comment.
 
 use alloc::string::String;
 
@@ -6,13 +6,13 @@ use krabka_format_formatter::Code;
 
 use crate::report::result::Finding;
 
-/// The findings that a user accepts.
+/// A set of findings to ignore.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Selector {
-    /// Those with this code.
+    /// All findings with this code.
     Code(Code),
-    /// Those of the rule with this name.
+    /// All findings of the rule with this name.
     Rule(String),
 }
 
@@ -24,15 +24,16 @@ impl Selector {
 
     pub(crate) fn selects(&self, code: Code, rule: Option<&str>) -> bool {
         match self {
-            Self::Code(own) => *own == code,
-            Self::Rule(own) => {
-                rule.is_some_and(|rule| rule == own || former_names(rule).contains(&own.as_str()))
-            }
+            Self::Code(selected) => *selected == code,
+            Self::Rule(selected) => rule.is_some_and(|rule| {
+                rule == selected || former_names(rule).contains(&selected.as_str())
+            }),
         }
     }
 }
 
-/// Lists the rules that reported these findings in an earlier release. Ignoring them keeps working.
+/// Returns the rules that reported this rule's findings in an earlier release, so that existing
+/// ignore lists keep working.
 fn former_names(rule: &str) -> &'static [&'static str] {
     match rule {
         "values/refused-by-kafka-4" => &["values/refused-by-some", "security/class-may-be-removed"],
@@ -40,8 +41,8 @@ fn former_names(rule: &str) -> &'static [&'static str] {
     }
 }
 
-/// Returns the code that a finding had in 0.4.0, if that was another one. The rule wraps the messages
-/// of values and of classes, and only the latter have changed their code.
+/// Returns the code that a finding had in 0.4.0, if it differs. `values/refused-by-kafka-4` covers
+/// both invalid values and removed classes, and only the class findings changed their code.
 fn former_code(finding: &Finding) -> Option<Code> {
     let is_about_class = finding.rule.as_deref() == Some("values/refused-by-kafka-4")
         && finding.message.contains("which Kafka 4.0 has removed");

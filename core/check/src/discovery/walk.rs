@@ -1,7 +1,7 @@
-//! Finds the files below a directory that may describe a node.
+//! Searches a directory tree for files that may describe a node.
 //!
-//! The name of a file decides first, and then a [`Glance`]. No file is kept or parsed here, and of an
-//! unrelated one at most the path and a few hashes stay.
+//! Files are filtered first by name, and then by a keyword [`Scanner`]. No candidate is parsed or
+//! kept in memory here. An unrelated file costs at most its path and a few hashes.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -14,14 +14,14 @@ use krabka_format_formatter::text_file::TextFile;
 use zeroize::Zeroizing;
 
 use super::file_kind::{
-    has_ending, is_named_compose, is_named_kustomization, is_named_values, is_named_yaml,
-    without_template_ending,
+    has_compose_name, has_extension, has_kustomization_name, has_values_name, has_yaml_name,
+    without_template_extension,
 };
-use super::glance::{Glance, Scanner};
 use super::index::NameIndex;
 use super::other_languages;
 use super::patterns::Patterns;
 use super::request::Inputs;
+use super::scanner::{ScanResult, Scanner};
 use crate::container::files::unreadable;
 use krabka_format_formatter::diagnostics::Detail;
 
@@ -66,11 +66,11 @@ declare_rules! {
 /// The maximum depth of directories.
 pub const MOST_DEPTH: usize = 64;
 
-const IGNORE_FILE: &str = ".gitignore";
-const MOST_IGNORE_BYTES: usize = 1 << 20;
+const GITIGNORE: &str = ".gitignore";
+const MAX_GITIGNORE_BYTES: usize = 1 << 20;
 
-/// The directories that tools fill.
-const OF_TOOLS: [&str; 9] = [
+/// Directories of version control systems and build tools, which are never searched.
+const TOOL_DIRECTORIES: [&str; 9] = [
     ".cache",
     ".git",
     ".hg",
@@ -82,25 +82,25 @@ const OF_TOOLS: [&str; 9] = [
     "node_modules",
 ];
 
-/// What directories hold, each in the order of the names.
+/// The result of a search. Each list is in traversal order, which sorts by name.
 #[derive(Default)]
 pub(crate) struct DiscoveredFiles {
     /// The files that mention Kafka, and the kustomizations.
     pub(crate) files: Vec<String>,
-    /// The compose files that do not mention Kafka. They may change or name one that does.
+    /// The compose files that do not mention Kafka. They may override or include one that does.
     pub(crate) other_compose_files: Vec<String>,
     /// The files in other languages that mention a node.
     pub(crate) in_other_languages: Vec<String>,
     pub(crate) charts: Vec<Chart>,
-    /// The gaps for what cannot be read.
-    pub(crate) gaps: Vec<ConfigFinding>,
-    /// True if a file has the name of a configuration, whatever is in it.
-    pub(crate) has_any: bool,
+    /// The "not checked" notes for paths that could not be read or followed.
+    pub(crate) unchecked: Vec<ConfigFinding>,
+    /// True if any file is named like a configuration, whatever its content.
+    pub(crate) has_candidates: bool,
     /// The number of directories and configuration files that a `.gitignore` excluded.
     pub(crate) gitignored_paths: usize,
 }
 
-/// A chart of Helm, whose files are templates.
+/// A Helm chart, whose files are templates.
 pub(crate) struct Chart {
     pub(crate) path: String,
     /// Its files that mention Kafka.
@@ -111,22 +111,22 @@ impl Chart {
     /// Returns whether Helm reads a file below the chart. Other files there are checked as usual.
     fn owns(&self, path: &str) -> bool {
         let below = path.strip_prefix(&join(&self.path, "")).unwrap_or(path);
-        let is_of_helm = |name| matches!(name, "Chart.yaml" | "requirements.yaml" | "templates");
-        is_named_values(path) || below.split('/').any(is_of_helm)
+        let is_helm_entry = |name| matches!(name, "Chart.yaml" | "requirements.yaml" | "templates");
+        has_values_name(path) || below.split('/').any(is_helm_entry)
     }
 }
 
 pub(crate) struct DirectoryWalk<'a> {
     inputs: &'a dyn Inputs,
-    /// The named directory.
+    /// The directory that the user passed.
     root: &'a str,
     excluded: &'a Patterns,
-    /// Gets the manifests that do not mention Kafka.
+    /// Receives the manifests that do not mention Kafka.
     index: &'a mut NameIndex,
-    /// The patterns of each `.gitignore` from the named directory down to the present one.
-    ignored: Vec<Ignored>,
-    /// The number of bytes that the named directory takes in each path.
-    root_bytes: usize,
+    /// Each `.gitignore` from the root down to the current directory.
+    gitignores: Vec<Gitignore>,
+    /// The length of the prefix to strip to make a path relative to the root.
+    root_prefix_len: usize,
     is_in_chart: bool,
     scanner: Scanner,
     found: DiscoveredFiles,
@@ -139,14 +139,14 @@ enum Exclusion {
     Gitignore,
 }
 
-struct Ignored {
-    /// The number of bytes that its directory takes in each path.
-    folder_bytes: usize,
+struct Gitignore {
+    /// The length of the prefix to strip to make a path relative to this file's directory.
+    prefix_len: usize,
     patterns: Patterns,
 }
 
 impl<'a> DirectoryWalk<'a> {
-    /// Searches a directory. Follows a link to a file, but none to a directory.
+    /// Searches a directory. Follows symlinks to files, but not to directories.
     pub(crate) fn search(
         path: &'a str,
         excluded: &'a Patterns,
@@ -158,8 +158,8 @@ impl<'a> DirectoryWalk<'a> {
             root: path,
             excluded,
             index,
-            ignored: Vec::new(),
-            root_bytes: join(path, "").len(),
+            gitignores: Vec::new(),
+            root_prefix_len: join(path, "").len(),
             is_in_chart: false,
             scanner: Scanner::new(),
             found: DiscoveredFiles::default(),
@@ -181,47 +181,51 @@ impl<'a> DirectoryWalk<'a> {
         }
         entries.sort_unstable();
         let has = |name: &str| entries.iter().any(|entry| entry.name == name);
-        let outer = self.ignored.len();
-        if has(IGNORE_FILE) {
+        let inherited_count = self.gitignores.len();
+        if has(GITIGNORE) {
             self.read_ignore_file(directory, path);
         }
         let begins_chart = !self.is_in_chart && has("Chart.yaml");
         if begins_chart {
-            let (path, files) = (path.into(), Vec::new());
-            self.found.charts.push(Chart { path, files });
+            self.found.charts.push(Chart {
+                path: path.into(),
+                files: Vec::new(),
+            });
             self.is_in_chart = true;
         }
         for entry in &entries {
             self.add_entry(directory, entry, path, depth);
         }
         self.is_in_chart &= !begins_chart;
-        self.ignored.truncate(outer);
+        self.gitignores.truncate(inherited_count);
         Ok(())
     }
 
     /// As in Git, a file that cannot be read excludes nothing.
     fn read_ignore_file(&mut self, directory: &dyn Directory, path: &str) {
-        let bytes = directory.read(IGNORE_FILE, MOST_IGNORE_BYTES);
+        let bytes = directory.read(GITIGNORE, MAX_GITIGNORE_BYTES);
         if let Some(file) = bytes.ok().and_then(|bytes| TextFile::decode(&bytes).ok()) {
-            self.ignored.push(Ignored {
-                folder_bytes: join(path, "").len(),
-                patterns: Patterns::of(file.lines().map(|(_, line)| line)),
+            self.gitignores.push(Gitignore {
+                prefix_len: join(path, "").len(),
+                patterns: Patterns::parse(file.lines().map(|(_, line)| line)),
             });
         }
     }
 
     fn add_entry(&mut self, directory: &dyn Directory, entry: &Entry, folder: &str, depth: usize) {
         let name = entry.name.as_str();
-        if entry.kind == EntryKind::File && other_languages::is_named_as_source(name) {
+        if entry.kind == EntryKind::File && other_languages::has_source_name(name) {
             return self.add_source_file(directory, name, join(folder, name));
         }
         let is_directory = entry.kind == EntryKind::Directory;
-        let is_other_link = entry.kind == EntryKind::SymbolicLink && !may_be_configuration(name);
-        let is_searched = || !OF_TOOLS.contains(&name) && !name.starts_with("..");
+        let may_link_to_directory =
+            entry.kind == EntryKind::SymbolicLink && !may_be_configuration(name);
+        let is_searched = || !TOOL_DIRECTORIES.contains(&name) && !name.starts_with("..");
         let is_wanted = match entry.kind {
-            // A mounted ConfigMap has its files a second time in a directory such as `..2026_01_01`.
+            // A mounted ConfigMap has its files a second time in a directory such as
+            // `..2026_01_01`.
             EntryKind::Directory => is_searched(),
-            EntryKind::SymbolicLink if is_other_link => {
+            EntryKind::SymbolicLink if may_link_to_directory => {
                 is_searched() && self.may_be_outside_directory(&join(folder, name))
             }
             EntryKind::File | EntryKind::SymbolicLink => may_be_configuration(name),
@@ -231,11 +235,11 @@ impl<'a> DirectoryWalk<'a> {
             return;
         }
         let path = join(folder, name);
-        self.found.has_any |= !is_directory && !is_other_link;
+        self.found.has_candidates |= !is_directory && !may_link_to_directory;
         if self.exclude(&path, is_directory) {
             return;
         }
-        if is_other_link {
+        if may_link_to_directory {
             return self.add_unfollowed_link(&path);
         }
         let added = if !is_directory {
@@ -244,8 +248,8 @@ impl<'a> DirectoryWalk<'a> {
             let below = directory.open_directory(name);
             below.and_then(|below| self.add_directory(&*below, &path, depth.saturating_add(1)))
         } else {
-            let gap = ConfigFinding::new(&Place::file(&*path), too_deep(MOST_DEPTH));
-            return self.found.gaps.push(gap);
+            let note = ConfigFinding::new(&Place::file(&*path), too_deep(MOST_DEPTH));
+            return self.found.unchecked.push(note);
         };
         match added {
             Err(fault)
@@ -253,7 +257,7 @@ impl<'a> DirectoryWalk<'a> {
             {
                 self.add_unfollowed_link(&path);
             }
-            Err(fault) => self.found.gaps.extend(gap_for(&path, &fault)),
+            Err(fault) => self.found.unchecked.extend(unreadable_note(&path, &fault)),
             Ok(()) => {}
         }
     }
@@ -266,11 +270,12 @@ impl<'a> DirectoryWalk<'a> {
     }
 
     fn add_unfollowed_link(&mut self, path: &str) {
-        let gap = ConfigFinding::new(&Place::file(path), link_not_followed());
-        self.found.gaps.push(gap);
+        let note = ConfigFinding::new(&Place::file(path), link_not_followed());
+        self.found.unchecked.push(note);
     }
 
-    /// Returns whether a link may lead to a directory that the search does not reach by itself.
+    /// Returns whether a symlink may point to a directory outside the root. Walks up from its
+    /// target, looking for the root.
     fn may_be_outside_directory(&self, link: &str) -> bool {
         let identity = |path: &str| self.inputs.filesystem().open(path)?.directory.identity();
         let root = identity(self.root).ok();
@@ -279,7 +284,7 @@ impl<'a> DirectoryWalk<'a> {
             match identity(&ancestor) {
                 Ok(found) if root.as_ref() == Some(&found) => return false,
                 Ok(_) => ancestor.push_str("/.."),
-                // A sandbox refuses the target without saying what it is.
+                // A sandbox denies access without revealing whether the target is a directory.
                 Err(fault) => {
                     return !matches!(
                         fault.kind,
@@ -301,16 +306,17 @@ impl<'a> DirectoryWalk<'a> {
     }
 
     fn exclusion(&self, path: &str, is_directory: bool) -> Option<Exclusion> {
-        let below = |bytes: usize| path.get(bytes..).unwrap_or(path);
-        let by_git = |ignored: &Ignored| {
-            let path = below(ignored.folder_bytes);
-            ignored.patterns.excludes(path, is_directory)
+        let relative = |prefix_len: usize| path.get(prefix_len..).unwrap_or(path);
+        let by_git = |gitignore: &Gitignore| {
+            let path = relative(gitignore.prefix_len);
+            gitignore.patterns.excludes(path, is_directory)
         };
         let by_flag = |path| self.excluded.excludes(path, is_directory);
-        if let Some(is_excluded) = by_flag(path).or_else(|| by_flag(below(self.root_bytes))) {
+        if let Some(is_excluded) = by_flag(path).or_else(|| by_flag(relative(self.root_prefix_len)))
+        {
             return is_excluded.then_some(Exclusion::Flag);
         }
-        let is_ignored = self.ignored.iter().rev().find_map(by_git) == Some(true);
+        let is_ignored = self.gitignores.iter().rev().find_map(by_git) == Some(true);
         is_ignored.then_some(Exclusion::Gitignore)
     }
 
@@ -321,30 +327,29 @@ impl<'a> DirectoryWalk<'a> {
         path: &str,
     ) -> Result<(), Fault> {
         let name = entry.name.as_str();
-        let glance = if entry.kind == EntryKind::File {
-            self.scanner
-                .glance_at_file(&mut *directory.open_file(name)?)?
+        let scan = if entry.kind == EntryKind::File {
+            self.scanner.scan_file(&mut *directory.open_file(name)?)?
         } else {
-            let mut glance = Glance::default();
+            let mut scan = ScanResult::default();
             let bytes = Zeroizing::new(self.inputs.found_file(path)?);
-            self.scanner.scan(&bytes, &mut glance);
-            glance
+            self.scanner.scan(&bytes, &mut scan);
+            scan
         };
-        // Much JSON mentions Kafka, and some of it is large.
-        let is_data = has_ending(name, &["json"]) && !glance.has_objects && !glance.has_services;
-        // The values of Kafka's chart need not mention Kafka.
-        let is_about_kafka = (glance.mentions_kafka && !is_data)
-            || (path.contains("kafka") && is_named_values(name));
+        // Skip plain JSON data, which often mentions Kafka and can be large.
+        let is_data = has_extension(name, &["json"]) && !scan.has_objects && !scan.has_services;
+        // The values file of a Kafka chart need not mention Kafka.
+        let is_about_kafka =
+            (scan.mentions_kafka && !is_data) || (path.contains("kafka") && has_values_name(name));
         let chart = self.found.charts.last_mut();
         if let Some(chart) = chart.filter(|chart| self.is_in_chart && chart.owns(path)) {
             if is_about_kafka {
                 chart.files.push(path.into());
             }
-        } else if is_about_kafka || is_named_kustomization(name) {
+        } else if is_about_kafka || has_kustomization_name(name) {
             self.found.files.push(path.into());
-        } else if glance.has_objects {
-            self.index.add(path, glance.names);
-        } else if is_named_compose(name) {
+        } else if scan.has_objects {
+            self.index.add(path, scan.names);
+        } else if has_compose_name(name) {
             self.found.other_compose_files.push(path.into());
         }
         Ok(())
@@ -352,21 +357,22 @@ impl<'a> DirectoryWalk<'a> {
 }
 
 fn may_be_configuration(name: &str) -> bool {
-    // These make a log directory, for which the user needs another command.
+    // These files belong to a log directory, which `check` does not inspect.
     if matches!(name, "meta.properties" | "bootstrap.json") {
         return false;
     }
-    let name = without_template_ending(name);
-    is_named_yaml(name) || has_ending(name, &["json", "nodes", "properties"])
+    let name = without_template_extension(name);
+    has_yaml_name(name) || has_extension(name, &["json", "nodes", "properties"])
 }
 
-/// Returns the gap for a path that cannot be read, unless there is no file behind it.
-pub(crate) fn gap_for(path: &str, fault: &Fault) -> Option<ConfigFinding> {
+/// Returns the "not checked" note for an unreadable path, unless it is missing or not a regular
+/// file.
+pub(crate) fn unreadable_note(path: &str, fault: &Fault) -> Option<ConfigFinding> {
     let is_no_file = matches!(
         fault.kind,
         ErrorKind::NotFound | ErrorKind::IsADirectory | ErrorKind::NotARegularFile
     );
-    // A name that is not UTF-8 has lost bytes, so it is not found although its file is there.
+    // A name that is not UTF-8 was decoded lossily, so its file exists but is not found.
     (!is_no_file || path.contains('\u{fffd}'))
         .then(|| ConfigFinding::new(&Place::file(path), unreadable(path, &fault.kind)))
 }

@@ -1,5 +1,5 @@
-//! The table of what each image is beside its start script: its user, its `VOLUME`s, the paths that
-//! it writes, its shell and its programs. The rows come from the images' Dockerfiles.
+//! Static facts about each Kafka image: its user, `VOLUME`s, writable paths, shell and programs.
+//! They come from the images' Dockerfiles.
 
 use alloc::format;
 use alloc::string::String;
@@ -8,10 +8,10 @@ use krabka_format_formatter::filesystem::components;
 
 use super::image::Image;
 
-/// The program behind `/bin/sh`.
+/// The shell that `/bin/sh` runs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Sh {
-    /// That of `BusyBox`.
+    /// The shell of `BusyBox`.
     Ash,
     Dash,
     Bash,
@@ -20,13 +20,13 @@ pub(crate) enum Sh {
 /// The `USER` of an image.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct ImageUser {
-    /// The name, if the image gives one in place of the number.
+    /// The user name, if `USER` is not numeric.
     pub(crate) name: Option<&'static str>,
     pub(crate) uid: u32,
     pub(crate) gid: u32,
 }
 
-/// Who may write to a directory of an image. Root may write to each.
+/// The users who may write to a directory of an image. Root always may.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Writers {
     Root,
@@ -50,23 +50,24 @@ pub(crate) struct ImageDirectory {
 #[derive(Debug, Clone, Copy)]
 struct Tools {
     directory: &'static str,
-    /// The end of their names.
-    ending: &'static str,
+    /// The file name suffix, such as `.sh`.
+    suffix: &'static str,
     is_in_path: bool,
 }
 
-/// A row of the table.
+/// The facts about one image.
 #[derive(Debug)]
 pub(crate) struct ImageTraits {
     pub(crate) user: ImageUser,
     /// Docker and containerd give each container an empty volume at each of these paths, unless
     /// something is mounted at exactly that path.
     pub(crate) volumes: &'static [&'static str],
-    /// The directory into which the start script writes the node's keys.
+    /// The directory in which the start script writes the node's configuration.
     pub(crate) config: ImageDirectory,
-    /// The directory of the JVM's own logs, if the node is a JVM.
+    /// The directory of the application logs. `None` for the native image.
     pub(crate) logs: Option<ImageDirectory>,
-    /// The path at which a new volume of Docker is neither hidden nor closed to the node.
+    /// The recommended mount point: a new Docker volume there is writable by the node, and is not
+    /// hidden by one of `volumes`.
     pub(crate) data: ImageDirectory,
     /// The log directory that goes with a volume at `data`.
     pub(crate) log_directory: &'static str,
@@ -118,13 +119,13 @@ const APACHE: ImageTraits = ImageTraits {
     sh: Some(Sh::Ash),
     tools: Some(Tools {
         directory: "/opt/kafka/bin",
-        ending: ".sh",
+        suffix: ".sh",
         is_in_path: false,
     }),
 };
 
-/// It has one program in place of Java and the tools, and no directory for data. A new volume of
-/// Docker at `/tmp` gets the mode of that directory, in which everybody may write.
+/// `apache/kafka-native` has a single binary instead of Java and the tools, and no data directory.
+/// A new Docker volume at `/tmp` works, because it inherits that directory's world-writable mode.
 const NATIVE: ImageTraits = ImageTraits {
     volumes: &[SECRETS, SHARED_CONFIG],
     config: directory("/opt/kafka/config", Writers::OwnerAndRootGroup),
@@ -159,7 +160,7 @@ const CONFLUENT: ImageTraits = ImageTraits {
     sh: Some(Sh::Bash),
     tools: Some(Tools {
         directory: "/usr/bin",
-        ending: "",
+        suffix: "",
         is_in_path: true,
     }),
 };
@@ -185,7 +186,7 @@ const BITNAMI: ImageTraits = ImageTraits {
     sh: Some(Sh::Dash),
     tools: Some(Tools {
         directory: "/opt/bitnami/kafka/bin",
-        ending: ".sh",
+        suffix: ".sh",
         is_in_path: true,
     }),
 };
@@ -193,7 +194,7 @@ const BITNAMI: ImageTraits = ImageTraits {
 const ALL: [&ImageTraits; 4] = [&APACHE, &NATIVE, &CONFLUENT, &BITNAMI];
 
 impl ImageTraits {
-    /// Returns the row of an image. `is_native` is true for `apache/kafka-native`.
+    /// Returns the facts about an image. `is_native` is true for `apache/kafka-native`.
     pub(crate) const fn of(image: Image, is_native: bool) -> &'static Self {
         match image {
             Image::Apache if is_native => &NATIVE,
@@ -203,35 +204,38 @@ impl ImageTraits {
         }
     }
 
-    /// Returns who may write at a path, if it is in a directory that the image has opened.
+    /// Returns who may write to `path`, or `None` if it is outside the image's writable
+    /// directories.
     pub(crate) fn writers(&self, path: &str) -> Option<Writers> {
         let names = components(path);
-        let own = [&self.config, &self.data].into_iter().chain(&self.logs);
-        let all = own.chain(self.writable);
-        let above = all.filter(|directory| names.starts_with(&components(directory.path)));
-        let innermost = above.max_by_key(|directory| directory.path.len())?;
+        let standard = [&self.config, &self.data].into_iter().chain(&self.logs);
+        let all = standard.chain(self.writable);
+        let enclosing = all.filter(|directory| names.starts_with(&components(directory.path)));
+        let innermost = enclosing.max_by_key(|directory| directory.path.len())?;
         Some(innermost.writers)
     }
 
-    /// Returns how a command has to name a tool of Kafka, unless the image has none.
+    /// Returns the command that runs a Kafka tool in this image, or `None` if the image has no
+    /// tools.
     pub(crate) fn tool(&self, name: &str) -> Option<String> {
-        let (tools, stem) = (self.tools?, name.strip_suffix(".sh").unwrap_or(name));
+        let tools = self.tools?;
+        let stem = name.strip_suffix(".sh").unwrap_or(name);
         Some(if tools.is_in_path {
-            format!("{stem}{}", tools.ending)
+            format!("{stem}{}", tools.suffix)
         } else {
-            format!("{}/{stem}{}", tools.directory, tools.ending)
+            format!("{}/{stem}{}", tools.directory, tools.suffix)
         })
     }
 
-    /// Returns whether the image has a start script or a tool of Kafka, by its path or by its name in
-    /// `PATH`. Returns `None` for any other program. A mount may add one.
+    /// Returns whether the image has a start script or Kafka tool, given by path or by its name in
+    /// `PATH`. Returns `None` for any other program. Mounts are not considered.
     pub(crate) fn has_program(&self, program: &str) -> Option<bool> {
         let is_script_of = |image: &Self| {
             let below = program.strip_prefix(image.scripts);
             below.is_some_and(|below| below.starts_with('/'))
         };
         if ALL.into_iter().any(is_script_of) {
-            // Which scripts an image has beside its start script differs between its builds.
+            // Only the start script is certain to exist. The other scripts vary between builds.
             let is_start = program.ends_with("/run") || program.ends_with("/run.sh");
             return if is_script_of(self) {
                 is_start.then_some(true)
@@ -255,9 +259,9 @@ impl ImageTraits {
             return None;
         }
         Some(self.tools.is_some_and(|tools| {
-            let is_there =
+            let is_in_tools_directory =
                 directory == tools.directory || (directory.is_empty() && tools.is_in_path);
-            is_there && name.strip_prefix(stem) == Some(tools.ending)
+            is_in_tools_directory && name.strip_prefix(stem) == Some(tools.suffix)
         }))
     }
 }

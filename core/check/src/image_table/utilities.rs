@@ -15,15 +15,17 @@ const UTILITIES: [&str; 9] = [
     "cub", "curl", "kafkacat", "kcat", "nc", "ncat", "netcat", "telnet", "wget",
 ];
 
-/// Returns `None` for a program that is no such utility. `is_minimal` says whether the tag is
-/// Confluent's 8.1 or later, whose base image has fewer packages, and is `None` without a version.
+/// Looks up a network utility in an image. Returns `None` for any other program.
+///
+/// `is_minimal` is true for Confluent 8.1 and later, whose base image has fewer packages. It is
+/// `None` if the version is unknown.
 pub(crate) fn presence(program: &str, image: Image, is_minimal: Option<bool>) -> Option<Presence> {
     let name = program.strip_prefix("/usr/bin/").unwrap_or(program);
     // `confluent-local` has a smaller base image, with curl as its only such utility.
     let is_in_base_image = matches!(image, Image::Confluent | Image::ConfluentServer)
         || image == Image::ConfluentLocal && name == "curl";
     UTILITIES.contains(&name).then_some(match (image, name) {
-        // Alpine's BusyBox has these two, and the Dockerfile keeps no package with another.
+        // Alpine's BusyBox provides these two, and the Dockerfile leaves no others installed.
         (Image::Apache, "nc" | "wget") => Presence::Present,
         (Image::Apache, _) | (_, "kafkacat" | "kcat") => Presence::Absent,
         (Image::Confluent, "nc" | "ncat") if is_minimal == Some(true) => Presence::Absent,

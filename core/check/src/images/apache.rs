@@ -1,12 +1,13 @@
-//! The image `apache/kafka`: its scripts, and `KafkaDockerWrapper`.
+//! Simulates how the `apache/kafka` image builds its configuration, in its start scripts and in
+//! `KafkaDockerWrapper`.
 
 use alloc::string::String;
 
 use krabka_format_disks::config_finding::ConfigFinding;
 
-use super::configure::{self, CLUSTER_ID, JMX_PORT, NOT_KEYS};
-use super::shell::{Shell, known};
-use super::{links, misnamed, shipped};
+use super::configure::{self, CLUSTER_ID, JMX_PORT, NON_CONFIG_VARIABLES};
+use super::shell::{ScriptState, known_value};
+use super::{misnamed, service_links, stock_config};
 use crate::properties::dialect::Dialect;
 use crate::properties::keys;
 use crate::rule::declare_rules;
@@ -26,12 +27,12 @@ const PREFIX: &str = "KAFKA_";
 const SCRIPTS: &str = "/etc/kafka/docker";
 
 /// The file to which the variables are appended.
-const MOUNTED: &str = "/mnt/shared/config/server.properties";
+const MOUNTED_CONFIG: &str = "/mnt/shared/config/server.properties";
 
 const DEFAULT_CLUSTER_ID: &str = "5L6g3nShT-eMCtK--X86sw";
 
-/// The file of a container that has neither a mounted file nor a variable for a key.
-const DEFAULT_NODE: [(&str, &str); 10] = [
+/// The configuration of a container that has no mounted file, and no variable that sets a key.
+const DEFAULT_CONFIG: [(&str, &str); 10] = [
     (keys::ROLES, "broker,controller"),
     (keys::NODE_ID, "1"),
     (keys::VOTERS, "1@localhost:9093"),
@@ -48,36 +49,38 @@ const DEFAULT_NODE: [(&str, &str); 10] = [
     ("log.segment.bytes", "1073741824"),
 ];
 
-pub(super) fn run(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
-    let misnamed = misnamed::of_bitnami(shell);
-    shell.default(CLUSTER_ID, DEFAULT_CLUSTER_ID);
+pub(super) fn run(shell: &mut ScriptState<'_>) -> Result<(), ConfigFinding> {
+    let misnamed = misnamed::find_bitnami_names(shell);
+    shell.set_default(CLUSTER_ID, DEFAULT_CLUSTER_ID);
     shell.result.cluster_id = shell.get(CLUSTER_ID).cloned();
-    configure::listeners(shell);
-    configure::tls(shell, configure::advertises_tls(shell))?;
+    configure::derive_listeners(shell);
+    configure::derive_tls_stores(shell, configure::advertises_tls(shell))?;
     if configure::advertises_sasl(shell) {
-        shell.ensure("KAFKA_OPTS", configure::FOR_SASL);
+        shell.require("KAFKA_OPTS", configure::SASL_REASON);
     }
-    links::refuse_address(shell, JMX_PORT);
-    if shell.container.mounts_in(SCRIPTS) {
+    service_links::refuse_address(shell, JMX_PORT);
+    // A mount may replace the scripts, and then their checks do not apply.
+    if shell.container.has_mount_under(SCRIPTS) {
         shell.result.script_faults.clear();
     }
-    let is_unread = shell.container.may_mount(MOUNTED) && shell.container.mounted_entries.is_none();
-    if shell.container.mounts_in(SCRIPTS) || is_unread {
+    let is_unread =
+        shell.container.may_mount(MOUNTED_CONFIG) && shell.container.mounted_entries.is_none();
+    if shell.container.has_mount_under(SCRIPTS) || is_unread {
         shell.result.is_complete = false;
     }
-    write(shell)?;
-    configure::static_quorum(shell);
-    if !shell.container.mounts_in(SCRIPTS) {
+    write_config(shell)?;
+    configure::require_static_quorum(shell);
+    if !shell.container.has_mount_under(SCRIPTS) {
         misnamed::report(shell, misnamed);
     }
     Ok(())
 }
 
-/// Writes the file (`KafkaDockerWrapper.prepareServerConfigs`). One variable is enough to lose all
-/// defaults.
-fn write(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
-    let has_file = if let Some(bytes) = shell.file(MOUNTED)? {
-        shell.copy(MOUNTED, &bytes)?
+/// Writes `server.properties` (`KafkaDockerWrapper.prepareServerConfigs`). A single variable that
+/// sets a key disables the whole default configuration.
+fn write_config(shell: &mut ScriptState<'_>) -> Result<(), ConfigFinding> {
+    let has_file = if let Some(bytes) = shell.file(MOUNTED_CONFIG)? {
+        shell.copy_properties(MOUNTED_CONFIG, &bytes)?
     } else {
         let entries = shell.container.mounted_entries.unwrap_or_default();
         shell.result.entries.extend_from_slice(entries);
@@ -85,17 +88,22 @@ fn write(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
     };
     let mut variables = shell.with_prefix(PREFIX);
     variables.retain(|variable| {
-        !NOT_KEYS.contains(&variable.name.as_str()) && variable.name != "KAFKA_JMX_HOSTNAME"
+        !NON_CONFIG_VARIABLES.contains(&variable.name.as_str())
+            && variable.name != "KAFKA_JMX_HOSTNAME"
     });
     for variable in &variables {
-        shell.write(&key(&variable.name, shell.dialect), variable)?;
+        shell.write_property(&to_property_key(&variable.name, shell.dialect), variable)?;
     }
     if has_file || !shell.result.is_complete {
         return Ok(());
     }
     match variables.first() {
-        None => default_node(shell),
-        Some(first) if variables.iter().all(|one| links::is_link(shell, &one.name)) => {
+        None => write_default_config(shell),
+        Some(first)
+            if variables
+                .iter()
+                .all(|variable| service_links::is_link(shell, &variable.name)) =>
+        {
             shell.refuse(&first.name, service_hides_defaults(&first.name));
         }
         Some(_) => {}
@@ -103,18 +111,18 @@ fn write(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
     Ok(())
 }
 
-fn default_node(shell: &mut Shell<'_>) {
-    shipped::add(shell, &DEFAULT_NODE);
-    // Only the file of 3.9 advertises its controller.
+fn write_default_config(shell: &mut ScriptState<'_>) {
+    stock_config::add(shell, &DEFAULT_CONFIG);
+    // Only the default configuration of 3.9 advertises the controller listener.
     if shell.dialect.release.numbers() == (3, 9) {
         let both = "PLAINTEXT://localhost:9092,CONTROLLER://localhost:9093";
-        shell.set(keys::ADVERTISED, known(both), "");
+        shell.set_property(keys::ADVERTISED, known_value(both), "");
     }
 }
 
 /// Returns the key of a variable (`KafkaDockerWrapper.getServerConfigsFromEnv`). Before 4.0, the
 /// prefix is also removed from the middle of a name.
-fn key(name: &str, dialect: Dialect) -> String {
+fn to_property_key(name: &str, dialect: Dialect) -> String {
     if dialect.is_at_least(4, 0) {
         key_without_prefix(name.strip_prefix(PREFIX).unwrap_or(name))
     } else {
@@ -122,7 +130,8 @@ fn key(name: &str, dialect: Dialect) -> String {
     }
 }
 
-/// Returns the key for the name of a variable behind its prefix.
+/// Converts a variable name, already stripped of its prefix, to a key. `_` becomes a dot, `__` an
+/// underscore, and `___` a dash.
 pub(crate) fn key_without_prefix(name: &str) -> String {
     let dotted = name.to_lowercase().replace('_', ".");
     if !dotted.as_bytes().windows(2).any(|pair| pair == b"..") {

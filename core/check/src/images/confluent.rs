@@ -1,14 +1,18 @@
-//! Confluent's images: `cp-kafka`, `cp-server` and `confluent-local`. Its 7.x is Kafka 3.x, and its
-//! 8.x is Kafka 4.x.
+//! Simulates the start scripts of Confluent's images: `cp-kafka`, `cp-server` and
+//! `confluent-local`.
+//!
+//! The code compares Kafka versions: Confluent 7.x is Kafka 3.x, and Confluent 8.x is Kafka 4.x.
 
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
 
-use super::configure::{self, ADVERTISED, CLUSTER_ID, JMX_PORT, LISTENERS, NOT_KEYS, ROLES};
-use super::shell::{Shell, known, some_builds_need};
-use super::{links, misnamed};
+use super::configure::{
+    self, ADVERTISED, CLUSTER_ID, JMX_PORT, LISTENERS, NON_CONFIG_VARIABLES, ROLES,
+};
+use super::shell::{ScriptState, known_value, some_builds_need};
+use super::{misnamed, service_links};
 use crate::image_table::image::Image;
 use crate::rule::declare_rules;
 
@@ -41,7 +45,7 @@ declare_rules! {
 
 const SCRIPTS: &str = "/etc/confluent/docker";
 const ZOOKEEPER: &str = "KAFKA_ZOOKEEPER_CONNECT";
-const PROXY_PORT: &str = "KAFKA_REST_PORT";
+const REST_PROXY_PORT: &str = "KAFKA_REST_PORT";
 const PROTOCOL_MAP: &str = "KAFKA_LISTENER_SECURITY_PROTOCOL_MAP";
 
 /// The variables that the scripts refuse. Kubernetes sets `KAFKA_PORT` for a service named `kafka`.
@@ -52,7 +56,7 @@ const DEPRECATED: [&str; 4] = [
     "KAFKA_PORT",
 ];
 
-/// The defaults of `confluent-local`, each of which holds by itself.
+/// The defaults of `confluent-local`. Overriding one keeps the others.
 const LOCAL_DEFAULTS: [(&str, &str); 14] = [
     (CLUSTER_ID, "4L6g3nShT-eMCtK--X86sw"),
     (ROLES, "broker,controller"),
@@ -84,125 +88,135 @@ const LOCAL_DEFAULTS: [(&str, &str); 14] = [
 enum Utility {
     /// `dub`, in Python.
     Dub,
-    /// `ub`, in Go. It takes an empty variable for a given one.
+    /// `ub`, in Go. It treats an empty variable as set.
     Ub,
 }
 
-pub(super) fn run(shell: &mut Shell<'_>, image: Image) -> Result<(), ConfigFinding> {
+pub(super) fn run(shell: &mut ScriptState<'_>, image: Image) -> Result<(), ConfigFinding> {
     let utility = if image == Image::ConfluentLocal || shell.dialect.is_at_least(4, 1) {
         Utility::Ub
     } else {
         Utility::Dub
     };
-    let misnamed = misnamed::of_bitnami(shell);
+    let misnamed = misnamed::find_bitnami_names(shell);
     if image == Image::ConfluentLocal {
         for (name, default) in LOCAL_DEFAULTS {
-            shell.default(name, default);
+            shell.set_default(name, default);
         }
     }
     check_mode(shell, utility);
     check_ports(shell, image);
-    derive(shell, image)?;
+    derive_variables(shell, image)?;
     let has_options = utility == Utility::Ub && shell.get("KAFKA_OPTS").is_some();
     if configure::advertises_sasl(shell) && !has_options {
-        shell.ensure("KAFKA_OPTS", configure::FOR_SASL);
+        shell.require("KAFKA_OPTS", configure::SASL_REASON);
     }
-    if shell.container.mounts_in(SCRIPTS) {
+    // A mount may replace the scripts, and then their checks do not apply.
+    if shell.container.has_mount_under(SCRIPTS) {
         shell.result.script_faults.clear();
         shell.result.is_complete = false;
     }
-    write(shell, image, utility)?;
-    configure::static_quorum(shell);
-    if !shell.container.mounts_in(SCRIPTS) {
+    write_config(shell, image, utility)?;
+    configure::require_static_quorum(shell);
+    if !shell.container.has_mount_under(SCRIPTS) {
         misnamed::report(shell, misnamed);
     }
     Ok(())
 }
 
 /// Checks the variables for hosts and ports, some of which Kubernetes sets for a Service.
-fn check_ports(shell: &mut Shell<'_>, image: Image) {
+fn check_ports(shell: &mut ScriptState<'_>, image: Image) {
     for name in DEPRECATED {
-        if !links::refuse_address(shell, name) && shell.is_filled(name) {
+        if !service_links::refuse_address(shell, name) && shell.has_value(name) {
             shell.refuse(name, deprecated(name));
         }
     }
     if image != Image::ConfluentLocal {
-        links::refuse_address(shell, JMX_PORT);
-    } else if !links::refuse_address(shell, PROXY_PORT) && shell.is_filled(PROXY_PORT) {
-        shell.refuse(PROXY_PORT, proxy_port());
+        service_links::refuse_address(shell, JMX_PORT);
+    } else if !service_links::refuse_address(shell, REST_PROXY_PORT)
+        && shell.has_value(REST_PROXY_PORT)
+    {
+        shell.refuse(REST_PROXY_PORT, proxy_port());
     }
 }
 
-/// From 8.1 on, `ub listeners` derives `HOST:PORT` from each advertised listener, without its name.
-/// Where this program takes the script's place, the names stay.
-fn check_derived_listeners(shell: &mut Shell<'_>) {
-    let is_broker = shell.is_filled(ROLES) && !configure::is_only_controller(shell);
-    let derives = is_broker && shell.is_empty(LISTENERS) && shell.is_given(ADVERTISED);
+/// From 8.1 on, `ub listeners` drops the listener names when it derives `KAFKA_LISTENERS` from the
+/// advertised listeners. If this program replaces the script, the names are kept.
+fn check_derived_listeners(shell: &mut ScriptState<'_>) {
+    let is_broker = shell.has_value(ROLES) && !configure::is_only_controller(shell);
+    let derives = is_broker && shell.is_empty(LISTENERS) && shell.may_have_value(ADVERTISED);
     if !derives || !shell.dialect.is_known || !shell.dialect.is_at_least(4, 1) {
         return;
     }
     if !shell.dialect.is_at_least(4, 3) {
         shell.refuse(LISTENERS, listeners_without_names());
-    } else if shell.runs_itself() {
+    } else if shell.uses_image_script() {
         shell.note(LISTENERS, some_builds_need(LISTENERS));
     }
 }
 
 /// Checks the variables that `KRaft` needs since 7.4, or those that `ZooKeeper` needs before 8.0.
-fn check_mode(shell: &mut Shell<'_>, utility: Utility) {
+fn check_mode(shell: &mut ScriptState<'_>, utility: Utility) {
     if shell.dialect.is_at_least(4, 0) {
-        shell.ensure(ROLES, "");
+        shell.require(ROLES, "");
     } else if !shell.dialect.is_at_least(3, 4) {
-        shell.ensure(ZOOKEEPER, " before 7.4");
+        shell.require(ZOOKEEPER, " before 7.4");
     } else if shell.is_empty(ROLES) {
-        shell.ensure(ZOOKEEPER, " or KAFKA_PROCESS_ROLES");
+        shell.require(ZOOKEEPER, " or KAFKA_PROCESS_ROLES");
     }
-    // The image sets the variable to the empty text, which is enough for `ub` and for Kafka's tool.
-    if utility == Utility::Dub && shell.is_filled(ROLES) && shell.dialect.is_at_least(3, 4) {
-        shell.ensure(CLUSTER_ID, "");
+    // The image defaults `CLUSTER_ID` to an empty string, which `ub` and Kafka's tool accept.
+    if utility == Utility::Dub && shell.has_value(ROLES) && shell.dialect.is_at_least(3, 4) {
+        shell.require(CLUSTER_ID, "");
     }
     let is_broker = shell.text(ROLES).is_some() && !configure::is_only_controller(shell);
     // `ub` accepts the image's empty value, but then Kafka's tool refuses it.
     if is_broker {
-        shell.ensure(ADVERTISED, "");
+        shell.require(ADVERTISED, "");
     }
-    if shell.is_given(CLUSTER_ID) {
+    if shell.may_have_value(CLUSTER_ID) {
         shell.result.cluster_id = shell.get(CLUSTER_ID).cloned();
     }
 }
 
-fn derive(shell: &mut Shell<'_>, image: Image) -> Result<(), ConfigFinding> {
+fn derive_variables(shell: &mut ScriptState<'_>, image: Image) -> Result<(), ConfigFinding> {
     if image != Image::ConfluentLocal {
         check_derived_listeners(shell);
     }
-    configure::listeners(shell);
+    configure::derive_listeners(shell);
     // Since 8.0, `cp-kafka` writes the image's empty value also on a controller. Kafka refuses that
     // from 4.2 on.
     let writes_empty = image == Image::Confluent || !configure::is_only_controller(shell);
     let is_refused = shell.dialect.is_known && shell.dialect.has_typed_lists();
     if writes_empty && is_refused && shell.is_empty(ADVERTISED) {
-        shell.export(ADVERTISED, known(""), ADVERTISED);
+        shell.export(ADVERTISED, known_value(""), ADVERTISED);
     }
-    shell.default("KAFKA_LOG_DIRS", "/var/lib/kafka/data");
+    shell.set_default("KAFKA_LOG_DIRS", "/var/lib/kafka/data");
     let mut uses_tls = configure::advertises_tls(shell);
     if image == Image::ConfluentServer {
-        shell.default("KAFKA_CONFLUENT_BALANCER_ENABLE", "true");
+        shell.set_default("KAFKA_CONFLUENT_BALANCER_ENABLE", "true");
         let map = shell.text(PROTOCOL_MAP).unwrap_or_default();
         let has_tls = map.contains("CONTROLLER:SSL") || map.contains("CONTROLLER:SASL_SSL");
         if has_tls && shell.dialect.is_at_least(4, 0) {
             uses_tls = Some(true);
         }
     }
-    configure::tls(shell, uses_tls)
+    configure::derive_tls_stores(shell, uses_tls)
 }
 
 /// Writes the file (`kafka.properties.template`, `kafka-propertiesSpec.json`).
-fn write(shell: &mut Shell<'_>, image: Image, utility: Utility) -> Result<(), ConfigFinding> {
+fn write_config(
+    shell: &mut ScriptState<'_>,
+    image: Image,
+    utility: Utility,
+) -> Result<(), ConfigFinding> {
     for variable in shell.with_prefix("KAFKA_") {
         let name = variable.name.as_str();
-        let is_of_proxy = image == Image::ConfluentLocal && name.starts_with("KAFKA_REST_");
-        if !is_of_proxy && !NOT_KEYS.contains(&name) {
-            shell.write(&key(&name.replacen("KAFKA_", "", 1), utility), &variable)?;
+        let is_for_rest_proxy = image == Image::ConfluentLocal && name.starts_with("KAFKA_REST_");
+        if !is_for_rest_proxy && !NON_CONFIG_VARIABLES.contains(&name) {
+            shell.write_property(
+                &to_property_key(&name.replacen("KAFKA_", "", 1), utility),
+                &variable,
+            )?;
         }
     }
     let kept_prefixes: &[&str] = match image {
@@ -212,20 +226,22 @@ fn write(shell: &mut Shell<'_>, image: Image, utility: Utility) -> Result<(), Co
     };
     for prefix in kept_prefixes {
         for variable in shell.with_prefix(prefix) {
-            shell.write(&key(&variable.name, utility), &variable)?;
+            shell.write_property(&to_property_key(&variable.name, utility), &variable)?;
         }
     }
     Ok(())
 }
 
-/// Returns the key for a name: one underscore is a dot, two are an underscore, and three are a dash.
-fn key(name: &str, utility: Utility) -> String {
+/// Returns the key for a name: one underscore is a dot, two are an underscore, and three are a
+/// dash.
+fn to_property_key(name: &str, utility: Utility) -> String {
     let characters: Vec<char> = name.chars().collect();
-    let (mut dotted, mut rest) = (String::new(), characters.as_slice());
+    let mut dotted = String::new();
+    let mut rest = characters.as_slice();
     while let [first, after @ ..] = rest {
         dotted.push(*first);
         rest = after;
-        if let ['_', next, behind @ ..] = after
+        if let ['_', next, after_next @ ..] = after
             && *first != '_'
             && *next != '_'
         {
@@ -235,7 +251,7 @@ fn key(name: &str, utility: Utility) -> String {
             // one letter stays.
             if utility == Utility::Ub {
                 dotted.push(*next);
-                rest = behind;
+                rest = after_next;
             }
         }
     }

@@ -1,4 +1,4 @@
-//! What a start script finds in its container.
+//! The inputs of a start script: the container's variables, mounts and files.
 
 use alloc::string::String;
 
@@ -12,9 +12,9 @@ use crate::properties::providers::Sources;
 #[derive(derive_more::Debug, Clone)]
 #[non_exhaustive]
 pub struct Variable {
-    /// The place that a finding about the variable names.
+    /// Where the variable was set.
     pub place: Place,
-    /// For programs of commit e6c78285: the number of that place.
+    /// The line number of `place`. Deprecated since 0.3.0: use `place`.
     pub line: usize,
     /// The name.
     pub name: String,
@@ -40,16 +40,15 @@ impl Variable {
 #[derive(derive_more::Debug, Clone, Copy)]
 #[non_exhaustive]
 pub struct Container<'a> {
-    /// The place of what no variable sets, such as a default of the image.
+    /// The place for findings that concern no variable, such as those about an image default.
     pub place: &'a Place,
-    /// For programs of commit e6c78285: the number of that place.
+    /// The line number of `place`. Deprecated since 0.3.0: use `place`.
     pub line: usize,
-    /// The variables. Of two with one name, the later one counts.
+    /// The variables. The last one with a given name wins.
     pub variables: &'a [Variable],
-    /// False if more variables may come from a place that was not read.
+    /// False if more variables may come from a source that was not read.
     pub has_all_variables: bool,
-    /// The paths in the container on which something is mounted. They tell whether a file takes
-    /// the place of the variables, or of the script.
+    /// The mount points. A mount may replace the configuration file or the start script.
     pub mounts: &'a [String],
     /// The entries of the `server.properties` that is mounted for the script, if the caller has
     /// read it outside the container.
@@ -74,8 +73,8 @@ impl<'a> Container<'a> {
         }
     }
 
-    /// Returns whether a mount is the file at `path`, or the directory that directly holds it. A
-    /// mount further up is a volume for data.
+    /// Returns whether `path` or its parent directory is a mount point. A mount further up is
+    /// assumed to be a data volume.
     pub(super) fn may_mount(&self, path: &str) -> bool {
         let directory = path.rsplit_once('/').map_or(path, |(above, _)| above);
         let mut mounts = self.mounts.iter();
@@ -83,7 +82,7 @@ impl<'a> Container<'a> {
     }
 
     /// Returns whether something is mounted on a directory, or below it.
-    pub(super) fn mounts_in(&self, directory: &str) -> bool {
+    pub(super) fn has_mount_under(&self, directory: &str) -> bool {
         let mounts = self.mounts.iter();
         mounts
             .filter_map(|mount| mount.strip_prefix(directory))

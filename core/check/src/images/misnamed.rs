@@ -1,4 +1,5 @@
-//! Variables with the names of another image, which this image's script does not read.
+//! Reports variables that have no effect because they follow another image's naming, such as
+//! Bitnami's `KAFKA_CFG_*` in `apache/kafka`.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -7,7 +8,7 @@ use krabka_format_disks::config_finding::ConfigFinding;
 
 use super::bitnami::names::{CLUSTER_IDS, PREFIX};
 use super::configure::CLUSTER_ID;
-use super::shell::Shell;
+use super::shell::ScriptState;
 use crate::properties::keys;
 use crate::rule::{Words, declare_rules};
 
@@ -51,69 +52,74 @@ declare_rules! {
 /// A variable without effect.
 pub(super) struct Misnamed {
     pub(super) given: String,
-    /// The name that the script reads. No variable has it.
-    pub(super) meant: String,
+    /// The name that the script reads instead, and that is unset or empty.
+    pub(super) intended: String,
 }
 
-/// Returns Bitnami's names in a container of Apache or Confluent.
-pub(super) fn of_bitnami(shell: &Shell<'_>) -> Vec<Misnamed> {
-    let mut found = Vec::new();
+/// Finds Bitnami's variable names in an Apache or Confluent container.
+pub(super) fn find_bitnami_names(shell: &ScriptState<'_>) -> Vec<Misnamed> {
+    let mut misnamed = Vec::new();
     for variable in shell.with_prefix(PREFIX) {
-        let meant = variable.name.replacen("CFG_", "", 1);
+        let intended = variable.name.replacen("CFG_", "", 1);
         let given = variable.name;
-        found.push(Misnamed { given, meant });
+        misnamed.push(Misnamed { given, intended });
     }
     for given in CLUSTER_IDS {
-        let (given, meant) = (given.into(), CLUSTER_ID.into());
-        found.push(Misnamed { given, meant });
+        let given = given.into();
+        let intended = CLUSTER_ID.into();
+        misnamed.push(Misnamed { given, intended });
     }
-    found.retain(|one| shell.is_given(&one.given) && shell.is_empty(&one.meant));
-    found
+    misnamed.retain(|variable| {
+        shell.may_have_value(&variable.given) && shell.is_empty(&variable.intended)
+    });
+    misnamed
 }
 
-/// Notes each variable. If the node does not start for want of one, a single fault names that cause
-/// in the place of its effects.
-pub(super) fn report(shell: &mut Shell<'_>, mut found: Vec<Misnamed>) {
-    let is_cause = |one: &Misnamed| is_asked_for(shell, one) || is_vital(shell, one);
-    if let Some(position) = found.iter().position(is_cause) {
-        let cause = found.remove(position);
+/// Adds a note for each variable. If one of them keeps the node from starting, an error about it
+/// replaces the script's errors about missing variables.
+pub(super) fn report(shell: &mut ScriptState<'_>, mut misnamed: Vec<Misnamed>) {
+    let is_cause = |variable: &Misnamed| {
+        is_required_by_script(shell, variable) || is_required_by_kafka(shell, variable)
+    };
+    if let Some(position) = misnamed.iter().position(is_cause) {
+        let cause = misnamed.remove(position);
         let problem = if cause.given.starts_with(PREFIX) {
-            found.retain(|one| !one.given.starts_with(PREFIX));
-            prefix_not_read(&cause.given, &cause.meant)
+            misnamed.retain(|variable| !variable.given.starts_with(PREFIX));
+            prefix_not_read(&cause.given, &cause.intended)
         } else {
-            needed_not_read(&cause.given, &cause.meant)
+            needed_not_read(&cause.given, &cause.intended)
         };
-        let service = shell.container.place;
-        let faults = &mut shell.result.script_faults;
-        faults.retain(|fault| fault.place() != service);
+        let container_place = shell.container.place;
+        let errors = &mut shell.result.script_faults;
+        errors.retain(|error| error.place() != container_place);
         shell.refuse(&cause.given, problem);
     }
-    for Misnamed { given, meant } in found {
-        let name = meant.trim_start_matches(PREFIX);
+    for Misnamed { given, intended } in misnamed {
+        let name = intended.trim_start_matches(PREFIX);
         let key = name.trim_start_matches("KAFKA_").replace('_', ".");
-        let problem = match keys::harm_of_a_change(&key.to_ascii_lowercase()) {
-            Some(harm) => not_read_for_disks(&given, &meant, Words(harm)),
-            None => not_read(&given, &meant),
+        let problem = match keys::consequence_of_change(&key.to_ascii_lowercase()) {
+            Some(consequence) => not_read_for_disks(&given, &intended, Words(consequence)),
+            None => not_read(&given, &intended),
         };
         let note = ConfigFinding::new(shell.place(&given), problem);
         shell.result.script_notes.push(note);
     }
 }
 
-/// Returns whether the script ends because it misses the name that was meant.
-fn is_asked_for(shell: &Shell<'_>, one: &Misnamed) -> bool {
-    let faults = shell.result.script_faults.iter();
-    let mut omissions = faults.filter(|fault| fault.place() == shell.container.place);
-    omissions.any(|fault| {
-        let mut words = fault.text().split([' ', ',', '.']);
-        words.any(|word| word == one.meant)
+/// Returns whether the script fails because the intended variable is missing.
+fn is_required_by_script(shell: &ScriptState<'_>, variable: &Misnamed) -> bool {
+    let errors = shell.result.script_faults.iter();
+    let mut omissions = errors.filter(|error| error.place() == shell.container.place);
+    omissions.any(|error| {
+        let mut words = error.text().split([' ', ',', '.']);
+        words.any(|word| word == variable.intended)
     })
 }
 
-/// Returns whether Kafka refuses the written file for want of the key that was meant.
-fn is_vital(shell: &Shell<'_>, one: &Misnamed) -> bool {
-    let lacks = |key| shell.result.is_complete && shell.written(key) == Some("");
-    let name = one.meant.trim_start_matches(PREFIX);
+/// Returns whether Kafka refuses the generated configuration because the intended key is missing.
+fn is_required_by_kafka(shell: &ScriptState<'_>, variable: &Misnamed) -> bool {
+    let lacks = |key| shell.result.is_complete && shell.property(key) == Some("");
+    let name = variable.intended.trim_start_matches(PREFIX);
     let is_kraft = || lacks(keys::ZOOKEEPER);
     match name.trim_start_matches("KAFKA_") {
         "PROCESS_ROLES" => lacks(keys::ROLES) && is_kraft(),

@@ -1,7 +1,8 @@
-//! The `server.properties` that the start script of an image writes from environment variables.
+//! Simulates the start scripts of Kafka images, which turn environment variables into a
+//! `server.properties`.
 //!
 //! ```text
-//! Container --> Shell --the image's script--> Translation --> ServerProperties::of_keys
+//! Container --> ScriptState --the image's script--> Translation --> ServerProperties::of_keys
 //! ```
 
 pub(crate) mod apache;
@@ -9,10 +10,10 @@ pub(crate) mod bitnami;
 pub(crate) mod configure;
 pub(crate) mod confluent;
 mod container;
-pub(crate) mod links;
 pub(crate) mod misnamed;
+pub(crate) mod service_links;
 pub(crate) mod shell;
-mod shipped;
+mod stock_config;
 #[cfg(test)]
 mod tests;
 mod translation;
@@ -25,18 +26,18 @@ use krabka_format_disks::config_finding::ConfigFinding;
 
 use crate::image_table::image::Image;
 use crate::properties::dialect::Dialect;
-use shell::Shell;
+use shell::ScriptState;
 
-/// Does what the start script of an image does before it starts Kafka.
+/// Simulates an image's start script, up to the point where it starts Kafka.
 ///
 /// # Errors
-/// If no file can result: Java refuses an escape in a value, or a file cannot be read.
+/// No configuration results: a value has an escape that Java refuses, or a file cannot be read.
 pub fn run_script(
     image: Image,
     dialect: Dialect,
     container: &Container<'_>,
 ) -> Result<Translation, ConfigFinding> {
-    let mut shell = Shell::new(container, dialect);
+    let mut shell = ScriptState::new(container, dialect);
     match image {
         Image::Apache => apache::run(&mut shell)?,
         Image::Bitnami => bitnami::run(&mut shell)?,

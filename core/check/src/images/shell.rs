@@ -1,4 +1,7 @@
-//! The state of a start script: its variables, and the file that it writes.
+//! The state of a simulated start script: its variables, and the properties that it has written.
+//!
+//! A variable's value may be unknown until the node runs, so `is_empty` and `has_value` can both be
+//! false.
 
 use alloc::borrow::Cow;
 use alloc::collections::BTreeMap;
@@ -83,19 +86,19 @@ declare_rules! {
 pub(super) type VariableValue = Option<Zeroizing<String>>;
 
 #[expect(clippy::unnecessary_wraps, reason = "it makes a value of a text")]
-pub(super) fn known(text: impl Into<String>) -> VariableValue {
+pub(super) fn known_value(text: impl Into<String>) -> VariableValue {
     Some(Zeroizing::new(text.into()))
 }
 
-/// A start script that runs.
-pub(super) struct Shell<'a> {
+/// A start script during its simulation.
+pub(super) struct ScriptState<'a> {
     pub(super) container: &'a Container<'a>,
     pub(super) dialect: Dialect,
     pub(super) result: Translation,
     variables: BTreeMap<Cow<'a, str>, Cow<'a, Variable>>,
 }
 
-impl<'a> Shell<'a> {
+impl<'a> ScriptState<'a> {
     pub(super) fn new(container: &'a Container<'a>, dialect: Dialect) -> Self {
         let named = |variable: &'a Variable| (Cow::from(&variable.name), Cow::Borrowed(variable));
         let mut shell = Self {
@@ -107,7 +110,7 @@ impl<'a> Shell<'a> {
         shell.result.is_complete = container.has_all_variables;
         let options: Option<Vec<&str>> = JAVA_OPTIONS.iter().map(|name| shell.text(name)).collect();
         let options = options.map(|options| Zeroizing::new(options.join(" ")));
-        shell.result.java_options = options.and_then(|options| known(options.trim()));
+        shell.result.java_options = options.and_then(|options| known_value(options.trim()));
         shell
     }
 
@@ -140,12 +143,12 @@ impl<'a> Shell<'a> {
     }
 
     /// Returns whether a variable is known to have a value.
-    pub(super) fn is_filled(&self, name: &str) -> bool {
+    pub(super) fn has_value(&self, name: &str) -> bool {
         self.text(name).is_some_and(|text| !text.is_empty())
     }
 
     /// Returns whether a variable is set, and has or may have a value.
-    pub(super) fn is_given(&self, name: &str) -> bool {
+    pub(super) fn may_have_value(&self, name: &str) -> bool {
         self.get(name).is_some() && !self.is_empty(name)
     }
 
@@ -154,7 +157,7 @@ impl<'a> Shell<'a> {
         variable.map_or(self.container.place, |variable| &variable.place)
     }
 
-    /// Sets a variable. It gets the place of the variable `source`, from which its value comes.
+    /// Sets a variable that is derived from the variable `source`. Findings point to `source`.
     pub(super) fn export(&mut self, name: &str, value: VariableValue, source: &str) {
         let variable = Variable::at(self.place(source).clone(), name.into(), value);
         self.insert(variable);
@@ -166,9 +169,13 @@ impl<'a> Shell<'a> {
     }
 
     /// Does what `NAME=${NAME:-default}` does.
-    pub(super) fn default(&mut self, name: &str, default: &str) {
+    pub(super) fn set_default(&mut self, name: &str, default: &str) {
         if self.is_empty(name) {
-            let variable = Variable::at(self.container.place.clone(), name.into(), known(default));
+            let variable = Variable::at(
+                self.container.place.clone(),
+                name.into(),
+                known_value(default),
+            );
             self.insert(variable);
         }
     }
@@ -177,7 +184,7 @@ impl<'a> Shell<'a> {
         self.variables.remove(name);
     }
 
-    /// Records that the script ends, in the place of a variable.
+    /// Records that the script fails because of the variable `name`.
     pub(super) fn refuse(&mut self, name: &str, problem: Problem) {
         let refusal = ConfigFinding::new(self.place(name), problem);
         if !self.result.script_faults.contains(&refusal) {
@@ -185,7 +192,7 @@ impl<'a> Shell<'a> {
         }
     }
 
-    /// Adds a note in the place of a variable, unless it is there already.
+    /// Adds a note about the variable `name`, unless it is a duplicate.
     pub(super) fn note(&mut self, name: &str, problem: Problem) {
         let note = ConfigFinding::new(self.place(name), problem);
         if !self.result.script_notes.contains(&note) {
@@ -193,13 +200,14 @@ impl<'a> Shell<'a> {
         }
     }
 
-    /// Returns whether the image's own script is to run. Otherwise, this program takes its place.
-    pub(super) fn runs_itself(&self) -> bool {
+    /// Returns whether the image's own script will run. False if this program runs in the container
+    /// and replaces the script.
+    pub(super) fn uses_image_script(&self) -> bool {
         self.container.files.is_none()
     }
 
-    /// Records that the script ends, if a variable is unset or empty.
-    pub(super) fn ensure(&mut self, name: &str, reason: &'static str) {
+    /// Records that the script fails if a variable is unset or empty. `reason` extends the message.
+    pub(super) fn require(&mut self, name: &str, reason: &'static str) {
         if self.is_empty(name) {
             self.refuse(name, needs(name, Words(reason)));
         }
@@ -223,7 +231,11 @@ impl<'a> Shell<'a> {
     }
 
     /// Returns `$(cat PATH)`. The variable `source` names the file.
-    pub(super) fn content(&self, path: &str, source: &str) -> Result<VariableValue, ConfigFinding> {
+    pub(super) fn read_text(
+        &self,
+        path: &str,
+        source: &str,
+    ) -> Result<VariableValue, ConfigFinding> {
         if self.container.files.is_none() {
             return Ok(None);
         }
@@ -233,19 +245,24 @@ impl<'a> Shell<'a> {
                 file_missing(source, path),
             ));
         };
-        Ok(known(
+        Ok(known_value(
             String::from_utf8_lossy(&bytes).trim_end_matches('\n'),
         ))
     }
 
-    /// Adds the entries of a file of properties. Returns whether it has more than blanks.
-    pub(super) fn copy(&mut self, path: &str, bytes: &[u8]) -> Result<bool, ConfigFinding> {
+    /// Adds the entries of a properties file. Returns whether the file has anything but whitespace.
+    pub(super) fn copy_properties(
+        &mut self,
+        path: &str,
+        bytes: &[u8],
+    ) -> Result<bool, ConfigFinding> {
         self.load(self.container.place, path, bytes)?;
         Ok(bytes.iter().any(|byte| *byte > b' '))
     }
 
-    /// Returns the value that the file has for a key so far, if it is known. A missing one is empty.
-    pub(super) fn written(&self, key: &str) -> Option<&str> {
+    /// Returns the value written for a key so far: empty if there is none, and `None` if it is
+    /// unknown.
+    pub(super) fn property(&self, key: &str) -> Option<&str> {
         let mut entries = self.result.entries.iter();
         let entry = entries.rfind(|entry| entry.key == key);
         entry.map_or(Some(""), |entry| {
@@ -253,17 +270,23 @@ impl<'a> Shell<'a> {
         })
     }
 
-    /// Adds an entry that Kafka reads as it is given.
-    pub(super) fn set(&mut self, key: &str, value: VariableValue, source: &str) {
+    /// Adds an entry with exactly this value. Findings point to the variable `source`, or to the
+    /// container if there is no such variable.
+    pub(super) fn set_property(&mut self, key: &str, value: VariableValue, source: &str) {
         let entry = Entry::at(self.place(source).clone(), key.into(), value);
         self.result.entries.push(entry);
     }
 
-    /// Adds the line `key=value` as the scripts do: in UTF-8, and without escapes. Java reads it as
-    /// ISO-8859-1, takes backslashes for escapes, and each further line for another key.
-    pub(super) fn write(&mut self, key: &str, variable: &Variable) -> Result<(), ConfigFinding> {
+    /// Adds the line `key=value` as the scripts do: in UTF-8, and without escaping. Java then
+    /// decodes it as ISO-8859-1, interprets backslashes, and reads each further line as another
+    /// key.
+    pub(super) fn write_property(
+        &mut self,
+        key: &str,
+        variable: &Variable,
+    ) -> Result<(), ConfigFinding> {
         let Some(value) = &variable.value else {
-            self.set(key, None, &variable.name);
+            self.set_property(key, None, &variable.name);
             return Ok(());
         };
         if loads_unchanged(key, value) {
@@ -272,9 +295,9 @@ impl<'a> Shell<'a> {
             return Ok(());
         }
         let text = Zeroizing::new([key, "=", value.as_str(), "\n"].concat());
-        let keys = self.load(&variable.place, &variable.name, text.as_bytes())?;
+        let key_count = self.load(&variable.place, &variable.name, text.as_bytes())?;
         let backslashes = value.bytes().rev().take_while(|byte| *byte == b'\\');
-        let surprise = if keys > 1 {
+        let problem = if key_count > 1 {
             several_lines(&variable.name)
         } else if backslashes.count() % 2 == 1 {
             trailing_backslash(&variable.name)
@@ -283,7 +306,7 @@ impl<'a> Shell<'a> {
         } else {
             return Ok(());
         };
-        let note = ConfigFinding::new(&variable.place, surprise);
+        let note = ConfigFinding::new(&variable.place, problem);
         self.result.script_notes.push(note);
         Ok(())
     }

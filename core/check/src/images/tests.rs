@@ -1,5 +1,5 @@
-//! The expected values are those that the images' scripts compute. The tests in `tests/kafka`
-//! compare Apache's names and values with `KafkaDockerWrapper` itself.
+//! Tests of the start script simulation. The expected values are those that the real scripts
+//! compute. `tests/kafka` compares Apache's names and values with `KafkaDockerWrapper` itself.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -7,22 +7,24 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::Place;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 
-use super::shell::known;
+use super::shell::known_value;
 use super::{Container, Translation, Variable, run_script};
 use crate::image_table::Image;
 use crate::properties::providers::Sources;
 use crate::properties::release::parse_version;
 
 /// The line of the service. The variables follow it.
-const SERVICE: usize = 10;
+const SERVICE_LINE: usize = 10;
 
 /// `NAME=VALUE` is a variable, and `NAME` is one that cannot be resolved.
 fn variables(texts: &[&str]) -> Vec<Variable> {
     let variable = |(line, text): (usize, &&str)| match text.split_once('=') {
-        Some((name, value)) => Variable::at(Place::line("c", line), name.into(), known(value)),
+        Some((name, value)) => {
+            Variable::at(Place::line("c", line), name.into(), known_value(value))
+        }
         None => Variable::at(Place::line("c", line), (*text).into(), None),
     };
-    (SERVICE + 1..).zip(texts).map(variable).collect()
+    (SERVICE_LINE + 1..).zip(texts).map(variable).collect()
 }
 
 fn run_in(image: Image, version: &str, container: &Container<'_>) -> Translation {
@@ -84,13 +86,13 @@ impl Sources for FakeSources {
 }
 
 #[test]
-fn drops_apaches_default_file_for_a_single_key() {
+fn one_key_disables_the_apache_defaults() {
     let plain = run(Image::Apache, "4.3.1", &["KAFKA_HEAP_OPTS=-Xmx1g"]);
     assert_eq!(value(&plain, "log.dirs"), "/tmp/kraft-combined-logs");
-    assert_eq!(plain.java_options, known("-Xmx1g"));
+    assert_eq!(plain.java_options, known_value("-Xmx1g"));
     assert_refused(&plain, &[]);
     let id = plain.cluster_id.unwrap().value;
-    assert_eq!(id, known("5L6g3nShT-eMCtK--X86sw"));
+    assert_eq!(id, known_value("5L6g3nShT-eMCtK--X86sw"));
     let changed = run(Image::Apache, "4.3.1", &["KAFKA_NUM_PARTITIONS=3"]);
     assert_eq!(changed.entries.len(), 1);
 }
@@ -101,7 +103,7 @@ fn derives_listeners_in_the_line_of_the_advertised_ones() {
         let broker = run(image, "3.9.1", &BROKER);
         assert_eq!(value(&broker, "listeners"), "A://0.0.0.0:1,B://0.0.0.0:2");
         let entry = broker.entries.iter().find(|entry| entry.key == "listeners");
-        assert_eq!(entry.unwrap().place, Place::line("c", SERVICE + 3));
+        assert_eq!(entry.unwrap().place, Place::line("c", SERVICE_LINE + 3));
         assert_refused(&broker, &[]);
         let unresolved = run(image, "3.9.1", &[BROKER[0], "KAFKA_ADVERTISED_LISTENERS"]);
         assert_eq!(value(&unresolved, "listeners"), "?");
@@ -156,7 +158,7 @@ fn notes_a_value_that_java_reads_in_another_way() {
 }
 
 #[test]
-fn needs_the_variables_that_a_listeners_name_calls_for() {
+fn ssl_and_sasl_listener_names_require_more_variables() {
     let mutual = [&TLS[..], &["KAFKA_SSL_CLIENT_AUTH=required"]].concat();
     let mutual = run(Image::Apache, "4.3.1", &mutual);
     assert_refused(&mutual, &["TRUSTSTORE_FILENAME", "TRUSTSTORE_CREDENTIALS"]);
@@ -165,7 +167,7 @@ fn needs_the_variables_that_a_listeners_name_calls_for() {
 }
 
 #[test]
-fn rests_nothing_on_a_variable_that_may_be_elsewhere() {
+fn assumes_nothing_if_variables_may_be_missing() {
     let variables = variables(&[TLS[0], "KAFKA_CFG_PROCESS_ROLES=controller"]);
     let mut container = Container::at(&Place::Defaults, &variables);
     container.has_all_variables = false;
@@ -178,7 +180,7 @@ fn rests_nothing_on_a_variable_that_may_be_elsewhere() {
 }
 
 #[test]
-fn tells_a_mounted_configuration_from_a_volume() {
+fn distinguishes_a_mounted_configuration_from_a_volume() {
     for (image, mount, is_complete) in [
         (Image::Apache, "/mnt/shared/config/", false),
         (Image::Apache, "/etc/kafka/secrets", true),
@@ -307,7 +309,7 @@ const BITNAMIS_PASSWORDS: [&str; 3] = [
 ];
 
 #[test]
-fn knows_which_of_bitnamis_scripts_end_without_passwords() {
+fn bitnami_requires_passwords_from_4_3() {
     let with_defaults = run(Image::Bitnami, "4.1.1", &SASL);
     assert_refused(&with_defaults, &[]);
     assert_eq!(
@@ -353,7 +355,7 @@ fn knows_when_bitnami_generates_a_cluster_id() {
 }
 
 #[test]
-fn knows_an_early_node_of_bitnami_if_it_needs_no_default() {
+fn early_bitnami_is_complete_only_with_explicit_settings() {
     let node = run(Image::Bitnami, "3.4.0", &NODE);
     assert!(node.is_complete);
     assert_eq!(value(&node, "log.dirs"), "/bitnami/kafka/data");
@@ -364,7 +366,7 @@ fn knows_an_early_node_of_bitnami_if_it_needs_no_default() {
 }
 
 #[test]
-fn hides_no_other_key_behind_unknown_listeners() {
+fn unknown_listeners_keep_the_configuration_complete() {
     let map = "KAFKA_CFG_LISTENER_SECURITY_PROTOCOL_MAP=A:SSL,CONTROLLER:PLAINTEXT";
     let texts = [&NODE[..], &[map, "KAFKA_CFG_LISTENERS"]].concat();
     let node = run(Image::Bitnami, "3.9.0", &texts);

@@ -8,29 +8,30 @@ use zeroize::Zeroizing;
 
 use super::container::Variable;
 use crate::properties::entry::Entry;
-use crate::properties::numbered::RefusedLine;
+use crate::properties::line_findings::RefusedLine;
 
-/// What the start script of an image makes of the variables.
+/// The configuration that an image's start script generates from the environment variables.
 #[derive(derive_more::Debug, Default)]
 #[non_exhaustive]
 pub struct Translation {
-    /// The entries of the `server.properties`. Of two for one key, the later one counts.
+    /// The entries of the `server.properties`. The last entry for a key wins.
     pub entries: Vec<Entry>,
-    /// The reasons why the script itself ends. They do not hold where another command replaces it.
+    /// The errors on which the script itself exits. They do not apply if another command replaces
+    /// it.
     pub script_faults: Vec<ConfigFinding>,
     /// The notes on values that the script changes by accident.
     pub script_notes: Vec<ConfigFinding>,
-    /// For programs of commit e6c78285: the faults. Only `translate` fills it.
+    /// Deprecated since 0.3.0: use `script_faults`. Only `translate` fills it.
     pub refusals: Vec<RefusedLine>,
-    /// For programs of commit e6c78285: the notes. Only `translate` fills it.
+    /// Deprecated since 0.3.0: use `script_notes`. Only `translate` fills it.
     pub notes: Vec<RefusedLine>,
-    /// The variable or the default with which the script formats, if there is one.
+    /// The cluster id with which the script formats: a variable or the image's default, if any.
     pub cluster_id: Option<Variable>,
-    /// True if the script would format an empty volume with a random cluster id of its own.
+    /// True if the script would format an empty volume with a random cluster id.
     pub(crate) generates_cluster_id: bool,
     /// The options of the JVM, if they are known.
     #[debug(skip)]
     pub java_options: Option<Zeroizing<String>>,
-    /// False if more keys may come from a place that was not read.
+    /// False if more keys may come from a source that was not read.
     pub is_complete: bool,
 }

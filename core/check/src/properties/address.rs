@@ -1,4 +1,4 @@
-//! Hosts and ports, as Kafka's `Utils.getHost` and `Utils.getPort` find them.
+//! Parses `HOST:PORT` as Kafka's `Utils.getHost` and `Utils.getPort` do.
 
 use alloc::string::String;
 use core::str::FromStr;
@@ -7,8 +7,8 @@ use krabka_format_formatter::voters::reach::Destination;
 
 use super::dialect::Dialect;
 
-/// The host in place of one that is not known before a node runs. Kafka's pattern accepts it, and no
-/// real host has this name.
+/// The placeholder for a host that is unknown until the node runs. Kafka's host pattern accepts it,
+/// and no real host has this name.
 pub(crate) const UNKNOWN_HOST: &str = "%unknown%";
 
 pub(crate) fn is_unknown_host(host: &str) -> bool {
@@ -44,7 +44,7 @@ impl<Port: FromStr> Address<Port> {
         let host = host.strip_prefix('[').unwrap_or(host);
         let host = host.strip_suffix(']').unwrap_or(host);
         // Rust's numbers may begin with a plus sign, but Kafka's pattern has none.
-        if !host.chars().all(is_of_host) || port.starts_with('+') {
+        if !host.chars().all(is_host_char) || port.starts_with('+') {
             return None;
         }
         Some(Self {
@@ -53,8 +53,9 @@ impl<Port: FromStr> Address<Port> {
         })
     }
 
-    /// Parses the address of a controller, which may have something before its host.
-    pub(crate) fn parse_of_controller(text: &str, dialect: Dialect) -> Option<Self> {
+    /// Parses a controller's address. The Kafka version decides which prefixes may precede the
+    /// host.
+    pub(crate) fn parse_controller_address(text: &str, dialect: Dialect) -> Option<Self> {
         if dialect.skips_anything_before_a_host() {
             Self::parse_at_end(text)
         } else {
@@ -66,20 +67,20 @@ impl<Port: FromStr> Address<Port> {
         let Some((protocol, address)) = text.split_once("://") else {
             return Self::parse(text);
         };
-        if !protocol.chars().all(is_of_protocol) {
+        if !protocol.chars().all(is_protocol_char) {
             return None;
         }
         Self::parse(address)
     }
 
-    /// The host begins after the last character that no host has.
+    /// Skips any prefix: the host begins after the last character that is invalid in a host.
     fn parse_at_end(text: &str) -> Option<Self> {
         if text.contains(LINE_ENDS) {
             return None;
         }
         let (front, _) = text.rsplit_once(':')?;
         let front = front.strip_suffix(']').unwrap_or(front);
-        let skipped = front.trim_end_matches(is_of_host);
+        let skipped = front.trim_end_matches(is_host_char);
         Self::parse(text.strip_prefix(skipped)?)
     }
 }
@@ -87,12 +88,12 @@ impl<Port: FromStr> Address<Port> {
 /// The characters that a dot in a Java pattern does not match.
 const LINE_ENDS: [char; 5] = ['\n', '\r', '\u{85}', '\u{2028}', '\u{2029}'];
 
-fn is_of_protocol(character: char) -> bool {
+fn is_protocol_char(character: char) -> bool {
     character.is_ascii_alphanumeric() || "-%._".contains(character)
 }
 
-fn is_of_host(character: char) -> bool {
-    is_of_protocol(character) || character == ':'
+fn is_host_char(character: char) -> bool {
+    is_protocol_char(character) || character == ':'
 }
 
 #[cfg(test)]
@@ -102,13 +103,13 @@ mod tests {
 
     fn host(text: &str, version: &str) -> Option<String> {
         let dialect = parse_version(version, "test").unwrap();
-        Address::<u16>::parse_of_controller(text, dialect).map(|address| address.host)
+        Address::<u16>::parse_controller_address(text, dialect).map(|address| address.host)
     }
 
     /// The hosts are those of `Utils.getHost` in the jars of the two versions.
     #[test]
     fn finds_the_host_that_kafka_finds() {
-        for (text, of_3_9_1, of_4_4_0) in [
+        for (text, in_3_9_1, in_4_4_0) in [
             ("h:1", Some("h"), Some("h")),
             ("A_B://h:1", Some("h"), Some("h")),
             ("A://[::1]:1", Some("::1"), Some("::1")),
@@ -126,8 +127,8 @@ mod tests {
             ("h:1/", None, None),
             ("1@h", None, None),
         ] {
-            assert_eq!(host(text, "3.9.1").as_deref(), of_3_9_1, "{text}");
-            assert_eq!(host(text, "4.4.0").as_deref(), of_4_4_0, "{text}");
+            assert_eq!(host(text, "3.9.1").as_deref(), in_3_9_1, "{text}");
+            assert_eq!(host(text, "4.4.0").as_deref(), in_4_4_0, "{text}");
         }
     }
 

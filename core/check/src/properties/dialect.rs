@@ -1,4 +1,5 @@
-//! The version of Kafka whose rules apply to a configuration. `KafkaRelease` has their differences.
+//! A *dialect* is the Kafka version whose rules apply to a configuration. The differences between
+//! versions are recorded in [`KafkaRelease`].
 
 use alloc::format;
 use alloc::string::String;
@@ -29,17 +30,18 @@ declare_rules! {
     }
 }
 
-/// The rules of one version of Kafka's tool.
+/// The Kafka version whose rules apply to a configuration and to `kafka-storage`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Dialect {
-    /// The first two numbers of the version.
+    /// The major and minor version.
     pub release: KafkaRelease,
-    /// False if the release is not known, so that the latest one stands in for it.
+    /// False if the version is unknown. `release` is then the latest one.
     pub(crate) is_known: bool,
-    /// True for a build of another vendor than Apache, which may accept other values.
+    /// True for a vendor's build, which may accept other values than Apache's.
     pub(crate) is_of_vendor: bool,
-    /// The third number of a version of Apache Kafka. Other vendors count in their own way.
+    /// The patch version of Apache Kafka. `None` if it is omitted, or if it is a vendor's own
+    /// number.
     patch: Option<u16>,
 }
 
@@ -61,17 +63,18 @@ impl Dialect {
         }
     }
 
-    /// Returns the version, unless another release only stands in for it.
+    /// Returns the version, if it is known.
     pub fn version(self) -> Option<KafkaVersion> {
-        (self.is_known).then_some(KafkaVersion::new(self.release, self.patch))
+        self.is_known
+            .then_some(KafkaVersion::new(self.release, self.patch))
     }
 
-    /// Returns the keys of the version, if the table has them.
+    /// Returns the version's configuration key definitions, if this program has them.
     pub fn definitions(self) -> Option<Definitions> {
         Some(Definitions::of(self.release)?.with_patch(self.patch))
     }
 
-    /// Names the release for the summary of a check.
+    /// Returns the version as the summary of a check shows it.
     pub(crate) fn in_words(self) -> String {
         match self.version() {
             Some(version) => format!("Apache Kafka {}", version.name()),
@@ -79,17 +82,17 @@ impl Dialect {
         }
     }
 
-    /// Returns whether the release is the one with the name `first`, or a later one.
+    /// Returns whether the release is `first`, such as `"3.9"`, or later.
     pub fn is_since(self, first: &str) -> bool {
         self.release.is_since(first)
     }
 
-    /// Returns whether the release has at least these numbers. That dates a change in a vendor's image.
+    /// Returns whether the release is `major.minor` or later. Used for changes in container images.
     pub(crate) fn is_at_least(self, major: u16, minor: u16) -> bool {
         self.release.numbers() >= (major, minor)
     }
 
-    /// Returns what the release's `kafka-storage` does.
+    /// Returns the behaviour of the release's `kafka-storage`.
     pub fn tool(self) -> &'static ToolBehavior {
         self.release.tool()
     }
@@ -98,8 +101,9 @@ impl Dialect {
         self.release.config()
     }
 
-    /// Returns whether this version is among the patches, or `None` if its missing number decides.
-    pub(crate) fn is_among(self, patches: Patches) -> Option<bool> {
+    /// Returns whether `patches` includes this version, or `None` if that depends on an unknown
+    /// patch version.
+    pub(crate) fn has_patch_in(self, patches: Patches) -> Option<bool> {
         patches.include(self.patch)
     }
 
@@ -109,8 +113,8 @@ impl Dialect {
         definitions.is_some_and(|all| all.get(Scope::Broker, key).is_some())
     }
 
-    /// Returns whether it is certain that this version refuses what the program refuses in its name.
-    pub(crate) fn is_compared(self) -> bool {
+    /// Returns whether the tests compare this program's refusals with exactly this Kafka version.
+    pub(crate) fn has_verified_refusals(self) -> bool {
         let compared = self.tool().compared_patches;
         self.patch.is_some_and(|patch| compared.contains(&patch))
     }
@@ -120,20 +124,23 @@ impl Dialect {
         self.is_known && !self.is_of_vendor
     }
 
-    /// Without its third number, the version is taken for the release's first one.
+    /// Returns whether `controller.quorum.voters`, rather than a format flag, decides between a
+    /// static and a dynamic quorum. An unknown patch version counts as the first one.
     pub(crate) fn has_quorum_in_config(self) -> bool {
-        self.is_among(self.tool().takes_quorum_from_config) == Some(true)
+        self.has_patch_in(self.tool().takes_quorum_from_config) == Some(true)
     }
 
     pub(crate) fn has_typed_lists(self) -> bool {
         self.config().has_typed_lists
     }
 
-    /// A version without its third number gets the wider pattern, since a wrong refusal stops a node.
+    /// Returns whether any text may precede a controller's host. An unknown patch version gets this
+    /// lenient pattern, because a wrong refusal would stop a node.
     pub(crate) fn skips_anything_before_a_host(self) -> bool {
-        self.is_among(self.config().skips_anything_before_a_host) != Some(false)
+        self.has_patch_in(self.config().skips_anything_before_a_host) != Some(false)
     }
 
+    /// Returns whether `kafka-storage format` compares its ids with those in `meta.properties`.
     pub(crate) fn compares_ids(self) -> bool {
         self.tool().compares_ids
     }

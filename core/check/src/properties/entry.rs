@@ -1,4 +1,4 @@
-//! One key of a node, with its value and its place.
+//! One configuration entry: a key, its value, and where it was set.
 
 use alloc::string::String;
 
@@ -12,9 +12,9 @@ use super::refusal::Refusal;
 #[derive(derive_more::Debug, Clone)]
 #[non_exhaustive]
 pub struct Entry {
-    /// The place that a finding about the key names.
+    /// Where the key was set.
     pub place: Place,
-    /// For programs of commit e6c78285: the number of that place.
+    /// The line number of `place`. Deprecated since 0.3.0: use `place`.
     pub line: usize,
     /// The key.
     pub key: String,
@@ -24,7 +24,8 @@ pub struct Entry {
 }
 
 impl Entry {
-    /// Parses a value of `--override`. As in `kafka-server-start`, it has no escapes. It may be a secret.
+    /// Parses the `KEY=VALUE` of `--override`. As in `kafka-server-start`, it has no escapes. The
+    /// error does not quote the argument, which may be a secret.
     pub fn of_override(pair: &str) -> Result<Self, Refusal> {
         let parts = pair.split_once('=').filter(|(key, _)| !key.is_empty());
         let refusal =

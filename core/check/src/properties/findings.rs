@@ -1,4 +1,4 @@
-//! What the rules about one node collect. Kafka stops at its first fault, but a check shows all.
+//! Collects the findings about one node. Kafka stops at the first error, but a check reports all.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -8,7 +8,7 @@ use krabka_format_disks::config_finding::{ConfigFinding, Place, Suspicion};
 
 use super::server_properties::ServerProperties;
 
-/// The files that a node opens at its start, and that were not read.
+/// The files that a node opens at startup, and that the check has not read.
 #[derive(Debug, Default)]
 pub(crate) struct NeededFiles {
     pub(crate) stores: Vec<NeededStore>,
@@ -20,7 +20,7 @@ pub(crate) struct NeededFiles {
 #[derive(derive_more::Debug)]
 pub(crate) struct NeededStore {
     pub(crate) place: Place,
-    /// A user may have written the key itself in its place.
+    /// Kept out of `Debug` output, because a user may have pasted a private key here.
     #[debug(skip)]
     pub(crate) path: String,
 }
@@ -28,49 +28,51 @@ pub(crate) struct NeededStore {
 /// The findings about one node.
 #[derive(Debug, Default)]
 pub(crate) struct NodeFindings {
-    pub(crate) found: Vec<ConfigFinding>,
+    pub(crate) reported: Vec<ConfigFinding>,
+    /// The findings that depend on the node's disks or on its format command.
     pub(crate) suspicions: Vec<Suspicion>,
     pub(crate) not_checked: BTreeSet<String>,
     pub(crate) needed_files: NeededFiles,
-    /// Several rules may read one wrong value.
+    /// Prevents duplicates, since several rules may read the same invalid value.
     seen: BTreeSet<(Place, String)>,
 }
 
 impl NodeFindings {
-    /// Adds a fault or a note, unless it is there already.
-    pub(crate) fn add(&mut self, found: ConfigFinding) {
+    /// Adds a finding, unless it is a duplicate.
+    pub(crate) fn add(&mut self, finding: ConfigFinding) {
         if self
             .seen
-            .insert((found.place().without_key(), found.text().into()))
+            .insert((finding.place().without_key(), finding.text().into()))
         {
-            self.found.push(found);
+            self.reported.push(finding);
         }
     }
 
-    pub(crate) fn extend(&mut self, found: Option<ConfigFinding>) {
-        if let Some(found) = found {
-            self.add(found);
+    pub(crate) fn extend(&mut self, finding: Option<ConfigFinding>) {
+        if let Some(finding) = finding {
+            self.add(finding);
         }
     }
 
-    /// Returns the value, or else adds the reason why there is none.
-    pub(crate) fn keep<T>(&mut self, result: Result<T, ConfigFinding>) -> Option<T> {
-        result.map_err(|found| self.add(found)).ok()
+    /// Returns the value, or reports the error and returns `None`.
+    pub(crate) fn ok_or_report<T>(&mut self, result: Result<T, ConfigFinding>) -> Option<T> {
+        result.map_err(|finding| self.add(finding)).ok()
     }
 
     /// Adds a phrase to the verdict's list of what was not checked.
-    pub(crate) fn leave_out(&mut self, what: impl Into<String>) {
+    pub(crate) fn mark_unchecked(&mut self, what: impl Into<String>) {
         self.not_checked.insert(what.into());
     }
 }
 
-/// Returns what `read` makes of a key, unless the key is refused, is not known, or may be set in a
-/// place that was not read.
-pub(crate) fn known<T>(
+/// Reads `key` with `read`, and reports any error. Skips a key that is absent but may be set in a
+/// source that was not read.
+pub(crate) fn read_if_known<T>(
     file: &ServerProperties<'_>,
     key: &str,
     read: impl FnOnce(&ServerProperties<'_>) -> Result<T, ConfigFinding>,
-    into: &mut NodeFindings,
+    findings: &mut NodeFindings,
 ) -> Option<T> {
-    file.is_settled(key).then(|| into.keep(read(file)))?
+    file.is_final(key)
+        .then(|| findings.ok_or_report(read(file)))?
 }

@@ -1,5 +1,8 @@
-//! A `.properties` file that was found in a directory. A script, an image or `--override` may add keys
-//! before Kafka reads it, so an error that depends on a missing key would be a guess.
+//! Checks a `.properties` file that a directory search found, and that may be only a fragment.
+//!
+//! A script, an image or `--override` may add keys before Kafka reads the file. The file is
+//! therefore checked both as complete and as partial. An error that appears only in the first case
+//! becomes a "not checked" note.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
@@ -25,11 +28,11 @@ declare_rules! {
 
 /// Applies all rules, and reports each error that further keys could resolve as not checked.
 pub(crate) fn review(file: &mut ServerProperties<'_>) -> Review {
-    let mut complete = at_first_start(file, true);
+    let mut complete = review_for_first_start(file, true);
     if !complete.findings.iter().any(is_error) {
         return complete;
     }
-    let partial = at_first_start(file, false);
+    let partial = review_for_first_start(file, false);
     let mut certain: Vec<ConfigFinding> = partial.findings.into_iter().filter(is_error).collect();
     let certain_places: BTreeSet<Place> = certain.iter().map(place).collect();
     let mut is_fragment = false;
@@ -50,12 +53,12 @@ pub(crate) fn review(file: &mut ServerProperties<'_>) -> Review {
     complete
 }
 
-fn at_first_start(file: &mut ServerProperties<'_>, is_complete: bool) -> Review {
+fn review_for_first_start(file: &mut ServerProperties<'_>, is_complete: bool) -> Review {
     let surroundings = Surroundings {
         is_complete,
         ..Surroundings::default()
     };
-    let mut review = Review::of_borrowed(file, &surroundings);
+    let mut review = Review::from_borrowed(file, &surroundings);
     for suspicion in mem::take(&mut review.suspicions) {
         review.findings.extend(suspicion.judge(&History::default()));
     }

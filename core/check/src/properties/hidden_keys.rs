@@ -1,5 +1,5 @@
-//! Keys that an editor shows, but that Kafka does not see. Java reads each byte of a properties file
-//! as one character, so an invisible character becomes a part of the key, which Kafka then ignores.
+//! Finds keys that look right in an editor, but that Kafka does not recognise. Java reads each byte
+//! of a properties file as one character, so an invisible character becomes part of the key.
 
 use alloc::string::String;
 
@@ -31,29 +31,30 @@ declare_rules! {
 }
 
 /// Returns the warning about a key with an invisible character.
-pub(super) fn in_entry(entry: &Entry) -> Option<ConfigFinding> {
+pub(super) fn check_invisible_characters(entry: &Entry) -> Option<ConfigFinding> {
     let saved = pasted::as_saved(&entry.key);
-    // `in_mixed_encodings` reports NUL bytes once for the whole file.
+    // `check_mixed_encodings` reports NUL bytes once for the whole file.
     let character = pasted::invisible_character(&saved).filter(|found| found.0 != '\0')?;
     let visible: String = saved.chars().filter(char::is_ascii_graphic).collect();
-    // A non-breaking space may stand in place of the separator, and so join the value to the key.
-    let is_of_key = |it: char| it.is_ascii_alphanumeric() || "._-".contains(it);
-    let name = visible.split(|it| !is_of_key(it)).next()?;
-    // An indented comment, or a line of prose, hides no setting.
+    // A non-breaking space used as the separator joins the value to the key.
+    let is_key_char = |it: char| it.is_ascii_alphanumeric() || "._-".contains(it);
+    let name = visible.split(|it| !is_key_char(it)).next()?;
+    // A name without a dot is an indented comment or prose, not a setting.
     if !name.contains('.') {
         return None;
     }
-    // After a forgotten backslash, a part of a secret may stand in the place of a key.
-    let is_kafkas = Key::find(Scope::Broker, name).is_some();
-    let key = if is_kafkas { name } else { "this key" };
+    // Print only Kafka's own keys: after a forgotten backslash, part of a secret is parsed as a
+    // key.
+    let is_kafka_key = Key::find(Scope::Broker, name).is_some();
+    let key = if is_kafka_key { name } else { "this key" };
     Some(ConfigFinding::new(
         &entry.place,
         hidden_key(key, &character),
     ))
 }
 
-/// Returns the error about UTF-16 text after the beginning of a file. The node starts without it.
-pub(super) fn in_mixed_encodings(
+/// Reports UTF-16 text that was appended to an ASCII file. The node starts, but without those keys.
+pub(super) fn check_mixed_encodings(
     bytes: &[u8],
     place_of_line: impl Fn(usize) -> Place,
 ) -> Option<ConfigFinding> {

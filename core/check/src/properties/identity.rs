@@ -1,4 +1,5 @@
-//! The roles and the id of a node (`KRaftConfigs`, `KafkaConfig`).
+//! Reads and validates `process.roles` and `node.id`, as Kafka's `KRaftConfigs` and `KafkaConfig`
+//! do.
 
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::ids::NodeId;
@@ -63,7 +64,7 @@ pub(crate) struct Roles {
 }
 
 impl Roles {
-    /// Stands for roles that are not known. No rule about one role applies to it.
+    /// The placeholder for unknown roles. No role-specific rule applies to it.
     pub(crate) const NOT_KNOWN: Self = Self {
         is_broker: false,
         is_controller: false,
@@ -102,7 +103,7 @@ impl Roles {
     }
 }
 
-/// Returns whether the file is that of a broker with `ZooKeeper`, which Kafka has before 4.0.
+/// Returns whether the file configures a broker in `ZooKeeper` mode, which Kafka 4.0 removed.
 pub(crate) fn is_legacy(file: &ServerProperties<'_>) -> bool {
     let has_roles = matches!(file.text(ROLES), Ok(Some(roles)) if !roles.is_empty());
     let may_be_legacy = !file.dialect.is_known || file.dialect.config().has_zookeeper_mode;
@@ -122,7 +123,7 @@ pub(crate) fn broker_id(file: &ServerProperties<'_>) -> Result<Option<i32>, Conf
     value.parse().map(Some).map_err(refuse)
 }
 
-/// Returns `node.id`, for which `broker.id` may stand.
+/// Returns `node.id`, falling back to `broker.id`.
 pub(crate) fn node_id(
     file: &ServerProperties<'_>,
     broker_id: Option<i32>,
@@ -132,7 +133,7 @@ pub(crate) fn node_id(
     NodeId::new(id).map_err(|_| file.finding(NODE_ID, id_negative(id)))
 }
 
-/// Checks that a node does not have two ids (`KafkaConfig.validateValues`).
+/// Checks that `node.id` and `broker.id` agree (`KafkaConfig.validateValues`).
 pub(crate) fn check_same_ids(
     file: &ServerProperties<'_>,
     node_id: NodeId,
@@ -188,8 +189,9 @@ mod tests {
     #[test]
     fn refuses_a_wrong_node_id_in_its_own_line() {
         let refused = read("4.3.1", &["node.id=1 # first node"]).unwrap_err();
-        let of_kafka = "Invalid value 1 #*** for configuration broker.id: Not a number of type INT";
-        assert!(refused.text().starts_with(of_kafka), "{refused:?}");
+        let kafka_message =
+            "Invalid value 1 #*** for configuration broker.id: Not a number of type INT";
+        assert!(refused.text().starts_with(kafka_message), "{refused:?}");
         assert_eq!(refused.place().to_string(), "test:2");
     }
 }

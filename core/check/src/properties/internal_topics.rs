@@ -1,4 +1,4 @@
-//! The topics that a broker creates for itself, and the number of replicas that it demands for them.
+//! Reads the replica counts that a broker requires for its internal topics and for new topics.
 
 use alloc::vec::Vec;
 
@@ -6,20 +6,20 @@ use krabka_format_formatter::features::Feature;
 
 use super::server_properties::ServerProperties;
 
-/// A number of replicas that such a topic needs.
+/// A setting that requires a minimum number of brokers, such as a replication factor.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Replication {
+pub(crate) struct ReplicaRequirement {
     pub(crate) key: &'static str,
     pub(crate) replicas: usize,
     pub(crate) is_default: bool,
-    /// What needs the topic.
-    pub(crate) users: &'static str,
+    /// The feature that fails with too few brokers, as messages name it.
+    pub(crate) needed_by: &'static str,
 }
 
-impl Replication {
-    /// Returns the numbers that are known. Other rules refuse a wrong value.
+impl ReplicaRequirement {
+    /// Reads all requirements. Skips unknown values, and invalid ones, which other rules report.
     pub(crate) fn read_all(file: &ServerProperties<'_>) -> Vec<Self> {
-        let read = |key, default, users| {
+        let read = |key, default, needed_by| {
             let is_default = !file.has(key);
             let replicas = if is_default {
                 default
@@ -30,7 +30,7 @@ impl Replication {
                 key,
                 replicas,
                 is_default,
-                users,
+                needed_by,
             })
         };
         let groups = read("offsets.topic.replication.factor", 3, "consumer groups");
@@ -39,12 +39,12 @@ impl Replication {
             3,
             "transactions",
         );
-        let in_sync = if file.dialect.release.node().lowers_min_isr {
+        let min_isr = if file.dialect.release.node().lowers_min_isr {
             None
         } else {
             read("transaction.state.log.min.isr", 2, "transactions")
         };
-        // Few clusters have share groups, so their default is no sign of a mistake.
+        // Few clusters use share groups, so only an explicit value is checked.
         let shares = read(
             "share.coordinator.state.topic.replication.factor",
             3,
@@ -62,7 +62,7 @@ impl Replication {
             "new topics with that default",
         );
         let topics = topics.filter(|topics| !topics.is_default);
-        [groups, transactions, in_sync, shares, topics]
+        [groups, transactions, min_isr, shares, topics]
             .into_iter()
             .flatten()
             .collect()

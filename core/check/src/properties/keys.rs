@@ -1,4 +1,4 @@
-//! The keys of a `server.properties` that are read.
+//! The names of the `server.properties` keys that several rules use.
 
 pub(crate) const ROLES: &str = "process.roles";
 pub(crate) const NODE_ID: &str = "node.id";
@@ -25,11 +25,11 @@ pub(crate) const PROTOCOL_MAP: &str = "listener.security.protocol.map";
 pub(crate) const INTER_BROKER: &str = "inter.broker.listener.name";
 pub(crate) const INTER_BROKER_PROTOCOL: &str = "security.inter.broker.protocol";
 
-/// Returns what happens to a node that has run if this key takes another value. Returns `None` for a
-/// key that its disks do not depend on.
-pub(crate) fn harm_of_a_change(key: &str) -> Option<&'static str> {
+/// Describes what happens if `key` changes on a node that already has data. Returns `None` if the
+/// data on disk does not depend on the key.
+pub(crate) fn consequence_of_change(key: &str) -> Option<&'static str> {
     match key {
-        // The images have these two for the format.
+        // These are not Kafka keys: container images pass them to the format.
         "cluster.id" | "kraft.cluster.id" => Some("fails to start with a different cluster id"),
         NODE_ID | BROKER_ID => Some("fails to start with a different node id"),
         LOG_DIR | LOG_DIRS | METADATA_LOG_DIR => {

@@ -1,4 +1,4 @@
-//! A node's `server.properties`, and what each release of Kafka accepts in it.
+//! Parses a node's `server.properties`, and validates it as each Kafka version does.
 //!
 //! ```text
 //! bytes --parse--> ServerProperties --read--> NodeConfig --+--> Settings of a format
@@ -6,26 +6,26 @@
 //!                                                          +--> Cluster, with other nodes
 //! ```
 //!
-//! A format reads only the keys of storage, roles, listeners and the quorum. A [`Review`] reads all.
-//! A rule is declared beside its logic, and makes a `ConfigFinding` in a `Place`.
-//! The caller reads the files and the environment: see [`Sources`] and [`Disks`].
+//! A format reads only the keys for storage, roles, listeners and the quorum. A [`Review`] checks
+//! all keys. Each rule is declared beside its logic, and produces a `ConfigFinding`. The caller
+//! supplies all I/O through [`Sources`] and [`Disks`].
 
 pub(crate) mod address;
 pub(crate) mod dialect;
 pub(crate) mod entry;
 pub(crate) mod findings;
-pub(crate) mod first_voters;
 pub(crate) mod format;
 pub(crate) mod fragment;
 pub(crate) mod hidden_keys;
 pub(crate) mod identity;
+pub(crate) mod initial_controllers;
 pub(crate) mod internal_topics;
 pub(crate) mod keys;
-pub(crate) mod known;
+pub(crate) mod line_findings;
 pub(crate) mod listeners;
 pub(crate) mod node;
-pub(crate) mod numbered;
 pub(crate) mod parsed;
+pub(crate) mod partial;
 pub(crate) mod persistence;
 pub(crate) mod providers;
 pub(crate) mod quorum;
@@ -46,9 +46,9 @@ mod windows_path;
 pub use dialect::Dialect;
 pub use entry::Entry;
 pub use format::{Chosen, Disks, FormatCommand, FormatFlags, NamedKafka, QuorumFlag, StoredIds};
+pub use line_findings::{RefusedLine, ValueNote};
 pub use node::NodeConfig;
-pub use numbered::{RefusedLine, ValueNote};
-/// For programs of commit e6c78285.
+/// The name of [`ParsedConfig`] before 0.3.0.
 pub use parsed::ParsedConfig as Reading;
 pub use parsed::{Directories, ParsedConfig};
 pub use providers::Sources;

@@ -1,4 +1,4 @@
-//! The checked configuration of one node, and the order in which Kafka checks it (`KafkaConfig`).
+//! The validated configuration of one node. Keys are checked in the same order as in `KafkaConfig`.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -12,7 +12,7 @@ use krabka_format_formatter::layout::Layout;
 
 use super::dialect::Dialect;
 use super::identity::{self, Roles};
-use super::internal_topics::Replication;
+use super::internal_topics::ReplicaRequirement;
 use super::keys::{ADVERTISED, LISTENERS, PROTOCOL_VERSION, ROLES, UNSTABLE_VERSIONS};
 use super::listeners::{self, Listeners};
 use super::quorum::QuorumConfig;
@@ -33,7 +33,7 @@ declare_rules! {
     }
 }
 
-/// The settings of a node whose file its release of Kafka accepts.
+/// A node's roles, id, directories, quorum and listeners, validated for its Kafka version.
 #[derive(Debug, Clone)]
 pub struct NodeConfig {
     pub(crate) roles: Roles,
@@ -43,32 +43,33 @@ pub struct NodeConfig {
     pub(crate) listeners: Listeners,
     /// The name of the listener that brokers use among each other.
     pub(crate) inter_broker_listener: String,
-    pub(crate) internal_topics: Vec<Replication>,
-    /// True if the feature levels that are not yet stable may be used.
+    pub(crate) internal_topics: Vec<ReplicaRequirement>,
+    /// True if `unstable.feature.versions.enable` is set.
     pub(crate) is_unstable: bool,
-    /// The default of `--release-version`, which Kafka before 4.0 takes from the file.
+    /// `inter.broker.protocol.version`: the default of `--release-version` before Kafka 4.0.
     pub(crate) protocol_version: Option<String>,
-    /// The logins between nodes. Only a review reads them.
+    /// The SASL/PLAIN logins between nodes. Only a `Review` fills them in.
     pub(crate) plain_logins: Vec<PlainLogin>,
     pub(crate) places: Places,
 }
 
 impl NodeConfig {
-    /// Reads and checks the keys. Of several faults, the refusal names the one that Kafka names.
-    /// `known.rs` applies the same rules to a node whose keys are known only in part.
+    /// Reads and validates the keys. If there are several errors, returns the one that Kafka
+    /// reports. `partial.rs` applies the same rules to a partly known configuration.
     pub(crate) fn read(file: &ServerProperties<'_>) -> Result<Self, ConfigFinding> {
         if identity::is_legacy(file) {
             return Err(file.finding(ROLES, legacy()));
         }
-        // `ConfigDef.parse` checks each value by itself, in the order in which the keys are defined.
+        // `ConfigDef.parse` checks each value by itself, in the order in which the keys are
+        // defined.
         let broker_id = identity::broker_id(file)?;
         let is_unstable =
             file.dialect.config().has_unstable_versions && file.flag(UNSTABLE_VERSIONS)?;
         let roles = Roles::read(file)?;
         let node_id = identity::node_id(file, broker_id)?;
         let controller_names = listeners::controller_names(file)?;
-        file.filled_list(LISTENERS)?;
-        file.filled_list(ADVERTISED)?;
+        file.non_empty_list(LISTENERS)?;
+        file.non_empty_list(ADVERTISED)?;
         let log_dirs = storage::log_dirs(file)?;
         let quorum = QuorumConfig::read(file)?;
 
@@ -89,16 +90,16 @@ impl NodeConfig {
         };
         let listeners = Listeners::read(file, controller_names)?;
         quorum.check_reachable(file)?;
-        listeners.check(&listeners::BEFORE_THE_VOTERS, file, roles)?;
+        listeners.check(&listeners::CHECKS_BEFORE_VOTERS, file, roles)?;
         quorum.check_membership(file, roles, node_id)?;
-        quorum.check_joining(file, roles)?;
-        listeners.check(&listeners::AFTER_THE_VOTERS, file, roles)?;
+        quorum.check_auto_join(file, roles)?;
+        listeners.check(&listeners::CHECKS_AFTER_VOTERS, file, roles)?;
         let inter_broker_listener = listeners.inter_broker(file)?;
         listeners.check_early_start(file)?;
         storage.check_cordoned(file)?;
 
-        // Our own rules come last, so that they hide no refusal of Kafka.
-        storage.refuse_accidents(file)?;
+        // This program's own rules come last, so that they do not mask one of Kafka's errors.
+        storage.refuse_unintended_paths(file)?;
         Ok(Self {
             roles,
             node_id,
@@ -106,7 +107,7 @@ impl NodeConfig {
             quorum,
             listeners,
             inter_broker_listener,
-            internal_topics: Replication::read_all(file),
+            internal_topics: ReplicaRequirement::read_all(file),
             is_unstable,
             protocol_version,
             plain_logins: Vec::new(),
@@ -114,7 +115,7 @@ impl NodeConfig {
         })
     }
 
-    /// Returns the question to the doctor about this node.
+    /// Builds the `doctor` request for this node.
     pub fn question(&self) -> Question {
         let storage = &self.storage;
         let mut question = Question::default();
@@ -128,14 +129,14 @@ impl NodeConfig {
         question
     }
 
-    /// Returns the Kafka that is to start with this configuration, if its release is known.
+    /// Returns the Kafka version that will run with this configuration, if it is known.
     pub fn kafka_version(&self, dialect: Dialect) -> Option<KafkaVersion> {
         let mut version = dialect.version()?;
         version.is_unstable = Some(self.is_unstable);
         Some(version)
     }
 
-    /// Returns the settings of a format that the configuration has without any flag.
+    /// Returns the format settings that follow from the configuration alone, without any flag.
     pub(crate) fn settings(&self) -> Settings {
         let mut settings = self.storage.settings(self.node_id);
         settings.features.unstable = self.is_unstable;

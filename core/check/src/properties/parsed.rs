@@ -1,4 +1,5 @@
-//! The two readings of a file: as its release of Kafka reads it, and for its directories only.
+//! Reads a `--config` file twice: strictly, as its Kafka version does, and leniently, for commands
+//! that need only the log directories.
 
 use alloc::vec::Vec;
 
@@ -6,24 +7,24 @@ use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::format::Remark;
 
 use super::dialect::Dialect;
+use super::line_findings::{self, RefusedLine};
 use super::node::NodeConfig;
-use super::numbered::{self, RefusedLine};
 use super::refusal::Refusal;
 use super::server_properties::ServerProperties;
 use super::storage::Storage;
 use super::values;
 
-/// The file of `--config`.
+/// The parsed `--config` file.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct ParsedConfig {
     /// The configuration, or the reason why it is refused.
     pub config: Result<NodeConfig, Refusal>,
-    /// The directories, if any release may run with the file.
+    /// The directories, read leniently. `None` if they are unusable in every Kafka version.
     pub storage: Option<Storage>,
     /// The notes on values that a format does not need, but that Kafka refuses.
     pub value_notes: Vec<ConfigFinding>,
-    /// For programs of commit e6c78285: the same, with the numbers of their lines.
+    /// `value_notes` with line numbers. Deprecated since 0.3.0: use `value_notes`.
     pub refused_values: Vec<RefusedLine>,
     dialect: Dialect,
 }
@@ -34,18 +35,18 @@ pub struct ParsedConfig {
 pub struct Directories {
     /// The directories.
     pub storage: Storage,
-    /// The note on a refusal of the file that does not hold for this command.
+    /// A note about a configuration error that this command tolerates.
     pub waived: Option<Remark>,
 }
 
 impl ParsedConfig {
-    /// Reads a file in both ways.
+    /// Reads a file both strictly and leniently.
     pub fn of(file: &ServerProperties<'_>) -> Self {
         let config = NodeConfig::read(file).map_err(Refusal::from);
         let value_notes = config.as_ref().map(|config| values::notes(file, config));
         let value_notes = value_notes.unwrap_or_default();
         Self {
-            refused_values: numbered::lines_of(&value_notes, &[]),
+            refused_values: line_findings::to_refused_lines(&value_notes, &[]),
             value_notes,
             config,
             storage: Storage::read_leniently(file),
@@ -59,7 +60,7 @@ impl ParsedConfig {
         let (storage, waived) = match (self.config, self.storage) {
             (Ok(config), _) => (config.storage, None),
             (Err(_), Some(storage)) if storage.is_legacy => (storage, None),
-            (Err(refusal), Some(storage)) if !refusal.is_certain_of(self.dialect) => {
+            (Err(refusal), Some(storage)) if !refusal.is_confirmed_for(self.dialect) => {
                 let note = refusal.waived("it needs only the log directories");
                 (storage, Some(note))
             }

@@ -1,4 +1,8 @@
-//! Whether the log directories of a node outlast its machine's clean-up, or its container.
+//! Checks that a node's log directories are persistent: not in a temporary directory, and in a
+//! container, on a volume.
+//!
+//! An image's `VOLUME` instruction mounts an anonymous volume at its path. That *hides* the same
+//! path in any volume that the user mounts on a parent directory.
 
 use alloc::format;
 use alloc::string::String;
@@ -160,14 +164,15 @@ declare_rules! {
     }
 }
 
-/// Reports the first directory that does not last. Nothing empties `/tmp` in a container.
+/// Reports the first directory that is not persistent. `/tmp` is a problem only outside containers,
+/// where the system cleans it.
 pub(crate) fn review(
     file: &ServerProperties<'_>,
     storage: &Storage,
     surroundings: &Surroundings,
-    into: &mut NodeFindings,
+    findings: &mut NodeFindings,
 ) {
-    // The working directory is not known.
+    // Relative paths are skipped, because the working directory is unknown.
     let paths = || {
         storage
             .named_paths()
@@ -182,66 +187,69 @@ pub(crate) fn review(
             } else {
                 default_directory(path)
             };
-            into.add(file.finding(key, problem));
+            findings.add(file.finding(key, problem));
         }
         return;
     };
-    let not_known = InContainer::default();
-    let own = surroundings.container.as_ref().unwrap_or(&not_known);
+    let defaults = InContainer::default();
+    let details = surroundings.container.as_ref().unwrap_or(&defaults);
     let container = MountedContainer {
-        own,
+        details,
         volumes,
         storage,
     };
-    // A note on one directory must not hide a fault of the next.
-    let first = |rule: &dyn Fn(NamedPath<'_>) -> Option<Problem>| {
+    // Each rule runs on all paths before the next rule, so that a note cannot mask an error.
+    let first_finding = |rule: &dyn Fn(NamedPath<'_>) -> Option<Problem>| {
         paths().find_map(|named| Some(file.finding(named.key, rule(named)?)))
     };
-    if let Some(fault) = first(&|named| container.against_image_volume(named)) {
-        into.add(fault);
-    } else if let Some(note) = first(&|named| container.owned_by_root(named)) {
-        // Another container or a person may change the owner, so this is a gap and no fault.
-        let gap = ConfigFinding::new(note.place(), owner_not_known());
-        into.add(note);
-        into.add(gap);
+    if let Some(error) = first_finding(&|named| container.check_image_volumes(named)) {
+        findings.add(error);
+    } else if let Some(note) = first_finding(&|named| container.check_volume_owner(named)) {
+        // An init container or an operator may change the owner, so this is not an error.
+        let unchecked = ConfigFinding::new(note.place(), owner_not_known());
+        findings.add(note);
+        findings.add(unchecked);
     } else {
-        into.extend(first(&|named| container.without_volume(named)));
+        findings.extend(first_finding(&|named| container.check_has_volume(named)));
     }
 }
 
 /// A container whose mounts are all known.
 struct MountedContainer<'a> {
-    own: &'a InContainer,
-    /// The mounts that last.
+    details: &'a InContainer,
+    /// The mount points of the persistent volumes.
     volumes: &'a [String],
     storage: &'a Storage,
 }
 
 impl MountedContainer<'_> {
     fn image_volumes(&self) -> &'static [&'static str] {
-        self.own.traits.map_or(&[], |traits| traits.volumes)
+        self.details.traits.map_or(&[], |traits| traits.volumes)
     }
 
-    /// Returns the path at which a new volume of Docker is neither hidden nor closed to the node.
-    fn data(&self) -> &'static str {
-        self.own.traits.map_or(DATA, |traits| traits.data.path)
+    /// Returns the recommended mount point: a new Docker volume there is writable and not hidden.
+    fn data_path(&self) -> &'static str {
+        self.details.traits.map_or(DATA, |traits| traits.data.path)
     }
 
-    /// Returns the setting that puts a directory on a volume at [`Self::data`].
-    fn usual_setting(&self, key: &str) -> String {
-        self.setting(
+    /// Returns the setting that puts a directory on a volume at [`Self::data_path`].
+    fn recommended_setting(&self, key: &str) -> String {
+        self.format_setting(
             key,
-            self.own.traits.map_or(DATA, |traits| traits.log_directory),
+            self.details
+                .traits
+                .map_or(DATA, |traits| traits.log_directory),
         )
     }
 
-    fn setting(&self, key: &str, value: &str) -> String {
-        let prefix = match self.own.image {
+    /// Formats `key=value` for a message, as an environment variable if the image is known.
+    fn format_setting(&self, key: &str, value: &str) -> String {
+        let prefix = match self.details.image {
             None => return format!("{key}={value}"),
             Some(Image::Bitnami) => "KAFKA_CFG_",
             Some(_) => "KAFKA_",
         };
-        // `log.dirs` counts before `log.dir`.
+        // `log.dirs` takes precedence over `log.dir`.
         let key = if key == keys::LOG_DIR {
             keys::LOG_DIRS
         } else {
@@ -250,107 +258,126 @@ impl MountedContainer<'_> {
         format!("{prefix}{}={value}", key.to_uppercase().replace('.', "_"))
     }
 
-    /// Returns the innermost mount that has a path, if that mount lasts.
-    fn volume_of(&self, path: &str) -> Option<&String> {
-        let mounts = self.volumes.iter().chain(&self.own.ephemeral);
+    /// Returns the innermost mount that contains `path`, if that mount is persistent.
+    fn persistent_volume_of(&self, path: &str) -> Option<&String> {
+        let mounts = self.volumes.iter().chain(&self.details.ephemeral);
         let above = mounts.filter(|mount| is_below(path, mount));
         let innermost = above.max_by_key(|mount| components(mount).len());
         innermost.filter(|mount| self.volumes.contains(mount))
     }
 
-    /// Returns a volume for data that has none of the node's directories.
+    /// Returns a volume that looks intended for data, but contains none of the node's directories.
     fn unused_volume(&self) -> Option<&String> {
         let is_unused = |volume: &&String| {
             let mut paths = self.storage.named_paths();
-            seems_meant_for_data(volume) && !paths.any(|named| is_below(named.path, volume))
+            looks_like_data_volume(volume) && !paths.any(|named| is_below(named.path, volume))
         };
-        let usual = self.volume_of(self.data()).filter(is_unused);
-        usual.or_else(|| self.volumes.iter().find(is_unused))
+        let recommended = self
+            .persistent_volume_of(self.data_path())
+            .filter(is_unused);
+        recommended.or_else(|| self.volumes.iter().find(is_unused))
     }
 
-    fn against_image_volume(&self, NamedPath { key, path }: NamedPath<'_>) -> Option<Problem> {
-        let of_image = self.image_volumes();
-        let has_pods = self.own.runner.has_pods();
-        let Some(volume) = self.volume_of(path) else {
+    /// Reports a `VOLUME` of the image that hides the user's volume, or lies inside a log
+    /// directory.
+    fn check_image_volumes(&self, NamedPath { key, path }: NamedPath<'_>) -> Option<Problem> {
+        let image_volumes = self.image_volumes();
+        let has_pods = self.details.runner.has_pods();
+        let Some(volume) = self.persistent_volume_of(path) else {
             let volume = self.unused_volume()?;
-            let is_hidden = !has_pods && of_image.contains(&DATA) && is_entry_of(DATA, volume);
-            let setting = self.usual_setting(key);
+            let is_hidden =
+                !has_pods && image_volumes.contains(&DATA) && is_direct_child(DATA, volume);
+            let setting = self.recommended_setting(key);
             return is_hidden.then(|| unused_and_hidden(volume, path, DATA, &setting));
         };
-        // `LogManager` takes each folder of a log directory for a partition.
+        // `LogManager` treats every subdirectory of a log directory as a partition.
         if self.storage.is_broker
             && key != keys::METADATA_LOG_DIR
-            && let Some(inner) = of_image.iter().find(|inner| is_entry_of(inner, path))
+            && let Some(inner) = image_volumes
+                .iter()
+                .find(|inner| is_direct_child(inner, path))
         {
-            let setting = self.setting(key, &join(self.data(), "node"));
-            return Some(image_volume_inside(inner, path, self.data(), &setting));
+            let setting = self.format_setting(key, &join(self.data_path(), "node"));
+            return Some(image_volume_inside(inner, path, self.data_path(), &setting));
         }
         let hides = |inner: &&&str| is_below(path, inner) && !is_below(volume, inner);
-        let inner = of_image.iter().find(hides)?;
+        let inner = image_volumes.iter().find(hides)?;
         if !has_pods {
             return Some(volume_hidden(volume, path, inner));
         }
-        // The files keep their place on the volume if a runtime ignores `VOLUME`, and `lost+found`
-        // stays outside.
+        // Suggest a `subPath` that keeps the files where they already are if the runtime ignores
+        // `VOLUME`. It also keeps `lost+found` out of the log directory.
         let below = components(inner).into_iter().skip(components(volume).len());
         let below = below.collect::<Vec<_>>().join("/");
         Some(persistent_volume_hidden(volume, path, inner, &below))
     }
 
-    fn owned_by_root(&self, NamedPath { key, path }: NamedPath<'_>) -> Option<Problem> {
-        let volume = self.volume_of(path)?;
-        self.is_closed(volume)
-            .then(|| volume_of_root(volume, self.data(), &self.usual_setting(key)))
+    fn check_volume_owner(&self, NamedPath { key, path }: NamedPath<'_>) -> Option<Problem> {
+        let volume = self.persistent_volume_of(path)?;
+        self.is_unwritable(volume)
+            .then(|| volume_of_root(volume, self.data_path(), &self.recommended_setting(key)))
     }
 
-    /// Returns whether Docker creates a volume for root, since the image is known to lack its path.
-    fn is_closed(&self, volume: &String) -> bool {
-        let is_missing = match components(volume)[..] {
+    /// Returns whether the node cannot write to a new Docker volume. Docker makes root the owner if
+    /// the mount point does not exist in the image.
+    fn is_unwritable(&self, volume: &String) -> bool {
+        let is_missing_in_image = match components(volume)[..] {
             ["tmp", _, ..] | ["data" | "kafka", ..] => true,
-            ["var", "lib", "kafka"] | ["var", "lib", "kafka", "data"] => self.data() != DATA,
+            ["var", "lib", "kafka"] | ["var", "lib", "kafka", "data"] => self.data_path() != DATA,
             ["var", "lib", name, ..] => name.starts_with("kafka"),
-            ["bitnami", ..] => self.own.image != Some(Image::Bitnami),
+            ["bitnami", ..] => self.details.image != Some(Image::Bitnami),
             _ => false,
         };
-        is_missing
-            && self.own.image.is_some()
-            && !self.own.runs_as_root
-            && self.own.volumes_of_docker.contains(volume)
+        is_missing_in_image
+            && self.details.image.is_some()
+            && !self.details.runs_as_root
+            && self.details.volumes_of_docker.contains(volume)
     }
 
-    fn without_volume(&self, NamedPath { key, path }: NamedPath<'_>) -> Option<Problem> {
-        if self.volume_of(path).is_some() {
+    fn check_has_volume(&self, NamedPath { key, path }: NamedPath<'_>) -> Option<Problem> {
+        if self.persistent_volume_of(path).is_some() {
             return None;
         }
-        let (data, usual) = (self.data(), self.usual_setting(key));
+        let data = self.data_path();
+        let recommended = self.recommended_setting(key);
         let Some(volume) = self.unused_volume() else {
-            // A mount further up may be hidden, also in an image that is built on a known one.
+            // A mount on a parent directory may be hidden, even in an image derived from a known
+            // one.
             let target = if is_below(path, DATA) { DATA } else { path };
             let in_pod = |source| no_persistent_volume(path, Words(source), target);
-            return Some(match self.own.runner {
+            return Some(match self.details.runner {
                 Runner::StatefulSet => in_pod("a volume from volumeClaimTemplates"),
                 Runner::OtherWorkload => in_pod("a PersistentVolumeClaim"),
                 Runner::Compose if is_below(path, data) => nothing_mounted(path, data),
-                Runner::Compose => no_volume(path, data, &usual),
+                Runner::Compose => no_volume(path, data, &recommended),
             });
         };
-        // The root of a file system may hold `lost+found`, on which a broker stops.
-        let below = self.setting(key, &join(volume, "node"));
-        let is_usual = is_below(data, volume) && (data != DATA || is_below(volume, data));
-        Some(if self.own.runner.has_pods() {
+        // Suggest a subdirectory: the root of a volume may hold `lost+found`, which stops a broker.
+        let below = self.format_setting(key, &join(volume, "node"));
+        let is_recommended_volume =
+            is_below(data, volume) && (data != DATA || is_below(volume, data));
+        Some(if self.details.runner.has_pods() {
             persistent_volume_unused(volume, path, &below)
-        } else if !self.own.volumes_of_docker.contains(volume) {
-            directory_unused(volume, path, if is_usual { &usual } else { &below })
-        } else if is_usual {
-            volume_unused(volume, path, &usual)
+        } else if !self.details.volumes_of_docker.contains(volume) {
+            directory_unused(
+                volume,
+                path,
+                if is_recommended_volume {
+                    &recommended
+                } else {
+                    &below
+                },
+            )
+        } else if is_recommended_volume {
+            volume_unused(volume, path, &recommended)
         } else {
-            volume_elsewhere(volume, path, data, &usual)
+            volume_elsewhere(volume, path, data, &recommended)
         })
     }
 }
 
-/// Others have secrets, configurations, scripts, or the logs of the JVM.
-fn seems_meant_for_data(volume: &str) -> bool {
+/// Distinguishes data volumes from those for secrets, configuration, scripts or application logs.
+fn looks_like_data_volume(volume: &str) -> bool {
     match components(volume)[..] {
         [] | ["etc" | "opt" | "usr", ..] | ["var", "log", ..] => false,
         ["bitnami"] => true,
@@ -358,8 +385,7 @@ fn seems_meant_for_data(volume: &str) -> bool {
     }
 }
 
-/// Returns whether a path is an entry of a directory.
-fn is_entry_of(path: &str, directory: &str) -> bool {
+fn is_direct_child(path: &str, directory: &str) -> bool {
     let names = components(path);
     names
         .split_last()
@@ -385,14 +411,15 @@ mod tests {
             ("log.dirs=/tmp", &[Code::NoVolume]),
             ("metadata.log.dir=/tmp/kafka/../meta", &[Code::NoVolume]),
         ] {
-            let (file, mut findings) = (file("4.3.1", &[line]), NodeFindings::default());
+            let file = file("4.3.1", &[line]);
+            let mut findings = NodeFindings::default();
             let surroundings = Surroundings {
                 volumes: Some(["/tmp/kafka/".into()].into()),
                 ..Surroundings::default()
             };
             let storage = Storage::read_leniently(&file).unwrap();
             review(&file, &storage, &surroundings, &mut findings);
-            let codes = findings.found.iter().map(ConfigFinding::code);
+            let codes = findings.reported.iter().map(ConfigFinding::code);
             assert_eq!(codes.collect::<Vec<_>>(), expected, "{line}");
         }
     }

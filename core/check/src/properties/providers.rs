@@ -40,7 +40,7 @@ declare_rules! {
 
 const PACKAGE: &str = "org.apache.kafka.common.config.provider.";
 
-/// The things outside a `server.properties` that its variables can name. The caller reads them.
+/// Access to the environment variables and files that a configuration refers to.
 pub trait Sources {
     /// Returns the value of an environment variable.
     fn variable(&self, name: &str) -> Option<String>;
@@ -64,7 +64,7 @@ pub(crate) enum Provider {
 }
 
 impl Provider {
-    pub(crate) fn of_class(class: &str) -> Option<Self> {
+    pub(crate) fn from_class(class: &str) -> Option<Self> {
         match class.strip_prefix(PACKAGE)? {
             "EnvVarConfigProvider" => Some(Self::Environment),
             "FileConfigProvider" => Some(Self::File),
@@ -73,7 +73,7 @@ impl Provider {
         }
     }
 
-    /// Returns the value of `[PATH:]NAME` if it has one, or the reason for a refusal.
+    /// Resolves `[PATH:]NAME`. Returns `Ok(None)` if the provider has no such value.
     pub(crate) fn get(
         self,
         reference: &str,
@@ -90,7 +90,7 @@ impl Provider {
     }
 }
 
-/// Returns a key of another file of properties (`FileConfigProvider`).
+/// Returns the value of a key in another properties file (`FileConfigProvider`).
 fn from_file(path: &str, key: &str, sources: &dyn Sources) -> Result<Option<String>, Problem> {
     let bytes = sources.file(path).ok().map(Zeroizing::new);
     let pairs = bytes.and_then(|bytes| load(&bytes).ok());
@@ -135,11 +135,11 @@ mod tests {
     use crate::properties::surroundings::Surroundings;
     use krabka_format_formatter::filesystem::Operation;
 
-    /// Notes the variables that are asked for.
+    /// Records the names of the variables that are read.
     #[derive(Default)]
-    struct Asked(RefCell<Vec<String>>);
+    struct RecordingSources(RefCell<Vec<String>>);
 
-    impl Sources for Asked {
+    impl Sources for RecordingSources {
         fn variable(&self, name: &str) -> Option<String> {
             self.0.borrow_mut().push(name.into());
             Some("data".into())
@@ -189,13 +189,11 @@ log.dirs=${env:DATA}
             "listener.name.sasl_ssl.plain.",
         ] {
             for key in SECRETS {
-                let (asked, text) = (
-                    Asked::default(),
-                    format!("{NODE}{prefix}{key}=${{env:SECRET}}"),
-                );
-                let file = ServerProperties::of_file("test", text.into(), dialect, &asked);
+                let sources = RecordingSources::default();
+                let text = format!("{NODE}{prefix}{key}=${{env:SECRET}}");
+                let file = ServerProperties::of_file("test", text.into(), dialect, &sources);
                 assert!(Review::of(file.unwrap(), &on_the_node).config.is_some());
-                let mut names = asked.0.into_inner();
+                let mut names = sources.0.into_inner();
                 names.dedup();
                 assert_eq!(names, ["DATA"], "{prefix}{key}");
             }

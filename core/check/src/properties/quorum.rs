@@ -1,4 +1,4 @@
-//! The keys with which a node finds the controllers (`QuorumConfig`).
+//! Reads and validates the `controller.quorum.*` keys, as Kafka's `QuorumConfig` does.
 
 use alloc::collections::BTreeMap;
 use alloc::string::{String, ToString as _};
@@ -8,7 +8,7 @@ use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::ids::NodeId;
 
 use super::address::Address;
-use super::findings::{NodeFindings, known};
+use super::findings::{NodeFindings, read_if_known};
 use super::identity::Roles;
 use super::keys::{AUTO_JOIN, BOOTSTRAP_SERVERS, VOTERS};
 use super::server_properties::ServerProperties;
@@ -110,7 +110,7 @@ pub(crate) struct QuorumConfig {
     pub(crate) voters: BTreeMap<i32, Address>,
     pub(crate) bootstrap_servers: Vec<Address>,
     /// `controller.quorum.auto.join.enable`, which Kafka has from 4.2 on.
-    joins_by_itself: bool,
+    auto_join: bool,
 }
 
 impl QuorumConfig {
@@ -118,32 +118,34 @@ impl QuorumConfig {
         Ok(Self {
             voters: voters(file)?,
             bootstrap_servers: bootstrap_servers(file)?,
-            joins_by_itself: joins_by_itself(file)?,
+            auto_join: auto_join(file)?,
         })
     }
 
     /// Applies the rules whose keys are known. Returns the quorum if its controllers are known.
-    pub(crate) fn read_known(
+    pub(crate) fn read_partial(
         file: &ServerProperties<'_>,
         roles: Roles,
         id: Option<NodeId>,
-        into: &mut NodeFindings,
+        findings: &mut NodeFindings,
     ) -> Option<Self> {
-        let voters = known(file, VOTERS, voters, into);
-        let servers = known(file, BOOTSTRAP_SERVERS, bootstrap_servers, into);
-        let is_known = (voters.as_ref()).is_some_and(|all| !all.is_empty() || servers.is_some());
+        let voters = read_if_known(file, VOTERS, voters, findings);
+        let servers = read_if_known(file, BOOTSTRAP_SERVERS, bootstrap_servers, findings);
+        let is_known = voters
+            .as_ref()
+            .is_some_and(|all| !all.is_empty() || servers.is_some());
         let quorum = Self {
             voters: voters.unwrap_or_default(),
             bootstrap_servers: servers.unwrap_or_default(),
-            joins_by_itself: into.keep(joins_by_itself(file)).unwrap_or_default(),
+            auto_join: findings.ok_or_report(auto_join(file)).unwrap_or_default(),
         };
         if is_known {
-            into.keep(quorum.check_reachable(file));
+            findings.ok_or_report(quorum.check_reachable(file));
         }
         if let Some(id) = id {
-            into.keep(quorum.check_membership(file, roles, id));
+            findings.ok_or_report(quorum.check_membership(file, roles, id));
         }
-        into.keep(quorum.check_joining(file, roles));
+        findings.ok_or_report(quorum.check_auto_join(file, roles));
         is_known.then_some(quorum)
     }
 
@@ -157,7 +159,8 @@ impl QuorumConfig {
         self.voters.len() > 1 || self.bootstrap_servers.len() > 1
     }
 
-    /// Returns whether the list that counts has several controllers. The voters win.
+    /// Returns whether the effective list has several controllers. `controller.quorum.voters` takes
+    /// precedence over the bootstrap servers.
     pub(crate) fn lists_several_voters(&self) -> bool {
         self.voters.len() != 1 && self.names_several()
     }
@@ -182,9 +185,10 @@ impl QuorumConfig {
     ) -> Result<(), ConfigFinding> {
         let is_voter = self.voters.contains_key(&id.get());
         let ids: Vec<String> = self.voters.keys().map(i32::to_string).collect();
-        // Scala has a class of its own for each set of up to four elements.
+        // Kafka's message prints a Scala set, which is a `HashSet` from five elements on.
         let class = Words(if ids.len() > 4 { "HashSet" } else { "Set" });
-        let (id, ids) = (id.get(), ids.join(", "));
+        let id = id.get();
+        let ids = ids.join(", ");
         if roles.is_controller {
             let no_voter = || controller_no_voter(id, class, &ids);
             return file.require(VOTERS, is_voter || !self.is_static(), no_voter);
@@ -195,17 +199,17 @@ impl QuorumConfig {
     }
 
     /// Checks that only a controller asks to become a voter.
-    pub(crate) fn check_joining(
+    pub(crate) fn check_auto_join(
         &self,
         file: &ServerProperties<'_>,
         roles: Roles,
     ) -> Result<(), ConfigFinding> {
-        let is_refused = self.joins_by_itself && roles.is_only_broker();
+        let is_refused = self.auto_join && roles.is_only_broker();
         file.require(AUTO_JOIN, !is_refused, broker_joins)
     }
 }
 
-fn joins_by_itself(file: &ServerProperties<'_>) -> Result<bool, ConfigFinding> {
+fn auto_join(file: &ServerProperties<'_>) -> Result<bool, ConfigFinding> {
     Ok(file.dialect.has_key(AUTO_JOIN) && file.flag(AUTO_JOIN)?)
 }
 
@@ -220,7 +224,7 @@ fn voters(file: &ServerProperties<'_>) -> Result<BTreeMap<i32, Address>, ConfigF
             return Err(refuse(voter_malformed()));
         };
         let id = id.parse().map_err(|_| refuse(voter_id_malformed(id)))?;
-        let address = Address::parse_of_controller(address, file.dialect)
+        let address = Address::parse_controller_address(address, file.dialect)
             .ok_or_else(|| refuse(voter_address_malformed(&entry)))?;
         voters.insert(id, address);
     }
@@ -235,7 +239,7 @@ fn bootstrap_servers(file: &ServerProperties<'_>) -> Result<Vec<Address>, Config
     }
     let parse = |entry: &String| {
         let refuse = || file.finding(BOOTSTRAP_SERVERS, bootstrap_server_malformed(entry));
-        Address::parse_of_controller(entry, file.dialect).ok_or_else(refuse)
+        Address::parse_controller_address(entry, file.dialect).ok_or_else(refuse)
     };
     let entries = file.list(BOOTSTRAP_SERVERS)?.unwrap_or_default();
     entries.iter().map(parse).collect()

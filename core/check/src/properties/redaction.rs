@@ -1,5 +1,8 @@
-//! Removes possible secrets from messages. A rule reads the real value, and may split it or change its
-//! case before quoting it. So the words of each unprintable part are recorded when the value is read.
+//! Removes possible secrets from messages.
+//!
+//! A value may end in an *unprintable part*: a trailing comment, or the next setting, joined to it
+//! by a stray backslash. Rules read the real value, and may split it or change its case before
+//! quoting it. The words of that part are therefore recorded on reading, and masked in messages.
 
 use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString as _};
@@ -13,14 +16,14 @@ use zeroize::Zeroize as _;
 /// The words, in upper case, that no message about a node may quote.
 #[derive(Default)]
 pub(super) struct Redaction {
-    /// The words that a value has only in its unprintable part.
+    /// The words that occur only in the unprintable part of a value.
     secret_words: BTreeSet<String>,
-    /// The words that a value has in both parts, such as `3` in `3 # 3 brokers`.
+    /// The words that occur in the printable part too, such as `3` in `3 # 3 brokers`.
     repeated_words: BTreeSet<String>,
 }
 
 impl Redaction {
-    /// Records the comment or the swallowed setting at the end of a value.
+    /// Records the words in the unprintable part of a value.
     pub(super) fn record(&mut self, text: &str, form: Form) {
         let Some(hidden) = value::hidden_part(text, form) else {
             return;

@@ -1,4 +1,4 @@
-//! The refusal of a configuration or of a command, in the words of Kafka's tool.
+//! The error that rejects a configuration or a command, worded as in Kafka's `kafka-storage`.
 
 use alloc::format;
 use alloc::string::{String, ToString as _};
@@ -11,7 +11,7 @@ use krabka_format_formatter::format::Remark;
 
 use super::dialect::Dialect;
 
-/// The reason why a command of `kafka-storage` ends.
+/// An error that stops a `kafka-storage` command.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Refusal {
@@ -19,30 +19,30 @@ pub struct Refusal {
     pub code: Code,
     /// The message.
     pub text: String,
-    /// False if Kafka's tool may accept what is refused.
-    is_kafkas: bool,
-    /// True if the cause is a Kafka version after the known ones.
+    /// True if Kafka's own tool refuses the same input. False if it may accept it.
+    kafka_also_refuses: bool,
+    /// True if the cause is a Kafka version newer than this program knows.
     is_about_newer_kafka: bool,
-    /// The name of the rule that has made the refusal.
+    /// The name of the rule that produced the refusal.
     pub(crate) rule: Option<&'static str>,
 }
 
 impl Refusal {
-    /// Creates a refusal that Kafka's tool has too.
+    /// Creates the refusal of an input that Kafka's own tool also refuses.
     pub fn new(code: Code, text: impl Display) -> Self {
         Self {
             code,
             text: text.to_string(),
-            is_kafkas: true,
+            kafka_also_refuses: true,
             is_about_newer_kafka: false,
             rule: None,
         }
     }
 
-    /// Marks a refusal of something that Kafka's tool may accept.
+    /// Marks the refusal as specific to this program: Kafka's own tool may accept the input.
     #[must_use]
     pub fn only_ours(mut self) -> Self {
-        self.is_kafkas = false;
+        self.kafka_also_refuses = false;
         self
     }
 
@@ -52,13 +52,13 @@ impl Refusal {
         self
     }
 
-    /// Returns whether the cause is a Kafka version after the known ones.
+    /// Returns whether the cause is a Kafka version newer than this program knows.
     #[doc(hidden)]
     pub fn is_about_newer_kafka(&self) -> bool {
         self.is_about_newer_kafka
     }
 
-    /// Returns the note of a command that continues nevertheless.
+    /// Turns the refusal into a note that the command continues anyway, for the reason `why`.
     pub fn waived(&self, why: &str) -> Remark {
         let text = self.text.trim_end_matches('.');
         Remark::new(
@@ -68,14 +68,16 @@ impl Refusal {
     }
 
     /// Returns whether this version of Kafka's tool is known to refuse too.
-    pub(crate) fn is_certain_of(&self, dialect: Dialect) -> bool {
-        // Kafka 3.x also has the versions from 3.3-IV0 to 3.3-IV2.
-        let is_of_version = matches!(
+    pub(crate) fn is_confirmed_for(&self, dialect: Dialect) -> bool {
+        // Kafka 3.x also accepts the metadata versions 3.3-IV0 to 3.3-IV2, which this program
+        // lacks.
+        let is_about_version = matches!(
             self.code,
             Code::UnknownRelease | Code::UnknownMetadataVersion
         );
-        let may_know_version = is_of_version && dialect.release.node().reads_levels_before_3_3_iv3;
-        self.is_kafkas && dialect.is_compared() && !may_know_version
+        let may_know_version =
+            is_about_version && dialect.release.node().reads_levels_before_3_3_iv3;
+        self.kafka_also_refuses && dialect.has_verified_refusals() && !may_know_version
     }
 }
 
@@ -91,7 +93,7 @@ impl From<Problem> for Refusal {
 impl From<ConfigFinding> for Refusal {
     fn from(finding: ConfigFinding) -> Self {
         Self {
-            is_kafkas: finding.is_kafkas(),
+            kafka_also_refuses: finding.is_kafkas(),
             rule: finding.rule().map(|rule| rule.name),
             ..Self::new(finding.code(), finding.text())
         }

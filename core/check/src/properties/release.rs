@@ -1,4 +1,4 @@
-//! The Kafka that the program stands in for. It is never guessed: a node stops on a
+//! Parses the target Kafka version. It is never guessed, because a node does not start with a
 //! `metadata.version` that is too new.
 
 use alloc::format;
@@ -24,18 +24,18 @@ declare_rules! {
     }
 }
 
-/// The Kafka that the program stands in for.
+/// The Kafka version whose `kafka-storage` this program replaces. It may be unknown.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub struct Kafka {
-    /// The rules of this Kafka, or else those of the latest release.
+    /// The rules of that version, or of the latest one if the version is unknown.
     pub dialect: Dialect,
-    /// The refusal of a command that needs Kafka's default release, if that is not known.
+    /// If the version is unknown, the error for any command that needs it.
     pub why_not_known: Option<Refusal>,
 }
 
 impl Kafka {
-    /// Creates the Kafka from the result of the search for it.
+    /// Wraps the result of detecting or parsing the version.
     pub fn new(found: Result<Dialect, Refusal>) -> Self {
         Self {
             dialect: *found.as_ref().unwrap_or(&Dialect::NOT_KNOWN),
@@ -43,28 +43,28 @@ impl Kafka {
         }
     }
 
-    /// Returns whether the version is after the known ones.
+    /// Returns whether the version is newer than this program knows.
     pub(crate) fn is_newer(&self) -> bool {
         self.why_not_known
             .as_ref()
             .is_some_and(Refusal::is_about_newer_kafka)
     }
 
-    /// Says which version is named and where, if that is no known release.
+    /// If an unsupported version was given, returns the message that names it and its source.
     pub fn unknown_version(&self) -> Option<&str> {
         let refusal = self.why_not_known.as_ref()?;
         if refusal.code != Code::UnknownRelease {
             return None;
         }
-        // The advice is for a format.
-        let fact = refusal.text.strip_suffix(&for_later_kafka());
+        // Strip the advice, which applies only to a format.
+        let fact = refusal.text.strip_suffix(&newer_kafka_advice());
         Some(fact.unwrap_or(&refusal.text).trim_end())
     }
 }
 
-/// Returns the advice for a Kafka that is later than the known ones. Each Kafka accepts the levels
-/// of the release before it.
-pub(crate) fn for_later_kafka() -> String {
+/// Returns the advice for a Kafka newer than this program knows. Each Kafka version accepts the
+/// feature levels of its predecessor.
+pub(crate) fn newer_kafka_advice() -> String {
     format!(
         "To format for a newer Kafka, pass --release-version {}, and raise the feature levels \
          with kafka-features once the cluster runs.",
@@ -72,11 +72,16 @@ pub(crate) fn for_later_kafka() -> String {
     )
 }
 
-/// Parses `4.1`, `4.1.1` or `7.9.0-ccs`. `source` names the place of the version in a refusal.
+/// Parses `4.1`, `4.1.1` or `7.9.0-ccs`. `source` says where the version came from, for errors.
 pub fn parse_version(version: &str, source: &str) -> Result<Dialect, Refusal> {
-    dialect_of(without_tag_prefix(version)).ok_or_else(|| {
+    parse_dialect(without_tag_prefix(version)).ok_or_else(|| {
         let latest = KafkaRelease::LATEST.name();
-        let refusal = Refusal::from(version_unknown(source, version, latest, &for_later_kafka()));
+        let refusal = Refusal::from(version_unknown(
+            source,
+            version,
+            latest,
+            &newer_kafka_advice(),
+        ));
         if KafkaRelease::is_later(without_tag_prefix(version)) {
             refusal.about_newer_kafka()
         } else {
@@ -90,24 +95,25 @@ pub(crate) fn without_tag_prefix(version: &str) -> &str {
     version.strip_prefix('v').unwrap_or(version)
 }
 
-pub(crate) fn dialect_of(version: &str) -> Option<Dialect> {
+pub(crate) fn parse_dialect(version: &str) -> Option<Dialect> {
     // Bitnami's tags, such as `4.1.0-debian-12-r3`, have Apache's own build.
     let version = version
         .split_once("-debian-")
-        .map_or(version, |(own, _)| own);
+        .map_or(version, |(upstream, _)| upstream);
     let mut numbers = version.split(['.', '-']).map(str::parse::<u16>);
-    let (major, minor) = (numbers.next()?.ok()?, numbers.next()?.ok()?);
-    // A vendor's build has more behind the third number.
+    let major = numbers.next()?.ok()?;
+    let minor = numbers.next()?.ok()?;
+    // A vendor's build has a suffix after the patch version.
     let patch = numbers.next().and_then(Result::ok);
-    let has_more = numbers.next().is_some();
-    let patch = if has_more { None } else { patch };
+    let has_suffix = numbers.next().is_some();
+    let patch = if has_suffix { None } else { patch };
     let mut dialect = match major {
         // Confluent's 7.x is Kafka 3.x, and its 8.x is Kafka 4.x.
         7 => Dialect::new(KafkaRelease::new(3, minor)?, None),
         8 => Dialect::new(KafkaRelease::new(4, minor)?, None),
         _ => Dialect::new(KafkaRelease::new(major, minor)?, patch),
     };
-    dialect.is_of_vendor = has_more || major >= 7;
+    dialect.is_of_vendor = has_suffix || major >= 7;
     Some(dialect)
 }
 
@@ -116,8 +122,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn trusts_the_third_number_of_apaches_versions_only() {
-        for (version, release, is_compared) in [
+    fn trusts_the_patch_version_only_for_apache_builds() {
+        for (version, release, has_verified_refusals) in [
             ("4.1.1", "4.1", true),
             ("4.1", "4.1", false),
             ("4.1.1-vendor", "4.1", false),
@@ -127,7 +133,11 @@ mod tests {
         ] {
             let dialect = parse_version(version, "test").unwrap();
             assert_eq!(dialect.release.name(), release, "{version}");
-            assert_eq!(dialect.is_compared(), is_compared, "{version}");
+            assert_eq!(
+                dialect.has_verified_refusals(),
+                has_verified_refusals,
+                "{version}"
+            );
         }
     }
 

@@ -1,5 +1,5 @@
-//! All rules about the configuration of one node, for `check` and `doctor`. A format needs fewer:
-//! see [`NodeConfig`].
+//! Runs all rules on the configuration of one node, for `check` and `doctor`. A format needs only
+//! the rules of [`NodeConfig`].
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -12,9 +12,9 @@ use krabka_format_formatter::format::RunOptions;
 
 use super::dialect::Dialect;
 use super::findings::{NeededFiles, NodeFindings};
-use super::known::{KnownParts, Outline};
+use super::line_findings::{self, RefusedLine};
 use super::node::NodeConfig;
-use super::numbered::{self, RefusedLine};
+use super::partial::{NodeView, PartialConfig};
 use super::server_properties::ServerProperties;
 use super::storage::Storage;
 use super::surroundings::Surroundings;
@@ -33,25 +33,25 @@ declare_rules! {
 
 const VOTER_PORT_RULE: &str = "formatter/voter-port-differs";
 
-/// What the keys of a controller do not show.
+/// An entry for the "not checked" list. The format sets these controllers, not the configuration.
 pub(crate) const FIRST_VOTERS: &str = "the initial controllers of a dynamic quorum";
 
-/// What the rules say about one node.
+/// The result of checking one node's configuration.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Review {
     /// The roles, listeners, directories and quorum, if they are known and Kafka accepts them.
     pub config: Option<NodeConfig>,
-    /// The faults and the notes. The code tells them apart.
+    /// The errors and notes, which are distinguished by their codes.
     pub findings: Vec<ConfigFinding>,
-    /// For programs of commit e6c78285: the same, with the numbers of their lines.
+    /// The findings with line numbers. Deprecated since 0.3.0: use `findings`.
     pub found: Vec<RefusedLine>,
-    /// What the disks of the node may decide otherwise than a first start.
+    /// The findings that depend on the node's disks or on its format command.
     pub(crate) suspicions: Vec<Suspicion>,
-    /// What may still stop the node, but was not looked at.
+    /// Descriptions of what was not checked and may still stop the node.
     pub not_checked: BTreeSet<String>,
     pub(crate) dialect: Dialect,
-    /// The directories, also if other keys are not known.
+    /// The directories. They may be known even if `config` is `None`.
     pub(crate) storage: Option<Storage>,
     pub(crate) needed_files: NeededFiles,
 }
@@ -59,44 +59,46 @@ pub struct Review {
 impl Review {
     /// Applies every rule whose keys are known.
     pub fn of(mut file: ServerProperties<'_>, surroundings: &Surroundings) -> Self {
-        Self::of_borrowed(&mut file, surroundings)
+        Self::from_borrowed(&mut file, surroundings)
     }
 
-    /// Does the same, and takes the notes out of the file.
-    pub(super) fn of_borrowed(
+    /// Like [`Self::of`], but borrows the file. Moves the file's notes into the result.
+    pub(super) fn from_borrowed(
         file: &mut ServerProperties<'_>,
         surroundings: &Surroundings,
     ) -> Self {
-        let (mut findings, dialect) = (NodeFindings::default(), file.dialect);
-        findings.leave_out("the network");
+        let mut findings = NodeFindings::default();
+        let dialect = file.dialect;
+        findings.mark_unchecked("the network");
         file.is_complete = surroundings.is_complete;
-        let (mut config, mut parts) = (None, None);
+        let mut config = None;
+        let mut partial = None;
         match file.is_complete.then(|| NodeConfig::read(file)) {
-            Some(Ok(whole)) => config = Some(whole),
-            Some(Err(fault)) if fault.code() != Code::NotChecked => {
-                findings.add(fault);
-                KnownParts::note_unknown(file, &mut findings);
+            Some(Ok(complete)) => config = Some(complete),
+            Some(Err(error)) if error.code() != Code::NotChecked => {
+                findings.add(error);
+                PartialConfig::report_unknown_values(file, &mut findings);
             }
             Some(Err(note)) => {
                 findings.add(note);
-                parts = Some(KnownParts::read(file, &mut findings));
+                partial = Some(PartialConfig::read(file, &mut findings));
             }
             None => {
-                findings.leave_out("settings from sources that were not read");
-                parts = Some(KnownParts::read(file, &mut findings));
+                findings.mark_unchecked("settings from sources that were not read");
+                partial = Some(PartialConfig::read(file, &mut findings));
             }
         }
-        let outline = config.as_ref().map(NodeConfig::outline);
-        let outline = outline.or_else(|| parts.as_ref().map(KnownParts::outline));
-        values::review(file, outline, surroundings, &mut findings);
-        security::review(file, outline, surroundings, &mut findings);
-        let storage = outline.and_then(|node| node.storage).cloned();
-        if let Some(node) = outline {
-            review_beyond_a_format(file, node, surroundings, &mut findings);
+        let view = config.as_ref().map(NodeConfig::view);
+        let view = view.or_else(|| partial.as_ref().map(PartialConfig::view));
+        values::review(file, view, surroundings, &mut findings);
+        security::check(file, view, surroundings, &mut findings);
+        let storage = view.and_then(|node| node.storage).cloned();
+        if let Some(node) = view {
+            check_runtime_requirements(file, node, surroundings, &mut findings);
         }
         if let Some(config) = &mut config {
-            config.plain_logins = security::sasl::plain_logins(file, config.outline());
-            findings.suspicions.extend(config.expected_voters());
+            config.plain_logins = security::sasl::plain_logins(file, config.view());
+            findings.suspicions.extend(config.voter_expectations());
         }
         for note in mem::take(&mut file.slips) {
             findings.add(note);
@@ -106,8 +108,8 @@ impl Review {
         }
         Self {
             config,
-            found: numbered::lines_of(&findings.found, &findings.suspicions),
-            findings: findings.found,
+            found: line_findings::to_refused_lines(&findings.reported, &findings.suspicions),
+            findings: findings.reported,
             suspicions: findings.suspicions,
             not_checked: findings.not_checked,
             dialect,
@@ -116,21 +118,21 @@ impl Review {
         }
     }
 
-    /// Decides the rules that depend on the format, for a command that has not run. `joins` is true
-    /// for `--no-initial-controllers`.
+    /// Checks the configuration against a planned format, whose command is at `command`. `joins` is
+    /// true for `--no-initial-controllers`.
     pub fn judge_format(&mut self, bootstrap: &PlannedBootstrap, joins: bool, command: &Place) {
         let Some(config) = &self.config else {
             return;
         };
         let suspicions = mem::take(&mut self.suspicions);
         self.findings
-            .extend(config.judge_format(suspicions, bootstrap, command));
+            .extend(config.check_planned_format(suspicions, bootstrap, command));
         if joins {
-            self.findings.extend(config.judge_joining(command));
+            self.findings.extend(config.check_join_target(command));
         }
     }
 
-    /// Does the same for a format in a container. `options` are those of `kafka-storage format`.
+    /// Like [`Self::judge_format`], for a `kafka-storage format` that runs in a container.
     pub(crate) fn judge_deployed_format(
         &mut self,
         bootstrap: &PlannedBootstrap,
@@ -139,23 +141,24 @@ impl Review {
         command: &Place,
     ) {
         self.judge_format(bootstrap, joins, command);
-        // The rules of a deployment compare the voters' ports too, and know which ports are forwarded.
-        let is_about_port = |found: &ConfigFinding| {
-            found
+        // The deployment rules also compare the voters' ports, and know which ports are forwarded.
+        // Keep this less precise finding only if `--strict` would fail on it.
+        let is_about_port = |finding: &ConfigFinding| {
+            finding
                 .rule()
                 .is_some_and(|rule| rule.name == VOTER_PORT_RULE)
         };
         self.findings
-            .retain(|found| !is_about_port(found) || options.refuses_warning(found.code()));
+            .retain(|finding| !is_about_port(finding) || options.refuses_warning(finding.code()));
         self.add_strict_refusals(options, command);
     }
 
     /// Adds an error for each note on which this `kafka-storage format --strict` fails.
     pub fn add_strict_refusals(&mut self, options: &RunOptions, command: &Place) {
-        let is_refused = |found: &&ConfigFinding| {
-            found.severity().is_note()
-                && found.is_format_warning()
-                && options.refuses_warning(found.code())
+        let is_refused = |finding: &&ConfigFinding| {
+            finding.severity().is_note()
+                && finding.is_format_warning()
+                && options.refuses_warning(finding.code())
         };
         let refused = self.findings.iter().filter(is_refused);
         let codes: BTreeSet<Code> = refused.map(ConfigFinding::code).collect();
@@ -167,19 +170,19 @@ impl Review {
 }
 
 /// Applies the rules about listeners, directories and the quorum that do not stop a format.
-fn review_beyond_a_format(
+fn check_runtime_requirements(
     file: &ServerProperties<'_>,
-    node: Outline<'_>,
+    node: NodeView<'_>,
     surroundings: &Surroundings,
-    into: &mut NodeFindings,
+    findings: &mut NodeFindings,
 ) {
-    into.keep(node.listeners.check_port_range(file, node.roles));
-    into.extend(node.listeners.refusal_of_earlier_release(file, node.roles));
+    findings.ok_or_report(node.listeners.check_port_range(file, node.roles));
+    findings.extend(node.listeners.check_older_version_rules(file, node.roles));
     if let Some(storage) = node.storage {
-        persistence::review(file, storage, surroundings, into);
+        persistence::review(file, storage, surroundings, findings);
     }
     let is_dynamic = node.quorum.is_some_and(|quorum| !quorum.is_static());
     if node.roles.is_controller && is_dynamic && !surroundings.reads_files {
-        into.leave_out(FIRST_VOTERS);
+        findings.mark_unchecked(FIRST_VOTERS);
     }
 }

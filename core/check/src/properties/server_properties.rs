@@ -1,4 +1,5 @@
-//! The values in a `server.properties`, as Kafka's `ConfigDef` and `ConfigTransformer` make them.
+//! Typed access to the values of a `server.properties`, with the parsing of Kafka's `ConfigDef` and
+//! the variable substitution of its `ConfigTransformer`.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -167,22 +168,22 @@ declare_rules! {
     }
 }
 
-/// The maximum length of a value whose variables are replaced.
-const MOST_VALUE_MIB: usize = 1;
-const MOST_VALUE_BYTES: usize = MOST_VALUE_MIB << 20;
+/// The maximum length of a value after variable substitution.
+const MAX_VALUE_MIB: usize = 1;
+const MAX_VALUE_BYTES: usize = MAX_VALUE_MIB << 20;
 
-/// The place of each key of a node.
+/// Where each key of a node was set.
 #[derive(Debug, Clone)]
 pub(crate) struct Places {
-    /// The place of the keys as a whole, which also stands for a key that is missing.
+    /// The place of the whole configuration. Findings about a missing key are reported there.
     pub(crate) whole: Place,
-    of_keys: BTreeMap<String, Place>,
+    by_key: BTreeMap<String, Place>,
 }
 
 impl Places {
-    /// Names the file of the places that have only a number.
+    /// Adds the file path to the places that have only a line number.
     pub(crate) fn name_file(&mut self, path: &str) {
-        for place in self.of_keys.values_mut().chain([&mut self.whole]) {
+        for place in self.by_key.values_mut().chain([&mut self.whole]) {
             if let Place::Numbered(number) = place {
                 *place = Place::line(path, *number);
             }
@@ -190,15 +191,15 @@ impl Places {
     }
 
     pub(crate) fn of(&self, key: &str) -> Place {
-        match self.of_keys.get(key) {
+        match self.by_key.get(key) {
             Some(place) => place.clone().of_key(key),
             None => self.whole.clone(),
         }
     }
 }
 
-/// The keys of a file. Only the values that are asked for are resolved, so that no password is
-/// fetched.
+/// A node's configuration entries. Values are resolved only on request, so that no password is
+/// fetched from a config provider.
 #[derive(derive_more::Debug)]
 pub struct ServerProperties<'a> {
     values: BTreeMap<String, Option<Secret>>,
@@ -209,12 +210,12 @@ pub struct ServerProperties<'a> {
     notes: RefCell<Vec<ConfigFinding>>,
     #[debug(skip)]
     redaction: RefCell<Redaction>,
-    /// The notes on lines that an edit has left behind. A format does not print them.
+    /// Notes about duplicate keys and merge conflict markers. A format does not print them.
     pub(crate) slips: Vec<ConfigFinding>,
-    /// False if more keys may come from a place that was not read.
+    /// False if more keys may come from a source that was not read.
     pub(crate) is_complete: bool,
     pub(crate) places: Places,
-    /// The Kafka that reads the file.
+    /// The Kafka version that reads the file.
     pub(crate) dialect: Dialect,
 }
 
@@ -226,24 +227,28 @@ impl<'a> ServerProperties<'a> {
         dialect: Dialect,
         sources: &'a dyn Sources,
     ) -> Result<Self, ConfigFinding> {
-        let (bytes, path) = (Zeroizing::new(bytes), Arc::<str>::from(path));
-        let in_line = |number| Place::line(Arc::clone(&path), number);
+        let bytes = Zeroizing::new(bytes);
+        let path = Arc::<str>::from(path);
+        let place_of_line = |number| Place::line(Arc::clone(&path), number);
         let whole = Place::file(Arc::clone(&path));
         if has_wide_characters(&bytes) {
             return Err(ConfigFinding::new(&whole, wide_characters(&path)));
         }
         let pairs = load_with_lines(&bytes).map_err(|(line, error)| {
-            ConfigFinding::new(&in_line(line), malformed_escape(&error, line))
+            ConfigFinding::new(&place_of_line(line), malformed_escape(&error, line))
         })?;
-        let entry = |(line, key, value)| Entry::at(in_line(line), key, Some(Zeroizing::new(value)));
+        let entry =
+            |(line, key, value)| Entry::at(place_of_line(line), key, Some(Zeroizing::new(value)));
         let entries: Vec<Entry> = pairs.into_iter().map(entry).collect();
-        let mut notes: Vec<ConfigFinding> =
-            entries.iter().filter_map(hidden_keys::in_entry).collect();
+        let mut notes: Vec<ConfigFinding> = entries
+            .iter()
+            .filter_map(hidden_keys::check_invisible_characters)
+            .collect();
         let hides_first_key = notes.first().is_some_and(|note| note.place().number() == 1);
         if bytes.starts_with(b"\xef\xbb\xbf") && !hides_first_key {
             notes.insert(0, ConfigFinding::new(&whole, byte_order_mark()));
         }
-        notes.extend(hidden_keys::in_mixed_encodings(&bytes, in_line));
+        notes.extend(hidden_keys::check_mixed_encodings(&bytes, place_of_line));
         Ok(Self {
             bytes,
             notes: notes.into(),
@@ -252,8 +257,8 @@ impl<'a> ServerProperties<'a> {
         })
     }
 
-    /// Creates the keys that a start script writes. Of two entries for a key, the later one counts.
-    /// `whole` is the place of a key that is missing.
+    /// Creates a configuration from entries, such as those that a start script writes. The last
+    /// entry for a key wins. Findings about a missing key are reported at `whole`.
     pub fn of_keys(
         whole: Place,
         entries: Vec<Entry>,
@@ -270,7 +275,7 @@ impl<'a> ServerProperties<'a> {
             is_complete: true,
             places: Places {
                 whole,
-                of_keys: BTreeMap::new(),
+                by_key: BTreeMap::new(),
             },
             dialect,
         };
@@ -280,14 +285,14 @@ impl<'a> ServerProperties<'a> {
         file
     }
 
-    /// Sets a key, whatever value it has.
+    /// Sets a key, replacing any earlier value.
     pub fn set(
         &mut self,
         Entry {
             place, key, value, ..
         }: Entry,
     ) {
-        self.places.of_keys.insert(key.clone(), place);
+        self.places.by_key.insert(key.clone(), place);
         self.values.insert(key, value.map(Secret::new));
     }
 
@@ -297,14 +302,14 @@ impl<'a> ServerProperties<'a> {
         values.find_map(|(key, value)| value.is_none().then_some(key.as_str()))
     }
 
-    /// Returns a file from which Java loads the known values. Providers are left to the node.
+    /// Serialises the known values as a Java properties file. Provider variables stay unresolved.
     pub fn store(&self) -> Zeroizing<String> {
         let values = self.values.iter();
         let pairs = values.filter_map(|(key, value)| Some((&**key, value.as_ref()?.reveal())));
         Zeroizing::new(store_ascii(pairs))
     }
 
-    /// Returns the keys, in the order of their names.
+    /// Returns the keys in sorted order.
     pub fn keys(&self) -> impl Iterator<Item = &str> {
         self.values.keys().map(String::as_str)
     }
@@ -314,12 +319,12 @@ impl<'a> ServerProperties<'a> {
         self.notes.into_inner()
     }
 
-    /// Returns a copy of the same notes.
+    /// Returns a copy of the notes on the values that have been read so far.
     pub fn findings(&self) -> Vec<ConfigFinding> {
         self.notes.borrow().clone()
     }
 
-    /// Removes and returns the same notes.
+    /// Removes and returns the notes so far.
     pub(super) fn take_findings(&self) -> Vec<ConfigFinding> {
         self.notes.take()
     }
@@ -328,8 +333,8 @@ impl<'a> ServerProperties<'a> {
         self.values.contains_key(key)
     }
 
-    /// Returns whether the key is given, or certainly has its default.
-    pub(crate) fn is_settled(&self, key: &str) -> bool {
+    /// Returns whether the key is set, or is certain to have its default.
+    pub(crate) fn is_final(&self, key: &str) -> bool {
         self.is_complete || self.has(key)
     }
 
@@ -338,7 +343,7 @@ impl<'a> ServerProperties<'a> {
         matches!(self.values.get(key), Some(None))
     }
 
-    /// Returns a fault or a note in the place of a key, without the secrets that it quotes.
+    /// Creates a finding at the place of `key`, with any quoted secret redacted.
     pub(crate) fn finding(&self, key: &str, problem: Problem) -> ConfigFinding {
         ConfigFinding::new(&self.places.of(key), self.redaction.borrow().apply(problem))
     }
@@ -348,8 +353,9 @@ impl<'a> ServerProperties<'a> {
         self.redaction.borrow().mask(text)
     }
 
-    /// Returns the real value for a rule. Passwords are available only through [`Self::secret`].
-    fn for_rule<'v>(&self, key: &str, value: &'v Secret) -> &'v str {
+    /// Returns the real value, and records what messages must redact. Passwords stay hidden: they
+    /// are available only through [`Self::secret`].
+    fn reveal_to_rule<'v>(&self, key: &str, value: &'v Secret) -> &'v str {
         let Some(form) = Form::of_key(key) else {
             return HIDDEN;
         };
@@ -357,7 +363,7 @@ impl<'a> ServerProperties<'a> {
         trim(value.reveal())
     }
 
-    /// Returns the refusal of a file that lacks a required key, or a value for it.
+    /// Returns the error for a required key that is missing or empty.
     pub(crate) fn missing(&self, key: &str) -> ConfigFinding {
         ConfigFinding::new(&self.places.whole, missing(key))
     }
@@ -375,13 +381,14 @@ impl<'a> ServerProperties<'a> {
         Err(self.finding(key, problem()))
     }
 
-    /// Returns a value without blanks around it, and with its variables replaced.
+    /// Returns a trimmed value, with its variables substituted.
     pub(crate) fn text(&self, key: &str) -> Result<Option<String>, ConfigFinding> {
         let value = self.resolved(key)?;
-        Ok(value.map(|value| self.for_rule(key, &value).into()))
+        Ok(value.map(|value| self.reveal_to_rule(key, &value).into()))
     }
 
-    /// Returns whether the value has swallowed another setting, which may be a secret.
+    /// Returns whether another setting, which may be a secret, was accidentally joined to the
+    /// value.
     pub(crate) fn has_secret_in(&self, key: &str) -> bool {
         matches!(self.resolved(key), Ok(Some(value)) if has_secret(value.reveal()))
     }
@@ -393,8 +400,8 @@ impl<'a> ServerProperties<'a> {
         let Some(value) = value else {
             return Err(self.finding(key, not_known_yet(key)));
         };
-        self.note_surprises(key, value.reveal());
-        self.resolve(key, value.reveal()).map(Some)
+        self.note_syntax_mistakes(key, value.reveal());
+        self.substitute_variables(key, value.reveal()).map(Some)
     }
 
     /// Returns the items of a list. From Kafka 4.2 on, repeated ones are dropped.
@@ -412,9 +419,9 @@ impl<'a> ServerProperties<'a> {
         Ok(Some(items.map(Into::into).collect()))
     }
 
-    /// Returns a list that may be missing, but that has no empty item, and is not empty. Before
-    /// Kafka 4.2, empty items are dropped instead (`Csv.parseCsvList`).
-    pub(crate) fn filled_list(&self, key: &str) -> Result<Option<Vec<String>>, ConfigFinding> {
+    /// Returns an optional list, and refuses an empty list or item. Before Kafka 4.2, empty items
+    /// are dropped instead (`Csv.parseCsvList`).
+    pub(crate) fn non_empty_list(&self, key: &str) -> Result<Option<Vec<String>>, ConfigFinding> {
         let problem = match self.list(key)? {
             Some(mut items) if !self.dialect.has_typed_lists() => {
                 items.retain(|item| !item.is_empty());
@@ -454,16 +461,17 @@ impl<'a> ServerProperties<'a> {
         }
     }
 
-    /// Notes the habits of other file formats, which `java.util.Properties` does not have.
-    fn note_surprises(&self, key: &str, value: &str) {
+    /// Notes syntax that works in other file formats, but not in `java.util.Properties`: quotes,
+    /// trailing comments, single backslashes and UTF-8.
+    fn note_syntax_mistakes(&self, key: &str, value: &str) {
         if value.starts_with(['"', '\'']) {
             self.note(key, quotation_marks);
         }
-        // Few values have the sign, and the search for one character is much faster.
+        // Fast path: few values contain `#`, and searching for one character is much faster.
         if value.contains('#') && (value.contains(" #") || value.contains("\t#")) {
             self.note(key, trailing_comment);
         }
-        // Almost no file has such bytes, and each key would read all lines before its own.
+        // Fast path: few files have such bytes, and finding the key's line rescans the file.
         if self.bytes.is_ascii() && !self.bytes.contains(&b'\\') {
             return;
         }
@@ -481,18 +489,19 @@ impl<'a> ServerProperties<'a> {
     }
 
     /// Replaces each `${PROVIDER:[PATH:]NAME}` that has a value (`ConfigTransformer`).
-    fn resolve(&self, key: &str, value: &str) -> Result<Secret, ConfigFinding> {
-        let (mut resolved, mut rest) = (Zeroizing::new(String::new()), value);
-        // Few values have a variable, and the search for one character is much faster.
+    fn substitute_variables(&self, key: &str, value: &str) -> Result<Secret, ConfigFinding> {
+        let mut resolved = Zeroizing::new(String::new());
+        let mut rest = value;
+        // Fast path: few values contain `$`, and searching for one character is much faster.
         while rest.contains('$')
             && let Some((before, after)) = rest.split_once("${")
             && let Some((variable, after)) = after.split_once('}')
         {
-            let found = self.provide(key, variable)?;
+            let found = self.look_up_variable(key, variable)?;
             resolved.push_str(before);
             resolved.push_str(&found.unwrap_or_else(|| format!("${{{variable}}}")));
-            if resolved.len() > MOST_VALUE_BYTES {
-                return Err(self.finding(key, too_long(key, MOST_VALUE_MIB)));
+            if resolved.len() > MAX_VALUE_BYTES {
+                return Err(self.finding(key, too_long(key, MAX_VALUE_MIB)));
             }
             rest = after;
         }
@@ -500,25 +509,25 @@ impl<'a> ServerProperties<'a> {
         Ok(Secret::new(resolved))
     }
 
-    /// Returns a value whose variables are not replaced, as in the keys of the providers themselves.
+    /// Returns a value without variable substitution, as Kafka reads the `config.providers` keys.
     pub(crate) fn literal(&self, key: &str) -> Option<&str> {
-        Some(self.for_rule(key, self.secret(key)?))
+        Some(self.reveal_to_rule(key, self.secret(key)?))
     }
 
-    /// Returns a value as it is written.
+    /// Returns the raw value, which may be a password.
     pub(crate) fn secret(&self, key: &str) -> Option<&Secret> {
         self.values.get(key)?.as_ref()
     }
 
     /// Returns the value of a variable. Only a provider that is in `config.providers` and has a
     /// class gives one (`AbstractConfig.instantiateConfigProviders`).
-    fn provide(&self, key: &str, variable: &str) -> Result<Option<String>, ConfigFinding> {
+    fn look_up_variable(&self, key: &str, variable: &str) -> Result<Option<String>, ConfigFinding> {
         let Some((name, reference)) = variable.split_once(':') else {
             return Ok(None);
         };
         let class_key = format!("config.providers.{name}.class");
-        let is_open = |key| self.is_unknown(key) || !self.is_settled(key);
-        if is_open("config.providers") || is_open(&class_key) {
+        let is_uncertain = |key| self.is_unknown(key) || !self.is_final(key);
+        if is_uncertain("config.providers") || is_uncertain(&class_key) {
             return Err(self.finding(key, not_known_yet(key)));
         }
         let providers = self.literal("config.providers").unwrap_or_default();
@@ -533,7 +542,7 @@ impl<'a> ServerProperties<'a> {
         if limits.iter().flatten().any(|limit| *limit != ".*") {
             self.note(key, allow_list_ignored);
         }
-        let Some(provider) = Provider::of_class(class) else {
+        let Some(provider) = Provider::from_class(class) else {
             let problem = provider_needs_java(key, class);
             return Err(self.finding(key, problem).only_ours());
         };

@@ -1,4 +1,5 @@
-//! The lines that an edit has left behind in a file of properties. Java reads them without a word.
+//! Finds editing mistakes that Java accepts silently in a properties file: merge conflict markers,
+//! and a key that is set twice with different values.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -8,7 +9,7 @@ use krabka_format_formatter::definitions::{Key, Scope};
 use krabka_format_formatter::java::text::trim;
 
 use super::entry::Entry;
-use super::keys::harm_of_a_change;
+use super::keys::consequence_of_change;
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -38,29 +39,37 @@ declare_rules! {
     }
 }
 
-/// The beginnings of the lines around a conflict. Java takes them for keys.
-const MARKERS: [&str; 2] = ["<<<<<<<", ">>>>>>>"];
+/// Java parses these markers as keys.
+const CONFLICT_MARKERS: [&str; 2] = ["<<<<<<<", ">>>>>>>"];
 
 /// Returns the notes on the entries of one file.
 pub(crate) fn find(entries: &[Entry]) -> Vec<ConfigFinding> {
     let marker = entries.iter().find(|entry| is_marker(entry));
     let marker = marker.map(|entry| ConfigFinding::new(&entry.place, conflict_markers()));
-    marker.into_iter().chain(repeated(entries)).collect()
+    marker
+        .into_iter()
+        .chain(duplicate_key_notes(entries))
+        .collect()
 }
 
 fn is_marker(entry: &Entry) -> bool {
-    MARKERS.iter().any(|marker| entry.key.starts_with(marker))
+    CONFLICT_MARKERS
+        .iter()
+        .any(|marker| entry.key.starts_with(marker))
 }
 
-/// Returns a note for each key whose last line has another value than an earlier one.
-fn repeated(entries: &[Entry]) -> impl Iterator<Item = ConfigFinding> {
-    let (mut last_lines, mut notes) = (BTreeMap::new(), BTreeMap::new());
-    // A row of equals signs has an empty key.
+/// Returns a note for each key whose last value differs from an earlier one.
+fn duplicate_key_notes(entries: &[Entry]) -> impl Iterator<Item = ConfigFinding> {
+    let mut last_entries = BTreeMap::new();
+    let mut notes = BTreeMap::new();
+    // The `=======` line of a conflict is parsed as an empty key.
     let is_setting = |entry: &&Entry| !entry.key.is_empty() && !is_marker(entry);
     for entry in entries.iter().rev().filter(is_setting) {
-        let last = *last_lines.entry(&entry.key).or_insert(entry);
+        let last = *last_entries.entry(&entry.key).or_insert(entry);
         if value(entry) != value(last) {
-            notes.entry(&entry.key).or_insert_with(|| note(entry, last));
+            notes
+                .entry(&entry.key)
+                .or_insert_with(|| duplicate_key_note(entry, last));
         }
     }
     notes.into_values()
@@ -70,11 +79,12 @@ fn value(entry: &Entry) -> Option<&str> {
     entry.value.as_deref().map(|value| trim(value))
 }
 
-fn note(earlier: &Entry, last: &Entry) -> ConfigFinding {
-    // After a forgotten backslash, a part of a secret may stand in the place of a key.
-    let is_kafkas = Key::find(Scope::Broker, &last.key).is_some();
-    let key = if is_kafkas { &last.key } else { "this key" };
-    let problem = match harm_of_a_change(key) {
+fn duplicate_key_note(earlier: &Entry, last: &Entry) -> ConfigFinding {
+    // Print only Kafka's own keys: after a forgotten backslash, part of a secret is parsed as a
+    // key.
+    let is_kafka_key = Key::find(Scope::Broker, &last.key).is_some();
+    let key = if is_kafka_key { &last.key } else { "this key" };
+    let problem = match consequence_of_change(key) {
         Some(_) => key_repeated_for_disks(key, earlier.place.number()),
         None => key_repeated(key, earlier.place.number()),
     };

@@ -1,4 +1,4 @@
-//! The keys that say where a node's directories are (`ServerLogConfigs`).
+//! Reads and validates a node's log directories, as Kafka's `ServerLogConfigs` defines them.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -99,7 +99,8 @@ pub(crate) struct NamedPath<'a> {
 }
 
 impl Storage {
-    /// Reads the keys as the most lenient release does. Returns `None` if no node runs with them.
+    /// Reads the directories as the most lenient Kafka version does. Returns `None` if they are
+    /// unusable even then.
     pub(crate) fn read_leniently(file: &ServerProperties<'_>) -> Option<Self> {
         let roles = file.list(ROLES).ok()?.unwrap_or_default();
         let is_legacy = identity::is_legacy(file);
@@ -160,7 +161,7 @@ impl Storage {
         })
     }
 
-    /// Returns the settings of a format that these directories have by themselves.
+    /// Returns the format settings that follow from the directories alone.
     pub(crate) fn settings(&self, node_id: NodeId) -> Settings {
         let mut settings = Settings::new(sorted(self.log_dirs.clone()), node_id);
         settings.metadata_log_directory = Some(self.metadata_log_dir.clone());
@@ -189,8 +190,8 @@ impl Storage {
         file.require(key, paths.is_empty(), not_own)
     }
 
-    /// Refuses the paths that Kafka's tool would create although nobody can mean them.
-    pub(crate) fn refuse_accidents(
+    /// Refuses paths that Kafka's tool would create, but that are clearly mistakes.
+    pub(crate) fn refuse_unintended_paths(
         &self,
         file: &ServerProperties<'_>,
     ) -> Result<(), ConfigFinding> {
@@ -208,7 +209,8 @@ impl Storage {
     }
 }
 
-/// Returns the key of a path that has swallowed a setting. No directory may get that name.
+/// Returns the key of a path to which another setting was accidentally joined. That setting may be
+/// a secret, which must not become a directory name.
 fn key_with_secret(file: &ServerProperties<'_>) -> Option<&'static str> {
     let mut keys = [log_dirs_key(file), METADATA_LOG_DIR].into_iter();
     keys.find(|key| file.has_secret_in(key))
@@ -220,7 +222,7 @@ pub(crate) fn is_unresolved(path: &str) -> bool {
         .is_some_and(|(_, rest)| rest.contains('}'))
 }
 
-/// Returns the key that counts. `log.dirs` wins over `log.dir` (`KafkaConfig.logDirs`).
+/// Returns the effective key: `log.dirs` takes precedence over `log.dir` (`KafkaConfig.logDirs`).
 pub(crate) fn log_dirs_key(file: &ServerProperties<'_>) -> &'static str {
     if file.has(LOG_DIR) && !file.has(LOG_DIRS) {
         LOG_DIR
@@ -236,10 +238,10 @@ fn default_log_dirs() -> Vec<String> {
 /// Returns the log directories as the release reads them.
 pub(crate) fn log_dirs(file: &ServerProperties<'_>) -> Result<Vec<String>, ConfigFinding> {
     let key = log_dirs_key(file);
-    let paths = file.filled_list(key)?.unwrap_or_else(default_log_dirs);
-    // `ConfigDef` validates a typed list even if another key wins over it.
+    let paths = file.non_empty_list(key)?.unwrap_or_else(default_log_dirs);
+    // `ConfigDef` validates `log.dir` even if `log.dirs` overrides it.
     if file.dialect.has_typed_lists() {
-        file.filled_list(LOG_DIR)?;
+        file.non_empty_list(LOG_DIR)?;
     }
     file.require(key, !paths.is_empty(), no_log_directory)?;
     Ok(paths)
@@ -274,7 +276,7 @@ mod tests {
     }
 
     #[test]
-    fn refuses_an_accident_in_its_line() {
+    fn reports_an_unintended_path_at_its_line() {
         let place = |line| read("4.3.1", &[line]).unwrap_err().place().to_string();
         assert_eq!(place("log.dirs=${DATA}"), "test:9");
         assert_eq!(place("metadata.log.dir="), "test:10");

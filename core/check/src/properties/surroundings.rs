@@ -1,4 +1,4 @@
-//! What is known about a node beside its keys.
+//! A node's runtime environment: its JVM options, its machine and its container.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -22,32 +22,32 @@ pub const JAVA_OPTIONS: [&str; 10] = [
     "_JAVA_OPTIONS",
 ];
 
-/// The place where a node runs. `None` is not known.
+/// The runtime environment of a node. A field that is `None` is unknown.
 #[derive(derive_more::Debug, Clone)]
 #[non_exhaustive]
 pub struct Surroundings {
     /// The options of the JVM, such as `KAFKA_OPTS`. They may name a JAAS file.
     #[debug(skip)]
     pub java_options: Option<Zeroizing<String>>,
-    /// The paths in a container whose content outlasts the container.
+    /// The mount points of the container's persistent volumes.
     pub volumes: Option<Vec<String>>,
-    /// A name for the machine or container. Nodes with different names have a `localhost` each.
+    /// Identifies the machine or container. Nodes share `localhost` only if this name is equal.
     pub machine: Option<String>,
     /// True if the check runs where the node does, so that the files that it names can be read.
     pub reads_files: bool,
-    /// False if more keys may come from a place that was not read. Then no rule may rest on a
-    /// missing key.
+    /// False if more keys may come from a source that was not read. No rule may then conclude
+    /// anything from a missing key.
     pub is_complete: bool,
     pub(crate) container: Option<InContainer>,
 }
 
-/// What creates a container.
+/// The kind of workload that creates a container.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) enum Runner {
     #[default]
     Compose,
     StatefulSet,
-    /// A `Deployment` or a bare `Pod`, which has no templates of claims.
+    /// A `Deployment` or a bare `Pod`, which has no `volumeClaimTemplates`.
     OtherWorkload,
 }
 
@@ -57,22 +57,23 @@ impl Runner {
     }
 }
 
-/// What the advice on the volumes of a container depends on.
+/// The facts about a container that the volume rules need.
 #[derive(Debug, Clone, Default)]
 pub(crate) struct InContainer {
     pub(crate) image: Option<Image>,
-    /// Its row of the table of images.
+    /// The image's user, volumes and directories.
     pub(crate) traits: Option<&'static ImageTraits>,
     pub(crate) runner: Runner,
     pub(crate) runs_as_root: bool,
-    /// The paths of the mounts whose content goes with the container, or the pod.
+    /// The mount points whose content is lost with the container or pod.
     pub(crate) ephemeral: Vec<String>,
-    /// The paths of the volumes of Docker.
+    /// The mount points of Docker volumes, as opposed to bind mounts.
     pub(crate) volumes_of_docker: Vec<String>,
 }
 
 impl Default for Surroundings {
-    /// Returns the surroundings of a `server.properties` that is checked somewhere else.
+    /// Returns the environment for a complete `server.properties` that is checked away from its
+    /// node.
     fn default() -> Self {
         Self {
             java_options: None,

@@ -1,5 +1,5 @@
-//! Files for the tests of the rules. Kafka 4.3.1 starts with [`BASE`], and has given the messages
-//! that the tests expect. Only the hosts differ from those that it was given.
+//! Test helpers that build configurations. Kafka 4.3.1 starts with [`BASE`], and the expected
+//! messages were recorded from it, with only the hosts changed.
 
 use alloc::format;
 use alloc::string::String;
@@ -26,9 +26,9 @@ const BASE: [&str; 9] = [
 ];
 
 /// A machine with the variable `DATA`, and the file `etc/paths`.
-struct Machine;
+struct FakeSources;
 
-impl Sources for Machine {
+impl Sources for FakeSources {
     fn variable(&self, name: &str) -> Option<String> {
         (name == "DATA").then(|| "/from/variable".into())
     }
@@ -41,7 +41,8 @@ impl Sources for Machine {
     }
 }
 
-/// Returns the base with changes. `KEY=VALUE` replaces or adds a line, and `KEY` empties one.
+/// Returns [`BASE`] with changes. `KEY=VALUE` replaces or adds a line. A bare `KEY` blanks its
+/// line.
 pub(crate) fn file(version: &str, changes: &[&str]) -> ServerProperties<'static> {
     file_named("test", version, changes)
 }
@@ -57,7 +58,7 @@ pub(crate) fn file_named(path: &str, version: &str, changes: &[&str]) -> ServerP
         }
     }
     let dialect = parse_version(version, "test").unwrap();
-    ServerProperties::of_file(path, lines.join("\n").into(), dialect, &Machine).unwrap()
+    ServerProperties::of_file(path, lines.join("\n").into(), dialect, &FakeSources).unwrap()
 }
 
 pub(crate) fn read(version: &str, changes: &[&str]) -> Result<NodeConfig, ConfigFinding> {

@@ -30,7 +30,7 @@ fn after_drive(line: &[u8]) -> Option<&[u8]> {
 fn has_single_backslash(path: &[u8]) -> bool {
     let mut bytes = path.iter();
     while bytes.any(|byte| *byte == b'\\') {
-        // These escapes are intended. A malformed `\u` is an error of its own.
+        // These escapes are intended. A malformed `\u` is reported by the parser.
         if bytes
             .next()
             .is_some_and(|next| !b"\\u :=#!\"".contains(next))

@@ -1,4 +1,6 @@
-//! The result of a check: its findings, and what they mean for the exit code.
+//! The result of a check: its findings, and the exit code and verdicts that follow from them.
+//!
+//! A *gap* is a note that a node was not fully checked. It makes a verdict incomplete.
 
 use alloc::boxed::Box;
 use alloc::collections::{BTreeMap, BTreeSet};
@@ -27,21 +29,21 @@ declare_rules! {
     }
 }
 
-/// The result of the check of all lines.
+/// The result of a check.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Checked {
-    /// The version of the layout of the JSON.
+    /// The version of the JSON schema.
     pub schema: u32,
-    /// The exit code of the program. The first finding that is not a note decides it.
+    /// The exit code of the program. The first error that is not ignored decides it.
     pub exit_code: ExitCode,
-    /// The number of lines that are valid requests.
+    /// The number of nodes that were checked with their whole configuration or command line.
     pub nodes: usize,
-    /// The number of further nodes, of which only some keys are known and were checked.
+    /// The number of additional nodes that were checked only partly, because some keys are unknown.
     #[serde(default, skip_serializing_if = "is_zero")]
     pub nodes_in_part: usize,
-    /// The number of the lines that name a file of credentials. These files are not read.
+    /// The number of command lines that name a credentials file. These files are not read.
     pub unread_files: usize,
     /// The number of directories and configuration files that a `.gitignore` excluded. A directory
     /// counts once, and is not searched.
@@ -50,16 +52,16 @@ pub struct Checked {
     /// The files that mention a node in a language that is not read, such as Jsonnet or Terraform.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub files_in_other_languages: Vec<String>,
-    /// The faults and the notes, in the order of their lines.
+    /// The errors and notes, ordered by line.
     pub findings: Vec<Finding>,
-    /// What may still stop a node, but was not looked at. Only configurations have this.
+    /// Descriptions of what was not checked and may still stop a node. Command lines add none.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub not_checked: Vec<String>,
-    /// The releases whose rules were applied, in words.
+    /// The display names of the Kafka or krabka versions whose rules were applied.
     #[doc(hidden)]
     #[serde(skip)]
     pub releases: BTreeSet<String>,
-    /// The verdict on each cluster. A single file of flags has none.
+    /// The verdict on each cluster. Empty if the only input is a file of command lines.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub clusters: Vec<ClusterVerdict>,
     /// The services and pods that were counted as nodes.
@@ -75,27 +77,27 @@ const fn is_zero(number: &usize) -> bool {
     *number == 0
 }
 
-/// A fault or a note about one line, or about lines that contradict each other.
+/// An error or a note about one line, or about lines that contradict each other.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Finding {
-    /// The number of the line, from 1. If several lines contradict each other, the number of one of
-    /// them.
+    /// The line number, from 1. If several lines contradict each other, this is one of them.
     pub line: usize,
     /// The code of the cause.
     pub code: Code,
-    /// The name of the one rule that has made the finding, if it has one.
+    /// The name of the rule that produced the finding, if any.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub rule: Option<String>,
-    /// The text of the fault or note, with advice.
+    /// The message, including advice.
     pub message: String,
     /// The file, if several files are checked.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub file: Option<String>,
-    /// True if the user accepts the finding, so that it does not count for the exit code.
+    /// True if the user has ignored the finding, so that it does not affect the exit code.
     #[serde(default, skip_serializing_if = "core::ops::Not::not")]
     pub ignored: bool,
-    /// The key or the variable whose value is meant. The line may lack it, if an image has a default.
+    /// The key or variable that the finding is about. It may be absent from the line if the value
+    /// is an image's default.
     #[doc(hidden)]
     #[serde(skip)]
     pub key: Option<String>,
@@ -103,14 +105,16 @@ pub struct Finding {
     #[doc(hidden)]
     #[serde(skip)]
     pub other: Option<Box<OtherLine>>,
+    /// True for a note that a file has no node to check. Such a note is not a gap.
     #[serde(skip)]
     hides_no_node: bool,
-    /// The end of the message, behind the names of services.
+    /// The message without its prefix of service names, with the quoted values marked for
+    /// redaction.
     #[serde(skip)]
     quoting: Option<Quoting>,
-    /// True for a fault that has kept the other rules from a node.
+    /// True for an error that prevented the remaining rules from running on a node.
     #[serde(skip)]
-    pub(crate) stops_the_rules: bool,
+    pub(crate) blocks_other_rules: bool,
 }
 
 /// The second line of a [`Finding`] about two nodes.
@@ -118,11 +122,11 @@ pub struct Finding {
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct OtherLine {
-    /// The file, unless it is a file of flags, which has both lines.
+    /// The file, or `None` if both lines are in the same file of command lines.
     pub file: Option<String>,
     /// The number of the line, from 1.
     pub line: usize,
-    /// The key or the variable whose value is meant.
+    /// The key or variable that the finding is about.
     pub key: Option<String>,
 }
 
@@ -140,13 +144,14 @@ impl Finding {
             other: None,
             hides_no_node: false,
             quoting: None,
-            stops_the_rules: false,
+            blocks_other_rules: false,
             rule: None,
         }
     }
 
-    /// Creates the finding as `check` shows it. A place that is no file stands for the file.
-    pub(crate) fn of_configuration(found: &ConfigFinding) -> Self {
+    /// Converts a finding about a configuration. If its place is not in a file, such as a variable,
+    /// the name of the place serves as the file name.
+    pub(crate) fn from_config_finding(found: &ConfigFinding) -> Self {
         let Some(line) = found.place().in_file() else {
             return Self::new(1, found.code(), found.text()).in_file(&found.place().to_string());
         };
@@ -168,26 +173,31 @@ impl Finding {
         }
     }
 
-    /// Takes all out of the message that it quotes, since some of it comes from a Secret.
+    /// Redacts every quoted value, for a finding that depends on a Kubernetes Secret.
     pub(crate) fn hide_values(&mut self) {
-        const WHY: &str = "The values depend on a Secret, and are not shown.";
+        const EXPLANATION: &str = "The values depend on a Secret, and are not shown.";
         let Some(quoting) = self.quoting.take() else {
-            self.message = WHY.into();
+            self.message = EXPLANATION.into();
             return;
         };
         let other = self.other.as_ref().map(|other| {
             let file = other.file.as_deref().unwrap_or_default();
             format!("{file}:{}", other.line)
         });
-        let is_place = |part: &str| other.as_ref().is_some_and(|other| part.starts_with(other));
-        let (whole, hidden) = (quoting.text(), quoting.without_values(is_place));
-        if hidden != whole {
-            let services = self.message.strip_suffix(&whole).unwrap_or_default();
-            self.message = format!("{services}{}. {WHY}", hidden.trim_end_matches('.'));
+        let is_other_location =
+            |part: &str| other.as_ref().is_some_and(|other| part.starts_with(other));
+        let original = quoting.text();
+        let redacted = quoting.without_values(is_other_location);
+        if redacted != original {
+            let services = self.message.strip_suffix(&original).unwrap_or_default();
+            self.message = format!(
+                "{services}{}. {EXPLANATION}",
+                redacted.trim_end_matches('.')
+            );
         }
     }
 
-    /// Returns the message without the names of services before it.
+    /// Returns the message without its prefix of service names.
     #[doc(hidden)]
     pub fn reason(&self) -> &str {
         let own_text = self.quoting.as_ref().map(Quoting::text);
@@ -197,37 +207,41 @@ impl Finding {
             .unwrap_or(&self.message)
     }
 
-    /// Names the line of the same file that contradicts this one.
+    /// Records the line of the same file that contradicts this one.
     pub(crate) fn against(mut self, line: usize) -> Self {
-        let (file, key) = (None, None);
-        self.other = Some(Box::new(OtherLine { file, line, key }));
+        self.other = Some(Box::new(OtherLine {
+            file: None,
+            line,
+            key: None,
+        }));
         self
     }
 
-    /// Returns whether this is a fault that the user does not accept.
+    /// Returns whether this is an error that is not ignored, and so fails the check.
     pub const fn counts(&self) -> bool {
         !self.ignored && !self.code.is_note()
     }
 
-    /// Returns whether this says that a node was not fully checked, and the user does not accept it.
+    /// Returns whether this is a note that a node was not fully checked, and is not ignored.
     pub const fn is_gap(&self) -> bool {
         matches!(self.code, Code::NotChecked) && !self.ignored && !self.hides_no_node
     }
 
+    /// Returns whether this is a note that a file has no node to check.
     pub(crate) const fn hides_no_node(&self) -> bool {
         self.hides_no_node
     }
 
-    /// Returns the gap that this fault leaves if the user accepts it.
-    fn gap_behind(&self) -> Self {
+    /// Returns the note that the rest of the node is unchecked, for when this error is ignored.
+    fn gap_if_ignored(&self) -> Self {
         let place = Place::line(self.file.as_deref().unwrap_or_default(), self.line);
         Self {
             file: self.file.clone(),
-            ..Self::of_configuration(&ConfigFinding::new(&place, behind_ignored_fault()))
+            ..Self::from_config_finding(&ConfigFinding::new(&place, behind_ignored_fault()))
         }
     }
 
-    /// Names the file that has the line.
+    /// Sets the file of the finding.
     #[must_use]
     pub fn in_file(mut self, path: &str) -> Self {
         self.file = Some(path.into());
@@ -241,7 +255,7 @@ impl Finding {
 }
 
 impl Checked {
-    /// Creates the result from its findings. The first one that is no note decides the exit code.
+    /// Creates a result. The first error that is not ignored decides the exit code.
     #[doc(hidden)]
     pub fn with(nodes: usize, findings: Vec<Finding>) -> Self {
         Self {
@@ -260,83 +274,92 @@ impl Checked {
         }
     }
 
-    /// Joins the results for files that are checked apart from each other. A finding about a file
-    /// that several of them have read is kept once.
+    /// Merges the results of independent checks. A finding that several of them report, because
+    /// they read the same file, is kept once.
     #[doc(hidden)]
     pub fn joined(parts: Vec<Self>) -> Self {
-        let mut all = Self::with(0, Vec::new());
-        let (mut not_checked, mut earlier) = (BTreeSet::new(), BTreeMap::new());
+        let mut merged = Self::with(0, Vec::new());
+        let mut not_checked = BTreeSet::new();
+        let mut position_by_key = BTreeMap::new();
         for part in parts {
-            all.nodes_in_part = all.nodes_in_part.saturating_add(part.nodes_in_part);
-            all.unread_files = all.unread_files.saturating_add(part.unread_files);
-            all.nodes = all.nodes.saturating_add(part.nodes);
-            all.releases.extend(part.releases);
+            merged.nodes_in_part = merged.nodes_in_part.saturating_add(part.nodes_in_part);
+            merged.unread_files = merged.unread_files.saturating_add(part.unread_files);
+            merged.nodes = merged.nodes.saturating_add(part.nodes);
+            merged.releases.extend(part.releases);
             not_checked.extend(part.not_checked);
-            let mut positions = Vec::new();
+            let mut new_positions = Vec::new();
             for finding in part.findings {
-                let wording = (finding.file.clone(), finding.line, finding.message.clone());
-                let position = *earlier.entry(wording).or_insert(all.findings.len());
-                if position == all.findings.len() {
-                    all.findings.push(finding);
+                let key = (finding.file.clone(), finding.line, finding.message.clone());
+                let position = *position_by_key.entry(key).or_insert(merged.findings.len());
+                if position == merged.findings.len() {
+                    merged.findings.push(finding);
                 }
-                positions.push(position);
+                new_positions.push(position);
             }
             for mut cluster in part.clusters {
-                let moved = cluster.findings.iter().filter_map(|at| positions.get(*at));
+                let moved = cluster
+                    .findings
+                    .iter()
+                    .filter_map(|index| new_positions.get(*index));
                 cluster.findings = moved.copied().collect();
-                all.clusters.push(cluster);
+                merged.clusters.push(cluster);
             }
         }
-        all.not_checked = not_checked.into_iter().collect();
-        all.judge();
-        all
+        merged.not_checked = not_checked.into_iter().collect();
+        merged.judge();
+        merged
     }
 
-    /// Accepts the findings with these codes.
+    /// Marks the findings with these codes as ignored.
     #[doc(hidden)]
     pub fn ignore(&mut self, codes: &[Code]) {
-        self.accept(&mut |finding| codes.contains(&finding.code));
+        self.ignore_matching(&mut |finding| codes.contains(&finding.code));
     }
 
-    /// Accepts findings. A fault that has kept the other rules from a node leaves a gap.
-    pub(crate) fn accept(&mut self, is_accepted: &mut dyn FnMut(&Finding) -> bool) {
-        let (count, mut gaps) = (self.findings.len(), Vec::new());
-        let mut gap_of = BTreeMap::new();
+    /// Marks the matching findings as ignored. An ignored error that blocked other rules adds a
+    /// gap, so that its node does not pass as fully checked.
+    pub(crate) fn ignore_matching(&mut self, should_ignore: &mut dyn FnMut(&Finding) -> bool) {
+        let first_gap_position = self.findings.len();
+        let mut gaps = Vec::new();
+        let mut gap_by_error = BTreeMap::new();
         for (position, finding) in self.findings.iter_mut().enumerate() {
-            if finding.ignored || !is_accepted(finding) {
+            if finding.ignored || !should_ignore(finding) {
                 continue;
             }
             finding.ignored = true;
-            if finding.stops_the_rules {
-                let mut gap = finding.gap_behind();
-                gap.ignored = is_accepted(&gap);
-                gap_of.insert(position, count.saturating_add(gaps.len()));
+            if finding.blocks_other_rules {
+                let mut gap = finding.gap_if_ignored();
+                gap.ignored = should_ignore(&gap);
+                gap_by_error.insert(position, first_gap_position.saturating_add(gaps.len()));
                 gaps.push(gap);
             }
         }
         self.findings.append(&mut gaps);
         for cluster in &mut self.clusters {
-            let gaps = cluster.findings.iter().filter_map(|at| gap_of.get(at));
+            let gaps = cluster
+                .findings
+                .iter()
+                .filter_map(|index| gap_by_error.get(index));
             let gaps: Vec<usize> = gaps.copied().collect();
             cluster.findings.extend(gaps);
         }
         self.judge();
     }
 
-    /// Sets the exit code and the verdicts by the findings.
+    /// Recomputes the exit code and the verdicts from the findings.
     pub(crate) fn judge(&mut self) {
         self.exit_code = exit_code(&self.findings);
         for cluster in &mut self.clusters {
-            let own = || {
+            let findings = || {
                 cluster
                     .findings
                     .iter()
-                    .filter_map(|at| self.findings.get(*at))
+                    .filter_map(|index| self.findings.get(*index))
             };
-            let has_looked = cluster.nodes > 0 || cluster.nodes_in_part > 0;
-            cluster.verdict = if own().any(Finding::counts) {
+            let has_nodes = cluster.nodes > 0 || cluster.nodes_in_part > 0;
+            cluster.verdict = if findings().any(Finding::counts) {
                 Verdict::Faulty
-            } else if own().any(Finding::is_gap) || !has_looked {
+            } else if findings().any(Finding::is_gap) || !has_nodes {
                 Verdict::Incomplete
             } else {
                 Verdict::Sound
@@ -344,8 +367,9 @@ impl Checked {
         }
     }
 
-    /// Makes the result for a file of flags one among several.
-    pub(crate) fn name_file(&mut self, path: &str) {
+    /// Labels the result for a file of command lines with its path, and gives it a cluster verdict,
+    /// so that it can be merged with other results.
+    pub(crate) fn label_with_path(&mut self, path: &str) {
         for finding in &mut self.findings {
             finding.file = Some(path.into());
         }
@@ -358,7 +382,7 @@ impl Checked {
         self.judge();
     }
 
-    /// Names the clusters after these files. A service still tells several apart.
+    /// Names the clusters after `files`. If there are several, each keeps its ` (service)` suffix.
     pub(crate) fn name_clusters(&mut self, files: &str) {
         let has_several = self.clusters.len() > 1;
         for cluster in &mut self.clusters {
@@ -368,7 +392,7 @@ impl Checked {
         }
     }
 
-    /// Returns whether nothing was found that is a node, or may hide one.
+    /// Returns whether no node was found, and no finding suggests that one was missed.
     pub(crate) fn is_without_node(&self) -> bool {
         !self.has_looked() && self.findings.iter().all(Finding::hides_no_node)
     }
@@ -378,12 +402,12 @@ impl Checked {
         self.nodes > 0 || self.nodes_in_part > 0
     }
 
-    /// Returns whether a note says that a node was not fully checked, and the user does not accept it.
+    /// Returns whether any finding is a [gap](Finding::is_gap).
     pub fn has_gaps(&self) -> bool {
         self.findings.iter().any(Finding::is_gap)
     }
 
-    /// Turns a success into exit code 4, since a verdict is missing.
+    /// Turns a success into exit code 4, for a check that found no node or fails `--strict`.
     #[doc(hidden)]
     pub fn refuse_success(&mut self) {
         if self.exit_code == ExitCode::Success {
@@ -398,6 +422,6 @@ impl Checked {
 }
 
 fn exit_code(findings: &[Finding]) -> ExitCode {
-    let wrong = findings.iter().find(|finding| finding.counts());
-    wrong.map_or(ExitCode::Success, |finding| finding.code.exit_code())
+    let first_error = findings.iter().find(|finding| finding.counts());
+    first_error.map_or(ExitCode::Success, |finding| finding.code.exit_code())
 }

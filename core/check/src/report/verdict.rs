@@ -5,33 +5,35 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
-/// What a check says about a cluster.
+/// The outcome of a check for one cluster. Ignored findings do not affect it.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 #[non_exhaustive]
 pub enum Verdict {
-    /// Each node was fully checked, and no fault counts.
+    /// Every node was fully checked, and there is no error.
     Sound,
-    /// No fault counts, but something was not checked.
+    /// There is no error, but something was not checked.
     #[default]
     Incomplete,
-    /// A fault counts.
+    /// There is at least one error.
     Faulty,
 }
 
-/// The nodes that were compared with each other, or a file that may hide some.
+/// The verdict on nodes that were compared with each other, or on a file whose nodes could not be
+/// checked.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct ClusterVerdict {
-    /// Its first file. If that has several clusters, a service or a pod follows in brackets.
+    /// The cluster's first file. If the file has several clusters, a service or pod name follows in
+    /// parentheses.
     pub name: String,
     /// The verdict.
     pub verdict: Verdict,
     /// The number of nodes that all rules were applied to.
     pub nodes: usize,
-    /// The number of further nodes, of which only some keys were checked.
+    /// The number of additional nodes that were checked only partly.
     pub nodes_in_part: usize,
-    /// The positions of its findings among all findings, from 0.
+    /// The indexes of the cluster's findings in the list of all findings.
     pub findings: Vec<usize>,
 }

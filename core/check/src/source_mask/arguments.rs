@@ -1,4 +1,5 @@
-//! The words of a command line: its flags, and the values of those that are known to be harmless.
+//! Masks secrets in a command line. Flag names stay visible, but a value is shown only if its flag
+//! is known not to take a secret.
 
 use alloc::borrow::Cow;
 use alloc::string::String;
@@ -26,8 +27,8 @@ const COMMANDS: [&str; 15] = [
     "version-mapping",
 ];
 
-/// The flags of a format whose value is no secret.
-const HARMLESS: [&str; 27] = [
+/// The format flags whose value is not a secret.
+const HARMLESS_FLAGS: [&str; 27] = [
     "--add-acl",
     "--add-scram-file",
     "--cluster-id",
@@ -57,48 +58,48 @@ const HARMLESS: [&str; 27] = [
     "-t",
 ];
 
-/// The short flags without a value, which may be joined to the next one.
+/// The short flags without a value. They can be bundled with another flag, as in `-gt`.
 const SWITCHES: [char; 6] = ['s', 'N', 'g', 'q', 'h', 'V'];
 
-/// What the word behind a flag is.
+/// The kind of value that a flag takes.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Operand {
+enum ValueKind {
     Harmless,
     /// `NAME=LEVEL`, or the fields of an access control entry.
     Assignment,
     Credential,
-    NotKnown,
+    Unknown,
 }
 
-/// A flag, and the value that is joined to it.
+/// A flag, with its value if that is part of the same word.
 struct Flag<'a> {
-    /// All of the word before the value.
-    front: &'a str,
-    operand: Operand,
+    /// The part of the word before the value, such as `--node-id=`.
+    prefix: &'a str,
+    value_kind: ValueKind,
     value: Option<&'a str>,
 }
 
-impl Operand {
-    fn of(flag: &str) -> Self {
+impl ValueKind {
+    fn for_flag(flag: &str) -> Self {
         match flag {
             "--add-acl" | "--feature" | "-f" => Self::Assignment,
             "--add-scram" | "-S" => Self::Credential,
-            _ if HARMLESS.contains(&flag) => Self::Harmless,
-            _ => Self::NotKnown,
+            _ if HARMLESS_FLAGS.contains(&flag) => Self::Harmless,
+            _ => Self::Unknown,
         }
     }
 }
 
 impl<'a> Flag<'a> {
-    fn of(word: &'a str) -> Option<Self> {
+    fn parse(word: &'a str) -> Option<Self> {
         let is_letter = |first: char| first.is_ascii_alphabetic();
-        let (operand, value) = if let Some(long) = word.strip_prefix("--") {
+        let (value_kind, value) = if let Some(long) = word.strip_prefix("--") {
             let rest = long.trim_start_matches(is_of_name);
             if !long.starts_with(is_letter) || !(rest.is_empty() || rest.starts_with('=')) {
                 return None;
             }
             (
-                Operand::of(word.strip_suffix(rest)?),
+                ValueKind::for_flag(word.strip_suffix(rest)?),
                 rest.strip_prefix('='),
             )
         } else {
@@ -107,74 +108,75 @@ impl<'a> Flag<'a> {
                 .filter(|rest| rest.starts_with(is_letter))?;
             match letters.trim_start_matches(SWITCHES).split_at_checked(1) {
                 Some((letter, rest)) => (
-                    Operand::of(&["-", letter].concat()),
+                    ValueKind::for_flag(&["-", letter].concat()),
                     Some(rest).filter(|rest| !rest.is_empty()),
                 ),
-                None => (Operand::NotKnown, None),
+                None => (ValueKind::Unknown, None),
             }
         };
-        let front = word.strip_suffix(value.unwrap_or_default())?;
+        let prefix = word.strip_suffix(value.unwrap_or_default())?;
         Some(Self {
-            front,
-            operand,
+            prefix,
+            value_kind,
             value,
         })
     }
 }
 
 /// Masks the words of one command, in their order.
-pub(super) struct Command {
+pub(super) struct CommandMasker {
     keeps_credentials: bool,
-    expected: Operand,
+    /// The kind of value that the previous word, if it was a flag, still expects.
+    expected: ValueKind,
 }
 
-impl Command {
-    /// Creates the mask for words that are only shown.
-    pub(super) const fn shown() -> Self {
+impl CommandMasker {
+    /// Creates a masker that hides credentials too.
+    pub(super) const fn new() -> Self {
         Self {
             keeps_credentials: false,
-            expected: Operand::NotKnown,
+            expected: ValueKind::Unknown,
         }
     }
 
-    pub(super) fn begins(word: &str) -> bool {
-        matches!(word, "krabka-format" | "format") || Flag::of(word).is_some()
+    pub(super) fn is_command_start(word: &str) -> bool {
+        matches!(word, "krabka-format" | "format") || Flag::parse(word).is_some()
     }
 
     pub(super) fn mask<'a>(&mut self, word: &'a str) -> Cow<'a, str> {
-        let expected = core::mem::replace(&mut self.expected, Operand::NotKnown);
-        // A value may begin with one dash, as an id may.
-        let may_be_flag = expected == Operand::NotKnown || word.starts_with("--");
-        let Some(flag) = Flag::of(word).filter(|_| may_be_flag) else {
-            return self.value(word, expected);
+        let expected = core::mem::replace(&mut self.expected, ValueKind::Unknown);
+        // A value may begin with a single dash, as a base64 id can.
+        let may_be_flag = expected == ValueKind::Unknown || word.starts_with("--");
+        let Some(flag) = Flag::parse(word).filter(|_| may_be_flag) else {
+            return self.mask_value(word, expected);
         };
         let Some(value) = flag.value else {
-            self.expected = flag.operand;
+            self.expected = flag.value_kind;
             return word.into();
         };
-        [flag.front, &self.value(value, flag.operand)]
+        [flag.prefix, &self.mask_value(value, flag.value_kind)]
             .concat()
             .into()
     }
 
-    fn value<'a>(&self, word: &'a str, operand: Operand) -> Cow<'a, str> {
-        let is_own_word = || {
-            let as_flag = Operand::of(&["--", word].concat());
-            matches!(word, "" | "--") || COMMANDS.contains(&word) || as_flag != Operand::NotKnown
+    fn mask_value<'a>(&self, word: &'a str, value_kind: ValueKind) -> Cow<'a, str> {
+        let is_known_word = || {
+            let as_flag = ValueKind::for_flag(&["--", word].concat());
+            matches!(word, "" | "--") || COMMANDS.contains(&word) || as_flag != ValueKind::Unknown
         };
-        match (operand, word.split_once('=')) {
-            (Operand::Assignment, Some((name, rest))) if is_feature_or_acl(name, rest) => {
+        match (value_kind, word.split_once('=')) {
+            (ValueKind::Assignment, Some((name, rest))) if is_feature_or_acl(name, rest) => {
                 [name, "=", &value::shown(rest, Form::Free)].concat().into()
             }
-            (Operand::Harmless | Operand::Assignment, _) => value::shown(word, Form::Free),
-            (Operand::Credential, _) if self.keeps_credentials => word.into(),
-            (Operand::NotKnown, _) if is_own_word() => word.into(),
-            (Operand::Credential | Operand::NotKnown, _) => HIDDEN.into(),
+            (ValueKind::Harmless | ValueKind::Assignment, _) => value::shown(word, Form::Free),
+            (ValueKind::Credential, _) if self.keeps_credentials => word.into(),
+            (ValueKind::Unknown, _) if is_known_word() => word.into(),
+            (ValueKind::Credential | ValueKind::Unknown, _) => HIDDEN.into(),
         }
     }
 }
 
-/// Tells a feature level or an ACL field from a setting that follows the flag by accident.
+/// Distinguishes a feature level or ACL field from a setting that follows the flag by accident.
 fn is_feature_or_acl(name: &str, value: &str) -> bool {
     let is_feature = name.rsplit('.').next() == Some("version") || value.parse::<i16>().is_ok();
     let is_setting =
@@ -182,14 +184,14 @@ fn is_feature_or_acl(name: &str, value: &str) -> bool {
     is_feature || !is_setting
 }
 
-/// Masks the words of a command, for the text of a refusal that repeats them.
+/// Masks the arguments of a command, so that a parser's error message can quote them.
 ///
-/// The values of `--add-scram` stay: their parser repeats nothing.
+/// The values of `--add-scram` are kept, because their parser never quotes its input.
 #[doc(hidden)]
 pub fn masked_arguments(words: &[String]) -> Vec<String> {
-    let mut command = Command {
+    let mut command = CommandMasker {
         keeps_credentials: true,
-        ..Command::shown()
+        ..CommandMasker::new()
     };
     let masked = words.iter().map(|word| command.mask(word).into_owned());
     masked.collect()

@@ -1,4 +1,4 @@
-//! Masks the messages about commands that were parsed with their real arguments.
+//! Removes secrets from messages about commands that were parsed with their unmasked arguments.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -9,8 +9,8 @@ use zeroize::{Zeroize as _, Zeroizing};
 
 use super::masked_arguments;
 
-/// The words that only the masked parts of some commands have. A parser may split or reorder a value,
-/// but keeps its words.
+/// The words that occur only in the masked parts of the added commands. Masking works on words,
+/// because a parser may split or reorder a value before quoting it.
 #[doc(hidden)]
 #[derive(Default, derive_more::Debug)]
 #[debug("HiddenWords {{ .. }}")]
@@ -29,8 +29,10 @@ impl HiddenWords {
             .collect();
         for argument in arguments {
             // An escape such as `\n` joins a letter to the next word.
-            let both = Zeroizing::new(alloc::format!("{argument} {}", Shown(argument)));
-            let words = both.split(is_separator).filter(|word| !word.is_empty());
+            let raw_and_escaped = Zeroizing::new(alloc::format!("{argument} {}", Shown(argument)));
+            let words = raw_and_escaped
+                .split(is_separator)
+                .filter(|word| !word.is_empty());
             self.0.extend(
                 words
                     .filter(|word| !printable.contains(word))
@@ -39,7 +41,7 @@ impl HiddenWords {
         }
     }
 
-    /// Returns a message without these words.
+    /// Replaces each hidden word in a message with `***`.
     pub fn mask(&self, message: &str) -> String {
         let mut masked = String::new();
         for piece in message.split_inclusive(is_separator) {

@@ -1,5 +1,8 @@
-//! The lines of a file, with only the values that are known to be harmless. The file may be of any
-//! kind, and damaged, so no parser says what a line is: each must show it by itself.
+//! Masks secrets in the source lines that findings quote. A value is shown only if its key is known
+//! to be harmless.
+//!
+//! The file may be of any kind, and malformed, so lines are classified by their shape instead of by
+//! a parser.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -11,12 +14,14 @@ use krabka_format_formatter::mask::{HIDDEN, value};
 use krabka_format_formatter::text_file::TextFile;
 use zeroize::Zeroizing;
 
-use super::arguments::Command;
+use super::arguments::CommandMasker;
 
 const QUOTES: [char; 2] = ['"', '\''];
 
-/// Returns the lines of a file of properties, variables, flags or YAML, with `***` for all that may be
-/// a secret. The first element is line 1. A file that [`TextFile`] cannot decode has no lines.
+/// Returns the lines of a properties, environment, flags or YAML file, with `***` for possible
+/// secrets.
+///
+/// The first element is line 1. A file that [`TextFile`] cannot decode has no lines.
 ///
 /// Control characters are left as they are.
 #[doc(hidden)]
@@ -28,11 +33,13 @@ pub fn masked_lines(bytes: &[u8]) -> Vec<String> {
     let lines: Vec<Zeroizing<String>> = file.lines().map(text).collect();
     let mut masked = Vec::new();
     for document in lines.split_inclusive(|line| line.trim_end() == "---") {
-        let mut above = Above {
-            is_secret: document.iter().any(|line| is_of_secret(line)),
-            ..Above::default()
+        let mut state = DocumentMasker {
+            is_secret: document
+                .iter()
+                .any(|line| indicates_kubernetes_secret(line)),
+            ..DocumentMasker::default()
         };
-        masked.extend(document.iter().map(|line| above.mask(line)));
+        masked.extend(document.iter().map(|line| state.mask(line)));
     }
     masked
 }
@@ -40,33 +47,33 @@ pub fn masked_lines(bytes: &[u8]) -> Vec<String> {
 /// Hides the value in a line of [`masked_lines`], for a line that a parser has refused.
 #[doc(hidden)]
 pub fn without_value(masked_line: &str) -> String {
-    let line = Line::of(masked_line);
+    let line = Line::parse(masked_line);
     let value = line.setting().map_or(line.text, |setting| setting.value);
-    hidden(masked_line, value)
+    hide_suffix(masked_line, value)
 }
 
-/// Returns whether only a Secret of Kubernetes has such a line.
-fn is_of_secret(line: &str) -> bool {
+fn indicates_kubernetes_secret(line: &str) -> bool {
     line.contains("stringData") || (line.contains("kind") && line.contains("Secret"))
 }
 
-/// Returns a line without one of its ends.
-fn hidden(line: &str, end: &str) -> String {
-    if end.trim().is_empty() {
+/// Replaces `suffix` at the end of `line` with `***`, unless it is blank.
+fn hide_suffix(line: &str, suffix: &str) -> String {
+    if suffix.trim().is_empty() {
         return line.into();
     }
-    [line.strip_suffix(end).unwrap_or_default(), HIDDEN].concat()
+    [line.strip_suffix(suffix).unwrap_or_default(), HIDDEN].concat()
 }
 
-/// Returns a line up to where the value at its end is no longer that of a harmless key.
-fn with_value(line: &str, value: &str) -> String {
-    hidden(
+/// Shows the value of a harmless key, but hides a trailing comment or a setting that is joined to
+/// it.
+fn show_value(line: &str, value: &str) -> String {
+    hide_suffix(
         line,
         value::hidden_part(value, Form::Plain).unwrap_or_default(),
     )
 }
 
-/// A line, without what may stand before its name.
+/// A line, stripped of its indentation and of a leading `- `, `{`, `export ` or quote.
 struct Line<'a> {
     indentation: usize,
     /// True if it begins an item of a list.
@@ -77,21 +84,21 @@ struct Line<'a> {
 /// `NAME=VALUE`, `NAME: VALUE` or `NAME VALUE`.
 struct Setting<'a> {
     name: &'a str,
-    sign: Sign,
+    separator: Separator,
     value: &'a str,
 }
 
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Sign {
-    /// The colon of YAML, which a blank follows.
-    Field,
+enum Separator {
+    /// A colon that is followed by a space or ends the line.
+    YamlColon,
     /// `=` or `:`.
     Assignment,
-    Blank,
+    Whitespace,
 }
 
 impl<'a> Line<'a> {
-    fn of(line: &'a str) -> Self {
+    fn parse(line: &'a str) -> Self {
         let indented = line.trim_start();
         let item = indented.strip_prefix("- ");
         let text = item.unwrap_or(indented).trim_start_matches([' ', '{']);
@@ -109,35 +116,41 @@ impl<'a> Line<'a> {
             .text
             .strip_suffix(rest)
             .filter(|name| !name.is_empty())?;
-        let from_sign = rest.strip_prefix(QUOTES).unwrap_or(rest).trim_start();
-        let (sign, value) = match from_sign.split_at_checked(1) {
+        let from_separator = rest.strip_prefix(QUOTES).unwrap_or(rest).trim_start();
+        let (separator, value) = match from_separator.split_at_checked(1) {
             Some((":", value)) if value.is_empty() || value.starts_with(' ') => {
-                (Sign::Field, value)
+                (Separator::YamlColon, value)
             }
-            Some((":" | "=", value)) => (Sign::Assignment, value),
-            _ if rest.is_empty() || rest.starts_with([' ', '\t']) => (Sign::Blank, from_sign),
+            Some((":" | "=", value)) => (Separator::Assignment, value),
+            _ if rest.is_empty() || rest.starts_with([' ', '\t']) => {
+                (Separator::Whitespace, from_separator)
+            }
             _ => return None,
         };
         let value = value.trim_start();
-        Some(Setting { name, sign, value })
+        Some(Setting {
+            name,
+            separator,
+            value,
+        })
     }
 }
 
-/// What the earlier lines of a document say about the next one.
+/// Masks the lines of one document in order, and tracks the context that earlier lines give.
 #[derive(Default)]
-struct Above {
-    /// True if the document has a Secret of Kubernetes.
+struct DocumentMasker {
+    /// True if the document has a Kubernetes Secret. All its values are then hidden.
     is_secret: bool,
-    /// True if the last line ends with a backslash.
+    /// True if the previous line ends with a backslash.
     is_continued: bool,
-    /// The indentation of a line with a hidden value. YAML indents the rest of a value further.
-    hidden_value: Option<usize>,
-    last: Last,
+    /// The indentation of the line that began a hidden value. Deeper lines continue that value.
+    hidden_value_indentation: Option<usize>,
+    previous: PreviousLine,
 }
 
-/// The last line, if it makes the next one harmless.
+/// The kind of the previous line, as far as it makes the current one harmless.
 #[derive(Clone, Copy, Default, PartialEq, Eq)]
-enum Last {
+enum PreviousLine {
     /// `name:` with a harmless variable, whose `value:` may follow.
     HarmlessName,
     /// A harmless field without a value, or an item of its list.
@@ -146,48 +159,56 @@ enum Last {
     Other,
 }
 
-impl Above {
-    fn mask(&mut self, whole: &str) -> String {
-        let line = Line::of(whole);
-        if line.text.trim().is_empty() || whole.trim_end() == "---" {
-            return whole.into();
+impl DocumentMasker {
+    fn mask(&mut self, raw_line: &str) -> String {
+        let line = Line::parse(raw_line);
+        if line.text.trim().is_empty() || raw_line.trim_end() == "---" {
+            return raw_line.into();
         }
-        self.hidden_value
-            .take_if(|above| line.indentation <= *above);
-        let is_in_value = self.is_continued || self.hidden_value.is_some();
-        self.is_continued = whole.trim_end().ends_with('\\');
-        let last = core::mem::take(&mut self.last);
-        if !self.is_secret && line.text.split(' ').next().is_some_and(Command::begins) {
-            return command(whole, line.text);
+        self.hidden_value_indentation
+            .take_if(|parent| line.indentation <= *parent);
+        let is_in_value = self.is_continued || self.hidden_value_indentation.is_some();
+        self.is_continued = raw_line.trim_end().ends_with('\\');
+        let previous = core::mem::take(&mut self.previous);
+        if !self.is_secret
+            && line
+                .text
+                .split(' ')
+                .next()
+                .is_some_and(CommandMasker::is_command_start)
+        {
+            return mask_command(raw_line, line.text);
         }
         let setting = line.setting();
         let is_field = setting
             .as_ref()
-            .is_some_and(|setting| setting.sign == Sign::Field);
-        let setting = setting.filter(|it| is_key(it) || (is_field && !is_in_value));
+            .is_some_and(|setting| setting.separator == Separator::YamlColon);
+        let setting = setting.filter(|it| looks_like_key(it) || (is_field && !is_in_value));
         let Some(Setting { name, value, .. }) = setting else {
-            if line.is_item && last == Last::HarmlessList {
-                self.last = last;
-                return with_value(whole, line.text);
+            if line.is_item && previous == PreviousLine::HarmlessList {
+                self.previous = previous;
+                return show_value(raw_line, line.text);
             }
-            self.hidden_value.get_or_insert(line.indentation);
-            return hidden(whole, line.text);
+            self.hidden_value_indentation
+                .get_or_insert(line.indentation);
+            return hide_suffix(raw_line, line.text);
         };
         let is_shown = is_harmless(name)
             || is_harmless_field(name)
-            || (name == "value" && last == Last::HarmlessName && !line.is_item);
+            || (name == "value" && previous == PreviousLine::HarmlessName && !line.is_item);
         if self.is_secret || !is_shown {
             if !value.is_empty() && !is_anchor(value) {
-                self.hidden_value.get_or_insert(line.indentation);
+                self.hidden_value_indentation
+                    .get_or_insert(line.indentation);
             }
-            return hidden(whole, value);
+            return hide_suffix(raw_line, value);
         }
         if name == "name" && is_harmless(value.trim_end().trim_matches(QUOTES)) {
-            self.last = Last::HarmlessName;
+            self.previous = PreviousLine::HarmlessName;
         } else if is_harmless_field(name) && value.is_empty() {
-            self.last = Last::HarmlessList;
+            self.previous = PreviousLine::HarmlessList;
         }
-        with_value(whole, value)
+        show_value(raw_line, value)
     }
 }
 
@@ -196,21 +217,23 @@ fn is_anchor(value: &str) -> bool {
     value.starts_with('&') && !value.trim_end().contains(' ')
 }
 
-/// Returns whether a name is written like a key or a variable, so that it is no part of a password. A
-/// finding about a misspelt one marks it.
-fn is_key(setting: &Setting<'_>) -> bool {
+/// Returns whether a name looks like a key or a variable, rather than part of a password. Unknown
+/// names qualify too, because a finding about a misspelt key has to show it.
+fn looks_like_key(setting: &Setting<'_>) -> bool {
     let name = setting.name;
-    let is_of_key = name.contains('.') && !name.contains(|next: char| next.is_ascii_uppercase());
-    let is_of_variable =
+    let is_property_name =
+        name.contains('.') && !name.contains(|next: char| next.is_ascii_uppercase());
+    let is_variable_name =
         name.contains('_') && !name.contains(|next: char| next.is_ascii_lowercase());
-    let has_sign = setting.sign != Sign::Blank;
-    (has_sign && (is_of_key || is_of_variable)) || is_known(name)
+    let has_separator = setting.separator != Separator::Whitespace;
+    (has_separator && (is_property_name || is_variable_name)) || is_known(name)
 }
 
 /// Masks a line of flags. Between quotation marks, only the first word may be shown.
-fn command(whole: &str, text: &str) -> String {
-    let mut masked = String::from(whole.strip_suffix(text).unwrap_or_default());
-    let (mut command, mut is_quoted) = (Command::shown(), false);
+fn mask_command(raw_line: &str, text: &str) -> String {
+    let mut masked = String::from(raw_line.strip_suffix(text).unwrap_or_default());
+    let mut state = CommandMasker::new();
+    let mut is_quoted = false;
     for piece in text.split_inclusive(' ') {
         let word = piece.trim_end_matches(' ');
         if !is_quoted && word.starts_with('#') {
@@ -222,7 +245,7 @@ fn command(whole: &str, text: &str) -> String {
         if word.is_empty() || word == "\\" {
             masked.push_str(piece);
         } else if !was_quoted {
-            masked.push_str(&command.mask(word));
+            masked.push_str(&state.mask(word));
             masked.push_str(piece.strip_prefix(word).unwrap_or_default());
         } else if !is_quoted {
             masked.extend([HIDDEN, piece.strip_prefix(word).unwrap_or_default()]);

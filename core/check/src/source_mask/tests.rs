@@ -1,4 +1,5 @@
-//! What is hidden, and what stays. `tests/tests/check/secrets.rs` looks for secrets in every output.
+//! Tests of what is masked and what stays visible. `tests/tests/check/secrets.rs` also searches
+//! every output for secrets.
 
 use krabka_format_formatter::mask::known::Form;
 use krabka_format_formatter::mask::value::shown;
@@ -23,7 +24,7 @@ fn hides_the_value_of_each_key_that_is_not_known_to_be_harmless() {
 }
 
 #[test]
-fn hides_a_value_from_that_of_another_key_on() {
+fn hides_a_secret_that_is_joined_to_a_harmless_value() {
     for (key, value, expected) in [
         ("node.id", "3login=a,b", "3login=***"),
         ("node.id", "3vendor.login:a", "3vendor.login:***"),
@@ -42,7 +43,7 @@ fn hides_a_value_from_that_of_another_key_on() {
 }
 
 #[test]
-fn leaves_sound_values_whole() {
+fn shows_valid_values_in_full() {
     for (key, value) in [
         (
             "listeners",
@@ -67,7 +68,7 @@ fn leaves_sound_values_whole() {
 }
 
 #[test]
-fn shows_of_a_line_only_what_is_known_to_be_harmless() {
+fn shows_only_the_harmless_parts_of_a_line() {
     for (file, expected) in [
         ("node.id = 1\nx.login = s", "node.id = 1\nx.login = ***"),
         ("node.id=1 # s", "node.id=1 #***"),

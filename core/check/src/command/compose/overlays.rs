@@ -1,4 +1,5 @@
-//! Finds the base of a file that Compose does not accept alone.
+//! Checks an *overlay*, a compose file that is incomplete by itself, together with the *base* files
+//! that it may extend.
 
 use alloc::collections::BTreeSet;
 use alloc::format;
@@ -11,7 +12,7 @@ use krabka_format_formatter::shown::Shown;
 
 use super::project::{CheckedProject, Checker, add_finding};
 use crate::compose::{Layer, Selection};
-use crate::discovery::unread::alone;
+use crate::discovery::unsupported::single_finding_result;
 use crate::report::result::Finding;
 use crate::rule::declare_rules;
 
@@ -29,27 +30,30 @@ declare_rules! {
 /// The maximum number of bases that are tried and listed for one overlay.
 const MAX_BASES: usize = 8;
 
-/// Returns the projects that supply the most of what `overlay` lacks: everything, or else each
-/// image, or else the image of a node.
+/// Returns the best bases for `overlay`: those that supply everything it lacks, or else all missing
+/// images, or else the image of a node.
 pub(super) fn possible_bases<'p, 'a>(
     overlay: &CheckedProject<'a>,
     candidates: &[&'p CheckedProject<'a>],
 ) -> Vec<&'p CheckedProject<'a>> {
-    let own = &overlay.outline;
+    let overlay_outline = &overlay.outline;
     let mut complete = Vec::new();
     let mut with_images = Vec::new();
     let mut partial = Vec::new();
     for &base in candidates {
-        let other = &base.outline;
-        // Two files that complete each other have no order, unless their names give one.
-        if !other.contributes_to(own) || !(other.is_complete() || base.precedes(overlay)) {
+        let base_outline = &base.outline;
+        // An incomplete file counts as a base only if the file names put it first.
+        if !base_outline.contributes_to(overlay_outline)
+            || !(base_outline.is_complete() || base.precedes(overlay))
+        {
             continue;
         }
-        if other.completes(own) && own.completes(other) {
+        if base_outline.completes(overlay_outline) && overlay_outline.completes(base_outline) {
             complete.push(base);
-        } else if own.lacks_images() && other.supplies_images_of(own) {
+        } else if overlay_outline.lacks_images() && base_outline.supplies_images_of(overlay_outline)
+        {
             with_images.push(base);
-        } else if own.lacks_images() && own.changes_node_of(other) {
+        } else if overlay_outline.lacks_images() && overlay_outline.changes_node_of(base_outline) {
             partial.push(base);
         }
     }
@@ -71,13 +75,14 @@ pub(super) fn check<'a>(
     for base in bases.iter().take(MAX_BASES) {
         let mut combined = combine(base, overlay, checker);
         is_relevant |= overlay.outline.changes_node_of(&combined.outline);
-        let of_base: BTreeSet<_> = base.checked.findings.iter().map(FindingKey::of).collect();
+        let base_findings: BTreeSet<_> =
+            base.checked.findings.iter().map(FindingKey::new).collect();
         for finding in &mut combined.checked.findings {
-            if of_base.contains(&FindingKey::of(finding)) {
+            if base_findings.contains(&FindingKey::new(finding)) {
                 continue;
             }
             is_relevant = true;
-            // The line is sound without the overlay, so the reader needs the name of the overlay.
+            // The line is valid without the overlay, so the message must name the overlay.
             if finding.counts() && finding.file.as_deref() != Some(overlay.path()) {
                 finding.message = format!("{} (With {}.)", finding.message, Shown(overlay.path()));
             }
@@ -90,7 +95,7 @@ pub(super) fn check<'a>(
     if bases.len() == 1 {
         return combinations.pop();
     }
-    ambiguous(overlay, combinations, bases.len() <= MAX_BASES)
+    report_ambiguous_base(overlay, combinations, bases.len() <= MAX_BASES)
 }
 
 fn combine<'a>(
@@ -113,23 +118,28 @@ fn combine<'a>(
     )
 }
 
-/// Returns the gap, and those errors of the overlay that no choice of a base avoids.
-fn ambiguous<'a>(
+/// Reports that the base is ambiguous, together with the overlay's errors that occur with every
+/// base.
+fn report_ambiguous_base<'a>(
     overlay: &CheckedProject<'a>,
     mut combinations: Vec<CheckedProject<'a>>,
     has_tried_all: bool,
 ) -> Option<CheckedProject<'a>> {
-    let choices: Vec<String> = combinations.iter().map(|own| flags(&own.layers)).collect();
+    let choices: Vec<String> = combinations
+        .iter()
+        .map(|combination| file_flags(&combination.layers))
+        .collect();
     let problem = base_ambiguous(&choices.join(" or "));
-    let mut checked = alone(&ConfigFinding::new(&Place::file(overlay.path()), problem));
+    let mut checked =
+        single_finding_result(&ConfigFinding::new(&Place::file(overlay.path()), problem));
     let mut project = combinations.pop()?;
     let mut errors = project.checked.findings;
-    errors.retain(|found| {
-        has_tried_all && found.counts() && found.file.as_deref() == Some(overlay.path())
+    errors.retain(|finding| {
+        has_tried_all && finding.counts() && finding.file.as_deref() == Some(overlay.path())
     });
     for other in combinations {
-        let keys: BTreeSet<_> = other.checked.findings.iter().map(FindingKey::of).collect();
-        errors.retain(|found| keys.contains(&FindingKey::of(found)));
+        let keys: BTreeSet<_> = other.checked.findings.iter().map(FindingKey::new).collect();
+        errors.retain(|finding| keys.contains(&FindingKey::new(finding)));
         project.read.extend(other.read);
     }
     for error in errors {
@@ -140,13 +150,13 @@ fn ambiguous<'a>(
     Some(project)
 }
 
-fn flags(layers: &[Layer<'_>]) -> String {
+fn file_flags(layers: &[Layer<'_>]) -> String {
     let words = layers.iter().flat_map(|layer| ["-f", &layer.path]);
     // Only a zero byte cannot be quoted, and no path has one.
     shlex::try_join(words).unwrap_or_default()
 }
 
-/// What identifies a finding across combinations.
+/// Identifies a finding across combinations.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 struct FindingKey {
     file: Option<String>,
@@ -155,7 +165,7 @@ struct FindingKey {
 }
 
 impl FindingKey {
-    fn of(finding: &Finding) -> Self {
+    fn new(finding: &Finding) -> Self {
         Self {
             file: finding.file.clone(),
             line: finding.line,

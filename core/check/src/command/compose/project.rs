@@ -1,4 +1,5 @@
-//! The check of one combination of compose files, with a record of what the check has read.
+//! Checks one *project*, a list of compose files that are merged in order, and records which other
+//! files the check reads.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -11,7 +12,7 @@ use krabka_format_formatter::filesystem::{Fault, clean};
 use crate::compose::{ComposeOptions, Layer, Outline, Selection, check_compose, is_default_name};
 use crate::container::files::split_path;
 use crate::discovery::input::InputResult;
-use crate::discovery::marks::{mentions_kafka, searchable};
+use crate::discovery::keywords::{mentions_kafka, searchable};
 use crate::properties::providers::Sources;
 use crate::report::result::{Checked, Finding};
 use crate::rule::declare_rules;
@@ -26,7 +27,7 @@ declare_rules! {
     }
 }
 
-/// What all projects of a run share.
+/// The options and file access that all projects of a run share.
 pub(super) struct Checker<'a> {
     pub(super) options: ComposeOptions<'a>,
     pub(super) sources: &'a dyn Sources,
@@ -39,9 +40,10 @@ pub(super) struct CheckedProject<'a> {
     pub(super) position: usize,
     pub(super) checked: Checked,
     pub(super) outline: Outline,
-    /// The further files that the layers name.
+    /// The paths of the other files that the check has read, such as env files and mounted files.
     pub(super) read: BTreeSet<String>,
-    has_read_of_kafka: bool,
+    /// True if one of those files mentions Kafka.
+    has_read_kafka_file: bool,
 }
 
 impl Checker<'_> {
@@ -51,11 +53,11 @@ impl Checker<'_> {
         selection: Selection,
         position: usize,
     ) -> CheckedProject<'a> {
-        let recorder = Recorder {
+        let recorder = RecordingSources {
             sources: self.sources,
             read: RefCell::default(),
             withheld: RefCell::default(),
-            has_read_of_kafka: Cell::new(false),
+            has_read_kafka_file: Cell::new(false),
         };
         let result = check_compose(&layers, &selection, self.options, &recorder);
         let mut project = CheckedProject {
@@ -65,13 +67,13 @@ impl Checker<'_> {
             checked: result.checked,
             outline: result.outline,
             read: recorder.read.into_inner(),
-            has_read_of_kafka: recorder.has_read_of_kafka.get(),
+            has_read_kafka_file: recorder.has_read_kafka_file.get(),
         };
         if !project.checked.is_without_node() {
             for name in recorder.withheld.into_inner() {
-                let gap =
+                let note =
                     ConfigFinding::new(&Place::file(project.path()), variable_withheld(&name));
-                add_finding(&mut project.checked, Finding::of_configuration(&gap));
+                add_finding(&mut project.checked, Finding::from_config_finding(&note));
             }
         }
         project
@@ -123,7 +125,7 @@ impl CheckedProject<'_> {
         let mut contents = self.layers.iter().filter_map(|layer| layer.bytes);
         !self.checked.is_without_node()
             && (self.checked.has_looked()
-                || self.has_read_of_kafka
+                || self.has_read_kafka_file
                 || contents.any(|bytes| mentions_kafka(&searchable(bytes))))
     }
 
@@ -139,14 +141,14 @@ impl CheckedProject<'_> {
 }
 
 /// Records the files that a project reads, and the variables that it cannot see.
-struct Recorder<'a> {
+struct RecordingSources<'a> {
     sources: &'a dyn Sources,
     read: RefCell<BTreeSet<String>>,
     withheld: RefCell<BTreeSet<String>>,
-    has_read_of_kafka: Cell<bool>,
+    has_read_kafka_file: Cell<bool>,
 }
 
-impl Sources for Recorder<'_> {
+impl Sources for RecordingSources<'_> {
     fn variable(&self, name: &str) -> Option<String> {
         self.sources.variable(name)
     }
@@ -163,7 +165,7 @@ impl Sources for Recorder<'_> {
         let bytes = self.sources.file(path)?;
         self.read.borrow_mut().insert(clean(path));
         if mentions_kafka(&searchable(&bytes)) {
-            self.has_read_of_kafka.set(true);
+            self.has_read_kafka_file.set(true);
         }
         Ok(bytes)
     }

@@ -13,25 +13,27 @@ use super::{overlays, selected};
 use crate::compose::{ComposeOptions, Layer, Selection};
 use crate::discovery::input::{Input, InputResult};
 use crate::discovery::request::{Inputs, Request};
-use crate::discovery::unread::alone;
+use crate::discovery::unsupported::single_finding_result;
 
 /// The results of all projects.
 #[derive(Default)]
 pub(crate) struct Projects {
-    pub(crate) parts: Vec<InputResult>,
+    pub(crate) results: Vec<InputResult>,
     /// The files that a project with nodes has read, such as a mounted `server.properties`.
     pub(crate) read: BTreeSet<String>,
 }
 
 impl Projects {
     fn add(&mut self, project: &CheckedProject<'_>) {
-        self.parts.push(project.result());
+        self.results.push(project.result());
         if !project.checked.is_without_node() {
             self.read.extend(project.read.iter().cloned());
         }
     }
 }
 
+/// Checks the projects that `COMPOSE_FILE`, `-f` or the order of the paths select. Each remaining
+/// file is checked alone, or with its base if it is an overlay.
 pub(crate) fn check(
     files: &[Input],
     request: &Request,
@@ -42,11 +44,11 @@ pub(crate) fn check(
         options,
         sources: inputs,
     };
-    let mut results = Projects::default();
+    let mut output = Projects::default();
     let contents = read_all(&request.compose_files, inputs).unwrap_or_else(|unreadable| {
-        results.parts.push(InputResult {
+        output.results.push(InputResult {
             position: 0,
-            checked: alone(&unreadable),
+            checked: single_finding_result(&unreadable),
         });
         Vec::new()
     });
@@ -57,17 +59,17 @@ pub(crate) fn check(
         projects.push(checker.check(layers.collect(), Selection::Flags, 0));
     }
     let layers = projects.iter().flat_map(|project| &project.layers);
-    let listed: BTreeSet<String> = layers.map(|layer| clean(&layer.path)).collect();
+    let selected_paths: BTreeSet<String> = layers.map(|layer| clean(&layer.path)).collect();
     let check_alone = |file| check_alone(file, &checker);
     let others = files
         .iter()
-        .filter(|file| !listed.contains(&clean(&file.path)));
+        .filter(|file| !selected_paths.contains(&clean(&file.path)));
     projects.extend(selected::by_order(
         others.map(check_alone).collect(),
         &checker,
     ));
-    add_with_bases(&top_level(&projects), &checker, &mut results);
-    results
+    add_with_bases(&top_level(&projects), &checker, &mut output);
+    output
 }
 
 fn read_all(
@@ -87,7 +89,7 @@ fn read_all(
 }
 
 fn check_alone<'a>(file: &'a Input, checker: &Checker<'_>) -> CheckedProject<'a> {
-    let selection = if file.is_named {
+    let selection = if file.is_explicit {
         Selection::Named
     } else {
         Selection::Discovered
@@ -103,19 +105,23 @@ fn check_alone<'a>(file: &'a Input, checker: &Checker<'_>) -> CheckedProject<'a>
 /// included file, and a file whose nodes are all templates for `extends`.
 fn top_level<'p, 'a>(projects: &'p [CheckedProject<'a>]) -> Vec<&'p CheckedProject<'a>> {
     let mut readers = BTreeMap::<&str, Vec<&CheckedProject<'_>>>::new();
-    for project in projects.iter().filter(|own| !own.checked.is_without_node()) {
+    for project in projects
+        .iter()
+        .filter(|project| !project.checked.is_without_node())
+    {
         for path in &project.read {
             readers.entry(path).or_default().push(project);
         }
     }
-    let is_part = |project: &CheckedProject<'_>| {
-        let own = &project.outline;
-        // Of files that read each other, none is the part.
+    let is_part_of_other = |project: &CheckedProject<'_>| {
+        let outline = &project.outline;
+        // If two files read each other, both stay at the top level.
         let readers = readers.get(&*clean(project.path())).into_iter().flatten();
         let readers = readers.filter(|reader| !project.read.contains(&clean(reader.path())));
-        // A reader without an outline was refused, so nothing shows how it completes the file.
+        // An invalid reader has an empty outline. Assume that it merges the file, unless the file
+        // has a default name such as `compose.yaml`.
         let is_merged = readers.clone().any(|reader| {
-            own.files.is_subset(&reader.outline.files)
+            outline.files.is_subset(&reader.outline.files)
                 || (reader.outline.files.is_empty() && !project.has_default_name())
         });
         let is_extended = |node| {
@@ -125,17 +131,17 @@ fn top_level<'p, 'a>(projects: &'p [CheckedProject<'a>]) -> Vec<&'p CheckedProje
         };
         let is_template = readers.clone().next().is_some()
             && !project.has_default_name()
-            && own.nodes.values().all(is_extended);
+            && outline.nodes.values().all(is_extended);
         !project.selection.is_exact() && (is_merged || is_template)
     };
     projects
         .iter()
-        .filter(|project| !is_part(project))
+        .filter(|project| !is_part_of_other(project))
         .collect()
 }
 
 /// Adds the result of each project, with a base if Compose does not accept the project alone.
-fn add_with_bases(projects: &[&CheckedProject<'_>], checker: &Checker<'_>, results: &mut Projects) {
+fn add_with_bases(projects: &[&CheckedProject<'_>], checker: &Checker<'_>, output: &mut Projects) {
     let mut by_folder = BTreeMap::<String, Vec<&CheckedProject<'_>>>::new();
     for project in projects {
         by_folder.entry(project.folder()).or_default().push(project);
@@ -159,24 +165,26 @@ fn add_with_bases(projects: &[&CheckedProject<'_>], checker: &Checker<'_>, resul
             {
                 completed.insert(base.path());
             }
-            results.add(&combined);
+            output.add(&combined);
         }
     }
     for project in standalone {
         if project.is_reported() && !completed.contains(project.path()) {
-            results.add(project);
+            output.add(project);
         }
     }
 }
 
-/// Returns in how many folders, from its own upwards, a project may have a base.
+/// Returns how many folders to search for a base file, starting with the project's own and going
+/// up.
 fn folders_to_search(project: &CheckedProject<'_>) -> usize {
     if project.selection.is_exact() || project.outline.is_complete() {
         0
     } else if project.outline.lacks_images() {
         usize::MAX
     } else {
-        // Compose runs a default file alone, so an undefined name is an error whatever lies beside it.
+        // Compose runs a file with a default name alone, so its undefined references are errors
+        // regardless of the files beside it.
         usize::from(!project.has_default_name())
     }
 }

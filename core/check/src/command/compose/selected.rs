@@ -1,4 +1,5 @@
-//! The combinations that the user has selected: with `COMPOSE_FILE`, or by the order of the paths.
+//! Builds the Compose projects that the user selects with `COMPOSE_FILE`, or by the order of the
+//! paths on the command line.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -11,10 +12,10 @@ use super::project::{CheckedProject, Checker};
 use crate::compose::{Layer, Selection, is_default_name, listed_files};
 use crate::container::files::split_path;
 use crate::discovery::input::Input;
-use crate::discovery::marks::{has, has_marks_of_a_node, searchable};
+use crate::discovery::keywords::{contains_text, has_node_keywords, searchable};
 
-/// A file with one of these words has a configuration of its own for its nodes.
-const OWN_CONFIGURATION: [&str; 6] = [
+/// A file with one of these keywords configures its nodes itself, instead of adjusting a base file.
+const NODE_CONFIGURATION_KEYWORDS: [&str; 6] = [
     "_PROCESS_ROLES",
     "_ZOOKEEPER_CONNECT",
     "server.properties",
@@ -31,7 +32,8 @@ pub(super) fn ancestors(path: &str) -> impl Iterator<Item = String> {
     })
 }
 
-/// Checks each list in a `COMPOSE_FILE` that has one of the inputs. `paths` are those of the request.
+/// Checks each `COMPOSE_FILE` list that includes one of the inputs. The variable is looked up for
+/// each folder from an input up to the command line `paths`.
 pub(super) fn by_variable<'a>(
     inputs: &'a [Input],
     paths: &[String],
@@ -41,8 +43,9 @@ pub(super) fn by_variable<'a>(
     let mut folders = BTreeSet::new();
     for input in inputs {
         let (folder, name) = split_path(&input.path);
-        if input.is_named {
-            // A default name by itself stands for what Compose runs in its directory.
+        if input.is_explicit {
+            // An explicit file selects its folder's project only if it is the sole input, and has a
+            // default name such as `compose.yaml`.
             if inputs.len() > 1 || !is_default_name(name) {
                 continue;
             }
@@ -72,14 +75,14 @@ pub(super) fn by_variable<'a>(
     folders.into_iter().filter_map(check).collect()
 }
 
-/// Merges each named overlay into the named files before it.
+/// Merges each explicitly passed overlay into the explicitly passed files before it.
 pub(super) fn by_order<'a>(
     files: Vec<CheckedProject<'a>>,
     checker: &Checker<'_>,
 ) -> Vec<CheckedProject<'a>> {
     let mut projects: Vec<CheckedProject<'a>> = Vec::new();
     for file in files {
-        let project = match projects.pop_if(|base| is_named_overlay(&file, base)) {
+        let project = match projects.pop_if(|base| is_explicit_overlay(&file, base)) {
             Some(base) => checker.check(
                 [base.layers, file.layers].concat(),
                 Selection::Named,
@@ -92,10 +95,10 @@ pub(super) fn by_order<'a>(
     projects
 }
 
-fn is_named_overlay(file: &CheckedProject<'_>, base: &CheckedProject<'_>) -> bool {
-    let is_named = |project: &CheckedProject<'_>| matches!(project.selection, Selection::Named);
-    // A shell's `*` puts `compose.prod.yaml` before `compose.yaml`.
-    if !is_named(file) || !is_named(base) || file.precedes(base) {
+fn is_explicit_overlay(file: &CheckedProject<'_>, base: &CheckedProject<'_>) -> bool {
+    let is_explicit = |project: &CheckedProject<'_>| matches!(project.selection, Selection::Named);
+    // A shell glob puts `compose.prod.yaml` before `compose.yaml`, which is not its overlay.
+    if !is_explicit(file) || !is_explicit(base) || file.precedes(base) {
         return false;
     }
     let contains = |project: &CheckedProject<'_>, search: fn(&[u8]) -> bool| {
@@ -105,12 +108,14 @@ fn is_named_overlay(file: &CheckedProject<'_>, base: &CheckedProject<'_>) -> boo
     if file.folder() != base.folder() {
         return file.outline.lacks_images() && base.outline.contributes_to(&file.outline);
     }
-    // Compose accepts a file that only replaces the image, but behind its base it is an overlay.
+    // A file that only replaces the image is valid alone, but is an overlay if it follows its base.
     let adjusts_node = file.outline.changes_node_of(&base.outline)
         && (base.outline.is_complete() || base.precedes(file))
-        && contains(base, has_marks_of_a_node)
+        && contains(base, has_node_keywords)
         && !contains(file, |text| {
-            OWN_CONFIGURATION.iter().any(|word| has(text, word))
+            NODE_CONFIGURATION_KEYWORDS
+                .iter()
+                .any(|word| contains_text(text, word))
         });
     adjusts_node
         || base.outline.contributes_to(&file.outline)

@@ -1,4 +1,4 @@
-//! One parsed file of manifests.
+//! Parses one file of Kubernetes manifests.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -10,51 +10,53 @@ use super::stream;
 use crate::container::yaml::Yaml;
 use crate::discovery::evidence::defines_node;
 use crate::discovery::input::Input;
-use crate::discovery::marks::{ShortHash, has, names, searchable};
+use crate::discovery::keywords::{ShortHash, contains_text, names, searchable};
 use crate::kubernetes::parse_manifests;
 
-/// The reason why a file is read.
+/// The reason why a file is part of the check, from weakest to strongest.
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Reason {
-    /// It does not mention Kafka, or is the template of a client. It counts only beside a node.
-    MayBeUsed,
+pub(super) enum Relevance {
+    /// The file does not mention Kafka, or is a client's template. It matters only if a node uses
+    /// it.
+    MayBeReferenced,
     MentionsKafka,
-    Named,
+    /// The user passed the file's path.
+    Explicit,
 }
 
 pub(super) struct ManifestFile {
     pub(super) path: String,
-    pub(super) reason: Reason,
-    pub(super) has_marks_of_a_node: bool,
-    /// Its objects, without the lists around them.
+    pub(super) relevance: Relevance,
+    pub(super) has_node_keywords: bool,
+    /// The objects, with `List` wrappers flattened, or the parse error.
     pub(super) documents: Result<Vec<Yaml>, ConfigFinding>,
-    /// The names that its objects may have, if it does not parse.
+    /// If the file does not parse, the hashes of its possible object names.
     pub(super) unparsed_names: BTreeSet<ShortHash>,
 }
 
 impl ManifestFile {
-    pub(super) fn of(input: &Input) -> Self {
-        let prepared = stream::prepared(&input.bytes);
+    pub(super) fn new(input: &Input) -> Self {
+        let prepared = stream::preprocess(&input.bytes);
         let documents = parse_manifests(&input.path, prepared.as_ref().unwrap_or(&input.bytes));
-        let has_marks_of_a_node = input.has_marks_of_a_node();
+        let has_node_keywords = input.has_node_keywords();
         let mut unparsed_names = BTreeSet::new();
         let mut is_client_template = false;
         if documents.is_err() {
             let text = searchable(&input.bytes);
-            unparsed_names.extend(names(&text).into_iter().map(ShortHash::of));
-            is_client_template = has(&text, "{{") && !defines_node(&input.path, &text);
+            unparsed_names.extend(names(&text).into_iter().map(ShortHash::new));
+            is_client_template = contains_text(&text, "{{") && !defines_node(&input.path, &text);
         }
-        let reason = if input.is_named {
-            Reason::Named
+        let relevance = if input.is_explicit {
+            Relevance::Explicit
         } else if input.mentions_kafka() && !is_client_template {
-            Reason::MentionsKafka
+            Relevance::MentionsKafka
         } else {
-            Reason::MayBeUsed
+            Relevance::MayBeReferenced
         };
         Self {
             path: input.path.clone(),
-            reason,
-            has_marks_of_a_node,
+            relevance,
+            has_node_keywords,
             documents: documents.map(|documents| {
                 let mut objects = Vec::new();
                 add_objects(&documents, &mut objects);

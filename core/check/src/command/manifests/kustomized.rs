@@ -1,4 +1,5 @@
-//! Which files of a set the kustomizations leave out, and which objects their patches change.
+//! Determines the effect of Kustomize on a manifest set: which files no kustomization lists, and
+//! which workloads are patched.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -7,10 +8,10 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
 
 use super::file::ManifestFile;
-use super::object::{ManifestObject, Role};
+use super::object::{ManifestObject, ObjectKind};
 use crate::container::files::{resolve, split_path};
 use crate::container::yaml::Yaml;
-use crate::discovery::marks::is_of_name;
+use crate::discovery::keywords::is_name_byte;
 use crate::kubernetes::kustomize::{Kustomizations, PATCH_LISTS};
 use crate::kubernetes::{Manifests, is_kustomization, parse_manifests};
 use crate::rule::declare_rules;
@@ -50,7 +51,7 @@ pub(super) fn patch_paths(files: &[ManifestFile]) -> BTreeSet<String> {
     paths
 }
 
-/// Flux has a kind of the same name, which has a `spec` and lists no files.
+/// Skips Flux's `Kustomization` resource, which has a `spec` and lists no files.
 fn kustomizations_in(file: &ManifestFile) -> impl Iterator<Item = &Yaml> {
     file.objects()
         .iter()
@@ -75,7 +76,7 @@ impl PatchTarget {
             !text.is_empty()
                 && text
                     .bytes()
-                    .all(|byte| byte != b'.' && is_of_name(byte.to_ascii_lowercase()))
+                    .all(|byte| byte != b'.' && is_name_byte(byte.to_ascii_lowercase()))
         };
         Self {
             kind: kind.filter(is_literal).map(String::from),
@@ -83,7 +84,7 @@ impl PatchTarget {
         }
     }
 
-    fn of_document(document: &Yaml) -> Self {
+    fn from_document(document: &Yaml) -> Self {
         Self::new(
             document.text_at(&["kind"]),
             document.text_at(&["metadata", "name"]),
@@ -91,16 +92,17 @@ impl PatchTarget {
     }
 
     fn may_match(&self, object: &Yaml) -> bool {
-        let fits = |wanted: Option<&str>, keys: &[&str]| {
+        let matches_field = |wanted: Option<&str>, keys: &[&str]| {
             wanted.is_none() || wanted == object.text_at(keys)
         };
-        fits(self.kind.as_deref(), &["kind"]) && fits(self.name.as_deref(), &["metadata", "name"])
+        matches_field(self.kind.as_deref(), &["kind"])
+            && matches_field(self.name.as_deref(), &["metadata", "name"])
     }
 }
 
 impl<'a> KustomizedFiles<'a> {
     /// Returns `None` if the files have no kustomization.
-    pub(super) fn of(files: &'a [ManifestFile]) -> Option<Self> {
+    pub(super) fn new(files: &'a [ManifestFile]) -> Option<Self> {
         let mut kustomizations: Option<Kustomizations> = None;
         for file in files {
             for yaml in kustomizations_in(file) {
@@ -118,16 +120,16 @@ impl<'a> KustomizedFiles<'a> {
         })
     }
 
-    /// Tells `manifests` what the kustomizations do to `objects`, which are those of one set.
-    pub(super) fn describe(&self, objects: &[ManifestObject<'_>], manifests: &mut Manifests) {
-        for path in self.left_out(objects) {
+    /// Records in `manifests` which of a set's `objects` are unlisted or patched.
+    pub(super) fn apply_to(&self, objects: &[ManifestObject<'_>], manifests: &mut Manifests) {
+        for path in self.unlisted_files(objects) {
             manifests.add_gap_of_nodes(ConfigFinding::new(
                 &Place::file(path),
                 not_in_kustomization(),
             ));
         }
         for object in objects {
-            if object.role == Role::Kustomization
+            if object.kind == ObjectKind::Kustomization
                 && let Some(workloads) = self.patched_workloads(object, objects)
             {
                 manifests.limit_patches(self.path_of(object), workloads);
@@ -140,25 +142,25 @@ impl<'a> KustomizedFiles<'a> {
     }
 
     /// Returns the files that no kustomization applies together with a workload of the set.
-    fn left_out(&self, objects: &[ManifestObject<'_>]) -> BTreeSet<&'a str> {
+    fn unlisted_files(&self, objects: &[ManifestObject<'_>]) -> BTreeSet<&'a str> {
         let mut paths = BTreeSet::new();
-        let mut with_workload = BTreeSet::new();
+        let mut workload_folders = BTreeSet::new();
         for object in objects {
             let path = self.path_of(object);
-            if object.role == Role::Workload {
-                with_workload.extend(self.kustomizations.folders_applying(path));
+            if object.kind == ObjectKind::Workload {
+                workload_folders.extend(self.kustomizations.folders_applying(path));
             }
-            if !matches!(object.role, Role::Kustomization | Role::Other) {
+            if !matches!(object.kind, ObjectKind::Kustomization | ObjectKind::Other) {
                 paths.insert(path);
             }
         }
         paths.retain(|path| {
-            !with_workload.is_empty()
+            !workload_folders.is_empty()
                 && !self.patch_paths.contains(&resolve(".", path))
                 && self
                     .kustomizations
                     .folders_applying(path)
-                    .is_disjoint(&with_workload)
+                    .is_disjoint(&workload_folders)
         });
         paths
     }
@@ -177,7 +179,7 @@ impl<'a> KustomizedFiles<'a> {
                     .iter()
                     .filter(|object| target.may_match(object.yaml))
                 {
-                    if object.role != Role::Workload {
+                    if object.kind != ObjectKind::Workload {
                         return None;
                     }
                     names.insert(object.name.into());
@@ -202,6 +204,6 @@ impl<'a> KustomizedFiles<'a> {
         };
         let documents = documents.ok()?;
         let documents = documents.iter().filter(|document| !document.is_null());
-        Some(documents.map(PatchTarget::of_document).collect())
+        Some(documents.map(PatchTarget::from_document).collect())
     }
 }

@@ -1,7 +1,8 @@
-//! Checks manifests, each set by itself. So no file changes the verdict on an unrelated one.
+//! Checks Kubernetes manifests. They are split into *sets* that are deployed together, and each set
+//! is checked separately, so that no file changes the verdict on an unrelated one.
 //!
 //! ```text
-//! files --stream--> objects --catalog--> what each node names --sets--> containers::kubernetes
+//! files --stream--> objects --catalog--> references --sets--> sets --kubernetes--> results
 //! ```
 
 mod catalog;
@@ -20,8 +21,8 @@ use crate::cluster::outside::OutsideNames;
 use crate::deployment::format::Formatter;
 use crate::discovery::index::NameIndex;
 use crate::discovery::input::Input;
-use crate::discovery::marks::ShortHash;
-use crate::discovery::unread::alone;
+use crate::discovery::keywords::ShortHash;
+use crate::discovery::unsupported::single_finding_result;
 use crate::kubernetes::Manifests;
 use crate::properties::dialect::Dialect;
 use crate::report::result::Checked;
@@ -29,8 +30,8 @@ use crate::rule::declare_rules;
 use catalog::Catalog;
 use file::ManifestFile;
 use kustomized::{KustomizedFiles, patch_paths};
-use object::{ManifestObject, Role, without_ordinal};
-use sets::{Set, sets};
+use object::{ManifestObject, ObjectKind, without_ordinal};
+use sets::{ManifestSet, group_into_sets};
 
 declare_rules! {
     fn keys_without_node() {
@@ -44,8 +45,9 @@ declare_rules! {
     }
 }
 
-/// A `ConfigMap` leads to a workload, that to another `ConfigMap`, and that to a Service.
-const ROUNDS: usize = 3;
+/// The longest chain that is followed: from a `ConfigMap` to its workload, to another `ConfigMap`,
+/// to a Service.
+const MAX_REFERENCE_DEPTH: usize = 3;
 
 /// The manifests of a check.
 #[derive(Default)]
@@ -53,11 +55,11 @@ pub(super) struct ManifestFiles(Vec<ManifestFile>);
 
 impl ManifestFiles {
     pub(super) fn add(&mut self, input: &Input) {
-        self.0.push(ManifestFile::of(input));
+        self.0.push(ManifestFile::new(input));
     }
 
     /// Adds the files that do not mention Kafka, but may have an object that a node uses.
-    pub(super) fn add_used(
+    pub(super) fn add_referenced(
         &mut self,
         mut index: NameIndex,
         read: &mut dyn FnMut(&str) -> Option<Input>,
@@ -68,7 +70,7 @@ impl ManifestFiles {
                 self.add(&input);
             }
         }
-        for _ in 0..ROUNDS {
+        for _ in 0..MAX_REFERENCE_DEPTH {
             if index.is_empty() {
                 return;
             }
@@ -82,83 +84,99 @@ impl ManifestFiles {
         }
     }
 
+    /// Returns the names that connect the nodes found so far to other objects.
     fn wanted_names(&self) -> BTreeSet<ShortHash> {
-        let catalog = Catalog::of(&self.0);
+        let catalog = Catalog::new(&self.0);
         let mut names = BTreeSet::new();
         for workload in catalog.workloads() {
             let references = workload.references;
-            // Its `ConfigMap` would mention Kafka if it made it a node.
-            if references.has_marks_of_a_node {
+            // Other workloads can be skipped: a `ConfigMap` that makes one a node mentions Kafka,
+            // and so is already loaded.
+            if references.has_node_keywords {
                 names.extend(references.hosts.iter().copied().map(without_ordinal));
                 names.extend(references.hosts.iter().chain(&references.data));
                 names.insert(workload.object.name);
             }
         }
-        // A workload with an image of its own may get all its keys from such an object.
+        // A workload with a custom image may take all its settings from a `ConfigMap` or Secret,
+        // without mentioning Kafka itself.
         for object in &catalog.objects {
-            let is_data = matches!(object.role, Role::ConfigMap | Role::Secret);
-            if is_data && object.references().has_marks_of_a_node {
+            let is_data = matches!(object.kind, ObjectKind::ConfigMap | ObjectKind::Secret);
+            if is_data && object.references().has_node_keywords {
                 names.insert(object.name);
             }
         }
         let names = names.into_iter();
-        names.map(|name| ShortHash::of(name.as_bytes())).collect()
+        names.map(|name| ShortHash::new(name.as_bytes())).collect()
     }
 
-    /// Returns the result of each set that says something about a node.
+    /// Checks each set. A set without any sign of a node is reported only if the user passed it
+    /// explicitly and there is no other result.
     pub(super) fn check(
         self,
         dialect: Dialect,
         formatter: &dyn Formatter,
         outside: &OutsideNames,
     ) -> Vec<Checked> {
-        let (mut parts, mut without_node) = (Vec::new(), None);
-        let kustomized = KustomizedFiles::of(&self.0);
-        for set in sets(&self.0) {
+        let mut results = Vec::new();
+        let mut without_node = None;
+        let kustomized = KustomizedFiles::new(&self.0);
+        for set in group_into_sets(&self.0) {
             let mut manifests = self.manifests_of(&set);
             if let Some(kustomized) = &kustomized {
-                kustomized.describe(&self.objects_of(&set), &mut manifests);
+                kustomized.apply_to(&self.objects_of(&set), &mut manifests);
             }
             let checked = manifests.check(dialect, formatter, outside);
             if !checked.is_without_node() {
-                parts.push(checked);
-            } else if let Some(file) = self.with_marks_of_a_node(&set) {
+                results.push(checked);
+            } else if let Some(file) = self.find_file_with_node_keywords(&set) {
                 let place = Place::file(&*file.path);
-                parts.push(alone(&ConfigFinding::new(&place, keys_without_node())));
-            } else if set.is_named {
+                results.push(single_finding_result(&ConfigFinding::new(
+                    &place,
+                    keys_without_node(),
+                )));
+            } else if set.is_explicit {
                 without_node.get_or_insert(checked);
             }
         }
-        if parts.is_empty() {
-            parts.extend(without_node);
+        if results.is_empty() {
+            results.extend(without_node);
         }
-        parts
+        results
     }
 
-    fn with_marks_of_a_node(&self, set: &Set) -> Option<&ManifestFile> {
-        let mut files = set.files.iter().filter_map(|at| self.0.get(*at));
-        files.find(|file| file.has_marks_of_a_node)
+    fn find_file_with_node_keywords(&self, set: &ManifestSet) -> Option<&ManifestFile> {
+        let mut files = set.files.iter().filter_map(|index| self.0.get(*index));
+        files.find(|file| file.has_node_keywords)
     }
 
-    fn objects_of<'a>(&'a self, set: &'a Set) -> Vec<ManifestObject<'a>> {
+    fn objects_of<'a>(&'a self, set: &'a ManifestSet) -> Vec<ManifestObject<'a>> {
         let mut objects = Vec::new();
-        for at in &set.files {
-            let documents = self.0.get(*at).into_iter().flat_map(ManifestFile::objects);
-            objects.extend(documents.map(|yaml| ManifestObject::of(*at, yaml)));
+        for index in &set.files {
+            let documents = self
+                .0
+                .get(*index)
+                .into_iter()
+                .flat_map(ManifestFile::objects);
+            objects.extend(documents.map(|yaml| ManifestObject::new(*index, yaml)));
         }
-        for (at, documents) in &set.borrowed {
-            objects.extend(documents.iter().map(|yaml| ManifestObject::of(*at, yaml)));
+        for (index, documents) in &set.borrowed {
+            objects.extend(
+                documents
+                    .iter()
+                    .map(|yaml| ManifestObject::new(*index, yaml)),
+            );
         }
         objects
     }
 
-    fn manifests_of(&self, set: &Set) -> Manifests {
+    fn manifests_of(&self, set: &ManifestSet) -> Manifests {
         let mut manifests = Manifests::default();
-        for file in set.files.iter().filter_map(|at| self.0.get(*at)) {
+        for file in set.files.iter().filter_map(|index| self.0.get(*index)) {
             manifests.add_parsed(&file.path, file.documents.as_deref());
         }
-        for (at, objects) in &set.borrowed {
-            if let Some(file) = self.0.get(*at) {
+        for (index, objects) in &set.borrowed {
+            if let Some(file) = self.0.get(*index) {
                 manifests.add_parsed(&file.path, Ok(objects));
             }
         }

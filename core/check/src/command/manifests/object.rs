@@ -1,14 +1,14 @@
-//! An object of Kubernetes, as far as it names others and is named by them.
+//! Extracts the name of a Kubernetes object, and its references to other objects.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use crate::container::reference::Reference;
 use crate::container::yaml::Yaml;
-use crate::discovery::marks::{has_marks_of_a_node, is_of_name};
+use crate::discovery::keywords::{has_node_keywords, is_name_byte};
 use crate::kubernetes::is_kustomization;
 
-/// The keys whose value names a `ConfigMap`, a Secret or a claim.
+/// The keys whose value refers to a `ConfigMap`, a Secret or a PVC.
 const DATA_KEYS: [&str; 7] = [
     "configMap",
     "configMapKeyRef",
@@ -20,58 +20,62 @@ const DATA_KEYS: [&str; 7] = [
 ];
 
 /// The labels that Kubernetes gives to each pod of a `StatefulSet`.
-const GIVEN_LABELS: [&str; 2] = [
+const AUTOMATIC_LABELS: [&str; 2] = [
     "statefulset.kubernetes.io/pod-name",
     "apps.kubernetes.io/pod-index",
 ];
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Role {
+pub(super) enum ObjectKind {
     Workload,
     Service,
     ConfigMap,
     Secret,
-    Claim,
+    PersistentVolumeClaim,
     Kustomization,
     Other,
 }
 
 pub(super) struct ManifestObject<'a> {
-    /// The position of its file.
+    /// The index of the object's file.
     pub(super) file: usize,
     pub(super) yaml: &'a Yaml,
-    pub(super) role: Role,
+    pub(super) kind: ObjectKind,
+    /// The object's name. An autoscaler has the name of its target instead.
     pub(super) name: &'a str,
     namespace: Option<&'a str>,
 }
 
-/// What the texts of an object name.
+/// The names that an object refers to.
 #[derive(Default)]
 pub(super) struct References<'a> {
-    /// `ConfigMap`s, Secrets and claims.
+    /// `ConfigMap`s, Secrets and PVCs.
     pub(super) data: BTreeSet<&'a str>,
     /// Services and pods.
     pub(super) hosts: BTreeSet<&'a str>,
-    pub(super) has_marks_of_a_node: bool,
+    /// True if the object has a node's settings or a Kafka or krabka image.
+    pub(super) has_node_keywords: bool,
 }
 
 impl<'a> ManifestObject<'a> {
-    pub(super) fn of(file: usize, yaml: &'a Yaml) -> Self {
-        let role = match yaml.text_at(&["kind"]).unwrap_or_default() {
-            "StatefulSet" | "Deployment" | "ReplicaSet" | "DaemonSet" | "Pod" => Role::Workload,
-            "Service" => Role::Service,
-            "ConfigMap" => Role::ConfigMap,
-            "Secret" => Role::Secret,
-            "PersistentVolumeClaim" => Role::Claim,
-            _ if is_kustomization(yaml) => Role::Kustomization,
-            _ => Role::Other,
+    pub(super) fn new(file: usize, yaml: &'a Yaml) -> Self {
+        let kind = match yaml.text_at(&["kind"]).unwrap_or_default() {
+            "StatefulSet" | "Deployment" | "ReplicaSet" | "DaemonSet" | "Pod" => {
+                ObjectKind::Workload
+            }
+            "Service" => ObjectKind::Service,
+            "ConfigMap" => ObjectKind::ConfigMap,
+            "Secret" => ObjectKind::Secret,
+            "PersistentVolumeClaim" => ObjectKind::PersistentVolumeClaim,
+            _ if is_kustomization(yaml) => ObjectKind::Kustomization,
+            _ => ObjectKind::Other,
         };
-        let scaled = yaml.text_at(&["spec", "scaleTargetRef", "name"]);
-        let name = scaled.or(yaml.text_at(&["metadata", "name"]));
+        let scale_target = yaml.text_at(&["spec", "scaleTargetRef", "name"]);
+        let name = scale_target.or(yaml.text_at(&["metadata", "name"]));
         Self {
             file,
             yaml,
-            role,
+            kind,
             name: name.unwrap_or_default(),
             namespace: yaml.text_at(&["metadata", "namespace"]),
         }
@@ -86,12 +90,13 @@ impl<'a> ManifestObject<'a> {
     pub(super) fn selects(&self, workload: &Self) -> bool {
         let pod = workload.yaml.at(&["spec", "template"]);
         let pod = pod.unwrap_or(workload.yaml);
-        let has = |(key, value): (&str, &Yaml)| {
-            GIVEN_LABELS.contains(&key) || pod.text_at(&["metadata", "labels", key]) == value.text()
+        let has_label = |(key, value): (&str, &Yaml)| {
+            AUTOMATIC_LABELS.contains(&key)
+                || pod.text_at(&["metadata", "labels", key]) == value.text()
         };
         let selector = self.yaml.at(&["spec", "selector"]);
         self.may_share_namespace(workload)
-            && selector.is_some_and(|selector| selector.pairs().all(has))
+            && selector.is_some_and(|selector| selector.pairs().all(has_label))
     }
 
     pub(super) fn references(&self) -> References<'a> {
@@ -104,7 +109,7 @@ impl<'a> ManifestObject<'a> {
         references
     }
 
-    /// Returns the files and folders that this kustomization takes, as it spells them.
+    /// Returns the files and folders that this kustomization includes, as written.
     pub(super) fn resources(&self) -> Vec<&'a str> {
         let lists = ["resources", "bases", "components"].into_iter();
         let items = lists.flat_map(|key| self.yaml.items_at(&[key]));
@@ -126,34 +131,35 @@ impl<'a> References<'a> {
             self.add(key, item);
         }
         for (key, inner) in value.pairs() {
-            self.add_marks(key);
+            self.scan_for_keywords(key);
             self.add(key, inner);
         }
     }
 
-    fn add_marks(&mut self, text: &str) {
-        // The shortest mark has 13 bytes, and most keys have fewer.
-        self.has_marks_of_a_node =
-            self.has_marks_of_a_node || (text.len() > 12 && has_marks_of_a_node(text.as_bytes()));
+    fn scan_for_keywords(&mut self, text: &str) {
+        // Fast path: the shortest keyword has 13 bytes, and most keys are shorter.
+        self.has_node_keywords =
+            self.has_node_keywords || (text.len() > 12 && has_node_keywords(text.as_bytes()));
     }
 
     fn add_text(&mut self, key: &str, text: &'a str) {
-        self.add_marks(text);
+        self.scan_for_keywords(text);
         match key {
             "image" => {
-                self.has_marks_of_a_node |=
+                self.has_node_keywords |=
                     Reference::parse(text).is_some() || text.contains("krabka");
             }
             "serviceName" | "subdomain" => self.hosts.extend([text]),
             // A script may build an address from such a value.
-            "value" if text.contains(['-', '.']) && text.bytes().all(is_of_name) => {
+            "value" if text.contains(['-', '.']) && text.bytes().all(is_name_byte) => {
                 self.add_host(text);
             }
             _ => {
+                // Find each `HOST:PORT`, where the port may be a variable.
                 for at in memchr::memchr_iter(b':', text.as_bytes()) {
                     let (before, port) = text.split_at_checked(at).unwrap_or_default();
                     if matches!(port.as_bytes(), [_, b'0'..=b'9' | b'$', ..]) {
-                        let host = before.bytes().rev().take_while(|byte| is_of_name(*byte));
+                        let host = before.bytes().rev().take_while(|byte| is_name_byte(*byte));
                         let begin = at.saturating_sub(host.count());
                         self.add_host(before.get(begin..).unwrap_or_default());
                     }
@@ -166,9 +172,9 @@ impl<'a> References<'a> {
     fn add_host(&mut self, host: &'a str) {
         let without_namespace = host
             .split_once(".svc")
-            .and_then(|(own, _)| own.rsplit_once('.'));
-        let own = without_namespace.map_or(host, |(own, _)| own);
-        let labels = own.split('.').filter(|label| !label.is_empty());
+            .and_then(|(prefix, _)| prefix.rsplit_once('.'));
+        let prefix = without_namespace.map_or(host, |(prefix, _)| prefix);
+        let labels = prefix.split('.').filter(|label| !label.is_empty());
         self.hosts.extend(labels.take(2));
     }
 }

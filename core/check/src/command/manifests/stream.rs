@@ -1,4 +1,7 @@
-//! Prepares a stream of manifests for the parser. Each line keeps its number.
+//! Preprocesses a manifest stream for the YAML parser: separates concatenated JSON objects, and
+//! blanks out unrelated documents in a large stream.
+//!
+//! Line numbers are preserved, unless two JSON objects share a line.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
@@ -6,19 +9,19 @@ use alloc::vec::Vec;
 use krabka_format_formatter::text_file::TextFile;
 use zeroize::Zeroizing;
 
-use crate::discovery::marks::{has, is_of_name, mentions_kafka, names};
+use crate::discovery::keywords::{contains_text, is_name_byte, mentions_kafka, names};
 
-/// A smaller stream is parsed as a whole, so that each fault of its syntax is found.
-const LEAST_SIFTED_BYTES: usize = 1 << 20;
+/// A stream up to this size is parsed in full, so that every syntax error is found.
+const FILTER_THRESHOLD_BYTES: usize = 1 << 20;
 
-/// A workload names a `ConfigMap`, which names a Service.
-const ROUNDS: usize = 2;
+/// The longest chain that is followed: from a workload to a `ConfigMap` to a Service.
+const MAX_REFERENCE_DEPTH: usize = 2;
 
-/// Returns the text to parse, if that is not the file itself.
-pub(super) fn prepared(bytes: &[u8]) -> Option<Zeroizing<Vec<u8>>> {
-    let mut signs = bytes.iter().filter(|byte| byte.is_ascii_graphic());
-    let may_be_json = signs.next() == Some(&b'{');
-    if !may_be_json && bytes.len() <= LEAST_SIFTED_BYTES {
+/// Returns the text to parse, or `None` if the file is to be parsed as it is.
+pub(super) fn preprocess(bytes: &[u8]) -> Option<Zeroizing<Vec<u8>>> {
+    let mut visible = bytes.iter().filter(|byte| byte.is_ascii_graphic());
+    let may_be_json = visible.next() == Some(&b'{');
+    if !may_be_json && bytes.len() <= FILTER_THRESHOLD_BYTES {
         return None;
     }
     let file = TextFile::decode(bytes).ok()?;
@@ -28,89 +31,92 @@ pub(super) fn prepared(bytes: &[u8]) -> Option<Zeroizing<Vec<u8>>> {
         text.push(b'\n');
     }
     if may_be_json {
-        text = with_markers(&text);
+        text = separate_json_objects(&text);
     }
-    if text.len() > LEAST_SIFTED_BYTES {
-        text = without_unrelated(&text);
+    if text.len() > FILTER_THRESHOLD_BYTES {
+        text = blank_unrelated_documents(&text);
     }
     Some(text)
 }
 
-/// `kubectl` and `jq` write objects of JSON one after the other. YAML needs `---` between them.
-fn with_markers(text: &[u8]) -> Zeroizing<Vec<u8>> {
-    // A buffer that grows would leave copies behind.
-    let mut marked = Zeroizing::new(Vec::with_capacity(text.len().saturating_mul(2)));
-    let (mut depth, mut has_ended) = (0_usize, false);
-    let (mut is_in_text, mut is_escaped) = (false, false);
+/// Inserts `---` between the concatenated JSON objects that `kubectl` and `jq` write.
+fn separate_json_objects(text: &[u8]) -> Zeroizing<Vec<u8>> {
+    // Reserve enough up front: a reallocation would leave copies of secrets that are not zeroed.
+    let mut separated = Zeroizing::new(Vec::with_capacity(text.len().saturating_mul(2)));
+    let mut depth = 0_usize;
+    let mut is_after_object = false;
+    let mut is_in_string = false;
+    let mut is_escaped = false;
     for &byte in text {
-        if has_ended && byte == b'{' {
-            while marked.pop_if(|last| *last == b' ').is_some() {}
-            if !marked.ends_with(b"\n") {
-                marked.push(b'\n');
+        if is_after_object && byte == b'{' {
+            while separated.pop_if(|last| *last == b' ').is_some() {}
+            if !separated.ends_with(b"\n") {
+                separated.push(b'\n');
             }
-            marked.extend_from_slice(b"--- ");
+            separated.extend_from_slice(b"--- ");
         }
-        has_ended &= byte.is_ascii_whitespace();
+        is_after_object &= byte.is_ascii_whitespace();
         match byte {
             _ if is_escaped => is_escaped = false,
-            b'\\' => is_escaped = is_in_text,
-            b'"' => is_in_text = !is_in_text,
-            b'{' if !is_in_text => depth = depth.saturating_add(1),
-            b'}' if !is_in_text => {
-                has_ended = depth == 1;
+            b'\\' => is_escaped = is_in_string,
+            b'"' => is_in_string = !is_in_string,
+            b'{' if !is_in_string => depth = depth.saturating_add(1),
+            b'}' if !is_in_string => {
+                is_after_object = depth == 1;
                 depth = depth.saturating_sub(1);
             }
             _ => {}
         }
-        marked.push(byte);
+        separated.push(byte);
     }
-    marked
+    separated
 }
 
-/// Empties the lines of each document that neither mentions Kafka nor has a name that such a
-/// document has. They then count against no limit.
-fn without_unrelated(text: &[u8]) -> Zeroizing<Vec<u8>> {
-    let documents = documents(text);
+/// Blanks each document that neither mentions Kafka nor is referenced by a kept document, so that
+/// it does not count against the parser's limits.
+fn blank_unrelated_documents(text: &[u8]) -> Zeroizing<Vec<u8>> {
+    let documents = split_documents(text);
     let mut kept: Vec<bool> = documents.iter().map(|text| mentions_kafka(text)).collect();
-    for _ in 0..ROUNDS {
+    for _ in 0..MAX_REFERENCE_DEPTH {
         if kept.iter().all(|is_kept| *is_kept) {
             break;
         }
         let related = documents.iter().zip(&kept).filter(|(_, is_kept)| **is_kept);
-        let words = related.flat_map(|(text, _)| text.split(|byte| !is_of_name(*byte)));
-        let mut known = BTreeSet::new();
+        let words = related.flat_map(|(text, _)| text.split(|byte| !is_name_byte(*byte)));
+        let mut referenced_names = BTreeSet::new();
         for word in words {
-            known.insert(word);
-            known.extend(word.split(|byte| *byte == b'.'));
+            referenced_names.insert(word);
+            referenced_names.extend(word.split(|byte| *byte == b'.'));
         }
         for (document, is_kept) in documents.iter().zip(&mut kept) {
-            *is_kept = *is_kept || is_named_among(document, &known);
+            *is_kept = *is_kept || is_referenced(document, &referenced_names);
         }
     }
-    let mut sifted = Zeroizing::new(Vec::with_capacity(text.len()));
+    let mut filtered = Zeroizing::new(Vec::with_capacity(text.len()));
     for (document, is_kept) in documents.into_iter().zip(kept) {
         if is_kept {
-            sifted.extend_from_slice(document);
+            filtered.extend_from_slice(document);
         } else {
-            sifted.extend(document.iter().filter(|byte| **byte == b'\n'));
+            filtered.extend(document.iter().filter(|byte| **byte == b'\n'));
         }
     }
-    sifted
+    filtered
 }
 
-/// Other workloads have the same names for their ports and volumes, so only their first name counts.
-fn is_named_among(document: &[u8], known: &BTreeSet<&[u8]>) -> bool {
-    let most = if has(document, "containers") {
+/// Returns whether the document has one of the names. Only a workload's first name counts, because
+/// unrelated workloads often share the names of ports and volumes.
+fn is_referenced(document: &[u8], referenced_names: &BTreeSet<&[u8]>) -> bool {
+    let max_names = if contains_text(document, "containers") {
         1
     } else {
         usize::MAX
     };
-    let mut names = names(document).into_iter().take(most);
-    names.any(|name| known.contains(name))
+    let mut names = names(document).into_iter().take(max_names);
+    names.any(|name| referenced_names.contains(name))
 }
 
 /// Splits a text before each line that begins with `---`.
-fn documents(mut text: &[u8]) -> Vec<&[u8]> {
+fn split_documents(mut text: &[u8]) -> Vec<&[u8]> {
     let mut documents = Vec::new();
     while let Some(at) = memchr::memmem::find(text, b"\n---")
         && let Some((document, rest)) = text.split_at_checked(at.saturating_add(1))

@@ -1,11 +1,12 @@
-//! The variables of Bitnami's image (`kafka-env.sh`, `kafka_create_alias_environment_variables`).
+//! The variables of Bitnami's image, with their defaults, aliases, and `_FILE` and `_COMMAND` forms
+//! (`kafka-env.sh`, `kafka_create_alias_environment_variables`).
 
 use alloc::format;
 
 use krabka_format_disks::config_finding::ConfigFinding;
 
-use super::builds::Builds;
-use crate::images::shell::Shell;
+use super::generation::ScriptGeneration;
+use crate::images::shell::ScriptState;
 
 pub(in crate::images) const PREFIX: &str = "KAFKA_CFG_";
 pub(super) const ROLES: &str = "KAFKA_CFG_PROCESS_ROLES";
@@ -35,14 +36,14 @@ pub(super) const INITIAL_CONTROLLERS: &str = "KAFKA_INITIAL_CONTROLLERS";
 pub(super) const KRAFT_VERSION: &str = "KAFKA_KRAFT_VERSION";
 pub(super) const SKIP_FORMAT: &str = "KAFKA_SKIP_KRAFT_STORAGE_INIT";
 
-/// The names of the cluster id. The first is the newer one, and wins.
+/// The variables for the cluster id. The first is newer, and takes precedence.
 pub(in crate::images) const CLUSTER_IDS: [&str; 2] = ["KAFKA_CLUSTER_ID", "KAFKA_KRAFT_CLUSTER_ID"];
 
 /// The default of [`BOOTSTRAP_SERVERS`].
-pub(super) const OWN_CONTROLLER: &str = "localhost:9093";
+pub(super) const DEFAULT_BOOTSTRAP_SERVER: &str = "localhost:9093";
 
 /// The variables that `NAME_FILE` can set, with their defaults. `passwords` has more defaults.
-const FROM_FILES: [(&str, &str); 13] = [
+const FILE_BACKED_VARIABLES: [(&str, &str); 13] = [
     (CLUSTER_IDS[0], ""),
     (CLUSTER_IDS[1], ""),
     (MECHANISMS, "PLAIN,SCRAM-SHA-256,SCRAM-SHA-512"),
@@ -59,7 +60,7 @@ const FROM_FILES: [(&str, &str); 13] = [
 ];
 
 /// The variables of the format that `NAME_FILE` can set.
-const OF_FORMAT: [&str; 3] = [INITIAL_CONTROLLERS, KRAFT_VERSION, SKIP_FORMAT];
+const FORMAT_VARIABLES: [&str; 3] = [INITIAL_CONTROLLERS, KRAFT_VERSION, SKIP_FORMAT];
 
 /// The old names that differ from the new ones by more than `CFG_`.
 const RENAMED: [(&str, &str); 6] = [
@@ -74,7 +75,8 @@ const RENAMED: [(&str, &str); 6] = [
     ("KAFKA_BROKER_PASSWORD", PASSWORDS),
 ];
 
-/// The only keys that a variable without `CFG_` sets, beside that of the quorum.
+/// The settings for which `KAFKA_NAME` is an alias of `KAFKA_CFG_NAME`. [`resolve`] adds the
+/// quorum.
 const WITHOUT_CFG: [&str; 32] = [
     "ADVERTISED_LISTENERS",
     "AUTO_CREATE_TOPICS_ENABLE",
@@ -110,100 +112,105 @@ const WITHOUT_CFG: [&str; 32] = [
     "ZOOKEEPER_CONNECTION_TIMEOUT_MS",
 ];
 
-pub(super) fn is_controller(shell: &Shell<'_>) -> bool {
+pub(super) fn is_controller(shell: &ScriptState<'_>) -> bool {
     shell.text(ROLES).unwrap_or_default().contains("controller")
 }
 
-/// Returns whether the scripts take a value for true (`is_boolean_yes`).
+/// Returns whether the scripts treat a value as true (`is_boolean_yes`).
 pub(super) fn is_yes(text: &str) -> bool {
     let words = ["1", "yes", "true"];
     words.iter().any(|word| text.eq_ignore_ascii_case(word))
 }
 
-/// Applies files and defaults, which come first in the script.
-pub(super) fn read_files(shell: &mut Shell<'_>) -> Result<(), ConfigFinding> {
-    for (name, default) in FROM_FILES {
+/// Applies the `NAME_FILE` variables and the defaults, which is the script's first step.
+pub(super) fn read_files(shell: &mut ScriptState<'_>) -> Result<(), ConfigFinding> {
+    for (name, default) in FILE_BACKED_VARIABLES {
         read_file(shell, name)?;
-        shell.default(name, default);
+        shell.set_default(name, default);
     }
-    let builds = Builds::of(shell.dialect);
-    if builds == Builds::Dynamic {
+    let generation = ScriptGeneration::for_version(shell.dialect);
+    if generation == ScriptGeneration::DynamicQuorum {
         read_file(shell, BOOTSTRAP_SERVERS)?;
     }
-    for name in OF_FORMAT {
+    for name in FORMAT_VARIABLES {
         // No key depends on these, so their files are not read.
         let file = format!("{name}_FILE");
-        if shell.is_given(&file) {
+        if shell.may_have_value(&file) {
             shell.export(name, None, &file);
         }
     }
-    if shell.is_given("KAFKA_OPTS_FILE") {
+    if shell.may_have_value("KAFKA_OPTS_FILE") {
         shell.result.java_options = None;
     }
     Ok(())
 }
 
-/// Applies old names and commands, in the script's order. An old name wins.
-pub(super) fn resolve(shell: &mut Shell<'_>) {
-    let builds = Builds::of(shell.dialect);
+/// Applies aliases and `NAME_COMMAND` variables in the script's order. An alias overrides the
+/// `KAFKA_CFG_` name.
+pub(super) fn resolve(shell: &mut ScriptState<'_>) {
+    let generation = ScriptGeneration::for_version(shell.dialect);
     for (old, new) in RENAMED {
-        alias(shell, old, new);
+        apply_alias(shell, old, new);
     }
     for name in WITHOUT_CFG {
-        alias(shell, &format!("KAFKA_{name}"), &format!("{PREFIX}{name}"));
+        apply_alias(shell, &format!("KAFKA_{name}"), &format!("{PREFIX}{name}"));
     }
-    // A script has the short name and the command for only one key of the quorum.
-    if builds != Builds::Dynamic {
-        alias_and_command(shell, VOTERS);
+    // Each script supports these forms for either the voters or the bootstrap servers, not both.
+    if generation != ScriptGeneration::DynamicQuorum {
+        apply_alias_and_command(shell, VOTERS);
     }
-    if builds == Builds::Dynamic || builds == Builds::Between && shell.is_empty(VOTERS) {
-        alias_and_command(shell, BOOTSTRAP_SERVERS);
+    if generation == ScriptGeneration::DynamicQuorum
+        || generation == ScriptGeneration::Transitional && shell.is_empty(VOTERS)
+    {
+        apply_alias_and_command(shell, BOOTSTRAP_SERVERS);
     }
-    command(shell, "KAFKA_NODE_ID_COMMAND", NODE_ID);
-    command(
+    apply_command(shell, "KAFKA_NODE_ID_COMMAND", NODE_ID);
+    apply_command(
         shell,
         "KAFKA_INITIAL_CONTROLLERS_COMMAND",
         INITIAL_CONTROLLERS,
     );
     if !shell.dialect.is_known || !shell.dialect.is_at_least(4, 0) {
-        command(shell, "BROKER_ID_COMMAND", BROKER_ID);
-        command(shell, "KAFKA_BROKER_ID_COMMAND", BROKER_ID);
+        apply_command(shell, "BROKER_ID_COMMAND", BROKER_ID);
+        apply_command(shell, "KAFKA_BROKER_ID_COMMAND", BROKER_ID);
     }
-    if builds == Builds::Early && shell.is_empty(NODE_ID) {
-        command(shell, "NODE_ID_COMMAND", NODE_ID);
+    if generation == ScriptGeneration::Early && shell.is_empty(NODE_ID) {
+        apply_command(shell, "NODE_ID_COMMAND", NODE_ID);
     }
-    // If a build of 4.0 starts without voters, it is one with this default.
-    if builds == Builds::Dynamic || shell.dialect.is_at_least(4, 0) && shell.is_empty(VOTERS) {
-        shell.default(BOOTSTRAP_SERVERS, OWN_CONTROLLER);
+    // A 4.0 build can start without voters only if it has this default, so assume that it does.
+    if generation == ScriptGeneration::DynamicQuorum
+        || shell.dialect.is_at_least(4, 0) && shell.is_empty(VOTERS)
+    {
+        shell.set_default(BOOTSTRAP_SERVERS, DEFAULT_BOOTSTRAP_SERVER);
     }
 }
 
 /// Sets a variable to the content of the file that `NAME_FILE` names.
-fn read_file(shell: &mut Shell<'_>, name: &str) -> Result<(), ConfigFinding> {
+fn read_file(shell: &mut ScriptState<'_>, name: &str) -> Result<(), ConfigFinding> {
     let file = format!("{name}_FILE");
-    if shell.is_given(&file) {
-        let content = shell.text(&file).map(|path| shell.content(path, &file));
+    if shell.may_have_value(&file) {
+        let content = shell.text(&file).map(|path| shell.read_text(path, &file));
         shell.export(name, content.transpose()?.flatten(), &file);
         shell.unset(&file);
     }
     Ok(())
 }
 
-/// Sets a variable to the output of the command in another, which is not known.
-fn command(shell: &mut Shell<'_>, source: &str, name: &str) {
-    if shell.is_given(source) {
+/// If the variable `source` holds a command, sets `name` to its output, which is unknown here.
+fn apply_command(shell: &mut ScriptState<'_>, source: &str, name: &str) {
+    if shell.may_have_value(source) {
         shell.export(name, None, source);
     }
 }
 
-fn alias(shell: &mut Shell<'_>, old: &str, new: &str) {
+fn apply_alias(shell: &mut ScriptState<'_>, old: &str, new: &str) {
     if let Some(variable) = shell.get(old) {
         shell.export(new, variable.value.clone(), old);
     }
 }
 
-fn alias_and_command(shell: &mut Shell<'_>, name: &str) {
+fn apply_alias_and_command(shell: &mut ScriptState<'_>, name: &str) {
     let short = name.replacen("CFG_", "", 1);
-    alias(shell, &short, name);
-    command(shell, &format!("{short}_COMMAND"), name);
+    apply_alias(shell, &short, name);
+    apply_command(shell, &format!("{short}_COMMAND"), name);
 }

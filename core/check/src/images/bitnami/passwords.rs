@@ -1,8 +1,8 @@
-//! The passwords that Bitnami's image takes if no variable sets them (`kafka-env.sh`). Everybody
-//! knows them, so they are written only for a release that certainly has them.
+//! The default passwords of Bitnami's image (`kafka-env.sh`). They are publicly known, so they are
+//! applied only for versions whose image certainly has them.
 
 use super::names::{BROKER_PASSWORD, CONTROLLER_PASSWORD, PASSWORDS, USERS};
-use crate::images::shell::Shell;
+use crate::images::shell::ScriptState;
 use crate::properties::dialect::Dialect;
 use crate::rule::declare_rules;
 
@@ -26,13 +26,13 @@ declare_rules! {
     }
 }
 
-const PASSWORD: &str = "bitnami";
+const DEFAULT_PASSWORD: &str = "bitnami";
 
 const DEFAULTS: [(&str, &str); 4] = [
-    (BROKER_PASSWORD, PASSWORD),
-    (CONTROLLER_PASSWORD, PASSWORD),
+    (BROKER_PASSWORD, DEFAULT_PASSWORD),
+    (CONTROLLER_PASSWORD, DEFAULT_PASSWORD),
     (USERS, "user"),
-    (PASSWORDS, PASSWORD),
+    (PASSWORDS, DEFAULT_PASSWORD),
 ];
 
 /// Whether the image of a release has the defaults.
@@ -40,57 +40,58 @@ const DEFAULTS: [(&str, &str); 4] = [
 enum Defaults {
     Present,
     Dropped,
-    /// Builds of 4.1 have them, and builds of 4.3 do not.
-    NotKnown,
+    /// An unknown version, or 4.2: builds of 4.1 have the defaults, and builds of 4.3 do not.
+    Unknown,
 }
 
 impl Defaults {
-    fn of(dialect: Dialect) -> Self {
+    fn for_version(dialect: Dialect) -> Self {
         if !dialect.is_known {
-            Self::NotKnown
+            Self::Unknown
         } else if dialect.is_at_least(4, 3) {
             Self::Dropped
         } else if dialect.is_at_least(4, 2) {
-            Self::NotKnown
+            Self::Unknown
         } else {
             Self::Present
         }
     }
 }
 
-pub(super) fn apply_defaults(shell: &mut Shell<'_>) {
+pub(super) fn apply_defaults(shell: &mut ScriptState<'_>) {
     for (name, default) in DEFAULTS {
-        match Defaults::of(shell.dialect) {
-            Defaults::Present => shell.default(name, default),
-            Defaults::NotKnown if shell.runs_itself() && shell.is_empty(name) => {
+        match Defaults::for_version(shell.dialect) {
+            Defaults::Present => shell.set_default(name, default),
+            Defaults::Unknown if shell.uses_image_script() && shell.is_empty(name) => {
                 shell.export(name, None, name);
             }
-            Defaults::NotKnown | Defaults::Dropped => {}
+            Defaults::Unknown | Defaults::Dropped => {}
         }
     }
 }
 
-/// Records that the script ends if a listener's variable is empty (`check_listener_protocols`).
-pub(super) fn require(shell: &mut Shell<'_>, name: &str) {
-    if Defaults::of(shell.dialect) != Defaults::Dropped {
+/// Records that the script fails if the password variable `name` is empty and has no default
+/// (`check_listener_protocols`).
+pub(super) fn require(shell: &mut ScriptState<'_>, name: &str) {
+    if Defaults::for_version(shell.dialect) != Defaults::Dropped {
         return;
     }
     if name == PASSWORDS && shell.is_empty(PASSWORDS) && shell.is_empty(USERS) {
-        shell.ensure(
+        shell.require(
             USERS,
             " and KAFKA_CLIENT_PASSWORDS for a listener with SASL",
         );
     } else if name != PASSWORDS {
-        // If only one of the clients' lists is empty, they differ in length.
-        shell.ensure(name, " for a listener with SASL");
+        // Client passwords are skipped: if only one list is empty, the length check reports it.
+        shell.require(name, " for a listener with SASL");
     }
 }
 
-/// Notes that a login entry has the default of this variable, or lacks its password.
-pub(super) fn note(shell: &mut Shell<'_>, name: &str) {
-    if shell.text(name) == Some(PASSWORD) && shell.place(name) == shell.container.place {
+/// Adds a note if a login uses the default password, or has no password.
+pub(super) fn note(shell: &mut ScriptState<'_>, name: &str) {
+    if shell.text(name) == Some(DEFAULT_PASSWORD) && shell.place(name) == shell.container.place {
         shell.note(name, default_password(name));
-    } else if shell.is_empty(name) && !shell.runs_itself() {
+    } else if shell.is_empty(name) && !shell.uses_image_script() {
         shell.note(name, password_missing(name));
     }
 }

@@ -1,8 +1,8 @@
-//! What Bitnami's script asks of the roles and the listeners (`kafka_validate`).
+//! Simulates how Bitnami's script validates the roles and listeners (`kafka_validate`).
 
 use super::format;
 use super::names::{CONTROLLER_NAMES, LISTENERS, NODE_ID, ROLES, is_controller, is_yes};
-use crate::images::shell::Shell;
+use crate::images::shell::ScriptState;
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -37,25 +37,26 @@ declare_rules! {
 const ZOOKEEPER: &str = "KAFKA_CFG_ZOOKEEPER_CONNECT";
 const MIGRATION: &str = "KAFKA_CFG_ZOOKEEPER_METADATA_MIGRATION_ENABLE";
 
-pub(super) fn check(shell: &mut Shell<'_>) {
+pub(super) fn check(shell: &mut ScriptState<'_>) {
     if shell.dialect.is_at_least(4, 0) {
-        shell.ensure(ROLES, "");
+        shell.require(ROLES, "");
     } else if shell.is_empty(ZOOKEEPER) {
-        shell.ensure(ROLES, " or KAFKA_CFG_ZOOKEEPER_CONNECT");
-    } else if shell.is_filled(ZOOKEEPER) && shell.is_filled(ROLES) {
-        let stays = shell.text(MIGRATION).is_some_and(|text| !is_yes(text));
-        if stays {
+        shell.require(ROLES, " or KAFKA_CFG_ZOOKEEPER_CONNECT");
+    } else if shell.has_value(ZOOKEEPER) && shell.has_value(ROLES) {
+        let is_migration_off = shell.text(MIGRATION).is_some_and(|text| !is_yes(text));
+        if is_migration_off {
             shell.refuse(ZOOKEEPER, both_modes());
         }
     }
-    if shell.is_filled(ROLES) {
-        shell.ensure(NODE_ID, "");
+    if shell.has_value(ROLES) {
+        shell.require(NODE_ID, "");
         format::check_quorum(shell);
     }
     if is_controller(shell) {
-        shell.ensure(CONTROLLER_NAMES, " on a controller");
-        shell.ensure(LISTENERS, " on a controller");
-        // The script looks for the whole list in the listeners. Kafka has a message for one name.
+        shell.require(CONTROLLER_NAMES, " on a controller");
+        shell.require(LISTENERS, " on a controller");
+        // The script searches the listeners for the whole list as one string. A single missing name
+        // is left to Kafka's own error.
         let names = shell.text(CONTROLLER_NAMES).unwrap_or_default();
         if names.contains(',')
             && shell
@@ -65,7 +66,7 @@ pub(super) fn check(shell: &mut Shell<'_>) {
             shell.refuse(CONTROLLER_NAMES, several_controller_listeners());
         }
     }
-    // The script takes what follows a listener's second colon for its port.
+    // The script parses whatever follows a listener's second colon as its port.
     if shell
         .text(LISTENERS)
         .unwrap_or_default()

@@ -7,7 +7,7 @@ use krabka_format_formatter::features::{KafkaRelease, MetadataVersion};
 
 use crate::properties::release::Kafka;
 
-/// The flag that chooses the first voters. The three flags exclude each other.
+/// The flag that chooses the initial controllers. The three flags are mutually exclusive.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum QuorumFlag<'a> {
@@ -50,7 +50,7 @@ pub struct StoredIds {
     pub node_id: Option<i32>,
 }
 
-/// The facts about a node's directories that a restart depends on. The caller reads them.
+/// Read access to a node's formatted directories, which a rerun of the format needs.
 pub trait Disks {
     /// Returns the ids of a directory, or `None` if it is not formatted.
     fn ids(&self, path: &str) -> Option<StoredIds>;
@@ -69,7 +69,7 @@ pub struct FormatCommand<'a> {
 }
 
 impl<'a> FormatCommand<'a> {
-    /// Creates the call that stands in for the tool of this Kafka.
+    /// Creates a command that behaves like `kafka-storage format` of this Kafka version.
     pub fn new(flags: FormatFlags<'a>, kafka: &'a Kafka, disks: &'a dyn Disks) -> Self {
         Self {
             flags,
@@ -82,8 +82,8 @@ impl<'a> FormatCommand<'a> {
         self.disks.ids(path).is_some()
     }
 
-    /// Returns the version with which the metadata log directory was formatted, or else the latest
-    /// one. Returns `None` if the directory is not formatted.
+    /// Returns the `metadata.version` of a directory, or `None` if it is not formatted. An
+    /// unreadable or too new version is replaced by the latest known one.
     pub(super) fn stored_version(&self, path: &str, is_unstable: bool) -> Option<MetadataVersion> {
         if !self.is_formatted(path) {
             return None;

@@ -1,4 +1,5 @@
-//! The points in which the releases differ once the feature levels are resolved (`Formatter`).
+//! The checks of feature levels, and their error messages, that differ between versions of Kafka's
+//! `Formatter`.
 
 use alloc::vec::Vec;
 
@@ -72,42 +73,46 @@ declare_rules! {
 }
 
 /// The first version with directory ids (KIP-858).
-const DIRECTORY_IDS: &str = "3.7-IV2";
+const FIRST_JBOD_VERSION: &str = "3.7-IV2";
 
 /// The level of 3.9-IV0, the first version with a dynamic quorum (KIP-853).
-const DYNAMIC_QUORUM: i16 = 21;
+const FIRST_DYNAMIC_QUORUM_LEVEL: i16 = 21;
 
 impl Dialect {
-    /// Applies the checks of the levels that only earlier releases have. `data_directories` is the
-    /// number of directories that hold partitions.
+    /// Applies the feature level checks that only older Kafka versions have. `data_directories` is
+    /// the number of directories that hold partitions.
     pub(super) fn check_levels(
         self,
         features: &FinalizedFeatures,
         data_directories: usize,
     ) -> Result<(), Refusal> {
         let version = features.metadata_version();
-        // `KRaftVersion.dependencies` became empty when the quorum moved into the configuration.
+        // Kafka dropped this entry of `KRaftVersion.dependencies` when `controller.quorum.voters`
+        // began to select the kind of quorum.
         let level = features.kraft_version();
-        if level > 0 && !self.has_quorum_in_config() && version.feature_level() < DYNAMIC_QUORUM {
+        if level > 0
+            && !self.has_quorum_in_config()
+            && version.feature_level() < FIRST_DYNAMIC_QUORUM_LEVEL
+        {
             let error = FeatureError::UnmetDependency {
                 feature: Feature::KRaftVersion,
                 level,
                 on: Feature::MetadataVersion,
-                minimum: DYNAMIC_QUORUM,
+                minimum: FIRST_DYNAMIC_QUORUM_LEVEL,
             };
             return Err(Refusal::new(error.code(), error));
         }
         let checks_directories = self.tool().checks_directory_count;
         let has_several = data_directories > 1;
-        if checks_directories && has_several && version.find_release(DIRECTORY_IDS).is_none() {
-            return Err(several_directories(&version, Words(DIRECTORY_IDS)).into());
+        if checks_directories && has_several && version.find_release(FIRST_JBOD_VERSION).is_none() {
+            return Err(several_directories(&version, Words(FIRST_JBOD_VERSION)).into());
         }
         Ok(())
     }
 }
 
 impl FormatCommand<'_> {
-    /// Applies the checks of the levels that only earlier releases have.
+    /// Applies the feature level checks that only older Kafka versions have.
     pub fn check_levels(
         &self,
         config: &NodeConfig,
@@ -121,30 +126,30 @@ impl FormatCommand<'_> {
         self.kafka.dialect.check_levels(features, data_directories)
     }
 
-    /// Returns the refusal of the chosen settings, in the words of the release.
+    /// Converts a format error into a refusal, worded as in this Kafka version.
     pub fn refusal(&self, error: &FormatError) -> Refusal {
         let code = error.code();
         if let FormatError::Feature(cause) = error {
-            let worded = in_words_of(self.kafka.dialect, cause);
-            return worded.map_or_else(|| Refusal::new(code, error), Refusal::from);
+            let problem = version_specific_problem(self.kafka.dialect, cause);
+            return problem.map_or_else(|| Refusal::new(code, error), Refusal::from);
         }
         let refusal = Refusal::new(code, error);
         match code {
             Code::ScramUnsupported | Code::NoVoters | Code::RepeatedVoter => refusal,
-            // The grammars of voters and credentials are stricter than Kafka's.
+            // This program parses voters and credentials more strictly than Kafka does.
             _ => refusal.only_ours(),
         }
     }
 }
 
-/// Returns the problem of an error that the releases word in their own ways
+/// Returns this version's message for an error whose wording differs between Kafka versions
 /// (`Formatter.effectiveKRaftFeatureLevel`, `Formatter.calculateEffectiveFeatureLevels`).
-fn in_words_of(dialect: Dialect, error: &FeatureError) -> Option<Problem> {
-    let is_by_flag = !dialect.has_quorum_in_config();
+fn version_specific_problem(dialect: Dialect, error: &FeatureError) -> Option<Problem> {
+    let flag_selects_quorum = !dialect.has_quorum_in_config();
     Some(match error {
-        FeatureError::DynamicQuorumAtKRaftVersion0 if is_by_flag => level_0_with_flag(),
+        FeatureError::DynamicQuorumAtKRaftVersion0 if flag_selects_quorum => level_0_with_flag(),
         FeatureError::DynamicQuorumAtKRaftVersion0 => level_0_without_voters(),
-        FeatureError::StaticQuorumAtKRaftVersion { level } if is_by_flag => {
+        FeatureError::StaticQuorumAtKRaftVersion { level } if flag_selects_quorum => {
             level_needs_flag(*level)
         }
         FeatureError::StaticQuorumAtKRaftVersion { level } => level_needs_dynamic_quorum(*level),

@@ -1,13 +1,13 @@
-//! The decisions of `kafka-storage format`: a configuration and flags become the settings of a run.
+//! Turns the configuration and flags of `kafka-storage format` into format settings.
 
 mod command;
+pub(crate) mod kafka_version;
 pub(crate) mod levels;
-pub(crate) mod named;
 pub(crate) mod restart;
 pub(crate) mod settings;
 #[cfg(test)]
 mod tests;
 
 pub use command::{Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds};
-pub use named::NamedKafka;
+pub use kafka_version::NamedKafka;
 pub use settings::Chosen;

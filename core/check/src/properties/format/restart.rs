@@ -1,5 +1,7 @@
-//! `format --ignore-formatted` on a node that is formatted already. A start script runs it at every
-//! start, so a refusal stops a node that would run. Only the directories and their ids count then.
+//! Handles `format --ignore-formatted` on a node that is already formatted.
+//!
+//! Start scripts run this command at every start, so a wrong refusal would stop a working node. A
+//! rerun can therefore fall back to checking only the directories and their ids.
 
 use krabka_format_formatter::format::Settings;
 use krabka_format_formatter::ids::{GivenClusterId, NodeId};
@@ -21,29 +23,29 @@ declare_rules! {
 }
 
 impl FormatCommand<'_> {
-    /// Returns the settings with which a run continues despite the refusal of its configuration. If
-    /// this version of Kafka is known to refuse the file too, the node cannot start anyway.
+    /// Returns the settings with which a rerun continues despite `refusal`. Returns `None` if this
+    /// Kafka version is known to refuse too, because the node then cannot start anyway.
     pub fn despite(&self, refusal: &Refusal, storage: &Storage) -> Option<Settings> {
-        if refusal.is_certain_of(self.kafka.dialect) {
+        if refusal.is_confirmed_for(self.kafka.dialect) {
             return None;
         }
         self.identity_settings(storage)
     }
 
-    /// Returns the settings of a rerun that checks only the directories and their ids. They write no
-    /// metadata. Returns `None` if the run is no rerun.
+    /// Returns settings that only verify the directories and their ids, and write no metadata.
+    /// Returns `None` unless this is a rerun with `--ignore-formatted`.
     pub fn identity_settings(&self, storage: &Storage) -> Option<Settings> {
         if storage.is_legacy || !self.flags.ignore_formatted {
             return None;
         }
         let stored = self.disks.ids(&storage.metadata_log_dir)?;
-        // A path with a variable in it may be in use, but none is created.
-        let mut accidents = storage.log_dirs.iter().filter(|path| is_unresolved(path));
-        if !accidents.all(|path| self.is_formatted(path)) {
+        // A path with an unresolved `${…}` may already be in use, but must not be created.
+        let mut unresolved = storage.log_dirs.iter().filter(|path| is_unresolved(path));
+        if !unresolved.all(|path| self.is_formatted(path)) {
             return None;
         }
         let stored_node_id = NodeId::new(stored.node_id?).ok()?;
-        let (cluster_id, node_id) = if self.unread_ids(storage).is_some() {
+        let (cluster_id, node_id) = if self.ids_ignored_by_kafka(storage).is_some() {
             (stored.cluster_id?, stored_node_id)
         } else {
             let node_id = storage.node_id.unwrap_or(stored_node_id);
@@ -58,21 +60,21 @@ impl FormatCommand<'_> {
         Some(settings)
     }
 
-    /// Returns the ids of the metadata log directory, if the release's tool ends without reading
-    /// them (`StorageTool.formatCommand` before 3.7).
-    fn unread_ids(&self, storage: &Storage) -> Option<StoredIds> {
-        let are_unread = !self.kafka.dialect.compares_ids()
+    /// Returns the stored ids if this version's tool would exit without comparing them
+    /// (`StorageTool.formatCommand` before 3.7).
+    fn ids_ignored_by_kafka(&self, storage: &Storage) -> Option<StoredIds> {
+        let are_ignored = !self.kafka.dialect.compares_ids()
             && self.flags.ignore_formatted
             && storage.log_dirs.iter().all(|path| self.is_formatted(path));
-        if !are_unread {
+        if !are_ignored {
             return None;
         }
         self.disks.ids(&storage.metadata_log_dir)
     }
 
-    /// Refuses ids that differ from the stored ones, in a way that [`Self::identity_settings`] waives. Scripts
-    /// for Kafka before 3.7 may draw a new cluster id at every start.
-    pub(super) fn compare_unread_ids(
+    /// Reports an id mismatch that Kafka before 3.7 would not notice. [`Self::despite`] waives this
+    /// refusal, because scripts for those versions may generate a new cluster id at every start.
+    pub(super) fn check_ids_ignored_by_kafka(
         &self,
         storage: &Storage,
         given: &Settings,
@@ -80,7 +82,7 @@ impl FormatCommand<'_> {
         let Some(StoredIds {
             cluster_id,
             node_id: Some(node_id),
-        }) = self.unread_ids(storage)
+        }) = self.ids_ignored_by_kafka(storage)
         else {
             return Ok(());
         };

@@ -1,4 +1,5 @@
-//! The settings that a configuration and the flags of `format` stand for, in one release of Kafka.
+//! Derives format settings from a configuration and the `kafka-storage format` flags, as the target
+//! Kafka version would.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -19,7 +20,7 @@ use super::command::{FormatCommand, QuorumFlag};
 use crate::properties::dialect::Dialect;
 use crate::properties::node::NodeConfig;
 use crate::properties::refusal::Refusal;
-use crate::properties::release::for_later_kafka;
+use crate::properties::release::newer_kafka_advice;
 use crate::rule::{Words, declare_rules};
 
 declare_rules! {
@@ -107,7 +108,7 @@ declare_rules! {
     }
 }
 
-/// The settings of a run.
+/// The result of [`FormatCommand::choose`].
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct Chosen {
@@ -135,9 +136,9 @@ impl Dialect {
 }
 
 impl FormatCommand<'_> {
-    /// Returns the settings of a run. The checks have the order of `StorageTool.runFormatCommand`.
+    /// Derives the format settings. Checks run in the order of `StorageTool.runFormatCommand`.
     pub fn choose(&self, config: &NodeConfig) -> Result<Chosen, Refusal> {
-        self.refuse_later_flags()?;
+        self.refuse_unsupported_flags()?;
         let mut settings = config.settings();
         settings.ignore_formatted = self.flags.ignore_formatted;
         settings.cluster_id = Some(self.kafka.dialect.cluster_id(self.flags.cluster_id)?);
@@ -146,7 +147,8 @@ impl FormatCommand<'_> {
         self.choose_quorum(config, &mut settings)?;
         let has_levels = release.is_some() || !features.is_empty();
         let version = if features.contains_key(Feature::MetadataVersion.name()) {
-            // Either the two conflict, or `--feature` overrides the configuration.
+            // If this Kafka reads all features, keep the release, so that the conflict is reported.
+            // Otherwise `--feature` overrides the version in the configuration.
             release.filter(|_| self.reads_all_features())
         } else if release.is_none() && self.is_new_node_of_newer_kafka(config) {
             // The plan refuses these defaults unless the node only joins its cluster.
@@ -160,7 +162,7 @@ impl FormatCommand<'_> {
         settings.is_kafka_newer = self.kafka.is_newer();
         settings.features.release = version.map(|version| version.name().into());
         settings.features.features = features.into_iter().collect();
-        self.compare_unread_ids(&config.storage, &settings)?;
+        self.check_ids_ignored_by_kafka(&config.storage, &settings)?;
         Ok(Chosen {
             settings,
             has_levels,
@@ -177,7 +179,8 @@ impl FormatCommand<'_> {
             })
     }
 
-    /// Returns whether nothing names the release: no Kafka, no flag, no key and no formatted directory.
+    /// Returns whether `metadata.version` has no source: neither a known Kafka version, a flag, a
+    /// configuration key nor a formatted directory.
     #[doc(hidden)]
     pub fn lacks_release(&self, config: Option<&NodeConfig>) -> bool {
         let name = Feature::MetadataVersion.name();
@@ -186,18 +189,20 @@ impl FormatCommand<'_> {
             .features
             .iter()
             .any(|level| level.starts_with(name));
-        let is_of_node = config.is_some_and(|config| {
+        let node_has_version = config.is_some_and(|config| {
             config.protocol_version.is_some() || self.default_version(config).is_ok()
         });
         self.kafka.why_not_known.is_some()
             && self.flags.release.is_none()
             && !has_level
-            && !is_of_node
+            && !node_has_version
     }
 
-    /// Refuses the flags that came after the release. Its nodes stop on what these flags write.
-    fn refuse_later_flags(&self) -> Result<(), Refusal> {
-        let (flags, dialect) = (&self.flags, self.kafka.dialect);
+    /// Refuses flags that this Kafka version lacks. Its nodes cannot start with what the flags
+    /// write.
+    fn refuse_unsupported_flags(&self) -> Result<(), Refusal> {
+        let flags = &self.flags;
+        let dialect = self.kafka.dialect;
         let is_dynamic = dialect.release.has_dynamic_quorum();
         let require = |exists: bool, flag: &'static str| -> Result<(), Refusal> {
             if exists {
@@ -228,7 +233,8 @@ impl FormatCommand<'_> {
 
     /// Returns the version of `--release-version`, or else that of the configuration.
     fn given_release(&self, config: &NodeConfig) -> Result<Option<MetadataVersion>, Refusal> {
-        let (flag, dialect) = (self.flags.release, self.kafka.dialect);
+        let flag = self.flags.release;
+        let dialect = self.kafka.dialect;
         let Some(given) = flag.or(config.protocol_version.as_deref()) else {
             return Ok(None);
         };
@@ -237,7 +243,7 @@ impl FormatCommand<'_> {
             Refusal::from(match flag {
                 None => release_of_key_refused(&error),
                 Some(_) if !dialect.is_known && KafkaRelease::is_later(given) => {
-                    release_later(&error, &for_later_kafka())
+                    release_later(&error, &newer_kafka_advice())
                 }
                 Some(_) => release_refused(&error),
             })
@@ -263,8 +269,8 @@ impl FormatCommand<'_> {
         Ok(levels)
     }
 
-    /// Returns the version of a run that names none. Only the metadata log directory has the version
-    /// in it. So once that is formatted, the release need not be known.
+    /// Returns the default `metadata.version`. Only the metadata log directory stores it, so once
+    /// that directory is formatted, the Kafka version need not be known.
     fn default_version(&self, config: &NodeConfig) -> Result<MetadataVersion, Refusal> {
         let Some(why_not_known) = &self.kafka.why_not_known else {
             return Ok(self.kafka.dialect.default_version(config.is_unstable));
@@ -274,18 +280,18 @@ impl FormatCommand<'_> {
     }
 
     fn choose_quorum(&self, config: &NodeConfig, settings: &mut Settings) -> Result<(), Refusal> {
-        let is_by_flag = !self.kafka.dialect.has_quorum_in_config();
+        let flag_selects_quorum = !self.kafka.dialect.has_quorum_in_config();
         match self.flags.quorum {
             QuorumFlag::Absent if self.lacks_quorum_flag(Some(config)) => {
                 return Err(quorum_flag_missing().into());
             }
-            QuorumFlag::Absent if is_by_flag => settings.quorum = QuorumSettings::Static,
-            QuorumFlag::NoInitialControllers if is_by_flag => {
+            QuorumFlag::Absent if flag_selects_quorum => settings.quorum = QuorumSettings::Static,
+            QuorumFlag::NoInitialControllers if flag_selects_quorum => {
                 settings.quorum = QuorumSettings::NoInitialControllers;
             }
             QuorumFlag::Absent | QuorumFlag::NoInitialControllers => {}
             // Two voter sets would contradict each other.
-            _ if config.quorum.is_static() && !is_by_flag => {
+            _ if config.quorum.is_static() && !flag_selects_quorum => {
                 return Err(two_voter_sets().into());
             }
             QuorumFlag::InitialControllers(voters) => {
@@ -294,14 +300,14 @@ impl FormatCommand<'_> {
             }
             QuorumFlag::Standalone => {
                 settings.controller_listener_name = listener_name(config)?;
-                settings.quorum = QuorumSettings::Standalone(own_listener(config)?);
+                settings.quorum = QuorumSettings::Standalone(standalone_listener(config)?);
             }
         }
         Ok(())
     }
 }
 
-/// Returns the name that the endpoints of the first voters get.
+/// Returns the listener name for the endpoints of the initial controllers.
 fn listener_name(config: &NodeConfig) -> Result<Option<ListenerName>, Refusal> {
     let name = config.listeners.controller_names.first();
     let name = name.map(|name| ListenerName::parse(name)).transpose();
@@ -309,16 +315,16 @@ fn listener_name(config: &NodeConfig) -> Result<Option<ListenerName>, Refusal> {
 }
 
 /// Returns the address of a standalone controller (`StorageTool.createStandaloneDynamicVoters`).
-fn own_listener(config: &NodeConfig) -> Result<ControllerListener, Refusal> {
-    let own = config.listeners.of_controller().into_iter().next();
-    let own = match own {
-        Some(own) if config.roles.is_controller => own,
+fn standalone_listener(config: &NodeConfig) -> Result<ControllerListener, Refusal> {
+    let listener = config.listeners.of_controller().into_iter().next();
+    let listener = match listener {
+        Some(listener) if config.roles.is_controller => listener,
         _ => return Err(standalone_broker().into()),
     };
-    let address = match own.host.as_str() {
-        "" => format!("localhost:{}", own.port),
-        host if host.contains(':') => format!("[{host}]:{}", own.port),
-        host => format!("{host}:{}", own.port),
+    let address = match listener.host.as_str() {
+        "" => format!("localhost:{}", listener.port),
+        host if host.contains(':') => format!("[{host}]:{}", listener.port),
+        host => format!("{host}:{}", listener.port),
     };
     ControllerListener::parse(&address).map_err(|error| usage(error).only_ours())
 }

@@ -1,4 +1,4 @@
-//! Tests of the choice of settings, and of restarts.
+//! Tests of deriving format settings, and of reruns on formatted nodes.
 
 use krabka_format_formatter::Code;
 use krabka_format_formatter::format::{QuorumSettings, Settings};
@@ -14,7 +14,7 @@ const DYNAMIC: [&str; 2] = [
     "controller.quorum.bootstrap.servers=localhost:23093",
 ];
 
-/// Directories that are all empty, or all those of node 1.
+/// Directories that are all empty, or all formatted for node 1.
 enum FakeDisks {
     Empty,
     Formatted,
@@ -78,10 +78,14 @@ fn waives_only_an_uncertain_refusal_on_a_formatted_node() {
         let command = FormatCommand::new(flags, &kafka, disks);
         command.despite(refusal, &storage).is_some()
     };
-    let of_kafka = Refusal::new(Code::ServerProperties, "refused");
-    let ours = of_kafka.clone().only_ours();
-    assert!(continues("4.3.1", &ours, &FakeDisks::Formatted));
-    assert!(continues("4.3.1-vendor", &of_kafka, &FakeDisks::Formatted));
-    assert!(!continues("4.3.1", &of_kafka, &FakeDisks::Formatted));
-    assert!(!continues("4.3.1", &ours, &FakeDisks::Empty));
+    let also_in_kafka = Refusal::new(Code::ServerProperties, "refused");
+    let only_here = also_in_kafka.clone().only_ours();
+    assert!(continues("4.3.1", &only_here, &FakeDisks::Formatted));
+    assert!(continues(
+        "4.3.1-vendor",
+        &also_in_kafka,
+        &FakeDisks::Formatted
+    ));
+    assert!(!continues("4.3.1", &also_in_kafka, &FakeDisks::Formatted));
+    assert!(!continues("4.3.1", &only_here, &FakeDisks::Empty));
 }

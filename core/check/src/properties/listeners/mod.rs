@@ -1,7 +1,7 @@
-//! The listeners of a node, and how they have to fit its roles (`KafkaConfig.validateValues`).
+//! Reads a node's listeners, and checks them against its roles (`KafkaConfig.validateValues`).
 
-mod known;
 pub(crate) mod parse;
+mod partial;
 pub(crate) mod releases;
 
 use alloc::string::String;
@@ -156,19 +156,19 @@ declare_rules! {
 }
 
 const DEFAULT_LISTENER: &str = "PLAINTEXT://:9092";
-const EVERY_INTERFACE: &str = "0.0.0.0";
+const WILDCARD_HOST: &str = "0.0.0.0";
 
-/// A rule about the listeners. It holds if a key that it needs is not known.
+/// A listener rule. It passes if a key that it needs is unknown.
 type ListenerCheck = fn(&Listeners, &ServerProperties<'_>, Roles) -> Result<(), ConfigFinding>;
 
 /// The rules that Kafka applies before it looks for the node among the voters.
-pub(crate) const BEFORE_THE_VOTERS: [ListenerCheck; 2] = [
+pub(crate) const CHECKS_BEFORE_VOTERS: [ListenerCheck; 2] = [
     Listeners::check_only_controller,
-    Listeners::check_apart_from_brokers,
+    Listeners::check_inter_broker_is_distinct,
 ];
 
-/// The later rules, in Kafka's order.
-pub(crate) const AFTER_THE_VOTERS: [ListenerCheck; 5] = [
+/// The rules that Kafka applies afterwards, in Kafka's order.
+pub(crate) const CHECKS_AFTER_VOTERS: [ListenerCheck; 5] = [
     Listeners::check_controller_names,
     Listeners::check_any_advertised,
     Listeners::check_inter_broker_advertised,
@@ -176,8 +176,7 @@ pub(crate) const AFTER_THE_VOTERS: [ListenerCheck; 5] = [
     Listeners::check_routable,
 ];
 
-/// The listeners of a node. Those of a `NodeConfig` are all known. Otherwise, a list that is not
-/// known is empty.
+/// The listeners of a node. In a partly known configuration, an unknown list is empty.
 #[derive(Debug, Clone)]
 pub(crate) struct Listeners {
     /// `listeners`.
@@ -198,7 +197,7 @@ impl Listeners {
         controller_names: Vec<String>,
     ) -> Result<Self, ConfigFinding> {
         let bound = bound_entries(file)?;
-        let advertised = file.filled_list(ADVERTISED)?;
+        let advertised = file.non_empty_list(ADVERTISED)?;
         let protocols = Some(parse::protocol_map(file, &controller_names, &bound)?);
         let parse =
             |key, entries: &[String]| parse::listeners(file, key, entries, protocols.as_ref());
@@ -214,14 +213,14 @@ impl Listeners {
         })
     }
 
-    /// Returns the first refusal.
+    /// Runs the checks in order, and returns the first error.
     pub(crate) fn check(
         &self,
-        in_order: &[ListenerCheck],
+        checks: &[ListenerCheck],
         file: &ServerProperties<'_>,
         roles: Roles,
     ) -> Result<(), ConfigFinding> {
-        in_order.iter().try_for_each(|rule| rule(self, file, roles))
+        checks.iter().try_for_each(|rule| rule(self, file, roles))
     }
 
     pub(crate) fn protocol(&self, name: &str) -> Option<Protocol> {
@@ -232,14 +231,14 @@ impl Listeners {
         self.protocols.is_some() && self.protocol(name).is_none()
     }
 
-    /// Returns whether it is known which listeners are bound, and which are the controller's.
-    const fn knows_own(&self) -> bool {
+    const fn knows_bound_and_controller_names(&self) -> bool {
         self.knows_bound && !self.controller_names.is_empty()
     }
 
-    /// Returns whether [`Self::of_broker`] has all that the broker advertises.
-    const fn knows_those_of_broker(&self) -> bool {
-        self.knows_advertised && (self.advertised.is_some() || self.knows_own())
+    /// Returns whether all of the broker's advertised listeners are known.
+    const fn knows_broker_endpoints(&self) -> bool {
+        self.knows_advertised
+            && (self.advertised.is_some() || self.knows_bound_and_controller_names())
     }
 
     /// Returns the name of the listener with which the node connects to the controllers.
@@ -247,7 +246,7 @@ impl Listeners {
         Some(self.controller_names.first()?.to_uppercase())
     }
 
-    fn is_of_controller(&self, listener: &Listener) -> bool {
+    fn is_controller_listener(&self, listener: &Listener) -> bool {
         self.controller_names.contains(&listener.name)
     }
 
@@ -255,31 +254,34 @@ impl Listeners {
         self.bound.iter().any(|listener| listener.name == name)
     }
 
-    /// Returns the listeners at which the controller is reached, the one of the quorum first
+    /// Returns the controller's advertised listeners, with the quorum's listener first
     /// (`KafkaConfig.effectiveAdvertisedControllerListeners`).
     pub(crate) fn of_controller(&self) -> Vec<Listener> {
-        let named = |name: &String| {
+        let endpoint_for = |name: &String| {
             let has_name = |listener: &&Listener| {
-                self.is_of_controller(listener) && listener.name == name.to_uppercase()
+                self.is_controller_listener(listener) && listener.name == name.to_uppercase()
             };
             let advertised = self.advertised.iter().flatten().find(has_name).cloned();
             advertised.or_else(|| {
                 let mut bound = self.bound.iter().find(has_name)?.clone();
                 // Kafka advertises the machine's own name instead.
-                if bound.host == EVERY_INTERFACE {
+                if bound.host == WILDCARD_HOST {
                     bound.host.clear();
                 }
                 Some(bound)
             })
         };
-        self.controller_names.iter().filter_map(named).collect()
+        self.controller_names
+            .iter()
+            .filter_map(endpoint_for)
+            .collect()
     }
 
     /// Returns the listeners at which the broker is reached
     /// (`KafkaConfig.effectiveAdvertisedBrokerListeners`).
     pub(crate) fn of_broker(&self) -> impl Iterator<Item = &Listener> {
         let all = self.advertised.as_ref().unwrap_or(&self.bound).iter();
-        all.filter(|listener| !self.is_of_controller(listener))
+        all.filter(|listener| !self.is_controller_listener(listener))
     }
 
     /// Returns the name of the listener that brokers use among each other
@@ -304,29 +306,30 @@ impl Listeners {
         }
     }
 
-    /// Checks that a node that is only a controller has no listener of a broker.
+    /// Checks that a controller-only node has no broker listener.
     fn check_only_controller(
         &self,
         file: &ServerProperties<'_>,
         roles: Roles,
     ) -> Result<(), ConfigFinding> {
         let has_others = roles.is_only_controller()
-            && self.knows_own()
+            && self.knows_bound_and_controller_names()
             && self.of_controller().len() != self.bound.len();
         file.require(LISTENERS, !has_others, controller_has_others)
     }
 
-    /// Checks that such a node does not name one of its listeners as that between brokers.
-    fn check_apart_from_brokers(
+    /// Checks that a controller-only node does not use a controller listener as the inter-broker
+    /// listener.
+    fn check_inter_broker_is_distinct(
         &self,
         file: &ServerProperties<'_>,
         roles: Roles,
     ) -> Result<(), ConfigFinding> {
-        let is_apart = !roles.is_only_controller()
+        let is_distinct = !roles.is_only_controller()
             || !file.dialect.config().checks_inter_broker_on_controller
             || !file.has(INTER_BROKER)
             || !self.controller_names.contains(&self.inter_broker(file)?);
-        file.require(INTER_BROKER, is_apart, inter_broker_of_controller)
+        file.require(INTER_BROKER, is_distinct, inter_broker_of_controller)
     }
 
     /// Checks that a controller listens on each controller listener. A broker only connects to
@@ -337,7 +340,7 @@ impl Listeners {
         roles: Roles,
     ) -> Result<(), ConfigFinding> {
         let mut are_bound = self.controller_names.iter().map(|name| self.is_bound(name));
-        if roles.is_controller && self.knows_own() {
+        if roles.is_controller && self.knows_bound_and_controller_names() {
             let has_one = !self.of_controller().is_empty();
             file.require(CONTROLLER_NAMES, has_one, controller_has_none)?;
             let has_all = are_bound.all(|is_bound| is_bound);
@@ -358,17 +361,17 @@ impl Listeners {
         roles: Roles,
     ) -> Result<(), ConfigFinding> {
         let has_none =
-            roles.is_broker && self.knows_those_of_broker() && self.of_broker().next().is_none();
+            roles.is_broker && self.knows_broker_endpoints() && self.of_broker().next().is_none();
         file.require(ADVERTISED, !has_none, none_advertised)
     }
 
-    /// Checks that a broker advertises the listener between brokers.
+    /// Checks that a broker advertises its inter-broker listener.
     fn check_inter_broker_advertised(
         &self,
         file: &ServerProperties<'_>,
         roles: Roles,
     ) -> Result<(), ConfigFinding> {
-        if !roles.is_broker || !self.knows_those_of_broker() || !is_inter_broker_settled(file) {
+        if !roles.is_broker || !self.knows_broker_endpoints() || !is_inter_broker_final(file) {
             return Ok(());
         }
         let advertised = names(self.of_broker());
@@ -383,7 +386,7 @@ impl Listeners {
         file: &ServerProperties<'_>,
         roles: Roles,
     ) -> Result<(), ConfigFinding> {
-        if !roles.is_broker || !self.knows_own() {
+        if !roles.is_broker || !self.knows_bound_and_controller_names() {
             return Ok(());
         }
         let advertised = names(self.of_broker());
@@ -396,15 +399,15 @@ impl Listeners {
 
     /// Checks that others can connect to what the node advertises.
     fn check_routable(&self, file: &ServerProperties<'_>, _: Roles) -> Result<(), ConfigFinding> {
-        let of_controller = self.of_controller();
-        let mut advertised = self.of_broker().chain(&of_controller);
-        let is_routable = !self.knows_those_of_broker()
-            || advertised.all(|listener| listener.host != EVERY_INTERFACE);
+        let controller_endpoints = self.of_controller();
+        let mut advertised = self.of_broker().chain(&controller_endpoints);
+        let is_routable = !self.knows_broker_endpoints()
+            || advertised.all(|listener| listener.host != WILDCARD_HOST);
         file.require(ADVERTISED, is_routable, not_routable)
     }
 
-    /// Checks the ports, which `KafkaConfig` takes for any number. A node stops when it binds one that
-    /// is too large, or registers it (`BrokerRegistrationRequest`).
+    /// Checks the port range, which `KafkaConfig` does not. A node stops when it binds or registers
+    /// a port that is too large (`BrokerRegistrationRequest`).
     pub(crate) fn check_port_range(
         &self,
         file: &ServerProperties<'_>,
@@ -440,13 +443,14 @@ impl Listeners {
 }
 
 fn bound_entries(file: &ServerProperties<'_>) -> Result<Vec<String>, ConfigFinding> {
-    let entries = file.filled_list(LISTENERS)?;
+    let entries = file.non_empty_list(LISTENERS)?;
     Ok(entries.unwrap_or_else(|| Vec::from([DEFAULT_LISTENER.into()])))
 }
 
-/// Returns whether the listener between brokers is certain. Kafka refuses both keys together.
-fn is_inter_broker_settled(file: &ServerProperties<'_>) -> bool {
-    file.is_settled(INTER_BROKER) || file.has(INTER_BROKER_PROTOCOL)
+/// Returns whether no unread source can change the inter-broker listener. Either key is enough,
+/// because Kafka refuses both together.
+fn is_inter_broker_final(file: &ServerProperties<'_>) -> bool {
+    file.is_final(INTER_BROKER) || file.has(INTER_BROKER_PROTOCOL)
 }
 
 fn names<'a>(listeners: impl Iterator<Item = &'a Listener>) -> Vec<&'a str> {

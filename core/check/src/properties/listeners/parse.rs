@@ -1,4 +1,5 @@
-//! The grammar of listeners and of their security protocols (`SocketServerConfigs`, `CoreUtils`).
+//! Parses listeners and their security protocol map, as Kafka's `SocketServerConfigs` and
+//! `CoreUtils` do.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -98,7 +99,7 @@ pub(super) const PROTOCOLS: [&str; 4] = [PLAINTEXT, "SSL", "SASL_PLAINTEXT", "SA
 pub(crate) struct Protocol(&'static str);
 
 impl Protocol {
-    fn named(name: &str) -> Option<Self> {
+    fn from_name(name: &str) -> Option<Self> {
         let name = name.to_uppercase();
         PROTOCOLS.into_iter().find(|known| *known == name).map(Self)
     }
@@ -141,7 +142,7 @@ impl Listener {
 /// Returns `controller.listener.names`.
 pub(crate) fn controller_names(file: &ServerProperties<'_>) -> Result<Vec<String>, ConfigFinding> {
     let names = if file.dialect.config().trims_controller_names {
-        file.filled_list(CONTROLLER_NAMES)?.unwrap_or_default()
+        file.non_empty_list(CONTROLLER_NAMES)?.unwrap_or_default()
     } else {
         let text = file.text(CONTROLLER_NAMES)?.unwrap_or_default();
         let names = text.trim_end_matches(',').split_terminator(',');
@@ -161,7 +162,7 @@ pub(super) fn protocol_map(
     bound: &[String],
 ) -> Result<ProtocolMap, ConfigFinding> {
     let Some(text) = file.text(PROTOCOL_MAP)? else {
-        return Ok(mapped_by_default(controller_names, bound));
+        return Ok(default_protocol_map(controller_names, bound));
     };
     let pairs = text.trim_end_matches(|character| character == ',' || is_blank(character));
     if text.is_empty() {
@@ -178,15 +179,15 @@ pub(super) fn protocol_map(
         let unknown = || refuse(protocol_unknown(protocol));
         Ok((
             name.to_uppercase(),
-            Protocol::named(protocol).ok_or_else(unknown)?,
+            Protocol::from_name(protocol).ok_or_else(unknown)?,
         ))
     };
     protocols.into_iter().map(parse).collect()
 }
 
-/// Returns the default map, in which each protocol is a name too. The controller
-/// listeners get `PLAINTEXT` only if no listener is secured, so that none is open by accident.
-fn mapped_by_default(controller_names: &[String], bound: &[String]) -> ProtocolMap {
+/// Returns the default map, in which each protocol name maps to itself. Controller listeners
+/// default to `PLAINTEXT` only if no listener is secured, so that none is left open by accident.
+fn default_protocol_map(controller_names: &[String], bound: &[String]) -> ProtocolMap {
     let name_of = |entry: &String| entry.split(':').next().unwrap_or_default().to_uppercase();
     let is_secured = |name: String| name != PLAINTEXT && PROTOCOLS.contains(&name.as_str());
     let controllers = controller_names.iter().cloned();
@@ -205,30 +206,31 @@ pub(super) fn listeners(
     entries: &[String],
     protocols: Option<&ProtocolMap>,
 ) -> Result<Vec<Listener>, ConfigFinding> {
-    let all = entries.join(", ");
+    let printed_list = entries.join(", ");
     let refuse = |problem| file.finding(key, problem);
     let mut listeners = Vec::new();
     for entry in entries {
-        let listener = Listener::parse(entry).ok_or_else(|| refuse(malformed(&all, entry)))?;
+        let listener =
+            Listener::parse(entry).ok_or_else(|| refuse(malformed(&printed_list, entry)))?;
         if protocols.is_some_and(|protocols| !protocols.contains_key(&listener.name)) {
-            return Err(refuse(without_protocol(&all, &listener.name)));
+            return Err(refuse(without_protocol(&printed_list, &listener.name)));
         }
         listeners.push(listener);
     }
     let names: BTreeSet<&String> = listeners.iter().map(|listener| &listener.name).collect();
     if names.len() < listeners.len() {
-        return Err(refuse(name_repeated(&all)));
+        return Err(refuse(name_repeated(&printed_list)));
     }
     // Advertised listeners may share a port, as behind a load balancer.
     if key == LISTENERS {
-        check_ports(&listeners, &all).map_err(refuse)?;
+        check_ports(&listeners, &printed_list).map_err(refuse)?;
     }
     Ok(listeners)
 }
 
-/// Checks that listeners share a port only as one IPv4 and one IPv6 address (KIP-797). `all` is the
-/// list as Kafka prints it.
-fn check_ports(listeners: &[Listener], all: &str) -> Result<(), Problem> {
+/// Checks that listeners share a port only as one IPv4 and one IPv6 address (KIP-797).
+/// `printed_list` is the list as Kafka prints it.
+fn check_ports(listeners: &[Listener], printed_list: &str) -> Result<(), Problem> {
     let mut hosts_by_port: BTreeMap<i32, Vec<&str>> = BTreeMap::new();
     // For port 0, the system chooses a free one.
     for listener in listeners.iter().filter(|listener| listener.port != 0) {
@@ -239,13 +241,13 @@ fn check_ports(listeners: &[Listener], all: &str) -> Result<(), Problem> {
         let addresses: Vec<IpAddr> = hosts.iter().filter_map(|host| host.parse().ok()).collect();
         let host_names = hosts.len().saturating_sub(addresses.len());
         if host_names > 1 {
-            return Err(port_repeated(all));
+            return Err(port_repeated(printed_list));
         }
         match addresses[..] {
             _ if hosts.len() == 1 => {}
             [first, second] if first.is_ipv4() != second.is_ipv4() && host_names == 0 => {}
-            [_, _] => return Err(port_of_two_addresses(all, port)),
-            _ => return Err(port_of_more_hosts(all, port)),
+            [_, _] => return Err(port_of_two_addresses(printed_list, port)),
+            _ => return Err(port_of_more_hosts(printed_list, port)),
         }
     }
     Ok(())

@@ -1,10 +1,10 @@
-//! What only the versions before 3.9.1 refuse about the listeners of controllers. They can be
-//! advertised since KIP-853, which came with 3.9.0.
+//! Restrictions on controller listeners that only Kafka versions before 3.9.1 have. Advertising
+//! these listeners became possible in 3.9.0 (KIP-853).
 
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Problem;
 
-use super::{EVERY_INTERFACE, Listener, Listeners, not_routable};
+use super::{Listener, Listeners, WILDCARD_HOST, not_routable};
 use crate::properties::dialect::refused_by_some;
 use crate::properties::identity::Roles;
 use crate::properties::keys::{ADVERTISED, LISTENERS};
@@ -43,20 +43,20 @@ declare_rules! {
 }
 
 impl Listeners {
-    /// Returns a fault, or a note if the node's build may have the later rules.
-    pub(crate) fn refusal_of_earlier_release(
+    /// Returns an error, or only a note if the node's build may already have the newer rules.
+    pub(crate) fn check_older_version_rules(
         &self,
         file: &ServerProperties<'_>,
         roles: Roles,
     ) -> Option<ConfigFinding> {
         let dialect = file.dialect;
-        let has_current_rules = dialect.is_among(dialect.config().has_current_listener_rules);
+        let has_current_rules = dialect.has_patch_in(dialect.config().has_current_listener_rules);
         let (key, refusal, version) = match has_current_rules {
             Some(true) => return None,
-            // Only the releases with recorded keys are compared with these rules.
+            // These rules are verified only for the versions whose key definitions are recorded.
             _ if dialect.definitions().is_none() => return None,
             _ if dialect.release.has_dynamic_quorum() => {
-                let name = &self.controller_on_every_interface()?.name;
+                let name = &self.unadvertised_wildcard_controller()?.name;
                 let refusal = controller_not_routable(&not_routable(), name);
                 (LISTENERS, refusal, "3.9.0")
             }
@@ -65,7 +65,7 @@ impl Listeners {
                 let refusal = if roles.is_only_controller() {
                     controller_advertises()
                 } else {
-                    advertised.find(|listener| self.is_of_controller(listener))?;
+                    advertised.find(|listener| self.is_controller_listener(listener))?;
                     controller_advertised()
                 };
                 (ADVERTISED, refusal, dialect.release.name())
@@ -78,14 +78,14 @@ impl Listeners {
     }
 
     /// Returns a controller listener that is bound to 0.0.0.0, and has no advertised address.
-    fn controller_on_every_interface(&self) -> Option<&Listener> {
+    fn unadvertised_wildcard_controller(&self) -> Option<&Listener> {
         let may_be_advertised = |name: &str| {
             let mut advertised = self.advertised.iter().flatten();
             !self.knows_advertised || advertised.any(|listener| listener.name == name)
         };
         self.bound.iter().find(|listener| {
-            self.is_of_controller(listener)
-                && listener.host == EVERY_INTERFACE
+            self.is_controller_listener(listener)
+                && listener.host == WILDCARD_HOST
                 && !may_be_advertised(&listener.name)
         })
     }

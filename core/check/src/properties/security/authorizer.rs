@@ -1,4 +1,5 @@
-//! Whether Kafka's own authorizer lets the nodes talk to a controller (`StandardAuthorizer`).
+//! Checks that `StandardAuthorizer` lets the nodes talk to a controller, which usually requires
+//! their principals in `super.users`.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -8,10 +9,10 @@ use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::java::text::trim;
 use zeroize::Zeroizing;
 
-use super::sasl::own_user;
-use super::settings::{ListenerSettings, Unknown, text};
+use super::sasl::outbound_user;
+use super::settings::{ListenerSettings, UnknownValue, text};
 use crate::properties::findings::NodeFindings;
-use crate::properties::known::Outline;
+use crate::properties::partial::NodeView;
 use crate::properties::server_properties::ServerProperties;
 use crate::rule::{Words, declare_rules};
 
@@ -46,37 +47,37 @@ declare_rules! {
     }
 }
 
-// What happens to a controller that is no super user.
+// The consequences for a controller that is not a super user.
 const NO_ELECTION: Words =
     Words("Voters that start together cannot elect a leader, regardless of ACLs");
 const NO_BROKER: Words =
     Words("Unless an ACL allows it, a broker with this principal cannot register");
 
 const AUTHORIZER: &str = "authorizer.class.name";
-const STANDARD: &str = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
+const STANDARD_AUTHORIZER: &str = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
 const SUPER_USERS: &str = "super.users";
 const ALLOW_EVERYONE: &str = "allow.everyone.if.no.acl.found";
 const PRINCIPAL_BUILDER: &str = "principal.builder.class";
 const ANONYMOUS: &str = "User:ANONYMOUS";
 
-/// Who the node is for a controller (`DefaultKafkaPrincipalBuilder`).
+/// The principal with which the node reaches a controller (`DefaultKafkaPrincipalBuilder`).
 enum Principal {
     /// The listener does not authenticate, so all nodes have the same name.
     Anonymous,
     User(Zeroizing<String>),
-    /// A certificate, a file or a class decides.
-    NotKnown,
+    /// The principal comes from a certificate, a JAAS file or a custom class.
+    Unknown,
 }
 
-/// Checks the form of `super.users`, which no further key can correct.
-pub(super) fn review_given(
+/// Checks the syntax of `super.users`. This is safe even if other keys are unknown.
+pub(super) fn check_explicit_keys(
     file: &ServerProperties<'_>,
-    into: &mut NodeFindings,
-) -> Result<(), Unknown> {
-    if text(file, AUTHORIZER)?.as_deref() == Some(STANDARD)
+    findings: &mut NodeFindings,
+) -> Result<(), UnknownValue> {
+    if text(file, AUTHORIZER)?.as_deref() == Some(STANDARD_AUTHORIZER)
         && text(file, SUPER_USERS)?.is_some_and(|list| is_malformed(&list))
     {
-        into.add(file.finding(SUPER_USERS, super_user_malformed()));
+        findings.add(file.finding(SUPER_USERS, super_user_malformed()));
     }
     Ok(())
 }
@@ -88,45 +89,46 @@ fn is_malformed(super_users: &str) -> bool {
         .any(|user| !user.is_empty() && !user.contains(':'))
 }
 
-/// `listener` is the one with which the node connects to the controllers.
-pub(super) fn review(
+/// Checks that a controller is a super user on `listener`, with which it connects to the quorum.
+pub(super) fn check(
     listener: &ListenerSettings<'_>,
-    node: Outline<'_>,
-    into: &mut NodeFindings,
-) -> Result<(), Unknown> {
+    node: NodeView<'_>,
+    findings: &mut NodeFindings,
+) -> Result<(), UnknownValue> {
     let file = listener.file;
-    if text(file, AUTHORIZER)?.as_deref() != Some(STANDARD) {
+    if text(file, AUTHORIZER)?.as_deref() != Some(STANDARD_AUTHORIZER) {
         return Ok(());
     }
-    into.leave_out("what the ACLs allow");
+    findings.mark_unchecked("what the ACLs allow");
     let list = text(file, SUPER_USERS)?.unwrap_or_default();
     let super_users = list.split(';').map(trim).filter(|user| !user.is_empty());
     let super_users: Vec<&str> = super_users.collect();
     if is_malformed(&list) {
         return Ok(());
     }
-    // The controllers decide, and a broker does not have their keys.
+    // The controllers' `super.users` decides, and a broker's file does not show it.
     if !node.roles.is_controller {
         return Ok(());
     }
     let principal = principal(listener)?;
-    let (is_super_user, who) = match &principal {
+    let (is_super_user, description) = match &principal {
         Principal::Anonymous => (super_users.contains(&ANONYMOUS), ANONYMOUS),
         Principal::User(name) => {
-            let is_own = |user: &&str| user.strip_prefix("User:") == Some(name.as_str());
+            let is_this_user = |user: &&str| user.strip_prefix("User:") == Some(name.as_str());
             (
-                super_users.iter().any(is_own),
+                super_users.iter().any(is_this_user),
                 "the user of its login entry",
             )
         }
-        Principal::NotKnown if super_users.is_empty() => (false, "its principal"),
-        Principal::NotKnown => {
-            into.leave_out("whether the nodes are among super.users");
+        Principal::Unknown if super_users.is_empty() => (false, "its principal"),
+        Principal::Unknown => {
+            findings.mark_unchecked("whether the nodes are among super.users");
             return Ok(());
         }
     };
-    let is_open = text(file, ALLOW_EVERYONE)?.is_some_and(|flag| flag.eq_ignore_ascii_case("true"));
-    let hits_every_node = super_users.is_empty() || matches!(principal, Principal::Anonymous);
+    let allows_everyone =
+        text(file, ALLOW_EVERYONE)?.is_some_and(|flag| flag.eq_ignore_ascii_case("true"));
+    let affects_every_node = super_users.is_empty() || matches!(principal, Principal::Anonymous);
     if is_super_user {
         return Ok(());
     }
@@ -135,65 +137,69 @@ pub(super) fn review(
     } else {
         AUTHORIZER
     };
-    let lacking = |effect| no_super_user(&listener.name, Words(who), effect);
-    match danger(node, is_open, hits_every_node) {
-        Danger::LockedOut(effect) => into.suspicions.push(Suspicion::LockedOut {
+    let describe = |effect| no_super_user(&listener.name, Words(description), effect);
+    match lockout_risk(node, allows_everyone, affects_every_node) {
+        LockoutRisk::LockedOut(effect) => findings.suspicions.push(Suspicion::LockedOut {
             place: file.places.of(key),
-            problem: locked_out(&lacking(effect)),
-            note: lacking(effect),
+            problem: locked_out(&describe(effect)),
+            note: describe(effect),
         }),
-        Danger::DependsOnPeers(effect) => into.add(file.finding(key, lacking(effect))),
-        Danger::None => {}
+        LockoutRisk::DependsOnPeers(effect) => findings.add(file.finding(key, describe(effect))),
+        LockoutRisk::None => {}
     }
     Ok(())
 }
 
-fn principal(listener: &ListenerSettings<'_>) -> Result<Principal, Unknown> {
+fn principal(listener: &ListenerSettings<'_>) -> Result<Principal, UnknownValue> {
     if listener.has(PRINCIPAL_BUILDER) {
-        return Ok(Principal::NotKnown);
+        return Ok(Principal::Unknown);
     }
     if listener.protocol.has_sasl() {
-        return Ok(own_user(listener).map_or(Principal::NotKnown, Principal::User));
+        return Ok(outbound_user(listener).map_or(Principal::Unknown, Principal::User));
     }
-    let asks = listener.text("ssl.client.auth")?;
-    let asks = asks.is_some_and(|asks| !asks.eq_ignore_ascii_case("none"));
-    let may_ask = asks || listener.has("ssl.engine.factory.class");
-    Ok(if listener.protocol.has_tls() && may_ask {
-        Principal::NotKnown
+    let client_auth = listener.text("ssl.client.auth")?;
+    let requests_certificate = client_auth.is_some_and(|mode| !mode.eq_ignore_ascii_case("none"));
+    let may_use_certificate = requests_certificate || listener.has("ssl.engine.factory.class");
+    Ok(if listener.protocol.has_tls() && may_use_certificate {
+        Principal::Unknown
     } else {
         Principal::Anonymous
     })
 }
 
-/// What happens to a controller that is no super user, at the first start of its cluster.
-enum Danger {
+/// The risk at a cluster's first start for a controller that is not a super user.
+enum LockoutRisk {
     LockedOut(Words),
     /// Other nodes may have other principals.
     DependsOnPeers(Words),
     None,
 }
 
-/// Until the authorizer has loaded the log, it refuses all but the super users. It loads the log only
-/// after an election (`StandardAuthorizerData.authorize`).
-fn danger(node: Outline<'_>, is_open: bool, hits_every_node: bool) -> Danger {
-    let refuses_own_broker = !is_open && node.roles.is_broker;
+/// Until the authorizer has loaded the log, it refuses all but the super users. It loads the log
+/// only after an election (`StandardAuthorizerData.authorize`).
+fn lockout_risk(
+    node: NodeView<'_>,
+    allows_everyone: bool,
+    affects_every_node: bool,
+) -> LockoutRisk {
+    let refuses_own_broker = !allows_everyone && node.roles.is_broker;
     let Some(quorum) = node.quorum else {
-        return if refuses_own_broker && hits_every_node {
-            Danger::LockedOut(NO_BROKER)
+        return if refuses_own_broker && affects_every_node {
+            LockoutRisk::LockedOut(NO_BROKER)
         } else {
-            Danger::None
+            LockoutRisk::None
         };
     };
     let has_peers = quorum.names_several();
-    if quorum.voters.len() > 1 && hits_every_node {
-        Danger::LockedOut(NO_ELECTION)
-    } else if refuses_own_broker && (hits_every_node || !has_peers) {
-        Danger::LockedOut(NO_BROKER)
+    if quorum.voters.len() > 1 && affects_every_node {
+        LockoutRisk::LockedOut(NO_ELECTION)
+    } else if refuses_own_broker && (affects_every_node || !has_peers) {
+        LockoutRisk::LockedOut(NO_BROKER)
     } else if has_peers {
-        Danger::DependsOnPeers(NO_ELECTION)
-    } else if is_open {
-        Danger::None
+        LockoutRisk::DependsOnPeers(NO_ELECTION)
+    } else if allows_everyone {
+        LockoutRisk::None
     } else {
-        Danger::DependsOnPeers(NO_BROKER)
+        LockoutRisk::DependsOnPeers(NO_BROKER)
     }
 }

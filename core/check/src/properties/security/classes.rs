@@ -1,12 +1,12 @@
-//! The classes that a configuration names. `classes.tsv` has Kafka's own, with the releases whose
-//! jars have them. Any other class may be on the node's class path.
+//! Checks the class names in a configuration. `classes.tsv` lists Kafka's own classes, and the
+//! versions that have them. Any other class may be a plugin on the node's class path.
 
 use alloc::format;
 
 use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::java::text::trim;
 
-use super::settings::{LISTENER_PREFIX, ListenerSettings, settle, text};
+use super::settings::{LISTENER_PREFIX, ListenerSettings, report_if_unknown, text};
 use crate::properties::dialect::refused_by_kafka_4;
 use crate::properties::findings::NodeFindings;
 use crate::properties::keys::ZOOKEEPER;
@@ -62,12 +62,12 @@ declare_rules! {
 const TABLE: &str = include_str!("classes.tsv");
 
 /// The first release whose jars are compared with the table.
-const FIRST_COMPARED: (u16, u16) = (3, 6);
+const FIRST_VERIFIED_RELEASE: (u16, u16) = (3, 6);
 
 const ZOOKEEPER_AUTHORIZER: &str = "kafka.security.authorizer.AclAuthorizer";
 
 /// The keys that name classes, beside those that end in `.class` or `.class.name`.
-const LISTS: [&str; 5] = [
+const CLASS_LIST_KEYS: [&str; 5] = [
     "group.consumer.assignors",
     "group.share.assignors",
     "kafka.metrics.reporters",
@@ -83,7 +83,7 @@ struct Class {
 }
 
 impl Class {
-    fn named(name: &str) -> Option<Self> {
+    fn find(name: &str) -> Option<Self> {
         let row = |start: usize| {
             let (before, from_name) = TABLE.split_at_checked(start)?;
             let line = from_name
@@ -102,10 +102,10 @@ impl Class {
     }
 }
 
-pub(super) fn review(
+pub(super) fn check(
     file: &ServerProperties<'_>,
     listeners: &[ListenerSettings<'_>],
-    into: &mut NodeFindings,
+    findings: &mut NodeFindings,
 ) {
     for key in file.keys() {
         let has_suffix = key.trim_end_matches(".name").rsplit('.').next() == Some("class");
@@ -114,32 +114,33 @@ pub(super) fn review(
             let mut prefixes = listeners.iter().map(|listener| &listener.prefix);
             !key.starts_with(LISTENER_PREFIX) || prefixes.any(|prefix| key.starts_with(prefix))
         };
-        if (has_suffix || LISTS.contains(&key)) && is_read() {
-            let reviewed = text(file, key).map(|names| {
+        if (has_suffix || CLASS_LIST_KEYS.contains(&key)) && is_read() {
+            let result = text(file, key).map(|names| {
                 for name in names.unwrap_or_default().split(',').map(trim) {
-                    review_class(file, key, name, into);
+                    check_class(file, key, name, findings);
                 }
             });
-            settle(reviewed, into);
+            report_if_unknown(result, findings);
         }
     }
 }
 
-/// Judges the first word of a JAAS line. Only a name in a package of Kafka or of Java is printed.
-pub(super) fn review_login_module(
+/// Checks the module class of a JAAS entry. Only names in Kafka's or Java's packages are printed,
+/// because any other text may be part of a secret.
+pub(super) fn check_login_module(
     file: &ServerProperties<'_>,
     key: &str,
     module: &str,
-    into: &mut NodeFindings,
+    findings: &mut NodeFindings,
 ) {
-    if module.starts_with("com.sun.security.") || is_in_kafkas_package(module) {
-        review_class(file, key, module, into);
+    if module.starts_with("com.sun.security.") || is_in_kafka_package(module) {
+        check_class(file, key, module, findings);
     } else {
-        into.leave_out("third-party login modules");
+        findings.mark_unchecked("third-party login modules");
     }
 }
 
-fn is_in_kafkas_package(name: &str) -> bool {
+fn is_in_kafka_package(name: &str) -> bool {
     is_class_name(name) && (name.starts_with("org.apache.kafka.") || name.starts_with("kafka."))
 }
 
@@ -148,63 +149,71 @@ fn is_class_name(name: &str) -> bool {
     name.contains('.') && name.chars().all(is_allowed)
 }
 
-fn review_class(file: &ServerProperties<'_>, key: &str, name: &str, into: &mut NodeFindings) {
+fn check_class(file: &ServerProperties<'_>, key: &str, name: &str, findings: &mut NodeFindings) {
     let dialect = file.dialect;
-    let has_come = |class: &Class| class.since.is_none_or(|since| dialect.is_since(since));
-    let Some(class) = Class::named(name).filter(has_come) else {
-        return review_other(file, key, name, into);
+    let is_introduced = |class: &Class| class.since.is_none_or(|since| dialect.is_since(since));
+    let Some(class) = Class::find(name).filter(is_introduced) else {
+        return check_unlisted_class(file, key, name, findings);
     };
     let Some(removed) = class.removed else {
         return;
     };
-    // No release before 3.3 is known, so `is_since` cannot name one.
-    let is_long_gone = removed == "3.0";
-    let may_be_gone = dialect.is_since(removed);
+    // `is_since` accepts only known releases, which start at 3.3.
+    let is_removed_in_3_0 = removed == "3.0";
+    let may_be_removed = dialect.is_since(removed);
     // A vendor may have kept the class.
-    let is_gone = is_long_gone || may_be_gone && dialect.is_known && !dialect.is_of_vendor;
-    let (removed, successor) = (Words(removed), Words(class.successor));
-    let unusable = if is_gone {
+    let is_removed =
+        is_removed_in_3_0 || may_be_removed && dialect.is_known && !dialect.is_of_vendor;
+    let removed = Words(removed);
+    let successor = Words(class.successor);
+    let unusable = if is_removed {
         class_removed(key, name, removed, successor)
     } else if name == ZOOKEEPER_AUTHORIZER && !file.has(ZOOKEEPER) {
         class_needs_zookeeper(key, name, successor)
-    } else if !dialect.is_known && removed == Words("4.0") && is_loaded(key) {
+    } else if !dialect.is_known && removed == Words("4.0") && is_loaded_by_kafka(key) {
         refused_by_kafka_4(&class_removed(key, name, removed, successor))
-    } else if may_be_gone {
+    } else if may_be_removed {
         class_may_be_removed(key, name, removed, successor)
     } else {
         return;
     };
     // A plugin's own key may name a class that nothing loads.
-    let problem = if is_loaded(key) {
+    let problem = if is_loaded_by_kafka(key) {
         unusable
     } else {
         class_may_not_be_loaded(&unusable)
     };
-    into.add(file.finding(key, problem));
+    findings.add(file.finding(key, problem));
 }
 
 /// Returns whether Kafka itself loads the class of a key, at each start.
-fn is_loaded(key: &str) -> bool {
-    let is_of_listener = key.starts_with(LISTENER_PREFIX);
+fn is_loaded_by_kafka(key: &str) -> bool {
+    let is_listener_key = key.starts_with(LISTENER_PREFIX);
     let is_general = ["authorizer.class.name", "principal.builder.class"].contains(&key);
-    is_general || is_of_listener || key.starts_with("sasl.")
+    is_general || is_listener_key || key.starts_with("sasl.")
 }
 
-/// Plugins and vendors use Kafka's packages too, so an unknown name there is no fault.
-fn review_other(file: &ServerProperties<'_>, key: &str, name: &str, into: &mut NodeFindings) {
+/// Handles a class that the table does not list for this version. This is never an error, because
+/// plugins and vendors use Kafka's packages too.
+fn check_unlisted_class(
+    file: &ServerProperties<'_>,
+    key: &str,
+    name: &str,
+    findings: &mut NodeFindings,
+) {
     // An assignor may have a short name, and an empty value names no class.
     if name.is_empty() || key.ends_with(".assignors") && !name.contains('.') {
         return;
     }
     if !is_class_name(name) {
-        return into.leave_out(format!("the class of {key}"));
+        return findings.mark_unchecked(format!("the class of {key}"));
     }
-    into.leave_out(format!("the class {}", file.printable(name)));
-    let is_among_plugins = is_loaded(key) || key.ends_with("reporters");
-    if is_in_kafkas_package(name)
-        && is_among_plugins
-        && file.dialect.release.numbers() >= FIRST_COMPARED
+    findings.mark_unchecked(format!("the class {}", file.printable(name)));
+    let is_plugin_key = is_loaded_by_kafka(key) || key.ends_with("reporters");
+    if is_in_kafka_package(name)
+        && is_plugin_key
+        && file.dialect.release.numbers() >= FIRST_VERIFIED_RELEASE
     {
-        into.add(file.finding(key, class_unknown(key, name)));
+        findings.add(file.finding(key, class_unknown(key, name)));
     }
 }

@@ -1,7 +1,7 @@
-//! The grammar of `sasl.jaas.config`: Kafka's `JaasConfig`, over Java's `StreamTokenizer`.
+//! Parses `sasl.jaas.config` as Kafka's `JaasConfig` does with Java's `StreamTokenizer`.
 //!
-//! The reader makes one pass, and has no recursion. Its errors have no part of the line, since a
-//! wrong quotation mark can move a password to any place.
+//! The parser makes one pass, without recursion. Its errors never quote the input, because a
+//! misplaced quotation mark can move a password into any token.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -11,11 +11,11 @@ use core::str::Chars;
 use zeroize::Zeroizing;
 
 /// The maximum length of a line that is checked.
-pub(super) const MOST_BYTES: usize = 256 << 10;
+pub(super) const MAX_BYTES: usize = 256 << 10;
 
-const FLAGS: [&str; 4] = ["REQUIRED", "REQUISITE", "SUFFICIENT", "OPTIONAL"];
+const CONTROL_FLAGS: [&str; 4] = ["REQUIRED", "REQUISITE", "SUFFICIENT", "OPTIONAL"];
 
-/// A part of a login entry.
+/// Text from a login entry. It may be a password, so it is zeroed on drop.
 type LoginText = Zeroizing<String>;
 
 /// `MODULE FLAG [NAME=VALUE]... ;`
@@ -31,7 +31,7 @@ struct LoginOption {
 
 /// The reason why Kafka refuses a line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
-pub(super) enum Malformed {
+pub(super) enum SyntaxError {
     #[display("Login module not specified in JAAS config. Begin with the module's class name.")]
     NoModule,
     #[display(
@@ -53,35 +53,36 @@ pub(super) enum Malformed {
         "JAAS config continues after the semi-colon, but should be 1 module. Remove the \
                rest."
     )]
-    MoreModules,
+    TrailingText,
 }
 
 impl LoginEntry {
-    pub(super) fn parse(line: &str) -> Result<Self, Malformed> {
+    pub(super) fn parse(line: &str) -> Result<Self, SyntaxError> {
         let mut tokens = Tokens(line.chars().peekable());
         let module = tokens.text().filter(|module| !module.is_empty());
-        let module = module.ok_or(Malformed::NoModule)?;
-        let is_flag =
-            |flag: &LoginText| FLAGS.contains(&Zeroizing::new(flag.to_uppercase()).as_str());
-        tokens.text().filter(is_flag).ok_or(Malformed::NoFlag)?;
+        let module = module.ok_or(SyntaxError::NoModule)?;
+        let is_flag = |flag: &LoginText| {
+            CONTROL_FLAGS.contains(&Zeroizing::new(flag.to_uppercase()).as_str())
+        };
+        tokens.text().filter(is_flag).ok_or(SyntaxError::NoFlag)?;
         let mut options = Vec::new();
         loop {
-            let name = match tokens.next().ok_or(Malformed::NoSemicolon)? {
-                Token::Sign(';') => break,
+            let name = match tokens.next().ok_or(SyntaxError::NoSemicolon)? {
+                Token::Symbol(';') => break,
                 Token::Text(name) => name,
-                // Kafka takes any other token for an option without a name.
-                Token::Sign(_) | Token::Number => LoginText::default(),
+                // Kafka treats any other token as an option without a name.
+                Token::Symbol(_) | Token::Number => LoginText::default(),
             };
-            let has_equals_sign = matches!(tokens.next(), Some(Token::Sign('=')));
+            let has_equals_sign = matches!(tokens.next(), Some(Token::Symbol('=')));
             let number = options.len().saturating_add(1);
             if !has_equals_sign {
-                return Err(Malformed::NoValue { number });
+                return Err(SyntaxError::NoValue { number });
             }
-            let value = tokens.text().ok_or(Malformed::NoValue { number })?;
+            let value = tokens.text().ok_or(SyntaxError::NoValue { number })?;
             options.push(LoginOption { name, value });
         }
         match tokens.next() {
-            Some(_) => Err(Malformed::MoreModules),
+            Some(_) => Err(SyntaxError::TrailingText),
             None => Ok(Self { module, options }),
         }
     }
@@ -96,12 +97,13 @@ impl LoginEntry {
 /// Returns the names before the opening braces of a JAAS file. Java's `ConfigFile` has the same
 /// comments and quotation marks.
 pub(super) fn section_names(file: &str) -> Vec<LoginText> {
-    let (mut names, mut last_text) = (Vec::new(), None);
+    let mut names = Vec::new();
+    let mut last_text = None;
     for token in Tokens(file.chars().peekable()) {
         match token {
             Token::Text(text) => last_text = Some(text),
-            Token::Sign('{') => names.extend(last_text.take()),
-            Token::Sign(_) | Token::Number => last_text = None,
+            Token::Symbol('{') => names.extend(last_text.take()),
+            Token::Symbol(_) | Token::Number => last_text = None,
         }
     }
     names
@@ -111,7 +113,7 @@ enum Token {
     /// A word, or what is between quotation marks.
     Text(LoginText),
     Number,
-    Sign(char),
+    Symbol(char),
 }
 
 struct Tokens<'a>(Peekable<Chars<'a>>);
@@ -127,7 +129,7 @@ impl Iterator for Tokens<'_> {
                 quote @ ('"' | '\'') => return Some(Token::Text(self.quoted(quote))),
                 first @ ('0'..='9' | '.' | '-') => return Some(self.number(first)),
                 first if is_letter(first) => return Some(Token::Text(self.word(first))),
-                sign => return Some(Token::Sign(sign)),
+                symbol => return Some(Token::Symbol(symbol)),
             }
         }
     }
@@ -138,11 +140,11 @@ impl Tokens<'_> {
     fn text(&mut self) -> Option<LoginText> {
         match self.next()? {
             Token::Text(text) => Some(text),
-            Token::Number | Token::Sign(_) => None,
+            Token::Number | Token::Symbol(_) => None,
         }
     }
 
-    /// Skips what follows a slash. Even a single one hides the rest of its line.
+    /// Skips a comment. Even a single slash comments out the rest of its line.
     fn skip_comment(&mut self) {
         if self.0.next_if_eq(&'*').is_none() {
             while self.0.next_if(|next| !is_line_end(*next)).is_some() {}
@@ -158,8 +160,9 @@ impl Tokens<'_> {
     /// A number ends at its second point, or at the first letter.
     fn number(&mut self, first: char) -> Token {
         let mut has_point = first == '.';
-        while let Some(character) =
-            (self.0).next_if(|next| next.is_ascii_digit() || *next == '.' && !has_point)
+        while let Some(character) = self
+            .0
+            .next_if(|next| next.is_ascii_digit() || *next == '.' && !has_point)
         {
             has_point |= character == '.';
         }
@@ -168,18 +171,19 @@ impl Tokens<'_> {
 
     fn word(&mut self, first: char) -> LoginText {
         let mut word = Zeroizing::new(String::from(first));
-        let goes_on = |next: &char| is_letter(*next) || matches!(next, '0'..='9' | '.' | '-');
-        while let Some(character) = self.0.next_if(goes_on) {
+        let continues_token =
+            |next: &char| is_letter(*next) || matches!(next, '0'..='9' | '.' | '-');
+        while let Some(character) = self.0.next_if(continues_token) {
             word.push(character);
         }
         word
     }
 
-    /// The end of the line stands for a missing quotation mark.
+    /// Reads a quoted string. A line end also terminates it.
     fn quoted(&mut self, quote: char) -> LoginText {
         let mut text = LoginText::default();
-        let goes_on = |character: &char| *character != quote && !is_line_end(*character);
-        while let Some(character) = self.0.next().filter(goes_on) {
+        let continues_token = |character: &char| *character != quote && !is_line_end(*character);
+        while let Some(character) = self.0.next().filter(continues_token) {
             match character {
                 '\\' => text.extend(self.escaped()),
                 _ => text.push(character),
@@ -235,11 +239,11 @@ mod tests {
     #[test]
     fn says_which_part_is_wrong() {
         for (line, expected) in [
-            ("", Malformed::NoModule),
-            ("KafkaServer { M required; };", Malformed::NoFlag),
-            ("M required a=b, c=d;", Malformed::NoValue { number: 2 }),
-            ("M required a=b/c;", Malformed::NoSemicolon),
-            ("M required; N required;", Malformed::MoreModules),
+            ("", SyntaxError::NoModule),
+            ("KafkaServer { M required; };", SyntaxError::NoFlag),
+            ("M required a=b, c=d;", SyntaxError::NoValue { number: 2 }),
+            ("M required a=b/c;", SyntaxError::NoSemicolon),
+            ("M required; N required;", SyntaxError::TrailingText),
         ] {
             assert_eq!(LoginEntry::parse(line).err(), Some(expected), "{line}");
         }

@@ -1,4 +1,5 @@
-//! The JAAS file that the Java options name. It has the login entries that the keys lack.
+//! Locates and reads the JAAS file named by `-Djava.security.auth.login.config`. Kafka falls back
+//! to it if a listener has no `sasl.jaas.config`.
 
 use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString as _};
@@ -8,7 +9,7 @@ use krabka_format_formatter::mask::masked;
 use zeroize::Zeroizing;
 
 use super::jaas::section_names;
-use super::java_options::Property;
+use super::java_options::SystemProperty;
 use super::settings::read;
 use crate::properties::server_properties::ServerProperties;
 use crate::properties::surroundings::Surroundings;
@@ -19,30 +20,31 @@ const PROPERTY: &str = "java.security.auth.login.config";
 /// What is known about the file.
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum JaasFile {
-    /// It is not known whether the options name one.
-    NotKnown,
-    /// They name none.
-    NotNamed,
-    /// They name one, which is not read.
+    /// It is unknown whether the Java options name a file.
+    Unknown,
+    /// The Java options name no file.
+    NotConfigured,
+    /// The Java options name a file that this check cannot inspect.
     NotRead,
-    /// The message of the failure to read it.
+    /// Reading the file failed with this message.
     Unreadable(String),
     Read {
         path: String,
         sections: BTreeSet<String>,
-        /// True if any entry may have the option that Kerberos needs.
+        /// True if the file mentions `serviceName`, which Kerberos needs.
         has_service_name: bool,
     },
 }
 
 impl JaasFile {
     pub(super) fn find(file: &ServerProperties<'_>, surroundings: &Surroundings) -> Self {
-        let path = match Property::named(PROPERTY, surroundings) {
-            Property::NotKnown => return Self::NotKnown,
-            Property::NotSet => return Self::NotNamed,
-            Property::Set(path) => path,
+        let path = match SystemProperty::find(PROPERTY, surroundings) {
+            SystemProperty::Unknown => return Self::Unknown,
+            SystemProperty::NotSet => return Self::NotConfigured,
+            SystemProperty::Set(path) => path,
         };
-        // `ConfigFile` drops a second `=`, takes a URL too, and replaces `${PROPERTY}`.
+        // Java's `ConfigFile` drops a second `=`. It also accepts URLs and expands `${PROPERTY}`,
+        // so such paths are not read here.
         let path = path.strip_prefix('=').unwrap_or(path);
         if !surroundings.reads_files || path.contains([':', '$', '"', '\'']) {
             return Self::NotRead;
@@ -78,11 +80,14 @@ mod tests {
     use crate::properties::testing::file;
 
     #[test]
-    fn concludes_nothing_from_options_that_lead_elsewhere() {
+    fn indirect_options_leave_the_file_unknown() {
         for (options, expected) in [
-            ("-Xmx1g -javaagent:jmx_exporter.jar", JaasFile::NotNamed),
-            ("@options.txt", JaasFile::NotKnown),
-            ("-Djava.security.properties=own", JaasFile::NotKnown),
+            (
+                "-Xmx1g -javaagent:jmx_exporter.jar",
+                JaasFile::NotConfigured,
+            ),
+            ("@options.txt", JaasFile::Unknown),
+            ("-Djava.security.properties=own", JaasFile::Unknown),
             (
                 "-Djava.security.auth.login.config=file:/a",
                 JaasFile::NotRead,

@@ -1,9 +1,9 @@
-//! The system properties that the Java options set.
+//! Looks up system properties (`-DNAME=VALUE`) in a node's Java options.
 
 use crate::properties::surroundings::Surroundings;
 
-/// The beginnings of options that bring more options, or another source of login entries.
-const INDIRECT: [&str; 6] = [
+/// Prefixes of options that can load further options, or another source of login entries.
+const INDIRECT_OPTION_PREFIXES: [&str; 6] = [
     "@",
     "$",
     "-XX:Flags=",
@@ -14,17 +14,17 @@ const INDIRECT: [&str; 6] = [
 
 /// What is known about a system property. The value may have a secret.
 #[derive(Clone, Copy)]
-pub(super) enum Property<'a> {
-    NotKnown,
+pub(super) enum SystemProperty<'a> {
+    Unknown,
     NotSet,
     Set(&'a str),
 }
 
-impl<'a> Property<'a> {
+impl<'a> SystemProperty<'a> {
     /// Finds the last `-DNAME=VALUE`. Without an equals sign, the value is empty.
-    pub(super) fn named(name: &str, surroundings: &'a Surroundings) -> Self {
+    pub(super) fn find(name: &str, surroundings: &'a Surroundings) -> Self {
         let Some(options) = &surroundings.java_options else {
-            return Self::NotKnown;
+            return Self::Unknown;
         };
         let unquoted = |option| str::trim_start_matches(option, ['"', '\'']);
         let mut options = options.split_ascii_whitespace().map(unquoted);
@@ -32,23 +32,26 @@ impl<'a> Property<'a> {
             "" => Some(""),
             rest => rest.strip_prefix('='),
         };
-        // The usual agent exports metrics, and sets no property.
+        // The common JMX exporter agent sets no property.
         let is_indirect = |option: &str| {
-            INDIRECT.iter().any(|start| option.starts_with(start)) && !option.contains("jmx")
+            INDIRECT_OPTION_PREFIXES
+                .iter()
+                .any(|start| option.starts_with(start))
+                && !option.contains("jmx")
         };
         match options.clone().rev().find_map(value) {
             Some(value) => Self::Set(value),
-            None if options.any(is_indirect) => Self::NotKnown,
+            None if options.any(is_indirect) => Self::Unknown,
             None => Self::NotSet,
         }
     }
 
-    /// Finds a property that is a list. A shell or Java may still change a value with quotation marks
-    /// or a variable, and one that ends with a comma may go on behind a blank.
+    /// Finds a comma-separated property. The value is unknown if it has quotes or a variable, which
+    /// a shell or Java may expand, or if it ends with a comma and so may continue after a space.
     pub(super) fn list(name: &str, surroundings: &'a Surroundings) -> Self {
-        match Self::named(name, surroundings) {
+        match Self::find(name, surroundings) {
             Self::Set(list) if list.contains(['"', '\'', '$']) || list.ends_with(',') => {
-                Self::NotKnown
+                Self::Unknown
             }
             property => property,
         }

@@ -1,11 +1,11 @@
-//! The settings of security that stop a node, or make a listener useless.
+//! Finds SASL, TLS and authorizer settings that stop a node or make a listener unusable.
 //!
-//! No message has a part of a password, of a key or of a JAAS line.
+//! No message includes any part of a password, a private key or a JAAS entry.
 
-pub(crate) mod allowed;
+pub(crate) mod allow_lists;
 pub(crate) mod authorizer;
+pub(crate) mod bootstrap_users;
 pub(crate) mod classes;
-pub(crate) mod first_users;
 mod jaas;
 mod jaas_file;
 mod java_options;
@@ -16,69 +16,85 @@ mod settings;
 pub(crate) mod tls;
 
 use super::findings::NodeFindings;
-use super::known::Outline;
+use super::partial::NodeView;
 use super::server_properties::ServerProperties;
 use super::surroundings::Surroundings;
 use jaas_file::JaasFile;
-use settings::{ListenerSettings, settle};
+use settings::{ListenerSettings, report_if_unknown};
 
-/// Applies the rules. Without a `node`, it is not known which listeners there are.
-pub(crate) fn review(
+/// Applies the security rules. Without `node`, the listeners are unknown, and only class names are
+/// checked.
+pub(crate) fn check(
     file: &ServerProperties<'_>,
-    node: Option<Outline<'_>>,
+    node: Option<NodeView<'_>>,
     surroundings: &Surroundings,
-    into: &mut NodeFindings,
+    findings: &mut NodeFindings,
 ) {
     let listeners = node.map(|node| ListenerSettings::all(file, node));
     let listeners = listeners.unwrap_or_default();
-    classes::review(file, &listeners, into);
+    classes::check(file, &listeners, findings);
     if !file.is_complete || !listeners.iter().any(|listener| listener.is_bound) {
-        into.leave_out("listener security");
+        findings.mark_unchecked("listener security");
     }
     let Some(node) = node else {
         return;
     };
     for listener in &listeners {
         if listener.protocol.has_sasl() {
-            settle(sasl::review_scram(listener, node, into), into);
+            report_if_unknown(
+                sasl::check_controller_scram(listener, node, findings),
+                findings,
+            );
         } else if listener.protocol.has_tls() {
-            settle(principals::review_certificates(listener, into), into);
+            report_if_unknown(
+                principals::check_certificate_mapping(listener, findings),
+                findings,
+            );
         }
     }
-    settle(authorizer::review_given(file, into), into);
+    report_if_unknown(authorizer::check_explicit_keys(file, findings), findings);
     if file.is_complete {
-        return review_with_defaults(file, node, &listeners, surroundings, into);
+        return check_complete_config(file, node, &listeners, surroundings, findings);
     }
     for listener in listeners.iter().filter(|it| it.protocol.has_sasl()) {
-        settle(sasl::review_given(listener, surroundings, into), into);
+        report_if_unknown(
+            sasl::check_explicit_keys(listener, surroundings, findings),
+            findings,
+        );
     }
 }
 
-/// Applies the rules that rest on the absence of a key.
-fn review_with_defaults(
+/// Applies the rules that assume the default for a missing key.
+fn check_complete_config(
     file: &ServerProperties<'_>,
-    node: Outline<'_>,
+    node: NodeView<'_>,
     listeners: &[ListenerSettings<'_>],
     surroundings: &Surroundings,
-    into: &mut NodeFindings,
+    findings: &mut NodeFindings,
 ) {
-    let named = |name| ListenerSettings::named(name, file, node);
-    let between_brokers = node.inter_broker_listener.and_then(named);
-    if let Some(listener) = between_brokers.filter(|listener| listener.protocol.has_sasl()) {
-        settle(sasl::review_between_brokers(&listener, into), into);
+    let find = |name| ListenerSettings::find(name, file, node);
+    let inter_broker = node.inter_broker_listener.and_then(find);
+    if let Some(listener) = inter_broker.filter(|listener| listener.protocol.has_sasl()) {
+        report_if_unknown(
+            sasl::check_inter_broker_mechanism(&listener, findings),
+            findings,
+        );
     }
-    settle(first_users::review(listeners, into), into);
+    report_if_unknown(bootstrap_users::check(listeners, findings), findings);
     let mut jaas_file = None;
     for listener in listeners {
         if listener.protocol.has_sasl() {
             let jaas_file = jaas_file.get_or_insert_with(|| JaasFile::find(file, surroundings));
-            settle(sasl::review(listener, jaas_file, surroundings, into), into);
+            report_if_unknown(
+                sasl::check(listener, jaas_file, surroundings, findings),
+                findings,
+            );
         }
         if listener.protocol.has_tls() {
-            settle(tls::review(listener, surroundings, into), into);
+            report_if_unknown(tls::check(listener, surroundings, findings), findings);
         }
-        if listener.leads_to_quorum {
-            settle(authorizer::review(listener, node, into), into);
+        if listener.connects_to_quorum {
+            report_if_unknown(authorizer::check(listener, node, findings), findings);
         }
     }
 }

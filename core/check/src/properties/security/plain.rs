@@ -8,7 +8,7 @@ use zeroize::Zeroizing;
 
 use super::jaas::LoginEntry;
 
-/// The login entry of a listener between nodes.
+/// The SASL/PLAIN login entry of a listener that nodes use to reach each other.
 #[derive(Clone, derive_more::Debug)]
 pub(crate) struct PlainLogin {
     pub(crate) listener: String,
@@ -34,7 +34,7 @@ impl PlainLogin {
         })
     }
 
-    /// Decides as `PlainServerCallbackHandler` does.
+    /// Returns whether `PlainServerCallbackHandler` would accept the credential.
     pub(crate) fn accepts(&self, credential: Credential<'_>) -> bool {
         let option = Zeroizing::new(format!("user_{}", credential.user));
         self.entry.option(&option) == Some(credential.password)

@@ -1,12 +1,12 @@
-//! The rules that make a principal of a certificate's name or of a name in Kerberos
-//! (`SslPrincipalMapper`, `KerberosShortNamer`). A listener parses them as it opens.
+//! Checks the syntax of the rules that map certificate and Kerberos names to principals
+//! (`SslPrincipalMapper`, `KerberosShortNamer`). Kafka parses them when it opens a listener.
 
 use alloc::format;
 use alloc::string::String;
 
 use krabka_format_formatter::java::text::trim;
 
-use super::settings::{ListenerSettings, Unknown};
+use super::settings::{ListenerSettings, UnknownValue};
 use crate::properties::findings::NodeFindings;
 use crate::rule::{Words, declare_rules};
 
@@ -28,101 +28,100 @@ declare_rules! {
     }
 }
 
-const OF_CERTIFICATES: &str = "ssl.principal.mapping.rules";
-const OF_KERBEROS: &str = "sasl.kerberos.principal.to.local.rules";
+const SSL_MAPPING_RULES: &str = "ssl.principal.mapping.rules";
+const KERBEROS_MAPPING_RULES: &str = "sasl.kerberos.principal.to.local.rules";
 const DEFAULT: &str = "DEFAULT";
 
 /// A rule that Kafka refuses.
 #[derive(Debug, Clone, Copy)]
-enum Invalid<'a> {
-    Form(&'a str),
+enum InvalidRule<'a> {
+    Syntax(&'a str),
     Pattern(&'a str),
 }
 
-/// Judges a listener with the protocol SSL. One with SASL does not read the key.
-pub(super) fn review_certificates(
+/// Checks a listener with the protocol SSL. A SASL listener does not read this key.
+pub(super) fn check_certificate_mapping(
     listener: &ListenerSettings<'_>,
-    into: &mut NodeFindings,
-) -> Result<(), Unknown> {
-    if let Some(rules) = rules(listener, OF_CERTIFICATES, into)? {
-        let form = Words("RULE:PATTERN/REPLACEMENT/[L|U]");
-        let checked = check_certificate_rules(&rules);
-        add(listener, OF_CERTIFICATES, checked, form, into);
+    findings: &mut NodeFindings,
+) -> Result<(), UnknownValue> {
+    if let Some(rules) = read_rules(listener, SSL_MAPPING_RULES, findings)? {
+        let syntax = Words("RULE:PATTERN/REPLACEMENT/[L|U]");
+        let result = check_certificate_rules(&rules);
+        report(listener, SSL_MAPPING_RULES, result, syntax, findings);
     }
     Ok(())
 }
 
-/// Judges a listener that uses GSSAPI.
-pub(super) fn review_kerberos(
+/// Checks a listener that uses GSSAPI.
+pub(super) fn check_kerberos_mapping(
     listener: &ListenerSettings<'_>,
-    into: &mut NodeFindings,
-) -> Result<(), Unknown> {
-    if let Some(rules) = rules(listener, OF_KERBEROS, into)? {
-        let form = Words("RULE:[NUMBER:FORMAT](PATTERN)s/PATTERN/REPLACEMENT/[g][/L|/U]");
-        let checked = rules.split(',').map(trim).try_for_each(check_kerberos_rule);
-        add(listener, OF_KERBEROS, checked, form, into);
+    findings: &mut NodeFindings,
+) -> Result<(), UnknownValue> {
+    if let Some(rules) = read_rules(listener, KERBEROS_MAPPING_RULES, findings)? {
+        let syntax = Words("RULE:[NUMBER:FORMAT](PATTERN)s/PATTERN/REPLACEMENT/[g][/L|/U]");
+        let result = rules.split(',').map(trim).try_for_each(check_kerberos_rule);
+        report(listener, KERBEROS_MAPPING_RULES, result, syntax, findings);
     }
     Ok(())
 }
 
 /// Returns the text of the rules, unless it is empty.
-fn rules(
+fn read_rules(
     listener: &ListenerSettings<'_>,
-    general: &str,
-    into: &mut NodeFindings,
-) -> Result<Option<String>, Unknown> {
-    let rules = listener.text(general)?;
-    let Some(rules) = rules.filter(|rules| !rules.is_empty() && listener.is_settled(general))
-    else {
+    base_key: &str,
+    findings: &mut NodeFindings,
+) -> Result<Option<String>, UnknownValue> {
+    let rules = listener.text(base_key)?;
+    let Some(rules) = rules.filter(|rules| !rules.is_empty() && listener.is_final(base_key)) else {
         return Ok(None);
     };
-    let key = listener.key(general);
-    // Kafka's own pattern skips parts of a text with several lines.
-    let has_lines = rules.contains(['\n', '\r', '\u{85}', '\u{2028}', '\u{2029}']);
-    if has_lines {
-        return Err(Unknown(key));
+    let key = listener.effective_key(base_key);
+    // Kafka's regular expression skips parts of a multi-line value, so it is not checked here.
+    let is_multiline = rules.contains(['\n', '\r', '\u{85}', '\u{2028}', '\u{2029}']);
+    if is_multiline {
+        return Err(UnknownValue(key));
     }
     if rules != DEFAULT {
-        into.leave_out(format!("the patterns in {general}"));
+        findings.mark_unchecked(format!("the patterns in {base_key}"));
     }
     Ok(Some(rules))
 }
 
-fn add(
+fn report(
     listener: &ListenerSettings<'_>,
-    general: &str,
-    checked: Result<(), Invalid<'_>>,
-    form: Words,
-    into: &mut NodeFindings,
+    base_key: &str,
+    result: Result<(), InvalidRule<'_>>,
+    syntax: Words,
+    findings: &mut NodeFindings,
 ) {
-    let key = listener.key(general);
-    let problem = match checked {
+    let key = listener.effective_key(base_key);
+    let problem = match result {
         Ok(()) => return,
-        Err(Invalid::Form(rule)) => invalid_rule(&key, rule, form),
-        Err(Invalid::Pattern(rule)) => invalid_pattern(&key, rule),
+        Err(InvalidRule::Syntax(rule)) => invalid_rule(&key, rule, syntax),
+        Err(InvalidRule::Pattern(rule)) => invalid_pattern(&key, rule),
     };
-    into.add(listener.file.finding(&key, problem));
+    findings.add(listener.file.finding(&key, problem));
 }
 
 /// A comma ends a rule, but not within its pattern or its replacement. Empty rules are skipped.
-fn check_certificate_rules(mut rest: &str) -> Result<(), Invalid<'_>> {
+fn check_certificate_rules(mut rest: &str) -> Result<(), InvalidRule<'_>> {
     while !rest.is_empty() {
         let start = trim(rest);
         let pattern = start.strip_prefix("RULE:").and_then(split_at_slash);
         let parts = pattern.and_then(|(pattern, rest)| Some((pattern, split_at_slash(rest)?.1)));
         let tail = parts.map_or(start, |(_, tail)| tail);
-        let (end, later) = tail.split_at(tail.find(',').unwrap_or(tail.len()));
-        let rule = trim(start.strip_suffix(later).unwrap_or(start));
+        let (case_flag, remaining) = tail.split_at(tail.find(',').unwrap_or(tail.len()));
+        let rule = trim(start.strip_suffix(remaining).unwrap_or(start));
         match parts {
             None if rule.is_empty() || rule == DEFAULT => {}
-            Some((pattern, _)) if matches!(end.trim_ascii_end(), "" | "L" | "U") => {
+            Some((pattern, _)) if matches!(case_flag.trim_ascii_end(), "" | "L" | "U") => {
                 if is_unbalanced(pattern) {
-                    return Err(Invalid::Pattern(rule));
+                    return Err(InvalidRule::Pattern(rule));
                 }
             }
-            _ => return Err(Invalid::Form(rule)),
+            _ => return Err(InvalidRule::Syntax(rule)),
         }
-        rest = later.strip_prefix(',').unwrap_or(later);
+        rest = remaining.strip_prefix(',').unwrap_or(remaining);
     }
     Ok(())
 }
@@ -137,13 +136,13 @@ fn split_at_slash(text: &str) -> Option<(&str, &str)> {
     })
 }
 
-fn check_kerberos_rule(rule: &str) -> Result<(), Invalid<'_>> {
+fn check_kerberos_rule(rule: &str) -> Result<(), InvalidRule<'_>> {
     if rule == DEFAULT {
         return Ok(());
     }
-    let patterns = kerberos_patterns(rule).ok_or(Invalid::Form(rule))?;
+    let patterns = kerberos_patterns(rule).ok_or(InvalidRule::Syntax(rule))?;
     if patterns.into_iter().any(is_unbalanced) {
-        return Err(Invalid::Pattern(rule));
+        return Err(InvalidRule::Pattern(rule));
     }
     Ok(())
 }
@@ -153,7 +152,8 @@ fn kerberos_patterns(rule: &str) -> Option<[&str; 2]> {
     let (number, rest) = rule.strip_prefix("RULE:[")?.split_once(':')?;
     let is_number = !number.starts_with(['+', '-']) && number.parse::<i32>().is_ok();
     let (_, mut rest) = rest.split_once(']').filter(|_| is_number)?;
-    let (mut selecting, mut replaced) = ("", "");
+    let mut selecting = "";
+    let mut replaced = "";
     if let Some(inner) = rest.strip_prefix('(') {
         (selecting, rest) = inner.split_once(')')?;
     }
@@ -166,14 +166,18 @@ fn kerberos_patterns(rule: &str) -> Option<[&str; 2]> {
     matches!(case, "" | "L" | "U").then_some([selecting, replaced])
 }
 
-/// Returns whether a pattern of Java certainly has a bracket without its partner.
+/// Returns whether a Java regular expression certainly has an unmatched bracket.
 fn is_unbalanced(pattern: &str) -> bool {
-    // Quoted text, control characters, comments and a leading `]` have brackets that do not count.
-    let is_beyond = ["\\Q", "\\c", "#", "[]", "[^]"].map(|form| pattern.contains(form));
-    if is_beyond.contains(&true) {
+    // Give up on syntax in which brackets may be literal: quoted text, control characters,
+    // comments, and a leading `]`.
+    let has_unsupported_syntax =
+        ["\\Q", "\\c", "#", "[]", "[^]"].map(|syntax| pattern.contains(syntax));
+    if has_unsupported_syntax.contains(&true) {
         return false;
     }
-    let (mut groups, mut classes, mut characters) = (0_usize, 0_usize, pattern.chars());
+    let mut groups = 0_usize;
+    let mut classes = 0_usize;
+    let mut characters = pattern.chars();
     while let Some(character) = characters.next() {
         match character {
             '\\' => drop(characters.next()),
@@ -188,7 +192,7 @@ fn is_unbalanced(pattern: &str) -> bool {
     groups > 0 || classes > 0
 }
 
-/// The classes of Kafka 4.3.1 have given these answers.
+/// The expected results were recorded from Kafka 4.3.1.
 #[cfg(test)]
 mod tests {
     use super::*;

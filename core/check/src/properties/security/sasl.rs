@@ -1,4 +1,8 @@
-//! The mechanisms and login entries of a listener with SASL (`ChannelBuilders`, `JaasContext`).
+//! Checks the mechanisms and JAAS login entries of a SASL listener (`ChannelBuilders`,
+//! `JaasContext`).
+//!
+//! The *outbound* mechanism and login are those with which this node connects to the same listener
+//! on other nodes.
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
@@ -17,10 +21,10 @@ use zeroize::Zeroizing;
 use super::jaas::{self, LoginEntry};
 use super::jaas_file::{JaasFile, SERVICE_NAME};
 use super::plain::PlainLogin;
-use super::settings::{ListenerSettings, Unknown, secret, settle, text};
-use super::{allowed, classes, principals};
+use super::settings::{ListenerSettings, UnknownValue, report_if_unknown, secret, text};
+use super::{allow_lists, classes, principals};
 use crate::properties::findings::NodeFindings;
-use crate::properties::known::Outline;
+use crate::properties::partial::NodeView;
 use crate::properties::quorum::QuorumConfig;
 use crate::properties::server_properties::ServerProperties;
 use crate::properties::surroundings::Surroundings;
@@ -180,10 +184,10 @@ declare_rules! {
     }
 }
 
-pub(super) const ENABLED: &str = "sasl.enabled.mechanisms";
-const TO_QUORUM: &str = "sasl.mechanism.controller.protocol";
-const TO_BROKERS: &str = "sasl.mechanism.inter.broker.protocol";
-const SERVICE: &str = "sasl.kerberos.service.name";
+pub(super) const ENABLED_MECHANISMS: &str = "sasl.enabled.mechanisms";
+const CONTROLLER_MECHANISM: &str = "sasl.mechanism.controller.protocol";
+const INTER_BROKER_MECHANISM: &str = "sasl.mechanism.inter.broker.protocol";
+const KERBEROS_SERVICE_KEY: &str = "sasl.kerberos.service.name";
 
 /// The default of each key that names mechanisms.
 const KERBEROS: &str = "GSSAPI";
@@ -192,26 +196,31 @@ const OAUTH: &str = "OAUTHBEARER";
 const PLAIN_MODULE: &str = "org.apache.kafka.common.security.plain.PlainLoginModule";
 
 /// The section of a JAAS file for all listeners.
-const SECTION: &str = "KafkaServer";
+const DEFAULT_SECTION: &str = "KafkaServer";
 
-pub(super) fn review(
+/// Checks a SASL listener of a node whose configuration is complete.
+pub(super) fn check(
     listener: &ListenerSettings<'_>,
     jaas_file: &JaasFile,
     surroundings: &Surroundings,
-    into: &mut NodeFindings,
-) -> Result<(), Unknown> {
-    into.leave_out("whether logins succeed");
+    findings: &mut NodeFindings,
+) -> Result<(), UnknownValue> {
+    findings.mark_unchecked("whether logins succeed");
     let enabled = enabled_mechanisms(listener)?;
-    let own = own_mechanism(listener)?;
-    if listener.leads_to_brokers && own.as_ref().is_some_and(|own| !enabled.contains(own)) {
-        // `review_between_brokers` has the cause, and the entries follow from it.
+    let outbound = outbound_mechanism(listener)?;
+    if listener.connects_to_brokers
+        && outbound
+            .as_ref()
+            .is_some_and(|outbound| !enabled.contains(outbound))
+    {
+        // `check_inter_broker_mechanism` reports this. Further findings would be its consequences.
         return Ok(());
     }
     if listener.is_bound {
-        if let Some(own) = &own {
-            into.extend(own_mechanism_not_enabled(listener, own, &enabled));
+        if let Some(outbound) = &outbound {
+            findings.extend(check_outbound_mechanism(listener, outbound, &enabled));
         } else if enabled.is_empty() {
-            into.add(listener.finding(ENABLED, no_mechanism(&listener.name)));
+            findings.add(listener.finding(ENABLED_MECHANISMS, no_mechanism(&listener.name)));
         }
     }
     let served = if listener.is_bound {
@@ -220,175 +229,207 @@ pub(super) fn review(
         Vec::new()
     };
     let mut without_entry = None;
-    for mechanism in served.iter().chain(&own) {
-        let key = login_key(listener, mechanism);
-        match line(listener, &key) {
+    for mechanism in served.iter().chain(&outbound) {
+        let key = jaas_config_key(listener, mechanism);
+        match read_jaas_config(listener, &key) {
             Ok(None) => without_entry = without_entry.or(Some(mechanism)),
-            Ok(Some(line)) => review_line(listener, &key, line, surroundings, into),
-            Err(Unknown(key)) => into.leave_out(format!("the value of {key}")),
+            Ok(Some(config)) => check_jaas_config(listener, &key, config, surroundings, findings),
+            Err(UnknownValue(key)) => findings.mark_unchecked(format!("the value of {key}")),
         }
     }
     if let Some(mechanism) = without_entry {
-        let found = entry_in_file(listener, mechanism, jaas_file, into);
-        into.extend(found);
+        let finding = check_jaas_file_entry(listener, mechanism, jaas_file, findings);
+        findings.extend(finding);
     }
     if served.iter().any(|mechanism| mechanism == OAUTH) {
-        settle(allowed::review_urls(listener, surroundings, into), into);
+        report_if_unknown(
+            allow_lists::check_urls(listener, surroundings, findings),
+            findings,
+        );
     }
     if served
         .iter()
-        .chain(&own)
+        .chain(&outbound)
         .any(|mechanism| mechanism == KERBEROS)
     {
-        settle(principals::review_kerberos(listener, into), into);
-        into.extend(kerberos_without_service(listener, jaas_file)?);
+        report_if_unknown(
+            principals::check_kerberos_mapping(listener, findings),
+            findings,
+        );
+        findings.extend(check_kerberos_service_name(listener, jaas_file)?);
     }
-    if own.as_deref() == Some(PLAIN) {
-        into.extend(own_plain_login_refused(listener)?);
+    if outbound.as_deref() == Some(PLAIN) {
+        findings.extend(check_outbound_plain_login(listener)?);
     }
     Ok(())
 }
 
-/// Judges the login entries that are certainly read, although more keys may come from elsewhere.
-pub(super) fn review_given(
+/// Checks the login entries that Kafka certainly reads, even if more keys come from elsewhere.
+pub(super) fn check_explicit_keys(
     listener: &ListenerSettings<'_>,
     surroundings: &Surroundings,
-    into: &mut NodeFindings,
-) -> Result<(), Unknown> {
+    findings: &mut NodeFindings,
+) -> Result<(), UnknownValue> {
     let mut used = Vec::new();
-    if listener.is_bound && listener.is_settled(ENABLED) {
+    if listener.is_bound && listener.is_final(ENABLED_MECHANISMS) {
         used = enabled_mechanisms(listener)?;
     }
-    if own_mechanism_key(listener).is_some_and(|key| listener.file.has(key)) {
-        used.extend(own_mechanism(listener)?);
+    if outbound_mechanism_key(listener).is_some_and(|key| listener.file.has(key)) {
+        used.extend(outbound_mechanism(listener)?);
     }
-    for key in used.iter().map(|mechanism| login_key(listener, mechanism)) {
-        if let Some(line) = line(listener, &key)? {
-            review_line(listener, &key, line, surroundings, into);
+    for key in used
+        .iter()
+        .map(|mechanism| jaas_config_key(listener, mechanism))
+    {
+        if let Some(config) = read_jaas_config(listener, &key)? {
+            check_jaas_config(listener, &key, config, surroundings, findings);
         }
     }
     Ok(())
 }
 
-/// A controller takes the users of SCRAM from the metadata log (`ScramPublisher`). So the voters and
-/// the users on its disks decide whether it can log in.
-pub(super) fn review_scram(
+/// Adds a conditional finding for a controller that logs in to the quorum with SCRAM. SCRAM users
+/// are loaded from the metadata log (`ScramPublisher`), so the voters and users on disk decide
+/// whether the login works.
+pub(super) fn check_controller_scram(
     listener: &ListenerSettings<'_>,
-    node: Outline<'_>,
-    into: &mut NodeFindings,
-) -> Result<(), Unknown> {
-    if !listener.leads_to_quorum || !node.roles.is_controller || has_own_classes(listener) {
+    node: NodeView<'_>,
+    findings: &mut NodeFindings,
+) -> Result<(), UnknownValue> {
+    if !listener.connects_to_quorum || !node.roles.is_controller || has_custom_classes(listener) {
         return Ok(());
     }
-    let own = own_mechanism(listener)?;
+    let outbound = outbound_mechanism(listener)?;
     let mut mechanisms = [ScramMechanism::Sha256, ScramMechanism::Sha512].into_iter();
-    if let Some(mechanism) = mechanisms.find(|scram| Some(scram.name()) == own.as_deref()) {
+    if let Some(mechanism) = mechanisms.find(|scram| Some(scram.name()) == outbound.as_deref()) {
         let between_voters = scram_between_voters(&listener.name, mechanism.name());
         let refusal = scram_user_missing(&listener.name, mechanism.name());
-        // Without a broker, the node comes up, and other nodes may have other users.
+        // A controller-only node still starts, and other nodes may log in as other users.
         let user_missing = if node.roles.is_broker {
             stops_the_broker(&refusal)
         } else {
             refusal
         };
-        into.suspicions.push(Suspicion::Scram(Box::new(ScramLogin {
-            place: listener.file.places.of(TO_QUORUM),
-            mechanism,
-            user: own_user(listener),
-            lists_several_voters: node.quorum.is_some_and(QuorumConfig::lists_several_voters),
-            once_voters_are_added: once_voters_are_added(&between_voters),
-            between_voters,
-            user_missing,
-        })));
+        findings
+            .suspicions
+            .push(Suspicion::Scram(Box::new(ScramLogin {
+                place: listener.file.places.of(CONTROLLER_MECHANISM),
+                mechanism,
+                user: outbound_user(listener),
+                lists_several_voters: node.quorum.is_some_and(QuorumConfig::lists_several_voters),
+                once_voters_are_added: once_voters_are_added(&between_voters),
+                between_voters,
+                user_missing,
+            })));
     }
     Ok(())
 }
 
-/// `KafkaConfig.validateValues` demands this of each node, even of one that is only a controller.
-pub(super) fn review_between_brokers(
+/// Checks that the inter-broker mechanism is enabled. `KafkaConfig.validateValues` requires this
+/// even on a controller-only node.
+pub(super) fn check_inter_broker_mechanism(
     listener: &ListenerSettings<'_>,
-    into: &mut NodeFindings,
-) -> Result<(), Unknown> {
+    findings: &mut NodeFindings,
+) -> Result<(), UnknownValue> {
     let file = listener.file;
-    let own = text(file, TO_BROKERS)?.unwrap_or_else(|| KERBEROS.into());
-    let is_enabled = enabled_mechanisms(listener)?.contains(&own);
-    let key = if file.has(TO_BROKERS) {
-        TO_BROKERS.into()
+    let outbound = text(file, INTER_BROKER_MECHANISM)?.unwrap_or_else(|| KERBEROS.into());
+    let is_enabled = enabled_mechanisms(listener)?.contains(&outbound);
+    let key = if file.has(INTER_BROKER_MECHANISM) {
+        INTER_BROKER_MECHANISM.into()
     } else {
-        listener.key(ENABLED)
+        listener.effective_key(ENABLED_MECHANISMS)
     };
-    into.keep(file.require(&key, is_enabled, inter_broker_mechanism_not_enabled));
+    findings.ok_or_report(file.require(&key, is_enabled, inter_broker_mechanism_not_enabled));
     Ok(())
 }
 
-pub(super) fn enabled_mechanisms(listener: &ListenerSettings<'_>) -> Result<Vec<String>, Unknown> {
-    let list = listener.text(ENABLED)?.unwrap_or_else(|| KERBEROS.into());
+pub(super) fn enabled_mechanisms(
+    listener: &ListenerSettings<'_>,
+) -> Result<Vec<String>, UnknownValue> {
+    let list = listener
+        .text(ENABLED_MECHANISMS)?
+        .unwrap_or_else(|| KERBEROS.into());
     let items = list.split(',').map(trim).filter(|item| !item.is_empty());
     Ok(items.map(Into::into).collect())
 }
 
-/// Returns the key of the mechanism with which the node logs in at this listener of other nodes.
-fn own_mechanism_key(listener: &ListenerSettings<'_>) -> Option<&'static str> {
-    let to_brokers = listener.leads_to_brokers.then_some(TO_BROKERS);
-    listener.leads_to_quorum.then_some(TO_QUORUM).or(to_brokers)
+/// Returns the key that sets the outbound mechanism, if the node connects with this listener.
+fn outbound_mechanism_key(listener: &ListenerSettings<'_>) -> Option<&'static str> {
+    let to_brokers = listener
+        .connects_to_brokers
+        .then_some(INTER_BROKER_MECHANISM);
+    listener
+        .connects_to_quorum
+        .then_some(CONTROLLER_MECHANISM)
+        .or(to_brokers)
 }
 
-pub(super) fn own_mechanism(listener: &ListenerSettings<'_>) -> Result<Option<String>, Unknown> {
+pub(super) fn outbound_mechanism(
+    listener: &ListenerSettings<'_>,
+) -> Result<Option<String>, UnknownValue> {
     let read = |key| Ok(text(listener.file, key)?.unwrap_or_else(|| KERBEROS.into()));
-    own_mechanism_key(listener).map(read).transpose()
+    outbound_mechanism_key(listener).map(read).transpose()
 }
 
-/// Only a key with both prefixes counts on a server (`JaasContext.loadServerContext`).
-pub(super) fn login_key(listener: &ListenerSettings<'_>, mechanism: &str) -> String {
+/// A server reads `sasl.jaas.config` only with both the listener prefix and the mechanism prefix
+/// (`JaasContext.loadServerContext`).
+pub(super) fn jaas_config_key(listener: &ListenerSettings<'_>, mechanism: &str) -> String {
     let mechanism = mechanism.to_lowercase();
     format!("{}{mechanism}.sasl.jaas.config", listener.prefix)
 }
 
-fn line<'a>(listener: &ListenerSettings<'a>, key: &str) -> Result<Option<&'a Secret>, Unknown> {
+fn read_jaas_config<'a>(
+    listener: &ListenerSettings<'a>,
+    key: &str,
+) -> Result<Option<&'a Secret>, UnknownValue> {
     match secret(listener.file, key)? {
-        Some(line) if line.reveal().len() > jaas::MOST_BYTES => Err(Unknown(key.into())),
-        line => Ok(line),
+        Some(config) if config.reveal().len() > jaas::MAX_BYTES => Err(UnknownValue(key.into())),
+        config => Ok(config),
     }
 }
 
-fn review_line(
+fn check_jaas_config(
     listener: &ListenerSettings<'_>,
     key: &str,
-    line: &Secret,
+    config: &Secret,
     surroundings: &Surroundings,
-    into: &mut NodeFindings,
+    findings: &mut NodeFindings,
 ) {
-    match LoginEntry::parse(trim(line.reveal())) {
+    match LoginEntry::parse(trim(config.reveal())) {
         Ok(LoginEntry { module, .. }) => {
-            classes::review_login_module(listener.file, key, &module, into);
-            into.extend(allowed::review_module(
+            classes::check_login_module(listener.file, key, &module, findings);
+            findings.extend(allow_lists::check_module(
                 listener.file,
                 key,
                 &module,
                 surroundings,
             ));
         }
-        Err(why) => into.add(listener.file.finding(key, login_malformed(key, &why))),
+        Err(why) => findings.add(listener.file.finding(key, login_malformed(key, &why))),
     }
 }
 
-/// Returns the entry with which the node logs in, if a key has it.
-fn own_entry(listener: &ListenerSettings<'_>) -> Result<Option<LoginEntry>, Unknown> {
-    let Some(mechanism) = own_mechanism(listener)? else {
+/// Returns the outbound login entry, if a valid `sasl.jaas.config` has it.
+fn outbound_entry(listener: &ListenerSettings<'_>) -> Result<Option<LoginEntry>, UnknownValue> {
+    let Some(mechanism) = outbound_mechanism(listener)? else {
         return Ok(None);
     };
-    let line = line(listener, &login_key(listener, &mechanism))?;
-    Ok(line.and_then(|line| LoginEntry::parse(trim(line.reveal())).ok()))
+    let config = read_jaas_config(listener, &jaas_config_key(listener, &mechanism))?;
+    Ok(config.and_then(|config| LoginEntry::parse(trim(config.reveal())).ok()))
 }
 
-/// Returns that entry if the node logs in with Kafka's own implementation of PLAIN.
-fn own_plain_entry(listener: &ListenerSettings<'_>) -> Result<Option<LoginEntry>, Unknown> {
-    let is_plain = own_mechanism(listener)?.as_deref() == Some(PLAIN) && !has_own_classes(listener);
-    Ok(own_entry(listener)?.filter(|entry| is_plain && *entry.module == PLAIN_MODULE))
+/// Returns the outbound login entry if it uses Kafka's built-in PLAIN implementation.
+fn outbound_plain_entry(
+    listener: &ListenerSettings<'_>,
+) -> Result<Option<LoginEntry>, UnknownValue> {
+    let is_plain =
+        outbound_mechanism(listener)?.as_deref() == Some(PLAIN) && !has_custom_classes(listener);
+    Ok(outbound_entry(listener)?.filter(|entry| is_plain && *entry.module == PLAIN_MODULE))
 }
 
-/// Returns the PLAIN entries that the keys show in full, and that Kafka's own classes read.
-pub(crate) fn plain_logins(file: &ServerProperties<'_>, node: Outline<'_>) -> Vec<PlainLogin> {
+/// Returns the node's outbound PLAIN logins, for comparison with other nodes. Skips those with
+/// unknown values or custom classes.
+pub(crate) fn plain_logins(file: &ServerProperties<'_>, node: NodeView<'_>) -> Vec<PlainLogin> {
     if !file
         .keys()
         .any(|key| key.ends_with(".plain.sasl.jaas.config"))
@@ -397,8 +438,8 @@ pub(crate) fn plain_logins(file: &ServerProperties<'_>, node: Outline<'_>) -> Ve
     }
     let login = |listener: ListenerSettings<'_>| {
         Some(PlainLogin {
-            entry: Arc::new(own_plain_entry(&listener).ok()??),
-            key: login_key(&listener, PLAIN),
+            entry: Arc::new(outbound_plain_entry(&listener).ok()??),
+            key: jaas_config_key(&listener, PLAIN),
             is_server: listener.is_bound,
             listener: listener.name,
         })
@@ -410,68 +451,81 @@ pub(crate) fn plain_logins(file: &ServerProperties<'_>, node: Outline<'_>) -> Ve
         .collect()
 }
 
-/// Returns the name with which the node logs in, if a key shows it.
-pub(super) fn own_user(listener: &ListenerSettings<'_>) -> Option<Zeroizing<String>> {
-    let mechanism = own_mechanism(listener).ok()??;
+/// Returns the outbound user name, if the configuration determines it.
+pub(super) fn outbound_user(listener: &ListenerSettings<'_>) -> Option<Zeroizing<String>> {
+    let mechanism = outbound_mechanism(listener).ok()??;
     let has_user = mechanism == PLAIN || mechanism.starts_with("SCRAM-");
-    let entry = own_entry(listener).ok()??;
-    // A delegation token stands for its owner.
-    let is_sent = has_user && entry.option("tokenauth").is_none() && !has_own_classes(listener);
-    if !is_sent {
+    let entry = outbound_entry(listener).ok()??;
+    // With a delegation token, the principal is the token's owner instead.
+    let is_username_used =
+        has_user && entry.option("tokenauth").is_none() && !has_custom_classes(listener);
+    if !is_username_used {
         return None;
     }
     Some(Zeroizing::new(entry.option("username")?.into()))
 }
 
-/// Returns the password of that user, if a key shows it.
-pub(super) fn own_password(listener: &ListenerSettings<'_>) -> Option<Zeroizing<String>> {
-    let entry = own_entry(listener).ok()??;
+/// Returns the outbound password, if the configuration has it.
+pub(super) fn outbound_password(listener: &ListenerSettings<'_>) -> Option<Zeroizing<String>> {
+    let entry = outbound_entry(listener).ok()??;
     Some(Zeroizing::new(entry.option("password")?.into()))
 }
 
-/// Returns whether a class of the user's may find or check the credentials.
-pub(super) fn has_own_classes(listener: &ListenerSettings<'_>) -> bool {
+/// Returns whether a custom class may supply or verify the credentials.
+pub(super) fn has_custom_classes(listener: &ListenerSettings<'_>) -> bool {
     listener.file.keys().any(|key| {
         let is_in_scope = key.starts_with(&listener.prefix) || key.starts_with("sasl.");
         is_in_scope && key.contains("sasl.") && key.rsplit('.').next() == Some("class")
     })
 }
 
-/// Returns the finding about a login of the node that cannot succeed. A broker has to reach a
-/// controller, which may be its own. In other cases the node comes up, and its peers may have other
-/// keys.
-fn own_login_fails(listener: &ListenerSettings<'_>, key: &str, refusal: Problem) -> ConfigFinding {
-    if listener.leads_to_quorum && listener.roles.is_broker {
+/// Reports an outbound login that cannot succeed. This is an error for a broker's login to the
+/// quorum, whose leader may be this very node. Otherwise it is a warning: the node starts, and its
+/// peers may be configured differently.
+fn outbound_login_failure(
+    listener: &ListenerSettings<'_>,
+    key: &str,
+    refusal: Problem,
+) -> ConfigFinding {
+    if listener.connects_to_quorum && listener.roles.is_broker {
         return listener.finding(key, stops_the_broker(&refusal));
     }
     listener.finding(key, refusal)
 }
 
 /// A controller refuses the handshake for a mechanism that it has not enabled.
-fn own_mechanism_not_enabled(
+fn check_outbound_mechanism(
     listener: &ListenerSettings<'_>,
-    own: &str,
+    outbound: &str,
     enabled: &[String],
 ) -> Option<ConfigFinding> {
-    if enabled.iter().any(|mechanism| mechanism == own) {
+    if enabled.iter().any(|mechanism| mechanism == outbound) {
         return None;
     }
-    let refusal = listener_lacks_own_mechanism(&listener.name, own, &listener.key(ENABLED));
-    Some(own_login_fails(listener, TO_QUORUM, refusal))
+    let refusal = listener_lacks_own_mechanism(
+        &listener.name,
+        outbound,
+        &listener.effective_key(ENABLED_MECHANISMS),
+    );
+    Some(outbound_login_failure(
+        listener,
+        CONTROLLER_MECHANISM,
+        refusal,
+    ))
 }
 
-/// The entry of PLAIN has both the node's own login, and the users that it accepts
-/// (`PlainServerCallbackHandler`).
-fn own_plain_login_refused(
+/// Checks that the node accepts its own PLAIN login. One entry holds both the outbound credentials
+/// and the accepted users (`PlainServerCallbackHandler`).
+fn check_outbound_plain_login(
     listener: &ListenerSettings<'_>,
-) -> Result<Option<ConfigFinding>, Unknown> {
-    let Some(entry) = own_plain_entry(listener)? else {
+) -> Result<Option<ConfigFinding>, UnknownValue> {
+    let Some(entry) = outbound_plain_entry(listener)? else {
         return Ok(None);
     };
     let fails = |refusal| {
-        Ok(Some(own_login_fails(
+        Ok(Some(outbound_login_failure(
             listener,
-            &login_key(listener, PLAIN),
+            &jaas_config_key(listener, PLAIN),
             refusal,
         )))
     };
@@ -485,19 +539,19 @@ fn own_plain_login_refused(
     Ok(None)
 }
 
-/// A listener gets Kerberos if its mechanism is forgotten. An entry for another mechanism then lacks
-/// the name of the service (`KerberosLogin.getServiceName`).
-fn kerberos_without_service(
+/// Checks that Kerberos has a service name (`KerberosLogin.getServiceName`). It is typically
+/// missing because the user forgot to set a mechanism, and Kafka defaulted to GSSAPI.
+fn check_kerberos_service_name(
     listener: &ListenerSettings<'_>,
     jaas_file: &JaasFile,
-) -> Result<Option<ConfigFinding>, Unknown> {
-    if listener.has(SERVICE) || has_own_classes(listener) {
+) -> Result<Option<ConfigFinding>, UnknownValue> {
+    if listener.has(KERBEROS_SERVICE_KEY) || has_custom_classes(listener) {
         return Ok(None);
     }
-    let line = line(listener, &login_key(listener, KERBEROS))?;
+    let config = read_jaas_config(listener, &jaas_config_key(listener, KERBEROS))?;
     let missing = no_service_name(&listener.name);
-    let problem = match (line, jaas_file) {
-        (Some(line), _) if !line.reveal().contains(SERVICE_NAME) => missing,
+    let problem = match (config, jaas_file) {
+        (Some(config), _) if !config.reveal().contains(SERVICE_NAME) => missing,
         (
             None,
             JaasFile::Read {
@@ -509,46 +563,47 @@ fn kerberos_without_service(
         (None, JaasFile::NotRead) => unless_in_jaas_file(&missing),
         _ => return Ok(None),
     };
-    Ok(Some(listener.finding(ENABLED, problem)))
+    Ok(Some(listener.finding(ENABLED_MECHANISMS, problem)))
 }
 
-fn own_section(listener: &ListenerSettings<'_>) -> String {
-    format!("{}.{SECTION}", listener.name.to_lowercase())
+fn listener_section(listener: &ListenerSettings<'_>) -> String {
+    format!("{}.{DEFAULT_SECTION}", listener.name.to_lowercase())
 }
 
 fn has_section(listener: &ListenerSettings<'_>, sections: &BTreeSet<String>) -> bool {
-    sections.contains(SECTION) || sections.contains(&own_section(listener))
+    sections.contains(DEFAULT_SECTION) || sections.contains(&listener_section(listener))
 }
 
-/// Judges a mechanism whose entry has to come from a JAAS file (`JaasContext.defaultContext`).
-fn entry_in_file(
+/// Checks a mechanism whose login entry must come from a JAAS file (`JaasContext.defaultContext`).
+fn check_jaas_file_entry(
     listener: &ListenerSettings<'_>,
     mechanism: &str,
     jaas_file: &JaasFile,
-    into: &mut NodeFindings,
+    findings: &mut NodeFindings,
 ) -> Option<ConfigFinding> {
-    let (name, key) = (&listener.name, login_key(listener, mechanism));
+    let name = &listener.name;
+    let key = jaas_config_key(listener, mechanism);
     let mechanism = match mechanism {
         KERBEROS => "GSSAPI (Kafka's default mechanism)",
         other => other,
     };
     let problem = match jaas_file {
-        JaasFile::NotKnown => {
-            into.leave_out("the JAAS file");
+        JaasFile::Unknown => {
+            findings.mark_unchecked("the JAAS file");
             jaas_file_not_known(name, mechanism, &key)
         }
-        JaasFile::NotNamed => jaas_file_not_named(name, mechanism, &key),
+        JaasFile::NotConfigured => jaas_file_not_named(name, mechanism, &key),
         JaasFile::Unreadable(why) => {
             jaas_file_unreadable(name, mechanism, &key, &why.trim_end_matches('.'))
         }
         JaasFile::Read { path, sections, .. } if !has_section(listener, sections) => {
-            jaas_section_missing(name, mechanism, &key, path, &own_section(listener))
+            jaas_section_missing(name, mechanism, &key, path, &listener_section(listener))
         }
         JaasFile::Read { .. } | JaasFile::NotRead => {
-            into.leave_out("the entries of the JAAS file");
-            into.needed_files.has_jaas_file = true;
+            findings.mark_unchecked("the entries of the JAAS file");
+            findings.needed_files.has_jaas_file = true;
             return None;
         }
     };
-    Some(listener.finding(ENABLED, problem))
+    Some(listener.finding(ENABLED_MECHANISMS, problem))
 }

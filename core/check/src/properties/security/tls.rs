@@ -1,4 +1,4 @@
-//! The key store and the trust store of a listener with TLS (`DefaultSslEngineFactory`).
+//! Checks the key store and trust store settings of a TLS listener (`DefaultSslEngineFactory`).
 
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Detail;
@@ -6,7 +6,7 @@ use krabka_format_formatter::filesystem::ErrorKind;
 use krabka_format_formatter::shown::NOT_SHOWN;
 use zeroize::Zeroizing;
 
-use super::settings::{ListenerSettings, Unknown, read};
+use super::settings::{ListenerSettings, UnknownValue, read};
 use crate::properties::findings::{NeededStore, NodeFindings};
 use crate::properties::surroundings::Surroundings;
 use crate::rule::{Words, declare_rules};
@@ -65,8 +65,8 @@ declare_rules! {
     }
 }
 
-/// Kafka's texts for the keys of a store that contradict each other (`DefaultSslEngineFactory`).
-mod clashes {
+/// Kafka's messages for store settings that conflict (`DefaultSslEngineFactory`).
+mod conflicts {
     use crate::rule::Words;
 
     pub(super) const KEY_WITHOUT_PEM: Words =
@@ -98,16 +98,16 @@ mod clashes {
 const KEY_STORE: &str = "ssl.keystore.location";
 const KEY_STORE_TYPE: &str = "ssl.keystore.type";
 const KEY_STORE_PASSWORD: &str = "ssl.keystore.password";
-const KEY: &str = "ssl.keystore.key";
+const PRIVATE_KEY: &str = "ssl.keystore.key";
 const CHAIN: &str = "ssl.keystore.certificate.chain";
 
 const TRUST_STORE: &str = "ssl.truststore.location";
 const TRUST_STORE_TYPE: &str = "ssl.truststore.type";
 const TRUST_STORE_PASSWORD: &str = "ssl.truststore.password";
-const TRUSTED: &str = "ssl.truststore.certificates";
+const TRUSTED_CERTIFICATES: &str = "ssl.truststore.certificates";
 
 /// A class that may read the keys above in its own way, or not at all.
-const ENGINE: &str = "ssl.engine.factory.class";
+const ENGINE_FACTORY: &str = "ssl.engine.factory.class";
 
 /// The keys with which a plugin can supply the private key.
 const KEY_PLUGINS: [&str; 3] = [
@@ -117,46 +117,51 @@ const KEY_PLUGINS: [&str; 3] = [
 ];
 
 /// A combination of keys that Kafka refuses.
-struct Clash {
+struct Conflict {
     /// The key to change.
     key: &'static str,
     why: Words,
 }
 
 #[expect(clippy::unnecessary_wraps, reason = "it is the answer of a rule")]
-const fn clash(key: &'static str, why: Words) -> Option<Clash> {
-    Some(Clash { key, why })
+const fn conflict(key: &'static str, why: Words) -> Option<Conflict> {
+    Some(Conflict { key, why })
 }
 
-pub(super) fn review(
+pub(super) fn check(
     listener: &ListenerSettings<'_>,
     surroundings: &Surroundings,
-    into: &mut NodeFindings,
-) -> Result<(), Unknown> {
-    into.leave_out("certificates, keys and their passwords");
-    if listener.has(ENGINE) {
+    findings: &mut NodeFindings,
+) -> Result<(), UnknownValue> {
+    findings.mark_unchecked("certificates, keys and their passwords");
+    if listener.has(ENGINE_FACTORY) {
         return Ok(());
     }
-    let of_key = key_store_clash(listener)?;
-    if of_key.is_none() {
-        into.extend(missing_key(listener));
+    let key_conflict = key_store_conflict(listener)?;
+    if key_conflict.is_none() {
+        findings.extend(check_has_private_key(listener));
     }
-    for Clash { key, why } in of_key.into_iter().chain(trust_store_clash(listener)?) {
-        let problem = stores_clash(&listener.name, &listener.key(key), why);
-        into.add(listener.finding(key, problem));
+    for Conflict { key, why } in key_conflict
+        .into_iter()
+        .chain(trust_store_conflict(listener)?)
+    {
+        let problem = stores_clash(&listener.name, &listener.effective_key(key), why);
+        findings.add(listener.finding(key, problem));
     }
     for key in [KEY_STORE, TRUST_STORE] {
         match listener.text(key)?.as_deref() {
             None => {}
             Some("") => {
-                let problem = store_without_path(&listener.name, &listener.key(key));
-                into.add(listener.finding(key, problem));
+                let problem = store_without_path(&listener.name, &listener.effective_key(key));
+                findings.add(listener.finding(key, problem));
             }
-            Some(path) if surroundings.reads_files => into.extend(unreadable(listener, key, path)),
+            Some(path) if surroundings.reads_files => {
+                findings.extend(check_readable(listener, key, path));
+            }
             Some(path) => {
-                into.leave_out("whether the named files exist");
-                into.needed_files.stores.push(NeededStore {
-                    place: listener.file.places.of(&listener.key(key)),
+                findings.mark_unchecked("whether the named files exist");
+                findings.needed_files.stores.push(NeededStore {
+                    place: listener.file.places.of(&listener.effective_key(key)),
                     path: path.into(),
                 });
             }
@@ -165,60 +170,60 @@ pub(super) fn review(
     Ok(())
 }
 
-fn is_pem(listener: &ListenerSettings<'_>, key: &str) -> Result<bool, Unknown> {
+fn is_pem(listener: &ListenerSettings<'_>, key: &str) -> Result<bool, UnknownValue> {
     Ok(listener.text(key)?.as_deref() == Some("PEM"))
 }
 
-/// Follows `createKeystore`.
-fn key_store_clash(listener: &ListenerSettings<'_>) -> Result<Option<Clash>, Unknown> {
+/// Mirrors `DefaultSslEngineFactory.createKeystore`.
+fn key_store_conflict(listener: &ListenerSettings<'_>) -> Result<Option<Conflict>, UnknownValue> {
     let is_pem = is_pem(listener, KEY_STORE_TYPE)?;
     let [has_file, has_password, has_key, has_chain] =
-        [KEY_STORE, KEY_STORE_PASSWORD, KEY, CHAIN].map(|key| listener.has(key));
+        [KEY_STORE, KEY_STORE_PASSWORD, PRIVATE_KEY, CHAIN].map(|key| listener.has(key));
     Ok(if has_key && !is_pem {
-        clash(KEY, clashes::KEY_WITHOUT_PEM)
+        conflict(PRIVATE_KEY, conflicts::KEY_WITHOUT_PEM)
     } else if has_key && !has_chain {
-        clash(KEY, clashes::KEY_WITHOUT_CHAIN)
+        conflict(PRIVATE_KEY, conflicts::KEY_WITHOUT_CHAIN)
     } else if has_key && has_file {
-        clash(KEY_STORE, clashes::KEY_AND_FILE)
+        conflict(KEY_STORE, conflicts::KEY_AND_FILE)
     } else if has_chain && !has_key {
-        clash(CHAIN, clashes::CHAIN_WITHOUT_KEY)
+        conflict(CHAIN, conflicts::CHAIN_WITHOUT_KEY)
     } else if is_pem && has_password && (has_key || has_file) {
-        clash(KEY_STORE_PASSWORD, clashes::KEY_PASSWORD_WITH_PEM)
+        conflict(KEY_STORE_PASSWORD, conflicts::KEY_PASSWORD_WITH_PEM)
     } else if has_password && !has_file {
-        clash(KEY_STORE_PASSWORD, clashes::KEY_PASSWORD_WITHOUT_FILE)
+        conflict(KEY_STORE_PASSWORD, conflicts::KEY_PASSWORD_WITHOUT_FILE)
     } else if has_file && !has_password && !is_pem {
-        clash(KEY_STORE, clashes::KEY_FILE_WITHOUT_PASSWORD)
+        conflict(KEY_STORE, conflicts::KEY_FILE_WITHOUT_PASSWORD)
     } else {
         None
     })
 }
 
-/// Follows `createTruststore`.
-fn trust_store_clash(listener: &ListenerSettings<'_>) -> Result<Option<Clash>, Unknown> {
+/// Mirrors `DefaultSslEngineFactory.createTruststore`.
+fn trust_store_conflict(listener: &ListenerSettings<'_>) -> Result<Option<Conflict>, UnknownValue> {
     let is_pem = is_pem(listener, TRUST_STORE_TYPE)?;
     let [has_file, has_password, has_certificates] =
-        [TRUST_STORE, TRUST_STORE_PASSWORD, TRUSTED].map(|key| listener.has(key));
+        [TRUST_STORE, TRUST_STORE_PASSWORD, TRUSTED_CERTIFICATES].map(|key| listener.has(key));
     Ok(if has_certificates && !is_pem {
-        clash(TRUSTED, clashes::TRUSTED_WITHOUT_PEM)
+        conflict(TRUSTED_CERTIFICATES, conflicts::TRUSTED_WITHOUT_PEM)
     } else if has_certificates && has_file {
-        clash(TRUST_STORE, clashes::TRUSTED_AND_FILE)
+        conflict(TRUST_STORE, conflicts::TRUSTED_AND_FILE)
     } else if is_pem && has_password && (has_certificates || has_file) {
-        clash(TRUST_STORE_PASSWORD, clashes::TRUST_PASSWORD_WITH_PEM)
+        conflict(TRUST_STORE_PASSWORD, conflicts::TRUST_PASSWORD_WITH_PEM)
     } else if has_password && !has_file {
-        clash(TRUST_STORE_PASSWORD, clashes::TRUST_PASSWORD_WITHOUT_FILE)
+        conflict(TRUST_STORE_PASSWORD, conflicts::TRUST_PASSWORD_WITHOUT_FILE)
     } else {
         None
     })
 }
 
-/// A server without a key fails each handshake. `SslFactory` tries one at the start, but only on the
-/// listener between brokers.
-fn missing_key(listener: &ListenerSettings<'_>) -> Option<ConfigFinding> {
-    let mut sources = [KEY_STORE, KEY].into_iter().chain(KEY_PLUGINS);
+/// Without a private key, every handshake fails. `SslFactory` tests a handshake at startup, but
+/// only on the inter-broker listener.
+fn check_has_private_key(listener: &ListenerSettings<'_>) -> Option<ConfigFinding> {
+    let mut sources = [KEY_STORE, PRIVATE_KEY].into_iter().chain(KEY_PLUGINS);
     if !listener.is_bound || sources.any(|key| listener.has(key)) {
         return None;
     }
-    let problem = if listener.leads_to_quorum || listener.leads_to_brokers {
+    let problem = if listener.connects_to_quorum || listener.connects_to_brokers {
         no_key_for_nodes(&listener.name)
     } else {
         no_key_for_clients(&listener.name)
@@ -226,20 +231,24 @@ fn missing_key(listener: &ListenerSettings<'_>) -> Option<ConfigFinding> {
     Some(listener.finding(KEY_STORE, problem))
 }
 
-fn unreadable(listener: &ListenerSettings<'_>, key: &str, path: &str) -> Option<ConfigFinding> {
+fn check_readable(listener: &ListenerSettings<'_>, key: &str, path: &str) -> Option<ConfigFinding> {
     let fault = read(listener.file, path).map(Zeroizing::new).err()?;
     if fault.kind == ErrorKind::FileTooLarge {
         return None;
     }
     if matches!(fault.kind, ErrorKind::NotPreopened { .. }) {
-        return Some(listener.finding(key, store_not_granted(&listener.key(key))));
+        return Some(listener.finding(key, store_not_granted(&listener.effective_key(key))));
     }
-    // A key that is pasted in place of its path must not be printed.
+    // A private key that was pasted instead of a path must not be printed.
     let path = if path.contains("-----BEGIN") {
         NOT_SHOWN
     } else {
         path
     };
-    let problem = store_unreadable(&listener.name, &listener.key(key), &fault.at(path));
+    let problem = store_unreadable(
+        &listener.name,
+        &listener.effective_key(key),
+        &fault.at(path),
+    );
     Some(listener.finding(key, problem))
 }

@@ -1,4 +1,5 @@
-//! The rules between the keys of logs, replication and connections (`KafkaConfig.validateValues`).
+//! Checks the constraints between log, replication and connection settings
+//! (`KafkaConfig.validateValues`).
 
 use alloc::vec::Vec;
 
@@ -6,7 +7,7 @@ use krabka_format_formatter::diagnostics::{Detail, Problem};
 use krabka_format_formatter::java::number::parse_i32;
 use krabka_format_formatter::java::text::trim;
 
-use super::rules::{Number, Rules};
+use super::validator::{Number, Validator};
 use crate::properties::keys::{PROTOCOL_VERSION, ROLES, ZOOKEEPER};
 use crate::rule::declare_rules;
 
@@ -137,8 +138,8 @@ declare_rules! {
     }
 }
 
-/// The keys for the time of retention. The first one that is set counts.
-pub(super) const RETENTION_TIMES: [&str; 3] = [
+/// The keys for the retention time, in order of precedence.
+pub(super) const RETENTION_TIME_KEYS: [&str; 3] = [
     "log.retention.ms",
     "log.retention.minutes",
     "log.retention.hours",
@@ -146,92 +147,95 @@ pub(super) const RETENTION_TIMES: [&str; 3] = [
 
 const OVERRIDES: &str = "max.connections.per.ip.overrides";
 
-pub(super) fn check(rules: &mut Rules<'_>) {
-    check_log_times(rules);
-    check_cleaner(rules);
-    check_replica_fetch(rules);
-    check_sockets(rules);
-    check_connections_per_address(rules);
+pub(super) fn check(validator: &mut Validator<'_>) {
+    check_log_times(validator);
+    check_cleaner(validator);
+    check_replica_fetch(validator);
+    check_sockets(validator);
+    check_connections_per_address(validator);
     // Kafka 3.x has these keys for `ZooKeeper` mode, in which a file has no roles.
-    if rules.given(ROLES).is_some_and(|roles| !roles.is_empty()) {
-        check_keys_of_zookeeper_mode(rules);
+    if validator
+        .explicit(ROLES)
+        .is_some_and(|roles| !roles.is_empty())
+    {
+        check_keys_of_zookeeper_mode(validator);
     }
 }
 
-fn check_log_times(rules: &mut Rules<'_>) {
-    for (key, least) in [("log.roll.ms", 1), ("log.roll.jitter.ms", 0)] {
-        if rules.has(key) && rules.number(key).is_some_and(|time| time.value < least) {
-            rules.refuse(key, below(key, least));
+fn check_log_times(validator: &mut Validator<'_>) {
+    for (key, min) in [("log.roll.ms", 1), ("log.roll.jitter.ms", 0)] {
+        if validator.has(key) && validator.number(key).is_some_and(|time| time.value < min) {
+            validator.refuse(key, below(key, min));
         }
     }
-    // Each negative time means "unlimited".
-    if let Some(time @ Number { value: 0, .. }) = rules.first_number(&RETENTION_TIMES) {
-        rules.refuse(time.key, no_retention(&time));
+    // Any negative time means "unlimited", so only 0 is invalid.
+    if let Some(time @ Number { value: 0, .. }) = validator.first_number(&RETENTION_TIME_KEYS) {
+        validator.refuse(time.key, no_retention(&time));
     }
 }
 
-fn check_cleaner(rules: &mut Rules<'_>) {
+fn check_cleaner(validator: &mut Validator<'_>) {
     let keys = ["log.cleaner.dedupe.buffer.size", "log.cleaner.threads"];
-    let Some([buffer, threads]) = rules.numbers(keys) else {
+    let Some([buffer, threads]) = validator.numbers(keys) else {
         return;
     };
     match buffer.value.checked_div(threads.value) {
         // Kafka divides by zero, although the range of the key allows it.
-        None => rules.refuse(threads.key, no_cleaner_thread()),
+        None => validator.refuse(threads.key, no_cleaner_thread()),
         Some(bytes) if bytes <= 1 << 20 => {
-            rules.refuse_pair([buffer, threads], &cleaner_buffer_small());
+            validator.refuse_pair([buffer, threads], &cleaner_buffer_small());
         }
         Some(_) => {}
     }
 }
 
-fn check_replica_fetch(rules: &mut Rules<'_>) {
+fn check_replica_fetch(validator: &mut Validator<'_>) {
     const WAIT: &str = "replica.fetch.wait.max.ms";
-    if let Some([wait, timeout]) = rules.numbers([WAIT, "replica.socket.timeout.ms"])
+    if let Some([wait, timeout]) = validator.numbers([WAIT, "replica.socket.timeout.ms"])
         && wait.value > timeout.value
     {
-        rules.refuse_pair([wait, timeout], &fetch_outlasts_socket());
+        validator.refuse_pair([wait, timeout], &fetch_outlasts_socket());
     }
-    if let Some([wait, lag]) = rules.numbers([WAIT, "replica.lag.time.max.ms"])
+    if let Some([wait, lag]) = validator.numbers([WAIT, "replica.lag.time.max.ms"])
         && wait.value > lag.value
     {
-        rules.refuse_pair([wait, lag], &fetch_outlasts_lag());
+        validator.refuse_pair([wait, lag], &fetch_outlasts_lag());
     }
 }
 
-fn check_sockets(rules: &mut Rules<'_>) {
+fn check_sockets(validator: &mut Validator<'_>) {
     let keys = ["queued.max.request.bytes", "socket.request.max.bytes"];
-    if let Some([queued, request]) = rules.numbers(keys)
+    if let Some([queued, request]) = validator.numbers(keys)
         && (1..request.value).contains(&queued.value)
     {
-        rules.refuse_pair([queued, request], &queue_below_request());
+        validator.refuse_pair([queued, request], &queue_below_request());
     }
     let keys = [
         "connection.failed.authentication.delay.ms",
         "connections.max.idle.ms",
     ];
-    if let Some([delay, idle]) = rules.numbers(keys)
+    if let Some([delay, idle]) = validator.numbers(keys)
         && (0..=delay.value).contains(&idle.value)
     {
         let problem = delay_outlasts_idle(delay.value, idle.value);
-        rules.refuse_pair([delay, idle], &problem);
+        validator.refuse_pair([delay, idle], &problem);
     }
 }
 
-fn check_connections_per_address(rules: &mut Rules<'_>) {
+fn check_connections_per_address(validator: &mut Validator<'_>) {
     let key = "max.connections.per.ip";
-    if rules.has(key)
-        && rules.number(key).is_some_and(|most| most.value == 0)
-        && rules
+    if validator.has(key)
+        && validator.number(key).is_some_and(|max| max.value == 0)
+        && validator
             .text(OVERRIDES)
             .is_some_and(|text| text.chars().all(|it| it == ','))
     {
-        rules.refuse(key, no_connection());
+        validator.refuse(key, no_connection());
     }
-    if let Some(entries) = rules.items(OVERRIDES)
+    if let Some(entries) = validator.items(OVERRIDES)
         && let Err(problem) = check_overrides(entries)
     {
-        rules.refuse(OVERRIDES, problem);
+        validator.refuse(OVERRIDES, problem);
     }
 }
 
@@ -239,7 +243,7 @@ fn check_connections_per_address(rules: &mut Rules<'_>) {
 fn check_overrides(mut entries: Vec<&str>) -> Result<(), Problem> {
     // Java's `split` drops empty items at the end.
     while entries.pop_if(|entry| entry.is_empty()).is_some() {}
-    let is_of_host =
+    let is_host_char =
         |character: char| character.is_ascii_alphanumeric() || "-%._:".contains(character);
     for entry in entries {
         let parts = entry.rsplit_once(':');
@@ -247,25 +251,25 @@ fn check_overrides(mut entries: Vec<&str>) -> Result<(), Problem> {
             return Err(override_malformed(entry));
         };
         let address = trim(address);
-        if !address.chars().all(is_of_host) {
+        if !address.chars().all(is_host_char) {
             return Err(override_address_malformed(address));
         }
     }
     Ok(())
 }
 
-fn check_keys_of_zookeeper_mode(rules: &mut Rules<'_>) {
+fn check_keys_of_zookeeper_mode(validator: &mut Validator<'_>) {
     let key = "zookeeper.metadata.migration.enable";
-    if rules.is_on(key) && rules.lacks(ZOOKEEPER) {
-        rules.refuse(key, migration_without_zookeeper());
+    if validator.is_enabled(key) && validator.lacks(ZOOKEEPER) {
+        validator.refuse(key, migration_without_zookeeper());
     }
     let key = "control.plane.listener.name";
-    if rules.given(key).is_some() {
-        rules.refuse(key, control_plane());
+    if validator.explicit(key).is_some() {
+        validator.refuse(key, control_plane());
     }
-    if let Some(version) = rules.given(PROTOCOL_VERSION)
+    if let Some(version) = validator.explicit(PROTOCOL_VERSION)
         && (version.starts_with(['0', '1', '2']) || version.starts_with("3.0-IV0"))
     {
-        rules.refuse(PROTOCOL_VERSION, version_before_kraft(version));
+        validator.refuse(PROTOCOL_VERSION, version_before_kraft(version));
     }
 }

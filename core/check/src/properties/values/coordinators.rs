@@ -1,9 +1,9 @@
-//! The rules between the keys of groups (`GroupCoordinatorConfig`, `ShareGroupConfig`,
-//! `ShareCoordinatorConfig`).
+//! Checks the constraints between group coordinator settings (`GroupCoordinatorConfig`,
+//! `ShareGroupConfig`, `ShareCoordinatorConfig`).
 
 use alloc::collections::BTreeSet;
 
-use super::rules::Rules;
+use super::validator::Validator;
 use crate::rule::{Words, declare_rules};
 use Order::{AtLeast, AtMost, Below};
 
@@ -75,7 +75,7 @@ enum Order {
     Below,
 }
 
-/// A rule between two keys, whose names lack the prefix of their kind of group.
+/// A required order of two settings. The keys omit the group type's prefix, such as `group.share.`.
 struct KeyOrdering {
     key: &'static str,
     order: Order,
@@ -90,7 +90,7 @@ const CONSUMER: &str = "group.consumer.";
 const SHARE: &str = "group.share.";
 const STREAMS: &str = "group.streams.";
 
-/// The rules in Kafka's order. Each holds for every kind of group that has both of its keys.
+/// The rules in Kafka's order. Each applies to every group type that defines both keys.
 #[rustfmt::skip]
 const RULES: [KeyOrdering; 19] = [
     rule("max.heartbeat.interval.ms", AtLeast, "min.heartbeat.interval.ms"),
@@ -117,29 +117,29 @@ const RULES: [KeyOrdering; 19] = [
 const HEARTBEAT_WITHIN_SESSION: KeyOrdering =
     rule("heartbeat.interval.ms", Below, "session.timeout.ms");
 
-pub(super) fn check(rules: &mut Rules<'_>) {
+pub(super) fn check(validator: &mut Validator<'_>) {
     for prefix in [CONSUMER, SHARE, STREAMS] {
-        if !rules.has_any(prefix) {
+        if !validator.has_key_with_prefix(prefix) {
             continue;
         }
         for rule in &RULES {
-            rule.apply(prefix, rules);
+            rule.apply(prefix, validator);
         }
-        if rules.behavior().checks_heartbeat_within_session {
-            HEARTBEAT_WITHIN_SESSION.apply(prefix, rules);
+        if validator.behavior().checks_heartbeat_within_session {
+            HEARTBEAT_WITHIN_SESSION.apply(prefix, validator);
         }
     }
-    check_codecs(rules);
-    check_commit_acks(rules);
-    check_protocols(rules);
-    check_share_groups(rules);
-    check_rack_tags(rules);
+    check_codecs(validator);
+    check_commit_acks(validator);
+    check_protocols(validator);
+    check_share_groups(validator);
+    check_rack_tags(validator);
 }
 
 impl KeyOrdering {
-    fn apply(&self, prefix: &str, rules: &mut Rules<'_>) {
+    fn apply(&self, prefix: &str, validator: &mut Validator<'_>) {
         let [key, other] = [self.key, self.other].map(|name| [prefix, name].concat());
-        let Some([first, second]) = rules.numbers([&key, &other]) else {
+        let Some([first, second]) = validator.numbers([&key, &other]) else {
             return;
         };
         let (holds, order) = match self.order {
@@ -149,74 +149,78 @@ impl KeyOrdering {
         };
         if !holds {
             let problem = out_of_order(&key, Words(order), &other);
-            rules.refuse_pair([first, second], &problem);
+            validator.refuse_pair([first, second], &problem);
         }
     }
 }
 
 /// A codec is given by its number (`CompressionType.forId`).
-fn check_codecs(rules: &mut Rules<'_>) {
+fn check_codecs(validator: &mut Validator<'_>) {
     for key in [
         "offsets.topic.compression.codec",
         "share.coordinator.state.topic.compression.codec",
     ] {
-        if rules.has(key)
-            && let Some(codec) = rules.number(key)
+        if validator.has(key)
+            && let Some(codec) = validator.number(key)
             && !(0..=4).contains(&codec.value)
         {
-            rules.refuse(key, codec_unknown(key, codec.value));
+            validator.refuse(key, codec_unknown(key, codec.value));
         }
     }
 }
 
-/// Kafka has this key only before 4.0.
-fn check_commit_acks(rules: &mut Rules<'_>) {
+/// Kafka 4.0 removed `offsets.commit.required.acks`.
+fn check_commit_acks(validator: &mut Validator<'_>) {
     let keys = [
         "offsets.commit.required.acks",
         "offsets.topic.replication.factor",
     ];
-    if let Some([acks, replicas]) = rules.numbers(keys)
+    if let Some([acks, replicas]) = validator.numbers(keys)
         && !(-1..=replicas.value).contains(&acks.value)
     {
-        rules.refuse_pair([acks, replicas], &acks_out_of_range());
+        validator.refuse_pair([acks, replicas], &acks_out_of_range());
     }
 }
 
 /// `KafkaConfig.groupCoordinatorRebalanceProtocols`.
-fn check_protocols(rules: &mut Rules<'_>) {
+fn check_protocols(validator: &mut Validator<'_>) {
     let key = "group.coordinator.rebalance.protocols";
-    if rules
+    if validator
         .items(key)
         .is_some_and(|items| !items.contains(&"classic"))
     {
-        rules.refuse(key, classic_disabled());
+        validator.refuse(key, classic_disabled());
     }
 }
 
-fn check_share_groups(rules: &mut Rules<'_>) {
+fn check_share_groups(validator: &mut Validator<'_>) {
     let key = "group.share.assignors";
-    if let Some(mut assignors) = rules.items(key) {
-        if rules.behavior().has_typed_lists {
+    if let Some(mut assignors) = validator.items(key) {
+        if validator.behavior().has_typed_lists {
             assignors.sort_unstable();
             assignors.dedup();
         }
         let count = assignors.len();
         if count != 1 {
-            rules.refuse(key, not_one_assignor(count));
+            validator.refuse(key, not_one_assignor(count));
         }
     }
     // From Kafka 4.3 on, the key's definition has this range.
     let key = "share.coordinator.snapshot.update.records.per.snapshot";
-    if rules.has(key) && rules.number(key).is_some_and(|records| records.value > 500) {
-        rules.refuse(key, too_many_updates(key));
+    if validator.has(key)
+        && validator
+            .number(key)
+            .is_some_and(|records| records.value > 500)
+    {
+        validator.refuse(key, too_many_updates(key));
     }
 }
 
-fn check_rack_tags(rules: &mut Rules<'_>) {
+fn check_rack_tags(validator: &mut Validator<'_>) {
     let key = "group.streams.rack.aware.assignment.tags";
-    if let Some(tags) = rules.items(key)
+    if let Some(tags) = validator.items(key)
         && tags.iter().collect::<BTreeSet<_>>().len() < tags.len()
     {
-        rules.refuse(key, tag_repeated(key));
+        validator.refuse(key, tag_repeated(key));
     }
 }

@@ -1,15 +1,15 @@
-//! Notes on keys that Kafka ignores without a word. Plugins, vendors and the images of containers
-//! have keys of their own, so an unknown key gets a note only if a known one was probably meant.
+//! Reports keys that Kafka silently ignores. Plugins, vendors and container images define their own
+//! keys, so an unknown key gets a note only if a known key was probably intended.
 
 use alloc::string::String;
 
 use krabka_format_formatter::definitions::{Absence, Definitions, Key, Scope};
 use krabka_format_formatter::diagnostics::Problem;
 
-use super::given::LISTENER_PREFIX;
+use super::explicit::LISTENER_PREFIX;
 use crate::properties::dialect::Dialect;
 use crate::properties::findings::NodeFindings;
-use crate::properties::keys::harm_of_a_change;
+use crate::properties::keys::consequence_of_change;
 use crate::properties::server_properties::ServerProperties;
 use crate::rule::{Words, declare_rules};
 
@@ -72,8 +72,8 @@ declare_rules! {
     }
 }
 
-/// The beginnings of keys that others than `KafkaConfig` define.
-const OTHERS: [&str; 5] = [
+/// The prefixes of keys that are defined outside `KafkaConfig`.
+const EXTERNAL_PREFIXES: [&str; 5] = [
     "confluent.",
     LISTENER_PREFIX,
     "config.providers",
@@ -81,63 +81,72 @@ const OTHERS: [&str; 5] = [
     "rlmm.config.",
 ];
 
-/// Keys that Kafka 3.0 removed, so that the table lacks them, but that old examples still have.
-const BEFORE_ADVERTISED_LISTENERS: [&str; 2] = ["advertised.host.name", "advertised.port"];
+/// Keys that old examples still use. Kafka 3.0 removed them, so the key definitions lack them.
+const LEGACY_ADVERTISED_KEYS: [&str; 2] = ["advertised.host.name", "advertised.port"];
 
 pub(super) fn review(
     file: &ServerProperties<'_>,
     definitions: Definitions,
-    into: &mut NodeFindings,
+    findings: &mut NodeFindings,
 ) {
     for name in file.keys() {
-        if OTHERS.iter().any(|prefix| name.starts_with(prefix)) {
+        if EXTERNAL_PREFIXES
+            .iter()
+            .any(|prefix| name.starts_with(prefix))
+        {
             continue;
         }
         let note = match Key::find(Scope::Broker, name) {
-            Some(key) => of_other_release(name, &key, definitions, file.dialect),
-            None => of_no_release(name, definitions),
+            Some(key) => check_key_exists_in_version(name, &key, definitions, file.dialect),
+            None => check_unknown_key(name, definitions),
         };
         if let Some(note) = note {
-            into.add(file.finding(name, note));
+            findings.add(file.finding(name, note));
         }
     }
 }
 
-fn of_other_release(name: &str, key: &Key, own: Definitions, dialect: Dialect) -> Option<Problem> {
+fn check_key_exists_in_version(
+    name: &str,
+    key: &Key,
+    definitions: Definitions,
+    dialect: Dialect,
+) -> Option<Problem> {
     let version = dialect.version()?;
-    match key.absence(own)? {
+    match key.absence(definitions)? {
         Absence::RemovedIn(removal) => Some(removed(name, &removal)),
-        // A vendor may have the key earlier.
+        // A vendor may have backported the key.
         Absence::ComesWith { .. } if dialect.is_of_vendor => None,
         Absence::ComesWith {
             version: first,
             is_patch: true,
         } => Some(too_new(name, &version.name(), &first)),
         Absence::ComesWith { version: first, .. } => {
-            Some(too_new(name, own.release().name(), &first))
+            Some(too_new(name, definitions.release().name(), &first))
         }
     }
 }
 
-fn of_no_release(name: &str, definitions: Definitions) -> Option<Problem> {
-    if BEFORE_ADVERTISED_LISTENERS.contains(&name) {
+fn check_unknown_key(name: &str, definitions: Definitions) -> Option<Problem> {
+    if LEGACY_ADVERTISED_KEYS.contains(&name) {
         return Some(removed_for_advertised(name));
     }
     if Key::find(Scope::Topic, name).is_none() {
-        let meant = definitions.nearest(Scope::Broker, name)?;
-        return Some(match harm_of_a_change(meant) {
-            Some(harm) => misspelled_for_disks(name, meant, Words(harm)),
-            None => misspelled(name, meant),
+        let suggestion = definitions.nearest(Scope::Broker, name)?;
+        return Some(match consequence_of_change(suggestion) {
+            Some(consequence) => misspelled_for_disks(name, suggestion, Words(consequence)),
+            None => misspelled(name, suggestion),
         });
     }
-    Some(match default_of_topics(name, definitions) {
-        Some(meant) => of_topics_with_default(name, &meant),
+    Some(match broker_key_for_topic_key(name, definitions) {
+        Some(suggestion) => of_topics_with_default(name, &suggestion),
         None => of_topics(name),
     })
 }
 
-/// Returns the key of a node that has the words of a topic's key, such as `log.retention.ms`.
-fn default_of_topics(name: &str, definitions: Definitions) -> Option<String> {
+/// Returns the broker key that resembles a topic key, such as `log.retention.ms` for
+/// `retention.ms`.
+fn broker_key_for_topic_key(name: &str, definitions: Definitions) -> Option<String> {
     let names = ["log.", "log.cleaner."].map(|prefix| [prefix, name].concat());
     let mut names = names.into_iter();
     let prefixed = names.find(|name| definitions.get(Scope::Broker, name).is_some());

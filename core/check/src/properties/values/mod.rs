@@ -1,14 +1,14 @@
-//! The rules about all keys of a node: each value by itself, and values against each other.
-//! [`NodeConfig`] has those about roles, listeners, directories and the quorum.
+//! Validates all values of a node, individually and against each other. Roles, listeners,
+//! directories and the quorum are validated by [`NodeConfig`] instead.
 
 pub(crate) mod broker;
 pub(crate) mod coordinators;
-mod given;
+mod explicit;
 pub(crate) mod ignored;
-pub(crate) mod rules;
-pub(crate) mod start;
+pub(crate) mod startup;
 #[cfg(test)]
 mod tests;
+pub(crate) mod validator;
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -20,13 +20,13 @@ use krabka_format_formatter::diagnostics::Problem;
 
 use super::dialect::{Dialect, refused_by_kafka_4, refused_by_some};
 use super::findings::NodeFindings;
-use super::known::Outline;
 use super::node::NodeConfig;
+use super::partial::NodeView;
 use super::server_properties::ServerProperties;
 use super::surroundings::Surroundings;
 use crate::rule::{Words, declare_rules};
-use given::GivenSettings;
-use rules::{KeyFault, Rules};
+use explicit::ExplicitSettings;
+use validator::{KeyError, Validator};
 
 declare_rules! {
     fn refused_at_start(fault: &Problem) {
@@ -47,39 +47,44 @@ declare_rules! {
     }
 }
 
-/// The earliest release whose rules a node may have, unless it is known to be older.
-const FIRST_ASSUMED: (u16, u16) = (3, 9);
+/// The oldest version whose rules are tried for an unknown version or a vendor's build, unless that
+/// build is older still.
+const OLDEST_ASSUMED_RELEASE: (u16, u16) = (3, 9);
 
-/// Applies the rules. A line that `into` has refused already gets no second fault.
+/// Applies the rules. A line that already has a finding gets no second error.
 pub(crate) fn review(
     file: &ServerProperties<'_>,
-    node: Option<Outline<'_>>,
+    node: Option<NodeView<'_>>,
     surroundings: &Surroundings,
-    into: &mut NodeFindings,
+    findings: &mut NodeFindings,
 ) {
-    let own = file.dialect.definitions();
-    let Some(definitions) = own.or_else(|| Definitions::of_all_releases().next()) else {
+    let target = file.dialect.definitions();
+    let Some(definitions) = target.or_else(|| Definitions::of_all_releases().next()) else {
         return;
     };
-    let refused_lines = into.found.iter().map(|found| found.place().without_key());
+    let refused_lines = findings
+        .reported
+        .iter()
+        .map(|finding| finding.place().without_key());
     let refused_lines: BTreeSet<Place> = refused_lines.collect();
-    let given = GivenSettings::read(file, node, surroundings, into);
-    if own.is_none() {
-        // The table begins after this release. What its first one refuses, this one may still take.
-        for KeyFault { key, problem } in faults(&given, definitions) {
+    let settings = ExplicitSettings::read(file, node, surroundings, findings);
+    if target.is_none() {
+        // This version predates the key definitions. It may accept what the oldest defined version
+        // refuses, so such values are reported as not checked.
+        for KeyError { key, problem } in validate(&settings, definitions) {
             if !refused_lines.contains(&file.places.of(&key).without_key()) {
                 let release = Words(definitions.release().name());
-                into.add(file.finding(&key, refused_later(release, &problem)));
+                findings.add(file.finding(&key, refused_later(release, &problem)));
             }
         }
         return;
     }
-    for verdict in verdicts(&given, definitions) {
-        if !refused_lines.contains(&file.places.of(&verdict.key).without_key()) {
-            into.add(file.finding(&verdict.key, verdict.fault_or_note(file.dialect)));
+    for refusal in find_refusals(&settings, definitions) {
+        if !refused_lines.contains(&file.places.of(&refusal.key).without_key()) {
+            findings.add(file.finding(&refusal.key, refusal.error_or_note(file.dialect)));
         }
     }
-    ignored::review(file, definitions, into);
+    ignored::review(file, definitions, findings);
 }
 
 /// Returns a note for each value that a format does not need, but that Kafka refuses.
@@ -87,15 +92,15 @@ pub(crate) fn notes(file: &ServerProperties<'_>, config: &NodeConfig) -> Vec<Con
     let Some(definitions) = file.dialect.definitions() else {
         return Vec::new();
     };
-    let given = GivenSettings::read(
+    let settings = ExplicitSettings::read(
         file,
-        Some(config.outline()),
+        Some(config.view()),
         &Surroundings::default(),
         &mut NodeFindings::default(),
     );
-    let verdicts = verdicts(&given, definitions).into_iter();
-    verdicts
-        .map(|verdict| file.finding(&verdict.key, verdict.note()))
+    let refusals = find_refusals(&settings, definitions).into_iter();
+    refusals
+        .map(|refusal| file.finding(&refusal.key, refusal.note()))
         .collect()
 }
 
@@ -103,22 +108,23 @@ pub(crate) fn notes(file: &ServerProperties<'_>, config: &NodeConfig) -> Vec<Con
 #[derive(Debug)]
 struct KeyRefusal {
     key: String,
-    /// The reason of the latest of these releases.
+    /// The error of the latest version in `releases`.
     problem: Problem,
     releases: Vec<&'static str>,
-    /// True if the node's own Kafka is known to be among them.
+    /// True if every version that the node may run refuses the key.
     is_certain: bool,
 }
 
 impl KeyRefusal {
-    fn fault_or_note(&self, dialect: Dialect) -> Problem {
+    fn error_or_note(&self, dialect: Dialect) -> Problem {
         if self.is_certain {
             return self.problem.clone();
         }
         // Without a version, `--strict` must not pass what only Kafka 3.x accepts.
         let releases = Definitions::of_all_releases().map(Definitions::release);
-        let mut current = releases.filter(|release| !release.config().has_zookeeper_mode);
-        if !dialect.is_known && current.all(|release| self.releases.contains(&release.name())) {
+        let mut since_kafka_4 = releases.filter(|release| !release.config().has_zookeeper_mode);
+        if !dialect.is_known && since_kafka_4.all(|release| self.releases.contains(&release.name()))
+        {
             return refused_by_kafka_4(&self.problem);
         }
         self.note()
@@ -132,46 +138,46 @@ impl KeyRefusal {
     }
 }
 
-/// Judges the keys. If the release is not known, or a vendor may have changed it, only what every
-/// release refuses is certain.
-fn verdicts(given: &GivenSettings<'_>, own: Definitions) -> Vec<KeyRefusal> {
-    let dialect = given.file.dialect;
+/// Validates the keys against each version that the node may run. For an unknown version or a
+/// vendor's build, a refusal is certain only if all candidate versions agree.
+fn find_refusals(settings: &ExplicitSettings<'_>, target: Definitions) -> Vec<KeyRefusal> {
+    let dialect = settings.file.dialect;
     let releases: Vec<Definitions> = if dialect.is_apaches() {
-        [own].into()
+        [target].into()
     } else {
-        let is_near = |other: &Definitions| {
+        let is_candidate = |other: &Definitions| {
             let other = other.release();
-            other.numbers() >= FIRST_ASSUMED || other >= own.release()
+            other.numbers() >= OLDEST_ASSUMED_RELEASE || other >= target.release()
         };
-        let near = Definitions::of_all_releases().filter(is_near);
-        near.map(|release| release.with_patch(None)).collect()
+        let candidates = Definitions::of_all_releases().filter(is_candidate);
+        candidates.map(|release| release.with_patch(None)).collect()
     };
-    let mut verdicts = BTreeMap::<String, KeyRefusal>::new();
+    let mut refusals = BTreeMap::<String, KeyRefusal>::new();
     for definitions in &releases {
-        for KeyFault { key, problem } in faults(given, *definitions) {
-            let verdict = verdicts.entry(key.clone()).or_insert(KeyRefusal {
+        for KeyError { key, problem } in validate(settings, *definitions) {
+            let refusal = refusals.entry(key.clone()).or_insert(KeyRefusal {
                 key,
                 problem: problem.clone(),
                 releases: Vec::new(),
                 is_certain: false,
             });
-            verdict.problem = problem;
-            verdict.releases.push(definitions.release().name());
-            verdict.is_certain = verdict.releases.len() == releases.len();
+            refusal.problem = problem;
+            refusal.releases.push(definitions.release().name());
+            refusal.is_certain = refusal.releases.len() == releases.len();
         }
     }
-    let concerns_node = |verdict: &KeyRefusal| {
-        !dialect.is_known || verdict.releases.contains(&own.release().name())
+    let concerns_node = |refusal: &KeyRefusal| {
+        !dialect.is_known || refusal.releases.contains(&target.release().name())
     };
-    verdicts.into_values().filter(concerns_node).collect()
+    refusals.into_values().filter(concerns_node).collect()
 }
 
-/// Returns what one release refuses: at most one fault for each key.
-fn faults(given: &GivenSettings<'_>, definitions: Definitions) -> Vec<KeyFault> {
-    let mut rules = Rules::new(given, definitions);
-    rules.check_each_value();
-    coordinators::check(&mut rules);
-    broker::check(&mut rules);
-    start::check(&mut rules);
-    rules.into_faults()
+/// Validates the keys against one version. Returns at most one error per key.
+fn validate(settings: &ExplicitSettings<'_>, definitions: Definitions) -> Vec<KeyError> {
+    let mut validator = Validator::new(settings, definitions);
+    validator.check_each_value();
+    coordinators::check(&mut validator);
+    broker::check(&mut validator);
+    startup::check(&mut validator);
+    validator.into_errors()
 }

@@ -1,4 +1,5 @@
-//! The messages of faults are Kafka's. `tests/kafka/tests/keys` compares every key with Kafka.
+//! Tests of the value rules. The expected error messages are Kafka's. `tests/kafka/tests/keys`
+//! compares every key with Kafka itself.
 
 use alloc::format;
 use alloc::string::String;
@@ -16,16 +17,16 @@ const PROVIDER: [&str; 2] = [
     "config.providers.e.class=org.apache.kafka.common.config.provider.EnvVarConfigProvider",
 ];
 
-fn reviewed(file: &ServerProperties<'_>, surroundings: &Surroundings) -> NodeFindings {
+fn run_rules(file: &ServerProperties<'_>, surroundings: &Surroundings) -> NodeFindings {
     let mut findings = NodeFindings::default();
-    let config = findings.keep(NodeConfig::read(file));
-    let outline = config.as_ref().map(NodeConfig::outline);
-    super::review(file, outline, surroundings, &mut findings);
+    let config = findings.ok_or_report(NodeConfig::read(file));
+    let view = config.as_ref().map(NodeConfig::view);
+    super::review(file, view, surroundings, &mut findings);
     findings
 }
 
 fn lines(findings: &NodeFindings) -> Vec<String> {
-    let found = findings.found.iter();
+    let found = findings.reported.iter();
     found
         .map(|found| {
             format!(
@@ -38,23 +39,26 @@ fn lines(findings: &NodeFindings) -> Vec<String> {
         .collect()
 }
 
-fn found(version: &str, changes: &[&str]) -> Vec<String> {
-    lines(&reviewed(&file(version, changes), &Surroundings::default()))
+fn messages(version: &str, changes: &[&str]) -> Vec<String> {
+    lines(&run_rules(
+        &file(version, changes),
+        &Surroundings::default(),
+    ))
 }
 
 #[track_caller]
 fn assert_silent(version: &str, changes: &[&str]) {
-    assert_eq!(found(version, changes), [""; 0]);
+    assert_eq!(messages(version, changes), [""; 0]);
 }
 
 #[test]
-fn reports_each_fault_once_in_its_line() {
+fn reports_each_error_once_at_its_line() {
     let changes = [
         "node.id=one",
         "log.retention.bytes=10GB",
         "replica.socket.timeout.ms=100",
     ];
-    let found = found("4.3.1", &changes);
+    let found = messages("4.3.1", &changes);
     assert!(found[0].starts_with("2 server-properties: Invalid value one"));
     assert_eq!(
         found[1..],
@@ -69,10 +73,10 @@ fn reports_each_fault_once_in_its_line() {
 }
 
 #[test]
-fn without_a_release_only_what_every_release_refuses_is_a_fault() {
+fn without_a_version_an_error_needs_all_versions_to_agree() {
     let mut file = file("4.4.0", &["log.segment.bytes=4000", "num.partitions=0"]);
     file.dialect = Dialect::NOT_KNOWN;
-    let found = lines(&reviewed(&file, &Surroundings::default()));
+    let found = lines(&run_rules(&file, &Surroundings::default()));
     assert_eq!(found.len(), 2);
     assert!(found[0].starts_with("10 value-refused: every Apache Kafka 4.x"));
     assert!(found[1].starts_with("11 server-properties: Invalid value 0"));
@@ -81,32 +85,32 @@ fn without_a_release_only_what_every_release_refuses_is_a_fault() {
 #[test]
 fn a_vendors_build_may_accept_what_another_release_does() {
     let change = ["group.coordinator.rebalance.protocols=classic,streams"];
-    assert!(found("4.0.0", &change)[0].starts_with("10 server-properties"));
-    assert!(found("8.0.0", &change)[0].starts_with("10 value-refused"));
+    assert!(messages("4.0.0", &change)[0].starts_with("10 server-properties"));
+    assert!(messages("8.0.0", &change)[0].starts_with("10 value-refused"));
     assert_silent("8.1.0", &change);
 }
 
 #[test]
-fn a_value_that_a_later_release_refuses_is_a_gap_in_an_earlier_one() {
+fn a_version_without_definitions_reports_invalid_values_as_unchecked() {
     assert_silent("3.4.1", &["num.partitions=1"]);
-    let findings = found("3.4.1", &["num.partitions=0"]);
+    let findings = messages("3.4.1", &["num.partitions=0"]);
     assert_eq!(findings.len(), 1, "{findings:?}");
     assert!(findings[0].contains(" not-checked: "), "{findings:?}");
 }
 
 #[test]
-fn no_rule_rests_on_a_default_if_keys_may_be_missing() {
+fn assumes_no_default_if_keys_may_be_missing() {
     let surroundings = Surroundings {
         is_complete: false,
         ..Surroundings::default()
     };
-    let found = |changes| lines(&reviewed(&file("4.3.1", changes), &surroundings)).len();
+    let count_findings = |changes| lines(&run_rules(&file("4.3.1", changes), &surroundings)).len();
     assert_eq!(
-        found(&["replica.fetch.wait.max.ms=40000", "log.retention.hours=0"]),
+        count_findings(&["replica.fetch.wait.max.ms=40000", "log.retention.hours=0"]),
         0
     );
     assert_eq!(
-        found(&["replica.fetch.wait.max.ms=2", "replica.lag.time.max.ms=1"]),
+        count_findings(&["replica.fetch.wait.max.ms=2", "replica.lag.time.max.ms=1"]),
         1
     );
 }
@@ -117,8 +121,8 @@ fn resolves_a_provider_only_on_the_node() {
         "4.3.1",
         &[PROVIDER[0], PROVIDER[1], "num.partitions=${e:DATA}"],
     );
-    let elsewhere = reviewed(&file, &Surroundings::default());
-    assert!(elsewhere.found.is_empty());
+    let elsewhere = run_rules(&file, &Surroundings::default());
+    assert!(elsewhere.reported.is_empty());
     assert!(
         elsewhere
             .not_checked
@@ -128,7 +132,7 @@ fn resolves_a_provider_only_on_the_node() {
         reads_files: true,
         ..Surroundings::default()
     };
-    assert!(lines(&reviewed(&file, &on_node))[0].contains("Invalid value /from/variable"));
+    assert!(lines(&run_rules(&file, &on_node))[0].contains("Invalid value /from/variable"));
 }
 
 #[test]
@@ -139,13 +143,13 @@ fn shows_no_secret() {
         "password.encoder.secret=hunter2",
         "num.partitions=3\\\nssl.truststore.password=hunter2",
     ];
-    let found = found("4.3.1", &changes);
+    let found = messages("4.3.1", &changes);
     assert_eq!(found.len(), 3);
     assert!(!found.concat().contains("hunter2"), "{found:?}");
 }
 
 #[test]
-fn notes_a_key_that_was_probably_meant_otherwise() {
+fn suggests_the_intended_key() {
     for (line, end) in [
         ("log.retention.hour=1", "Did you mean log.retention.hours?"),
         ("num.partitoins=1", "Did you mean num.partitions?"),
@@ -161,7 +165,7 @@ fn notes_a_key_that_was_probably_meant_otherwise() {
         ("retention.ms=1", "Did you mean log.retention.ms?"),
         ("log.remote.copy.lag.ms=1", "which was added in Kafka 4.4."),
     ] {
-        let found = found("4.3.1", &[line]).concat();
+        let found = messages("4.3.1", &[line]).concat();
         assert!(
             found.starts_with("10 unknown-key") && found.ends_with(end),
             "{found}"
@@ -174,7 +178,7 @@ fn notes_a_key_that_the_release_has_removed() {
     let change = ["zookeeper.connect=localhost:2181"];
     assert_silent("3.9.1", &change);
     assert_eq!(
-        found("4.3.1", &change),
+        messages("4.3.1", &change),
         ["10 removed-key: zookeeper.connect was removed in Kafka 4.0, and has no effect."]
     );
 }

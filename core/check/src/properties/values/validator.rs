@@ -1,5 +1,8 @@
-//! What the rules of one release read and find. A rule is left out if a value that it needs is
-//! not known, is refused by itself, or belongs to a key that the release lacks.
+//! The [`Validator`] gives rules the values of a node as one Kafka version reads them, and collects
+//! their errors.
+//!
+//! Its getters return `None` if a value is unknown or invalid, or if the version lacks the key. The
+//! rule that needs the value is then skipped.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -11,7 +14,7 @@ use krabka_format_formatter::diagnostics::{Detail, Problem};
 use krabka_format_formatter::features::ConfigBehavior;
 use krabka_format_formatter::java::text::trim;
 
-use super::given::GivenSettings;
+use super::explicit::ExplicitSettings;
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -35,45 +38,45 @@ declare_rules! {
     }
 }
 
-/// A refusal, and the key of the file that it is about.
+/// An error, and the key that it is reported on.
 #[derive(Debug)]
-pub(super) struct KeyFault {
+pub(super) struct KeyError {
     pub(super) key: String,
     pub(super) problem: Problem,
 }
 
-/// The number that a key has. It is displayed as a clause, such as `a.b is 5 by default`.
+/// The numeric value of a key. It is displayed as a clause, such as `a.b is 5 by default`.
 #[derive(Debug, Clone, Copy)]
 pub(super) struct Number<'k> {
     pub(super) key: &'k str,
     pub(super) value: i64,
-    is_given: bool,
+    is_explicit: bool,
 }
 
 impl fmt::Display for Number<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let source = if self.is_given { "" } else { " by default" };
+        let source = if self.is_explicit { "" } else { " by default" };
         write!(f, "{} is {}{source}", self.key, self.value)
     }
 }
 
-/// The settings of a node as one release reads them, and the faults so far.
+/// The settings of a node as one Kafka version reads them, and the errors so far.
 #[derive(Debug)]
-pub(super) struct Rules<'a> {
-    given: &'a GivenSettings<'a>,
+pub(super) struct Validator<'a> {
+    given: &'a ExplicitSettings<'a>,
     pub(super) definitions: Definitions,
-    /// The values that the release accepts by themselves.
+    /// The explicit values that passed [`Self::check_each_value`].
     accepted: BTreeMap<&'a str, &'a str>,
-    faults: BTreeMap<String, Problem>,
+    errors: BTreeMap<String, Problem>,
 }
 
-impl<'a> Rules<'a> {
-    pub(super) const fn new(given: &'a GivenSettings<'a>, definitions: Definitions) -> Self {
+impl<'a> Validator<'a> {
+    pub(super) const fn new(given: &'a ExplicitSettings<'a>, definitions: Definitions) -> Self {
         Self {
             given,
             definitions,
             accepted: BTreeMap::new(),
-            faults: BTreeMap::new(),
+            errors: BTreeMap::new(),
         }
     }
 
@@ -93,10 +96,10 @@ impl<'a> Rules<'a> {
         }
     }
 
-    pub(super) fn into_faults(self) -> Vec<KeyFault> {
-        let faults = self.faults.into_iter();
-        faults
-            .map(|(key, problem)| KeyFault { key, problem })
+    pub(super) fn into_errors(self) -> Vec<KeyError> {
+        let errors = self.errors.into_iter();
+        errors
+            .map(|(key, problem)| KeyError { key, problem })
             .collect()
     }
 
@@ -108,8 +111,7 @@ impl<'a> Rules<'a> {
         self.given.settings.contains_key(key)
     }
 
-    /// Returns whether the file has a key with this beginning.
-    pub(super) fn has_any(&self, prefix: &str) -> bool {
+    pub(super) fn has_key_with_prefix(&self, prefix: &str) -> bool {
         let mut from_prefix = self.given.settings.range(prefix..);
         from_prefix
             .next()
@@ -121,8 +123,8 @@ impl<'a> Rules<'a> {
         self.given.is_complete && !self.has(key)
     }
 
-    /// Returns the value that the file gives a key.
-    pub(super) fn given(&self, key: &str) -> Option<&'a str> {
+    /// Returns the value of a key that the file sets.
+    pub(super) fn explicit(&self, key: &str) -> Option<&'a str> {
         self.accepted.get(key).copied()
     }
 
@@ -131,20 +133,20 @@ impl<'a> Rules<'a> {
         if self.lacks(key) {
             return self.definitions.get(Scope::Broker, key)?.default();
         }
-        self.given(key)
+        self.explicit(key)
     }
 
-    /// Returns the items that the file gives a key.
+    /// Returns the items of a list that the file sets.
     pub(super) fn items(&self, key: &str) -> Option<Vec<&'a str>> {
-        Some(match self.given(key)? {
+        Some(match self.explicit(key)? {
             "" => Vec::new(),
             text => text.split(',').map(trim).collect(),
         })
     }
 
     /// Returns whether the file sets a key to `true`.
-    pub(super) fn is_on(&self, key: &str) -> bool {
-        self.given(key)
+    pub(super) fn is_enabled(&self, key: &str) -> bool {
+        self.explicit(key)
             .is_some_and(|value| value.eq_ignore_ascii_case("true"))
     }
 
@@ -153,7 +155,7 @@ impl<'a> Rules<'a> {
         Some(Number {
             key,
             value,
-            is_given: self.has(key),
+            is_explicit: self.has(key),
         })
     }
 
@@ -163,7 +165,8 @@ impl<'a> Rules<'a> {
         self.number(first.or(keys.last())?)
     }
 
-    /// Returns the numbers of two keys, unless both are defaults, which fit each other.
+    /// Returns the values of two keys. Returns `None` if neither is set, since defaults never
+    /// conflict.
     pub(super) fn numbers<'k>(&self, keys: [&'k str; 2]) -> Option<[Number<'k>; 2]> {
         let [first, second] = keys;
         if !self.has(first) && !self.has(second) {
@@ -172,18 +175,19 @@ impl<'a> Rules<'a> {
         Some([self.number(first)?, self.number(second)?])
     }
 
-    /// Refuses a key, unless it has a fault already.
+    /// Reports an error, unless the key already has one.
     pub(super) fn refuse(&mut self, key: &str, problem: Problem) {
-        self.faults.entry(key.into()).or_insert(problem);
+        self.errors.entry(key.into()).or_insert(problem);
     }
 
-    /// Refuses the first of two keys that the file has. Kafka's message lacks their numbers.
-    pub(super) fn refuse_pair(&mut self, [first, second]: [Number<'_>; 2], fault: &Problem) {
-        let key = if first.is_given {
+    /// Reports a conflict on the first of the two keys that is set. Adds both values, which Kafka's
+    /// message lacks.
+    pub(super) fn refuse_pair(&mut self, [first, second]: [Number<'_>; 2], problem: &Problem) {
+        let key = if first.is_explicit {
             first.key
         } else {
             second.key
         };
-        self.refuse(key, with_numbers(fault, &first, &second));
+        self.refuse(key, with_numbers(problem, &first, &second));
     }
 }

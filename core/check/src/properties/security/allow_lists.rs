@@ -1,5 +1,5 @@
-//! The login modules and the URLs of OAuth that only a system property allows (`JaasContext`,
-//! `ConfigurationUtils`).
+//! Checks login modules and OAuth URLs against the allow and deny lists that Kafka reads from Java
+//! system properties (`JaasContext`, `ConfigurationUtils`).
 
 use alloc::format;
 use alloc::string::String;
@@ -8,8 +8,8 @@ use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::java::text::trim;
 
-use super::java_options::Property;
-use super::settings::{ListenerSettings, Unknown, secret, text};
+use super::java_options::SystemProperty;
+use super::settings::{ListenerSettings, UnknownValue, secret, text};
 use crate::properties::findings::NodeFindings;
 use crate::properties::server_properties::ServerProperties;
 use crate::properties::surroundings::Surroundings;
@@ -61,23 +61,23 @@ const LDAP: &str = "com.sun.security.auth.module.LdapLoginModule";
 
 const OAUTH_PACKAGE: &str = "org.apache.kafka.common.security.oauthbearer.";
 
-/// A URL that one of Kafka's own handlers opens at the start.
-struct Endpoint {
+/// A URL that one of Kafka's built-in callback handlers opens at startup.
+struct OauthEndpoint {
     url_key: &'static str,
     handler_key: &'static str,
     handler: &'static str,
-    /// The key of a class that does the handler's work, and may not need the URL.
+    /// The key of a plugin that takes over the handler's work, and may not need the URL.
     plugin_key: &'static str,
 }
 
-const ENDPOINTS: [Endpoint; 2] = [
-    Endpoint {
+const ENDPOINTS: [OauthEndpoint; 2] = [
+    OauthEndpoint {
         url_key: "sasl.oauthbearer.jwks.endpoint.url",
         handler_key: "sasl.server.callback.handler.class",
         handler: "OAuthBearerValidatorCallbackHandler",
         plugin_key: "sasl.oauthbearer.jwt.validator.class",
     },
-    Endpoint {
+    OauthEndpoint {
         url_key: "sasl.oauthbearer.token.endpoint.url",
         handler_key: "sasl.login.callback.handler.class",
         handler: "OAuthBearerLoginCallbackHandler",
@@ -85,8 +85,8 @@ const ENDPOINTS: [Endpoint; 2] = [
     },
 ];
 
-/// Judges the module of the login entry in `key`.
-pub(super) fn review_module(
+/// Checks that the login module configured in `key` is allowed.
+pub(super) fn check_module(
     file: &ServerProperties<'_>,
     key: &str,
     module: &str,
@@ -95,70 +95,74 @@ pub(super) fn review_module(
     let dialect = file.dialect;
     let behavior = dialect.config();
     let allowed = if behavior.has_allowed_login_modules {
-        Property::list(ALLOWED_MODULES, surroundings)
+        SystemProperty::list(ALLOWED_MODULES, surroundings)
     } else {
-        Property::NotSet
+        SystemProperty::NotSet
     };
-    if let Property::Set(_) = allowed {
+    if let SystemProperty::Set(_) = allowed {
         let refusal = module_not_allowed(key, Words(ALLOWED_MODULES));
-        return (!allowed.has(module)).then(|| finding(file, key, refusal, true));
+        return (!allowed.has(module)).then(|| error_or_note(file, key, refusal, true));
     }
-    let disallowed = Property::list(DISALLOWED_MODULES, surroundings);
-    // `None` if the third number of the version decides.
+    let disallowed = SystemProperty::list(DISALLOWED_MODULES, surroundings);
+    // `None` if the answer depends on an unknown patch version.
     let is_refused = match disallowed {
-        Property::Set(_) => Some(behavior.disallows_jndi_login && disallowed.has(module)),
-        _ if module == LDAP => dialect.is_among(behavior.disallows_ldap_login),
+        SystemProperty::Set(_) => Some(behavior.disallows_jndi_login && disallowed.has(module)),
+        _ if module == LDAP => dialect.has_patch_in(behavior.disallows_ldap_login),
         _ => Some(behavior.disallows_jndi_login && module == JNDI),
     };
-    let is_seen = |property| !matches!(property, Property::NotKnown);
-    let is_certain = is_refused.is_some() && is_seen(allowed) && is_seen(disallowed);
+    let is_known = |property| !matches!(property, SystemProperty::Unknown);
+    let is_certain = is_refused.is_some() && is_known(allowed) && is_known(disallowed);
     let refusal = || module_disallowed(key, Words(DISALLOWED_MODULES));
-    (is_refused != Some(false)).then(|| finding(file, key, refusal(), is_certain))
+    (is_refused != Some(false)).then(|| error_or_note(file, key, refusal(), is_certain))
 }
 
-/// Judges the URLs of a listener that serves OAUTHBEARER.
-pub(super) fn review_urls(
+/// Checks that the URLs of a listener that serves OAUTHBEARER are allowed.
+pub(super) fn check_urls(
     listener: &ListenerSettings<'_>,
     surroundings: &Surroundings,
-    into: &mut NodeFindings,
-) -> Result<(), Unknown> {
-    let (file, allowed) = (listener.file, Property::list(ALLOWED_URLS, surroundings));
+    findings: &mut NodeFindings,
+) -> Result<(), UnknownValue> {
+    let file = listener.file;
+    let allowed = SystemProperty::list(ALLOWED_URLS, surroundings);
     let behavior = file.dialect.config();
     let is_limited = match allowed {
-        Property::Set(_) => file.dialect.is_among(behavior.has_allowed_urls) == Some(true),
-        Property::NotKnown | Property::NotSet => behavior.allows_no_url_by_default,
+        SystemProperty::Set(_) => {
+            file.dialect.has_patch_in(behavior.has_allowed_urls) == Some(true)
+        }
+        SystemProperty::Unknown | SystemProperty::NotSet => behavior.allows_no_url_by_default,
     };
     if !is_limited {
         return Ok(());
     }
     for endpoint in &ENDPOINTS {
-        let handler = text(file, &of_oauth(listener, endpoint.handler_key))?.unwrap_or_default();
-        let is_kafkas = handler.strip_prefix(OAUTH_PACKAGE) == Some(endpoint.handler);
-        if !is_kafkas || file.has(&key_that_counts(listener, endpoint.plugin_key)) {
+        let handler = text(file, &oauth_key(listener, endpoint.handler_key))?.unwrap_or_default();
+        let is_builtin = handler.strip_prefix(OAUTH_PACKAGE) == Some(endpoint.handler);
+        if !is_builtin || file.has(&effective_oauth_key(listener, endpoint.plugin_key)) {
             continue;
         }
         // A URL may have a password in it.
-        let key = key_that_counts(listener, endpoint.url_key);
+        let key = effective_oauth_key(listener, endpoint.url_key);
         if secret(file, &key)?.is_some_and(|url| !allowed.has(trim(url.reveal()))) {
             let refusal = url_not_allowed(&key, Words(ALLOWED_URLS));
-            let is_seen = !matches!(allowed, Property::NotKnown);
-            into.add(finding(file, &key, refusal, is_seen));
+            let is_known = !matches!(allowed, SystemProperty::Unknown);
+            findings.add(error_or_note(file, &key, refusal, is_known));
         }
     }
     Ok(())
 }
 
-fn of_oauth(listener: &ListenerSettings<'_>, general: &str) -> String {
-    format!("{}oauthbearer.{general}", listener.prefix)
+fn oauth_key(listener: &ListenerSettings<'_>, base_key: &str) -> String {
+    format!("{}oauthbearer.{base_key}", listener.prefix)
 }
 
-fn key_that_counts(listener: &ListenerSettings<'_>, general: &str) -> String {
-    let own = Some(of_oauth(listener, general)).filter(|key| listener.file.has(key));
-    own.unwrap_or_else(|| listener.key(general))
+fn effective_oauth_key(listener: &ListenerSettings<'_>, base_key: &str) -> String {
+    let own = Some(oauth_key(listener, base_key)).filter(|key| listener.file.has(key));
+    own.unwrap_or_else(|| listener.effective_key(base_key))
 }
 
-/// Another release, or a vendor's build, may have other defaults.
-fn finding(
+/// Returns an error only if the refusal is certain. An unknown version or a vendor's build may have
+/// other defaults, and so gets a note.
+fn error_or_note(
     file: &ServerProperties<'_>,
     key: &str,
     refusal: Problem,

@@ -1,4 +1,4 @@
-//! The files that may describe a node, but that only another program can turn into its keys.
+//! Reports the files that may describe a node, but that `check` cannot evaluate, such as templates.
 
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
 
@@ -52,33 +52,33 @@ declare_rules! {
     }
 }
 
-/// The kind of such a file.
+/// The reason why a file cannot be evaluated.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
-pub enum Unread {
+pub enum Unsupported {
     /// A template of Helm, Jinja or the like.
     Template,
-    /// The directory of a chart of Helm.
+    /// The directory of a Helm chart.
     Chart,
-    /// A script for a shell, or a Dockerfile.
+    /// A shell script or a Dockerfile.
     Script,
     /// YAML that is neither a compose file nor a manifest, such as the values of a chart.
     OtherYaml,
-    /// A file beyond the limit, which the user has not named by itself.
+    /// A file above the size limit, which was found by a search or passed by a hook.
     TooLarge,
-    /// The file of a broker with `ZooKeeper`, which the user has not named by itself.
+    /// The configuration of a broker in `ZooKeeper` mode, which was found by a search.
     ZooKeeper,
-    /// The log of a node.
+    /// A server log.
     Log,
 }
 
-impl Unread {
+impl Unsupported {
     /// Returns the result for such a file: one note with what to run instead.
     pub fn check(self, path: &str) -> Checked {
-        alone(&self.gap(path))
+        single_finding_result(&self.note(path))
     }
 
-    pub(crate) fn gap(self, path: &str) -> ConfigFinding {
+    pub(crate) fn note(self, path: &str) -> ConfigFinding {
         let problem = match self {
             Self::Template => template(),
             Self::Chart => chart(),
@@ -92,8 +92,7 @@ impl Unread {
     }
 }
 
-/// Returns the result that has only this finding.
-pub(crate) fn alone(found: &ConfigFinding) -> Checked {
+pub(crate) fn single_finding_result(found: &ConfigFinding) -> Checked {
     let mut cluster = Cluster::default();
     cluster.add_found(found);
     finish(cluster)

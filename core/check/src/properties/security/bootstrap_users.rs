@@ -1,12 +1,13 @@
-//! The SCRAM users of a format against the SASL settings of its node.
+//! Derives what a node's SASL settings require of the SCRAM users that its format creates. These
+//! expectations are checked later, against the format command or the formatted disk.
 
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::{Expectation, Expected, Suspicion};
 use krabka_format_formatter::records::ScramMechanism;
 
-use super::sasl::{self, ENABLED};
-use super::settings::{ListenerSettings, Unknown};
+use super::sasl::{self, ENABLED_MECHANISMS};
+use super::settings::{ListenerSettings, UnknownValue};
 use crate::properties::findings::NodeFindings;
 use crate::rule::declare_rules;
 
@@ -42,50 +43,51 @@ declare_rules! {
 
 const MECHANISMS: [ScramMechanism; 2] = [ScramMechanism::Sha256, ScramMechanism::Sha512];
 
-/// Adds what the listeners of a controller expect of the users of its format. Other nodes' bootstrap
-/// records never reach the cluster.
-pub(super) fn review(
+/// Adds the expectations of a controller's listeners. Broker-only nodes are skipped, because their
+/// bootstrap records never reach the cluster.
+pub(super) fn check(
     listeners: &[ListenerSettings<'_>],
-    into: &mut NodeFindings,
-) -> Result<(), Unknown> {
+    findings: &mut NodeFindings,
+) -> Result<(), UnknownValue> {
     let with_sasl: Vec<&ListenerSettings<'_>> = listeners
         .iter()
         .filter(|listener| listener.roles.is_controller && listener.protocol.has_sasl())
         .collect();
     for listener in &with_sasl {
-        expect_own_login(listener, into)?;
+        expect_own_login(listener, findings)?;
     }
-    expect_enabled_mechanisms(&with_sasl, into)
+    expect_enabled_mechanisms(&with_sasl, findings)
 }
 
+/// Expects a credential that matches the login with which the node connects to its peers.
 fn expect_own_login(
     listener: &ListenerSettings<'_>,
-    into: &mut NodeFindings,
-) -> Result<(), Unknown> {
-    let own = sasl::own_mechanism(listener)?;
+    findings: &mut NodeFindings,
+) -> Result<(), UnknownValue> {
+    let outbound = sasl::outbound_mechanism(listener)?;
     let mechanism = MECHANISMS
         .into_iter()
-        .find(|it| Some(it.name()) == own.as_deref());
-    // A class of the user's may take the credentials from elsewhere.
-    let Some(mechanism) = mechanism.filter(|_| !sasl::has_own_classes(listener)) else {
+        .find(|scram| Some(scram.name()) == outbound.as_deref());
+    // A custom class may take the credentials from elsewhere.
+    let Some(mechanism) = mechanism.filter(|_| !sasl::has_custom_classes(listener)) else {
         return Ok(());
     };
-    let place = listener.place(&sasl::login_key(listener, mechanism.name()));
+    let place = listener.place(&sasl::jaas_config_key(listener, mechanism.name()));
     let mut expect = |expected, problem| {
-        into.suspicions.push(Suspicion::of_format(Expectation {
+        findings.suspicions.push(Suspicion::of_format(Expectation {
             place: place.clone(),
             expected,
             problem,
         }));
     };
-    let user = sasl::own_user(listener);
-    // `review_scram` reports a missing user of the controller listener.
-    if !listener.leads_to_quorum {
+    let user = sasl::outbound_user(listener);
+    // `check_controller_scram` reports a missing user of the controller listener.
+    if !listener.connects_to_quorum {
         let user = user.clone();
         let problem = broker_user_missing(&listener.name, mechanism.name());
         expect(Expected::Credential { mechanism, user }, problem);
     }
-    if let (Some(user), Some(password)) = (user, sasl::own_password(listener)) {
+    if let (Some(user), Some(password)) = (user, sasl::outbound_password(listener)) {
         let problem = own_password_differs(&listener.name, mechanism.name());
         expect(
             Expected::Password {
@@ -99,14 +101,14 @@ fn expect_own_login(
     Ok(())
 }
 
-/// Only a node that is also a broker shows the listeners of the clients. If none of them has SASL, no
-/// client needs a login yet.
+/// Expects that every user has a credential for an enabled mechanism. This applies only if the node
+/// is also a broker with a SASL listener: otherwise, no client is known to need a login.
 fn expect_enabled_mechanisms(
     with_sasl: &[&ListenerSettings<'_>],
-    into: &mut NodeFindings,
-) -> Result<(), Unknown> {
+    findings: &mut NodeFindings,
+) -> Result<(), UnknownValue> {
     let is_for_clients = |listener: &&&ListenerSettings<'_>| {
-        listener.roles.is_broker && listener.is_bound && !listener.leads_to_quorum
+        listener.roles.is_broker && listener.is_bound && !listener.connects_to_quorum
     };
     let Some(for_clients) = with_sasl.iter().find(is_for_clients) else {
         return Ok(());
@@ -117,8 +119,8 @@ fn expect_enabled_mechanisms(
         let is_enabled = |mechanism: &ScramMechanism| names.iter().any(|it| it == mechanism.name());
         enabled.extend(MECHANISMS.into_iter().filter(is_enabled));
     }
-    into.suspicions.push(Suspicion::of_format(Expectation {
-        place: for_clients.place(ENABLED),
+    findings.suspicions.push(Suspicion::of_format(Expectation {
+        place: for_clients.place(ENABLED_MECHANISMS),
         expected: Expected::Mechanisms(enabled),
         problem: mechanism_not_enabled(),
     }));

@@ -1,9 +1,10 @@
-//! The variables that Kubernetes sets for each Service of a namespace, unless the pod has
-//! `enableServiceLinks: false`. Those of `kafka` and `kafka-x` begin with `KAFKA_`.
+//! Recognises *service links*: the variables that Kubernetes sets for each Service in a namespace,
+//! unless the pod has `enableServiceLinks: false`. For a Service named `kafka` or `kafka-x` they
+//! begin with `KAFKA_`, so start scripts mistake them for settings.
 
 use alloc::format;
 
-use super::shell::Shell;
+use super::shell::ScriptState;
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -18,7 +19,7 @@ declare_rules! {
 }
 
 /// Returns whether a variable is the `NAME_PORT` of a Service, such as `tcp://ADDRESS:9092`.
-pub(super) fn is_address(shell: &Shell<'_>, name: &str) -> bool {
+pub(super) fn is_address(shell: &ScriptState<'_>, name: &str) -> bool {
     let (Some(service), Some(_)) = (name.strip_suffix("_PORT"), shell.get(name)) else {
         return false;
     };
@@ -28,8 +29,8 @@ pub(super) fn is_address(shell: &Shell<'_>, name: &str) -> bool {
     }
 }
 
-/// Returns whether a variable is any of those of a Service.
-pub(super) fn is_link(shell: &Shell<'_>, name: &str) -> bool {
+/// Returns whether a variable is a service link of any kind.
+pub(super) fn is_link(shell: &ScriptState<'_>, name: &str) -> bool {
     let ends = name
         .match_indices("_PORT")
         .chain(name.match_indices("_SERVICE_"));
@@ -37,9 +38,9 @@ pub(super) fn is_link(shell: &Shell<'_>, name: &str) -> bool {
     services.any(|service| is_address(shell, &format!("{service}_PORT")))
 }
 
-/// Refuses the address of a Service in a variable that the script takes for something else. Returns
-/// whether it is one.
-pub(super) fn refuse_address(shell: &mut Shell<'_>, name: &str) -> bool {
+/// Records a script failure if the variable holds a Service's address, which the script would
+/// misread. Returns whether it does.
+pub(super) fn refuse_address(shell: &mut ScriptState<'_>, name: &str) -> bool {
     let is_refused = is_address(shell, name);
     if is_refused {
         shell.refuse(name, address_of_service(name));

@@ -1,4 +1,5 @@
-//! The findings of commit e6c78285's interface, whose place is the number of a line.
+//! The finding types of the 0.2.0 API, which are located by a bare line number. `ConfigFinding`
+//! replaces them since 0.3.0.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -9,17 +10,17 @@ use krabka_format_formatter::diagnostics::Problem;
 
 use super::refusal::Refusal;
 
-/// The refusal of a `server.properties`, and the line that it is about.
+/// An error in a `server.properties`, with its line.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct RefusedLine {
-    /// The number of the line, from 1. The first line stands for the whole file.
+    /// The line number, from 1. An error about the whole file has line 1.
     pub line: usize,
     /// The reason.
     pub refusal: Refusal,
 }
 
-/// A note on a value that Kafka understands in another way than its author may have meant.
+/// A note that Kafka may read a value differently than its author intended.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct ValueNote {
@@ -35,7 +36,7 @@ impl ValueNote {
 }
 
 impl RefusedLine {
-    pub(crate) fn of(finding: ConfigFinding) -> Self {
+    pub(crate) fn from_finding(finding: ConfigFinding) -> Self {
         let line = finding.place().number();
         Self {
             line,
@@ -55,10 +56,13 @@ impl From<RefusedLine> for Refusal {
     }
 }
 
-/// Lists findings with their lines. The suspicions count as at a first start.
-pub(crate) fn lines_of(findings: &[ConfigFinding], suspicions: &[Suspicion]) -> Vec<RefusedLine> {
+/// Converts findings for the 0.2.0 API. Those that depend on the disks assume a first start.
+pub(crate) fn to_refused_lines(
+    findings: &[ConfigFinding],
+    suspicions: &[Suspicion],
+) -> Vec<RefusedLine> {
     let suspicions = suspicions.iter().cloned();
-    let judged = suspicions.filter_map(|suspicion| suspicion.judge(&History::default()));
-    let all = findings.iter().cloned().chain(judged);
-    all.map(RefusedLine::of).collect()
+    let resolved = suspicions.filter_map(|suspicion| suspicion.judge(&History::default()));
+    let all = findings.iter().cloned().chain(resolved);
+    all.map(RefusedLine::from_finding).collect()
 }

@@ -1,4 +1,5 @@
-//! `--kafka-version` of a format that has flags in place of a configuration.
+//! Applies `--kafka-version` to a format that is configured by flags, without a
+//! `server.properties`.
 
 use alloc::string::String;
 use core::str::FromStr;
@@ -14,7 +15,7 @@ use krabka_format_formatter::voters::{ListenerName, parse_initial_controllers};
 use crate::properties::dialect::Dialect;
 use crate::properties::node::NodeConfig;
 use crate::properties::refusal::Refusal;
-use crate::properties::release::{dialect_of, for_later_kafka, without_tag_prefix};
+use crate::properties::release::{newer_kafka_advice, parse_dialect, without_tag_prefix};
 use crate::rule::{Words, declare_rules};
 
 declare_rules! {
@@ -47,13 +48,13 @@ declare_rules! {
     }
 }
 
-/// The Kafka that a format is for.
+/// The value of `--kafka-version`.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
 pub enum NamedKafka {
     /// A version of a known release.
     Known(Dialect),
-    /// A version after the known releases, as it was given.
+    /// A version newer than this program knows, as it was typed.
     Later(String),
 }
 
@@ -62,7 +63,7 @@ impl FromStr for NamedKafka {
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
         let text = without_tag_prefix(text);
-        match dialect_of(text) {
+        match parse_dialect(text) {
             Some(dialect) => Ok(Self::Known(dialect)),
             None if KafkaRelease::is_later(text) => Ok(Self::Later(text.into())),
             None => Err("it must be a version of Apache Kafka from 3.3 on, such as 4.3.1"),
@@ -71,7 +72,7 @@ impl FromStr for NamedKafka {
 }
 
 impl NamedKafka {
-    /// Gives the settings the layout, the defaults and the cluster id of this Kafka.
+    /// Applies this version's file layout, default feature levels and cluster id format.
     ///
     /// # Errors
     /// This Kafka cannot store the cluster id.
@@ -94,19 +95,20 @@ impl NamedKafka {
         Ok(())
     }
 
-    /// Checks the bootstrap records of the applied settings against the limits of this Kafka.
-    /// `has_deadline` is true with `--found-until`.
+    /// Checks that this version supports the requested quorum and feature levels. Call it after
+    /// [`Self::apply`]. `has_deadline` is true with `--found-until`.
     pub fn check_bootstrap(&self, settings: &Settings, has_deadline: bool) -> Result<(), Refusal> {
         let quorum = settings.quorum.kind();
         let Self::Known(dialect) = self else {
-            // The plan decides about a run that may be a restart, or may be too late to bootstrap.
-            let is_certain = !settings.ignore_formatted && !has_deadline;
+            // A rerun, or a run after the deadline, may write no feature levels. The planner
+            // decides those cases, once it has read the disks.
+            let always_bootstraps = !settings.ignore_formatted && !has_deadline;
             let has_version = settings
                 .features
                 .asked()
                 .contains(&Feature::MetadataVersion);
-            if is_certain && !has_version && is_initial_controller(settings) {
-                return Err(version_later(&for_later_kafka()).into());
+            if always_bootstraps && !has_version && is_initial_controller(settings) {
+                return Err(version_later(&newer_kafka_advice()).into());
             }
             return Ok(());
         };
@@ -134,7 +136,8 @@ fn is_initial_controller(settings: &Settings) -> bool {
 }
 
 impl NodeConfig {
-    /// Returns a warning if the `installed` Kafka stops on the levels of a format for the `named` one.
+    /// Warns if the `installed` Kafka cannot start with the feature levels chosen for the version
+    /// `named` in `--kafka-version`.
     pub fn unsupported_by_installed(
         &self,
         features: &FinalizedFeatures,

@@ -1,11 +1,11 @@
-//! The values that `KafkaConfig` accepts, but with which a node does not start.
+//! Finds values that pass `KafkaConfig`, but stop the node later during startup.
 
 use alloc::string::ToString as _;
 
 use krabka_format_formatter::definitions::{InvalidValue, Scope};
 
-use super::broker::RETENTION_TIMES;
-use super::rules::{Number, Rules};
+use super::broker::RETENTION_TIME_KEYS;
+use super::validator::{Number, Validator};
 use crate::properties::identity::BROKER;
 use crate::properties::keys::ROLES;
 use crate::rule::{Words, declare_rules};
@@ -78,102 +78,103 @@ declare_rules! {
 
 const REMOTE_STORAGE: &str = "remote.log.storage.system.enable";
 
-pub(super) fn check(rules: &mut Rules<'_>) {
-    check_recording_level(rules);
-    check_metadata_segments(rules);
-    // Only a broker has the logs of topics (`LogManager.apply`).
-    if rules
+pub(super) fn check(validator: &mut Validator<'_>) {
+    check_recording_level(validator);
+    check_metadata_segments(validator);
+    // Only a broker loads topic logs (`LogManager.apply`).
+    if validator
         .items(ROLES)
         .is_some_and(|roles| roles.contains(&BROKER))
     {
-        check_topic_defaults(rules);
-        if rules.is_on(REMOTE_STORAGE) {
-            check_remote_storage(rules);
+        check_topic_defaults(validator);
+        if validator.is_enabled(REMOTE_STORAGE) {
+            check_remote_storage(validator);
         }
     }
 }
 
 /// `Sensor.RecordingLevel.forName`.
-fn check_recording_level(rules: &mut Rules<'_>) {
+fn check_recording_level(validator: &mut Validator<'_>) {
     let key = "metrics.recording.level";
-    if let Some(level) = rules.given(key).map(str::to_uppercase)
+    if let Some(level) = validator.explicit(key).map(str::to_uppercase)
         && !["INFO", "DEBUG", "TRACE"].contains(&&*level)
     {
-        rules.refuse(key, recording_level_unknown(&level));
+        validator.refuse(key, recording_level_unknown(&level));
     }
 }
 
 /// `KafkaMetadataLog.apply`. From Kafka 4.1 on, the key's definition has this range.
-fn check_metadata_segments(rules: &mut Rules<'_>) {
+fn check_metadata_segments(validator: &mut Validator<'_>) {
     let keys = [
         "metadata.log.segment.bytes",
         "metadata.log.segment.min.bytes",
     ];
-    if let Some([size, least]) = rules.numbers(keys)
-        && size.value < least.value
+    if let Some([size, min]) = validator.numbers(keys)
+        && size.value < min.value
     {
-        let problem = metadata_segment_small(size.value, least.value);
-        rules.refuse_pair([size, least], &problem);
+        let problem = metadata_segment_small(size.value, min.value);
+        validator.refuse_pair([size, min], &problem);
     }
 }
 
-/// The defaults of topics have to be valid for a topic (`LogConfig.validateBrokerLogConfigValues`).
-fn check_topic_defaults(rules: &mut Rules<'_>) {
+/// Checks that the broker's topic defaults are valid topic settings
+/// (`LogConfig.validateBrokerLogConfigValues`).
+fn check_topic_defaults(validator: &mut Validator<'_>) {
     let keys = [
         "log.cleaner.min.compaction.lag.ms",
         "log.cleaner.max.compaction.lag.ms",
     ];
-    if let Some([least, most]) = rules.numbers(keys)
-        && least.value > most.value
+    if let Some([min, max]) = validator.numbers(keys)
+        && min.value > max.value
     {
-        let problem = compaction_lags_conflict(least.value, most.value);
-        rules.refuse_pair([least, most], &problem);
+        let problem = compaction_lags_conflict(min.value, max.value);
+        validator.refuse_pair([min, max], &problem);
     }
     // Of all these defaults, only this one has a wider range than the topic's key.
     let keys = ["log.flush.interval.ms", "log.flush.scheduler.interval.ms"];
-    if let Some(time) = rules.first_number(&keys)
+    if let Some(time) = validator.first_number(&keys)
         && let Err(invalid) =
-            rules
+            validator
                 .definitions
                 .check(Scope::Topic, "flush.ms", &time.value.to_string())
     {
-        rules.refuse(time.key, invalid_for_topics(&invalid, time.key));
+        validator.refuse(time.key, invalid_for_topics(&invalid, time.key));
     }
 }
 
-fn check_remote_storage(rules: &mut Rules<'_>) {
-    if let Some([local, whole]) =
-        rules.numbers(["log.local.retention.bytes", "log.retention.bytes"])
+fn check_remote_storage(validator: &mut Validator<'_>) {
+    if let Some([local, total]) =
+        validator.numbers(["log.local.retention.bytes", "log.retention.bytes"])
     {
-        check_local_retention(rules, [local, whole], Words("bytes"), whole.value);
+        check_local_retention(validator, [local, total], Words("bytes"), total.value);
     }
-    if let Some(local) = rules.number("log.local.retention.ms")
-        && let Some(whole) = rules.first_number(&RETENTION_TIMES)
+    if let Some(local) = validator.number("log.local.retention.ms")
+        && let Some(total) = validator.first_number(&RETENTION_TIME_KEYS)
     {
-        let unit_ms = match whole.key {
+        let unit_ms = match total.key {
             "log.retention.hours" => 3_600_000,
             "log.retention.minutes" => 60_000,
             _ => 1,
         };
         check_local_retention(
-            rules,
-            [local, whole],
+            validator,
+            [local, total],
             Words("ms"),
-            whole.value.saturating_mul(unit_ms),
+            total.value.saturating_mul(unit_ms),
         );
     }
     // `RemoteLogManager` loads the class without a check.
     let class = "remote.log.storage.manager.class.name";
-    if rules.lacks(class) {
-        rules.refuse(REMOTE_STORAGE, no_remote_storage_manager());
+    if validator.lacks(class) {
+        validator.refuse(REMOTE_STORAGE, no_remote_storage_manager());
     }
 }
 
-/// A broker keeps no more on its disks than it keeps at all. `limit` is the whole retention in the
-/// unit of the local one (`LogConfig.validateRemoteStorageRetentionSize` and `…Time`).
+/// Checks that the local retention does not exceed the total retention. `limit` is the total,
+/// converted to `unit` (`LogConfig.validateRemoteStorageRetentionSize` and `…Time`).
 fn check_local_retention(
-    rules: &mut Rules<'_>,
-    [local, whole]: [Number<'_>; 2],
+    validator: &mut Validator<'_>,
+    [local, total]: [Number<'_>; 2],
     unit: Words,
     limit: i64,
 ) {
@@ -183,5 +184,5 @@ fn check_local_retention(
         value if value > limit => local_retention_longer(unit, value, limit),
         _ => return,
     };
-    rules.refuse_pair([local, whole], &problem);
+    validator.refuse_pair([local, total], &problem);
 }

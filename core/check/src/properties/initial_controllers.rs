@@ -1,5 +1,5 @@
-//! The initial controllers of a format against the roles, listeners and static voters of its node.
-//! Kafka's tool checks none of this before 4.2, and only a part of it since.
+//! Checks a format's initial controllers against the node's roles, listeners and static voters.
+//! `kafka-storage` checks none of this before 4.2, and only part of it since.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
@@ -56,7 +56,7 @@ declare_rules! {
 
 impl NodeConfig {
     /// Returns what the configuration expects of the voters of a format.
-    pub(super) fn expected_voters(&self) -> Vec<Suspicion> {
+    pub(super) fn voter_expectations(&self) -> Vec<Suspicion> {
         let node_id = self.node_id.get();
         let expect = |key, expected, problem| {
             Suspicion::of_format(Expectation {
@@ -74,15 +74,15 @@ impl NodeConfig {
             let voters = Expected::Voters(self.static_voters());
             expectations.push(expect(VOTERS, voters, static_voters_overridden()));
         }
-        if let Some(own) = self.listeners.of_controller().first() {
+        if let Some(quorum_listener) = self.listeners.of_controller().first() {
             // The advertised port counts too, since a port may be forwarded.
             let advertised = self.listeners.advertised.iter().flatten();
             let all = self.listeners.bound.iter().chain(advertised);
             let ports = all
-                .filter(|it| it.name == own.name)
-                .map(|it| it.port)
+                .filter(|listener| listener.name == quorum_listener.name)
+                .map(|listener| listener.port)
                 .collect();
-            let problem = voter_port_differs(node_id, &own.name, own.port);
+            let problem = voter_port_differs(node_id, &quorum_listener.name, quorum_listener.port);
             expectations.push(expect(
                 LISTENERS,
                 Expected::VoterPort { node_id, ports },
@@ -92,16 +92,16 @@ impl NodeConfig {
         expectations
     }
 
-    /// Decides the suspicions of a review for the first start after a format that has not run. The
-    /// findings about the format itself are reported at `command`.
-    pub(super) fn judge_format(
+    /// Resolves the conditional findings for the first start after a planned format. Findings about
+    /// the format itself are reported at `command`.
+    pub(super) fn check_planned_format(
         &self,
         suspicions: Vec<Suspicion>,
         bootstrap: &PlannedBootstrap,
         command: &Place,
     ) -> Vec<ConfigFinding> {
         let history = History::planned(bootstrap, self.node_id.get(), &self.static_voters());
-        let judge = |suspicion: Suspicion| {
+        let resolve = |suspicion: Suspicion| {
             let is_about_format = matches!(suspicion, Suspicion::Format(_));
             let finding = suspicion.judge(&history)?;
             Some(if is_about_format {
@@ -110,11 +110,12 @@ impl NodeConfig {
                 finding
             })
         };
-        suspicions.into_iter().filter_map(judge).collect()
+        suspicions.into_iter().filter_map(resolve).collect()
     }
 
-    /// Checks a format with `--no-initial-controllers`. `doctor` has the same rule for the disk.
-    pub(super) fn judge_joining(&self, command: &Place) -> Option<ConfigFinding> {
+    /// Checks that a controller formatted with `--no-initial-controllers` has another controller to
+    /// join. `doctor` applies the same rule to a formatted disk.
+    pub(super) fn check_join_target(&self, command: &Place) -> Option<ConfigFinding> {
         let is_alone =
             self.roles.is_controller && self.configured_quorum().lists_only_own_address();
         let servers = self.places.of(BOOTSTRAP_SERVERS);

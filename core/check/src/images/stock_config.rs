@@ -1,7 +1,7 @@
-//! The keys that Kafka's own `config/server.properties` sets for every kind of node. The files of
-//! Apache's and Bitnami's images begin with them.
+//! The settings in Kafka's stock `config/server.properties` that apply to every kind of node.
+//! Apache's and Bitnami's images start from them.
 
-use super::shell::{Shell, known};
+use super::shell::{ScriptState, known_value};
 
 const COMMON: [(&str, &str); 11] = [
     ("num.network.threads", "3"),
@@ -23,9 +23,9 @@ const SINCE_4_0: [(&str, &str); 3] = [
     ("log.segment.bytes", "1073741824"),
 ];
 
-/// Adds the shipped keys, and then those of the image.
-pub(super) fn add(shell: &mut Shell<'_>, own: &[(&str, &str)]) {
-    let later: &[_] = if shell.dialect.is_at_least(4, 0) {
+/// Adds the stock settings, followed by the image's own.
+pub(super) fn add(shell: &mut ScriptState<'_>, image_settings: &[(&str, &str)]) {
+    let version_specific: &[_] = if shell.dialect.is_at_least(4, 0) {
         &SINCE_4_0
     } else {
         &[]
@@ -36,7 +36,12 @@ pub(super) fn add(shell: &mut Shell<'_>, own: &[(&str, &str)]) {
         "1"
     };
     let threads = [("num.recovery.threads.per.data.dir", threads)];
-    for (key, value) in COMMON.iter().chain(later).chain(&threads).chain(own) {
-        shell.set(key, known(*value), "");
+    for (key, value) in COMMON
+        .iter()
+        .chain(version_specific)
+        .chain(&threads)
+        .chain(image_settings)
+    {
+        shell.set_property(key, known_value(*value), "");
     }
 }
