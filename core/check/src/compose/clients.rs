@@ -1,5 +1,7 @@
-//! Whether the other services can use the address at which they bootstrap. The trap `clients` in
-//! `tests/platforms` shows each fault with Docker and a real client.
+//! Checks that the Kafka clients in a compose file can use their bootstrap addresses.
+//!
+//! Clients are recognised by variables such as `KAFKA_BOOTSTRAP_SERVERS`. The `clients` scenario in
+//! `tests/platforms` reproduces each error with Docker and a real client.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -10,11 +12,11 @@ use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::voters::reach::is_own_machine;
 
-use super::placement::Networks;
+use super::networks::Networks;
 use super::service::Service;
 use super::variables::{Environment, env_file_paths};
 use crate::container::files::{FileCache, split_path};
-use crate::container::text::Assigned;
+use crate::container::text::Assignment;
 use crate::deployment::advertised::{clients_may_fail, not_advertised};
 use crate::deployment::member::Member;
 use crate::deployment::network::HostTarget;
@@ -66,54 +68,56 @@ declare_rules! {
     }
 }
 
-/// The parts of the names of the variables in which clients get their brokers.
-const OF_CLIENTS: [&str; 2] = ["BOOTSTRAP", "BROKER"];
+/// Substrings of the names of variables that hold bootstrap servers.
+const CLIENT_VARIABLE_PARTS: [&str; 2] = ["BOOTSTRAP", "BROKER"];
 
-/// The parts of the names of variables that a service may only show, wait for, or use elsewhere.
-const OF_OTHER_USES: [&str; 6] = ["ADVERTISED", "EXTERNAL", "HOST", "LOCAL", "PUBLIC", "WAIT"];
+/// Substrings that suggest that an address is only displayed, waited for, or used elsewhere.
+const NON_CLIENT_VARIABLE_PARTS: [&str; 6] =
+    ["ADVERTISED", "EXTERNAL", "HOST", "LOCAL", "PUBLIC", "WAIT"];
 
-/// An address in a variable of a service.
-struct Server<'a> {
+/// A bootstrap address in a variable of the service `client`.
+struct BootstrapServer<'a> {
     client: &'a str,
     address: Address,
     place: Place,
-    /// True if a client of Kafka begins here, in the network that the file shows.
+    /// True if a Kafka client is known to connect to this address, through the project's networks.
     is_used: bool,
     /// True if that client has no other address.
-    is_only_one: bool,
+    is_only_address: bool,
 }
 
-/// The first service that names each port.
-type ByPort<'a> = BTreeMap<u16, Server<'a>>;
+/// One address per port, preferring the first that is known to be used.
+type ByPort<'a> = BTreeMap<u16, BootstrapServer<'a>>;
 
-/// The addresses of all clients, by what their hosts lead to.
+/// The bootstrap addresses of all clients, grouped by the container that they resolve to.
 #[derive(Default)]
 pub(super) struct Clients<'a> {
-    near: BTreeMap<Arc<str>, ByPort<'a>>,
+    reachable: BTreeMap<Arc<str>, ByPort<'a>>,
     in_other_network: BTreeMap<Arc<str>, ByPort<'a>>,
-    /// Those with `localhost`, or with a name that nothing has.
-    astray: ByPort<'a>,
+    /// The addresses with `localhost` or with an undefined host.
+    misdirected: ByPort<'a>,
 }
 
-/// Returns the addresses in a variable, if it is one of a client.
-fn servers_in<'a>(
+/// Returns the addresses in the value of a client variable.
+fn servers_in_variable<'a>(
     client: &'a str,
     name: &str,
-    assigned: &Assigned,
+    assignment: &Assignment,
     is_literal: bool,
-) -> Vec<Server<'a>> {
+) -> Vec<BootstrapServer<'a>> {
     let name = name.to_ascii_uppercase();
     let has_part = |parts: &[&str]| parts.iter().any(|part| name.contains(part));
-    // The environment may replace the default of a variable.
-    let is_used = has_part(&["BOOTSTRAP", "KAFKA"]) && !has_part(&OF_OTHER_USES) && is_literal;
-    let text = assigned.value.known().unwrap_or_default();
+    // An interpolated value is uncertain, since the environment may override its default.
+    let is_used =
+        has_part(&["BOOTSTRAP", "KAFKA"]) && !has_part(&NON_CLIENT_VARIABLE_PARTS) && is_literal;
+    let text = assignment.value.known().unwrap_or_default();
     let addresses = text.split(['=', ',', '/', ' ']).filter_map(Address::parse);
-    let server = |address| Server {
+    let server = |address| BootstrapServer {
         client,
         address,
-        place: assigned.place.clone(),
+        place: assignment.place.clone(),
         is_used,
-        is_only_one: false,
+        is_only_address: false,
     };
     addresses.map(server).collect()
 }
@@ -121,11 +125,11 @@ fn servers_in<'a>(
 fn is_client_variable(name: &str) -> bool {
     let name = name.to_ascii_uppercase();
     let has_part = |parts: &[&str]| parts.iter().any(|part| name.contains(part));
-    has_part(&OF_CLIENTS) && !has_part(&["QUORUM", "CONTROLLER", "INTER_BROKER"])
+    has_part(&CLIENT_VARIABLE_PARTS) && !has_part(&["QUORUM", "CONTROLLER", "INTER_BROKER"])
 }
 
 /// Returns the client variables under `environment`, each with whether its value is a literal.
-fn written_variables(service: &Service) -> BTreeMap<String, bool> {
+fn inline_client_variables(service: &Service) -> BTreeMap<String, bool> {
     let mut is_literal = BTreeMap::new();
     for list in service.merged("environment") {
         let items = list.yaml.items().iter().filter_map(|item| item.text());
@@ -156,36 +160,45 @@ fn shared_env_files(services: &[&Service], files: &FileCache<'_>) -> BTreeSet<St
         .collect()
 }
 
-fn servers_of<'a>(service: &'a Service, files: &mut FileCache<'_>) -> Vec<Server<'a>> {
-    let written = written_variables(service);
-    if written.is_empty() && service.last("env_file").is_none() {
+fn servers_of_service<'a>(
+    service: &'a Service,
+    files: &mut FileCache<'_>,
+) -> Vec<BootstrapServer<'a>> {
+    let inline = inline_client_variables(service);
+    if inline.is_empty() && service.last("env_file").is_none() {
         return Vec::new();
     }
     let variables = Environment::readable_variables(service, files);
     let mut servers = Vec::new();
-    for (name, assigned) in variables
+    for (name, assignment) in variables
         .iter()
         .filter(|(name, _)| is_client_variable(name))
     {
-        let is_literal = written.get(name) != Some(&false);
-        servers.extend(servers_in(&service.name, name, assigned, is_literal));
+        let is_literal = inline.get(name) != Some(&false);
+        servers.extend(servers_in_variable(
+            &service.name,
+            name,
+            assignment,
+            is_literal,
+        ));
     }
     let all = servers.iter().map(|server| &server.address);
     let hosts: BTreeSet<&str> = all.clone().map(|address| address.host.as_str()).collect();
     let addresses: BTreeSet<_> = all.map(Address::destination).collect();
-    // Of two ports of one broker, the client may use either.
+    // With two ports for one host, or with a local address, the client may use only one.
     let has_choice = hosts.len() < addresses.len() || hosts.iter().any(|host| is_own_machine(host));
-    let is_only_one = addresses.len() == 1;
+    let is_only_address = addresses.len() == 1;
     for server in &mut servers {
-        server.is_used &= is_only_one || !has_choice;
-        server.is_only_one = is_only_one;
+        server.is_used &= is_only_address || !has_choice;
+        server.is_only_address = is_only_address;
     }
     servers
 }
 
 impl<'a> Clients<'a> {
-    /// `services` are in the order in which `networks` has them. `nodes` may run a node.
-    pub(super) fn of(
+    /// Collects the addresses. `services` must be in the same order as in `networks`. `nodes` names
+    /// the services that may run a node.
+    pub(super) fn collect(
         services: &[&'a Service],
         nodes: &BTreeSet<String>,
         networks: &Networks,
@@ -193,23 +206,23 @@ impl<'a> Clients<'a> {
     ) -> Self {
         let shared_files = shared_env_files(services, files);
         let mut clients = Self::default();
-        for (number, service) in services.iter().enumerate() {
-            for mut server in servers_of(service, files) {
-                server.is_used &= networks.shows_all_names(number);
+        for (index, service) in services.iter().enumerate() {
+            for mut server in servers_of_service(service, files) {
+                server.is_used &= networks.uses_only_docker_dns(index);
                 // A database that loads the same file as a client never connects to the address.
                 let file = server.place.in_file();
                 let is_shared = file.is_some_and(|line| shared_files.contains(&*line.path));
-                let is_certain = server.is_used && server.is_only_one && !is_shared;
-                let may_stray = is_certain && !nodes.contains(&service.name);
+                let is_certain = server.is_used && server.is_only_address && !is_shared;
+                let may_be_misdirected = is_certain && !nodes.contains(&service.name);
                 let Address { host, port } = &server.address;
-                let ports = match networks.other_machine(number, host) {
-                    Some(machine) => clients.near.entry(machine).or_default(),
-                    None if may_stray && is_own_machine(host) => &mut clients.astray,
-                    None => match networks.find_from(number, host, None) {
+                let ports = match networks.other_machine(index, host) {
+                    Some(machine) => clients.reachable.entry(machine).or_default(),
+                    None if may_be_misdirected && is_own_machine(host) => &mut clients.misdirected,
+                    None => match networks.resolve_from(index, host, None) {
                         HostTarget::OtherNetwork(machine) if is_certain => {
                             clients.in_other_network.entry(machine).or_default()
                         }
-                        HostTarget::Nothing if may_stray => &mut clients.astray,
+                        HostTarget::Undefined if may_be_misdirected => &mut clients.misdirected,
                         _ => continue,
                     },
                 };
@@ -221,66 +234,77 @@ impl<'a> Clients<'a> {
         clients
     }
 
-    /// Returns the ports of each machine at which a client certainly begins.
+    /// Returns, for each container, the ports at which a client is known to bootstrap.
     pub(super) fn used_ports(&self) -> BTreeMap<Arc<str>, BTreeSet<u16>> {
         let used = |ports: &ByPort<'_>| {
             let servers = ports.values().filter(|server| server.is_used);
             servers.map(|server| server.address.port).collect()
         };
-        let near = self.near.iter();
-        near.map(|(machine, ports)| (Arc::clone(machine), used(ports)))
+        let reachable = self.reachable.iter();
+        reachable
+            .map(|(machine, ports)| (Arc::clone(machine), used(ports)))
             .collect()
     }
 
-    /// Returns the gravest finding about the clients of a node.
-    pub(super) fn judge(&self, member: &Member, networks: &Networks) -> Option<ConfigFinding> {
+    /// Returns the most severe finding about the clients of a node.
+    pub(super) fn check(&self, member: &Member, networks: &Networks) -> Option<ConfigFinding> {
         if !member.config().roles.is_broker || !networks.is_alone(&member.placement) {
             return None;
         }
         let machine = &member.placement.machine;
-        let at_variable = |server: &Server<'_>, problem| {
+        let at_variable = |server: &BootstrapServer<'_>, problem| {
             let place = server.place.clone();
             ConfigFinding::new(&place.in_service(member.node.service.as_ref()), problem)
         };
-        let mut found = Vec::new();
-        for server in self.near.get(machine).into_iter().flat_map(ByPort::values) {
+        let mut findings = Vec::new();
+        for server in self
+            .reachable
+            .get(machine)
+            .into_iter()
+            .flat_map(ByPort::values)
+        {
             let port = i32::from(server.address.port);
             if member.broker_listens_on(port) {
-                let problem = sent_on(server, member).map(|fault| weigh(fault, server.is_used));
-                found.extend(problem.map(|problem| member.node.finding(ADVERTISED, problem)));
-            } else if !member.may_open(port) {
-                let fault = client_port_closed(server.client, port);
-                let is_certain = server.is_used && server.is_only_one;
-                found.push(at_variable(server, weigh(fault, is_certain)));
+                let problem = check_advertised(server, member)
+                    .map(|error| downgrade_if_uncertain(error, server.is_used));
+                findings.extend(problem.map(|problem| member.node.finding(ADVERTISED, problem)));
+            } else if !member.may_use_auxiliary_port(port) {
+                let error = client_port_closed(server.client, port);
+                let is_certain = server.is_used && server.is_only_address;
+                findings.push(at_variable(
+                    server,
+                    downgrade_if_uncertain(error, is_certain),
+                ));
             }
         }
         let elsewhere = self.in_other_network.get(machine);
         if let Some(server) = elsewhere.and_then(|ports| ports.values().next()) {
-            let fault = client_in_other_network(server.client);
-            found.push(at_variable(server, fault));
+            let error = client_in_other_network(server.client);
+            findings.push(at_variable(server, error));
         }
-        // The port shows that this broker is meant.
+        // A misdirected client is attributed to the broker that has its port.
         let listeners = &member.config().listeners;
         for listener in listeners.of_broker().chain(&listeners.bound) {
             let port = u16::try_from(listener.port).ok();
-            if let Some(server) = port.and_then(|port| self.astray.get(&port)) {
-                let fault = if is_own_machine(&server.address.host) {
+            if let Some(server) = port.and_then(|port| self.misdirected.get(&port)) {
+                let error = if is_own_machine(&server.address.host) {
                     client_asks_itself(server.client)
                 } else {
                     client_host_unknown(server.client)
                 };
-                found.push(at_variable(server, fault));
+                findings.push(at_variable(server, error));
             }
         }
-        found
+        findings
             .into_iter()
-            .min_by_key(|found| found.severity().is_note())
+            .min_by_key(|finding| finding.severity().is_note())
     }
 }
 
-/// A client bootstraps at one address, and then connects to the advertised one.
-fn sent_on(server: &Server<'_>, member: &Member) -> Option<Problem> {
-    let (listeners, port) = (&member.config().listeners, i32::from(server.address.port));
+/// Checks the advertised address, to which a client connects after bootstrapping at `server`.
+fn check_advertised(server: &BootstrapServer<'_>, member: &Member) -> Option<Problem> {
+    let listeners = &member.config().listeners;
+    let port = i32::from(server.address.port);
     let bound = listeners.bound.iter().find(|bound| bound.port == port)?;
     let Some(advertised) = member.advertised_at(port) else {
         return Some(not_advertised(&bound.name));
@@ -289,9 +313,9 @@ fn sent_on(server: &Server<'_>, member: &Member) -> Option<Problem> {
         .then(|| client_sent_to_itself(server.client, &bound.name, &advertised.host))
 }
 
-fn weigh(fault: Problem, is_certain: bool) -> Problem {
+fn downgrade_if_uncertain(error: Problem, is_certain: bool) -> Problem {
     if is_certain {
-        return fault;
+        return error;
     }
-    clients_may_fail(&fault)
+    clients_may_fail(&error)
 }

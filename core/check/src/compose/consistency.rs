@@ -1,5 +1,7 @@
-//! What Compose refuses once all files are merged: names without a definition, and values that do
-//! not go together. It looks only at the services that start, so those with a profile are left out.
+//! Reports the errors that Compose finds after merging all files: undefined names, conflicting
+//! values, malformed ports and mounts, and dependency cycles.
+//!
+//! Compose validates only the services that start, so services with a profile are skipped.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -9,7 +11,7 @@ use core::net::IpAddr;
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
 
 use super::project::Project;
-use super::runtime::{MEMORY_LIMIT, bytes};
+use super::runtime::{MEMORY_LIMIT, parse_size};
 use super::service::{ScopedValue, Service};
 use crate::container::files::FileCache;
 use crate::rule::{Words, declare_rules};
@@ -106,7 +108,8 @@ declare_rules! {
     }
 }
 
-/// Some versions of Compose may translate `any` and `none`, which are words of `deploy.restart_policy`.
+/// Includes `any` and `none` from `deploy.restart_policy`, which some Compose versions may
+/// translate.
 const RESTART_POLICIES: [&str; 7] = [
     "",
     "always",
@@ -117,7 +120,7 @@ const RESTART_POLICIES: [&str; 7] = [
     "unless-stopped",
 ];
 
-/// What a service can name, and the top-level section that defines it.
+/// Each kind of object that a service can refer to, and the top-level section that defines it.
 pub(super) const SECTIONS: [(&str, &str); 5] = [
     ("volume", "volumes"),
     ("network", "networks"),
@@ -126,19 +129,19 @@ pub(super) const SECTIONS: [(&str, &str); 5] = [
     ("service", "services"),
 ];
 
-/// Names, each with a line that has it.
+/// Names, each with a line that refers to it.
 type Names = BTreeMap<String, Place>;
 
-/// Returns the findings. `is_whole` is true if no other file is likely to define more names.
+/// Checks a project. `is_complete` is true if no other file is likely to define more names.
 pub(super) fn check(
     project: &Project,
-    is_whole: bool,
+    is_complete: bool,
     files: &FileCache<'_>,
 ) -> Vec<ConfigFinding> {
     let mut services: Vec<&Service> = project.services.values().collect();
     services.retain(|service| service.items("profiles").is_empty());
     services.sort_by_key(|service| &service.place);
-    let mut found = Vec::new();
+    let mut findings = Vec::new();
     for (what, section) in SECTIONS {
         let mut seen: BTreeSet<String> = project
             .section(section)
@@ -148,66 +151,68 @@ pub(super) fn check(
         if section == "networks" {
             seen.insert("default".into());
         }
-        let names = services.iter().flat_map(|own| used(own, section, files));
+        let names = services
+            .iter()
+            .flat_map(|service| referenced_names(service, section, files));
         for (name, place) in names.filter(|(name, _)| seen.insert(name.clone())) {
-            let problem = if is_whole {
+            let problem = if is_complete {
                 undefined(Words(what), &name, Words(section))
             } else {
                 maybe_undefined(Words(what), &name)
             };
-            found.push(ConfigFinding::new(&place, problem));
+            findings.push(ConfigFinding::new(&place, problem));
         }
     }
     let mut containers = BTreeSet::new();
     for service in &services {
-        found.extend(repeated_container(service, &mut containers, files));
-        found.extend(networks_beside_mode(service, files));
-        found.extend(conflicting_memory_limits(service, files));
-        found.extend(conflicting_replica_counts(service, files));
-        found.extend(dependency_in_profile(service, project, files));
-        for place in malformed(service, "ports", is_port, files) {
-            found.push(ConfigFinding::new(&place, port_malformed()));
+        findings.extend(check_container_name(service, &mut containers, files));
+        findings.extend(check_network_mode(service, files));
+        findings.extend(conflicting_memory_limits(service, files));
+        findings.extend(conflicting_replica_counts(service, files));
+        findings.extend(dependency_in_profile(service, project, files));
+        for place in malformed_items(service, "ports", is_port, files) {
+            findings.push(ConfigFinding::new(&place, port_malformed()));
         }
-        for place in malformed(service, "volumes", is_mount, files) {
-            found.push(ConfigFinding::new(&place, mount_malformed()));
+        for place in malformed_items(service, "volumes", is_mount, files) {
+            findings.push(ConfigFinding::new(&place, mount_malformed()));
         }
     }
-    found.extend(
+    findings.extend(
         services
             .iter()
-            .flat_map(|own| refused_by_docker(own, files)),
+            .flat_map(|service| refused_by_docker(service, files)),
     );
-    found.extend(cycle(&services, files));
-    found
+    findings.extend(find_cycle(&services, files));
+    findings
 }
 
-/// Returns what Compose passes on, and Docker refuses when it creates the container.
+/// Reports the values that Compose accepts, but that Docker rejects when it creates the container.
 fn refused_by_docker(service: &Service, files: &FileCache<'_>) -> Vec<ConfigFinding> {
-    let mut found = Vec::new();
+    let mut findings = Vec::new();
     if let Some(restart) = service.last("restart")
         && let Some(policy) = restart.known(files)
         && let Some(name) = policy.split(':').next()
         && !RESTART_POLICIES.contains(&name)
     {
         let problem = restart_unknown();
-        found.push(ConfigFinding::new(&restart.yaml.place, problem));
+        findings.push(ConfigFinding::new(&restart.yaml.place, problem));
     }
     for item in service.items("volumes") {
-        // A path of Windows has colons of its own.
+        // Skip Windows paths, whose drive letters add colons.
         let is_plain = item.known(files).is_some_and(|text| {
             is_mount(&text) && !text.contains('\\') && text.split(':').all(|part| part.len() != 1)
         });
-        let is_relative = |mount: Mount| mount.target.starts_with(char::is_alphanumeric);
-        if is_plain && mount(&item, files).is_some_and(is_relative) {
+        let is_relative = |mount: VolumeMount| mount.target.starts_with(char::is_alphanumeric);
+        if is_plain && parse_mount(&item, files).is_some_and(is_relative) {
             let problem = mount_target_relative();
-            found.push(ConfigFinding::new(&item.yaml.place, problem));
+            findings.push(ConfigFinding::new(&item.yaml.place, problem));
         }
     }
-    found
+    findings
 }
 
 /// Returns the entries of a top-level section that a service names.
-pub(super) fn used(service: &Service, section: &str, files: &FileCache<'_>) -> Names {
+pub(super) fn referenced_names(service: &Service, section: &str, files: &FileCache<'_>) -> Names {
     let named = |item: &ScopedValue, name: Option<String>| Some((name?, item.yaml.place.clone()));
     match section {
         "networks" => service.names(section, files),
@@ -216,7 +221,7 @@ pub(super) fn used(service: &Service, section: &str, files: &FileCache<'_>) -> N
             // A later mount takes the place of one with the same target.
             let items = service.items(section);
             let mounts = items.iter().filter_map(|item| {
-                let Mount { target, volume } = mount(item, files)?;
+                let VolumeMount { target, volume } = parse_mount(item, files)?;
                 Some((target, named(item, volume)))
             });
             mounts
@@ -237,37 +242,37 @@ pub(super) fn used(service: &Service, section: &str, files: &FileCache<'_>) -> N
     }
 }
 
-struct Mount {
+struct VolumeMount {
     target: String,
     /// The name of the volume, unless a path or nothing is mounted.
     volume: Option<String>,
 }
 
-fn mount(item: &ScopedValue, files: &FileCache<'_>) -> Option<Mount> {
+fn parse_mount(item: &ScopedValue, files: &FileCache<'_>) -> Option<VolumeMount> {
     let field = |key| item.get(key)?.known(files);
     if item.yaml.is_map() {
         let is_volume = field("type").is_some_and(|kind| kind == "volume");
-        return Some(Mount {
+        return Some(VolumeMount {
             target: field("target")?,
             volume: field("source").filter(|source| is_volume && !source.is_empty()),
         });
     }
     let short = item.text(files).ok()?;
     let (source, rest) = short.text.split_once(':').unwrap_or(("", &short.text));
-    // One letter is a drive of Windows.
+    // A single letter is a Windows drive.
     let is_name = source.len() > 1 && !source.starts_with(['.', '/', '~', '\\']);
-    Some(Mount {
+    Some(VolumeMount {
         target: rest.split(':').next()?.into(),
         volume: short
-            .part(source)
+            .derive(source)
             .known()
             .filter(|_| is_name)
             .map(Into::into),
     })
 }
 
-/// Returns the fault of a `container_name` that one of `earlier` or a replica has too.
-fn repeated_container(
+/// Reports a `container_name` that is already in `earlier`, or that several replicas would share.
+fn check_container_name(
     service: &Service,
     earlier: &mut BTreeSet<String>,
     files: &FileCache<'_>,
@@ -283,7 +288,8 @@ fn repeated_container(
     is_repeated.then(found)
 }
 
-/// Compose refuses a dependency on a service that no active profile starts. `--profile` may name one.
+/// Reports a required dependency that no active profile starts. This is only a note, because
+/// `--profile` may activate one.
 fn dependency_in_profile(
     service: &Service,
     project: &Project,
@@ -307,9 +313,10 @@ fn dependency_in_profile(
     Some(ConfigFinding::new(&place, profile_may_be_inactive(&name)))
 }
 
-/// Compose compares the two as soon as `limits` exists, and takes a missing `memory` there for 0.
+/// Compose compares `mem_limit` with `deploy.resources.limits` whenever both exist, and treats a
+/// missing `memory` as 0.
 fn conflicting_memory_limits(service: &Service, files: &FileCache<'_>) -> Option<ConfigFinding> {
-    let size = |value: &ScopedValue| bytes(&value.known(files)?);
+    let size = |value: &ScopedValue| parse_size(&value.known(files)?);
     let short_form = service.last("mem_limit")?;
     let limit = size(&short_form).filter(|limit| *limit > 0)?;
     service.last_at(&["deploy", "resources", "limits"])?;
@@ -329,25 +336,25 @@ fn conflicting_replica_counts(service: &Service, files: &FileCache<'_>) -> Optio
     (count(&scale)? != count(&replicas)?).then(|| ConfigFinding::new(&scale.yaml.place, problem))
 }
 
-fn networks_beside_mode(service: &Service, files: &FileCache<'_>) -> Option<ConfigFinding> {
+fn check_network_mode(service: &Service, files: &FileCache<'_>) -> Option<ConfigFinding> {
     let mode = service.last("network_mode")?;
     let has_both = !mode.known(files)?.is_empty() && !service.names("networks", files).is_empty();
     has_both.then(|| ConfigFinding::new(&mode.yaml.place, network_mode_conflict()))
 }
 
-/// Returns the lines of the items of a list that are known, and do not have the short form.
-fn malformed(
+/// Returns the lines of the known string items under `key` that fail `is_valid`.
+fn malformed_items(
     service: &Service,
     key: &str,
-    has_form: fn(&str) -> bool,
+    is_valid: fn(&str) -> bool,
     files: &FileCache<'_>,
 ) -> Vec<Place> {
     let mut items = service.items(key);
-    items.retain(|item| item.known(files).is_some_and(|text| !has_form(&text)));
+    items.retain(|item| item.known(files).is_some_and(|text| !is_valid(&text)));
     items.into_iter().map(|item| item.yaml.place).collect()
 }
 
-/// Returns whether a text may be `[SOURCE:]TARGET[:MODE]`. One letter may be a drive of Windows.
+/// Returns whether a text may be `[SOURCE:]TARGET[:MODE]`. A single letter may be a Windows drive.
 fn is_mount(text: &str) -> bool {
     let parts = text.split(':').filter(|part| part.chars().count() != 1);
     parts.count() <= 3
@@ -368,16 +375,16 @@ fn is_port(text: &str) -> bool {
         && fields.next().is_none_or(is_address)
 }
 
-/// Returns the fault of one service that waits for itself, through `depends_on`.
-fn cycle(services: &[&Service], files: &FileCache<'_>) -> Option<ConfigFinding> {
-    let needs = services
+/// Finds the first cycle in `depends_on`, by depth-first search.
+fn find_cycle(services: &[&Service], files: &FileCache<'_>) -> Option<ConfigFinding> {
+    let dependencies = services
         .iter()
-        .map(|own| (own.name.as_str(), own.names("depends_on", files)));
-    let needs: BTreeMap<&str, Names> = needs.collect();
-    // A service is false while it is on the path, and true once all that it needs is looked at.
+        .map(|service| (service.name.as_str(), service.names("depends_on", files)));
+    let dependencies: BTreeMap<&str, Names> = dependencies.collect();
+    // False while a service is on the current path, and true once its dependencies are visited.
     let mut is_done = BTreeMap::<&str, bool>::new();
-    for (first, own) in &needs {
-        let mut path = Vec::from([(*first, own.iter())]);
+    for (first, edges) in &dependencies {
+        let mut path = Vec::from([(*first, edges.iter())]);
         is_done.entry(first).or_insert(false);
         while let Some((last, rest)) = path.last_mut() {
             let Some((name, place)) = rest.next() else {
@@ -385,13 +392,13 @@ fn cycle(services: &[&Service], files: &FileCache<'_>) -> Option<ConfigFinding> 
                 path.pop();
                 continue;
             };
-            match (is_done.get(name.as_str()), needs.get(name.as_str())) {
+            match (is_done.get(name.as_str()), dependencies.get(name.as_str())) {
                 (Some(false), _) => {
                     return Some(ConfigFinding::new(place, dependency_cycle(name)));
                 }
-                (None, Some(own)) => {
+                (None, Some(edges)) => {
                     is_done.insert(name, false);
-                    path.push((name, own.iter()));
+                    path.push((name, edges.iter()));
                 }
                 _ => {}
             }

@@ -1,4 +1,5 @@
-//! The image that `build` makes, if its Dockerfile begins with a known one.
+//! Reads the Dockerfile of a service with `build`, if its last stage is based on a known Kafka
+//! image.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -10,14 +11,14 @@ use super::interpolation::Interpolation;
 use super::runtime::set_user;
 use super::service::{ScopedValue, Service};
 use crate::container::files::{FileCache, resolve};
-use crate::container::mounts::{Backing, Mount, MountSource};
+use crate::container::mounts::{Mount, MountSource, VolumeKind};
 use crate::container::reference::Reference;
-use crate::container::runtime::{Security, Stated};
-use crate::container::text::{Assigned, Text, Variables};
+use crate::container::runtime::{Located, Security};
+use crate::container::text::{Assignment, PartialText, Variables};
 use crate::rule::declare_rules;
 
 declare_rules! {
-    fn instruction_not_judged(name: &str) {
+    fn instruction_not_checked(name: &str) {
         name: "container/instruction-not-judged",
         code: NotChecked,
         severity: Note,
@@ -29,24 +30,24 @@ declare_rules! {
 /// The instructions that only describe an image.
 const HARMLESS: [&str; 5] = ["EXPOSE", "HEALTHCHECK", "LABEL", "MAINTAINER", "STOPSIGNAL"];
 
-/// What the last stage of a Dockerfile adds to its base.
+/// The changes that the last stage of a Dockerfile makes to its base image.
 #[derive(Default)]
-pub(super) struct Built {
+pub(super) struct BuiltImage {
     pub(super) base: Option<Reference>,
     pub(super) variables: Variables,
     pub(super) security: Security,
-    pub(super) entrypoint: Option<Stated<Vec<String>>>,
-    pub(super) command: Option<Stated<Vec<String>>>,
+    pub(super) entrypoint: Option<Located<Vec<String>>>,
+    pub(super) command: Option<Located<Vec<String>>>,
     /// The copied files by their paths in the image.
     pub(super) copies: Vec<(String, Mount)>,
-    /// The instructions that may change any file of the image.
-    pub(super) gaps: Vec<ConfigFinding>,
-    /// True if one of them names the start scripts or their keys.
+    /// The notes for unsupported instructions, which may change any file of the image.
+    pub(super) not_checked_notes: Vec<ConfigFinding>,
+    /// True if an unsupported instruction may change the start scripts or the configuration.
     pub(super) may_change_script: bool,
 }
 
 /// Returns `None` if the Dockerfile cannot be read, or has no known base.
-pub(super) fn read(service: &Service, files: &mut FileCache<'_>) -> Option<Built> {
+pub(super) fn read(service: &Service, files: &mut FileCache<'_>) -> Option<BuiltImage> {
     let sections = service.merged("build");
     let build = sections.last()?;
     let field = |key| service.last_at(&["build", key]);
@@ -62,7 +63,7 @@ pub(super) fn read(service: &Service, files: &mut FileCache<'_>) -> Option<Built
         Some(context) => context.path(files).ok()?,
         None => build.scope.resolve("."),
     };
-    // Another stage than the last, or further contexts, are not followed.
+    // Build targets, inline Dockerfiles and additional contexts are not supported.
     if ["target", "dockerfile_inline", "additional_contexts"]
         .iter()
         .any(|key| field(*key).is_some())
@@ -77,35 +78,36 @@ pub(super) fn read(service: &Service, files: &mut FileCache<'_>) -> Option<Built
         .read(&resolve(&context, &name), &build.yaml.place)
         .ok()?;
     files
-        .expansion
-        .add(file.text.len(), &build.yaml.place)
+        .budget
+        .charge(file.text.len(), &build.yaml.place)
         .ok()?;
     let mut reader = DockerfileReader {
-        built: Built::default(),
+        built: BuiltImage::default(),
         arguments: Variables::new(),
         sections: &sections,
         context: &context,
         files,
     };
-    let (mut instruction, mut first) = (String::new(), 0);
+    let mut instruction = String::new();
+    let mut first_line = 0;
     for (number, line) in (1..).zip(file.text.lines()) {
         let line = line.trim();
         if line.is_empty() || line.starts_with('#') {
             continue;
         }
         if instruction.is_empty() {
-            first = number;
+            first_line = number;
         }
         instruction.push_str(line.strip_suffix('\\').unwrap_or(line));
         if !line.ends_with('\\') {
-            reader.add(&core::mem::take(&mut instruction), &file.line(first));
+            reader.add(&core::mem::take(&mut instruction), &file.line(first_line));
         }
     }
     reader.built.base.is_some().then_some(reader.built)
 }
 
 struct DockerfileReader<'a, 'f> {
-    built: Built,
+    built: BuiltImage,
     /// The values of `ARG`.
     arguments: Variables,
     /// The `build` of each definition of the service.
@@ -120,7 +122,7 @@ impl DockerfileReader<'_, '_> {
             .split_once([' ', '\t'])
             .unwrap_or((instruction, ""));
         let name = name.to_ascii_uppercase();
-        if HARMLESS.contains(&&*name) || self.follow(&name, rest.trim(), place).is_some() {
+        if HARMLESS.contains(&&*name) || self.apply(&name, rest.trim(), place).is_some() {
             return;
         }
         let is_known = matches!(&*name, "RUN" | "COPY" | "ADD" | "WORKDIR");
@@ -128,31 +130,33 @@ impl DockerfileReader<'_, '_> {
             || ["/docker", "/scripts", ".properties"]
                 .iter()
                 .any(|part| rest.contains(part));
-        let gap = instruction_not_judged(if is_known { &name } else { "instruction" });
-        self.built.gaps.push(ConfigFinding::new(place, gap));
+        let not_checked = instruction_not_checked(if is_known { &name } else { "instruction" });
+        self.built
+            .not_checked_notes
+            .push(ConfigFinding::new(place, not_checked));
     }
 
-    /// Returns `None` for an instruction that is not followed.
-    fn follow(&mut self, name: &str, rest: &str, place: &Place) -> Option<()> {
+    /// Applies an instruction. Returns `None` if it is not supported.
+    fn apply(&mut self, name: &str, rest: &str, place: &Place) -> Option<()> {
         match name {
             "FROM" => {
                 let image = rest
                     .split_ascii_whitespace()
                     .find(|word| !word.starts_with("--"));
-                let image = image.and_then(|image| self.text(image, place));
-                self.built = Built {
+                let image = image.and_then(|image| self.expand(image, place));
+                self.built = BuiltImage {
                     base: image.and_then(|image| Reference::parse(&image.text)),
-                    ..Built::default()
+                    ..BuiltImage::default()
                 };
             }
             "ARG" => self.add_argument(rest, place)?,
             "ENV" => self.add_variables(rest, place)?,
             "USER" => {
-                let user = self.text(rest, place)?;
+                let user = self.expand(rest, place)?;
                 set_user(&mut self.built.security, user.known(), place);
             }
-            "CMD" => self.built.command = Some(words(rest, place)),
-            "ENTRYPOINT" => self.built.entrypoint = Some(words(rest, place)),
+            "CMD" => self.built.command = Some(parse_command(rest, place)),
+            "ENTRYPOINT" => self.built.entrypoint = Some(parse_command(rest, place)),
             "COPY" => self.add_copy(rest, place)?,
             _ => return None,
         }
@@ -160,24 +164,24 @@ impl DockerfileReader<'_, '_> {
     }
 
     /// Replaces the variables and the arguments in a word.
-    fn text(&self, word: &str, place: &Place) -> Option<Text> {
+    fn expand(&self, word: &str, place: &Place) -> Option<PartialText> {
         let lookup = |name: &str| {
-            let assigned = self
+            let assignment = self
                 .built
                 .variables
                 .get(name)
                 .or(self.arguments.get(name))?;
-            Some(assigned.value.clone())
+            Some(assignment.value.clone())
         };
         let interpolation = Interpolation {
             lookup: &lookup,
-            expansion: &self.files.expansion,
+            budget: &self.files.budget,
             place,
         };
         interpolation.apply(word).ok()
     }
 
-    /// A value in the `args` of `build` counts before the default.
+    /// Applies `ARG`. A value in `build.args` overrides the default.
     fn add_argument(&mut self, rest: &str, place: &Place) -> Option<()> {
         let [word] = &shlex::split(rest)?[..] else {
             return None;
@@ -191,20 +195,23 @@ impl DockerfileReader<'_, '_> {
             let mut items = all
                 .one_or_more()
                 .filter_map(|item| item.text(self.files).ok());
-            items.find_map(|item| Some(item.part(item.text.strip_prefix(name)?.strip_prefix('=')?)))
+            items.find_map(|item| {
+                Some(item.derive(item.text.strip_prefix(name)?.strip_prefix('=')?))
+            })
         });
-        // A stage takes an earlier argument by its name alone.
+        // `ARG NAME` without a value keeps the earlier value.
         if given.is_some() || word.contains('=') {
-            let (value, place) = (given.or_else(|| self.text(default, place))?, place.clone());
+            let value = given.or_else(|| self.expand(default, place))?;
+            let place = place.clone();
             self.arguments
-                .insert(name.into(), Assigned { place, value });
+                .insert(name.into(), Assignment { place, value });
         }
         Some(())
     }
 
     /// Reads `NAME=VALUE…`, or `NAME VALUE`.
     fn add_variables(&mut self, rest: &str, place: &Place) -> Option<()> {
-        // Docker replaces no variable behind these, but the words no longer show them.
+        // Single quotes and backslashes suppress expansion, but `shlex` would remove them.
         if rest.contains('$') && rest.contains(['\'', '\\']) {
             return None;
         }
@@ -216,21 +223,22 @@ impl DockerfileReader<'_, '_> {
         }
         for pair in &pairs {
             let (name, value) = pair.split_once('=')?;
-            let (value, place) = (self.text(value, place)?, place.clone());
+            let value = self.expand(value, place)?;
+            let place = place.clone();
             self.built
                 .variables
-                .insert(name.into(), Assigned { place, value });
+                .insert(name.into(), Assignment { place, value });
         }
         Some(())
     }
 
     /// Reads `COPY SOURCE TARGET` for one file or directory of the context.
     fn add_copy(&mut self, rest: &str, place: &Place) -> Option<()> {
-        let is_of_owner =
+        let is_permission_flag =
             |word: &&str| word.starts_with("--chown=") || word.starts_with("--chmod=");
         let words: Vec<&str> = rest
             .split_ascii_whitespace()
-            .skip_while(is_of_owner)
+            .skip_while(is_permission_flag)
             .collect();
         let [source, target] = words[..] else {
             return None;
@@ -242,7 +250,7 @@ impl DockerfileReader<'_, '_> {
             return None;
         }
         let name = source.rsplit('/').next().unwrap_or(source);
-        // A directory is merged with that of the image, which a mount would hide.
+        // Directories are unsupported: `COPY` merges them, whereas the mount that models it hides.
         if !name.contains('.') || name == "." {
             return None;
         }
@@ -251,7 +259,7 @@ impl DockerfileReader<'_, '_> {
         } else {
             target.into()
         };
-        let mut copy = Mount::at(place, Backing::NotKnown);
+        let mut copy = Mount::new(place, VolumeKind::Unknown);
         copy.source = MountSource::Path(resolve(self.context, source.trim_start_matches('/')));
         self.built.copies.push((target, copy));
         Some(())
@@ -259,9 +267,9 @@ impl DockerfileReader<'_, '_> {
 }
 
 /// Reads a command: a list in JSON, or else a line for the shell.
-fn words(text: &str, place: &Place) -> Stated<Vec<String>> {
+fn parse_command(text: &str, place: &Place) -> Located<Vec<String>> {
     let in_shell = |_| ["/bin/sh", "-c", text].map(String::from).into();
-    Stated {
+    Located {
         value: serde_json::from_str(text).unwrap_or_else(in_shell),
         place: place.clone(),
     }

@@ -1,4 +1,4 @@
-//! The files of `env_file`, and `.env`, as Compose reads them.
+//! Parses `.env` and the files under `env_file` as Compose does.
 
 use alloc::string::String;
 
@@ -6,9 +6,9 @@ use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use zeroize::Zeroizing;
 
 use super::interpolation::{Interpolation, Lookup};
-use crate::container::file::{File, Oddity};
-use crate::container::limits::Expansion;
-use crate::container::text::{Assigned, Text, Variables};
+use crate::container::file::{EncodingQuirk, File};
+use crate::container::limits::ExpansionBudget;
+use crate::container::text::{Assignment, PartialText, Variables};
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -46,32 +46,33 @@ declare_rules! {
     }
 }
 
-/// The reading of one file.
-pub(super) struct EnvFile<'a> {
+/// The parser of one env file.
+pub(super) struct EnvFileParser<'a> {
     pub(super) file: &'a File,
-    /// The variables that count before those of earlier lines.
+    /// The variables that take precedence over earlier lines during interpolation.
     pub(super) outer: Lookup<'a>,
-    pub(super) expansion: &'a Expansion,
+    pub(super) budget: &'a ExpansionBudget,
     /// True for `format: raw`, in which quotes and `$` are text.
     pub(super) is_raw: bool,
 }
 
-impl EnvFile<'_> {
-    /// Adds the variables of the file. A later line counts before an earlier one.
+impl EnvFileParser<'_> {
+    /// Adds the variables of the file. A later line overrides an earlier one.
     pub(super) fn read(&self, variables: &mut Variables) -> Result<(), ConfigFinding> {
-        match self.file.oddity {
-            Some(Oddity::Utf16) => {
+        match self.file.encoding_quirk {
+            Some(EncodingQuirk::Utf16) => {
                 return Err(ConfigFinding::new(&self.file.whole(), variables_in_utf16()));
             }
-            Some(Oddity::CarriageReturn(line)) => {
+            Some(EncodingQuirk::CarriageReturn(line)) => {
                 return Err(ConfigFinding::new(&self.file.line(line), carriage_return()));
             }
             None => {}
         }
-        let (mut rest, mut line) = (self.file.text.as_str(), 1_usize);
-        self.expansion.add(rest.len(), &self.file.line(line))?;
+        let mut rest = self.file.text.as_str();
+        let mut line = 1_usize;
+        self.budget.charge(rest.len(), &self.file.line(line))?;
         while !rest.is_empty() {
-            let after = self.statement(rest, &self.file.line(line), variables)?;
+            let after = self.parse_statement(rest, &self.file.line(line), variables)?;
             let read = rest.get(..rest.len().saturating_sub(after.len()));
             line = line.saturating_add(read.unwrap_or_default().matches('\n').count());
             rest = after;
@@ -79,8 +80,8 @@ impl EnvFile<'_> {
         Ok(())
     }
 
-    /// Reads an assignment, a comment or an empty line, and returns the text behind it.
-    fn statement<'t>(
+    /// Parses an assignment, a comment or an empty line, and returns the remaining text.
+    fn parse_statement<'t>(
         &self,
         text: &'t str,
         place: &Place,
@@ -97,49 +98,49 @@ impl EnvFile<'_> {
         let end = text.find(['=', ':', '\n']).unwrap_or(text.len());
         let (name, rest) = text.split_at_checked(end).unwrap_or_default();
         let name = name.trim();
-        let is_of_name = |next: char| next.is_alphanumeric() || "_.-[]\t".contains(next);
-        if !name.chars().all(is_of_name) {
+        let is_name_char = |next: char| next.is_alphanumeric() || "_.-[]\t".contains(next);
+        if !name.chars().all(is_name_char) {
             return Err(ConfigFinding::new(place, line_malformed()));
         }
-        self.expansion.add(0, place)?;
+        self.budget.charge(0, place)?;
         let (value, rest) = match rest.strip_prefix(['=', ':']) {
-            Some(rest) => self.value(rest, place, variables)?,
+            Some(rest) => self.parse_value(rest, place, variables)?,
             None => (
-                (self.outer)(name).unwrap_or_else(|| Text::unset(name)),
+                (self.outer)(name).unwrap_or_else(|| PartialText::unset(name)),
                 rest,
             ),
         };
-        self.expansion.add(value.text.len(), place)?;
+        self.budget.charge(value.text.len(), place)?;
         let place = place.clone();
-        variables.insert(name.into(), Assigned { place, value });
+        variables.insert(name.into(), Assignment { place, value });
         Ok(rest)
     }
 
-    /// Returns the value at the beginning of a text, and the text behind it.
-    fn value<'t>(
+    /// Parses the value at the start of `text`, and returns it with the remaining text.
+    fn parse_value<'t>(
         &self,
         text: &'t str,
         place: &Place,
         earlier: &Variables,
-    ) -> Result<(Text, &'t str), ConfigFinding> {
+    ) -> Result<(PartialText, &'t str), ConfigFinding> {
         if self.is_raw {
             let (value, rest) = split_line(text);
-            return Ok((Text::of(value), rest));
+            return Ok((PartialText::new(value), rest));
         }
         let lookup =
             |name: &str| (self.outer)(name).or_else(|| Some(earlier.get(name)?.value.clone()));
         let interpolation = Interpolation {
             lookup: &lookup,
-            expansion: self.expansion,
+            budget: self.budget,
             place,
         };
         let unclosed = || ConfigFinding::new(place, quote_not_closed());
         let text = text.trim_start_matches(is_blank);
         if let Some(inside) = text.strip_prefix('\'') {
-            let (value, rest) = quoted(inside, '\'').ok_or_else(unclosed)?;
-            Ok((Text::of(value.as_str()), rest))
+            let (value, rest) = parse_quoted(inside, '\'').ok_or_else(unclosed)?;
+            Ok((PartialText::new(value.as_str()), rest))
         } else if let Some(inside) = text.strip_prefix('"') {
-            let (value, rest) = quoted(inside, '"').ok_or_else(unclosed)?;
+            let (value, rest) = parse_quoted(inside, '"').ok_or_else(unclosed)?;
             Ok((interpolation.apply(&value)?, rest))
         } else {
             let (value, rest) = split_line(text);
@@ -157,21 +158,22 @@ fn split_line(text: &str) -> (&str, &str) {
     text.split_once('\n').unwrap_or((text, ""))
 }
 
-/// Returns the text before the closing mark without its escapes, and the text behind the mark.
-fn quoted(text: &str, mark: char) -> Option<(Zeroizing<String>, &str)> {
-    let (mut value, mut characters) = (Zeroizing::new(String::new()), text.chars());
+/// Unescapes the text up to the closing quote, and returns it with the remaining text.
+fn parse_quoted(text: &str, quote: char) -> Option<(Zeroizing<String>, &str)> {
+    let mut value = Zeroizing::new(String::new());
+    let mut characters = text.chars();
     loop {
         match characters.next()? {
-            '\\' => match (mark, characters.next()?) {
+            '\\' => match (quote, characters.next()?) {
                 ('"', 'n') => value.push('\n'),
                 ('"', 'r') => value.push('\r'),
                 ('"', 't') => value.push('\t'),
                 ('"', '$') => value.push_str("$$"),
                 ('"', '\\') => value.push('\\'),
-                (_, escaped) if escaped == mark => value.push(mark),
+                (_, escaped) if escaped == quote => value.push(quote),
                 (_, other) => value.extend(['\\', other]),
             },
-            end if end == mark => return Some((value, characters.as_str())),
+            end if end == quote => return Some((value, characters.as_str())),
             other => value.push(other),
         }
     }

@@ -1,4 +1,7 @@
-//! INV-12 for the fields of a service that runs a node. `structure` has refused what Compose lacks.
+//! Lists the fields of a node's service that are checked or harmless, and reports every other field
+//! as not checked (INV-12).
+//!
+//! Fields that Compose itself does not know are reported earlier, by the schema validation.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
@@ -7,11 +10,11 @@ use krabka_format_disks::config_finding::ConfigFinding;
 
 use super::service::Service;
 use crate::container::yaml::Yaml;
-use crate::deployment::fields::Inner::{HarmlessIf, Has};
-use crate::deployment::fields::{Fields, field_not_judged};
+use crate::deployment::fields::NestedField::{HarmlessIf, MapOf};
+use crate::deployment::fields::{FieldTable, field_not_checked};
 
-const SERVICE: Fields = Fields {
-    judged: "build cap_drop command configs container_name depends_on dns dns_search entrypoint \
+const SERVICE: FieldTable = FieldTable {
+    checked: "build cap_drop command configs container_name depends_on dns dns_search entrypoint \
              env_file environment extends external_links extra_hosts group_add healthcheck hostname \
              image links mem_limit network_mode networks ports profiles read_only scale secrets \
              tmpfs user",
@@ -20,10 +23,10 @@ const SERVICE: Fields = Fields {
                memswap_limit oom_kill_disable oom_score_adj platform pre_stop privileged pull_policy \
                pull_refresh_after restart shm_size stdin_open stop_grace_period stop_signal tty \
                working_dir",
-    others: "",
-    inner: &[
-        Has("deploy", &DEPLOY),
-        Has("volumes", &MOUNT),
+    unchecked: "",
+    nested: &[
+        MapOf("deploy", &DEPLOY),
+        MapOf("volumes", &MOUNT),
         HarmlessIf("security_opt", |options| {
             let mut options = options.items().iter().filter_map(Yaml::text);
             options.all(|option| {
@@ -32,83 +35,86 @@ const SERVICE: Fields = Fields {
         }),
         HarmlessIf("ulimits", |limits| {
             limits.pairs().all(|(_, limit)| match limit.text() {
-                Some(number) => is_ample(number),
-                None => (limit.pairs()).all(|(_, bound)| bound.text().is_some_and(is_ample)),
+                Some(number) => is_sufficient(number),
+                None => limit
+                    .pairs()
+                    .all(|(_, bound)| bound.text().is_some_and(is_sufficient)),
             })
         }),
     ],
 };
 
-const DEPLOY: Fields = Fields {
-    judged: "mode placement replicas",
+const DEPLOY: FieldTable = FieldTable {
+    checked: "mode placement replicas",
     harmless: "endpoint_mode labels restart_policy rollback_config update_config",
-    others: "",
-    inner: &[Has("resources", &RESOURCES)],
+    unchecked: "",
+    nested: &[MapOf("resources", &RESOURCES)],
 };
 
-const RESOURCES: Fields = Fields {
+const RESOURCES: FieldTable = FieldTable {
     harmless: "reservations",
-    inner: &[Has("limits", &LIMITS)],
-    ..Fields::NONE
+    nested: &[MapOf("limits", &LIMITS)],
+    ..FieldTable::NONE
 };
 
-const LIMITS: Fields = Fields {
-    judged: "memory",
+const LIMITS: FieldTable = FieldTable {
+    checked: "memory",
     harmless: "cpus",
-    ..Fields::NONE
+    ..FieldTable::NONE
 };
 
-const MOUNT: Fields = Fields {
-    judged: "read_only source target",
+const MOUNT: FieldTable = FieldTable {
+    checked: "read_only source target",
     harmless: "bind consistency tmpfs",
-    others: "",
-    inner: &[
-        Has("volume", &OF_VOLUME),
+    unchecked: "",
+    nested: &[
+        MapOf("volume", &MOUNT_VOLUME_OPTIONS),
         HarmlessIf("type", |kind| {
             matches!(kind.text(), Some("bind" | "tmpfs" | "volume"))
         }),
     ],
 };
 
-const OF_VOLUME: Fields = Fields {
-    judged: "subpath",
+const MOUNT_VOLUME_OPTIONS: FieldTable = FieldTable {
+    checked: "subpath",
     harmless: "labels",
-    ..Fields::NONE
+    ..FieldTable::NONE
 };
 
 /// The definition of a volume. With a driver or its options, it may be any directory.
-const VOLUME: Fields = Fields {
+const VOLUME: FieldTable = FieldTable {
     harmless: "external labels name",
-    inner: &[HarmlessIf("driver", |name| name.text() == Some("local"))],
-    ..Fields::NONE
+    nested: &[HarmlessIf("driver", |name| name.text() == Some("local"))],
+    ..FieldTable::NONE
 };
 
-/// Returns whether a limit of files or processes is none, or above that which a node begins with.
-fn is_ample(limit: &str) -> bool {
+/// Returns whether a ulimit is unlimited, or high enough for a node to start.
+fn is_sufficient(limit: &str) -> bool {
     limit == "-1" || limit.parse::<u64>().is_ok_and(|number| number >= 4096)
 }
 
-/// Returns the gaps of a service, and those of the definitions of the volumes that it mounts.
-pub(super) fn gaps(service: &Service, volumes: &[&Yaml]) -> Vec<ConfigFinding> {
-    let mut left_over = Vec::new();
+/// Returns a note for each unchecked field of a service, and of the volumes that it mounts.
+pub(super) fn report_unchecked(service: &Service, volumes: &[&Yaml]) -> Vec<ConfigFinding> {
+    let mut unchecked = Vec::new();
     let mut reported = BTreeSet::new();
-    // Compose merges a field that several definitions have, so it is one gap.
+    // Compose merges a field that several definitions have, so report it only once.
     for definition in &service.effective {
         let mut fields = Vec::new();
-        SERVICE.left_over(&definition.yaml, &mut fields);
+        SERVICE.collect_unchecked(&definition.yaml, &mut fields);
         fields.retain(|field| !reported.contains(field.name));
         reported.extend(fields.iter().map(|field| field.name));
-        left_over.append(&mut fields);
+        unchecked.append(&mut fields);
     }
     for definition in volumes {
-        VOLUME.left_over(definition, &mut left_over);
+        VOLUME.collect_unchecked(definition, &mut unchecked);
     }
-    let own = left_over
+    let reportable = unchecked
         .iter()
         .filter(|field| !field.name.starts_with("x-"));
-    own.map(|field| {
-        let place = field.value.place.clone().of_key(field.name);
-        ConfigFinding::new(&place, field_not_judged(field.name))
-    })
-    .collect()
+    reportable
+        .map(|field| {
+            let place = field.value.place.clone().of_key(field.name);
+            ConfigFinding::new(&place, field_not_checked(field.name))
+        })
+        .collect()
 }

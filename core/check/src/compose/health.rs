@@ -1,4 +1,4 @@
-//! Whether the `healthcheck` of a node can pass.
+//! Checks that the `healthcheck` of a node can pass, and exists if another service waits for it.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -7,12 +7,12 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Problem;
 
-use super::placement::Networks;
+use super::networks::Networks;
 use super::service::{ScopedValue, Service};
 use crate::container::files::FileCache;
 use crate::container::reference::Reference;
 use crate::deployment::member::Member;
-use crate::deployment::probes::Probe;
+use crate::deployment::probes::ProbeConnection;
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -43,10 +43,10 @@ declare_rules! {
 }
 
 /// For each service, the first service that starts only once it is healthy.
-pub(super) struct Waiting<'a>(BTreeMap<String, &'a Service>);
+pub(super) struct HealthDependents<'a>(BTreeMap<String, &'a Service>);
 
-impl<'a> Waiting<'a> {
-    pub(super) fn of(services: &[&'a Service], files: &FileCache<'_>) -> Self {
+impl<'a> HealthDependents<'a> {
+    pub(super) fn collect(services: &[&'a Service], files: &FileCache<'_>) -> Self {
         let mut waiting = BTreeMap::new();
         for service in services {
             for (name, dependency) in service.dependencies(files) {
@@ -67,7 +67,7 @@ impl<'a> Waiting<'a> {
 /// The merged `healthcheck` of a service.
 pub(super) enum HealthCheck {
     /// The files set no test, so the image decides.
-    OfImage,
+    ImageDefault,
     Disabled,
     /// `disable` needs a variable that is not set.
     Unknown,
@@ -75,15 +75,15 @@ pub(super) enum HealthCheck {
 }
 
 impl HealthCheck {
-    pub(super) fn of(service: &Service, files: &FileCache<'_>) -> Self {
+    pub(super) fn from_service(service: &Service, files: &FileCache<'_>) -> Self {
         let disable = service.last_at(&["healthcheck", "disable"]);
-        match disable.map_or(Some(false), |disable| disable.switch(files)) {
+        match disable.map_or(Some(false), |disable| disable.boolean(files)) {
             None => return Self::Unknown,
             Some(true) => return Self::Disabled,
             Some(false) => {}
         }
         let Some(test) = service.last_at(&["healthcheck", "test"]) else {
-            return Self::OfImage;
+            return Self::ImageDefault;
         };
         match test.yaml.items() {
             [first, ..] if first.text() == Some("NONE") => Self::Disabled,
@@ -93,29 +93,34 @@ impl HealthCheck {
 }
 
 /// Returns the finding about the health check of `service`, which runs `member`.
-pub(super) fn judge(
+pub(super) fn check(
     service: &Service,
     member: &Member,
-    waiting: &Waiting<'_>,
+    waiting: &HealthDependents<'_>,
     networks: &Networks,
     files: &FileCache<'_>,
 ) -> Option<ConfigFinding> {
     let waiting = waiting.0.get(service.name.as_str());
-    let test = match HealthCheck::of(service, files) {
+    let test = match HealthCheck::from_service(service, files) {
         HealthCheck::Test(test) => test,
         HealthCheck::Unknown => return None,
         // The known images have no health check, but a Dockerfile or another file may add one.
-        HealthCheck::OfImage if networks.has_other_names || !has_known_image(service, files) => {
+        HealthCheck::ImageDefault
+            if networks.may_have_unknown_names || !has_known_image(service, files) =>
+        {
             return None;
         }
-        HealthCheck::OfImage | HealthCheck::Disabled => {
-            let place = (service.place.clone()).in_service(member.node.service.as_ref());
+        HealthCheck::ImageDefault | HealthCheck::Disabled => {
+            let place = service
+                .place
+                .clone()
+                .in_service(member.node.service.as_ref());
             return Some(ConfigFinding::new(&place, no_healthcheck(&waiting?.name)));
         }
     };
     let words = test.one_or_more().map(|word| word.known(files));
     let words: Vec<String> = words.collect::<Option<_>>()?;
-    let probe = Probe::of_command(&words.join(" "))?;
+    let probe = ProbeConnection::from_command(&words.join(" "))?;
     let failure = probe.failure(member, networks.is_alone(&member.placement), networks)?;
     let problem = match waiting {
         Some(waiting) if failure.is_certain => never_healthy(&failure.cause, &waiting.name),

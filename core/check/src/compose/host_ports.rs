@@ -1,4 +1,5 @@
-//! The ports of the host that the services publish. Docker starts no container whose port is taken.
+//! Finds host ports that are published twice. Docker does not start a container whose port is
+//! taken.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -20,73 +21,75 @@ declare_rules! {
     }
 }
 
-/// The number of services with one port that are compared.
-const MOST_WITH_PORT: usize = 32;
+/// The maximum number of earlier bindings of a port that a binding is compared with.
+const MAX_BINDINGS_PER_PORT: usize = 32;
 
-/// One port of the host, for TCP.
-struct Published<'a> {
+/// A binding of a TCP port on the host.
+struct PortBinding<'a> {
     service: &'a Service,
-    /// The address of the host, or the empty text for all.
+    /// The host address, or empty for all interfaces.
     address: String,
     /// The port in the container.
     target: String,
     place: Place,
 }
 
-/// Returns a fault for each port that a node shares with another service. Services with a profile are
-/// left out, since they may be alternatives.
+/// Returns an error for each host port that a node shares with another service. Services with a
+/// profile are skipped, since they may never run together.
 pub(super) fn collisions(
     services: &[&Service],
     is_node: &dyn Fn(&Service) -> bool,
     files: &FileCache<'_>,
 ) -> Vec<ConfigFinding> {
-    let (mut by_port, mut found) = (BTreeMap::<u16, Vec<Published<'_>>>::new(), Vec::new());
-    let runs_here = |service: &&&Service| {
+    let mut by_port = BTreeMap::<u16, Vec<PortBinding<'_>>>::new();
+    let mut findings = Vec::new();
+    let is_single_local_container = |service: &&&Service| {
         let mut deploys = service.merged("deploy").into_iter();
         service.items("profiles").is_empty()
             && service.last("network_mode").is_none()
             && service.last("scale").is_none()
             && !deploys.any(|deploy| deploy.get("placement").or(deploy.get("replicas")).is_some())
     };
-    for service in services.iter().filter(runs_here) {
+    for service in services.iter().filter(is_single_local_container) {
         for item in service.items("ports") {
-            let Some((port, own)) = read(service, &item, files) else {
+            let Some((port, binding)) = parse_binding(service, &item, files) else {
                 continue;
             };
             let earlier = by_port.entry(port).or_default();
             // Compose merges equal entries of a service into one.
-            let is_same = |other: &Published<'_>| {
-                core::ptr::eq(other.service, own.service)
-                    && other.target == own.target
-                    && other.address == own.address
+            let is_same = |other: &PortBinding<'_>| {
+                core::ptr::eq(other.service, binding.service)
+                    && other.target == binding.target
+                    && other.address == binding.address
             };
             if earlier.last().is_some_and(is_same) {
                 continue;
             }
-            let collides = |other: &&Published<'_>| {
+            let collides = |other: &&PortBinding<'_>| {
                 let is_repeated =
-                    core::ptr::eq(other.service, own.service) && other.target == own.target;
+                    core::ptr::eq(other.service, binding.service) && other.target == binding.target;
                 let is_shared = other.address.is_empty()
-                    || own.address.is_empty()
-                    || other.address == own.address;
-                is_shared && !is_repeated && (is_node(other.service) || is_node(own.service))
+                    || binding.address.is_empty()
+                    || other.address == binding.address;
+                is_shared && !is_repeated && (is_node(other.service) || is_node(binding.service))
             };
-            if let Some(other) = earlier.iter().take(MOST_WITH_PORT).find(collides) {
+            if let Some(other) = earlier.iter().take(MAX_BINDINGS_PER_PORT).find(collides) {
                 let problem = port_published_twice(port, &other.service.name);
-                found.push(ConfigFinding::new(&own.place, problem).against(other.place.clone()));
+                findings
+                    .push(ConfigFinding::new(&binding.place, problem).against(other.place.clone()));
             }
-            earlier.push(own);
+            earlier.push(binding);
         }
     }
-    found
+    findings
 }
 
 /// Reads `[ADDRESS:]HOST_PORT:PORT[/tcp]`, or the long form.
-fn read<'a>(
+fn parse_binding<'a>(
     service: &'a Service,
     item: &ScopedValue,
     files: &FileCache<'_>,
-) -> Option<(u16, Published<'a>)> {
+) -> Option<(u16, PortBinding<'a>)> {
     let field = |key| {
         item.get(key)
             .map_or(Some(String::new()), |value| value.known(files))
@@ -100,10 +103,11 @@ fn read<'a>(
             .trim_end_matches("/tcp")
             .rsplitn(3, ':')
             .map(String::from);
-        let (target, port) = (parts.next()?, parts.next()?);
+        let target = parts.next()?;
+        let port = parts.next()?;
         (parts.next().unwrap_or_default(), port, target)
     };
-    let published = Published {
+    let published = PortBinding {
         service,
         address: if address == "0.0.0.0" {
             String::new()

@@ -1,4 +1,5 @@
-//! This program as a service that a node waits for.
+//! Checks the *format services* of a compose file: the services that run `krabka-format`, and that
+//! a node waits for with `depends_on`.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::ToString as _;
@@ -6,17 +7,17 @@ use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
 
-use super::dockerfile::Built;
+use super::dockerfile::BuiltImage;
 use super::service::Service;
 use super::variables::Environment;
 use super::{fields, mounts, recognition, runtime};
 use crate::container::files::FileCache;
 use crate::container::mounts::Mounts;
 use crate::deployment::format::{
-    self, Build, Format, Formatter, OWN_USER, Process, image_name, runtime_unknown,
-    unrecognised_run,
+    self, ContainerProcess, FORMATTER_UID, FormatContainer, Formatter, FormatterImage, image_name,
+    runtime_unknown, unrecognised_run,
 };
-use crate::deployment::judge::{Deployment, shown_name};
+use crate::deployment::judge::{Deployment, display_name};
 use crate::deployment::krabka;
 use crate::rule::declare_rules;
 
@@ -48,79 +49,86 @@ declare_rules! {
     }
 }
 
-/// The services that format, by their names.
-#[derive(Default)]
-pub(super) struct Formats<'a> {
-    by_service: BTreeMap<&'a str, (&'a Service, Format)>,
-    /// Those after which a node starts.
-    used: BTreeSet<&'a str>,
+struct FormatService<'a> {
+    service: &'a Service,
+    format: FormatContainer,
 }
 
-fn has_image(service: &Service, files: &FileCache<'_>, is_meant: fn(&str) -> bool) -> bool {
+/// The format services of a project.
+#[derive(Default)]
+pub(super) struct FormatServices<'a> {
+    by_service: BTreeMap<&'a str, FormatService<'a>>,
+    /// The names of the format services that a node waits for.
+    awaited: BTreeSet<&'a str>,
+}
+
+fn has_image(service: &Service, files: &FileCache<'_>, matches: fn(&str) -> bool) -> bool {
     let image = service
         .last("image")
         .and_then(|image| image.text(files).ok());
-    image.is_some_and(|image| is_meant(image_name(&image.text)))
+    image.is_some_and(|image| matches(image_name(&image.text)))
 }
 
-/// Reads the container of a service, and adds what is left over of its fields to `found`.
-fn process(
+/// Reads the command, mounts and user of a service, and reports its unchecked fields.
+fn read_process(
     service: &Service,
-    of_image: Option<u32>,
+    image_uid: Option<u32>,
     files: &FileCache<'_>,
-    found: &mut Vec<ConfigFinding>,
-) -> Result<Process, ConfigFinding> {
-    let command = recognition::command(service, &Built::default(), files)?;
+    findings: &mut Vec<ConfigFinding>,
+) -> Result<ContainerProcess, ConfigFinding> {
+    let command = recognition::read_command(service, &BuiltImage::default(), files)?;
     let mut mounts = Mounts::default();
-    mounts::add_all(service, files, &mut mounts, found)?;
-    found.extend(fields::gaps(service, &[]));
-    let security = runtime::of(service, false, files, found).security;
-    Ok(Process {
+    mounts::add_all(service, files, &mut mounts, findings)?;
+    findings.extend(fields::report_unchecked(service, &[]));
+    let security = runtime::read(service, false, files, findings).security;
+    Ok(ContainerProcess {
         words: (command.arguments.into_iter().map(|argument| argument.value)).collect(),
-        names_program: service.last("entrypoint").is_some(),
+        overrides_entrypoint: service.last("entrypoint").is_some(),
         place: command.place,
         mounts,
-        user: format::user(&security, of_image),
+        user: format::effective_uid(&security, image_uid),
     })
 }
 
-fn add_all(found: Vec<ConfigFinding>, service: &Service, deployment: &mut Deployment) {
-    let name = shown_name(&service.name);
-    for found in found {
-        deployment.cluster.add_found(&found.in_service(Some(&name)));
+fn report(findings: Vec<ConfigFinding>, service: &Service, deployment: &mut Deployment) {
+    let name = display_name(&service.name);
+    for finding in findings {
+        deployment
+            .cluster
+            .add_found(&finding.in_service(Some(&name)));
     }
 }
 
-/// Returns `None` for `doctor`.
-fn read(
+/// Parses and checks one format service. Returns `None` if it runs `doctor`.
+fn read_format(
     service: &Service,
     formatter: Option<&dyn Formatter>,
     files: &FileCache<'_>,
-    found: &mut Vec<ConfigFinding>,
-) -> Result<Option<Format>, ConfigFinding> {
-    let process = process(service, Some(OWN_USER), files, found)?;
-    let at = |problem| ConfigFinding::new(&service.place, problem);
+    findings: &mut Vec<ConfigFinding>,
+) -> Result<Option<FormatContainer>, ConfigFinding> {
+    let process = read_process(service, Some(FORMATTER_UID), files, findings)?;
+    let at_service = |problem| ConfigFinding::new(&service.place, problem);
     if !has_image(service, files, |name| {
-        Build::of(name) == Some(Build::Native)
+        FormatterImage::from_image_name(name) == Some(FormatterImage::Native)
     }) {
-        found.push(at(runtime_unknown()));
+        findings.push(at_service(runtime_unknown()));
     }
-    if let Some(problem) = Build::Native.lacks(&process) {
-        return Err(at(problem));
+    if let Some(problem) = FormatterImage::Native.check_entrypoint(&process) {
+        return Err(at_service(problem));
     }
     let restart = service
         .last("restart")
         .and_then(|policy| policy.known(files));
     if matches!(restart.as_deref(), Some("always" | "unless-stopped")) {
-        found.push(at(restarted()));
+        findings.push(at_service(restarted()));
     }
-    let formatter = formatter.ok_or_else(|| at(unrecognised_run()))?;
-    let format = Format::of(process, &shown_name(&service.name), formatter)?;
-    found.extend(format.iter().flat_map(Format::judge));
+    let formatter = formatter.ok_or_else(|| at_service(unrecognised_run()))?;
+    let format = FormatContainer::parse(process, &display_name(&service.name), formatter)?;
+    findings.extend(format.iter().flat_map(FormatContainer::check));
     Ok(format)
 }
 
-impl<'a> Formats<'a> {
+impl<'a> FormatServices<'a> {
     pub(super) fn read(
         services: &[&'a Service],
         formatter: Option<&dyn Formatter>,
@@ -129,38 +137,47 @@ impl<'a> Formats<'a> {
     ) -> Self {
         let mut formats = Self::default();
         for service in services {
-            if !has_image(service, files, |name| Build::of(name).is_some()) {
+            if !has_image(service, files, |name| {
+                FormatterImage::from_image_name(name).is_some()
+            }) {
                 continue;
             }
-            let mut found = Vec::new();
-            match read(service, formatter, files, &mut found) {
+            let mut findings = Vec::new();
+            match read_format(service, formatter, files, &mut findings) {
                 Ok(Some(format)) => {
-                    formats.by_service.insert(&service.name, (service, format));
+                    formats
+                        .by_service
+                        .insert(&service.name, FormatService { service, format });
                 }
                 Ok(None) => {}
-                Err(refused) => found.push(refused),
+                Err(error) => findings.push(error),
             }
-            add_all(found, service, deployment);
+            report(findings, service, deployment);
         }
         formats
     }
 
-    /// Returns the format that has ended before a node starts.
-    pub(super) fn before(&mut self, node: &Service, files: &FileCache<'_>) -> Option<&Format> {
+    /// Returns the format service that must complete before `node` starts, and marks it as awaited.
+    pub(super) fn awaited_by(
+        &mut self,
+        node: &Service,
+        files: &FileCache<'_>,
+    ) -> Option<&FormatContainer> {
         if self.by_service.is_empty() {
             return None;
         }
         let mut dependencies = node.dependencies(files).into_iter();
-        let (name, (_, format)) = dependencies.find_map(|(name, dependency)| {
-            let condition = dependency.condition.as_deref();
-            let format = self.by_service.get_key_value(name.as_str());
-            format.filter(|_| condition == Some("service_completed_successfully"))
-        })?;
-        self.used.insert(name);
+        let (name, FormatService { format, .. }) =
+            dependencies.find_map(|(name, dependency)| {
+                let condition = dependency.condition.as_deref();
+                let format = self.by_service.get_key_value(name.as_str());
+                format.filter(|_| condition == Some("service_completed_successfully"))
+            })?;
+        self.awaited.insert(name);
         Some(format)
     }
 
-    /// Judges a broker of krabka that starts after a format. Returns whether the service is one.
+    /// Checks a krabka broker that waits for a format service. Returns whether `service` is one.
     pub(super) fn add_krabka(
         &mut self,
         service: &Service,
@@ -170,33 +187,33 @@ impl<'a> Formats<'a> {
         if self.by_service.is_empty() || !has_image(service, files, krabka::is_krabka) {
             return false;
         }
-        let Some(format) = self.before(service, files) else {
+        let Some(format) = self.awaited_by(service, files) else {
             return false;
         };
-        let mut found = Vec::new();
-        let broker = process(service, None, files, &mut found);
-        match broker.and_then(|broker| Ok((broker, Environment::of(service, files)?))) {
+        let mut findings = Vec::new();
+        let broker = read_process(service, None, files, &mut findings);
+        match broker.and_then(|broker| Ok((broker, Environment::read(service, files)?))) {
             Ok((broker, environment)) => {
-                found.extend(krabka::judge(format, &broker, &environment.variables));
-                found.extend(environment.unread);
-                if format.first_voters().voters.len() > 1 {
-                    found.extend(format.findings([krabka_names()]));
+                findings.extend(krabka::check(format, &broker, &environment.variables));
+                findings.extend(environment.unread);
+                if format.initial_voters().voters.len() > 1 {
+                    findings.extend(format.findings([krabka_names()]));
                 }
                 deployment.cluster.count_node();
             }
-            Err(refused) => found.push(refused),
+            Err(error) => findings.push(error),
         }
-        add_all(found, service, deployment);
+        report(findings, service, deployment);
         true
     }
 
-    /// Adds the gap of each format that no node waits for, and compares those of each cluster.
+    /// Reports the format services that no node waits for, and compares those of each cluster.
     pub(super) fn finish(self, files: &FileCache<'_>, deployment: &mut Deployment) {
-        let mut clusters = BTreeMap::<_, Vec<Format>>::new();
-        for (name, (service, format)) in self.by_service {
-            if !self.used.contains(name) {
-                let gap = ConfigFinding::new(&service.place, not_awaited(name));
-                add_all(Vec::from([gap]), service, deployment);
+        let mut clusters = BTreeMap::<_, Vec<FormatContainer>>::new();
+        for (name, FormatService { service, format }) in self.by_service {
+            if !self.awaited.contains(name) {
+                let not_checked = ConfigFinding::new(&service.place, not_awaited(name));
+                report(Vec::from([not_checked]), service, deployment);
             }
             let id = format
                 .request()
@@ -206,8 +223,8 @@ impl<'a> Formats<'a> {
             clusters.entry((id, profiles)).or_default().push(format);
         }
         for formats in clusters.into_values() {
-            for found in format::compare(formats.into_iter(), false) {
-                deployment.cluster.add_found(&found);
+            for finding in format::check_cluster(formats.into_iter(), false) {
+                deployment.cluster.add_found(&finding);
             }
         }
     }

@@ -1,9 +1,9 @@
-//! `$NAME`, `${NAME}`, `${NAME:-default}` and their relatives, as the Compose Specification has them.
+//! Expands `$NAME`, `${NAME}`, `${NAME:-default}` and the other forms of the Compose Specification.
 
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
 
-use crate::container::limits::{Expansion, check_depth};
-use crate::container::text::{Text, before};
+use crate::container::limits::{ExpansionBudget, check_depth};
+use crate::container::text::{PartialText, before};
 use crate::rule::{Words, declare_rules};
 
 declare_rules! {
@@ -17,38 +17,39 @@ declare_rules! {
 }
 
 /// A function that returns the value of a variable, if it is set.
-pub(super) type Lookup<'a> = &'a dyn Fn(&str) -> Option<Text>;
+pub(super) type Lookup<'a> = &'a dyn Fn(&str) -> Option<PartialText>;
 
-/// The replacement of the variables in one line.
+/// Expands the variables in the value at `place`.
 pub(super) struct Interpolation<'a> {
     pub(super) lookup: Lookup<'a>,
-    pub(super) expansion: &'a Expansion,
+    pub(super) budget: &'a ExpansionBudget,
     pub(super) place: &'a Place,
 }
 
 impl Interpolation<'_> {
-    pub(super) fn apply(&self, template: &str) -> Result<Text, ConfigFinding> {
-        self.nested(template, 0)
+    pub(super) fn apply(&self, template: &str) -> Result<PartialText, ConfigFinding> {
+        self.expand(template, 0)
     }
 
-    fn nested(&self, template: &str, depth: usize) -> Result<Text, ConfigFinding> {
+    fn expand(&self, template: &str, depth: usize) -> Result<PartialText, ConfigFinding> {
         check_depth(depth, self.place, Words("a variable"))?;
-        self.expansion.add(template.len(), self.place)?;
-        let (mut result, mut rest) = (Text::default(), template);
+        self.budget.charge(template.len(), self.place)?;
+        let mut result = PartialText::default();
+        let mut rest = template;
         while let Some((before, after)) = rest.split_once('$') {
             result.text.push_str(before);
             let (name, after_name) = split_name(after);
             if let Some(inside) = after.strip_prefix('{') {
                 let (inside, after) = split_at_brace(inside).ok_or_else(|| self.malformed())?;
-                result.append(self.braced(inside, depth)?);
+                result.append(self.expand_braced(inside, depth)?);
                 rest = after;
             } else if name.is_empty() {
                 result.text.push('$');
                 rest = after.strip_prefix('$').unwrap_or(after);
             } else {
                 result.append(
-                    self.value(name)?
-                        .unwrap_or_else(|| Text::lacking(name, true)),
+                    self.look_up(name)?
+                        .unwrap_or_else(|| PartialText::unset_reference(name, true)),
                 );
                 rest = after_name;
             }
@@ -57,22 +58,22 @@ impl Interpolation<'_> {
         Ok(result)
     }
 
-    fn value(&self, name: &str) -> Result<Option<Text>, ConfigFinding> {
+    fn look_up(&self, name: &str) -> Result<Option<PartialText>, ConfigFinding> {
         let value = (self.lookup)(name);
         let bytes = value.as_ref().map_or(0, |value| value.text.len());
-        self.expansion.add(bytes, self.place)?;
+        self.budget.charge(bytes, self.place)?;
         Ok(value)
     }
 
-    /// Returns the value of what stands between `${` and `}`.
-    fn braced(&self, inside: &str, depth: usize) -> Result<Text, ConfigFinding> {
+    /// Evaluates the expression between `${` and `}`.
+    fn expand_braced(&self, inside: &str, depth: usize) -> Result<PartialText, ConfigFinding> {
         let (name, rest) = split_name(inside);
         if name.is_empty() {
             return Err(self.malformed());
         }
-        let value = self.value(name)?;
+        let value = self.look_up(name)?;
         if rest.is_empty() {
-            return Ok(value.unwrap_or_else(|| Text::unset(name)));
+            return Ok(value.unwrap_or_else(|| PartialText::unset(name)));
         }
         // With a colon, an empty variable counts as one that is not set.
         let (value, rest) = match rest.strip_prefix(':') {
@@ -83,10 +84,10 @@ impl Interpolation<'_> {
             (Some(("-" | "?", _)), Some(value)) => Ok(value),
             (Some(("+", _)), Some(value)) if value.known().is_none() => Ok(value),
             (Some(("-", other)), None) | (Some(("+", other)), Some(_)) => {
-                self.nested(other, depth.saturating_add(1))
+                self.expand(other, depth.saturating_add(1))
             }
-            (Some(("+", _)), None) => Ok(Text::default()),
-            (Some(("?", _)), None) => Ok(Text::unset(name)),
+            (Some(("+", _)), None) => Ok(PartialText::default()),
+            (Some(("?", _)), None) => Ok(PartialText::unset(name)),
             _ => Err(self.malformed()),
         }
     }
@@ -97,7 +98,7 @@ impl Interpolation<'_> {
     }
 }
 
-/// Splits a text behind the name of a variable at its beginning.
+/// Splits a text into its leading variable name and the remainder.
 fn split_name(text: &str) -> (&str, &str) {
     if text.starts_with(|first: char| first.is_ascii_digit()) {
         return ("", text);

@@ -8,10 +8,10 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::ConfigFinding;
 
 use super::service::ScopedValue;
-use crate::container::limits::Expansion;
+use crate::container::limits::ExpansionBudget;
 use crate::container::yaml::Yaml;
 
-/// A merge turns these maps into lists, from which Compose removes no single entry.
+/// Merging turns these maps into lists, after which a tag cannot remove a single entry.
 const LISTS_ONCE_MERGED: [&str; 2] = ["environment", "extra_hosts"];
 
 /// Compose turns these lists of names into maps, so a tag can remove a single name.
@@ -21,13 +21,15 @@ const LISTS_OF_NAMES: [&str; 2] = ["depends_on", "networks"];
 pub(super) fn apply_tags(
     earlier: &mut [ScopedValue],
     later: &Yaml,
-    expansion: &Expansion,
+    budget: &ExpansionBudget,
 ) -> Result<(), ConfigFinding> {
     for (key, tagged) in later.pairs().filter(|(_, value)| has_tag(value)) {
-        let mut with_key = earlier.iter().filter(|own| own.yaml.at(&[key]).is_some());
+        let mut with_key = earlier
+            .iter()
+            .filter(|definition| definition.yaml.at(&[key]).is_some());
         let is_list = LISTS_ONCE_MERGED.contains(&key) && with_key.nth(1).is_some();
         for definition in &mut *earlier {
-            expansion.add(definition.yaml.bytes(), &tagged.place)?;
+            budget.charge(definition.yaml.bytes(), &tagged.place)?;
             if tagged.replaces || !is_list {
                 let tags = later.with_pairs([(key, tagged.clone())]);
                 definition.yaml = without_tagged(&definition.yaml, &tags);

@@ -1,8 +1,7 @@
-//! The reader of compose files.
+//! Reads Docker Compose projects, and applies the Compose-specific rules.
 //!
-//! ```text
-//! bytes --yaml--> Project --for each service--> Instance, Placement --> Deployment
-//! ```
+//! The files are merged into a `Project`. Each service that may run Kafka becomes a `ContainerSpec`
+//! with a `Placement`, which the platform-independent `Deployment` checks. Start reading at `run`.
 
 pub(crate) mod clients;
 pub(crate) mod consistency;
@@ -15,16 +14,16 @@ pub(crate) mod init;
 pub(crate) mod interpolation;
 mod merge;
 mod mounts;
+mod networks;
 mod outline;
 mod pipelines;
-mod placement;
 pub(crate) mod project;
 pub(crate) mod published;
 pub(crate) mod recognition;
 pub(crate) mod run;
 mod runtime;
+mod schema;
 pub(crate) mod service;
-mod shape;
 pub(crate) mod structure;
 #[cfg(test)]
 mod tests;

@@ -1,4 +1,4 @@
-//! What is mounted in the container of a service: `volumes`, `configs` and `secrets`.
+//! Reads the mounts of a service from `volumes`, `tmpfs`, `configs` and `secrets`.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -9,66 +9,70 @@ use krabka_format_disks::config_finding::ConfigFinding;
 
 use super::service::{ScopedValue, Service};
 use crate::container::files::{FileCache, resolve};
-use crate::container::mounts::{Backing, Mount, MountSource, Mounts};
-use crate::container::text::Text;
+use crate::container::mounts::{Mount, MountSource, Mounts, VolumeKind};
+use crate::container::text::PartialText;
 use crate::deployment::fields::field_needs;
 use crate::rule::Words;
 
-/// Adds the mounts of a service, and a gap for each whose paths are not known.
+/// Adds the mounts of a service, with a "not checked" note for each unknown path.
 pub(super) fn add_all(
     service: &Service,
     files: &FileCache<'_>,
     mounts: &mut Mounts,
-    gaps: &mut Vec<ConfigFinding>,
+    not_checked_notes: &mut Vec<ConfigFinding>,
 ) -> Result<(), ConfigFinding> {
-    mounts.has_others = service.last("volumes_from").is_some();
+    mounts.may_be_incomplete = service.last("volumes_from").is_some();
     // Swarm puts the containers on several machines, each with volumes of its own.
     let mode = service.last_at(&["deploy", "mode"]);
     // `docker compose config --format json` prints an empty `placement` for every `deploy`.
     let placement = service.last_at(&["deploy", "placement"]);
     let is_in_swarm = placement.is_some_and(|rules| rules.yaml.pairs().next().is_some())
         || mode.is_some_and(|mode| mode.yaml.text() == Some("global"));
-    let mut add = |target: &Text, source: &Text, mount: Mount| {
-        let needed = target.needed_variable("volumes");
-        if let Some(name) = needed.or_else(|| source.needed_variable("volumes")) {
-            let gap = field_needs(Words("volumes"), &name);
-            gaps.push(ConfigFinding::new(&mount.place, gap));
+    let mut add = |target: &PartialText, source: &PartialText, mount: Mount| {
+        let needed = target.missing_variable("volumes");
+        if let Some(name) = needed.or_else(|| source.missing_variable("volumes")) {
+            let not_checked = field_needs(Words("volumes"), &name);
+            not_checked_notes.push(ConfigFinding::new(&mount.place, not_checked));
         }
         match target.known() {
             Some(target) => mounts.add(target, mount),
-            None => mounts.has_others = true,
+            None => mounts.may_be_incomplete = true,
         }
     };
     for volume in service.items("volumes") {
         let (source, target) = source_and_target(&volume, files)?;
-        let mut mount = mount_of(&volume, source.known());
+        let mut mount = mount_for_source(&volume, source.known());
         mount.is_read_only = is_read_only(&volume, files);
         if is_in_swarm {
-            mount.storage = None;
+            mount.storage_id = None;
         }
         add(&target, &source, mount);
     }
     for item in service.items("tmpfs") {
         let text = item.text(files)?;
-        let target = text.part(text.text.split(':').next().unwrap_or_default());
+        let target = text.derive(text.text.split(':').next().unwrap_or_default());
         add(
             &target,
             &target,
-            Mount::at(&item.yaml.place, Backing::Empty),
+            Mount::new(&item.yaml.place, VolumeKind::EmptyDir),
         );
     }
     for (key, folder) in [("configs", "/"), ("secrets", "/run/secrets")] {
         for file in service.items(key) {
             let name = file.get("target").or_else(|| file.get("source"));
             let name = name.as_ref().unwrap_or(&file).text(files)?;
-            let target = name.part(&resolve(folder, &name.text));
-            add(&target, &target, Mount::at(&file.yaml.place, Backing::Keys));
+            let target = name.derive(&resolve(folder, &name.text));
+            add(
+                &target,
+                &target,
+                Mount::new(&file.yaml.place, VolumeKind::ConfigFiles),
+            );
         }
     }
     Ok(())
 }
 
-/// Returns the names of the volumes of Docker that a service mounts.
+/// Returns the known sources in a service's `volumes`, which include the named volumes.
 pub(super) fn volume_names(service: &Service, files: &FileCache<'_>) -> Vec<String> {
     let name = |volume: &ScopedValue| {
         let (source, _) = source_and_target(volume, files).ok()?;
@@ -88,7 +92,7 @@ pub(super) fn volume_at(service: &Service, path: &str, files: &FileCache<'_>) ->
     })
 }
 
-/// Returns the volumes without a definition of their own that exactly one service mounts.
+/// Returns the named volumes that are mounted exactly once, and that have no option but `driver`.
 pub(super) fn unshared_volumes(
     services: &[&Service],
     definitions: &BTreeMap<&str, Vec<ScopedValue>>,
@@ -105,7 +109,8 @@ pub(super) fn unshared_volumes(
             .or_insert(false);
     }
     let is_plain = |name: &str| {
-        let is_bare = |own: &ScopedValue| own.yaml.pairs().all(|(key, _)| key == "driver");
+        let is_bare =
+            |definition: &ScopedValue| definition.yaml.pairs().all(|(key, _)| key == "driver");
         definitions
             .get(name)
             .is_some_and(|all| all.iter().all(is_bare))
@@ -116,44 +121,45 @@ pub(super) fn unshared_volumes(
 
 fn is_read_only(volume: &ScopedValue, files: &FileCache<'_>) -> bool {
     if let Some(switch) = volume.get("read_only") {
-        return switch.switch(files) == Some(true);
+        return switch.boolean(files) == Some(true);
     }
     let short = volume.yaml.text().unwrap_or_default();
     let modes = short.rsplit_once(':').map_or("", |(_, modes)| modes);
     modes.split(',').any(|mode| mode == "ro")
 }
 
-/// A source is a path beside the compose file, one on the machine of the containers, or the name of a
-/// volume. A volume without a name belongs to one container.
-fn mount_of(volume: &ScopedValue, source: Option<&str>) -> Mount {
+/// Creates the mount for a source: a path relative to the compose file, a path on the host, or a
+/// volume name. An empty source is an anonymous volume, which belongs to one container.
+fn mount_for_source(volume: &ScopedValue, source: Option<&str>) -> Mount {
     let place = &volume.yaml.place;
     if volume.yaml.text_at(&["type"]) == Some("tmpfs") {
-        return Mount::at(place, Backing::Empty);
+        return Mount::new(place, VolumeKind::EmptyDir);
     }
-    let mut mount = Mount::at(place, Backing::NotKnown);
-    mount.lasts = true;
+    let mut mount = Mount::new(place, VolumeKind::Unknown);
+    mount.is_persistent = true;
     // `docker compose config` makes the relative paths absolute.
     let is_piped = place.in_file().is_some_and(|line| &*line.path == "-");
     match source {
         None => {}
-        Some("") => mount.backing = Backing::DockerVolume,
+        Some("") => mount.kind = VolumeKind::DockerVolume,
         Some(path) if path.starts_with('.') || (is_piped && path.starts_with('/')) => {
             let path = volume.scope.resolve(path);
-            mount.backing = Backing::HostDirectory;
-            mount.storage = Some(path.clone());
+            mount.kind = VolumeKind::HostDirectory;
+            mount.storage_id = Some(path.clone());
             mount.source = MountSource::Path(path);
         }
         Some(path) if path.contains(['/', '\\']) => {
-            mount.backing = Backing::HostDirectory;
-            mount.storage = Some(String::from(path));
+            mount.kind = VolumeKind::HostDirectory;
+            mount.storage_id = Some(String::from(path));
         }
         Some(name) => {
-            let below = volume.yaml.text_at(&["volume", "subpath"]);
-            if below.is_none() {
-                mount.backing = Backing::DockerVolume;
+            let sub_path = volume.yaml.text_at(&["volume", "subpath"]);
+            if sub_path.is_none() {
+                mount.kind = VolumeKind::DockerVolume;
             }
-            let below = below.unwrap_or_default();
-            mount.storage = (!below.contains('$')).then(|| format!("volume:{name}/{below}"));
+            let sub_path = sub_path.unwrap_or_default();
+            mount.storage_id =
+                (!sub_path.contains('$')).then(|| format!("volume:{name}/{sub_path}"));
         }
     }
     mount
@@ -163,30 +169,28 @@ fn mount_of(volume: &ScopedValue, source: Option<&str>) -> Mount {
 fn source_and_target(
     volume: &ScopedValue,
     files: &FileCache<'_>,
-) -> Result<(Text, Text), ConfigFinding> {
+) -> Result<(PartialText, PartialText), ConfigFinding> {
     if let Some(target) = volume.get("target") {
         let source = volume.get("source").map(|source| source.text(files));
         return Ok((source.transpose()?.unwrap_or_default(), target.text(files)?));
     }
-    // Compose usually runs in the folder of its file, whichever one the check runs in.
-    let written = volume.yaml.text().unwrap_or_default();
-    let below = written
-        .strip_prefix("$PWD/")
-        .or(written.strip_prefix("${PWD}/"));
-    let relative = below.map(|below| volume.yaml.with_plain_text(&format!("./{below}")));
+    // Treat `$PWD` as the folder of the compose file, where Compose usually runs.
+    let raw = volume.yaml.text().unwrap_or_default();
+    let sub_path = raw.strip_prefix("$PWD/").or(raw.strip_prefix("${PWD}/"));
+    let relative = sub_path.map(|sub_path| volume.yaml.with_plain_text(&format!("./{sub_path}")));
     let short = volume
         .scope
         .with(relative.as_ref().unwrap_or(&volume.yaml))
         .text(files)?;
-    // The source may have the colon of a drive of Windows, and a mode has no slash.
+    // Split from the right, since a Windows source contains a colon. A mode has no slash.
     let without_mode = match short.text.rsplit_once(':') {
-        Some((before, mode)) if mode.chars().all(is_of_mode) => before,
+        Some((before, mode)) if mode.chars().all(is_mode_char) => before,
         _ => short.text.as_str(),
     };
     let (source, target) = without_mode.rsplit_once(':').unwrap_or(("", without_mode));
-    Ok((short.part(source), short.part(target)))
+    Ok((short.derive(source), short.derive(target)))
 }
 
-const fn is_of_mode(character: char) -> bool {
+const fn is_mode_char(character: char) -> bool {
     character.is_ascii_alphabetic() || character == ','
 }

@@ -1,4 +1,6 @@
-//! What a project defines and what it lacks, which decides whether Compose accepts its files alone.
+//! Summarises the names that a Compose project defines, and those that it lacks.
+//!
+//! The caller compares these outlines to work out which files of a directory belong together.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -6,7 +8,7 @@ use alloc::string::String;
 use krabka_format_disks::config_finding::Place;
 use krabka_format_formatter::filesystem::clean;
 
-use super::consistency::{SECTIONS, used};
+use super::consistency::{SECTIONS, referenced_names};
 use super::project::Project;
 use crate::container::files::FileCache;
 
@@ -34,7 +36,7 @@ impl Definition {
     }
 }
 
-/// The outline of merged files. It is empty for a pipeline, and for files that do not parse.
+/// The summary of a merged project. It is empty for a CI pipeline, and for files that do not parse.
 #[derive(Default)]
 pub(crate) struct Outline {
     /// The cleaned paths of the merged and included files.
@@ -50,7 +52,7 @@ pub(crate) struct Outline {
 }
 
 impl Outline {
-    pub(super) fn of(project: &Project, nodes: &BTreeSet<String>, files: &FileCache<'_>) -> Self {
+    pub(super) fn new(project: &Project, nodes: &BTreeSet<String>, files: &FileCache<'_>) -> Self {
         let mut outline = Self::default();
         for document in &project.documents {
             let start = Definition::at(&document.yaml.place);
@@ -67,10 +69,11 @@ impl Outline {
                 outline.nodes.insert(name.clone(), definition);
             }
             let definitions = service.definitions.iter();
-            let definitions = definitions.filter_map(|own| Definition::at(&own.yaml.place));
+            let definitions =
+                definitions.filter_map(|definition| Definition::at(&definition.yaml.place));
             outline
                 .extended
-                .extend(definitions.filter(|own| !outline.files.contains(&own.path)));
+                .extend(definitions.filter(|definition| !outline.files.contains(&definition.path)));
         }
         for (_, section) in SECTIONS {
             let entry = |name: String| EntryName { section, name };
@@ -78,7 +81,9 @@ impl Outline {
             let defined = project.section(section).into_keys().chain(implied);
             outline.defined.extend(defined.map(String::from).map(entry));
             for service in project.services.values() {
-                let names = used(service, section, files).into_keys().map(entry);
+                let names = referenced_names(service, section, files)
+                    .into_keys()
+                    .map(entry);
                 outline
                     .undefined
                     .extend(names.filter(|name| !outline.defined.contains(name)));
@@ -100,6 +105,7 @@ impl Outline {
         self.services.contains(service) && !self.without_image.contains(service)
     }
 
+    /// Returns whether this project has an image for every service that lacks one in `other`.
     pub(crate) fn supplies_images_of(&self, other: &Self) -> bool {
         other.without_image.iter().all(|name| self.has_image(name))
     }
@@ -115,6 +121,7 @@ impl Outline {
             || !other.undefined.is_disjoint(&self.defined)
     }
 
+    /// Returns whether this project defines a service that runs a node in `other`.
     pub(crate) fn changes_node_of(&self, other: &Self) -> bool {
         other.nodes.keys().any(|name| self.services.contains(name))
     }

@@ -1,4 +1,5 @@
-//! The services of a compose file, with what `include`, `extends` and an override file add to them.
+//! Loads a Compose project: merges its files, and resolves `include`, `extends`, the override file
+//! and `.env`.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::rc::Rc;
@@ -8,13 +9,13 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use krabka_format_formatter::Code;
 
-use super::env_file::EnvFile;
+use super::env_file::EnvFileParser;
 use super::merge::{apply_tags, without_resets};
 use super::service::{ComposeScope, ScopedValue, Service, path_needs};
 use crate::container::file::File;
 use crate::container::files::{FileCache, resolve, split_path};
 use crate::container::limits::{VALUE_BYTES, check_compose_size, check_depth};
-use crate::container::text::{Text, Variables};
+use crate::container::text::{PartialText, Variables};
 use crate::container::yaml::Yaml;
 use crate::properties::providers::Sources;
 use crate::rule::{Words, declare_rules};
@@ -45,7 +46,7 @@ const OVERRIDE_NAMES: [&str; 4] = [
     "docker-compose.override.yaml",
 ];
 
-/// One file of a project. Each changes the files before it.
+/// One file of a project. Each file overrides those before it.
 #[derive(Clone)]
 pub(crate) struct Layer<'a> {
     pub(crate) path: String,
@@ -92,7 +93,7 @@ impl Selection {
     }
 }
 
-/// What Compose would run.
+/// The merged files of a project.
 #[derive(Default)]
 pub(super) struct Project {
     /// The services, by their names.
@@ -103,12 +104,12 @@ pub(super) struct Project {
     pub(super) notes: Vec<ConfigFinding>,
     /// True if Compose is known to run these files without any other.
     pub(super) has_all_files: bool,
-    /// The documents of all files but those that are only extended, in the order of their merging.
+    /// All documents in merge order, except those of files that are only used by `extends`.
     pub(super) documents: Vec<ScopedValue>,
 }
 
 impl Project {
-    /// Merges the files as `-f` does. A default file by itself gets its override file.
+    /// Merges the files as `-f` does. A lone file with a default name also gets its override file.
     pub(super) fn load(
         file: &File,
         overlays: &[Layer<'_>],
@@ -139,7 +140,7 @@ impl Project {
                 break;
             }
         }
-        project.has_external_network = project.shares_a_network(files);
+        project.has_external_network = project.uses_external_network(files);
         let list = if selection.is_exact() {
             None
         } else {
@@ -147,21 +148,22 @@ impl Project {
         };
         if let Some(name) = list
             .as_ref()
-            .and_then(|list| list.needed_variable("COMPOSE_FILE"))
+            .and_then(|list| list.missing_variable("COMPOSE_FILE"))
         {
             project
                 .notes
                 .push(ConfigFinding::new(&file.whole(), path_needs(&name)));
         }
-        // A discovered file that the list has is selected by the variable instead.
+        // If `COMPOSE_FILE` listed a discovered file, the selection would be `Variable`.
         let is_unlisted = list.is_none() || matches!(selection, Selection::Discovered);
         project.has_all_files = selection.is_exact() || (is_unlisted && has_default_name);
         Ok(project)
     }
 
-    /// Takes a document that names no other file, and has no `.env`.
-    pub(super) fn of_document(document: &Yaml, folder: &str) -> Self {
-        let (mut project, scope) = (Self::default(), ComposeScope::default().in_folder(folder));
+    /// Creates a project from a self-contained document, without a `.env`.
+    pub(super) fn from_document(document: &Yaml, folder: &str) -> Self {
+        let mut project = Self::default();
+        let scope = ComposeScope::default().in_folder(folder);
         for (name, yaml) in document.get("services").into_iter().flat_map(Yaml::pairs) {
             let mut service = Service::new(name, yaml.place.clone());
             service.definitions.push(scope.with(yaml));
@@ -171,7 +173,8 @@ impl Project {
         project
     }
 
-    /// Returns the entries of a section such as `volumes`, each with its definitions in their order.
+    /// Returns the entries of a section such as `volumes`, each with its definitions in their
+    /// order.
     pub(super) fn section(&self, key: &str) -> BTreeMap<&str, Vec<ScopedValue>> {
         let mut entries = BTreeMap::<_, Vec<_>>::new();
         for document in &self.documents {
@@ -197,7 +200,7 @@ impl Project {
     }
 
     /// Returns whether a service is in an external network. A `name` alone does not make one.
-    fn shares_a_network(&self, files: &FileCache<'_>) -> bool {
+    fn uses_external_network(&self, files: &FileCache<'_>) -> bool {
         let mut used = BTreeSet::new();
         for service in self.services.values() {
             let names = service.names("networks", files);
@@ -206,13 +209,19 @@ impl Project {
             }
             used.extend(names.into_keys());
         }
-        let mut items = self.services.values().flat_map(|own| own.items("networks"));
+        let mut items = self
+            .services
+            .values()
+            .flat_map(|service| service.items("networks"));
         let may_use_all = items.any(|item| !item.yaml.is_map() && item.known(files).is_none());
         self.section("networks").iter().any(|(key, definitions)| {
-            let external = definitions.iter().rev().find_map(|own| own.get("external"));
+            let external = definitions
+                .iter()
+                .rev()
+                .find_map(|definition| definition.get("external"));
             let external = external.filter(|value| !value.yaml.is_reset());
             (may_use_all || used.contains(*key))
-                && external.is_some_and(|value| value.switch(files) != Some(false))
+                && external.is_some_and(|value| value.boolean(files) != Some(false))
         })
     }
 
@@ -225,7 +234,7 @@ impl Project {
         depth: usize,
     ) -> Result<(), ConfigFinding> {
         for document in files.documents(file)?.iter() {
-            files.expansion.add(document.bytes(), &document.place)?;
+            files.budget.charge(document.bytes(), &document.place)?;
             for include in document.get("include").map_or(&[][..], Yaml::items) {
                 check_depth(depth, &include.place, Words("include"))?;
                 match self.include(include, scope, files, depth.saturating_add(1)) {
@@ -247,8 +256,9 @@ impl Project {
                 }
                 let service = self.services.entry(name.into());
                 let service = service.or_insert_with(|| Service::new(name, yaml.place.clone()));
-                // The tags of a template apply only to what that template extends.
-                apply_tags(&mut service.effective, yaml, &files.expansion)?;
+                // Tags in an extended base affect only that base's own bases. `extend` applies
+                // those.
+                apply_tags(&mut service.effective, yaml, &files.budget)?;
                 match extend(service, scope.with(yaml), document, files, 0) {
                     Err(note) if note.code() == Code::NotChecked => {
                         service.unread_base = Some(note);
@@ -283,18 +293,18 @@ impl Project {
             Some(paths) => read_all(paths, files)?,
             None => Vec::from_iter(files.read_implied(&resolve(&folder, ".env"), &include.place)?),
         };
-        let scope = scope_of(&folder, &dotenv, outer, files)?;
+        let scope = scope_with_env_files(&folder, &dotenv, outer, files)?;
         let mut all = included.iter();
         all.try_for_each(|file| self.add(file, &scope, files, depth))
     }
 }
 
-/// Returns whether Compose takes a file of this name if none is named.
+/// Returns whether Compose looks for this file name when no file is given.
 pub(crate) fn is_default_name(name: &str) -> bool {
     DEFAULT_NAMES.contains(&name)
 }
 
-/// Returns the paths of the files that Compose reads beside a compose file, if they are there.
+/// Returns the paths of the optional files that Compose loads along with a compose file.
 pub fn implied_files(path: &str) -> Vec<String> {
     let (folder, name) = split_path(path);
     let overrides = OVERRIDE_NAMES.into_iter().filter(|_| is_default_name(name));
@@ -302,15 +312,17 @@ pub fn implied_files(path: &str) -> Vec<String> {
     names.map(|name| resolve(folder, name)).collect()
 }
 
-/// Returns the files that `COMPOSE_FILE` lists for a folder. The variable of the process applies
-/// only to a folder that the user has named, and that of a `.env` to its own folder.
+/// Returns the files that `COMPOSE_FILE` lists for a folder.
+///
+/// The process environment applies only if the user named the folder (`is_named`). The folder's own
+/// `.env` always applies.
 pub(crate) fn listed_files(
     folder: &str,
     is_named: bool,
     sources: &dyn Sources,
 ) -> Option<Vec<String>> {
     let files = &mut FileCache::new(sources);
-    // The projects of the folder report a `.env` that cannot be read.
+    // An unreadable `.env` is reported when the folder's projects are loaded.
     let scope = project_scope(folder, &Selection::Discovered, &Place::file(folder), files).ok()?;
     let list = if is_named {
         scope.variable("COMPOSE_FILE", files)?
@@ -338,7 +350,7 @@ fn project_scope(
     files: &mut FileCache<'_>,
 ) -> Result<ComposeScope, ConfigFinding> {
     let process = ComposeScope::default();
-    // Compose takes these two variables only from its process.
+    // Compose reads these two variables only from the process environment.
     let setting = |name: &str| {
         let value = process.variable(name, files).unwrap_or_default();
         let known = value.known().map(String::from);
@@ -355,49 +367,51 @@ fn project_scope(
         let paths = listed.split(',').filter(|path| !path.is_empty());
         let read = paths.map(|path| files.read(&resolve(working_directory, path), implied_by));
         let env_files: Vec<Rc<File>> = read.collect::<Result<_, _>>()?;
-        return scope_of(folder, &env_files, &process, files);
+        return scope_with_env_files(folder, &env_files, &process, files);
     }
     // The `.env` of the working directory takes precedence over that of the project directory.
     let outer = match selection {
-        Selection::Variable { .. } => scope_in(working_directory, &process, implied_by, files)?,
+        Selection::Variable { .. } => {
+            scope_with_dotenv(working_directory, &process, implied_by, files)?
+        }
         _ => process,
     };
-    scope_in(folder, &outer, implied_by, files)
+    scope_with_dotenv(folder, &outer, implied_by, files)
 }
 
 /// Returns the scope with the `.env` of a folder.
-fn scope_in(
+fn scope_with_dotenv(
     folder: &str,
     outer: &ComposeScope,
     implied_by: &Place,
     files: &mut FileCache<'_>,
 ) -> Result<ComposeScope, ConfigFinding> {
     let dotenv = files.read_implied(&resolve(folder, ".env"), implied_by)?;
-    scope_of(folder, dotenv.as_slice(), outer, files)
+    scope_with_env_files(folder, dotenv.as_slice(), outer, files)
 }
 
-/// Returns the scope of a project. The variables of an including project count before its own.
-fn scope_of(
+/// Returns the scope with these env files. The variables of `outer` take precedence.
+fn scope_with_env_files(
     folder: &str,
     dotenv: &[Rc<File>],
     outer: &ComposeScope,
     files: &FileCache<'_>,
 ) -> Result<ComposeScope, ConfigFinding> {
-    let lookup = |name: &str| -> Option<Text> { outer.variable(name, files) };
+    let lookup = |name: &str| -> Option<PartialText> { outer.variable(name, files) };
     let mut variables = Variables::new();
     for file in dotenv {
-        let reading = EnvFile {
+        let parser = EnvFileParser {
             file,
             outer: &lookup,
-            expansion: &files.expansion,
+            budget: &files.budget,
             is_raw: false,
         };
-        reading.read(&mut variables)?;
+        parser.read(&mut variables)?;
     }
     Ok(outer.inner(folder, variables))
 }
 
-/// Adds a definition to a service, behind the definitions that it extends.
+/// Appends a definition to a service, after the definitions that it extends.
 fn extend(
     service: &mut Service,
     definition: ScopedValue,
@@ -406,24 +420,24 @@ fn extend(
     depth: usize,
 ) -> Result<(), ConfigFinding> {
     let ScopedValue { yaml, .. } = &definition;
-    files.expansion.add(yaml.bytes(), &yaml.place)?;
+    files.budget.charge(yaml.bytes(), &yaml.place)?;
     let first_base = service.effective.len();
-    let based = definition.get("extends").map_or(Ok(()), |extends| {
+    let base_result = definition.get("extends").map_or(Ok(()), |extends| {
         check_depth(depth, &extends.yaml.place, Words("extends"))?;
-        let (base, document) = base_of(&extends, document, files)?;
+        let (base, document) = find_base(&extends, document, files)?;
         extend(service, base, &document, files, depth.saturating_add(1))
     });
     let inherited = service.effective.get_mut(first_base..).unwrap_or_default();
-    apply_tags(inherited, yaml, &files.expansion)?;
+    apply_tags(inherited, yaml, &files.budget)?;
     service
         .effective
         .push(definition.scope.with(&without_resets(yaml)));
     service.definitions.push(definition);
-    based
+    base_result
 }
 
 /// Returns the definition that `extends` names, and the document that has it.
-fn base_of(
+fn find_base(
     extends: &ScopedValue,
     document: &Yaml,
     files: &mut FileCache<'_>,
@@ -440,7 +454,7 @@ fn base_of(
     };
     // The search costs time for each document.
     let searched = documents.len().saturating_mul(VALUE_BYTES);
-    files.expansion.add(searched, &extends.yaml.place)?;
+    files.budget.charge(searched, &extends.yaml.place)?;
     let found = documents.iter().find_map(|document| {
         let base = document.get("services")?.get(&name.text)?;
         Some((scope.with(base), document.clone()))

@@ -1,4 +1,4 @@
-//! Whether the ports that a broker publishes lead the clients of the machine to its listeners.
+//! Checks that clients on the Docker host can reach a broker through its published ports.
 
 use alloc::vec::Vec;
 
@@ -6,7 +6,7 @@ use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::voters::reach::{is_loopback, is_own_machine};
 
-use super::placement::{Networks, Published};
+use super::networks::{Networks, PublishedPort};
 use crate::container::files::FileCache;
 use crate::deployment::advertised::{clients_may_fail, not_advertised};
 use crate::deployment::member::Member;
@@ -71,44 +71,47 @@ declare_rules! {
     }
 }
 
-/// The name that Docker gives to the machine.
-const MACHINE: &str = "host.docker.internal";
+/// The name of the Docker host inside a container.
+const DOCKER_HOST_NAME: &str = "host.docker.internal";
 
-pub(super) fn judge(
+/// Returns the most severe finding about the published ports of a broker.
+pub(super) fn check(
     member: &Member,
     members: &[Member],
     networks: &Networks,
     files: &FileCache<'_>,
 ) -> Option<ConfigFinding> {
-    let attached = networks.service(member.placement.number)?;
-    let published = attached.published.as_deref()?;
+    let service = networks.service(member.placement.index)?;
+    let published = service.published.as_deref()?;
     if !member.config().roles.is_broker || !networks.is_alone(&member.placement) {
         return None;
     }
     let listeners = member.config().listeners.of_broker();
     let findings = listeners.filter_map(|listener| {
-        let problem = leads_astray(member, members, listener, published, networks)?;
-        let found = member.node.finding(ADVERTISED, problem.clone());
+        let problem = check_port_mapping(member, members, listener, published, networks)?;
+        let finding = member.node.finding(ADVERTISED, problem.clone());
         // If an overlay publishes the port, the line of the overlay is the one to correct.
-        let of_overlay = published.iter().find(|port| {
-            let is_involved = port.on_host == Some(listener.port)
+        let overlay_port = published.iter().find(|port| {
+            let is_involved = port.host_port == Some(listener.port)
                 || Some(port.target) == member.bound_port(&listener.name);
-            is_involved && files.position(&port.place) > files.position(found.place())
+            is_involved && files.position(&port.place) > files.position(finding.place())
         });
-        let Some(port) = of_overlay else {
-            return Some(found);
+        let Some(port) = overlay_port else {
+            return Some(finding);
         };
         let place = port.place.clone().in_service(member.node.service.as_ref());
-        Some(ConfigFinding::new(&place, problem).against(found.place().clone()))
+        Some(ConfigFinding::new(&place, problem).against(finding.place().clone()))
     });
-    if let Some(gravest) = findings.min_by_key(|found| found.severity().is_note()) {
-        return Some(gravest);
+    if let Some(most_severe) = findings.min_by_key(|finding| finding.severity().is_note()) {
+        return Some(most_severe);
     }
-    if let Some(problem) = serves_no_client_of_the_machine(member, published, networks) {
+    if let Some(problem) = check_only_published_listener(member, published, networks) {
         return Some(member.node.finding(ADVERTISED, problem));
     }
-    // Many a file publishes more ports than the node has, which does no harm.
-    let is_open = |port: &Published| member.listens_on(port.target) || member.may_open(port.target);
+    // Surplus published ports are common and harmless, so report only if none is open.
+    let is_open = |port: &PublishedPort| {
+        member.listens_on(port.target) || member.may_use_auxiliary_port(port.target)
+    };
     let first = published
         .first()
         .filter(|_| !published.iter().any(is_open))?;
@@ -117,10 +120,11 @@ pub(super) fn judge(
     Some(ConfigFinding::new(&place, problem))
 }
 
-/// Judges a broker whose only published listener is a further one, and so is meant for the machine.
-fn serves_no_client_of_the_machine(
+/// Checks a broker that publishes exactly one listener, other than the inter-broker listener. That
+/// listener must be meant for clients on the host.
+fn check_only_published_listener(
     member: &Member,
-    published: &[Published],
+    published: &[PublishedPort],
     networks: &Networks,
 ) -> Option<Problem> {
     let config = member.config();
@@ -137,61 +141,68 @@ fn serves_no_client_of_the_machine(
         return Some(not_advertised(&bound.name));
     };
     let is_for_containers = networks.has_client(&member.placement, bound.port);
-    (is_inner(member, advertised, networks) && !is_for_containers)
+    (advertises_internal_name(member, advertised, networks) && !is_for_containers)
         .then(|| name_of_container(&bound.name, &advertised.host))
 }
 
-/// Returns whether a listener advertises a name that only Docker gives.
-fn is_inner(member: &Member, listener: &Listener, networks: &Networks) -> bool {
-    let found = member.find(&listener.host, None, networks);
-    matches!(found, HostTarget::Direct(_))
+/// Returns whether a listener advertises a name that only Docker's DNS resolves.
+fn advertises_internal_name(member: &Member, listener: &Listener, networks: &Networks) -> bool {
+    let target = member.resolve_host(&listener.host, None, networks);
+    matches!(target, HostTarget::Direct(_))
         && !listener.host.contains(['.', ':'])
         && !networks.outside().has(&listener.host)
 }
 
-/// A client bootstraps at any port, and then connects to the advertised one.
-fn leads_astray(
+/// Checks that the host port which a listener advertises is mapped to that listener. After
+/// bootstrapping, a client connects to the advertised port.
+fn check_port_mapping(
     member: &Member,
     members: &[Member],
     listener: &Listener,
-    published: &[Published],
+    published: &[PublishedPort],
     networks: &Networks,
 ) -> Option<Problem> {
     let Listener { name, host, port } = listener;
-    let is_machine = is_own_machine(host) || host == MACHINE;
-    let found = member.find(host, None, networks);
+    let is_docker_host = is_own_machine(host) || host == DOCKER_HOST_NAME;
+    let target = member.resolve_host(host, None, networks);
     let is_outside =
-        !host.is_empty() && !matches!(found, HostTarget::Direct(_) | HostTarget::Several);
-    let bound = member.bound(name).filter(|_| is_outside)?;
-    let to_listener = published.iter().find(|other| other.target == bound.port);
+        !host.is_empty() && !matches!(target, HostTarget::Direct(_) | HostTarget::Several);
+    let bound = member.bound_listener(name).filter(|_| is_outside)?;
+    let to_listener = published
+        .iter()
+        .find(|mapping| mapping.target == bound.port);
     let advertised = published
         .iter()
-        .filter(|other| other.on_host == Some(*port));
-    let advertised: Vec<&Published> = advertised.collect();
-    let (fault, is_certain) = match (advertised.first(), to_listener) {
-        _ if advertised.iter().any(|other| other.target == bound.port) => {
+        .filter(|mapping| mapping.host_port == Some(*port));
+    let advertised: Vec<&PublishedPort> = advertised.collect();
+    let (error, is_certain) = match (advertised.first(), to_listener) {
+        _ if advertised
+            .iter()
+            .any(|mapping| mapping.target == bound.port) =>
+        {
             if !is_loopback(&bound.host) {
                 return None;
             }
             (published_to_loopback(name, &bound.host), true)
         }
-        (Some(other), _) => {
+        (Some(mapping), _) => {
             // Another listener answers there, and may send the client to an address that works.
             let is_dead_end = |answering: &Listener| {
-                is_inner(member, answering, networks) && !networks.publishes(answering.port)
+                advertises_internal_name(member, answering, networks)
+                    && !networks.publishes(answering.port)
             };
             (
-                published_elsewhere(name, *port, other.target, bound.port),
-                member.advertised_at(other.target).is_none_or(is_dead_end),
+                published_elsewhere(name, *port, mapping.target, bound.port),
+                member.advertised_at(mapping.target).is_none_or(is_dead_end),
             )
         }
         // A router may forward the port of a public name.
-        (None, _) if !is_machine => return None,
-        (None, Some(other)) => match other.on_host {
+        (None, _) if !is_docker_host => return None,
+        (None, Some(mapping)) => match mapping.host_port {
             // Another service may be a proxy.
-            Some(on_host) => (
-                published_as_other(name, *port, on_host),
-                !networks.publishes(*port) || is_of_a_node(*port, members, networks),
+            Some(host_port) => (
+                published_as_other(name, *port, host_port),
+                !networks.publishes(*port) || is_published_by_node(*port, members, networks),
             ),
             None => (not_published(name, *port, bound.port), false),
         },
@@ -200,30 +211,33 @@ fn leads_astray(
         }
         (None, None) => (not_published(name, *port, bound.port), false),
     };
-    if is_certain && is_machine {
-        return Some(fault);
+    if is_certain && is_docker_host {
+        return Some(error);
     }
-    Some(clients_may_fail(&fault))
+    Some(clients_may_fail(&error))
 }
 
-fn is_of_a_node(port: i32, members: &[Member], networks: &Networks) -> bool {
-    let services = (members.iter()).filter_map(|member| networks.service(member.placement.number));
+fn is_published_by_node(port: i32, members: &[Member], networks: &Networks) -> bool {
+    let services = members
+        .iter()
+        .filter_map(|member| networks.service(member.placement.index));
     let mut published = services.flat_map(|service| service.published.iter().flatten());
-    published.any(|other| other.on_host == Some(port))
+    published.any(|mapping| mapping.host_port == Some(port))
 }
 
-/// A listener for the machine may be left over in a file whose clients are all containers, or
-/// serve only the tools in the node's own container.
-fn may_be_needed(member: &Member, published: &[Published]) -> bool {
+/// Returns whether an unpublished listener may be needed by clients on the host. It may instead be
+/// a leftover, or serve only the tools in the node's own container.
+fn may_be_needed(member: &Member, published: &[PublishedPort]) -> bool {
     let listeners = || member.config().listeners.of_broker();
     let is_reached = |listener: &Listener| {
         let bound = member.bound_port(&listener.name);
-        let leads_to_it =
-            |port: &Published| port.on_host == Some(listener.port) && Some(port.target) == bound;
-        is_own_machine(&listener.host) && published.iter().any(leads_to_it)
+        let maps_to_listener = |port: &PublishedPort| {
+            port.host_port == Some(listener.port) && Some(port.target) == bound
+        };
+        is_own_machine(&listener.host) && published.iter().any(maps_to_listener)
     };
-    let is_for_machine = |port: &Published| !member.may_open(port.target);
+    let is_for_host_clients = |port: &PublishedPort| !member.may_use_auxiliary_port(port.target);
     !listeners().any(is_reached)
         && (listeners().all(|listener| is_own_machine(&listener.host))
-            || published.iter().any(is_for_machine))
+            || published.iter().any(is_for_host_clients))
 }

@@ -1,4 +1,4 @@
-//! The container that a service runs, and whether its keys can be known.
+//! Decides whether a Compose service may run a Kafka node, and builds its [`ContainerSpec`].
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -7,21 +7,21 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use krabka_format_formatter::mask::is_name_of_secret;
 
-use super::dockerfile::{self, Built};
+use super::dockerfile::{self, BuiltImage};
 use super::service::{ScopedValue, Service};
 use super::variables::Environment;
 use super::{fields, mounts, runtime};
 use crate::container::files::FileCache;
 use crate::container::mounts::{Mount, Mounts};
 use crate::container::reference::Reference;
-use crate::container::text::{Text, Variables, has};
+use crate::container::text::{PartialText, Variables, is_set};
 use crate::container::yaml::Yaml;
 use crate::deployment::command::Argument;
-use crate::deployment::instance::{Instance, are_of_a_node, image_unknown};
-use crate::deployment::unreplaced::References;
+use crate::deployment::instance::{ContainerSpec, has_node_variables, image_unknown};
+use crate::deployment::unreplaced::EnvReferences;
 use crate::image_table::traits::SHARED_CONFIG;
 use crate::rule::declare_rules;
-use crate::shell::Host;
+use crate::shell::HostNames;
 
 declare_rules! {
     fn dollar_in_secret(name: &str) {
@@ -33,7 +33,7 @@ declare_rules! {
         help: "Set that variable. If the $ is part of the secret, write $$.",
     }
 
-    fn only_a_part() {
+    fn service_incomplete() {
         name: "compose/only-a-part",
         code: NotChecked,
         severity: Note,
@@ -59,10 +59,11 @@ declare_rules! {
     }
 }
 
-/// What the other parts of a project mean for a service.
-pub(super) struct InProject<'a> {
-    pub(super) host: &'a Host,
-    /// True if Compose takes the file only together with another, which may set more variables.
+/// The facts about a service that depend on the rest of its project.
+pub(super) struct ProjectContext<'a> {
+    pub(super) host: &'a HostNames,
+    /// True if the service's file is valid only together with another, which may set more
+    /// variables.
     pub(super) is_fragment: bool,
     /// True if another service starts only once this one is healthy.
     pub(super) is_awaited: bool,
@@ -72,53 +73,55 @@ pub(super) struct InProject<'a> {
     pub(super) unshared_volumes: &'a BTreeSet<String>,
 }
 
-/// Returns the container of a service, unless it runs no node.
-pub(super) fn instance(
+/// Returns the container of a service, or `None` if it runs no node. Fails if the service may run a
+/// node but cannot be analysed.
+pub(super) fn read_container(
     service: &Service,
-    project: &InProject<'_>,
+    project: &ProjectContext<'_>,
     files: &mut FileCache<'_>,
-) -> Result<Option<Instance>, ConfigFinding> {
+) -> Result<Option<ContainerSpec>, ConfigFinding> {
     let image = service.last("image").map(|image| image.text(files));
     let image = image.transpose()?;
     let has_build = service.last("build").is_some();
     let built = dockerfile::read(service, files).unwrap_or_default();
-    // What `build` makes only has the name of `image`.
+    // With `build`, `image` only names the result.
     let reference = match &image {
         Some(image) if !has_build => Reference::parse(&image.text),
         _ => built.base,
     };
-    let command = command(service, &built, files);
+    let command = read_command(service, &built, files);
     if reference.is_none() && !command.as_ref().is_ok_and(ServiceCommand::starts_kafka) {
-        return of_other_image(service, files).map_or(Ok(None), Err);
+        return unknown_image_note(service, files).map_or(Ok(None), Err);
     }
-    let (command, mut environment) = (command?, Environment::of(service, files)?);
-    let mut gaps = environment.unread.clone();
-    gaps.extend(service.unread_base.clone());
+    let command = command?;
+    let mut environment = Environment::read(service, files)?;
+    let mut not_checked_notes = environment.unread.clone();
+    not_checked_notes.extend(service.unread_base.clone());
     if project.is_fragment || is_template(service, &environment) {
-        gaps.push(ConfigFinding::new(&service.place, only_a_part()));
+        not_checked_notes.push(ConfigFinding::new(&service.place, service_incomplete()));
     }
-    let mut findings = left_over(service, project, &environment, files);
-    if let Some((name, written)) =
-        (image.and_then(|it| it.needed_variable("image"))).zip(service.last("image"))
+    let mut findings = field_and_secret_notes(service, project, &environment, files);
+    if let Some(name) = image.and_then(|image| image.missing_variable("image"))
+        && let Some(field) = service.last("image")
     {
-        findings.push(ConfigFinding::new(&written.yaml.place, image_needs(&name)));
+        findings.push(ConfigFinding::new(&field.yaml.place, image_needs(&name)));
     }
-    let mut runtime = runtime::of(service, project.is_awaited, files, &mut findings);
+    let mut runtime = runtime::read(service, project.is_awaited, files, &mut findings);
     let mounts = all_mounts(service, built.copies, project, files, &mut findings)?;
-    for (name, assigned) in built.variables {
-        environment.variables.entry(name).or_insert(assigned);
+    for (name, assignment) in built.variables {
+        environment.variables.entry(name).or_insert(assignment);
     }
     if runtime.security.user.is_none() {
         runtime.security.user = built.security.user;
         runtime.security.group = built.security.group;
     }
-    runtime.has_changed_image = !built.gaps.is_empty();
+    runtime.has_changed_image = !built.not_checked_notes.is_empty();
     if built.may_change_script {
-        gaps.extend(built.gaps);
+        not_checked_notes.extend(built.not_checked_notes);
     } else {
-        findings.extend(built.gaps);
+        findings.extend(built.not_checked_notes);
     }
-    Ok(Some(Instance {
+    Ok(Some(ContainerSpec {
         place: service.place.clone(),
         image: image_name(service),
         reference,
@@ -127,21 +130,21 @@ pub(super) fn instance(
         variables: environment.variables,
         host: project.host.clone(),
         mounts,
-        seems_a_server: reference.is_some() && service.last("ports").is_some(),
+        looks_like_server: reference.is_some() && service.last("ports").is_some(),
         runtime,
         service_variables: Variables::new(),
-        references: References::default(),
-        draft: None,
-        gaps,
+        references: EnvReferences::default(),
+        chart: None,
+        not_checked_notes,
         findings,
     }))
 }
 
-/// Returns the mounts of a service, above the files that its build has copied.
+/// Returns the mounts of a service, on top of the files that its Dockerfile copies.
 fn all_mounts(
     service: &Service,
     copies: Vec<(String, Mount)>,
-    project: &InProject<'_>,
+    project: &ProjectContext<'_>,
     files: &FileCache<'_>,
     findings: &mut Vec<ConfigFinding>,
 ) -> Result<Mounts, ConfigFinding> {
@@ -153,16 +156,16 @@ fn all_mounts(
     if let Some(name) = mounts::volume_at(service, SHARED_CONFIG, files)
         && project.unshared_volumes.contains(&name)
     {
-        // Nothing in the files writes a `server.properties` to it.
+        // No other service can write a `server.properties` to this volume.
         mounts.mark_empty(SHARED_CONFIG);
     }
     Ok(mounts)
 }
 
-/// Returns the gaps among the fields, and the notes on secrets that Compose cuts short.
-fn left_over(
+/// Returns the notes about unchecked fields, and about secrets that an unescaped `$` truncates.
+fn field_and_secret_notes(
     service: &Service,
-    project: &InProject<'_>,
+    project: &ProjectContext<'_>,
     environment: &Environment,
     files: &FileCache<'_>,
 ) -> Vec<ConfigFinding> {
@@ -174,13 +177,16 @@ fn left_over(
         .flatten()
         .map(|definition| &definition.yaml)
         .collect();
-    let mut found = fields::gaps(service, &volumes);
-    for (name, assigned) in &environment.variables {
-        if assigned.value.has_stray_dollar() && is_name_of_secret(name) {
-            found.push(ConfigFinding::new(&assigned.place, dollar_in_secret(name)));
+    let mut findings = fields::report_unchecked(service, &volumes);
+    for (name, assignment) in &environment.variables {
+        if assignment.value.has_stray_dollar() && is_name_of_secret(name) {
+            findings.push(ConfigFinding::new(
+                &assignment.place,
+                dollar_in_secret(name),
+            ));
         }
     }
-    found
+    findings
 }
 
 fn image_name(service: &Service) -> String {
@@ -205,24 +211,28 @@ impl ServiceCommand {
     }
 }
 
-pub(super) fn command(
+pub(super) fn read_command(
     service: &Service,
-    built: &Built,
+    built: &BuiltImage,
     files: &FileCache<'_>,
 ) -> Result<ServiceCommand, ConfigFinding> {
-    let (mut arguments, mut place) = (Vec::new(), service.place.clone());
+    let mut arguments = Vec::new();
+    let mut place = service.place.clone();
     // An entrypoint of the service discards the command of the image.
-    let of_image = (built.command.as_ref()).filter(|_| service.last("entrypoint").is_none());
-    for (key, of_image) in [
+    let image_default = built
+        .command
+        .as_ref()
+        .filter(|_| service.last("entrypoint").is_none());
+    for (key, image_default) in [
         ("entrypoint", built.entrypoint.as_ref()),
-        ("command", of_image),
+        ("command", image_default),
     ] {
         let is_entrypoint = key == "entrypoint";
         let Some(part) = service.last(key) else {
-            if let Some(words) = of_image {
+            if let Some(words) = image_default {
                 place = words.place.clone();
                 arguments.extend(words.value.iter().map(|word| Argument {
-                    value: Text::of(word.as_str()),
+                    value: PartialText::new(word.as_str()),
                     first_line: None,
                     is_entrypoint,
                 }));
@@ -231,7 +241,8 @@ pub(super) fn command(
         };
         place = part.yaml.place.clone();
         for word in part.one_or_more() {
-            let (value, first_line) = (word.text(files)?, word.yaml.first_line);
+            let value = word.text(files)?;
+            let first_line = word.yaml.first_line;
             if part.yaml.text().is_none() {
                 arguments.push(Argument {
                     value,
@@ -240,11 +251,11 @@ pub(super) fn command(
                 });
                 continue;
             }
-            // Compose splits a text as a shell would, but takes `#` for a letter.
+            // Compose splits a string as a shell would, except that `#` does not start a comment.
             let words = shlex::split(&value.text.replace('#', "\u{1}"));
             let words = words.unwrap_or_else(|| Vec::from([value.text.as_str().into()]));
             arguments.extend(words.iter().map(|word| Argument {
-                value: value.part(&word.replace('\u{1}', "#")),
+                value: value.derive(&word.replace('\u{1}', "#")),
                 first_line: None,
                 is_entrypoint,
             }));
@@ -257,8 +268,8 @@ pub(super) fn command(
 fn is_template(service: &Service, environment: &Environment) -> bool {
     let mut words = service.name.split(['-', '_', '.']);
     words.any(|word| matches!(word, "base" | "common" | "template"))
-        && !has(&environment.variables, "KAFKA_NODE_ID")
-        && !has(&environment.variables, "KAFKA_CFG_NODE_ID")
+        && !is_set(&environment.variables, "KAFKA_NODE_ID")
+        && !is_set(&environment.variables, "KAFKA_CFG_NODE_ID")
 }
 
 /// Variables with which the images of other vendors configure a broker.
@@ -269,12 +280,13 @@ const BROKER_VARIABLES: [&str; 4] = [
     "KAFKA_LISTENERS",
 ];
 
-/// The words that the name of a broker's image has beside `kafka`. Tools have others, as in `kafka-ui`.
+/// The words that a broker's image name may consist of. Tools have others, as in `kafka-ui`.
 const BROKER_IMAGE_WORDS: [&str; 7] = [
     "apache", "broker", "docker", "kafka", "kraft", "native", "server",
 ];
 
-/// Returns whether the image is named like Kafka itself, and the service is no client of it.
+/// Returns whether the image is named like Kafka itself, and the service does not look like a
+/// client.
 fn runs_kafka_image(service: &Service, files: &FileCache<'_>) -> bool {
     let Some(image) = service
         .last("image")
@@ -293,25 +305,25 @@ fn runs_kafka_image(service: &Service, files: &FileCache<'_>) -> bool {
 }
 
 /// Returns the note on a service that may run a node, although its image is not known.
-fn of_other_image(service: &Service, files: &mut FileCache<'_>) -> Option<ConfigFinding> {
+fn unknown_image_note(service: &Service, files: &mut FileCache<'_>) -> Option<ConfigFinding> {
     let has_image = service.last("image").or(service.last("build")).is_some();
     if !has_image && service.unread_base.is_some() {
         return service.unread_base.clone();
     }
     let image = service.last("image").map(|image| image.text(files));
-    let why = match image.and_then(|image| image.ok()?.needed_variable("image")) {
+    let problem = match image.and_then(|image| image.ok()?.missing_variable("image")) {
         Some(name) => image_needs(&name),
         None if has_image => image_unknown(&image_name(service)),
         None => no_image(),
     };
     let mut mounts = Mounts::default();
     let has_mounts = mounts::add_all(service, files, &mut mounts, &mut Vec::new()).is_ok();
-    let is_node = Environment::of(service, files).is_ok_and(|found| {
-        are_of_a_node(&found.variables)
+    let is_node = Environment::read(service, files).is_ok_and(|environment| {
+        has_node_variables(&environment.variables)
             || BROKER_VARIABLES
                 .iter()
-                .any(|name| has(&found.variables, name))
+                .any(|name| is_set(&environment.variables, name))
     }) || runs_kafka_image(service, files)
         || (has_mounts && mounts.has_server_properties());
-    is_node.then(|| ConfigFinding::new(&service.place, why))
+    is_node.then(|| ConfigFinding::new(&service.place, problem))
 }

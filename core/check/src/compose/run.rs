@@ -1,4 +1,7 @@
-//! The check of one compose file, from its bytes to the findings.
+//! The entry point for checking a Compose project.
+//!
+//! It merges the files, validates them as Compose would, reads each service, and then applies the
+//! cross-node rules.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::format;
@@ -8,13 +11,13 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::ConfigFinding;
 
 use super::clients::Clients;
-use super::health::{self, Waiting};
-use super::init::Formats;
+use super::health::{self, HealthDependents};
+use super::init::FormatServices;
+use super::networks::Networks;
 use super::outline::Outline;
 use super::pipelines::{self, Job};
-use super::placement::Networks;
 use super::project::{Layer, Project, Selection};
-use super::recognition::{self, InProject};
+use super::recognition::{self, ProjectContext};
 use super::service::{ScopedValue, Service};
 use super::{consistency, host_ports, mounts, published, structure};
 use crate::cluster::Cluster;
@@ -22,8 +25,8 @@ use crate::cluster::outside::OutsideNames;
 use crate::container::file::File;
 use crate::container::files::{FileCache, split_path};
 use crate::container::limits::replicas_not_known;
-use crate::deployment::format::{self, Format, Formatter};
-use crate::deployment::judge::{Deployment, NodeCandidate, finish, shown_name};
+use crate::deployment::format::{self, FormatContainer, Formatter};
+use crate::deployment::judge::{Deployment, NodeCandidate, display_name, finish};
 use crate::deployment::member::Member;
 use crate::deployment::network::{HOST_MACHINE, Placement};
 use crate::deployment::probes;
@@ -52,14 +55,14 @@ declare_rules! {
 
 /// Returns whether a file is YAML by its name, or has a line that only a compose file has.
 pub fn is_compose_file(path: &str, bytes: &[u8]) -> bool {
-    let ending = path.rsplit_once('.').map_or("", |(_, ending)| ending);
+    let extension = path.rsplit_once('.').map_or("", |(_, extension)| extension);
     let bytes = bytes.strip_prefix("\u{feff}".as_bytes()).unwrap_or(bytes);
     let mut lines = bytes.split(|byte| *byte == b'\n');
-    matches!(&*ending.to_ascii_lowercase(), "yaml" | "yml")
+    matches!(&*extension.to_ascii_lowercase(), "yaml" | "yml")
         || lines.any(|line| matches!(line.trim_ascii_end(), b"services:" | b"  \"services\": {"))
 }
 
-/// Checks the Kafka services of a compose file. `dialect` is for images whose tag names no release.
+/// Checks the Kafka services of a compose file. `dialect` applies to images without a version tag.
 pub fn check_compose_file(
     path: &str,
     bytes: &[u8],
@@ -82,13 +85,13 @@ pub fn check_compose_file(
     .checked
 }
 
-/// What the user has given beside the file.
+/// The options for checking a Compose project.
 #[derive(Clone, Copy)]
 pub(crate) struct ComposeOptions<'a> {
-    /// The rules for an image whose tag names no release.
+    /// The Kafka version to assume for an image without a version tag.
     pub(crate) dialect: Dialect,
     pub(crate) outside: &'a OutsideNames,
-    /// Without it, a service that runs this program is a gap.
+    /// If `None`, a service that runs `krabka-format` is reported as not checked.
     pub(crate) formatter: Option<&'a dyn Formatter>,
     /// False if there is no other file to combine a project with.
     pub(crate) needs_outline: bool,
@@ -99,6 +102,7 @@ pub(crate) struct ComposeResult {
     pub(crate) outline: Outline,
 }
 
+/// Checks the project that results from merging `layers` in order.
 pub(crate) fn check_compose(
     layers: &[Layer<'_>],
     selection: &Selection,
@@ -107,16 +111,17 @@ pub(crate) fn check_compose(
 ) -> ComposeResult {
     let mut outline = Outline::default();
     let files = &mut FileCache::new(sources);
-    let checked = check(layers, selection, options, files, &mut outline).unwrap_or_else(|found| {
-        let mut cluster = Cluster::default();
-        cluster.add_found(&found);
-        finish(cluster)
-    });
+    let checked =
+        check_project(layers, selection, options, files, &mut outline).unwrap_or_else(|finding| {
+            let mut cluster = Cluster::default();
+            cluster.add_found(&finding);
+            finish(cluster)
+        });
     ComposeResult { checked, outline }
 }
 
 /// Sets `outline` if the files can be merged, even if Compose refuses the result.
-fn check(
+fn check_project(
     layers: &[Layer<'_>],
     selection: &Selection,
     options: ComposeOptions<'_>,
@@ -136,18 +141,18 @@ fn check(
         return check_jobs(&jobs, &file, options, files);
     }
     let project = Project::load(&file, overlays, selection, files)?;
-    let reader = refusals(&project, name, files)
-        .and_then(|refusals| read(&project, &refusals, options, files));
+    let reader = validate(&project, name, files)
+        .and_then(|validation| read_services(&project, &validation, options, files));
     if options.needs_outline {
         let none = BTreeSet::new();
-        *outline = Outline::of(
+        *outline = Outline::new(
             &project,
             reader.as_ref().map_or(&none, |reader| &reader.nodes),
             files,
         );
     }
     let mut reader = reader?;
-    // A hook passes a changed override file without its base.
+    // A pre-commit hook passes a changed override file without its base.
     if matches!(selection, Selection::Named) && overlays.is_empty() && name.contains(".override.") {
         return Err(ConfigFinding::new(&file.whole(), override_file()).without_node());
     }
@@ -166,14 +171,14 @@ fn check_jobs(
 ) -> Result<Checked, ConfigFinding> {
     let mut results = Vec::new();
     for job in jobs {
-        let project = Project::of_document(&job.document, split_path(&file.path).0);
-        let mut reader = read(&project, &[], options, files)?;
-        for (_, gap) in job
-            .gaps
+        let project = Project::from_document(&job.document, split_path(&file.path).0);
+        let mut reader = read_services(&project, &[], options, files)?;
+        for (_, not_checked) in job
+            .not_checked_notes
             .iter()
             .filter(|(name, _)| reader.nodes.contains(name))
         {
-            reader.deployment.cluster.add_found(gap);
+            reader.deployment.cluster.add_found(not_checked);
         }
         if !reader.nodes.is_empty() {
             results.push(reader.check(files));
@@ -189,10 +194,10 @@ fn no_node(file: &File) -> ConfigFinding {
     ConfigFinding::new(&file.whole(), no_node_in_file()).without_node()
 }
 
-/// Reads the services of a project, of which Compose refuses `refusals`.
-fn read<'a>(
+/// Reads and checks each service. `validation` has the findings of [`validate`].
+fn read_services<'a>(
     project: &'a Project,
-    refusals: &[ConfigFinding],
+    validation: &[ConfigFinding],
     options: ComposeOptions<'_>,
     files: &mut FileCache<'_>,
 ) -> Result<ServiceReader<'a>, ConfigFinding> {
@@ -202,7 +207,7 @@ fn read<'a>(
     let mut reader = ServiceReader {
         dialect: options.dialect,
         fragments: fragments(project, files),
-        waiting: Waiting::of(&services, files),
+        waiting: HealthDependents::collect(&services, files),
         unshared_volumes: mounts::unshared_volumes(&services, &volumes, files),
         volumes,
         networks: Networks::default(),
@@ -210,60 +215,62 @@ fn read<'a>(
         nodes: BTreeSet::new(),
         services: Vec::new(),
     };
-    let mut notes = project.notes.iter().chain(refusals);
+    let mut notes = project.notes.iter().chain(validation);
     // Another file may add services and networks.
-    let is_part = !reader.fragments.is_empty() || notes.any(|found| found.severity().is_note());
-    reader.networks.has_other_names = project.has_external_network || is_part;
+    let is_partial =
+        !reader.fragments.is_empty() || notes.any(|finding| finding.severity().is_note());
+    reader.networks.may_have_unknown_names = project.has_external_network || is_partial;
     reader.networks.outside = options.outside.clone();
     for note in &project.notes {
         reader.deployment.add_unread(note);
     }
-    for found in refusals {
-        reader.deployment.cluster.add_found(found);
+    for finding in validation {
+        reader.deployment.cluster.add_found(finding);
     }
-    let mut formats = Formats::read(&services, options.formatter, files, &mut reader.deployment);
+    let mut formats =
+        FormatServices::read(&services, options.formatter, files, &mut reader.deployment);
     for service in &services {
         if formats.add_krabka(service, files, &mut reader.deployment) {
             reader.nodes.insert(service.name.clone());
         }
         reader.add(service, &mut formats, files);
-        // A limit holds for the whole file, whichever service reaches it.
-        files.expansion.add(0, &service.place)?;
+        // An exhausted budget fails the whole project, whichever service exhausted it.
+        files.budget.charge(0, &service.place)?;
     }
     formats.finish(files, &mut reader.deployment);
     let is_node = |service: &Service| reader.nodes.contains(&service.name);
-    for found in host_ports::collisions(&services, &is_node, files) {
-        reader.deployment.cluster.add_found(&found);
+    for finding in host_ports::collisions(&services, &is_node, files) {
+        reader.deployment.cluster.add_found(&finding);
     }
     reader.services = services;
     Ok(reader)
 }
 
 /// Applies the rules about the ports and the health checks of a cluster's nodes.
-fn of_ports(
+fn check_ports_and_health(
     members: &[Member],
     services: &[&Service],
     clients: &Clients<'_>,
-    waiting: &Waiting<'_>,
+    waiting: &HealthDependents<'_>,
     networks: &Networks,
     files: &FileCache<'_>,
 ) -> Vec<ConfigFinding> {
-    let mut found = Vec::new();
+    let mut findings = Vec::new();
     for member in members {
-        let of_machine = published::judge(member, members, networks, files);
-        let both = of_machine
+        let host_finding = published::check(member, members, networks, files);
+        let both = host_finding
             .into_iter()
-            .chain(clients.judge(member, networks));
-        found.extend(both.min_by_key(|found| found.severity().is_note()));
-        if let Some(service) = services.get(member.placement.number) {
-            found.extend(health::judge(service, member, waiting, networks, files));
+            .chain(clients.check(member, networks));
+        findings.extend(both.min_by_key(|finding| finding.severity().is_note()));
+        if let Some(service) = services.get(member.placement.index) {
+            findings.extend(health::check(service, member, waiting, networks, files));
         }
     }
-    found
+    findings
 }
 
-/// Returns what Compose refuses or may refuse, although all services can be read.
-fn refusals(
+/// Validates a project as Compose does. A schema error is fatal, and other findings are returned.
+fn validate(
     project: &Project,
     name: &str,
     files: &FileCache<'_>,
@@ -272,21 +279,25 @@ fn refusals(
     if !structure::is_about_kafka(project, files) {
         return Ok(Vec::new());
     }
-    let is_part = name.contains(".override.")
+    let is_partial = name.contains(".override.")
         || !project.notes.is_empty()
         || !project.services.values().all(Service::can_run);
-    let mut found = structure::check(project, is_part)?;
-    if !is_part {
-        // A file of another name is often one of several behind `-f`.
+    let mut findings = structure::check(project, is_partial)?;
+    if !is_partial {
+        // A file without a default name is often one of several that are passed with `-f`.
         let mut services = project.services.values();
-        let is_whole = project.has_all_files && services.all(|own| own.unread_base.is_none());
-        found.append(&mut consistency::check(project, is_whole, files));
+        let is_complete =
+            project.has_all_files && services.all(|service| service.unread_base.is_none());
+        findings.append(&mut consistency::check(project, is_complete, files));
     }
-    Ok(found)
+    Ok(findings)
 }
 
-/// Returns the positions of the files that lack their base, as a service without an image shows. In a
-/// guessed combination, such a file says nothing about the nodes that another file introduces.
+/// Returns the positions of the *fragments*: files that need a base file, because they introduce a
+/// service without an image.
+///
+/// If the project is known to have all its files, such a service marks every file that introduces a
+/// service. In a guessed combination of files, it marks only its own.
 fn fragments(project: &Project, files: &FileCache<'_>) -> BTreeSet<Option<usize>> {
     let services = project.services.values();
     let is_refused = project.has_all_files && !services.clone().all(Service::can_run);
@@ -298,11 +309,11 @@ fn fragments(project: &Project, files: &FileCache<'_>) -> BTreeSet<Option<usize>
 
 /// The services that have been read so far.
 struct ServiceReader<'a> {
-    /// The rules for an image whose tag names no release.
+    /// The Kafka version to assume for an image without a version tag.
     dialect: Dialect,
-    /// The positions of the files that Compose takes only together with another.
+    /// The positions of the files that are valid only together with another.
     fragments: BTreeSet<Option<usize>>,
-    waiting: Waiting<'a>,
+    waiting: HealthDependents<'a>,
     volumes: BTreeMap<&'a str, Vec<ScopedValue>>,
     unshared_volumes: BTreeSet<String>,
     services: Vec<&'a Service>,
@@ -314,70 +325,81 @@ struct ServiceReader<'a> {
 
 impl ServiceReader<'_> {
     fn check(mut self, files: &mut FileCache<'_>) -> Checked {
-        let clients = Clients::of(&self.services, &self.nodes, &self.networks, files);
-        self.networks.ports_of_clients = clients.used_ports();
-        let (services, networks) = (&self.services, &self.networks);
+        let clients = Clients::collect(&self.services, &self.nodes, &self.networks, files);
+        self.networks.client_ports = clients.used_ports();
+        let services = &self.services;
+        let networks = &self.networks;
         let rules = |members: &[Member]| {
-            of_ports(members, services, &clients, &self.waiting, networks, files)
+            check_ports_and_health(members, services, &clients, &self.waiting, networks, files)
         };
         self.deployment.check(networks, &rules)
     }
 
-    fn add(&mut self, service: &Service, formats: &mut Formats<'_>, files: &mut FileCache<'_>) {
-        let number = self.networks.add(service, files);
-        let Some(attached) = self.networks.service(number) else {
+    fn add(
+        &mut self,
+        service: &Service,
+        formats: &mut FormatServices<'_>,
+        files: &mut FileCache<'_>,
+    ) {
+        let index = self.networks.add(service, files);
+        let Some(network) = self.networks.service(index) else {
             return;
         };
-        // The replicas of a service are all alike, so two show all that more would.
-        for replica in 0..attached.replicas.unwrap_or(1).min(2) {
-            let machine = if replica == 0 || &*attached.machine == HOST_MACHINE {
-                attached.machine.clone()
+        // All replicas of a service are identical, so two reveal every conflict.
+        for replica in 0..network.replicas.unwrap_or(1).min(2) {
+            let machine = if replica == 0 || &*network.machine == HOST_MACHINE {
+                network.machine.clone()
             } else {
-                format!("{}#{replica}", attached.machine).into()
+                format!("{}#{replica}", network.machine).into()
             };
-            let project = InProject {
-                host: &attached.host,
+            let project = ProjectContext {
+                host: &network.host,
                 is_fragment: self.fragments.contains(&files.position(&service.place)),
                 is_awaited: self.waiting.is_awaited(service),
                 volumes: &self.volumes,
                 unshared_volumes: &self.unshared_volumes,
             };
-            let instance = recognition::instance(service, &project, files);
-            let other_ports = (instance.as_ref().ok())
-                .and_then(|instance| probes::other_ports(instance.as_ref()?));
-            let user = (instance.as_ref().ok())
-                .and_then(|instance| format::user_of_node(instance.as_ref()?));
-            let reviewed = instance.and_then(|instance| match instance {
-                Some(instance) => instance.review(&machine, self.dialect, files),
+            let spec = recognition::read_container(service, &project, files);
+            let auxiliary_ports = spec
+                .as_ref()
+                .ok()
+                .and_then(|spec| probes::auxiliary_ports(spec.as_ref()?));
+            let user = spec
+                .as_ref()
+                .ok()
+                .and_then(|spec| format::node_uid(spec.as_ref()?));
+            let reviewed = spec.and_then(|spec| match spec {
+                Some(spec) => spec.check(&machine, self.dialect, files),
                 None => Ok(None),
             });
             let Some(mut reviewed) = reviewed.transpose() else {
                 return;
             };
-            if attached.replicas.is_none() {
-                let gap = ConfigFinding::new(&service.place, replicas_not_known());
-                (self.deployment).add_unread(&gap.in_service(Some(&shown_name(&service.name))));
+            if network.replicas.is_none() {
+                let not_checked = ConfigFinding::new(&service.place, replicas_not_known());
+                self.deployment
+                    .add_unread(&not_checked.in_service(Some(&display_name(&service.name))));
             }
-            let format = formats.before(service, files);
+            let format = formats.awaited_by(service, files);
             if let (Some(format), Ok(reviewed)) = (format, &mut reviewed) {
-                for found in format.against_kafka(reviewed, user) {
-                    self.deployment.cluster.add_found(&found);
+                for finding in format.check_against_kafka(reviewed, user) {
+                    self.deployment.cluster.add_found(&finding);
                 }
             }
             self.nodes.insert(service.name.clone());
             self.deployment.add(NodeCandidate {
-                name: shown_name(&service.name),
+                name: display_name(&service.name),
                 workload: service.name.as_str().into(),
                 placement: Placement {
-                    number,
+                    index,
                     replica,
                     machine,
-                    profiles: attached.profiles.clone(),
-                    is_counted: attached.replicas == Some(1),
+                    profiles: network.profiles.clone(),
+                    has_all_replicas: network.replicas == Some(1),
                 },
                 reviewed,
-                first_voters: format.map(Format::first_voters),
-                other_ports,
+                initial_voters: format.map(FormatContainer::initial_voters),
+                auxiliary_ports,
             });
         }
     }

@@ -1,5 +1,6 @@
-//! A service as its definitions have it. Only the values that are asked for are resolved, so that
-//! the services of other programs raise no alarm.
+//! A Compose service, as a stack of definitions that are merged on demand.
+//!
+//! Values are interpolated only when they are read, so unrelated services cause no findings.
 
 use alloc::collections::BTreeMap;
 use alloc::rc::Rc;
@@ -11,7 +12,7 @@ use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use super::interpolation::Interpolation;
 use crate::container::file::File;
 use crate::container::files::{FileCache, resolve};
-use crate::container::text::{Text, Variables};
+use crate::container::text::{PartialText, Variables};
 use crate::container::yaml::Yaml;
 use crate::rule::declare_rules;
 
@@ -34,7 +35,7 @@ declare_rules! {
     }
 }
 
-/// What the paths and the variables in a part of a compose file refer to.
+/// The context for resolving relative paths and variables in a part of a compose file.
 #[derive(Clone, Default)]
 pub(super) struct ComposeScope {
     folder: Rc<str>,
@@ -43,7 +44,7 @@ pub(super) struct ComposeScope {
 }
 
 impl ComposeScope {
-    /// Returns the scope of a project inside this one.
+    /// Returns the scope of a project that this one includes.
     pub(super) fn inner(&self, folder: &str, dotenv: Variables) -> Self {
         let dotenvs = self.dotenvs.iter().cloned();
         Self {
@@ -67,18 +68,18 @@ impl ComposeScope {
     }
 
     /// Returns a variable of the environment, or else of a `.env`.
-    pub(super) fn variable(&self, name: &str, files: &FileCache<'_>) -> Option<Text> {
-        // The hidden value would take precedence over `.env` and over a default.
+    pub(super) fn variable(&self, name: &str, files: &FileCache<'_>) -> Option<PartialText> {
+        // A withheld variable is set, so its unknown value overrides `.env` and any default.
         if files.sources.is_withheld(name) {
-            return Some(Text::unset(name));
+            return Some(PartialText::unset(name));
         }
-        let of_process = files.sources.variable(name).map(Text::of);
-        of_process.or_else(|| self.dotenv_variable(name))
+        let from_process = files.sources.variable(name).map(PartialText::new);
+        from_process.or_else(|| self.dotenv_variable(name))
     }
 
-    pub(super) fn dotenv_variable(&self, name: &str) -> Option<Text> {
-        let assigned = self.dotenvs.iter().find_map(|dotenv| dotenv.get(name))?;
-        Some(assigned.value.clone())
+    pub(super) fn dotenv_variable(&self, name: &str) -> Option<PartialText> {
+        let assignment = self.dotenvs.iter().find_map(|dotenv| dotenv.get(name))?;
+        Some(assignment.value.clone())
     }
 
     pub(super) fn resolve(&self, path: &str) -> String {
@@ -86,7 +87,7 @@ impl ComposeScope {
     }
 }
 
-/// A value in its scope.
+/// A YAML value, with the scope that resolves its variables and paths.
 #[derive(Clone)]
 pub(super) struct ScopedValue {
     pub(super) yaml: Yaml,
@@ -104,24 +105,24 @@ impl ScopedValue {
         items.map(|item| self.scope.with(item))
     }
 
-    /// Returns the text with its variables replaced. It is empty for a value that is no text.
-    pub(super) fn text(&self, files: &FileCache<'_>) -> Result<Text, ConfigFinding> {
+    /// Returns the interpolated string, which is empty for a value that is not a scalar.
+    pub(super) fn text(&self, files: &FileCache<'_>) -> Result<PartialText, ConfigFinding> {
         let interpolation = Interpolation {
             lookup: &|name| self.scope.variable(name, files),
-            expansion: &files.expansion,
+            budget: &files.budget,
             place: &self.yaml.place,
         };
         interpolation.apply(self.yaml.text().unwrap_or_default())
     }
 
-    /// Returns the text if all of it is known, and Compose takes it.
+    /// Returns the interpolated string, if it is valid and fully known.
     pub(super) fn known(&self, files: &FileCache<'_>) -> Option<String> {
         self.yaml.text()?;
         self.text(files).ok()?.known().map(Into::into)
     }
 
-    /// Returns the value of a switch, in each of the spellings that Compose takes.
-    pub(super) fn switch(&self, files: &FileCache<'_>) -> Option<bool> {
+    /// Parses a boolean, in any spelling that Compose accepts.
+    pub(super) fn boolean(&self, files: &FileCache<'_>) -> Option<bool> {
         match self.known(files)?.to_ascii_lowercase().as_str() {
             "true" | "yes" | "y" | "on" => Some(true),
             "false" | "no" | "n" | "off" => Some(false),
@@ -129,12 +130,13 @@ impl ScopedValue {
         }
     }
 
+    /// Resolves the value as a local path. Fails with a note for a URL or an unset variable.
     pub(super) fn path(&self, files: &FileCache<'_>) -> Result<String, ConfigFinding> {
         let path = self.text(files)?;
         if path.text.contains("://") || path.text.starts_with("git@") {
             return Err(ConfigFinding::new(&self.yaml.place, remote_file()));
         }
-        match path.needed_variable("its path") {
+        match path.missing_variable("its path") {
             None => Ok(self.scope.resolve(&path.text)),
             Some(name) => Err(ConfigFinding::new(&self.yaml.place, path_needs(&name))),
         }
@@ -162,9 +164,9 @@ pub(super) struct Service {
     pub(super) place: Place,
     /// The definitions as they are written. A later one changes the earlier ones.
     pub(super) definitions: Vec<ScopedValue>,
-    /// What is left of the definitions once their tags are applied.
+    /// The definitions after `!reset` and `!override` are applied.
     pub(super) effective: Vec<ScopedValue>,
-    /// The note on a definition that it extends, if that cannot be read.
+    /// The note about a base definition or an overlay file that could not be read.
     pub(super) unread_base: Option<ConfigFinding>,
 }
 
@@ -187,8 +189,11 @@ impl Service {
 
     /// Returns the values of a key that Compose merges, in their order.
     pub(super) fn merged(&self, key: &str) -> Vec<ScopedValue> {
-        let values = self.effective.iter().filter_map(|own| own.get(key));
-        // A key without a value changes nothing, but for a command.
+        let values = self
+            .effective
+            .iter()
+            .filter_map(|definition| definition.get(key));
+        // A null value overrides nothing, except for `command` and `entrypoint`.
         let keeps_null = matches!(key, "command" | "entrypoint");
         values
             .filter(|value| keeps_null || !value.yaml.is_null())
@@ -198,7 +203,7 @@ impl Service {
     /// Returns the latest value at a path of nested maps.
     pub(super) fn last_at(&self, path: &[&str]) -> Option<ScopedValue> {
         let mut latest_first = self.effective.iter().rev();
-        latest_first.find_map(|own| Some(own.scope.with(own.yaml.at(path)?)))
+        latest_first.find_map(|definition| Some(definition.scope.with(definition.yaml.at(path)?)))
     }
 
     /// Returns the entries of `depends_on`, by the name of the other service.
@@ -215,14 +220,14 @@ impl Service {
                     dependency.condition = condition.known(files);
                 }
                 if let Some(required) = fields.get("required") {
-                    dependency.is_optional = required.switch(files) == Some(false);
+                    dependency.is_optional = required.boolean(files) == Some(false);
                 }
             }
         }
         all
     }
 
-    /// Returns the value of a key that a later definition replaces, unless it is null.
+    /// Returns the value of a key in the last definition that sets it, unless it is null.
     pub(super) fn last(&self, key: &str) -> Option<ScopedValue> {
         self.merged(key).pop().filter(|last| !last.yaml.is_null())
     }
@@ -235,8 +240,8 @@ impl Service {
                 let name = value.scope.with(item).known(files);
                 names.extend(name.map(|name| (name, item.place.clone())));
             }
-            for (name, own) in value.yaml.pairs() {
-                names.insert(name.into(), own.place.clone());
+            for (name, definition) in value.yaml.pairs() {
+                names.insert(name.into(), definition.place.clone());
             }
         }
         names

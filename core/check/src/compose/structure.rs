@@ -1,4 +1,7 @@
-//! The keys and types for which Compose refuses a whole file, whichever service has them.
+//! Validates a project against the Compose schema.
+//!
+//! Compose rejects the whole file for a wrong key or type in any service, so every service is
+//! validated, not only those that run Kafka.
 
 use alloc::collections::BTreeSet;
 use alloc::format;
@@ -9,10 +12,10 @@ use krabka_format_formatter::definitions::near::is_within;
 use krabka_format_formatter::diagnostics::Problem;
 
 use super::project::Project;
+use super::schema::{DOCUMENT, Keys, SERVICE, Shape};
 use super::service::{ScopedValue, Service};
-use super::shape::{DOCUMENT, Keys, SERVICE, Shape};
 use crate::container::files::FileCache;
-use crate::container::limits::MOST_DEPTH;
+use crate::container::limits::MAX_DEPTH;
 use crate::container::reference::Reference;
 use crate::container::yaml::Yaml;
 use crate::rule::{Words, declare_rules};
@@ -85,8 +88,8 @@ declare_rules! {
     }
 }
 
-/// A key of this length may have two slips. A shorter one may have one.
-const LONG_KEY: usize = 9;
+/// A key of at least this length may have two typos. A shorter key may have one.
+const LONG_KEY_LENGTH: usize = 9;
 
 /// Returns whether a service has a known image of Kafka or the roles of a node, also below a
 /// misspelt `services`.
@@ -104,7 +107,7 @@ pub(super) fn is_about_kafka(project: &Project, files: &FileCache<'_>) -> bool {
     let has_misspelt_node = |document: &ScopedValue| {
         let mut pairs = document.yaml.pairs();
         pairs.any(|(key, services)| {
-            nearest(key, DOCUMENT) == Some("services")
+            nearest_key(key, DOCUMENT) == Some("services")
                 && services
                     .pairs()
                     .any(|(_, own)| is_node(&document.scope.with(own)))
@@ -114,81 +117,85 @@ pub(super) fn is_about_kafka(project: &Project, files: &FileCache<'_>) -> bool {
     definitions.any(is_node) || project.documents.iter().any(has_misspelt_node)
 }
 
-/// Fails with the first fault, or returns the notes. `is_part` is true if the project changes
-/// another file.
-pub(super) fn check(project: &Project, is_part: bool) -> Result<Vec<ConfigFinding>, ConfigFinding> {
-    let mut walk = SchemaWalk::default();
+/// Fails with the first error, or returns the notes. `is_partial` is true if the project is an
+/// overlay for a file that was not read.
+pub(super) fn check(
+    project: &Project,
+    is_partial: bool,
+) -> Result<Vec<ConfigFinding>, ConfigFinding> {
+    let mut validator = SchemaValidator::default();
     for (index, document) in project.documents.iter().enumerate() {
-        walk.is_merged = is_part || index > 0;
+        validator.is_merged = is_partial || index > 0;
         if !document.yaml.is_map() {
             let advice = Words("Remove it, or the --- before it");
-            let found = type_wrong(kind(&document.yaml), "a document", advice);
-            return Err(refusal(&document.yaml, found));
+            let problem = type_wrong(describe_type(&document.yaml), "a document", advice);
+            return Err(finding_at(&document.yaml, problem));
         }
-        walk.value(&document.yaml, Shape::Fields(DOCUMENT), "a document")?;
+        validator.check_value(&document.yaml, Shape::Fields(DOCUMENT), "a document")?;
     }
     for service in project.services.values() {
-        walk.service(service, is_part)?;
+        validator.check_service(service, is_partial)?;
     }
-    Ok(walk.notes)
+    Ok(validator.notes)
 }
 
 #[derive(Default)]
-struct SchemaWalk {
-    /// True if Compose merges the value with another before it looks, so that it may lack parts.
+struct SchemaValidator {
+    /// True if Compose merges the current value with another before validating it, so that it may
+    /// be incomplete.
     is_merged: bool,
     notes: Vec<ConfigFinding>,
 }
 
-impl SchemaWalk {
-    fn service(&mut self, service: &Service, is_part: bool) -> Result<(), ConfigFinding> {
-        let is_of_name = |next: char| next.is_ascii_alphanumeric() || "._-".contains(next);
-        if !service.name.chars().all(is_of_name) {
-            let found = service_name_malformed();
-            return Err(ConfigFinding::new(&service.place, found));
+impl SchemaValidator {
+    fn check_service(&mut self, service: &Service, is_partial: bool) -> Result<(), ConfigFinding> {
+        let is_name_char = |next: char| next.is_ascii_alphanumeric() || "._-".contains(next);
+        if !service.name.chars().all(is_name_char) {
+            let problem = service_name_malformed();
+            return Err(ConfigFinding::new(&service.place, problem));
         }
         if matches!(&*service.name, "volumes" | "networks") && !service.can_run() {
-            let found = key_misplaced(&service.name);
-            return Err(ConfigFinding::new(&service.place, found));
+            let problem = key_misplaced(&service.name);
+            return Err(ConfigFinding::new(&service.place, problem));
         }
-        let is_open = is_part || service.unread_base.is_some();
+        let has_unknown_base = is_partial || service.unread_base.is_some();
         let mut earlier = BTreeSet::new();
         for (index, ScopedValue { yaml, .. }) in service.definitions.iter().enumerate() {
-            self.is_merged = yaml.is_null() && (is_open || index > 0);
-            self.value(yaml, Shape::Named(&Shape::Any), "a service")?;
-            // Compose looks at a base only together with the definitions that extend it.
+            self.is_merged = yaml.is_null() && (has_unknown_base || index > 0);
+            self.check_value(yaml, Shape::MapOf(&Shape::Any), "a service")?;
+            // Compose validates a base only after merging it with the definitions that extend it.
             let later = service.definitions.iter().skip(index.saturating_add(1));
-            let heirs = later.take_while(|own| own.yaml.get("extends").is_some());
-            let heirs: Vec<&ScopedValue> = heirs.take(MOST_DEPTH).collect();
+            let extenders = later.take_while(|own| own.yaml.get("extends").is_some());
+            let extenders: Vec<&ScopedValue> = extenders.take(MAX_DEPTH).collect();
             for (key, value) in yaml.pairs() {
-                let is_changed = heirs.iter().any(|own| own.yaml.get(key).is_some());
-                self.is_merged = !earlier.insert(key) || is_open;
-                if !is_changed {
-                    self.field(key, value, SERVICE)?;
+                let is_overridden = extenders.iter().any(|own| own.yaml.get(key).is_some());
+                self.is_merged = !earlier.insert(key) || has_unknown_base;
+                if !is_overridden {
+                    self.check_field(key, value, SERVICE)?;
                 }
             }
         }
         Ok(())
     }
 
-    fn field(&mut self, key: &str, value: &Yaml, keys: Keys) -> Result<(), ConfigFinding> {
+    fn check_field(&mut self, key: &str, value: &Yaml, keys: Keys) -> Result<(), ConfigFinding> {
         if key.starts_with("x-") || value.is_reset() {
             return Ok(());
         }
         if let Some(shape) = keys.get(key) {
-            return self.value(value, shape, key);
+            return self.check_value(value, shape, key);
         }
-        // The rest may be the value of a variable.
+        // Report only the name, since the rest may be the secret value of a variable.
         let name = key.split(['=', ':', ' ']).next().unwrap_or_default();
-        // No later Compose has a key of these kinds: a variable, a service, or one of another level.
-        let is_of_key =
+        // A variable, a service or a key from another level cannot be a key of a newer Compose.
+        let is_key_char =
             |next: char| next.is_ascii_lowercase() || next.is_ascii_digit() || next == '_';
-        let is_misplaced = !key.chars().all(is_of_key)
+        let is_misplaced = !key.chars().all(is_key_char)
             || value.get("image").is_some()
             || SERVICE.get(key).is_some();
-        match nearest(key, keys) {
-            Some(meant) => Err(refusal(value, key_misspelt(name, Words(meant)))),
-            None if is_misplaced => Err(refusal(value, key_misplaced(name))),
+        match nearest_key(key, keys) {
+            Some(suggestion) => Err(finding_at(value, key_misspelt(name, Words(suggestion)))),
+            None if is_misplaced => Err(finding_at(value, key_misplaced(name))),
             None => {
                 let place = value.place.clone().of_key(name);
                 self.notes
@@ -199,83 +206,95 @@ impl SchemaWalk {
     }
 
     /// Checks a value. `subject` names it in a message.
-    fn value(&mut self, value: &Yaml, shape: Shape, subject: &str) -> Result<(), ConfigFinding> {
-        // A merge drops a key without a value, and makes a list of a text.
-        let is_mended = value.is_null() || (value.text().is_some() && !value.is_typed);
-        if value.is_reset() || (self.is_merged && is_mended) {
+    fn check_value(
+        &mut self,
+        value: &Yaml,
+        shape: Shape,
+        subject: &str,
+    ) -> Result<(), ConfigFinding> {
+        // Merging drops a null value, and turns a string into a list.
+        let is_fixed_by_merge =
+            value.is_null() || (value.text().is_some() && !value.is_number_or_bool);
+        if value.is_reset() || (self.is_merged && is_fixed_by_merge) {
             return Ok(());
         }
-        match fitting(value, shape) {
-            None => Err(refusal(value, wrong_type(value, shape, subject))),
+        match matching_shape(value, shape) {
+            None => Err(finding_at(value, wrong_type(value, shape, subject))),
             Some(Shape::List(inner)) => {
                 let subject = format!("an item of {subject}");
                 let mut items = value.items().iter();
-                items.try_for_each(|item| self.value(item, *inner, &subject))
+                items.try_for_each(|item| self.check_value(item, *inner, &subject))
             }
-            Some(Shape::Named(inner)) => {
+            Some(Shape::MapOf(inner)) => {
                 let subject = format!("an entry of {subject}");
                 let mut pairs = value.pairs();
-                pairs.try_for_each(|(_, entry)| self.value(entry, *inner, &subject))
+                pairs.try_for_each(|(_, entry)| self.check_value(entry, *inner, &subject))
             }
             Some(Shape::Fields(keys)) => {
                 let mut required = keys.required.iter();
                 let missing = required.find(|key| !self.is_merged && value.get(key).is_none());
                 // `- 9092: 9092` is a map by mistake.
                 if missing.is_some()
-                    && value.pairs().all(|(key, _)| nearest(key, keys).is_none())
-                    && matches!(usual(shape), Shape::Text | Shape::Scalar)
+                    && value
+                        .pairs()
+                        .all(|(key, _)| nearest_key(key, keys).is_none())
+                    && matches!(usual_shape(shape), Shape::Text | Shape::Scalar)
                 {
-                    return Err(refusal(value, wrong_type(value, shape, subject)));
+                    return Err(finding_at(value, wrong_type(value, shape, subject)));
                 }
                 for (key, field) in value.pairs() {
-                    self.field(key, field, keys)?;
+                    self.check_field(key, field, keys)?;
                 }
                 missing.map_or(Ok(()), |key| {
-                    Err(refusal(value, key_missing(subject, Words(key))))
+                    Err(finding_at(value, key_missing(subject, Words(key))))
                 })
             }
-            Some(Shape::Word(words)) => {
+            Some(Shape::Enum(words)) => {
                 let text = value.text().unwrap_or_default();
                 if text.contains('$') || words.split(", ").any(|word| word == text) {
                     return Ok(());
                 }
-                Err(refusal(value, word_unknown(subject, Words(words))))
+                Err(finding_at(value, word_unknown(subject, Words(words))))
             }
             Some(_) => Ok(()),
         }
     }
 }
 
-fn refusal(value: &Yaml, problem: Problem) -> ConfigFinding {
+fn finding_at(value: &Yaml, problem: Problem) -> ConfigFinding {
     ConfigFinding::new(&value.place, problem)
 }
 
 /// Returns the shape, or the one of its alternatives, that has the type of the value.
-fn fitting(value: &Yaml, shape: Shape) -> Option<Shape> {
+fn matching_shape(value: &Yaml, shape: Shape) -> Option<Shape> {
     let fits = match shape {
-        Shape::Either(shapes) => return shapes.iter().find_map(|shape| fitting(value, *shape)),
+        Shape::Either(shapes) => {
+            return shapes
+                .iter()
+                .find_map(|shape| matching_shape(value, *shape));
+        }
         Shape::Any => true,
         Shape::Null => value.is_null(),
-        Shape::Text | Shape::Word(_) => value.text().is_some() && !value.is_typed,
+        Shape::Text | Shape::Enum(_) => value.text().is_some() && !value.is_number_or_bool,
         Shape::Scalar => value.text().is_some(),
         Shape::List(_) => value.is_list(),
-        Shape::Named(_) | Shape::Fields(_) => value.is_map(),
+        Shape::MapOf(_) | Shape::Fields(_) => value.is_map(),
     };
     fits.then_some(shape)
 }
 
 /// Returns the shape itself, or the usual one of its alternatives.
-fn usual(shape: Shape) -> Shape {
+fn usual_shape(shape: Shape) -> Shape {
     match shape {
         Shape::Either([first, ..]) => *first,
         other => other,
     }
 }
 
-fn kind(value: &Yaml) -> Words {
+fn describe_type(value: &Yaml) -> Words {
     Words(match value.text() {
-        Some("true" | "false") if value.is_typed => "a boolean",
-        Some(_) if value.is_typed => "a number",
+        Some("true" | "false") if value.is_number_or_bool => "a boolean",
+        Some(_) if value.is_number_or_bool => "a number",
         Some(_) => "a string",
         None if value.is_map() => "a map",
         None if value.is_list() => "a list",
@@ -284,13 +303,13 @@ fn kind(value: &Yaml) -> Words {
 }
 
 fn wrong_type(value: &Yaml, shape: Shape, subject: &str) -> Problem {
-    let advice = match usual(shape) {
+    let advice = match usual_shape(shape) {
         _ if value.is_null() => "Fill it in, or remove it",
         Shape::List(_) if subject == "environment" => {
             "Write each variable as `- NAME=VALUE` or as `NAME: VALUE`"
         }
         Shape::List(_) => "Write a list, with a dash and a space before each item",
-        Shape::Named(_) | Shape::Fields(_) => {
+        Shape::MapOf(_) | Shape::Fields(_) => {
             "Write a map, whose lines are KEY: VALUE without a dash"
         }
         _ if value.is_map() && subject == "an item of environment" => {
@@ -300,15 +319,15 @@ fn wrong_type(value: &Yaml, shape: Shape, subject: &str) -> Problem {
         _ if value.is_list() => "Write a single string, and quote it if it begins with [",
         _ => "Quote it",
     };
-    type_wrong(kind(value), subject, Words(advice))
+    type_wrong(describe_type(value), subject, Words(advice))
 }
 
-/// Returns the known key with the fewest slips. Case and the kind of separators do not count.
-fn nearest(key: &str, keys: Keys) -> Option<&'static str> {
+/// Returns the known key with the fewest typos, ignoring case and treating `-` as `_`.
+fn nearest_key(key: &str, keys: Keys) -> Option<&'static str> {
     let key = key.to_ascii_lowercase().replace('-', "_");
-    let most_slips = if key.len() < LONG_KEY { 1 } else { 2 };
-    (0..=most_slips).find_map(|slips| {
+    let max_typos = if key.len() < LONG_KEY_LENGTH { 1 } else { 2 };
+    (0..=max_typos).find_map(|typos| {
         let mut names = keys.names();
-        names.find(|name| is_within(key.as_bytes(), name.as_bytes(), slips))
+        names.find(|name| is_within(key.as_bytes(), name.as_bytes(), typos))
     })
 }

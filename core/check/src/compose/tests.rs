@@ -1,5 +1,5 @@
-//! Tests of the variables that a container gets. Docker Compose 5.5.1 has printed the expected values
-//! for `docker compose config`.
+//! Tests of a container's environment. The expected values are the output of
+//! `docker compose config` in Compose 5.5.1.
 
 use alloc::format;
 use alloc::string::String;
@@ -40,7 +40,7 @@ fn value(environment: &str, env_file: &str) -> Option<String> {
     let mut files = FileCache::new(&folder);
     let file = files.add("c.yaml", text.as_bytes()).unwrap();
     let project = Project::load(&file, &[], &Selection::Named, &mut files).unwrap();
-    let environment = Environment::of(&project.services["k"], &mut files).unwrap();
+    let environment = Environment::read(&project.services["k"], &mut files).unwrap();
     environment.variables["V"].value.known().map(Into::into)
 }
 
@@ -74,7 +74,7 @@ fn prints_scalars_as_compose_does() {
 }
 
 #[test]
-fn replaces_each_form_of_a_variable() {
+fn interpolates_every_variable_form() {
     for (template, expected) in [
         ("$S.", "s."),
         ("$$A $1 $(x) a$", "$A $1 $(x) a$"),
@@ -89,7 +89,7 @@ fn replaces_each_form_of_a_variable() {
 }
 
 #[test]
-fn does_not_know_a_value_with_a_variable_that_is_not_set() {
+fn unset_variable_makes_value_unknown() {
     for environment in ["V: a${D}", "V: $D", "V: ${D:?needed}", "V:", "- V"] {
         assert_eq!(value(environment, "V=file"), None, "{environment}");
     }

@@ -1,4 +1,4 @@
-//! The variables that the container of a service gets, from `env_file` and `environment`.
+//! Builds the environment of a service's container from `env_file` and `environment`.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -9,11 +9,11 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::ErrorKind;
 use zeroize::Zeroizing;
 
-use super::env_file::EnvFile;
+use super::env_file::EnvFileParser;
 use super::service::{ScopedValue, Service};
 use super::structure::item_is_map;
 use crate::container::files::FileCache;
-use crate::container::text::{Assigned, Text, Variables};
+use crate::container::text::{Assignment, PartialText, Variables};
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -42,14 +42,18 @@ pub(super) struct Environment {
 }
 
 impl Environment {
-    /// Reads the variables. Those of `environment` count before those of a file.
-    pub(super) fn of(service: &Service, files: &mut FileCache<'_>) -> Result<Self, ConfigFinding> {
-        let mut own = Variables::new();
+    /// Reads the variables. `environment` overrides `env_file`.
+    pub(super) fn read(
+        service: &Service,
+        files: &mut FileCache<'_>,
+    ) -> Result<Self, ConfigFinding> {
+        let mut inline = Variables::new();
         for environment in service.merged("environment") {
-            add_map(&environment, files, &mut own)?;
-            add_list(&environment, files, &mut own)?;
+            add_map(&environment, files, &mut inline)?;
+            add_list(&environment, files, &mut inline)?;
         }
-        let (mut variables, mut unread) = (Variables::new(), Vec::new());
+        let mut variables = Variables::new();
+        let mut unread = Vec::new();
         for item in env_files(service, files) {
             let file = match path_of(&item).file(files) {
                 Ok(file) => file,
@@ -60,27 +64,28 @@ impl Environment {
                     unread.push(note);
                     continue;
                 }
-                Err(refusal) => return Err(refusal),
+                Err(error) => return Err(error),
             };
             let outer = |name: &str| {
-                let of_project = item.scope.variable(name, files);
-                of_project.or_else(|| Some(own.get(name)?.value.clone()))
+                let from_project = item.scope.variable(name, files);
+                from_project.or_else(|| Some(inline.get(name)?.value.clone()))
             };
-            let reading = EnvFile {
+            let parser = EnvFileParser {
                 file: &file,
                 outer: &outer,
-                expansion: &files.expansion,
+                budget: &files.budget,
                 is_raw: item.yaml.get("format").and_then(|format| format.text()) == Some("raw"),
             };
-            reading.read(&mut variables)?;
+            parser.read(&mut variables)?;
         }
-        variables.append(&mut own);
+        variables.append(&mut inline);
         Ok(Self { variables, unread })
     }
 
-    /// Returns the variables of another program, for which a refused entry hides no other one.
+    /// Returns the variables of a client service. If any entry is invalid, falls back to the valid
+    /// entries of `environment`.
     pub(super) fn readable_variables(service: &Service, files: &mut FileCache<'_>) -> Variables {
-        if let Ok(environment) = Self::of(service, files) {
+        if let Ok(environment) = Self::read(service, files) {
             return environment.variables;
         }
         let mut variables = Variables::new();
@@ -112,7 +117,8 @@ fn path_of(env_file: &ScopedValue) -> ScopedValue {
 
 /// Returns the items of `env_file`. A later one with the same path takes the place of the first.
 fn env_files(service: &Service, files: &FileCache<'_>) -> Vec<ScopedValue> {
-    let (mut positions, mut items) = (BTreeMap::new(), BTreeMap::new());
+    let mut positions = BTreeMap::new();
+    let mut items = BTreeMap::new();
     for (index, item) in service.items("env_file").into_iter().enumerate() {
         let path = path_of(&item).known(files);
         let path = path.map(|path| (item.scope.resolve(&path), path));
@@ -122,26 +128,27 @@ fn env_files(service: &Service, files: &FileCache<'_>) -> Vec<ScopedValue> {
     items.into_values().collect()
 }
 
-/// Returns whether Compose passes over an item of `env_file`.
+/// Returns whether Compose skips an item of `env_file`.
 fn is_optional_and_absent(item: &ScopedValue, files: &FileCache<'_>) -> bool {
     let is_absent = |path: String| {
         let bytes = files.sources.file(&path).map(Zeroizing::new);
         bytes.is_err_and(|fault| fault.kind == ErrorKind::NotFound)
     };
     let required = item.get("required");
-    required.and_then(|required| required.switch(files)) == Some(false)
+    required.and_then(|required| required.boolean(files)) == Some(false)
         && path_of(item).path(files).is_ok_and(is_absent)
 }
 
-/// Returns the value of a variable that is only named: Compose passes its own on.
-fn passed_on(
+/// Returns the value of a variable that is listed without one, which Compose inherits from its own
+/// environment.
+fn inherited_value(
     name: &str,
-    written: &ScopedValue,
+    entry: &ScopedValue,
     files: &FileCache<'_>,
-) -> Result<Text, ConfigFinding> {
-    let value = written.scope.variable(name, files);
-    let value = value.unwrap_or_else(|| Text::unset(name));
-    files.expansion.add(value.text.len(), &written.yaml.place)?;
+) -> Result<PartialText, ConfigFinding> {
+    let value = entry.scope.variable(name, files);
+    let value = value.unwrap_or_else(|| PartialText::unset(name));
+    files.budget.charge(value.text.len(), &entry.yaml.place)?;
     Ok(value)
 }
 
@@ -149,46 +156,48 @@ fn passed_on(
 fn add_map(
     map: &ScopedValue,
     files: &FileCache<'_>,
-    into: &mut Variables,
+    variables: &mut Variables,
 ) -> Result<(), ConfigFinding> {
     for (name, yaml) in map.yaml.pairs() {
-        let (place, written) = (yaml.place.clone(), map.scope.with(yaml));
+        let place = yaml.place.clone();
+        let entry = map.scope.with(yaml);
         let value = match yaml.text() {
-            Some(_) => written.text(files)?,
-            None if yaml.is_null() => passed_on(name, &written, files)?,
+            Some(_) => entry.text(files)?,
+            None if yaml.is_null() => inherited_value(name, &entry, files)?,
             None => return Err(ConfigFinding::new(&place, value_not_text(name))),
         };
-        into.insert(name.into(), Assigned { place, value });
+        variables.insert(name.into(), Assignment { place, value });
     }
     Ok(())
 }
 
-/// Adds the form `- NAME=VALUE`. Where Compose merges definitions, a text counts as one item.
+/// Adds the form `- NAME=VALUE`. A lone string counts as one item, as it does in a merge.
 fn add_list(
     list: &ScopedValue,
     files: &FileCache<'_>,
-    into: &mut Variables,
+    variables: &mut Variables,
 ) -> Result<(), ConfigFinding> {
     if list.yaml.is_map() {
         return Ok(());
     }
     for yaml in list.yaml.one_or_more() {
-        let (place, written) = (yaml.place.clone(), list.scope.with(yaml));
+        let place = yaml.place.clone();
+        let entry = list.scope.with(yaml);
         if yaml.is_map() {
             return Err(ConfigFinding::new(&place, item_is_map()));
         }
-        let item = written.text(files)?;
+        let item = entry.text(files)?;
         let (name, value): (String, _) = match item.text.split_once('=') {
-            Some((name, value)) => (name.into(), item.part(value)),
+            Some((name, value)) => (name.into(), item.derive(value)),
             None => (
                 item.text.as_str().into(),
-                passed_on(&item.text, &written, files)?,
+                inherited_value(&item.text, &entry, files)?,
             ),
         };
         if name.ends_with(char::is_whitespace) {
             return Err(ConfigFinding::new(&place, blank_in_name()));
         }
-        into.insert(name, Assigned { place, value });
+        variables.insert(name, Assignment { place, value });
     }
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! One file of a deployment.
+//! A decoded input file, such as a compose file, an env file or a manifest.
 
 use alloc::string::String;
 use alloc::sync::Arc;
@@ -6,26 +6,26 @@ use alloc::sync::Arc;
 use krabka_format_disks::config_finding::Place;
 use zeroize::Zeroizing;
 
-/// The text of a file, whose lines end with LF.
+/// The text of a file, with line endings normalised to LF.
 pub(crate) struct File {
     pub(crate) path: Arc<str>,
     pub(crate) text: Zeroizing<String>,
-    /// The number of files that were read before it.
+    /// The number of files that were read before this one.
     pub(super) position: usize,
-    /// The first thing that decoding has mended, although only a reader of YAML does the same.
-    pub(crate) oddity: Option<Oddity>,
+    /// The first encoding quirk that decoding removed.
+    pub(crate) encoding_quirk: Option<EncodingQuirk>,
 }
 
-/// A way to save a file that not each of its readers understands.
+/// An encoding that YAML parsers accept, but that Compose does not support in an env file.
 #[derive(Clone, Copy)]
-pub(crate) enum Oddity {
+pub(crate) enum EncodingQuirk {
     Utf16,
     /// The line with this number ends with CR alone.
     CarriageReturn(usize),
 }
 
-impl Oddity {
-    pub(super) fn of(bytes: &[u8]) -> Option<Self> {
+impl EncodingQuirk {
+    pub(super) fn detect(bytes: &[u8]) -> Option<Self> {
         if matches!(
             bytes,
             [0xfe | 0xff, 0xfe | 0xff, ..] | [0, _, ..] | [_, 0, ..]
@@ -40,10 +40,12 @@ impl Oddity {
 }
 
 impl File {
+    /// Returns the location of a line, for a finding.
     pub(crate) fn line(&self, number: usize) -> Place {
         Place::line(Arc::clone(&self.path), number)
     }
 
+    /// Returns the location of the whole file, for a finding.
     pub(crate) fn whole(&self) -> Place {
         Place::file(Arc::clone(&self.path))
     }

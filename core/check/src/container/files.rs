@@ -1,4 +1,4 @@
-//! The files that belong to a compose file, or the manifests of one check.
+//! Reads and caches the files of one Compose project, or of one set of manifests.
 
 use alloc::collections::BTreeMap;
 use alloc::rc::Rc;
@@ -12,8 +12,8 @@ use krabka_format_formatter::filesystem::{ErrorKind, Fault, clean, is_absolute, 
 use krabka_format_formatter::text_file::TextFile;
 use zeroize::Zeroizing;
 
-use super::file::{File, Oddity};
-use super::limits::{Expansion, MOST_FILES};
+use super::file::{EncodingQuirk, File};
+use super::limits::{ExpansionBudget, MAX_FILES};
 use super::yaml::{self, RepeatedKeys, Yaml};
 use crate::properties::providers::Sources;
 use crate::rule::declare_rules;
@@ -57,7 +57,7 @@ declare_rules! {
 /// The files that have been read. Each is read and parsed once.
 pub(crate) struct FileCache<'a> {
     pub(crate) sources: &'a dyn Sources,
-    pub(crate) expansion: Expansion,
+    pub(crate) budget: ExpansionBudget,
     texts: BTreeMap<String, Rc<File>>,
     parsed: BTreeMap<Arc<str>, Rc<[Yaml]>>,
 }
@@ -66,20 +66,20 @@ impl<'a> FileCache<'a> {
     pub(crate) fn new(sources: &'a dyn Sources) -> Self {
         Self {
             sources,
-            expansion: Expansion::default(),
+            budget: ExpansionBudget::default(),
             texts: BTreeMap::new(),
             parsed: BTreeMap::new(),
         }
     }
 
-    /// Adds a file whose bytes the caller has.
+    /// Decodes and adds a file that the caller has already read.
     pub(crate) fn add(&mut self, path: &str, bytes: &[u8]) -> Result<Rc<File>, ConfigFinding> {
         let decoded = TextFile::decode(bytes).map_err(|error| {
             ConfigFinding::new(&Place::line(path, error.line), undecodable(&error.fault))
         })?;
         let mut text = Zeroizing::new(String::with_capacity(bytes.len().saturating_add(1)));
         for (_, line) in decoded.lines() {
-            // The lossy conversion is slow also for sound text.
+            // `from_utf8_lossy` is slow even on valid UTF-8.
             match str::from_utf8(line) {
                 Ok(line) => text.push_str(line),
                 Err(_) => text.push_str(&String::from_utf8_lossy(line)),
@@ -90,30 +90,37 @@ impl<'a> FileCache<'a> {
             path: path.into(),
             text,
             position: self.texts.len(),
-            oddity: Oddity::of(bytes),
+            encoding_quirk: EncodingQuirk::detect(bytes),
         });
-        self.expansion.make_room(bytes.len());
-        self.expansion.add(bytes.len(), &file.whole())?;
+        self.budget.allow_for_file(bytes.len());
+        self.budget.charge(bytes.len(), &file.whole())?;
         self.texts.insert(path.into(), Rc::clone(&file));
         Ok(file)
     }
 
-    /// Reads the file that a line names. One that cannot be read gives a note: a file with secrets is
-    /// often not in the repository.
-    pub(crate) fn read(&mut self, path: &str, named_in: &Place) -> Result<Rc<File>, ConfigFinding> {
+    /// Reads a file that the line `referenced_at` refers to. An unreadable file yields a note
+    /// instead of an error, because files with secrets are often not in the repository.
+    pub(crate) fn read(
+        &mut self,
+        path: &str,
+        referenced_at: &Place,
+    ) -> Result<Rc<File>, ConfigFinding> {
         if let Some(file) = self.texts.get(path) {
             return Ok(Rc::clone(file));
         }
-        if self.texts.len() >= MOST_FILES {
-            return Err(ConfigFinding::new(named_in, too_many_files(MOST_FILES)));
+        if self.texts.len() >= MAX_FILES {
+            return Err(ConfigFinding::new(referenced_at, too_many_files(MAX_FILES)));
         }
-        let unread = |fault: Fault| ConfigFinding::new(named_in, unreadable(path, &fault.kind));
-        let bytes = self.sources.file(path).map_err(unread)?;
+        let to_note =
+            |fault: Fault| ConfigFinding::new(referenced_at, unreadable(path, &fault.kind));
+        let bytes = self.sources.file(path).map_err(to_note)?;
         self.add(path, &Zeroizing::new(bytes))
     }
 
-    /// Reads a file that Compose takes if it is there. One that is there, but cannot be read, gives a
-    /// note: it may change any value.
+    /// Reads an optional file that Compose loads implicitly, such as `.env`.
+    ///
+    /// Returns `None` if the file is absent. An unreadable file yields a note, because it may
+    /// change any value.
     pub(crate) fn read_implied(
         &mut self,
         path: &str,
@@ -125,7 +132,7 @@ impl<'a> FileCache<'a> {
         }
         match self.sources.file(path).map(Zeroizing::new) {
             Ok(_) => read.map(Some),
-            // A WASI program that gets standard input often has no directory.
+            // A WASI program that reads standard input often has no preopened directory.
             Err(Fault {
                 kind:
                     ErrorKind::NotFound
@@ -141,7 +148,7 @@ impl<'a> FileCache<'a> {
         }
     }
 
-    /// Returns the number of files that were read before the one with this place.
+    /// Returns the position, in reading order, of the file that contains `place`.
     pub(crate) fn position(&self, place: &Place) -> Option<usize> {
         Some(self.texts.get(&*place.in_file()?.path)?.position)
     }
@@ -151,7 +158,7 @@ impl<'a> FileCache<'a> {
         if let Some(documents) = self.parsed.get(&file.path) {
             return Ok(Rc::clone(documents));
         }
-        let documents: Vec<Yaml> = yaml::parse(file, &self.expansion, RepeatedKeys::AreRefused)?;
+        let documents: Vec<Yaml> = yaml::parse(file, &self.budget, RepeatedKeys::Reject)?;
         let documents: Rc<[Yaml]> = documents.into();
         self.parsed
             .insert(Arc::clone(&file.path), Rc::clone(&documents));
@@ -168,7 +175,7 @@ pub(crate) fn split_path(path: &str) -> (&str, &str) {
     }
 }
 
-/// Returns the path that a file in `folder` means. It is never `-`, which is standard input.
+/// Resolves `path` relative to `folder`. The result is never `-`, which means standard input.
 pub(crate) fn resolve(folder: &str, path: &str) -> String {
     let folder = if is_absolute(path) { "" } else { folder };
     let path = clean(&join(folder, path));

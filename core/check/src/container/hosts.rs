@@ -1,4 +1,6 @@
-//! Lists of addresses in which only hosts are not known. Their names and ports can still be checked.
+//! Handles address lists, such as `listeners`, whose hosts are not known until run time.
+//!
+//! A placeholder replaces each unknown host, so listener names and ports can still be checked.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -6,7 +8,7 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use zeroize::Zeroizing;
 
-use super::text::{Text, UNKNOWN};
+use super::text::{PartialText, UNKNOWN};
 use crate::properties::address::UNKNOWN_HOST;
 use crate::rule::declare_rules;
 
@@ -20,13 +22,14 @@ declare_rules! {
     }
 }
 
-/// The ends of the names of the keys and variables with such lists.
-const LISTS: [&str; 3] = ["LISTENERS", "QUORUM_VOTERS", "QUORUM_BOOTSTRAP_SERVERS"];
+/// The suffixes of the keys and variables that hold address lists.
+const ADDRESS_LIST_SUFFIXES: [&str; 3] = ["LISTENERS", "QUORUM_VOTERS", "QUORUM_BOOTSTRAP_SERVERS"];
 
-/// Returns a value as far as the rules can use it. A host that a user could give gets a note.
-pub(crate) fn known_value(
+/// Returns the value of the setting `name`, or `None` if too little of it is known to check it.
+/// Adds a note if a host depends on a variable that the user could supply.
+pub(crate) fn checkable_value(
     name: &str,
-    value: &Text,
+    value: &PartialText,
     place: &Place,
     notes: &mut Vec<ConfigFinding>,
 ) -> Option<Zeroizing<String>> {
@@ -38,33 +41,39 @@ pub(crate) fn known_value(
         return Some(Zeroizing::new(known.into()));
     }
     let list = with_unknown_hosts(name, &value.text)?;
-    if value.lacks_input() {
-        let needed = value.needed_variable(name).unwrap_or_default();
+    if value.needs_user_input() {
+        let needed = value.missing_variable(name).unwrap_or_default();
         notes.push(ConfigFinding::new(place, host_needs(name, &needed)));
     }
     Some(Zeroizing::new(list))
 }
 
-/// Returns the list with [`UNKNOWN_HOST`] for each host of which a part is not known. Returns `None` if
-/// the name is not that of a list, or if another part is not known.
+/// Replaces each partly unknown host with [`UNKNOWN_HOST`]. Returns `None` if `name` is not an
+/// address list, or if anything other than a host is unknown.
 fn with_unknown_hosts(name: &str, list: &str) -> Option<String> {
     let name = name.to_ascii_uppercase().replace('.', "_");
-    if !LISTS.iter().any(|end| name.ends_with(end)) {
+    if !ADDRESS_LIST_SUFFIXES
+        .iter()
+        .any(|suffix| name.ends_with(suffix))
+    {
         return None;
     }
-    let item = |item: &str| {
+    let replace_host = |item: &str| {
         if !item.contains(UNKNOWN) {
             return Some(item.into());
         }
-        let (front, port) = item.rsplit_once(':')?;
+        let (before_port, port) = item.rsplit_once(':')?;
         let host = if name.ends_with("SERVERS") {
-            front
+            before_port
         } else {
-            front.split_once("://").or_else(|| front.split_once('@'))?.1
+            before_port
+                .split_once("://")
+                .or_else(|| before_port.split_once('@'))?
+                .1
         };
-        let known = [front.strip_suffix(host)?, UNKNOWN_HOST, ":", port].concat();
+        let known = [before_port.strip_suffix(host)?, UNKNOWN_HOST, ":", port].concat();
         (!known.contains(UNKNOWN)).then_some(known)
     };
-    let items: Option<Vec<String>> = list.split(',').map(item).collect();
+    let items: Option<Vec<String>> = list.split(',').map(replace_host).collect();
     Some(items?.join(","))
 }

@@ -1,5 +1,6 @@
-//! The limits of one compose file together with the files that it names, or of all manifests. The
-//! caller limits the size of each file.
+//! Limits that bound the time and memory spent on one Compose project or one set of manifests.
+//!
+//! The caller limits the size of each file that it reads.
 
 use core::cell::Cell;
 
@@ -43,23 +44,23 @@ declare_rules! {
 }
 
 /// The maximum depth of YAML's collections, of `${…}`, of `extends` and of `include`.
-pub(crate) const MOST_DEPTH: usize = 32;
+pub(crate) const MAX_DEPTH: usize = 32;
 
 /// The maximum number of files.
-pub(crate) const MOST_FILES: usize = 2_000;
+pub(crate) const MAX_FILES: usize = 2_000;
 
 /// The maximum number of replicas of a workload.
-pub(crate) const MOST_REPLICAS: u32 = 1_000;
+pub(crate) const MAX_REPLICAS: u32 = 1_000;
 
-/// The maximum size of all text, in which aliases, variables and files count at each use.
-const MOST_EXPANDED_MIB: usize = 32;
+/// The maximum total size of all text, counting each alias, variable and file at every use.
+const MAX_EXPANDED_MIB: usize = 32;
 
-/// A larger file raises that maximum by [`EXPANSION_OF_LARGE_FILE`] times its size, since its own
-/// values are no expansion.
+/// A file above this size raises the budget by [`LARGE_FILE_FACTOR`] times its size, so that its
+/// literal content does not exhaust the budget.
 const LARGE_FILE_BYTES: usize = 1 << 20;
-const EXPANSION_OF_LARGE_FILE: usize = 12;
+const LARGE_FILE_FACTOR: usize = 12;
 
-/// The size that a value has beside its text, so that empty values count too.
+/// The fixed overhead charged for each value, so that empty values count too.
 pub(crate) const VALUE_BYTES: usize = 64;
 
 /// A compose file is parsed whole, and its tree takes up to forty times its size.
@@ -78,36 +79,37 @@ pub(crate) fn check_compose_size(path: &str, bytes: &[u8]) -> Result<(), ConfigF
 
 /// Refuses a depth beyond the limit. `what` is the subject of the message.
 pub(crate) fn check_depth(depth: usize, place: &Place, what: Words) -> Result<(), ConfigFinding> {
-    if depth <= MOST_DEPTH {
+    if depth <= MAX_DEPTH {
         return Ok(());
     }
-    Err(ConfigFinding::new(place, too_deep(what, MOST_DEPTH)))
+    Err(ConfigFinding::new(place, too_deep(what, MAX_DEPTH)))
 }
 
-/// The size of all text so far. A small file can name the same text billions of times.
+/// Guards against "billion laughs" inputs, in which a small file expands to a huge amount of text.
 #[derive(Debug, Default)]
-pub(crate) struct Expansion {
+pub(crate) struct ExpansionBudget {
     used: Cell<usize>,
-    /// What large files add to the limit.
+    /// The extra bytes granted for large files.
     granted: usize,
 }
 
-impl Expansion {
-    /// Makes room for a file of this size.
-    pub(crate) const fn make_room(&mut self, bytes: usize) {
+impl ExpansionBudget {
+    /// Raises the budget if a file of this size counts as large.
+    pub(crate) const fn allow_for_file(&mut self, bytes: usize) {
         if bytes > LARGE_FILE_BYTES {
-            let room = bytes.saturating_mul(EXPANSION_OF_LARGE_FILE);
-            self.granted = self.granted.saturating_add(room);
+            let extra = bytes.saturating_mul(LARGE_FILE_FACTOR);
+            self.granted = self.granted.saturating_add(extra);
         }
     }
 
-    /// Counts a value, or refuses the file in this line.
-    pub(crate) fn add(&self, bytes: usize, place: &Place) -> Result<(), ConfigFinding> {
+    /// Charges for a value of this size. Fails with an error at `place` once the budget is
+    /// exceeded.
+    pub(crate) fn charge(&self, bytes: usize, place: &Place) -> Result<(), ConfigFinding> {
         let bytes = bytes.saturating_add(VALUE_BYTES);
         self.used.set(self.used.get().saturating_add(bytes));
-        if self.used.get().saturating_sub(self.granted) <= MOST_EXPANDED_MIB << 20 {
+        if self.used.get().saturating_sub(self.granted) <= MAX_EXPANDED_MIB << 20 {
             return Ok(());
         }
-        Err(ConfigFinding::new(place, too_large(MOST_EXPANDED_MIB)))
+        Err(ConfigFinding::new(place, too_large(MAX_EXPANDED_MIB)))
     }
 }

@@ -1,10 +1,10 @@
-//! The values that describe one container on any platform: its image, variables, mounts and files,
-//! and the YAML that they are read from.
+//! The platform-independent description of one container: its image, environment variables, mounts
+//! and files, and the YAML tree that they are read from.
 
 pub(crate) mod file;
 pub(crate) mod files;
+mod go_yaml;
 pub(crate) mod hosts;
-mod leniency;
 pub(crate) mod limits;
 pub(crate) mod mounted;
 pub(crate) mod mounts;

@@ -1,4 +1,4 @@
-//! The keys of a `server.properties` that is mounted in a container, and the text of a script.
+//! Reads the properties files and scripts that are mounted in a container.
 
 use alloc::rc::Rc;
 use alloc::string::String;
@@ -10,10 +10,10 @@ use krabka_format_formatter::java::properties::load_with_lines;
 use zeroize::Zeroizing;
 
 use super::files::FileCache;
-use super::hosts::known_value;
-use super::limits::Expansion;
+use super::hosts::checkable_value;
+use super::limits::ExpansionBudget;
 use super::mounts::{MountedText, Mounts};
-use super::text::Text;
+use super::text::PartialText;
 use crate::properties::entry::Entry;
 use crate::rule::declare_rules;
 
@@ -28,36 +28,37 @@ declare_rules! {
     }
 }
 
-/// Reads the file at a path in the container, unless it comes from a place that cannot be named.
-pub(crate) fn entries(
+/// Parses the properties file at `path` in the container. Returns `None` if no mount with a known
+/// source provides it.
+pub(crate) fn read_properties(
     mounts: &Mounts,
     path: &str,
-    named_in: &Place,
+    referenced_at: &Place,
     files: &mut FileCache<'_>,
 ) -> Result<Option<Vec<Entry>>, ConfigFinding> {
-    if let Some(path) = mounts.path_of(path) {
-        let file = files.read(&path, named_in)?;
-        return parse(&file.text, &|line| file.line(line), &files.expansion).map(Some);
+    if let Some(path) = mounts.bind_source(path) {
+        let file = files.read(&path, referenced_at)?;
+        return parse(&file.text, &|line| file.line(line), &files.budget).map(Some);
     }
-    let mounted = mounts.text_of(path);
+    let mounted = mounts.embedded_file(path);
     mounted
-        .map(|text| in_manifest(&text, &files.expansion))
+        .map(|text| parse_embedded_properties(&text, &files.budget))
         .transpose()
 }
 
-/// Returns a mounted script, if it is among the files. One beside a compose file is taken to be
+/// Returns a mounted script, if its text is available. A bind-mounted script is assumed to be
 /// executable.
-pub(crate) fn script(
+pub(crate) fn read_script(
     mounts: &Mounts,
     path: &str,
-    named_in: &Place,
+    referenced_at: &Place,
     files: &mut FileCache<'_>,
 ) -> Option<MountedText> {
-    let Some(path) = mounts.path_of(path) else {
-        return mounts.text_of(path);
+    let Some(path) = mounts.bind_source(path) else {
+        return mounts.embedded_file(path);
     };
-    let file = files.read(&path, named_in).ok()?;
-    // A shell takes a carriage return and a byte order mark for letters, which `file` has lost.
+    let file = files.read(&path, referenced_at).ok()?;
+    // Read the raw bytes: decoding drops CR and the byte order mark, but a shell does not.
     let bytes = Zeroizing::new(files.sources.file(&path).ok()?);
     Some(MountedText {
         text: Rc::new(Zeroizing::new(str::from_utf8(&bytes).ok()?.into())),
@@ -68,16 +69,17 @@ pub(crate) fn script(
 }
 
 /// Returns another line of the same file.
-pub(crate) fn at(place: &Place, number: usize) -> Place {
+pub(crate) fn with_line_number(place: &Place, number: usize) -> Place {
     let line = place
         .in_file()
         .map(|line| Place::line(line.path.clone(), number));
     line.unwrap_or_else(|| place.clone())
 }
 
-pub(crate) fn in_manifest(
+/// Parses a properties file that is embedded in a manifest.
+pub(crate) fn parse_embedded_properties(
     mounted: &MountedText,
-    expansion: &Expansion,
+    budget: &ExpansionBudget,
 ) -> Result<Vec<Entry>, ConfigFinding> {
     let place_of = |line: usize| match (mounted.first_line, mounted.place.in_file()) {
         (Some(first), Some(key)) => {
@@ -86,22 +88,22 @@ pub(crate) fn in_manifest(
         }
         _ => mounted.place.clone(),
     };
-    parse(&mounted.text, &place_of, expansion)
+    parse(&mounted.text, &place_of, budget)
 }
 
 fn parse(
     text: &str,
     place_of: &dyn Fn(usize) -> Place,
-    expansion: &Expansion,
+    budget: &ExpansionBudget,
 ) -> Result<Vec<Entry>, ConfigFinding> {
-    expansion.add(text.len(), &place_of(1))?;
+    budget.charge(text.len(), &place_of(1))?;
     let pairs = load_with_lines(text.as_bytes()).map_err(|(line, error)| {
         ConfigFinding::new(&place_of(line), mounted_file_malformed(&error))
     })?;
     let entry = |(line, key, value): (usize, String, String)| {
         let place = place_of(line);
-        expansion.add(0, &place)?;
-        let value = known_value(&key, &Text::of(value), &place, &mut Vec::new());
+        budget.charge(0, &place)?;
+        let value = checkable_value(&key, &PartialText::new(value), &place, &mut Vec::new());
         Ok(Entry::at(place, key, value))
     };
     pairs.into_iter().map(entry).collect()

@@ -1,4 +1,4 @@
-//! What is mounted in a container.
+//! The mounts of a container, with look-ups by a path inside the container.
 
 use alloc::collections::BTreeMap;
 use alloc::rc::Rc;
@@ -11,80 +11,81 @@ use zeroize::Zeroizing;
 
 use super::files::resolve;
 
-/// A file whose text stands in a manifest.
+/// A mounted file whose text is known, such as a key of a `ConfigMap`.
 #[derive(Clone)]
 pub(crate) struct MountedText {
     pub(crate) text: Rc<Zeroizing<String>>,
-    /// The line of its key.
+    /// The line that defines the file.
     pub(crate) place: Place,
-    /// The line in which it begins, if its lines are those of the manifest.
+    /// The line at which the text begins, if its lines map one to one to those of the input file.
     pub(crate) first_line: Option<usize>,
-    /// False if its mode certainly lets nobody run it.
+    /// False if the file mode is known to forbid execution.
     pub(crate) is_executable: bool,
 }
 
-/// Where the files of a mount can be read.
+/// The source from which `check` can read the files of a mount.
 #[derive(Clone, Default)]
 pub(crate) enum MountSource {
     #[default]
-    NotKnown,
-    /// The path beside the compose file.
+    Unknown,
+    /// A bind mount of this path, resolved against the directory of the compose file.
     Path(String),
-    /// The files by their paths below the mount. The empty path is the mount itself.
-    Texts(BTreeMap<String, MountedText>),
+    /// Embedded files, by their paths relative to the mount. The empty path is the mount itself.
+    Embedded(BTreeMap<String, MountedText>),
 }
 
-/// What stands behind a mount. That decides whom it belongs to.
+/// The kind of storage behind a mount, which determines who owns its files.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Backing {
-    /// It gets its first files and its owner from the image.
+pub(crate) enum VolumeKind {
+    /// A Docker volume, which takes its initial files and its owner from the image.
     DockerVolume,
-    /// A directory or a file of the container's machine.
+    /// A directory or a file of the host.
     HostDirectory,
-    /// A claim of Kubernetes, which usually is a file system of its own.
-    Claim,
-    /// A directory that is empty at first, and in which everybody may write.
-    Empty,
-    /// The keys of objects, such as a `ConfigMap`.
-    Keys,
-    NotKnown,
+    /// A Kubernetes persistent volume claim, which is usually a separate file system.
+    Pvc,
+    /// An initially empty, world-writable directory: an `emptyDir` or a tmpfs.
+    EmptyDir,
+    /// Read-only files that the platform provides, such as the keys of a `ConfigMap` or a Secret.
+    ConfigFiles,
+    Unknown,
 }
 
 #[derive(Clone)]
 pub(crate) struct Mount {
     pub(crate) place: Place,
-    pub(crate) backing: Backing,
+    pub(crate) kind: VolumeKind,
     pub(crate) source: MountSource,
-    /// A name for the storage, which is the same in each container that has it.
-    pub(crate) storage: Option<String>,
+    /// Identifies the underlying storage across all containers that mount it.
+    pub(crate) storage_id: Option<String>,
     /// True if its content outlasts the container, or the pod.
-    pub(crate) lasts: bool,
+    pub(crate) is_persistent: bool,
     pub(crate) is_read_only: bool,
     /// True if only a path below the root of the volume is mounted.
-    pub(crate) is_part: bool,
+    pub(crate) is_sub_path: bool,
 }
 
 impl Mount {
-    /// Creates a mount that does not last, and whose files are not known.
-    pub(crate) fn at(place: &Place, backing: Backing) -> Self {
+    /// Creates an ephemeral mount with unknown content.
+    pub(crate) fn new(place: &Place, kind: VolumeKind) -> Self {
         Self {
             place: place.clone(),
-            backing,
-            source: MountSource::NotKnown,
-            storage: None,
-            lasts: false,
-            is_read_only: backing == Backing::Keys,
-            is_part: false,
+            kind,
+            source: MountSource::Unknown,
+            storage_id: None,
+            is_persistent: false,
+            is_read_only: kind == VolumeKind::ConfigFiles,
+            is_sub_path: false,
         }
     }
 }
 
-/// The mount that has a path.
-pub(crate) struct Mounted<'a> {
+/// The mount that contains a given path.
+pub(crate) struct MountedPath<'a> {
+    /// The mount point.
     pub(crate) target: &'a str,
     pub(crate) mount: &'a Mount,
-    /// The rest of the path, which may be empty.
-    pub(crate) below: String,
+    /// The path relative to the mount point, which may be empty.
+    pub(crate) relative_path: String,
 }
 
 /// The mounts of a container.
@@ -92,33 +93,37 @@ pub(crate) struct Mounted<'a> {
 pub(crate) struct Mounts {
     /// The mounts by their paths in the container.
     by_target: BTreeMap<String, Mount>,
-    /// True if there may be more.
-    pub(crate) has_others: bool,
+    /// True if the container may have more mounts than these.
+    pub(crate) may_be_incomplete: bool,
 }
 
 impl Mounts {
     /// Returns the text of a file that a `ConfigMap`, a Secret or a Compose config supplies.
     pub(crate) fn text_at(&self, path: &str) -> Option<&str> {
         let mounted = self.find(path)?;
-        let MountSource::Texts(texts) = &mounted.mount.source else {
+        let MountSource::Embedded(texts) = &mounted.mount.source else {
             return None;
         };
-        Some(&texts.get(&mounted.below)?.text)
+        Some(&texts.get(&mounted.relative_path)?.text)
     }
 
     pub(crate) fn add(&mut self, target: &str, mount: Mount) {
         self.by_target.insert(clean(target), mount);
     }
 
-    /// Returns the paths on which something is mounted. Of known files, it has each by itself.
+    /// Returns the mount points. For a mount of embedded files, returns the path of each file.
     pub(crate) fn targets(&self) -> Vec<String> {
         let mut targets = Vec::new();
         for (target, mount) in &self.by_target {
             match &mount.source {
-                MountSource::Texts(texts) => {
-                    targets.extend(texts.keys().map(|below| clean(&join(target, below))));
+                MountSource::Embedded(texts) => {
+                    targets.extend(
+                        texts
+                            .keys()
+                            .map(|relative_path| clean(&join(target, relative_path))),
+                    );
                 }
-                MountSource::NotKnown | MountSource::Path(_) => targets.push(target.clone()),
+                MountSource::Unknown | MountSource::Path(_) => targets.push(target.clone()),
             }
         }
         targets
@@ -130,68 +135,86 @@ impl Mounts {
         targets.any(|path| path.ends_with("/server.properties") && path.contains("kafka"))
     }
 
-    /// Returns the paths of the mounts of a kind.
-    pub(crate) fn targets_of(&self, is_meant: fn(&Mount) -> bool) -> Vec<String> {
-        let meant = self.by_target.iter().filter(|(_, mount)| is_meant(mount));
-        meant.map(|(target, _)| target.clone()).collect()
+    /// Returns the mount points of the mounts that match `predicate`.
+    pub(crate) fn targets_where(&self, predicate: fn(&Mount) -> bool) -> Vec<String> {
+        let matching = self.by_target.iter().filter(|(_, mount)| predicate(mount));
+        matching.map(|(target, _)| target.clone()).collect()
     }
 
     /// Records that the mount at a path has no files.
     pub(crate) fn mark_empty(&mut self, target: &str) {
         if let Some(mount) = self.by_target.get_mut(target) {
-            mount.source = MountSource::Texts(BTreeMap::new());
+            mount.source = MountSource::Embedded(BTreeMap::new());
         }
     }
 
     /// Returns each mount with its path in the container.
     pub(crate) fn all(&self) -> impl Iterator<Item = (&str, &Mount)> {
-        (self.by_target.iter()).map(|(target, mount)| (target.as_str(), mount))
+        self.by_target
+            .iter()
+            .map(|(target, mount)| (target.as_str(), mount))
     }
 
-    /// Returns the mount that has a path. The innermost one counts.
-    pub(crate) fn find(&self, path: &str) -> Option<Mounted<'_>> {
+    /// Returns the innermost mount that contains `path`.
+    pub(crate) fn find(&self, path: &str) -> Option<MountedPath<'_>> {
         let path = clean(path);
         self.by_target.iter().rev().find_map(|(target, mount)| {
-            let below = path.strip_prefix(target.as_str())?;
-            let is_below = below.is_empty() || below.starts_with('/');
-            is_below.then(|| Mounted {
+            let relative_path = path.strip_prefix(target.as_str())?;
+            let is_below = relative_path.is_empty() || relative_path.starts_with('/');
+            is_below.then(|| MountedPath {
                 target,
                 mount,
-                below: below.trim_start_matches('/').into(),
+                relative_path: relative_path.trim_start_matches('/').into(),
             })
         })
     }
 
-    /// Returns whether a mount gives the file at a path, or may do so.
+    /// Returns whether `path` is absolute and lies on a mount.
     pub(crate) fn covers(&self, path: &str) -> bool {
         path.starts_with('/') && self.find(path).is_some()
     }
 
     /// Returns whether a path is on a volume that outlasts the container.
-    pub(crate) fn lasts(&self, path: &str) -> bool {
-        path.starts_with('/') && self.find(path).is_some_and(|found| found.mount.lasts)
+    pub(crate) fn is_persistent(&self, path: &str) -> bool {
+        path.starts_with('/')
+            && self
+                .find(path)
+                .is_some_and(|found| found.mount.is_persistent)
     }
 
-    /// Returns the path beside the compose file of a file in the container.
-    pub(super) fn path_of(&self, path: &str) -> Option<String> {
-        let Mounted { mount, below, .. } = self.find(path)?;
+    /// Translates a path in the container to its source, if it is on a readable bind mount.
+    pub(super) fn bind_source(&self, path: &str) -> Option<String> {
+        let MountedPath {
+            mount,
+            relative_path,
+            ..
+        } = self.find(path)?;
         match &mount.source {
-            MountSource::Path(source) => Some(resolve(source, &below)),
-            MountSource::NotKnown | MountSource::Texts(_) => None,
+            MountSource::Path(source) => Some(resolve(source, &relative_path)),
+            MountSource::Unknown | MountSource::Embedded(_) => None,
         }
     }
 
-    pub(crate) fn text_of(&self, path: &str) -> Option<MountedText> {
-        let Mounted { mount, below, .. } = self.find(path)?;
+    /// Returns the embedded file that is mounted at `path`.
+    pub(crate) fn embedded_file(&self, path: &str) -> Option<MountedText> {
+        let MountedPath {
+            mount,
+            relative_path,
+            ..
+        } = self.find(path)?;
         match &mount.source {
-            MountSource::Texts(texts) => texts.get(&below).cloned(),
-            MountSource::NotKnown | MountSource::Path(_) => None,
+            MountSource::Embedded(texts) => texts.get(&relative_path).cloned(),
+            MountSource::Unknown | MountSource::Path(_) => None,
         }
     }
 
-    /// Returns a name for the directory at a path, which is the same in each container that has it.
-    pub(crate) fn storage_of(&self, path: &str) -> Option<String> {
-        let Mounted { mount, below, .. } = self.find(path)?;
-        Some(clean(&join(mount.storage.as_ref()?, &below)))
+    /// Identifies the directory at `path` across all containers that mount it.
+    pub(crate) fn storage_id(&self, path: &str) -> Option<String> {
+        let MountedPath {
+            mount,
+            relative_path,
+            ..
+        } = self.find(path)?;
+        Some(clean(&join(mount.storage_id.as_ref()?, &relative_path)))
     }
 }

@@ -1,8 +1,8 @@
-//! What a program in a container's command is to its image.
+//! Classifies the programs in a container's command, using what is known about the image.
 
 use super::mounts::Mounts;
 use super::reference::Reference;
-use super::text::Text;
+use super::text::PartialText;
 use crate::image_table::Image;
 
 /// The scripts that the images run by default. Bitnami's has two paths.
@@ -13,15 +13,18 @@ pub(crate) const START_SCRIPTS: [&str; 4] = [
     "/run.sh",
 ];
 
-/// Bitnami's entrypoint. It writes the keys and formats if its arguments name the start script.
-pub(crate) const BITNAMIS_ENTRYPOINT: &str = "/opt/bitnami/scripts/kafka/entrypoint.sh";
+/// Bitnami's entrypoint. If its arguments include the start script, it first writes the
+/// configuration and formats the log directories.
+pub(crate) const BITNAMI_ENTRYPOINT: &str = "/opt/bitnami/scripts/kafka/entrypoint.sh";
 
+/// The role of a program in starting a node.
 pub(crate) enum Program<'a> {
+    /// The image's own start script.
     StartScript,
     /// `kafka-server-start`
     Server,
     /// `kafka-storage`
-    Storage {
+    StorageTool {
         /// True for a format without `--ignore-formatted`.
         needs_empty_directories: bool,
     },
@@ -32,11 +35,12 @@ pub(crate) enum Program<'a> {
     Shell {
         is_bash: bool,
     },
+    /// A file on a mount.
     Mounted,
     /// A start script or a tool that the image lacks.
-    Lacking,
-    /// The subject of a gap.
-    NotFollowed(&'static str),
+    MissingFromImage,
+    /// A program that cannot be analysed, with its description for the "not checked" note.
+    Unsupported(&'static str),
     /// Another program, without the directory if that is in `PATH`.
     Other(&'a str),
 }
@@ -62,47 +66,50 @@ pub(crate) fn has_directory(reference: Option<Reference>, path: &str) -> bool {
         || (path.starts_with('/') && known.any(|inner| is_below(inner, path)))
 }
 
+/// Classifies the program at `path`, which is run with `arguments`.
 pub(crate) fn recognize<'a>(
     path: &'a str,
-    arguments: &[Text],
+    arguments: &[PartialText],
     reference: Option<Reference>,
     mounts: &Mounts,
 ) -> Program<'a> {
-    let has = |word: &str| arguments.iter().any(|argument| *argument.text == word);
-    let storage = Program::Storage {
-        needs_empty_directories: has("format") && !has("--ignore-formatted") && !has("-g"),
+    let has_argument = |word: &str| arguments.iter().any(|argument| *argument.text == word);
+    let storage = Program::StorageTool {
+        needs_empty_directories: has_argument("format")
+            && !has_argument("--ignore-formatted")
+            && !has_argument("-g"),
     };
     let in_path = path
         .strip_prefix("/bin/")
         .or(path.strip_prefix("/usr/bin/"));
     let program = match file_name(path).trim_end_matches(".sh") {
-        // This program is mounted under the name of Kafka's tool.
+        // `krabka-format` may be mounted as a drop-in replacement under this name.
         "kafka-storage" if mounts.covers(path) => return storage,
         _ if mounts.covers(path) => return Program::Mounted,
         "kafka-storage" => storage,
         "kafka-server-start" => Program::Server,
-        _ if is_bitnami(reference) && matches!(path, BITNAMIS_ENTRYPOINT | "/entrypoint.sh") => {
-            return behind_bitnamis_entrypoint(arguments);
+        _ if is_bitnami(reference) && matches!(path, BITNAMI_ENTRYPOINT | "/entrypoint.sh") => {
+            return classify_bitnami_entrypoint(arguments);
         }
         _ if is_bitnami(reference)
             && path.ends_with("/run.sh")
             && START_SCRIPTS.contains(&path) =>
         {
-            return Program::NotFollowed("Bitnami's start script without its entrypoint");
+            return Program::Unsupported("Bitnami's start script without its entrypoint");
         }
         _ if START_SCRIPTS.contains(&path) && arguments.is_empty() => Program::StartScript,
-        _ if path == BITNAMIS_ENTRYPOINT => Program::NotFollowed("an external program"),
-        _ => return other(in_path.unwrap_or(path), reference),
+        _ if path == BITNAMI_ENTRYPOINT => Program::Unsupported("an external program"),
+        _ => return classify_other(in_path.unwrap_or(path), reference),
     };
     match reference.map(|reference| reference.traits().has_program(path)) {
         None | Some(Some(true)) => program,
-        Some(Some(false)) => Program::Lacking,
-        Some(None) => Program::NotFollowed("a program that the image may lack"),
+        Some(Some(false)) => Program::MissingFromImage,
+        Some(None) => Program::Unsupported("a program that the image may lack"),
     }
 }
 
-fn other(name: &str, reference: Option<Reference>) -> Program<'_> {
-    // Only the image with Java has the entrypoint of its base image.
+fn classify_other(name: &str, reference: Option<Reference>) -> Program<'_> {
+    // Only Apache's JVM image inherits this entrypoint from its base image.
     let has_entrypoint = |image: Reference| image.image == Image::Apache && !image.is_native;
     match name {
         "sh" | "bash" => Program::Shell {
@@ -115,13 +122,13 @@ fn other(name: &str, reference: Option<Reference>) -> Program<'_> {
     }
 }
 
-fn behind_bitnamis_entrypoint(arguments: &[Text]) -> Program<'static> {
+fn classify_bitnami_entrypoint(arguments: &[PartialText]) -> Program<'static> {
     let names_script = arguments.iter().any(|word| word.text.contains("/run.sh"));
     match arguments {
         [script] if names_script && START_SCRIPTS.contains(&script.text.as_str()) => {
             Program::StartScript
         }
-        _ if names_script => Program::NotFollowed("a step after Bitnami's entrypoint"),
+        _ if names_script => Program::Unsupported("a step after Bitnami's entrypoint"),
         _ => Program::Entrypoint {
             sets_variables: true,
         },

@@ -1,4 +1,5 @@
-//! The family and the release of Kafka that the name of an image stands for.
+//! Derives the image family and the Kafka version from an image reference, such as
+//! `apache/kafka:4.1.0`.
 
 use alloc::format;
 
@@ -10,12 +11,12 @@ use crate::image_table::traits::ImageTraits;
 use crate::properties::dialect::Dialect;
 use crate::properties::release::parse_version;
 
-const NATIVE: &str = "apache/kafka-native";
+const NATIVE_REPOSITORY: &str = "apache/kafka-native";
 
-/// The ends of the names. Only Confluent's are known without their owner.
+/// The suffixes of the known repository names. Only Confluent's match under any owner.
 const REPOSITORIES: [(&str, Image); 9] = [
     ("apache/kafka", Image::Apache),
-    (NATIVE, Image::Apache),
+    (NATIVE_REPOSITORY, Image::Apache),
     ("bitnami/kafka", Image::Bitnami),
     ("bitnamilegacy/kafka", Image::Bitnami),
     ("bitnamisecure/kafka", Image::Bitnami),
@@ -25,9 +26,9 @@ const REPOSITORIES: [(&str, Image); 9] = [
     ("cp-server", Image::ConfluentServer),
 ];
 
-/// What the tag of an image says.
+/// The Kafka version that an image tag indicates.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Release {
+pub(crate) enum ImageVersion {
     Known(Dialect),
     /// A version that is older than the known ones.
     Older,
@@ -36,14 +37,14 @@ pub(crate) enum Release {
     /// `latest`, or no tag.
     Latest,
     /// A digest, a major version alone, or a variable without a value.
-    NotNamed,
+    Unspecified,
 }
 
 /// An image whose start script is known.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct Reference {
     pub(crate) image: Image,
-    pub(crate) release: Release,
+    pub(crate) release: ImageVersion,
     /// True for `apache/kafka-native`, which has the same script but other directories.
     pub(crate) is_native: bool,
     /// True for a version of `bitnami/kafka` on Docker Hub. A mirror may still have the tag.
@@ -55,7 +56,7 @@ impl Reference {
         ImageTraits::of(self.image, self.is_native)
     }
 
-    /// Parses `[REGISTRY/]REPOSITORY[:TAG][@DIGEST]`. Each registry is taken for a mirror.
+    /// Parses `[REGISTRY/]REPOSITORY[:TAG][@DIGEST]`. Any registry is assumed to be a mirror.
     pub(crate) fn parse(text: &str) -> Option<Self> {
         let name = text.split_once('@').map_or(text, |(name, _)| name);
         let tagged = name.rsplit_once(':').filter(|(_, tag)| !tag.contains('/'));
@@ -68,25 +69,25 @@ impl Reference {
         let major = numbers.next().and_then(Result::ok);
         let version = major.zip(numbers.next().and_then(Result::ok));
         // Confluent's 3.x and 4.x are much older than Kafka's.
-        let is_of_confluent = !matches!(image, Image::Apache | Image::Bitnami);
+        let is_confluent = !matches!(image, Image::Apache | Image::Bitnami);
         let is_newer = |(major, minor): (u16, u16)| {
             // Confluent's 8.x is Kafka 4.x.
-            let major = major.saturating_sub(if is_of_confluent { 4 } else { 0 });
+            let major = major.saturating_sub(if is_confluent { 4 } else { 0 });
             KafkaRelease::is_later(&format!("{major}.{minor}"))
         };
         let release = match parse_version(tag, "") {
-            Ok(dialect) if is_of_confluent == tag.starts_with(['7', '8']) => {
-                Release::Known(dialect)
+            Ok(dialect) if is_confluent == tag.starts_with(['7', '8']) => {
+                ImageVersion::Known(dialect)
             }
-            _ if version.is_some_and(is_newer) => Release::Newer,
-            _ if version.is_some() => Release::Older,
-            _ if matches!(tag, "" | "latest") && name == text => Release::Latest,
-            _ => Release::NotNamed,
+            _ if version.is_some_and(is_newer) => ImageVersion::Newer,
+            _ if version.is_some() => ImageVersion::Older,
+            _ if matches!(tag, "" | "latest") && name == text => ImageVersion::Latest,
+            _ => ImageVersion::Unspecified,
         };
         Some(Self {
             image,
             release,
-            is_native: known == NATIVE,
+            is_native: known == NATIVE_REPOSITORY,
             is_withdrawn: major.is_some()
                 && matches!(repository, "bitnami/kafka" | "docker.io/bitnami/kafka"),
         })

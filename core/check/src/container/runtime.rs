@@ -1,4 +1,4 @@
-//! How the platform runs a container, beside its variables, its command and its mounts.
+//! The runtime settings of a container: its user, privileges, memory limit and probes.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -8,54 +8,54 @@ use krabka_format_disks::config_finding::Place;
 use crate::image_table::traits::{ImageUser, Writers};
 use crate::properties::surroundings::Runner;
 
-/// A value, and the line that gives it.
+/// A value, and the line that sets it.
 #[derive(Clone)]
-pub(crate) struct Stated<T> {
+pub(crate) struct Located<T> {
     pub(crate) value: T,
     pub(crate) place: Place,
 }
 
-/// The user that the files ask for.
+/// The user that a container is configured to run as.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum User {
     Id(u32),
     /// The image's own user, by its name.
-    OfImage,
+    ImageDefault,
     /// Another name, or a variable without a value.
-    NotKnown,
+    Unknown,
 }
 
-/// Who a container is, and what it may change.
+/// The identity and the privileges of a container.
 #[derive(Clone, Default)]
 pub(crate) struct Security {
-    /// Without one, the image's user runs the container.
-    pub(crate) user: Option<Stated<User>>,
+    /// `None` if the container runs as the image's default user.
+    pub(crate) user: Option<Located<User>>,
     pub(crate) group: Option<u32>,
-    pub(crate) further_groups: Vec<u32>,
-    /// The group to which Kubernetes gives the pod's volumes.
-    pub(crate) volume_group: Option<u32>,
+    pub(crate) supplemental_groups: Vec<u32>,
+    /// Kubernetes' `fsGroup`, which owns the pod's volumes.
+    pub(crate) fs_group: Option<u32>,
     /// The line that makes the image's own files read-only.
     pub(crate) read_only_root: Option<Place>,
-    /// The line that refuses root.
-    pub(crate) refuses_root: Option<Place>,
-    /// True if root lacks the capability to write to the files of others.
-    pub(crate) drops_override: bool,
+    /// The line that sets `runAsNonRoot`.
+    pub(crate) run_as_non_root: Option<Place>,
+    /// True if `CAP_DAC_OVERRIDE` is dropped, so that root cannot write to other users' files.
+    pub(crate) drops_dac_override: bool,
 }
 
-/// A command with which the platform asks whether the node is up.
+/// The command of a Compose health check, or of a Kubernetes `exec` probe.
 pub(crate) struct Probe {
-    pub(crate) command: Stated<String>,
-    /// True if the platform restarts or hides the node while the probe fails.
-    pub(crate) is_vital: bool,
+    pub(crate) command: Located<String>,
+    /// True if a failure restarts the node, keeps it unready, or blocks a dependent service.
+    pub(crate) is_required: bool,
 }
 
-/// What the readers of both platforms say about a container.
+/// The runtime settings of a container, from a compose file or a manifest.
 #[derive(Default)]
 pub(crate) struct Runtime {
     pub(crate) runner: Runner,
     pub(crate) security: Security,
-    /// The limit of its memory, in bytes.
-    pub(crate) memory_limit: Option<Stated<u64>>,
+    /// In bytes.
+    pub(crate) memory_limit: Option<Located<u64>>,
     pub(crate) probes: Vec<Probe>,
     /// True if an init container may change the owners and the entries of its volumes.
     pub(crate) has_prepared_volumes: bool,
@@ -67,29 +67,29 @@ pub(crate) struct Runtime {
 
 impl Security {
     /// Returns the user's id, if it is known.
-    pub(crate) fn uid(&self, of_image: ImageUser) -> Option<u32> {
+    pub(crate) fn uid(&self, image_user: ImageUser) -> Option<u32> {
         match self.user.as_ref().map(|user| user.value) {
-            None | Some(User::OfImage) => Some(of_image.uid),
+            None | Some(User::ImageDefault) => Some(image_user.uid),
             Some(User::Id(uid)) => Some(uid),
-            Some(User::NotKnown) => None,
+            Some(User::Unknown) => None,
         }
     }
 
     pub(crate) fn may_be_root(&self) -> bool {
         let user = self.user.as_ref().map(|user| user.value);
-        matches!(user, Some(User::Id(0) | User::NotKnown))
+        matches!(user, Some(User::Id(0) | User::Unknown))
     }
 
     /// Returns whether the container may write to a directory of its image, if the user is known.
-    pub(crate) fn may_write(&self, of_image: ImageUser, writers: Writers) -> Option<bool> {
-        let uid = self.uid(of_image)?;
-        let is_owner = uid == of_image.uid;
+    pub(crate) fn may_write(&self, image_user: ImageUser, writers: Writers) -> Option<bool> {
+        let uid = self.uid(image_user)?;
+        let is_owner = uid == image_user.uid;
         // A user that the image does not list gets the group 0.
-        let default_group = if is_owner { of_image.gid } else { 0 };
+        let default_group = if is_owner { image_user.gid } else { 0 };
         let is_in_root_group = self.group.unwrap_or(default_group) == 0
-            || self.volume_group == Some(0)
-            || self.further_groups.contains(&0);
-        let is_root = uid == 0 && !self.drops_override;
+            || self.fs_group == Some(0)
+            || self.supplemental_groups.contains(&0);
+        let is_root = uid == 0 && !self.drops_dac_override;
         Some(match writers {
             Writers::Root => uid == 0,
             Writers::Owner => is_root || is_owner,

@@ -1,8 +1,8 @@
-//! Tells the name of a Kafka server's image or chart from that of a client, such as `kafka-ui`.
+//! Distinguishes the image or chart of a Kafka server from that of a tool, such as `kafka-ui`.
 
 use super::reference::Reference;
 
-/// The words that may stand beside `kafka` or `kraft` in the name of a server.
+/// The words that the name of a server may consist of.
 const SERVER_WORDS: [&str; 12] = [
     "apache",
     "broker",

@@ -1,4 +1,5 @@
-//! Texts of which a part may not be known before a node runs, and the variables that hold them.
+//! Strings that may be partly unknown until the container runs, and the environment variables that
+//! hold them.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -8,32 +9,33 @@ use krabka_format_disks::config_finding::Place;
 use krabka_format_formatter::mask::{Masked, Secret, has_secret, is_unknown_setting};
 use zeroize::Zeroizing;
 
-/// The character that stands in a text for a part that is not known. No variable can hold it.
+/// The placeholder for an unknown part. No environment variable can contain NUL.
 pub(crate) const UNKNOWN: char = '\0';
 
 const RANDOM_UUID: &str = "the output of random-uuid";
 
-/// A text whose variables are replaced.
+/// A string after variable expansion, with [`UNKNOWN`] in place of each unknown part.
 #[derive(Clone, Default)]
-pub(crate) struct Text {
+pub(crate) struct PartialText {
     pub(crate) text: Zeroizing<String>,
-    /// The first variable without a value. Compose would put in nothing, but the variable is
-    /// probably set where the file is used.
-    pub(crate) unset: Option<Unset>,
+    /// The first variable without a value. Compose would substitute an empty string, but the
+    /// variable is probably set where the file is deployed.
+    pub(crate) unset: Option<UnsetVariable>,
 }
 
 /// A variable without a value.
 #[derive(Clone)]
-pub(crate) struct Unset {
+pub(crate) struct UnsetVariable {
     name: Secret,
     /// True for `$NAME` without braces, which may be the end of a password with a `$` in it.
     is_bare: bool,
-    /// True if the platform chooses the value, so that no user can give it to a check.
-    is_of_platform: bool,
+    /// True if the value is chosen at run time, so that the user cannot supply it to `check`.
+    is_runtime_value: bool,
 }
 
-impl Text {
-    pub(crate) fn of(text: impl Into<String>) -> Self {
+impl PartialText {
+    /// Creates a fully known string.
+    pub(crate) fn new(text: impl Into<String>) -> Self {
         Self {
             text: Zeroizing::new(text.into()),
             unset: None,
@@ -42,33 +44,34 @@ impl Text {
 
     /// Creates the value of a variable that is not set.
     pub(crate) fn unset(name: &str) -> Self {
-        Self::lacking(name, false)
+        Self::unset_reference(name, false)
     }
 
-    pub(crate) fn lacking(name: &str, is_bare: bool) -> Self {
+    /// Creates the value of an unset variable. `is_bare` is true for `$NAME` without braces.
+    pub(crate) fn unset_reference(name: &str, is_bare: bool) -> Self {
         let name = Secret::new(Zeroizing::new(name.into()));
         Self {
-            unset: Some(Unset {
+            unset: Some(UnsetVariable {
                 name,
                 is_bare,
-                is_of_platform: false,
+                is_runtime_value: false,
             }),
-            ..Self::of(UNKNOWN)
+            ..Self::new(UNKNOWN)
         }
     }
 
     /// Creates a value that the platform chooses, such as the address of a pod.
-    pub(crate) fn of_platform(name: &'static str) -> Self {
+    pub(crate) fn runtime_value(name: &'static str) -> Self {
         let mut text = Self::unset(name);
         if let Some(unset) = &mut text.unset {
-            unset.is_of_platform = true;
+            unset.is_runtime_value = true;
         }
         text
     }
 
     /// Creates the output of `kafka-storage random-uuid`.
     pub(crate) fn random_uuid() -> Self {
-        Self::of_platform(RANDOM_UUID)
+        Self::runtime_value(RANDOM_UUID)
     }
 
     /// Returns whether the text is different at each start.
@@ -78,19 +81,21 @@ impl Text {
             .is_some_and(|unset| unset.name.reveal() == RANDOM_UUID)
     }
 
-    /// Returns whether the text has `$NAME` without braces and without a value, behind other letters.
+    /// Returns whether an unset `$NAME` without braces follows other text, as in `pa$word`.
     pub(crate) fn has_stray_dollar(&self) -> bool {
         self.unset.as_ref().is_some_and(|unset| unset.is_bare) && !self.text.starts_with(UNKNOWN)
     }
 
-    /// Returns whether a user could make more of the text known.
-    pub(crate) fn lacks_input(&self) -> bool {
-        (self.unset.as_ref()).is_some_and(|unset| !unset.is_of_platform)
+    /// Returns whether an unknown part depends on a value that the user could supply.
+    pub(crate) fn needs_user_input(&self) -> bool {
+        self.unset
+            .as_ref()
+            .is_some_and(|unset| !unset.is_runtime_value)
     }
 
-    /// Returns the name of the first variable without a value, as a message may have it. The text is
-    /// the value of `key`.
-    pub(crate) fn needed_variable(&self, key: &str) -> Option<String> {
+    /// Describes the first unset variable in the value of `key`, for a message. The name is left
+    /// out if it may be part of a secret.
+    pub(crate) fn missing_variable(&self, key: &str) -> Option<String> {
         let unset = self.unset.as_ref()?;
         if unset.is_bare && (is_unknown_setting(key) || has_secret(&self.text)) {
             return Some(format!("a variable in {}", Masked(key)));
@@ -103,9 +108,10 @@ impl Text {
         self.unset.is_none().then_some(&self.text)
     }
 
-    /// Returns a part of the text, which may be known although the whole is not.
-    pub(crate) fn part(&self, part: &str) -> Self {
-        let mut text = Self::of(part);
+    /// Wraps a string derived from this one, such as a substring. The result is fully known unless
+    /// it contains [`UNKNOWN`].
+    pub(crate) fn derive(&self, part: &str) -> Self {
+        let mut text = Self::new(part);
         if part.contains(UNKNOWN) {
             text.unset.clone_from(&self.unset);
         }
@@ -114,7 +120,7 @@ impl Text {
 
     pub(crate) fn append(&mut self, other: Self) {
         self.text.push_str(&other.text);
-        if other.unset.is_some() && !self.lacks_input() {
+        if other.unset.is_some() && !self.needs_user_input() {
             self.unset = other.unset;
         }
     }
@@ -122,22 +128,22 @@ impl Text {
 
 /// The value of a variable, and the line that sets it.
 #[derive(Clone)]
-pub(crate) struct Assigned {
+pub(crate) struct Assignment {
     pub(crate) place: Place,
-    pub(crate) value: Text,
+    pub(crate) value: PartialText,
 }
 
 /// Variables by their names.
-pub(crate) type Variables = BTreeMap<String, Assigned>;
+pub(crate) type Variables = BTreeMap<String, Assignment>;
 
 /// Returns whether a variable is set, and not empty.
-pub(crate) fn has(variables: &Variables, name: &str) -> bool {
-    let assigned = variables.get(name);
-    assigned.is_some_and(|assigned| !assigned.value.text.is_empty())
+pub(crate) fn is_set(variables: &Variables, name: &str) -> bool {
+    let assignment = variables.get(name);
+    assignment.is_some_and(|assignment| !assignment.value.text.is_empty())
 }
 
-/// Returns what stands before `rest`, which is an end of `text`. `strip_suffix` would compare all of
-/// that end, so a parser that calls it for each word would take quadratic time.
+/// Returns the part of `text` before its suffix `rest`, in constant time. `strip_suffix` compares
+/// the whole suffix, which would make a parser that calls it for each word quadratic.
 pub(crate) fn before<'a>(text: &'a str, rest: &str) -> &'a str {
     let length = text.len().saturating_sub(rest.len());
     text.get(..length).unwrap_or_default()

@@ -1,5 +1,6 @@
-//! YAML as a tree with line numbers, in which aliases and merge keys are resolved. It is the
-//! YAML of Go's library, which takes some text that the specification refuses.
+//! Parses YAML into a tree with line numbers, resolving aliases and merge keys.
+//!
+//! The parser matches Go's YAML library, which accepts some syntax that the specification forbids.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -13,8 +14,8 @@ use krabka_format_formatter::pasted::invisible_character;
 use zeroize::Zeroizing;
 
 use super::file::File;
-use super::leniency::{first_error, is_alias_across_documents, mend};
-use super::limits::{Expansion, MOST_DEPTH, VALUE_BYTES, check_depth, too_deep};
+use super::go_yaml::{first_error, is_alias_across_documents, rewrite_as_standard};
+use super::limits::{ExpansionBudget, MAX_DEPTH, VALUE_BYTES, check_depth, too_deep};
 use super::scalar;
 use crate::rule::{Words, declare_rules};
 
@@ -103,27 +104,27 @@ declare_rules! {
 
 const MERGE_KEY: &str = "<<";
 
-/// The subject of the message about a depth.
+/// The subject of the "nested too deep" message.
 const YAML: Words = Words("the YAML");
 
-/// The maximum size of the text that is read again to mend one file.
-const MOST_REREAD_BYTES: usize = 8 << 20;
+/// The maximum total size of the text that is reparsed while rewriting Go-only syntax in one file.
+const MAX_REREAD_BYTES: usize = 8 << 20;
 
-/// In a map of this size, a scan is faster than a search: most keys differ in their length.
-const MOST_SCANNED_PAIRS: usize = 32;
+/// Up to this map size, a linear scan beats a binary search, because most keys differ in length.
+const MAX_SCANNED_PAIRS: usize = 32;
 
-/// A value. A copy shares the content.
+/// A YAML value with its location. Clones share the content.
 #[derive(Clone)]
 pub(crate) struct Yaml {
     /// The line of the value's key, or else the line in which the value begins.
     pub(crate) place: Place,
     /// True for `!reset` and `!override`, which discard what an earlier file has in this place.
     pub(crate) replaces: bool,
-    /// True for a text that is written as a number or a boolean.
-    pub(crate) is_typed: bool,
+    /// True for a scalar that is written as a number or a boolean.
+    pub(crate) is_number_or_bool: bool,
     /// True for a scalar without quotes.
     pub(crate) is_plain: bool,
-    /// The first line of a scalar after `|`, whose lines are those of the file.
+    /// The line at which a literal block scalar (`|`) begins.
     pub(crate) first_line: Option<usize>,
     content: Rc<YamlContent>,
     /// The size with all aliases expanded.
@@ -139,16 +140,17 @@ enum YamlContent {
     Map(Vec<Pair>),
 }
 
-/// A map is a list of these, sorted by their keys. Most maps have two, and the smallest `BTreeMap` has
-/// room for eleven, which would double the memory of a file.
+/// A map entry. Maps are sorted vectors because most have two entries: the smallest `BTreeMap` node
+/// has eleven slots, which would double the memory use.
 #[derive(Clone)]
 struct Pair {
     key: Rc<str>,
     value: Yaml,
 }
 
-/// Sorts the pairs of a map. Of two with one key, the later one stays. Returns the first such one.
-fn sort(pairs: &mut Vec<Pair>) -> Option<Pair> {
+/// Sorts the pairs by key, and keeps the last value of each key. Returns the first duplicate in
+/// file order.
+fn sort_and_dedup(pairs: &mut Vec<Pair>) -> Option<Pair> {
     pairs.sort_by(|one, other| one.key.cmp(&other.key));
     let mut repeated: Option<Pair> = None;
     pairs.dedup_by(|later, earlier| {
@@ -156,7 +158,10 @@ fn sort(pairs: &mut Vec<Pair>) -> Option<Pair> {
             return false;
         }
         let line = later.value.place.number();
-        if (repeated.as_ref()).is_none_or(|first| line < first.value.place.number()) {
+        if repeated
+            .as_ref()
+            .is_none_or(|first| line < first.value.place.number())
+        {
             repeated = Some(later.clone());
         }
         core::mem::swap(later, earlier);
@@ -167,9 +172,9 @@ fn sort(pairs: &mut Vec<Pair>) -> Option<Pair> {
 }
 
 impl YamlContent {
-    fn of_map(pairs: impl Iterator<Item = Pair>) -> Self {
+    fn from_pairs(pairs: impl Iterator<Item = Pair>) -> Self {
         let mut pairs = pairs.collect();
-        sort(&mut pairs);
+        sort_and_dedup(&mut pairs);
         Self::Map(pairs)
     }
 }
@@ -179,14 +184,15 @@ impl Yaml {
         let mut value = Self {
             place,
             replaces: false,
-            is_typed: false,
+            is_number_or_bool: false,
             is_plain: false,
             first_line: None,
             content: Rc::new(content),
             bytes: VALUE_BYTES,
             depth: 0,
         };
-        let (mut bytes, mut depth) = (value.text().map_or(0, str::len), 0);
+        let mut bytes = value.text().map_or(0, str::len);
+        let mut depth = 0;
         let items = value.items().iter().map(|item| ("", item));
         for (key, inner) in items.chain(value.pairs()) {
             bytes = bytes.saturating_add(key.len()).saturating_add(inner.bytes);
@@ -197,15 +203,15 @@ impl Yaml {
         value
     }
 
-    /// Returns a copy of a map with other values. Anything else stays as it is.
-    pub(crate) fn with_values(&self, other: &dyn Fn(&str, &Self) -> Self) -> Self {
+    /// Returns a copy of a map with `transform` applied to each value. Other values are unchanged.
+    pub(crate) fn with_values(&self, transform: &dyn Fn(&str, &Self) -> Self) -> Self {
         let mut copy = self.clone();
         if self.is_map() {
             let pairs = self.pairs().map(|(key, value)| Pair {
                 key: key.into(),
-                value: other(key, value),
+                value: transform(key, value),
             });
-            copy.content = Rc::new(YamlContent::of_map(pairs));
+            copy.content = Rc::new(YamlContent::from_pairs(pairs));
         }
         copy
     }
@@ -219,7 +225,7 @@ impl Yaml {
         }
     }
 
-    /// Creates a text in the place of this value.
+    /// Creates a string with the location of this value.
     pub(crate) fn with_plain_text(&self, text: &str) -> Self {
         Self::new(
             self.place.clone(),
@@ -227,12 +233,12 @@ impl Yaml {
         )
     }
 
-    /// Creates a list in the place of this value.
+    /// Creates a list with the location of this value.
     pub(crate) fn with_items(&self, items: Vec<Self>) -> Self {
         Self::new(self.place.clone(), YamlContent::List(items))
     }
 
-    /// Creates a map in the place of this value. Of two values for a key, the later one counts.
+    /// Creates a map with the location of this value. The last value of a repeated key wins.
     pub(crate) fn with_pairs<K: Into<Rc<str>>>(
         &self,
         pairs: impl IntoIterator<Item = (K, Self)>,
@@ -241,7 +247,7 @@ impl Yaml {
             key: key.into(),
             value,
         });
-        Self::new(self.place.clone(), YamlContent::of_map(pairs))
+        Self::new(self.place.clone(), YamlContent::from_pairs(pairs))
     }
 
     pub(crate) const fn bytes(&self) -> usize {
@@ -257,7 +263,7 @@ impl Yaml {
         self.replaces && self.is_null()
     }
 
-    /// Returns whether it is `true` in YAML 1.1, which `kubectl` follows.
+    /// Returns whether the value is `true` in YAML 1.1, which `kubectl` follows.
     pub(crate) fn is_on(&self) -> bool {
         let words = ["true", "y", "yes", "on"];
         let is_word = |text: &str| words.iter().any(|word| text.eq_ignore_ascii_case(word));
@@ -302,7 +308,7 @@ impl Yaml {
 
     pub(crate) fn get(&self, key: &str) -> Option<&Self> {
         let pairs = self.map();
-        let pair = if pairs.len() <= MOST_SCANNED_PAIRS {
+        let pair = if pairs.len() <= MAX_SCANNED_PAIRS {
             pairs.iter().find(|pair| *pair.key == *key)
         } else {
             pairs.get(pairs.binary_search_by(|pair| (*pair.key).cmp(key)).ok()?)
@@ -332,83 +338,86 @@ impl Yaml {
     }
 }
 
-/// What a key means that a map has twice.
+/// The handling of a key that appears twice in one map.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum RepeatedKeys {
     /// As in Compose.
-    AreRefused,
+    Reject,
     /// As in `kubectl`.
-    LastCounts,
+    LastWins,
 }
 
 /// Parses all documents of a file.
 pub(crate) fn parse(
     file: &File,
-    expansion: &Expansion,
+    budget: &ExpansionBudget,
     repeated_keys: RepeatedKeys,
 ) -> Result<Vec<Yaml>, ConfigFinding> {
-    read_all(file, expansion, repeated_keys).map_err(|refused| {
-        // Real YAML may have these signs too, so they count only if the file is none.
+    parse_leniently(file, budget, repeated_keys).map_err(|error| {
+        // Valid YAML may contain template delimiters too, so look for them only after a failure.
         let line = file
             .text
             .lines()
-            .nth(refused.place().number().saturating_sub(1));
-        if line.is_some_and(|line| line.contains("{{")) || file.text.lines().any(has_action) {
+            .nth(error.place().number().saturating_sub(1));
+        if line.is_some_and(|line| line.contains("{{"))
+            || file.text.lines().any(has_template_action)
+        {
             return ConfigFinding::new(&file.whole(), template());
         }
-        refused
+        error
     })
 }
 
-/// Returns whether a line or its value begins with an action of a template. In quotes, in a comment
-/// or in the middle of a text, the same signs are no reason for a fault in another line.
-fn has_action(line: &str) -> bool {
+/// Returns whether a line or its value begins with a template action, such as `{{- if`. Delimiters
+/// in quotes, in comments or inside a string cannot explain a parse error on another line.
+fn has_template_action(line: &str) -> bool {
     let line = line.trim_start().trim_start_matches("- ");
     let value = line.split_once(": ").filter(|_| !line.starts_with('#'));
     let is_action = |text: &str| {
-        let mut signs = ["{{ ", "{{-", "{% ", "{%-"].into_iter();
-        signs.any(|sign| text.trim_start().starts_with(sign))
+        let mut delimiters = ["{{ ", "{{-", "{% ", "{%-"].into_iter();
+        delimiters.any(|delimiter| text.trim_start().starts_with(delimiter))
     };
     is_action(line) || value.is_some_and(|(_, value)| is_action(value))
 }
 
-fn read_all(
+/// Parses a file. If it has syntax that only Go accepts, rewrites that and parses it again.
+fn parse_leniently(
     file: &File,
-    expansion: &Expansion,
+    budget: &ExpansionBudget,
     repeated_keys: RepeatedKeys,
 ) -> Result<Vec<Yaml>, ConfigFinding> {
-    let mut reader = YamlReader::new(&file.text, file, expansion, repeated_keys);
+    let mut reader = YamlReader::new(&file.text, file, budget, repeated_keys);
     let documents = reader.documents();
-    let Some(mut text) = reader.mended else {
+    let Some(mut text) = reader.rewritten else {
         return documents;
     };
     let mut reread = 0_usize;
     while let Some(error) = first_error(&text)
-        && let Some(next) = mend(&text, &error)
+        && let Some(next) = rewrite_as_standard(&text, &error)
     {
         reread = reread.saturating_add(text.len());
-        if reread > MOST_REREAD_BYTES {
+        if reread > MAX_REREAD_BYTES {
             let place = file.line(error.marker().line());
             return Err(ConfigFinding::new(&place, often_not_yaml()));
         }
         text = next;
     }
-    YamlReader::new(&text, file, expansion, repeated_keys).documents()
+    YamlReader::new(&text, file, budget, repeated_keys).documents()
 }
 
 struct YamlReader<'a> {
     parser: Parser<'a, StrInput<'a>>,
     text: &'a str,
-    /// The text without the error that has ended the reading, if that is none for Go.
-    mended: Option<Zeroizing<String>>,
+    /// The text rewritten as standard YAML, if parsing stopped at syntax that Go accepts.
+    rewritten: Option<Zeroizing<String>>,
     anchors: BTreeMap<usize, Yaml>,
-    /// The latest key for each sum of bytes.
-    keys: Vec<Option<Rc<str>>>,
+    /// A cache of map keys, indexed by the wrapping sum of their bytes.
+    key_cache: Vec<Option<Rc<str>>>,
     /// The line of the latest event.
     place: Place,
     line: usize,
     file: &'a File,
-    expansion: &'a Expansion,
+    budget: &'a ExpansionBudget,
     repeated_keys: RepeatedKeys,
 }
 
@@ -416,19 +425,19 @@ impl<'a> YamlReader<'a> {
     fn new(
         text: &'a str,
         file: &'a File,
-        expansion: &'a Expansion,
+        budget: &'a ExpansionBudget,
         repeated_keys: RepeatedKeys,
     ) -> Self {
         Self {
             parser: Parser::new_from_str(text),
             text,
-            mended: None,
+            rewritten: None,
             anchors: BTreeMap::new(),
-            keys: alloc::vec![None; 256],
+            key_cache: alloc::vec![None; 256],
             place: file.whole(),
             line: usize::MAX,
             file,
-            expansion,
+            budget,
             repeated_keys,
         }
     }
@@ -436,20 +445,20 @@ impl<'a> YamlReader<'a> {
     fn documents(&mut self) -> Result<Vec<Yaml>, ConfigFinding> {
         let mut documents = Vec::new();
         loop {
-            match self.event()? {
+            match self.next_event()? {
                 Event::StreamEnd { .. } => return Ok(documents),
                 Event::StreamStart { .. }
                 | Event::DocumentStart { .. }
                 | Event::DocumentEnd { .. } => {}
-                event => documents.push(self.value(event, 0)?),
+                event => documents.push(self.read_value(event, 0)?),
             }
         }
     }
 
-    fn event(&mut self) -> Result<Event<'a>, ConfigFinding> {
+    fn next_event(&mut self) -> Result<Event<'a>, ConfigFinding> {
         let next = self.parser.next();
         let next = next.ok_or_else(|| ConfigFinding::new(&self.place, yaml_cut()))?;
-        let (event, span) = next.map_err(|error| self.malformed(&error))?;
+        let (event, span) = next.map_err(|error| self.handle_scan_error(&error))?;
         if span.start.line() != self.line {
             self.line = span.start.line();
             self.place = self.file.line(self.line);
@@ -457,19 +466,20 @@ impl<'a> YamlReader<'a> {
         Ok(event)
     }
 
-    fn malformed(&mut self, error: &ScanError) -> ConfigFinding {
-        self.mended = mend(self.text, error);
+    fn handle_scan_error(&mut self, error: &ScanError) -> ConfigFinding {
+        self.rewritten = rewrite_as_standard(self.text, error);
         let problem = match error.kind() {
             ErrorKind::UnknownAnchor if is_alias_across_documents(self.text, error) => {
                 alias_across_documents()
             }
-            ErrorKind::RecursionLimitExceeded => too_deep(YAML, MOST_DEPTH),
+            ErrorKind::RecursionLimitExceeded => too_deep(YAML, MAX_DEPTH),
             _ => not_yaml(&self.describe(error)),
         };
         ConfigFinding::new(&self.file.line(error.marker().line()), problem)
     }
 
-    /// A pasted space after a colon makes the parser fail one line later.
+    /// Describes a parse error, and any invisible character near it. A pasted non-ASCII space after
+    /// a colon makes the parser fail one line later.
     fn describe(&self, error: &ScanError) -> String {
         let lines = (1_usize..).zip(self.text.lines());
         let mut near = lines.skip(error.marker().line().saturating_sub(2)).take(2);
@@ -481,14 +491,16 @@ impl<'a> YamlReader<'a> {
     }
 
     /// Reads the value that begins with `event`, inside `depth` collections.
-    fn value(&mut self, event: Event<'a>, depth: usize) -> Result<Yaml, ConfigFinding> {
+    fn read_value(&mut self, event: Event<'a>, depth: usize) -> Result<Yaml, ConfigFinding> {
         let place = self.place.clone();
         check_depth(depth, &place, YAML)?;
-        self.expansion.add(0, &place)?;
+        self.budget.charge(0, &place)?;
         let inner = depth.saturating_add(1);
-        let (mut is_typed, mut has_no_quotes, mut first_line) = (false, false, None);
+        let mut is_number_or_bool = false;
+        let mut has_no_quotes = false;
+        let mut first_line = None;
         let (content, anchor, tag) = match event {
-            Event::Alias { anchor_id, .. } => return self.alias(anchor_id, depth),
+            Event::Alias { anchor_id, .. } => return self.resolve_alias(anchor_id, depth),
             Event::Scalar {
                 value,
                 style,
@@ -497,19 +509,23 @@ impl<'a> YamlReader<'a> {
                 ..
             } => {
                 has_no_quotes = is_plain(style, tag.as_deref());
-                is_typed = has_no_quotes && scalar::is_typed(&value);
+                is_number_or_bool = has_no_quotes && scalar::is_number_or_bool(&value);
                 first_line = matches!(style, ScalarStyle::Literal { .. }).then(|| place.number());
-                (typed(&value, style, tag.as_deref()), anchor_id, tag)
+                (
+                    scalar_content(&value, style, tag.as_deref()),
+                    anchor_id,
+                    tag,
+                )
             }
-            Event::SequenceStart { anchor_id, tag, .. } => (self.list(inner)?, anchor_id, tag),
-            Event::MappingStart { anchor_id, tag, .. } => (self.map(inner)?, anchor_id, tag),
+            Event::SequenceStart { anchor_id, tag, .. } => (self.read_list(inner)?, anchor_id, tag),
+            Event::MappingStart { anchor_id, tag, .. } => (self.read_map(inner)?, anchor_id, tag),
             _ => return Err(ConfigFinding::new(&place, value_missing())),
         };
         let tag = tag.as_deref().map(Tag::suffix);
         let is_reset = tag == Some("reset");
         let mut value = Yaml::new(place, if is_reset { YamlContent::Null } else { content });
         value.replaces = is_reset || tag == Some("override");
-        value.is_typed = is_typed && !is_reset;
+        value.is_number_or_bool = is_number_or_bool && !is_reset;
         value.is_plain = has_no_quotes;
         value.first_line = first_line;
         if anchor != 0 {
@@ -518,8 +534,8 @@ impl<'a> YamlReader<'a> {
         Ok(value)
     }
 
-    fn key(&mut self, event: Event<'a>, depth: usize) -> Result<Rc<str>, ConfigFinding> {
-        // Half of all scalars are keys, and almost each is a word that needs no value of its own.
+    fn read_key(&mut self, event: Event<'a>, depth: usize) -> Result<Rc<str>, ConfigFinding> {
+        // Fast path: half of all scalars are keys, and nearly all are words that need no `Yaml`.
         if let Event::Scalar {
             value,
             anchor_id: 0,
@@ -529,59 +545,59 @@ impl<'a> YamlReader<'a> {
             && scalar::is_word(value)
         {
             check_depth(depth, &self.place, YAML)?;
-            self.expansion.add(0, &self.place)?;
-            return Ok(self.shared_key(value));
+            self.budget.charge(0, &self.place)?;
+            return Ok(self.intern_key(value));
         }
         let place = self.place.clone();
-        let key = self.value(event, depth)?;
+        let key = self.read_value(event, depth)?;
         let text = key.text().map(Rc::from);
         text.ok_or_else(|| ConfigFinding::new(&place, key_not_text()))
     }
 
-    /// Returns a key, and keeps it for later maps. A long file has the same few keys over and over.
-    fn shared_key(&mut self, text: &str) -> Rc<str> {
+    /// Interns a key, because a long file repeats the same few keys.
+    fn intern_key(&mut self, text: &str) -> Rc<str> {
         let sum = text.bytes().fold(0, u8::wrapping_add);
-        match self.keys.get_mut(usize::from(sum)) {
+        match self.key_cache.get_mut(usize::from(sum)) {
             Some(Some(key)) if **key == *text => Rc::clone(key),
             Some(slot) => Rc::clone(slot.insert(Rc::from(text))),
             None => Rc::from(text),
         }
     }
 
-    fn alias(&self, anchor: usize, depth: usize) -> Result<Yaml, ConfigFinding> {
+    fn resolve_alias(&self, anchor: usize, depth: usize) -> Result<Yaml, ConfigFinding> {
         let value = self.anchors.get(&anchor);
         let value = value.ok_or_else(|| ConfigFinding::new(&self.place, alias_in_anchor()))?;
         check_depth(depth.saturating_add(value.depth), &self.place, YAML)?;
-        self.expansion.add(value.bytes, &self.place)?;
+        self.budget.charge(value.bytes, &self.place)?;
         Ok(value.clone())
     }
 
-    fn list(&mut self, depth: usize) -> Result<YamlContent, ConfigFinding> {
+    fn read_list(&mut self, depth: usize) -> Result<YamlContent, ConfigFinding> {
         let mut items = Vec::new();
         loop {
-            match self.event()? {
+            match self.next_event()? {
                 Event::SequenceEnd { .. } => return Ok(YamlContent::List(items)),
-                event => items.push(self.value(event, depth)?),
+                event => items.push(self.read_value(event, depth)?),
             }
         }
     }
 
-    fn map(&mut self, depth: usize) -> Result<YamlContent, ConfigFinding> {
+    fn read_map(&mut self, depth: usize) -> Result<YamlContent, ConfigFinding> {
         let mut pairs = Vec::with_capacity(2);
         loop {
-            let event = self.event()?;
+            let event = self.next_event()?;
             if matches!(event, Event::MappingEnd { .. }) {
                 break;
             }
             let place = self.place.clone();
-            let key = self.key(event, depth)?;
-            let event = self.event()?;
-            let mut value = self.value(event, depth)?;
+            let key = self.read_key(event, depth)?;
+            let event = self.next_event()?;
+            let mut value = self.read_value(event, depth)?;
             value.place = place;
             pairs.push(Pair { key, value });
         }
-        if let Some(Pair { key, value }) = sort(&mut pairs)
-            && self.repeated_keys == RepeatedKeys::AreRefused
+        if let Some(Pair { key, value }) = sort_and_dedup(&mut pairs)
+            && self.repeated_keys == RepeatedKeys::Reject
         {
             return Err(ConfigFinding::new(&value.place, key_repeated(&key)));
         }
@@ -592,9 +608,9 @@ impl<'a> YamlReader<'a> {
         if merged.is_null() || !merged.one_or_more().iter().all(Yaml::is_map) {
             return Err(ConfigFinding::new(&merged.place, merge_not_map()));
         }
-        // The map's own keys count before merged ones, and an earlier map before a later one.
+        // The map's own keys override merged ones, and an earlier merged map overrides a later one.
         let others = merged.one_or_more().iter().rev().flat_map(Yaml::map);
-        Ok(YamlContent::of_map(others.cloned().chain(pairs)))
+        Ok(YamlContent::from_pairs(others.cloned().chain(pairs)))
     }
 }
 
@@ -604,9 +620,9 @@ fn is_plain(style: ScalarStyle, tag: Option<&Tag>) -> bool {
         && tag.is_none_or(|tag| tag.is_yaml_core_schema() && !tag.is_yaml_core_schema_tag("str"))
 }
 
-fn typed(text: &str, style: ScalarStyle, tag: Option<&Tag>) -> YamlContent {
+fn scalar_content(text: &str, style: ScalarStyle, tag: Option<&Tag>) -> YamlContent {
     let text = if is_plain(style, tag) {
-        scalar::plain(text)
+        scalar::normalize(text)
     } else {
         Some(text.into())
     };

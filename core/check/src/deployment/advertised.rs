@@ -1,4 +1,4 @@
-//! Whether the address that a broker advertises for a listener leads to that listener.
+//! Checks that each address in a broker's `advertised.listeners` leads back to that listener.
 
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Problem;
@@ -6,7 +6,7 @@ use krabka_format_formatter::voters::reach::{is_address, is_loopback};
 
 use super::member::Member;
 use super::network::{HOST_MACHINE, HostTarget};
-use super::reach::{Reach, host_not_given, listener_on_loopback};
+use super::reach::{Reachability, host_not_given, listener_on_loopback};
 use crate::properties::keys::ADVERTISED;
 use crate::properties::listeners::Listener;
 use crate::rule::declare_rules;
@@ -48,7 +48,7 @@ declare_rules! {
     }
 }
 
-/// Who depends on an advertised address.
+/// The parties that connect to an advertised address. They determine the severity of a finding.
 #[derive(Clone, Copy, PartialEq, Eq)]
 pub(crate) enum AddressUsers {
     /// The other brokers, which fetch from it (`ReplicaFetcherManager`).
@@ -57,14 +57,18 @@ pub(crate) enum AddressUsers {
     Container,
     /// All clients, since the broker has no other listener.
     AllClients,
-    /// Some clients, and the sole broker itself for the markers of transactions.
+    /// Some clients, and the only broker itself, which sends its own transaction markers there.
     OwnBroker,
     /// Some clients, if there are any.
     SomeClients,
 }
 
 impl AddressUsers {
-    pub(crate) fn of(member: &Member, listener: &Listener, has_other_brokers: bool) -> Self {
+    pub(crate) fn for_listener(
+        member: &Member,
+        listener: &Listener,
+        has_other_brokers: bool,
+    ) -> Self {
         let config = member.config();
         if listener.name != config.inter_broker_listener {
             Self::SomeClients
@@ -77,94 +81,103 @@ impl AddressUsers {
         }
     }
 
-    /// Turns the fault of an address into a gap, if nothing shows that the address is used.
-    pub(crate) fn weigh(self, fault: Problem) -> Problem {
+    /// Downgrades an error to a "not checked" note if nothing shows that the address is used.
+    pub(crate) fn downgrade_if_unused(self, error: Problem) -> Problem {
         if self == Self::SomeClients {
-            return clients_may_fail(&fault);
+            return clients_may_fail(&error);
         }
-        fault
+        error
     }
 }
 
-/// Returns the first finding about the addresses of a broker. `follower` is another broker.
-pub(super) fn judge(
-    reach: &Reach<'_>,
+/// Returns the most severe finding about a broker's advertised addresses. `follower` is any other
+/// broker of the cluster.
+pub(super) fn check(
+    reach: &Reachability<'_>,
     member: &Member,
     follower: Option<&Member>,
 ) -> Option<ConfigFinding> {
     let listeners = &member.config().listeners;
-    // Without this key, the rules about the bound hosts apply.
+    // Without `advertised.listeners`, the rules for `listeners` cover the hosts.
     listeners.advertised.as_ref()?;
     let problems = listeners.of_broker().filter_map(|listener| {
-        let mut users = AddressUsers::of(member, listener, follower.is_some());
+        let mut users = AddressUsers::for_listener(member, listener, follower.is_some());
         let has_client = |port| reach.network.has_client(&member.placement, port);
         if users != AddressUsers::Followers
             && member.bound_port(&listener.name).is_some_and(has_client)
         {
             users = AddressUsers::Container;
         }
-        let user = follower.filter(|_| users == AddressUsers::Followers);
+        let client = follower.filter(|_| users == AddressUsers::Followers);
         let port = u16::try_from(listener.port).ok();
-        let found = (user.unwrap_or(member)).find(&listener.host, port, reach.network);
-        match found.machine() {
-            Some(machine) if machine == &*member.placement.machine => match found {
-                HostTarget::Direct(_) => other_port(reach, member, listener, users)
-                    .or_else(|| other_interface(member, listener, users)),
+        let target = client
+            .unwrap_or(member)
+            .resolve_host(&listener.host, port, reach.network);
+        match target.machine() {
+            Some(machine) if machine == &*member.placement.machine => match target {
+                HostTarget::Direct(_) => check_port(reach, member, listener, users)
+                    .or_else(|| check_loopback_bind(member, listener, users)),
                 HostTarget::OtherNetwork(_) => {
-                    reach.misleads(ADVERTISED, &listener.host, &found, member)
+                    reach.check_target(ADVERTISED, &listener.host, &target, member)
                 }
                 _ => None,
             },
-            _ => other_host(reach, member, listener, &found, users),
+            _ => check_foreign_host(reach, member, listener, &target, users),
         }
     });
-    let gravest = problems.min_by_key(|problem| problem.severity().is_note())?;
-    Some(member.node.finding(ADVERTISED, gravest))
+    let most_severe = problems.min_by_key(|problem| problem.severity().is_note())?;
+    Some(member.node.finding(ADVERTISED, most_severe))
 }
 
-fn other_host(
-    reach: &Reach<'_>,
+/// Checks an advertised host that does not resolve to the broker's own container.
+fn check_foreign_host(
+    reach: &Reachability<'_>,
     member: &Member,
     listener: &Listener,
-    found: &HostTarget,
+    target: &HostTarget,
     users: AddressUsers,
 ) -> Option<Problem> {
     let host = listener.host.as_str();
-    let other = found.machine().and_then(|machine| reach.on(machine));
-    // Two nodes with one address have a finding of their own.
+    let other = target
+        .machine()
+        .and_then(|machine| reach.member_on(machine));
+    // Another rule reports two nodes that advertise the same address.
     if other.is_some_and(|other| advertises(other, listener)) {
         return None;
     }
-    let misleads = || reach.misleads(ADVERTISED, host, found, member);
+    let wrong_target = || reach.check_target(ADVERTISED, host, target, member);
     let not_given = || host_not_given(ADVERTISED, host);
     if users == AddressUsers::Followers {
-        return misleads().or_else(|| reach.unproven(ADVERTISED, host, found));
+        return wrong_target().or_else(|| reach.note_if_unverified(ADVERTISED, host, target));
     }
-    match found {
-        HostTarget::Nothing | HostTarget::Unlikely
+    match target {
+        HostTarget::Undefined | HostTarget::ProbablyUndefined
             if matches!(users, AddressUsers::AllClients | AddressUsers::Container) =>
         {
-            misleads()
+            wrong_target()
         }
-        HostTarget::Unlikely
+        HostTarget::ProbablyUndefined
             if users == AddressUsers::SomeClients && reach.network.publishes(listener.port) =>
         {
             Some(host_maybe_outside(ADVERTISED, host))
         }
-        HostTarget::Nothing | HostTarget::Unlikely | HostTarget::NoSuchReplica => Some(not_given()),
-        // Clients may know a public name, or one of the machine.
-        HostTarget::Outside => {
+        HostTarget::Undefined | HostTarget::ProbablyUndefined | HostTarget::NoSuchReplica => {
+            Some(not_given())
+        }
+        // Clients may resolve a public name, or a name of the container's host.
+        HostTarget::External => {
             let is_public = host.contains('.') || is_address(host);
             let is_on_host = &*member.placement.machine == HOST_MACHINE;
             (users != AddressUsers::SomeClients && !is_public && !is_on_host).then(not_given)
         }
-        _ => Some(clients_may_fail(&misleads()?)),
+        _ => Some(clients_may_fail(&wrong_target()?)),
     }
 }
 
-/// A client bootstraps at any port, and then connects to the advertised one.
-fn other_port(
-    reach: &Reach<'_>,
+/// Checks that the advertised port is the bound port. After bootstrapping, a client connects to the
+/// advertised one.
+fn check_port(
+    reach: &Reachability<'_>,
     member: &Member,
     listener: &Listener,
     users: AddressUsers,
@@ -175,7 +188,7 @@ fn other_port(
         return None;
     }
     let differs = advertised_port_differs(&listener.name, listener.port, bound);
-    // The machine's `/etc/hosts` may lead the same name to a published port.
+    // The host's `/etc/hosts` may map the same name to a published port.
     let has_containers = matches!(users, AddressUsers::Followers | AddressUsers::Container);
     if !has_containers && reach.network.publishes(listener.port) {
         return (users != AddressUsers::SomeClients).then(|| clients_may_fail(&differs));
@@ -184,14 +197,19 @@ fn other_port(
     if member.broker_listens_on(listener.port) {
         return Some(clients_may_fail(&differs));
     }
-    Some(users.weigh(differs))
+    Some(users.downgrade_if_unused(differs))
 }
 
-/// The name of a container does not lead to its loopback interface. `reach` judges that for followers.
-fn other_interface(member: &Member, listener: &Listener, users: AddressUsers) -> Option<Problem> {
-    let bound = member.bound(&listener.name)?;
+/// Reports a listener that binds to loopback but advertises the container's name. `Reachability`
+/// reports this for the inter-broker listener of a cluster with several brokers.
+fn check_loopback_bind(
+    member: &Member,
+    listener: &Listener,
+    users: AddressUsers,
+) -> Option<Problem> {
+    let bound = member.bound_listener(&listener.name)?;
     (is_loopback(&bound.host) && users != AddressUsers::Followers)
-        .then(|| users.weigh(listener_on_loopback(&bound.name, &bound.host)))
+        .then(|| users.downgrade_if_unused(listener_on_loopback(&bound.name, &bound.host)))
 }
 
 fn advertises(member: &Member, listener: &Listener) -> bool {

@@ -1,4 +1,7 @@
-//! What the command of a container comes to: a node, a client, a fault or a gap.
+//! Determines whether and how the command of a container starts a Kafka node.
+//!
+//! The command is interpreted for the first start and for a restart. If the interpreter does not
+//! reach a node, a scan of the command's words decides whether the container is a node or a client.
 
 use alloc::collections::BTreeSet;
 use alloc::format;
@@ -7,14 +10,14 @@ use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
 
-use super::skim::Skimmed;
+use super::word_scan::WordScan;
 use crate::container::files::FileCache;
-use crate::container::limits::MOST_DEPTH;
+use crate::container::limits::MAX_DEPTH;
 use crate::container::mounted;
-use crate::container::programs::{BITNAMIS_ENTRYPOINT, is_bitnami};
-use crate::container::text::{Assigned, Text, Variables};
+use crate::container::programs::{BITNAMI_ENTRYPOINT, is_bitnami};
+use crate::container::text::{Assignment, PartialText, Variables};
 use crate::rule::{Words, declare_rules};
-use crate::shell::{self, Call, Followed, ShellContext, Stop, Trace};
+use crate::shell::{self, Interpretation, Invocation, ShellContext, Stop, Trace};
 
 declare_rules! {
     fn command_replaces_script() {
@@ -26,7 +29,7 @@ declare_rules! {
                  starts.",
     }
 
-    pub(super) fn command_not_followed(what: Words) {
+    pub(super) fn command_unsupported(what: Words) {
         name: "deployment/command-not-followed",
         code: NotChecked,
         severity: Note,
@@ -65,8 +68,8 @@ declare_rules! {
 /// A word of the command of a container.
 #[derive(Clone)]
 pub(crate) struct Argument {
-    pub(crate) value: Text,
-    /// The first line of a word whose lines are those of the file.
+    pub(crate) value: PartialText,
+    /// The line at which the word begins, if its lines map one to one to those of the input file.
     pub(crate) first_line: Option<usize>,
     /// True if it replaces the entrypoint of the image.
     pub(crate) is_entrypoint: bool,
@@ -77,128 +80,137 @@ pub(super) enum StartMethod {
     /// With the start script of its image.
     Script,
     /// With `kafka-server-start`.
-    Server(Call),
-    /// Not at all, or not in a way that is followed. The finding is for a container with a node.
-    Nothing { why: ConfigFinding, is_client: bool },
+    Server(Invocation),
+    /// Not at all, or in a way that cannot be analysed. `reason` is reported if the container turns
+    /// out to be a node.
+    Unrecognized {
+        reason: ConfigFinding,
+        is_client: bool,
+    },
 }
 
-/// What a command does.
+/// The result of analysing a command.
 pub(super) struct Launch {
     pub(super) start: StartMethod,
     /// The variables that the node gets, if the command changes them.
     pub(super) variables: Option<Variables>,
-    /// The gap before the start script.
-    pub(super) gap: Option<ConfigFinding>,
+    /// The note for an unsupported step before the start script.
+    pub(super) not_checked: Option<ConfigFinding>,
     pub(super) trace: Trace,
-    /// True if it ends before the node once its log directories are formatted.
+    /// True if the command exits before starting the node once the log directories are formatted.
     pub(super) starts_only_once: bool,
-    /// The gap for a command that starts the node only on a formatted volume.
-    pub(super) unformatted: Option<ConfigFinding>,
+    /// The note for a command that starts the node only on an already formatted volume.
+    pub(super) unformatted_note: Option<ConfigFinding>,
 }
 
 impl Launch {
-    fn of(start: StartMethod) -> Self {
+    fn new(start: StartMethod) -> Self {
         Self {
             start,
             variables: None,
-            gap: None,
+            not_checked: None,
             trace: Trace::default(),
             starts_only_once: false,
-            unformatted: None,
+            unformatted_note: None,
         }
     }
 }
 
-/// Follows a command at the first start of its container, and at a later one. Fails for a program
-/// that the image lacks, and at a limit.
-pub(super) fn launch(
+/// Analyses a command for the first start of its container, and for a restart. Fails if the image
+/// lacks a program, or if a size limit is exceeded.
+pub(super) fn analyze(
     command: &[Argument],
-    setting: ShellContext<'_>,
+    context: ShellContext<'_>,
     files: &mut FileCache<'_>,
 ) -> Result<Launch, ConfigFinding> {
     if command.is_empty() {
-        return Ok(Launch::of(StartMethod::Script));
+        return Ok(Launch::new(StartMethod::Script));
     }
-    let mut first = follow(command, setting, files);
+    let mut first = interpret(command, context, files);
     let formatted = ShellContext {
         is_formatted: true,
-        ..setting
+        ..context
     };
-    let mut unformatted = None;
+    let mut unformatted_note = None;
     // Another container may have written the `meta.properties` that this command requires.
     if matches!(first.stop, Stop::Exited(_)) && !first.trace.tested_directories.is_empty() {
-        let later = follow(command, formatted, files);
-        if !matches!(later.stop, Stop::Exited(_))
-            && later.trace.storage_calls.is_empty()
+        let restart = interpret(command, formatted, files);
+        if !matches!(restart.stop, Stop::Exited(_))
+            && restart.trace.storage_calls.is_empty()
             && first.trace.storage_calls.is_empty()
         {
-            let place = first.trace.last_place.as_ref().unwrap_or(setting.place);
-            unformatted = Some(ConfigFinding::new(place, needs_earlier_format()));
-            first = later;
+            let place = first.trace.last_place.as_ref().unwrap_or(context.place);
+            unformatted_note = Some(ConfigFinding::new(place, needs_earlier_format()));
+            first = restart;
         }
     }
-    // What an error has left out is not known.
-    if let (Stop::Script(_) | Stop::Server(_), Some(failure)) = (&first.stop, &first.trace.failure)
+    // The node starts, but the effects of the failed step are unknown.
+    if let (Stop::StartScript(_) | Stop::Server(_), Some(failure)) =
+        (&first.stop, &first.trace.failure)
     {
         first.place = failure.place().clone();
-        first.stop = Stop::NotFollowed("a script that fails");
+        first.stop = Stop::Unsupported("a script that fails");
     }
     let mut starts_only_once = false;
     let depends_on_disk =
         !first.trace.storage_calls.is_empty() || !first.trace.tested_directories.is_empty();
-    if depends_on_disk && let Some(texts) = started_with(&first.stop) {
-        let later = follow(command, formatted, files);
+    if depends_on_disk && let Some(texts) = start_parameters(&first.stop) {
+        let restart = interpret(command, formatted, files);
         let formats = !first.trace.storage_calls.is_empty();
-        starts_only_once = formats && matches!(later.stop, Stop::Exited(_));
-        if !starts_only_once && started_with(&later.stop) != Some(texts) {
-            first.place = later.place;
-            first.stop = Stop::NotFollowed("different steps after a restart");
+        starts_only_once = formats && matches!(restart.stop, Stop::Exited(_));
+        if !starts_only_once && start_parameters(&restart.stop) != Some(texts) {
+            first.place = restart.place;
+            first.stop = Stop::Unsupported("different steps after a restart");
         }
     }
     let (start, variables) = match first.stop {
-        Stop::Script(variables) => (StartMethod::Script, variables),
+        Stop::StartScript(variables) => (StartMethod::Script, variables),
         Stop::Server(ref call) => (
-            StartMethod::Server(Call::clone(call)),
+            StartMethod::Server(Invocation::clone(call)),
             call.variables.clone(),
         ),
-        Stop::Refused(finding) => return Err(finding),
-        _ => return Ok(without_start(command, &first, setting, files)),
+        Stop::Error(finding) => return Err(finding),
+        _ => return Ok(classify_by_words(command, &first, context, files)),
     };
     Ok(Launch {
         start,
         variables: Some(variables),
-        gap: None,
+        not_checked: None,
         trace: first.trace,
         starts_only_once,
-        unformatted,
+        unformatted_note,
     })
 }
 
-fn follow(command: &[Argument], setting: ShellContext<'_>, files: &mut FileCache<'_>) -> Followed {
+fn interpret(
+    command: &[Argument],
+    context: ShellContext<'_>,
+    files: &mut FileCache<'_>,
+) -> Interpretation {
     let keeps_entrypoint = !command.iter().any(|word| word.is_entrypoint);
-    let entrypoint =
-        (keeps_entrypoint && is_bitnami(setting.reference)).then(|| Text::of(BITNAMIS_ENTRYPOINT));
+    let entrypoint = (keeps_entrypoint && is_bitnami(context.reference))
+        .then(|| PartialText::new(BITNAMI_ENTRYPOINT));
     let words = command.iter().map(|word| word.value.clone());
-    let words: Vec<Text> = entrypoint.into_iter().chain(words).collect();
+    let words: Vec<PartialText> = entrypoint.into_iter().chain(words).collect();
     let first_line = command.last().and_then(|word| word.first_line);
-    shell::follow(
+    shell::interpret(
         &words,
-        first_line.map(|line| mounted::at(setting.place, line)),
-        setting,
+        first_line.map(|line| mounted::with_line_number(context.place, line)),
+        context,
         files,
     )
 }
 
 /// Returns the arguments and the variables of a started node, for a comparison.
-fn started_with(stop: &Stop) -> Option<Vec<&str>> {
+fn start_parameters(stop: &Stop) -> Option<Vec<&str>> {
     let (arguments, variables) = match stop {
-        Stop::Script(variables) => (&[][..], variables),
+        Stop::StartScript(variables) => (&[][..], variables),
         Stop::Server(call) => (&*call.arguments, &call.variables),
         _ => return None,
     };
     let pairs = variables
         .iter()
-        .flat_map(|(name, assigned)| [name.as_str(), &assigned.value.text]);
+        .flat_map(|(name, assignment)| [name.as_str(), &assignment.value.text]);
     Some(
         arguments
             .iter()
@@ -208,72 +220,72 @@ fn started_with(stop: &Stop) -> Option<Vec<&str>> {
     )
 }
 
-/// Decides by its words about a command that was not followed up to a node.
-fn without_start(
+/// Classifies a command by the words in it, after the interpreter has failed to reach a node.
+fn classify_by_words(
     command: &[Argument],
-    followed: &Followed,
-    setting: ShellContext<'_>,
+    interpretation: &Interpretation,
+    context: ShellContext<'_>,
     files: &mut FileCache<'_>,
 ) -> Launch {
-    let mut skimmed = Skimmed::default();
+    let mut scan = WordScan::default();
     for word in command {
-        skimmed.add(&word.value.text);
+        scan.add(&word.value.text);
     }
-    followed
+    interpretation
         .trace
         .scripts
         .iter()
-        .for_each(|script| skimmed.add(&script.text));
-    let has_all_scripts = add_scripts(&mut skimmed, setting, files);
-    let found = |problem| ConfigFinding::new(&followed.place, problem);
-    let Stop::NotFollowed(what) = followed.stop else {
-        let is_client = !skimmed.names_a_start();
-        let why = match &followed.trace.failure {
+        .for_each(|script| scan.add(&script.text));
+    let has_all_scripts = scan_scripts(&mut scan, context, files);
+    let to_finding = |problem| ConfigFinding::new(&interpretation.place, problem);
+    let Stop::Unsupported(what) = interpretation.stop else {
+        let is_client = !scan.may_start_node();
+        let reason = match &interpretation.trace.failure {
             Some(failure) => failure.clone(),
-            None if is_client => ConfigFinding::new(setting.place, command_replaces_script()),
+            None if is_client => ConfigFinding::new(context.place, command_replaces_script()),
             None => {
-                let place = followed.trace.last_place.as_ref().unwrap_or(setting.place);
+                let place = interpretation
+                    .trace
+                    .last_place
+                    .as_ref()
+                    .unwrap_or(context.place);
                 ConfigFinding::new(place, command_ends())
             }
         };
-        return Launch::of(StartMethod::Nothing { why, is_client });
+        return Launch::new(StartMethod::Unrecognized { reason, is_client });
     };
-    if !skimmed.names_start_script() {
-        let is_client =
-            !skimmed.names_a_start() && has_all_scripts && skimmed.names_a_client_or_waits();
-        let why = found(command_not_followed(Words(what)));
-        return Launch::of(StartMethod::Nothing { why, is_client });
+    if !scan.mentions_start_script() {
+        let is_client = !scan.may_start_node() && has_all_scripts && scan.is_client_or_idle();
+        let reason = to_finding(command_unsupported(Words(what)));
+        return Launch::new(StartMethod::Unrecognized { reason, is_client });
     }
     Launch {
-        variables: Some(unchanged_variables(setting.variables, &skimmed)),
-        gap: Some(found(command_before_script(Words(what)))),
-        ..Launch::of(StartMethod::Script)
+        variables: Some(unchanged_variables(context.variables, &scan)),
+        not_checked: Some(to_finding(command_before_script(Words(what)))),
+        ..Launch::new(StartMethod::Script)
     }
 }
 
-/// Adds the words of the mounted scripts that a command names, and returns whether that were all.
-fn add_scripts(
-    skimmed: &mut Skimmed,
-    setting: ShellContext<'_>,
-    files: &mut FileCache<'_>,
-) -> bool {
-    let (mut seen, mut has_all) = (BTreeSet::<String>::new(), true);
-    while seen.len() < MOST_DEPTH {
-        let Some(path) = skimmed
+/// Scans the mounted scripts that the command mentions. Returns whether all could be read.
+fn scan_scripts(scan: &mut WordScan, context: ShellContext<'_>, files: &mut FileCache<'_>) -> bool {
+    let mut seen = BTreeSet::<String>::new();
+    let mut has_all = true;
+    while seen.len() < MAX_DEPTH {
+        let Some(path) = scan
             .scripts()
             .find(|path| !seen.contains(*path))
             .map(String::from)
         else {
             return has_all;
         };
-        match mounted::script(setting.mounts, &path, setting.place, files) {
+        match mounted::read_script(context.mounts, &path, context.place, files) {
             Some(script)
                 if files
-                    .expansion
-                    .add(script.text.len(), setting.place)
+                    .budget
+                    .charge(script.text.len(), context.place)
                     .is_ok() =>
             {
-                skimmed.add(&script.text);
+                scan.add(&script.text);
             }
             _ => has_all = false,
         }
@@ -282,43 +294,47 @@ fn add_scripts(
     false
 }
 
-/// Forgets the values that a command may change, so that they give no false fault.
-fn unchanged_variables(variables: &Variables, skimmed: &Skimmed) -> Variables {
-    // A sourced file is there to set what differs from node to node.
-    const OWN: [&str; 4] = ["_ID", "LISTENERS", "VOTERS", "ROLES"];
+/// Marks the variables that the command may change as unknown, to avoid false errors.
+fn unchanged_variables(variables: &Variables, scan: &WordScan) -> Variables {
+    // A sourced file typically sets the variables that differ between nodes.
+    const PER_NODE_SUFFIXES: [&str; 4] = ["_ID", "LISTENERS", "VOTERS", "ROLES"];
     let mut variables = variables.clone();
-    if skimmed.may_source() {
-        variables.retain(|name, _| !OWN.iter().any(|end| name.ends_with(end)));
+    if scan.may_source() {
+        variables.retain(|name, _| {
+            !PER_NODE_SUFFIXES
+                .iter()
+                .any(|suffix| name.ends_with(suffix))
+        });
     }
-    for (name, assigned) in &mut variables {
-        if skimmed.names.contains(name) {
-            assigned.value = Text::unset("a script");
+    for (name, assignment) in &mut variables {
+        if scan.assigned_names.contains(name) {
+            assignment.value = PartialText::unset("a script");
         }
     }
     variables
 }
 
-/// Returns what the command in `KAFKA_NODE_ID_COMMAND` prints, which Bitnami's script runs in bash.
-pub(super) fn node_id_of_bitnami(
-    setting: ShellContext<'_>,
+/// Evaluates `KAFKA_NODE_ID_COMMAND`, which Bitnami's start script runs in bash.
+pub(super) fn bitnami_node_id(
+    context: ShellContext<'_>,
     files: &mut FileCache<'_>,
-) -> Option<Assigned> {
-    let Assigned { place, value } = setting.variables.get("KAFKA_NODE_ID_COMMAND")?;
+) -> Option<Assignment> {
+    let Assignment { place, value } = context.variables.get("KAFKA_NODE_ID_COMMAND")?;
     let script = format!(
         "ID=$({}) && kafka-server-start \"$ID\"",
         value.known()?.trim_end()
     );
-    let words = ["bash", "-c", &script].map(Text::of);
-    let setting = ShellContext {
+    let words = ["bash", "-c", &script].map(PartialText::new);
+    let context = ShellContext {
         reference: None,
         place,
-        ..setting
+        ..context
     };
-    let Stop::Server(call) = shell::follow(&words, None, setting, files).stop else {
+    let Stop::Server(call) = shell::interpret(&words, None, context, files).stop else {
         return None;
     };
     let value = call.arguments.into_iter().next()?;
-    Some(Assigned {
+    Some(Assignment {
         place: place.clone(),
         value,
     })

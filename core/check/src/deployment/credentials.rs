@@ -1,12 +1,12 @@
-//! Whether a container has the file of credentials that its format reads.
+//! Checks that the file passed to `--add-scram-file` is mounted in the container, and is valid.
 
 use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::{Detail, Problem};
 use krabka_format_formatter::seed::{ScramSpecification, parse_scram_file};
 
-use crate::container::mounts::{Backing, MountSource, Mounts};
-use crate::container::text::Text;
+use crate::container::mounts::{MountSource, Mounts, VolumeKind};
+use crate::container::text::PartialText;
 use crate::rule::{Words, declare_rules};
 
 declare_rules! {
@@ -48,44 +48,46 @@ declare_rules! {
 const NOT_GIVEN: Words = Words("is not among these files");
 const NOT_OPENED: Words = Words("check does not open, because it holds passwords");
 
-/// Judges the file of `--add-scram-file`, which no image has by itself.
-pub(super) fn judge(path: &Text, mounts: &Mounts) -> Option<Problem> {
+/// Checks the credentials file at `path`. No image contains one, so it must be mounted.
+pub(super) fn check(path: &PartialText, mounts: &Mounts) -> Option<Problem> {
     let Some(path) = path.known().filter(|path| path.starts_with('/')) else {
         return Some(credentials_not_known(NOT_GIVEN));
     };
     let Some(mounted) = mounts.find(path) else {
-        if mounts.has_others {
+        if mounts.may_be_incomplete {
             return Some(credentials_not_known(NOT_GIVEN));
         }
         return Some(credentials_not_mounted());
     };
     match &mounted.mount.source {
-        MountSource::Texts(texts) => match texts.get(&mounted.below) {
+        MountSource::Embedded(texts) => match texts.get(&mounted.relative_path) {
             None => Some(credentials_not_among_keys()),
-            // A pipeline may fill in a sample.
+            // The file is a placeholder that a CI pipeline may fill in.
             Some(file) if file.text.is_empty() || file.text.contains("${") => {
                 Some(credentials_not_known(NOT_GIVEN))
             }
             Some(file) => {
-                let refusal = parse_scram_file(file.text.as_bytes()).err()?;
-                Some(credentials_refused(&refusal))
+                let error = parse_scram_file(file.text.as_bytes()).err()?;
+                Some(credentials_refused(&error))
             }
         },
-        // Compose gives a secret this path, and takes its content from the machine.
-        MountSource::NotKnown
-            if mounted.mount.backing == Backing::Keys && mounted.below.is_empty() =>
+        // A Compose secret or config is mounted at exactly this path. The host supplies its
+        // content.
+        MountSource::Unknown
+            if mounted.mount.kind == VolumeKind::ConfigFiles
+                && mounted.relative_path.is_empty() =>
         {
             None
         }
-        MountSource::NotKnown => Some(credentials_not_known(NOT_GIVEN)),
+        MountSource::Unknown => Some(credentials_not_known(NOT_GIVEN)),
         MountSource::Path(_) => Some(credentials_not_known(NOT_OPENED)),
     }
 }
 
-/// Returns the credentials in the file of `--add-scram-file`, if these files show them.
-pub(super) fn read(path: &Text, mounts: &Mounts) -> Option<Vec<ScramSpecification>> {
+/// Parses the credentials file at `path`, if its content is embedded in the input files.
+pub(super) fn read(path: &PartialText, mounts: &Mounts) -> Option<Vec<ScramSpecification>> {
     let text = mounts.text_at(path.known()?)?;
-    // A pipeline may fill in a sample.
+    // A CI pipeline may still substitute placeholders.
     let is_final = !text.contains("${");
     parse_scram_file(text.as_bytes()).ok().filter(|_| is_final)
 }

@@ -1,10 +1,11 @@
-//! The keys that the init container of Bitnami's chart gives a node, against the node's own container.
+//! Checks a node's container against the configuration that the init container of Bitnami's Helm
+//! chart generates for it.
 
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
 
-use super::member::FirstVoters;
+use super::member::InitialVoters;
 use crate::container::text::Variables;
 use crate::properties::dialect::Dialect;
 use crate::properties::entry::Entry;
@@ -30,54 +31,56 @@ declare_rules! {
     }
 }
 
-/// The file that the node reads. Where it exists, the image's script writes no variable into it.
-pub(crate) const CHARTS_FILE: &str = "/opt/bitnami/kafka/config/server.properties";
+/// The file that the node reads. If it exists, the start script writes no variables into it.
+pub(crate) const CHART_CONFIG_FILE: &str = "/opt/bitnami/kafka/config/server.properties";
 
-/// The variable by which the image's script decides how it formats.
-const ROLES: &str = "KAFKA_CFG_PROCESS_ROLES";
+/// The variable from which the start script decides how to format.
+const ROLES_VARIABLE: &str = "KAFKA_CFG_PROCESS_ROLES";
 
-/// The result of the init container.
-pub(crate) struct ConfigDraft {
+/// The configuration that the chart's init container generates.
+pub(crate) struct ChartConfig {
     pub(crate) place: Place,
     pub(crate) entries: Vec<Entry>,
     /// False if the file may get more keys.
     pub(crate) is_complete: bool,
     /// True from chart 32 on, and `None` for a script that is not known.
     pub(crate) is_for_dynamic_quorum: Option<bool>,
-    /// The file with the first voters, if the node has it too.
+    /// The path of the file with the initial controllers, if the node's container mounts it too.
     pub(crate) voters_file: Option<&'static str>,
-    pub(crate) first_voters: Option<FirstVoters>,
+    pub(crate) initial_voters: Option<InitialVoters>,
     pub(crate) findings: Vec<ConfigFinding>,
 }
 
-impl ConfigDraft {
-    /// Returns a gap for each thing in which the container of the node differs from the chart's.
-    pub(super) fn against(
+impl ChartConfig {
+    /// Returns "not checked" notes if the node's container deviates from what the chart expects.
+    pub(super) fn check_container(
         &self,
         config: &NodeConfig,
         variables: &Variables,
         dialect: Dialect,
     ) -> Vec<ConfigFinding> {
-        let mut found = Vec::new();
-        for (name, assigned) in variables {
-            if name.starts_with("KAFKA_CFG_") && name != ROLES {
-                found.push(ConfigFinding::new(&assigned.place, chart_ignores(name)));
+        let mut findings = Vec::new();
+        for (name, assignment) in variables {
+            if name.starts_with("KAFKA_CFG_") && name != ROLES_VARIABLE {
+                findings.push(ConfigFinding::new(&assignment.place, chart_ignores(name)));
             }
         }
         let Some(is_dynamic) = self.is_for_dynamic_quorum else {
-            return found;
+            return findings;
         };
-        let text = |name: &str| {
+        let variable = |name: &str| {
             variables
                 .get(name)
-                .and_then(|assigned| assigned.value.known())
+                .and_then(|assignment| assignment.value.known())
         };
         let is_controller = config.roles.is_controller;
-        let is_listed = |first: &FirstVoters| first.voters.contains_key(&config.node_id.get());
-        let formats_as_voter = text(ROLES).is_some_and(|roles| roles.contains("controller"))
+        let is_listed =
+            |initial: &InitialVoters| initial.voters.contains_key(&config.node_id.get());
+        let formats_as_voter = variable(ROLES_VARIABLE)
+            .is_some_and(|roles| roles.contains("controller"))
             && self
                 .voters_file
-                .is_some_and(|path| text("KAFKA_INITIAL_CONTROLLERS_FILE") == Some(path));
+                .is_some_and(|path| variable("KAFKA_INITIAL_CONTROLLERS_FILE") == Some(path));
         let needed = if is_dynamic != dialect.is_at_least(4, 0) {
             "an image that matches the chart's version, since the images format differently from \
              4.0 on"
@@ -85,12 +88,12 @@ impl ConfigDraft {
             "the quorum mode that this chart version formats"
         } else if is_dynamic && is_controller != formats_as_voter {
             "the chart's variables for the roles and the initial controllers"
-        } else if is_controller && !self.first_voters.iter().all(is_listed) {
+        } else if is_controller && !self.initial_voters.iter().all(is_listed) {
             "controllers whose ids are their ordinals"
         } else {
-            return found;
+            return findings;
         };
-        found.push(ConfigFinding::new(&self.place, chart_needs(Words(needed))));
-        found
+        findings.push(ConfigFinding::new(&self.place, chart_needs(Words(needed))));
+        findings
     }
 }

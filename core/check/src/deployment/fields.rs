@@ -1,5 +1,7 @@
-//! INV-12 for the fields of a container. A table names the fields that a reader judges, and those
-//! that are harmless. Each other field is left over, so one that nobody thought of is never green.
+//! Finds the fields of a service or a pod that no rule covers.
+//!
+//! Each platform lists the fields that it checks, and those that are harmless. Any other field is
+//! reported, so an unforeseen field never passes `check --strict` silently (INV-12).
 
 use alloc::vec::Vec;
 
@@ -7,7 +9,7 @@ use crate::container::yaml::Yaml;
 use crate::rule::{Words, declare_rules};
 
 declare_rules! {
-    pub(crate) fn field_not_judged(name: &str) {
+    pub(crate) fn field_not_checked(name: &str) {
         name: "container/field-not-judged",
         code: NotChecked,
         severity: Note,
@@ -25,78 +27,82 @@ declare_rules! {
     }
 }
 
-/// The fields of one kind of map. Each text has names with blanks between them.
-pub(crate) struct Fields {
-    /// Those that a reader takes, with all that is below them.
-    pub(crate) judged: &'static str,
-    /// Those that decide neither whether the node starts, nor where its data is.
+/// Classifies the fields of one kind of YAML map. Each string is a space-separated list of names.
+pub(crate) struct FieldTable {
+    /// The fields that a rule checks, including everything nested in them.
+    pub(crate) checked: &'static str,
+    /// The fields that affect neither whether the node starts, nor where its data is.
     pub(crate) harmless: &'static str,
-    /// The other ones that the platform has. They are left over, but are no slips.
-    pub(crate) others: &'static str,
-    /// Those whose content decides.
-    pub(crate) inner: &'static [Inner],
+    /// The platform's remaining fields. They are reported as not checked, but never as typos.
+    pub(crate) unchecked: &'static str,
+    /// The fields that are classified by their content.
+    pub(crate) nested: &'static [NestedField],
 }
 
-/// A field whose content decides whether something is left over.
-pub(crate) enum Inner {
+/// A field that is classified by its content.
+pub(crate) enum NestedField {
     /// A map with these fields, or a list of such maps.
-    Has(&'static str, &'static Fields),
+    MapOf(&'static str, &'static FieldTable),
     /// A list of maps with these fields. The reader reports any other value as an error.
-    ListOf(&'static str, &'static Fields),
+    ListOf(&'static str, &'static FieldTable),
     /// A value that is harmless if the function accepts it.
     HarmlessIf(&'static str, fn(&Yaml) -> bool),
 }
 
-/// A field that is neither judged nor harmless.
-pub(crate) struct LeftOver<'a> {
+/// A field that is neither checked nor harmless.
+pub(crate) struct UncheckedField<'a> {
     pub(crate) name: &'a str,
     pub(crate) value: &'a Yaml,
-    /// The fields of the map that has it.
-    pub(crate) among: &'static Fields,
+    /// The table for the map that contains the field.
+    pub(crate) table: &'static FieldTable,
 }
 
-impl Inner {
+impl NestedField {
     const fn name(&self) -> &'static str {
         match self {
-            Self::Has(name, _) | Self::ListOf(name, _) | Self::HarmlessIf(name, _) => name,
+            Self::MapOf(name, _) | Self::ListOf(name, _) | Self::HarmlessIf(name, _) => name,
         }
     }
 }
 
-impl Fields {
+impl FieldTable {
     pub(crate) const NONE: Self = Self {
-        judged: "",
+        checked: "",
         harmless: "",
-        others: "",
-        inner: &[],
+        unchecked: "",
+        nested: &[],
     };
 
     /// Returns the names of all fields that the platform has here.
     pub(crate) fn names(&self) -> impl Iterator<Item = &'static str> {
-        let listed = [self.judged, self.harmless, self.others].into_iter();
+        let listed = [self.checked, self.harmless, self.unchecked].into_iter();
         let listed = listed.flat_map(str::split_ascii_whitespace);
-        listed.chain(self.inner.iter().map(Inner::name))
+        listed.chain(self.nested.iter().map(NestedField::name))
     }
 
-    /// Adds what is left over of a map, or of each map in a list.
-    pub(crate) fn left_over<'a>(&'static self, yaml: &'a Yaml, into: &mut Vec<LeftOver<'a>>) {
+    /// Collects the unchecked fields of a map, or of each map in a list.
+    pub(crate) fn collect_unchecked<'a>(
+        &'static self,
+        yaml: &'a Yaml,
+        output: &mut Vec<UncheckedField<'a>>,
+    ) {
         for (name, value) in yaml.one_or_more().iter().flat_map(Yaml::pairs) {
             let is_in = |names: &str| names.split_ascii_whitespace().any(|known| known == name);
-            if value.is_null() || is_in(self.judged) || is_in(self.harmless) {
+            if value.is_null() || is_in(self.checked) || is_in(self.harmless) {
                 continue;
             }
-            match self.inner.iter().find(|inner| inner.name() == name) {
-                Some(Inner::Has(_, fields)) => fields.left_over(value, into),
-                Some(Inner::ListOf(_, fields)) => {
+            match self.nested.iter().find(|nested| nested.name() == name) {
+                Some(NestedField::MapOf(_, fields)) => fields.collect_unchecked(value, output),
+                Some(NestedField::ListOf(_, fields)) => {
                     for item in value.items() {
-                        fields.left_over(item, into);
+                        fields.collect_unchecked(item, output);
                     }
                 }
-                Some(Inner::HarmlessIf(_, accepts)) if accepts(value) => {}
-                _ => into.push(LeftOver {
+                Some(NestedField::HarmlessIf(_, accepts)) if accepts(value) => {}
+                _ => output.push(UncheckedField {
                     name,
                     value,
-                    among: self,
+                    table: self,
                 }),
             }
         }

@@ -1,4 +1,7 @@
-//! A container in which this program formats, by itself and against the node that starts after it.
+//! Checks a *format container*: an init container or a Compose service that runs `krabka-format`.
+//!
+//! Its command line is checked on its own, against the node that starts after it, and against the
+//! other format containers of the cluster.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -16,13 +19,13 @@ use krabka_format_formatter::voters::Endpoint;
 use zeroize::Zeroizing;
 
 use super::credentials;
-use super::instance::{Instance, Reviewed};
-use super::member::FirstVoters;
+use super::instance::{CheckedContainer, ContainerSpec};
+use super::member::InitialVoters;
 use super::preparation::founding_unguarded;
 use crate::cluster::flags::CheckedNode;
 use crate::container::mounts::Mounts;
 use crate::container::runtime::{Security, User};
-use crate::container::text::Text;
+use crate::container::text::PartialText;
 use crate::images::Variable;
 use crate::properties::address::Address;
 use crate::properties::dialect::Dialect;
@@ -196,32 +199,33 @@ declare_rules! {
     }
 }
 
-/// The user of this program's images.
-pub(crate) const OWN_USER: u32 = 65_532;
+/// The default user of the `krabka-format` images.
+pub(crate) const FORMATTER_UID: u32 = 65_532;
 
 const SCRAM_FILE: &str = "--add-scram-file";
 
-/// The flags whose values no rule needs, each with an argument that stands in for it.
-const NOT_NEEDED: [[&str; 2]; 4] = [
+/// The flags whose values may be unknown, each with a placeholder argument to parse instead.
+const PLACEHOLDER_ARGUMENTS: [[&str; 2]; 4] = [
     ["--found-until", "--found-until=2000-01-01T00:00:00Z"],
     ["--replaced-nodes", "--replaced-nodes="],
     ["--add-scram", "--add-scram-file=users"],
     ["--add-scram-file", "--add-scram-file=users"],
 ];
 
-fn stand_in(flag: &str) -> Option<&'static str> {
-    let mut all = NOT_NEEDED.into_iter();
-    all.find_map(|[name, stand_in]| (name == flag).then_some(stand_in))
+fn placeholder_for(flag: &str) -> Option<&'static str> {
+    let mut all = PLACEHOLDER_ARGUMENTS.into_iter();
+    all.find_map(|[name, placeholder]| (name == flag).then_some(placeholder))
 }
 
-/// The parser of the command line of `krabka-format`, which the caller has.
+/// The command-line parser of `krabka-format`, which the CLI crate supplies.
 pub trait Formatter {
-    /// Returns what these arguments format, or `None` if they name another command. The line of the
-    /// result is not used.
+    /// Parses the arguments of a format, or returns `None` for another subcommand. The line number
+    /// in the result is ignored.
     fn parse(&self, arguments: &[String]) -> Option<Result<CheckedNode, Finding>>;
 
-    /// Does the same for the arguments of `kafka-storage`. `config` returns the file of `--config`.
-    /// Also returns `None` if the result depends on what only the container has.
+    /// Parses the arguments of `kafka-storage`. `config` reads the file passed to `--config`.
+    ///
+    /// Returns `None` for another subcommand, or if the result depends on the running container.
     fn parse_drop_in(
         &self,
         arguments: &[String],
@@ -236,19 +240,19 @@ pub(crate) fn image_name(image: &str) -> &str {
     name.split(':').next().unwrap_or_default()
 }
 
-/// An image of this program, as `packaging/dist` names it.
+/// A variant of the `krabka-format` image, as named by `packaging/dist`.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Build {
+pub(crate) enum FormatterImage {
     Native,
-    /// The `.wasm` that ends a refusal with a trap.
+    /// The `.wasm` that traps when it refuses to format.
     Init,
     Wasm,
     Runwasi,
     Other,
 }
 
-impl Build {
-    pub(crate) fn of(image_name: &str) -> Option<Self> {
+impl FormatterImage {
+    pub(crate) fn from_image_name(image_name: &str) -> Option<Self> {
         Some(match image_name.strip_prefix("krabka-format")? {
             "" => Self::Native,
             "-init" => Self::Init,
@@ -258,11 +262,14 @@ impl Build {
         })
     }
 
-    /// Returns the fault of a container that names a program which the image lacks.
-    pub(crate) fn lacks(self, process: &Process) -> Option<Problem> {
-        let program = process.words.first().filter(|_| process.names_program)?;
+    /// Reports an entrypoint that is neither in this image nor on a mount.
+    pub(crate) fn check_entrypoint(self, process: &ContainerProcess) -> Option<Problem> {
+        let program = process
+            .words
+            .first()
+            .filter(|_| process.overrides_entrypoint)?;
         let program = program.known()?;
-        let has_it = match self {
+        let is_in_image = match self {
             Self::Native => {
                 matches!(
                     program,
@@ -272,38 +279,38 @@ impl Build {
             Self::Init | Self::Wasm | Self::Runwasi => program.ends_with("krabka-format.wasm"),
             Self::Other => true,
         };
-        (!has_it && process.mounts.find(program).is_none()).then(program_missing)
+        (!is_in_image && process.mounts.find(program).is_none()).then(program_missing)
     }
 }
 
-/// A container, as the rules about a format see it.
-pub(crate) struct Process {
-    pub(crate) words: Vec<Text>,
+/// The command, mounts and user of a format container, or of a krabka broker.
+pub(crate) struct ContainerProcess {
+    pub(crate) words: Vec<PartialText>,
     /// True if the first word replaces the entry point of the image.
-    pub(crate) names_program: bool,
+    pub(crate) overrides_entrypoint: bool,
     pub(crate) place: Place,
     pub(crate) mounts: Mounts,
     pub(crate) user: Option<u32>,
 }
 
-/// Returns the user of a container, if it is known. `of_image` is that of its image.
-pub(crate) fn user(security: &Security, of_image: Option<u32>) -> Option<u32> {
+/// Returns the user id that a container runs as, if it is known.
+pub(crate) fn effective_uid(security: &Security, image_uid: Option<u32>) -> Option<u32> {
     match security.user.as_ref().map(|user| user.value) {
-        None => of_image,
+        None => image_uid,
         Some(User::Id(id)) => Some(id),
-        Some(User::OfImage) => of_image.filter(|id| *id != OWN_USER),
-        Some(User::NotKnown) => None,
+        Some(User::ImageDefault) => image_uid.filter(|id| *id != FORMATTER_UID),
+        Some(User::Unknown) => None,
     }
 }
 
-pub(crate) fn user_of_node(node: &Instance) -> Option<u32> {
-    let of_image = node.reference.map(|reference| reference.traits().user.uid);
-    user(&node.runtime.security, of_image)
+pub(crate) fn node_uid(node: &ContainerSpec) -> Option<u32> {
+    let image_uid = node.reference.map(|reference| reference.traits().user.uid);
+    effective_uid(&node.runtime.security, image_uid)
 }
 
-/// The format of one container.
-pub(crate) struct Format {
-    process: Process,
+/// A format container with its parsed command line.
+pub(crate) struct FormatContainer {
+    process: ContainerProcess,
     /// The arguments that were parsed.
     arguments: Zeroizing<Vec<String>>,
     node: CheckedNode,
@@ -311,18 +318,20 @@ pub(crate) struct Format {
     is_drop_in: bool,
 }
 
-impl Format {
-    /// Returns `None` if the container runs `doctor`, which only keeps a node down.
-    pub(crate) fn of(
-        mut process: Process,
+impl FormatContainer {
+    /// Parses the container's command. Returns `None` for `doctor`, which can only keep a node from
+    /// starting.
+    pub(crate) fn parse(
+        mut process: ContainerProcess,
         name: &Arc<str>,
         formatter: &dyn Formatter,
     ) -> Result<Option<Self>, ConfigFinding> {
         process.place = process.place.in_service(Some(name));
-        let (place, mut arguments) = (&process.place, Zeroizing::new(Vec::<String>::new()));
+        let place = &process.place;
+        let mut arguments = Zeroizing::new(Vec::<String>::new());
         let other_command = || ConfigFinding::new(place, unrecognised_run());
         let mut words = process.words.iter().peekable();
-        let program = words.next_if(|_| process.names_program);
+        let program = words.next_if(|_| process.overrides_entrypoint);
         let is_drop_in = program.is_some_and(|program| program.text.contains("kafka-storage"))
             || words
                 .next_if(|first| *first.text == "kafka-storage")
@@ -336,13 +345,13 @@ impl Format {
                 continue;
             }
             let flag = word.text.split('=').next().unwrap_or_default();
-            let before = arguments.pop_if(|last| stand_in(last).is_some());
-            let Some(stand_in) = stand_in(before.as_deref().unwrap_or(flag)) else {
-                let needed = word.needed_variable(flag).unwrap_or_default();
+            let before = arguments.pop_if(|last| placeholder_for(last).is_some());
+            let Some(placeholder) = placeholder_for(before.as_deref().unwrap_or(flag)) else {
+                let needed = word.missing_variable(flag).unwrap_or_default();
                 return Err(ConfigFinding::new(place, format_needs(&needed)));
             };
-            if !arguments.iter().any(|earlier| earlier == stand_in) {
-                arguments.push(stand_in.into());
+            if !arguments.iter().any(|earlier| earlier == placeholder) {
+                arguments.push(placeholder.into());
             }
         }
         let parsed = if is_drop_in {
@@ -352,9 +361,9 @@ impl Format {
             formatter.parse(&arguments)
         };
         let parsed = parsed.ok_or_else(other_command)?;
-        let mut node = parsed.map_err(|refused| as_finding(&refused, place))?;
+        let mut node = parsed.map_err(|error| as_finding(&error, place))?;
         node.name = Some(Arc::clone(name));
-        // The node's own configuration gets these rules, with what its container shows.
+        // These rules run on the node's own configuration instead, where its container is known.
         node.config_findings.clear();
         Ok(Some(Self {
             process,
@@ -368,6 +377,7 @@ impl Format {
         &self.node.request
     }
 
+    /// Turns problems into findings at the line of the format command.
     pub(crate) fn findings(
         &self,
         problems: impl IntoIterator<Item = Problem>,
@@ -376,65 +386,73 @@ impl Format {
         problems.into_iter().map(finding).collect()
     }
 
-    /// Returns the value of a flag. That of a switch is the next word, or empty.
-    fn flag(&self, name: &str) -> Option<Text> {
+    /// Returns the value of a flag. For a flag that takes no value, only `is_some` is meaningful.
+    fn flag_value(&self, name: &str) -> Option<PartialText> {
         let mut words = self.process.words.iter();
         let word = words.find(|word| word.text.split('=').next() == Some(name))?;
-        let joined = word.text.split_once('=').map(|(_, value)| word.part(value));
+        let joined = word
+            .text
+            .split_once('=')
+            .map(|(_, value)| word.derive(value));
         Some(joined.or_else(|| words.next().cloned()).unwrap_or_default())
     }
 
-    /// Applies the rules that need no node.
-    pub(crate) fn judge(&self) -> Vec<ConfigFinding> {
-        let (request, mut problems) = (self.request(), Vec::new());
-        if self.flag("--dry-run").is_some() {
+    /// Checks the format command on its own.
+    pub(crate) fn check(&self) -> Vec<ConfigFinding> {
+        let request = self.request();
+        let mut problems = Vec::new();
+        if self.flag_value("--dry-run").is_some() {
             problems.push(writes_nothing());
         }
         if !request.ignore_formatted {
             problems.push(second_run_refused());
         }
-        let is_founder = self.voters().contains_key(&request.node_id().get());
-        if is_founder && self.flag("--found-until").is_none() {
+        let is_initial_voter = self.voters().contains_key(&request.node_id().get());
+        if is_initial_voter && self.flag_value("--found-until").is_none() {
             problems.push(founding_unguarded());
         }
-        let mut mounted =
-            (request.log_directories().iter()).filter_map(|path| self.process.mounts.find(path));
+        let mut mounted = request
+            .log_directories()
+            .iter()
+            .filter_map(|path| self.process.mounts.find(path));
         if mounted.any(|mounted| mounted.mount.is_read_only) {
             problems.push(format_not_writing());
         }
         problems.extend(
-            self.flag(SCRAM_FILE)
-                .and_then(|path| credentials::judge(&path, &self.process.mounts)),
+            self.flag_value(SCRAM_FILE)
+                .and_then(|path| credentials::check(&path, &self.process.mounts)),
         );
         self.findings(problems)
     }
 
-    /// Returns whether a user other than root formats on a claim.
-    pub(crate) fn needs_a_group(&self) -> bool {
+    /// Returns whether a user who may not be root formats a persistent volume.
+    pub(crate) fn needs_fs_group(&self) -> bool {
         let paths = self.request().log_directories().iter();
         let mut mounted = paths.filter_map(|path| self.process.mounts.find(path));
-        self.process.user != Some(0) && mounted.any(|mounted| mounted.mount.lasts)
+        self.process.user != Some(0) && mounted.any(|mounted| mounted.mount.is_persistent)
     }
 
-    /// A format creates directories with mode 0755, and files with credentials with mode 0600. A node
-    /// of another user stops with `AccessDeniedException`.
-    pub(super) fn other_user(&self, node: Option<u32>) -> Option<Problem> {
-        let (Some(own), Some(node)) = (self.process.user, node) else {
+    /// Checks that the node's user can use the formatted files.
+    ///
+    /// Directories are created with mode 0755, and files with credentials with mode 0600. A node
+    /// that runs as another user stops with `AccessDeniedException`.
+    pub(super) fn check_user(&self, node_uid: Option<u32>) -> Option<Problem> {
+        let (Some(format_uid), Some(node_uid)) = (self.process.user, node_uid) else {
             return Some(user_not_known());
         };
-        if own == node || node == 0 {
+        if format_uid == node_uid || node_uid == 0 {
             return None;
         }
-        // The root of a volume is there already, and may be open to a group of both.
+        // The root of a volume already exists, and may be writable by a group of both users.
         let paths = self.request().log_directories().iter();
         let mut mounted = paths.filter_map(|path| self.process.mounts.find(path));
-        if !self.node.has_scram_file && mounted.all(|mounted| mounted.below.is_empty()) {
+        if !self.node.has_scram_file && mounted.all(|mounted| mounted.relative_path.is_empty()) {
             return Some(owner_not_known());
         }
-        Some(files_of_other_user(own.into(), node.into()))
+        Some(files_of_other_user(format_uid.into(), node_uid.into()))
     }
 
-    /// Returns the first voters, with their ids.
+    /// Returns the initial voters by node id.
     fn voters(&self) -> BTreeMap<i32, &Endpoint> {
         match self.request().quorum() {
             Quorum::Standalone(own) => [(self.request().node_id().get(), own)].into(),
@@ -445,129 +463,132 @@ impl Format {
         }
     }
 
-    pub(crate) fn first_voters(&self) -> FirstVoters {
+    pub(crate) fn initial_voters(&self) -> InitialVoters {
         let address = |(id, Endpoint { host, port, .. }): (i32, &Endpoint)| {
-            let (host, port) = (host.clone(), *port);
+            let host = host.clone();
+            let port = *port;
             (id, Address { host, port })
         };
-        FirstVoters {
+        InitialVoters {
             voters: self.voters().into_iter().map(address).collect(),
             place: self.process.place.clone(),
         }
     }
 
-    /// Compares the format with a node of Apache Kafka, which then has the cluster id of the format.
-    pub(crate) fn against_kafka(
+    /// Checks the format against an Apache Kafka node, and records its cluster id in `node`.
+    pub(crate) fn check_against_kafka(
         &self,
-        reviewed: &mut Reviewed,
+        node: &mut CheckedContainer,
         user: Option<u32>,
     ) -> Vec<ConfigFinding> {
         let request = self.request();
-        let (review, mut problems) = (&reviewed.review, Vec::new());
-        problems.extend(self.other_layout(review.dialect));
-        problems.extend(self.other_user(user));
+        let review = &node.review;
+        let mut problems = Vec::new();
+        problems.extend(self.check_layout(review.dialect));
+        problems.extend(self.check_user(user));
         let is_unstable = review.config.as_ref().is_none_or(|it| it.is_unstable);
         if request.layout() == Layout::Kafka {
-            problems.extend(self.later_release(review.dialect, is_unstable));
+            problems.extend(self.check_metadata_version(review.dialect, is_unstable));
         }
         if let Some(config) = &review.config {
-            problems.extend(self.other_node_id(config.node_id.get()));
-            problems.extend(self.other_directories(&config.storage.paths(), &reviewed.mounts));
-            problems.extend(self.other_quorum(config));
+            problems.extend(self.check_node_id(config.node_id.get()));
+            problems.extend(self.check_directories(&config.storage.paths(), &node.mounts));
+            problems.extend(self.check_quorum(config));
         }
         if let Some(id) = request.cluster_id().map(GivenClusterId::kafka_text) {
             // The start script formats again, and refuses a directory of another cluster.
-            let of_script = reviewed
-                .cluster_id
-                .as_ref()
-                .and_then(|it| it.value.as_ref());
-            if let Some(other) = of_script.filter(|other| other.trim() != id) {
+            let script_id = node.cluster_id.as_ref().and_then(|it| it.value.as_ref());
+            if let Some(other) = script_id.filter(|other| other.trim() != id) {
                 problems.push(other_cluster_id(&id, other));
             }
             let variable = Variable::at(self.process.place.clone(), String::new(), Some(id.into()));
-            reviewed.cluster_id = Some(variable);
+            node.cluster_id = Some(variable);
         }
         let joins = *request.quorum() == Quorum::NoInitialControllers;
         let command = &self.process.place;
-        // With flags, `--strict` does not see the configuration.
+        // Only the drop-in `kafka-storage format` applies `--strict` to the configuration.
         let options = self.node.options.clone().filter(|_| self.is_drop_in);
-        reviewed.review.judge_deployed_format(
+        node.review.judge_deployed_format(
             &self.bootstrap(),
             joins,
             &options.unwrap_or_default(),
             command,
         );
-        reviewed.generates_cluster_id = false;
-        reviewed.review.not_checked.remove(FIRST_VOTERS);
+        node.generates_cluster_id = false;
+        node.review.not_checked.remove(FIRST_VOTERS);
         self.findings(problems)
     }
 
     fn bootstrap(&self) -> PlannedBootstrap {
         let mut bootstrap = PlannedBootstrap::of_request(self.request());
         if self.node.has_scram_file {
-            // A credential whose variable is not known counts as such a file.
+            // An `--add-scram` with an unknown value was parsed as a placeholder
+            // `--add-scram-file`.
             let is_in_file = self
-                .flag("--add-scram")
+                .flag_value("--add-scram")
                 .is_none_or(|it| it.known().is_some());
-            let path = self.flag(SCRAM_FILE).filter(|_| is_in_file);
-            let of_file = path.and_then(|path| credentials::read(&path, &self.process.mounts));
-            let both = bootstrap.credentials.zip(of_file);
-            bootstrap.credentials = both.map(|(of_flags, of_file)| [of_flags, of_file].concat());
+            let path = self.flag_value(SCRAM_FILE).filter(|_| is_in_file);
+            let from_file = path.and_then(|path| credentials::read(&path, &self.process.mounts));
+            let both = bootstrap.credentials.zip(from_file);
+            bootstrap.credentials =
+                both.map(|(from_flags, from_file)| [from_flags, from_file].concat());
         }
         bootstrap
     }
 
-    /// Kafka starts on krabka's layout, but with its own first records. Only a dynamic quorum of 4.4
-    /// takes the seeded ones.
-    fn other_layout(&self, dialect: Dialect) -> Option<Problem> {
+    /// Reports krabka's layout on a Kafka node. Kafka starts on it, but uses its default bootstrap
+    /// records. Only a dynamic quorum of Kafka 4.4 keeps the requested ones.
+    fn check_layout(&self, dialect: Dialect) -> Option<Problem> {
         let request = self.request();
         if request.layout() == Layout::Kafka {
             return None;
         }
         let records = dialect.release.node().zero_checkpoint_records;
-        let may_keep_seed = records == ZeroCheckpointRecords::Logged && !self.voters().is_empty();
-        let is_seeded = self.node.has_scram_file || request.has_chosen_records();
-        if is_seeded && !may_keep_seed {
+        let may_keep_records =
+            records == ZeroCheckpointRecords::Logged && !self.voters().is_empty();
+        let has_custom_records = self.node.has_scram_file || request.has_chosen_records();
+        if has_custom_records && !may_keep_records {
             return Some(seed_for_krabka());
         }
         Some(layout_of_krabka())
     }
 
     /// A node stops on a `metadata.version` that it does not know (`BootstrapMetadata`).
-    fn later_release(&self, dialect: Dialect, is_unstable: bool) -> Option<Problem> {
+    fn check_metadata_version(&self, dialect: Dialect, is_unstable: bool) -> Option<Problem> {
         let version = self.request().features().metadata_version();
         let release = dialect.release;
         (dialect.is_known && version > release.latest(is_unstable))
             .then(|| release_too_late(version.name(), release.name()))
     }
 
-    pub(super) fn other_node_id(&self, id: i32) -> Option<Problem> {
+    pub(super) fn check_node_id(&self, id: i32) -> Option<Problem> {
         let formatted = self.request().node_id().get();
         (formatted != id).then(|| other_node_id(formatted, id))
     }
 
-    /// The containers may have one directory at different paths. The first is that of the metadata log.
-    pub(super) fn other_directories(&self, paths: &[String], mounts: &Mounts) -> Option<Problem> {
-        if self.process.mounts.has_others || mounts.has_others {
+    /// Checks that the node's log directories are the formatted ones, even if the two containers
+    /// mount them at different paths. The first of `paths` is the metadata log directory.
+    pub(super) fn check_directories(&self, paths: &[String], mounts: &Mounts) -> Option<Problem> {
+        if self.process.mounts.may_be_incomplete || mounts.may_be_incomplete {
             return None;
         }
         let formatted = self.request().log_directories().iter();
         let formatted: Vec<_> = formatted
-            .map(|path| self.process.mounts.storage_of(path))
+            .map(|path| self.process.mounts.storage_id(path))
             .collect();
         let is_formatted = |path: &&String| {
-            let storage = mounts.storage_of(path);
+            let storage = mounts.storage_id(path);
             storage.is_some() && formatted.contains(&storage)
         };
         if let Some(path) = paths.iter().find(|path| !is_formatted(path)) {
             return Some(directory_not_formatted(path));
         }
         let metadata = paths.first()?;
-        (formatted.first() != Some(&mounts.storage_of(metadata)))
+        (formatted.first() != Some(&mounts.storage_id(metadata)))
             .then(|| other_metadata_directory(metadata))
     }
 
-    fn other_quorum(&self, config: &NodeConfig) -> Option<Problem> {
+    fn check_quorum(&self, config: &NodeConfig) -> Option<Problem> {
         let is_dynamic = config.roles.is_controller && !config.quorum.is_static();
         if is_dynamic && *self.request().quorum() == Quorum::Static {
             return Some(no_first_voters());
@@ -578,17 +599,20 @@ impl Format {
     }
 }
 
-fn as_finding(found: &Finding, place: &Place) -> ConfigFinding {
-    ConfigFinding::new(place, Problem::of_error(found.code, &found.message))
+fn as_finding(finding: &Finding, place: &Place) -> ConfigFinding {
+    ConfigFinding::new(place, Problem::of_error(finding.code, &finding.message))
 }
 
-/// Applies the rules about a file of flags to the formats of one cluster. `lacks_a_replica` is true if
-/// a first voter has the name of a replica that its workload lacks.
-pub(crate) fn compare(
-    formats: impl Iterator<Item = Format>,
+/// Checks that the format commands of one cluster agree, using the rules for a file of flags.
+///
+/// `lacks_a_replica` is true if an initial voter names a pod beyond its workload's replica count.
+pub(crate) fn check_cluster(
+    formats: impl Iterator<Item = FormatContainer>,
     lacks_a_replica: bool,
 ) -> Vec<ConfigFinding> {
-    let (mut places, mut nodes, mut found) = (Vec::new(), Vec::new(), Vec::new());
+    let mut places = Vec::new();
+    let mut nodes = Vec::new();
+    let mut findings = Vec::new();
     let mut hidden = HiddenWords::default();
     for (line, format) in formats.enumerate() {
         if !format.is_drop_in {
@@ -602,15 +626,15 @@ pub(crate) fn compare(
     }
     for mut finding in Checked::of(&nodes, Vec::new()).findings {
         finding.message = hidden.mask(&finding.message);
-        // Other files may have the other nodes, which the rules between the nodes report.
+        // Missing nodes may be defined in other files. The cross-node rules report them.
         let is_certain = match finding.code {
             Code::NoFirstVoter => false,
             Code::VoterWithoutNode => lacks_a_replica,
             _ => true,
         };
         if is_certain && let Some(place) = places.get(finding.line) {
-            found.push(as_finding(&finding, place));
+            findings.push(as_finding(&finding, place));
         }
     }
-    found
+    findings
 }

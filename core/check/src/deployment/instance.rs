@@ -1,4 +1,7 @@
-//! The keys of the node that a container runs, and what the rules about one node say to them.
+//! Derives the Kafka configuration of one container, and applies the single-node rules to it.
+//!
+//! The configuration comes from the image's start script, which translates environment variables,
+//! or from the file that the command passes to `kafka-server-start`.
 
 use alloc::collections::BTreeSet;
 use alloc::format;
@@ -11,21 +14,21 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use zeroize::Zeroizing;
 
-use super::command::{self, Argument, Launch, StartMethod, command_not_followed};
-use super::draft::ConfigDraft;
-use super::member::FirstVoters;
-use super::preparation::{Preparation, path_in};
+use super::command::{self, Argument, Launch, StartMethod, command_unsupported};
+use super::draft::ChartConfig;
+use super::member::InitialVoters;
+use super::preparation::{StorageCommands, resolve_argument};
 use super::rules;
-use super::rules::subject::{KeySource, Subject};
-use super::unreplaced::References;
+use super::rules::node_container::{ConfigSource, NodeContainer};
+use super::unreplaced::EnvReferences;
 use crate::container::files::FileCache;
-use crate::container::hosts::known_value;
+use crate::container::hosts::checkable_value;
 use crate::container::mounted;
-use crate::container::mounts::{Backing, MountSource, Mounts};
+use crate::container::mounts::{MountSource, Mounts, VolumeKind};
 use crate::container::programs::is_bitnami;
-use crate::container::reference::{Reference, Release};
+use crate::container::reference::{ImageVersion, Reference};
 use crate::container::runtime::Runtime;
-use crate::container::text::{Assigned, Text, Variables, has};
+use crate::container::text::{Assignment, PartialText, Variables, is_set};
 use crate::image_table::Image;
 use crate::images::{Container, Translation, Variable, run_script};
 use crate::properties::dialect::Dialect;
@@ -38,7 +41,7 @@ use crate::properties::server_properties::ServerProperties;
 use crate::properties::slips;
 use crate::properties::surroundings::{InContainer, JAVA_OPTIONS, Surroundings};
 use crate::rule::{Words, declare_rules};
-use crate::shell::{Host, ShellContext};
+use crate::shell::{HostNames, ShellContext};
 
 declare_rules! {
     pub(crate) fn image_unknown(image: &str) {
@@ -121,13 +124,13 @@ declare_rules! {
 }
 
 /// The file to which the image `apache/kafka` appends the variables.
-const APACHES_FILE: &str = "/mnt/shared/config/server.properties";
+const APACHE_CONFIG_FILE: &str = "/mnt/shared/config/server.properties";
 
-/// The file that takes the place of the variables in Bitnami's image.
-const BITNAMIS_FILE: &str = "/bitnami/kafka/config/server.properties";
+/// The file that replaces the environment variables in Bitnami's image.
+const BITNAMI_CONFIG_FILE: &str = "/bitnami/kafka/config/server.properties";
 
-/// The variables that only a node has, whatever its image is.
-const OF_A_NODE: [&str; 9] = [
+/// The variables that identify a container as a Kafka node, whatever its image.
+const NODE_VARIABLES: [&str; 9] = [
     "PROCESS_ROLES",
     "KAFKA_PROCESS_ROLES",
     "KAFKA_CFG_PROCESS_ROLES",
@@ -139,166 +142,176 @@ const OF_A_NODE: [&str; 9] = [
     "KAFKA_CFG_CONTROLLER_QUORUM_VOTERS",
 ];
 
-pub(crate) fn are_of_a_node(variables: &Variables) -> bool {
-    OF_A_NODE.iter().any(|name| has(variables, name))
+pub(crate) fn has_node_variables(variables: &Variables) -> bool {
+    NODE_VARIABLES.iter().any(|name| is_set(variables, name))
 }
 
 /// The result for a container that runs a node.
-pub(crate) struct Reviewed {
+pub(crate) struct CheckedContainer {
     pub(crate) review: Review,
     pub(crate) surroundings: Surroundings,
     /// The id with which the node is formatted.
     pub(crate) cluster_id: Option<Variable>,
     /// True if the node is formatted with a random id of its own.
     pub(crate) generates_cluster_id: bool,
-    /// The voters with which its command, or Bitnami's chart, formats it.
-    pub(super) first_voters: Option<FirstVoters>,
-    /// The gap for a node that only another container can format.
-    pub(super) unformatted: Option<ConfigFinding>,
+    /// The initial voters that the command, or Bitnami's chart, formats the node with.
+    pub(super) initial_voters: Option<InitialVoters>,
+    /// The note to report unless another container formats the node.
+    pub(super) unformatted_note: Option<ConfigFinding>,
     pub(crate) mounts: Mounts,
 }
 
-impl Reviewed {
-    /// Adds what the command in this line does to the log directories.
-    fn add_command(&mut self, launch: &Launch, preparation: &Preparation, place: &Place) {
+impl CheckedContainer {
+    /// Checks the `kafka-storage` calls in the command at `place`, and records their effects.
+    fn check_storage_commands(
+        &mut self,
+        launch: &Launch,
+        commands: &StorageCommands,
+        place: &Place,
+    ) {
         let Some(config) = &self.review.config else {
             return;
         };
-        let found = preparation.judge(launch, config, self.review.dialect, &self.mounts, place);
-        self.review.findings.extend(found);
-        preparation.judge_review(&mut self.review, &self.mounts);
-        if let Some(format) = &preparation.format {
+        let findings = commands.check(launch, config, self.review.dialect, &self.mounts, place);
+        self.review.findings.extend(findings);
+        commands.check_bootstrap(&mut self.review, &self.mounts);
+        if let Some(format) = &commands.format {
             self.generates_cluster_id |= format.generates_cluster_id;
-            self.first_voters = preparation.first_voters();
+            self.initial_voters = commands.initial_voters();
             self.review.not_checked.remove(FIRST_VOTERS);
-        } else if launch.unformatted.is_some() {
-            self.unformatted.clone_from(&launch.unformatted);
+        } else if launch.unformatted_note.is_some() {
+            self.unformatted_note.clone_from(&launch.unformatted_note);
         } else if let StartMethod::Server(server) = &launch.start {
-            let gap = ConfigFinding::new(&server.place, nothing_formats());
-            self.unformatted = Some(gap);
+            let not_checked = ConfigFinding::new(&server.place, nothing_formats());
+            self.unformatted_note = Some(not_checked);
         }
     }
 }
 
 /// A container that may run a node.
-pub(crate) struct Instance {
+pub(crate) struct ContainerSpec {
     pub(crate) place: Place,
     /// The name of its image, as it is written.
     pub(crate) image: String,
     /// The image, if its start script is known.
     pub(crate) reference: Option<Reference>,
-    /// The words that replace the command of the image, and their line.
+    /// The words that replace the image's entrypoint and command.
     pub(crate) command: Vec<Argument>,
     pub(crate) command_place: Place,
     pub(crate) variables: Variables,
-    pub(crate) host: Host,
+    pub(crate) host: HostNames,
     pub(crate) mounts: Mounts,
-    /// True if it has an image of Kafka, and a port for others. A client needs none.
-    pub(crate) seems_a_server: bool,
+    /// True if the image or the exposed ports suggest a server. A client needs no port.
+    pub(crate) looks_like_server: bool,
     pub(crate) runtime: Runtime,
     /// The variables that the platform adds for Services, unless the container sets them.
     pub(crate) service_variables: Variables,
-    pub(crate) references: References,
-    /// The file that an init container completes, and gives to the node in place of its variables.
-    pub(crate) draft: Option<ConfigDraft>,
-    /// The notes on places that may set more variables.
-    pub(crate) gaps: Vec<ConfigFinding>,
-    /// The other findings of the reader.
+    pub(crate) references: EnvReferences,
+    /// The configuration that Bitnami's chart generates, which replaces the variables.
+    pub(crate) chart: Option<ChartConfig>,
+    /// The notes about unread sources, such as a missing env file, that may set more variables.
+    pub(crate) not_checked_notes: Vec<ConfigFinding>,
+    /// The other findings of the platform's reader.
     pub(crate) findings: Vec<ConfigFinding>,
 }
 
-/// What the command of a container has shown.
-struct Started<'a> {
-    key_source: KeySource,
-    is_followed: bool,
+/// The facts about a container's start that the container rules need.
+struct StartInfo<'a> {
+    config_source: ConfigSource,
+    is_command_analyzed: bool,
     sources: &'a dyn Sources,
 }
 
-impl Instance {
-    /// Returns `None` if the container runs no node, and fails if its keys are not known. `dialect` is
-    /// for an image whose tag names no release.
-    pub(crate) fn review(
+impl ContainerSpec {
+    /// Checks the container. Returns `None` if it runs no node, and fails if the configuration
+    /// cannot be determined. `dialect` applies if the image tag has no Kafka version.
+    pub(crate) fn check(
         mut self,
         machine: &str,
         dialect: Dialect,
         files: &mut FileCache<'_>,
-    ) -> Result<Option<Reviewed>, ConfigFinding> {
-        for (name, assigned) in self.service_variables.clone() {
-            self.variables.entry(name).or_insert(assigned);
+    ) -> Result<Option<CheckedContainer>, ConfigFinding> {
+        for (name, assignment) in self.service_variables.clone() {
+            self.variables.entry(name).or_insert(assignment);
         }
-        let launch = self.follow(files)?;
+        let launch = self.analyze_command(files)?;
         let is_node = match (&launch.start, self.reference) {
             (StartMethod::Server(_), _)
             | (
                 StartMethod::Script
-                | StartMethod::Nothing {
+                | StartMethod::Unrecognized {
                     is_client: false, ..
                 },
                 Some(_),
             ) => true,
-            _ => are_of_a_node(&self.variables) || self.seems_a_server,
+            _ => has_node_variables(&self.variables) || self.looks_like_server,
         };
         if !is_node {
             return Ok(None);
         }
-        let dialect = match self.reference.map(|reference| reference.release) {
-            Some(Release::Known(dialect)) => dialect,
-            Some(Release::Latest | Release::NotNamed) | None => dialect,
-            Some(Release::Newer) => {
+        let dialect = self.image_dialect(dialect)?;
+        if self.reference.is_some_and(|image| image.is_withdrawn) {
+            self.findings
+                .push(ConfigFinding::new(&self.place, image_withdrawn()));
+        }
+        let commands = StorageCommands::parse(&launch, &self.variables)?;
+        let keys = self.derive_config(&launch, &commands, dialect, files)?;
+        let place = self.command_place.clone();
+        let start = StartInfo {
+            config_source: match launch.start {
+                StartMethod::Script => ConfigSource::Script,
+                _ if commands.writes_variables => ConfigSource::Variables,
+                _ => ConfigSource::File,
+            },
+            is_command_analyzed: launch.not_checked.is_none(),
+            sources: files.sources,
+        };
+        let mut reviewed = self.check_config(keys, &start, machine, dialect)?;
+        reviewed.check_storage_commands(&launch, &commands, &place);
+        Ok(Some(reviewed))
+    }
+
+    /// Returns the dialect for the image's Kafka version. Fails if that version is too old.
+    fn image_dialect(&mut self, default: Dialect) -> Result<Dialect, ConfigFinding> {
+        match self.reference.map(|reference| reference.release) {
+            Some(ImageVersion::Known(dialect)) => Ok(dialect),
+            Some(ImageVersion::Latest | ImageVersion::Unspecified) | None => Ok(default),
+            Some(ImageVersion::Newer) => {
                 let relation = Words(
                     "newer than the known ones, so only the rules that need no version apply",
                 );
                 self.findings
                     .push(ConfigFinding::new(&self.place, release_unknown(relation)));
-                Dialect::NOT_KNOWN
+                Ok(Dialect::NOT_KNOWN)
             }
-            Some(Release::Older) => {
+            Some(ImageVersion::Older) => {
                 let relation = Words("older than the known ones");
-                return Err(ConfigFinding::new(&self.place, release_unknown(relation)));
+                Err(ConfigFinding::new(&self.place, release_unknown(relation)))
             }
-        };
-        if self.reference.is_some_and(|image| image.is_withdrawn) {
-            self.findings
-                .push(ConfigFinding::new(&self.place, image_withdrawn()));
         }
-        let preparation = Preparation::of(&launch, &self.variables)?;
-        let keys = self.keys(&launch, &preparation, dialect, files)?;
-        let place = self.command_place.clone();
-        let started = Started {
-            key_source: match launch.start {
-                StartMethod::Script => KeySource::Script,
-                _ if preparation.writes_variables => KeySource::Variables,
-                _ => KeySource::File,
-            },
-            is_followed: launch.gap.is_none(),
-            sources: files.sources,
-        };
-        let mut reviewed = self.judge(keys, &started, machine, dialect)?;
-        reviewed.add_command(&launch, &preparation, &place);
-        Ok(Some(reviewed))
     }
 
-    fn setting(&self) -> ShellContext<'_> {
+    fn shell_context(&self) -> ShellContext<'_> {
         ShellContext {
             reference: self.reference,
             place: &self.command_place,
             host: &self.host,
             mounts: &self.mounts,
             variables: &self.variables,
-            has_all_variables: self.gaps.is_empty(),
-            has_further_files: self.runtime.has_changed_image || self.mounts.has_others,
+            has_all_variables: self.not_checked_notes.is_empty(),
+            may_have_unknown_files: self.runtime.has_changed_image || self.mounts.may_be_incomplete,
             is_formatted: false,
         }
     }
 
-    /// Follows the command, and leaves the variables as the node gets them.
-    fn follow(&mut self, files: &mut FileCache<'_>) -> Result<Launch, ConfigFinding> {
-        let mut launch = command::launch(&self.command, self.setting(), files)?;
+    /// Analyses the command, and updates the variables to those that the node receives.
+    fn analyze_command(&mut self, files: &mut FileCache<'_>) -> Result<Launch, ConfigFinding> {
+        let mut launch = command::analyze(&self.command, self.shell_context(), files)?;
         if let Some(variables) = launch.variables.take() {
             self.variables = variables;
         }
         if is_bitnami(self.reference)
-            && let Some(id) = command::node_id_of_bitnami(self.setting(), files)
+            && let Some(id) = command::bitnami_node_id(self.shell_context(), files)
         {
             self.variables.remove("KAFKA_NODE_ID_COMMAND");
             self.variables.remove("KAFKA_NODE_ID");
@@ -307,109 +320,104 @@ impl Instance {
         Ok(launch)
     }
 
-    fn judge(
+    fn check_config(
         mut self,
         mut keys: Translation,
-        started: &Started<'_>,
+        start: &StartInfo<'_>,
         machine: &str,
         dialect: Dialect,
-    ) -> Result<Reviewed, ConfigFinding> {
-        hide_provided(&mut keys.entries);
+    ) -> Result<CheckedContainer, ConfigFinding> {
+        forget_provider_values(&mut keys.entries);
         let file = ServerProperties::of_keys(
             self.place.clone(),
             keys.entries.clone(),
             dialect,
-            &NotRunning,
+            &NoSources,
         );
         if is_legacy(&file) {
-            return Err(self.without_kraft(&file, keys.is_complete));
+            return Err(self.zookeeper_finding(&file, keys.is_complete));
         }
-        if !keys.is_complete && self.gaps.is_empty() {
+        if !keys.is_complete && self.not_checked_notes.is_empty() {
             let problem = may_have_more_keys();
-            self.gaps.push(ConfigFinding::new(&self.place, problem));
+            self.not_checked_notes
+                .push(ConfigFinding::new(&self.place, problem));
         }
         let surroundings = Surroundings {
             java_options: keys.java_options,
-            volumes: (!self.mounts.has_others).then(|| self.mounts.targets_of(|it| it.lasts)),
-            machine: Some(machine.into()),
             is_complete: keys.is_complete,
-            container: Some(self.in_container()),
-            ..Surroundings::default()
+            ..self.surroundings(machine)
         };
         let has_roles = file.has(ROLES);
         let mut review = Review::of(file, &surroundings);
-        if let Some((draft, config)) = self.draft.as_ref().zip(review.config.as_ref()) {
+        if let Some((chart, config)) = self.chart.as_ref().zip(review.config.as_ref()) {
             self.findings
-                .extend(draft.against(config, &self.variables, dialect));
+                .extend(chart.check_container(config, &self.variables, dialect));
         }
-        let draft = self.draft.as_mut();
-        let first_voters = draft.and_then(|draft| draft.first_voters.take());
-        if first_voters.is_some() {
+        let chart = self.chart.as_mut();
+        let initial_voters = chart.and_then(|chart| chart.initial_voters.take());
+        if initial_voters.is_some() {
             review.not_checked.remove(FIRST_VOTERS);
         }
         // So little is known that the node must not count as checked, even in part.
-        let mut found = review.findings.iter().chain(&keys.script_faults);
+        let mut findings = review.findings.iter().chain(&keys.script_faults);
         if !has_roles
             && !keys.is_complete
-            && found.all(|found| found.severity().is_note())
-            && let Some(gap) = self.gaps.first()
+            && findings.all(|finding| finding.severity().is_note())
+            && let Some(not_checked) = self.not_checked_notes.first()
         {
-            return Err(gap.clone());
+            return Err(not_checked.clone());
         }
         if !keys.script_faults.is_empty() {
-            // Kafka's refusal of the same omission would say it twice.
-            let is_omission = |found: &ConfigFinding| *found.place() == self.place;
+            // Kafka would report the same missing setting as the start script.
+            let is_omission = |finding: &ConfigFinding| *finding.place() == self.place;
             review
                 .findings
-                .retain(|found| found.severity().is_note() || !is_omission(found));
+                .retain(|finding| finding.severity().is_note() || !is_omission(finding));
         }
-        let found = [
+        let findings = [
             keys.script_faults,
             keys.script_notes,
-            take(&mut self.gaps),
+            take(&mut self.not_checked_notes),
             take(&mut self.findings),
         ];
-        review.findings.extend(found.into_iter().flatten());
-        self.judge_container(
-            &keys.entries,
-            keys.cluster_id.as_ref(),
-            started,
-            &mut review,
-        );
-        self.name_unknown_values(&mut review);
-        Ok(Reviewed {
+        review.findings.extend(findings.into_iter().flatten());
+        self.check_container(&keys.entries, keys.cluster_id.as_ref(), start, &mut review);
+        self.list_missing_inputs(&mut review);
+        Ok(CheckedContainer {
             review,
             surroundings,
             cluster_id: keys.cluster_id,
             generates_cluster_id: keys.generates_cluster_id,
-            first_voters,
-            unformatted: None,
+            initial_voters,
+            unformatted_note: None,
             mounts: self.mounts,
         })
     }
 
-    /// Returns the finding about a node for `ZooKeeper`. The tag `latest` has lost that mode.
-    fn without_kraft(&self, file: &ServerProperties<'_>, is_complete: bool) -> ConfigFinding {
-        let is_latest = (self.reference)
-            .is_some_and(|image| matches!(image.release, Release::Latest | Release::Newer));
+    /// Returns the finding for a node in `ZooKeeper` mode, which the `latest` images lack.
+    fn zookeeper_finding(&self, file: &ServerProperties<'_>, is_complete: bool) -> ConfigFinding {
+        let is_latest = self.reference.is_some_and(|image| {
+            matches!(image.release, ImageVersion::Latest | ImageVersion::Newer)
+        });
         if is_latest && !file.dialect.is_known && is_complete {
             return file.finding(ZOOKEEPER, zookeeper_removed());
         }
         ConfigFinding::new(&self.place, needs_zookeeper())
     }
 
-    /// Adds what the user could still give to the verdict's list.
-    fn name_unknown_values(&self, review: &mut Review) {
+    /// Adds the inputs that the user could still supply to the summary of what was not checked.
+    fn list_missing_inputs(&self, review: &mut Review) {
         let variables = self.variables.iter();
-        let of_kafka =
+        let kafka_variables =
             variables.filter(|(name, _)| name.starts_with("KAFKA_") || *name == "CLUSTER_ID");
-        let unset = of_kafka.filter_map(|(name, assigned)| assigned.value.needed_variable(name));
+        let unset = kafka_variables
+            .filter_map(|(name, assignment)| assignment.value.missing_variable(name));
         review
             .not_checked
             .extend(unset.map(|name| format!("values that need {name}")));
         let is_newer = self
             .reference
-            .is_some_and(|image| image.release == Release::Newer);
+            .is_some_and(|image| image.release == ImageVersion::Newer);
         if !review.dialect.is_known && !is_newer {
             let what = "the Kafka version of an image without a version tag (pass \
                         --kafka-version)";
@@ -417,27 +425,27 @@ impl Instance {
         }
     }
 
-    /// Adds the findings about the container beside the keys of its node.
-    fn judge_container(
+    /// Applies the rules about the container itself, such as its JVM options and mounts.
+    fn check_container(
         &mut self,
         entries: &[Entry],
         cluster_id: Option<&Variable>,
-        started: &Started<'_>,
+        start: &StartInfo<'_>,
         review: &mut Review,
     ) {
         self.references
-            .name_unreplaced(&self.variables, &mut review.findings);
-        // The platform's own variables have been judged by what the start script does with them.
-        for (name, of_service) in &self.service_variables {
-            if (self.variables.get(name)).is_some_and(|own| own.place == of_service.place) {
+            .report_unexpanded(&self.variables, &mut review.findings);
+        // The variables injected for Services were already checked with the start script.
+        for (name, injected) in &self.service_variables {
+            if (self.variables.get(name)).is_some_and(|own| own.place == injected.place) {
                 self.variables.remove(name);
             }
         }
-        let of_container = rules::all(&Subject {
+        let container_findings = rules::check_all(&NodeContainer {
             place: &self.place,
             reference: self.reference,
-            key_source: started.key_source,
-            is_followed: started.is_followed,
+            config_source: start.config_source,
+            is_command_analyzed: start.is_command_analyzed,
             variables: &self.variables,
             words: &|| self.words(entries),
             mounts: &self.mounts,
@@ -445,19 +453,23 @@ impl Instance {
             entries,
             cluster_id,
             review,
-            sources: started.sources,
+            sources: start.sources,
         });
-        // A line that fails `--strict` already needs no further gap.
-        let failing =
-            (review.findings.iter()).filter(|found| found.is_gap() || !found.severity().is_note());
-        let failing: BTreeSet<Place> = failing.map(|found| found.place().without_key()).collect();
-        let is_new = |found: &ConfigFinding| {
-            let line = found.place().without_key();
-            !found.is_gap() || line == self.place || !failing.contains(&line)
+        // A line that already fails `--strict` needs no additional "not checked" note.
+        let failing = review
+            .findings
+            .iter()
+            .filter(|finding| finding.is_gap() || !finding.severity().is_note());
+        let failing: BTreeSet<Place> = failing
+            .map(|finding| finding.place().without_key())
+            .collect();
+        let is_new = |finding: &ConfigFinding| {
+            let line = finding.place().without_key();
+            !finding.is_gap() || line == self.place || !failing.contains(&line)
         };
         review
             .findings
-            .extend(of_container.into_iter().filter(is_new));
+            .extend(container_findings.into_iter().filter(is_new));
     }
 
     /// Returns the words of all texts in the container that may name a variable.
@@ -473,13 +485,13 @@ impl Instance {
             .iter()
             .for_each(|probe| add(&probe.command.value));
         let values = self.variables.values().map(|own| own.value.text.as_str());
-        let of_keys = entries.iter().filter_map(|entry| entry.value.as_deref());
-        let values = values.chain(of_keys.map(String::as_str));
+        let config_values = entries.iter().filter_map(|entry| entry.value.as_deref());
+        let values = values.chain(config_values.map(String::as_str));
         values
             .filter(|value| value.contains('$'))
             .for_each(&mut add);
         for (_, mount) in self.mounts.all() {
-            if let MountSource::Texts(texts) = &mount.source {
+            if let MountSource::Embedded(texts) = &mount.source {
                 for file in texts.values() {
                     add(&file.text);
                 }
@@ -488,71 +500,87 @@ impl Instance {
         words
     }
 
+    fn surroundings(&self, machine: &str) -> Surroundings {
+        Surroundings {
+            volumes: (!self.mounts.may_be_incomplete)
+                .then(|| self.mounts.targets_where(|it| it.is_persistent)),
+            machine: Some(machine.into()),
+            container: Some(self.in_container()),
+            ..Surroundings::default()
+        }
+    }
+
     fn in_container(&self) -> InContainer {
-        let of_docker = self
+        let docker_volumes = self
             .mounts
-            .targets_of(|mount| mount.backing == Backing::DockerVolume);
+            .targets_where(|mount| mount.kind == VolumeKind::DockerVolume);
         InContainer {
             image: self.reference.map(|reference| reference.image),
             traits: self.reference.map(Reference::traits),
             runner: self.runtime.runner,
             runs_as_root: self.runtime.security.may_be_root(),
-            ephemeral: self.mounts.targets_of(|mount| !mount.lasts),
-            volumes_of_docker: of_docker,
+            ephemeral: self.mounts.targets_where(|mount| !mount.is_persistent),
+            volumes_of_docker: docker_volumes,
         }
     }
 
-    fn keys(
+    /// Derives the configuration that the node starts with.
+    fn derive_config(
         &mut self,
         launch: &Launch,
-        preparation: &Preparation,
+        commands: &StorageCommands,
         dialect: Dialect,
         files: &mut FileCache<'_>,
     ) -> Result<Translation, ConfigFinding> {
         let image = self.reference.map(|reference| reference.image);
-        self.gaps.extend(launch.gap.clone());
+        self.not_checked_notes.extend(launch.not_checked.clone());
         let mut keys = match (&launch.start, image) {
             (StartMethod::Script, Some(image)) => self.translate(image, dialect, files)?,
             (StartMethod::Server(server), _) => {
-                let problem = command_not_followed(Words("a server argument"));
-                let gap = ConfigFinding::new(&server.place, problem);
-                let (path, overrides) =
-                    server.arguments.split_first().ok_or_else(|| gap.clone())?;
-                let mut keys = if preparation.writes_variables {
+                let problem = command_unsupported(Words("a server argument"));
+                let not_checked = ConfigFinding::new(&server.place, problem);
+                let (path, overrides) = server
+                    .arguments
+                    .split_first()
+                    .ok_or_else(|| not_checked.clone())?;
+                let mut keys = if commands.writes_variables {
                     self.translate(Image::Apache, dialect, files)?
                 } else {
-                    let path = path_in(server, path).ok_or_else(|| gap.clone())?;
-                    self.read_as_it_is(&path, files)?
+                    let path = resolve_argument(server, path).ok_or_else(|| not_checked.clone())?;
+                    self.read_config_file(&path, files)?
                 };
                 keys.script_faults.clear();
-                keys.entries
-                    .extend(self.overrides(overrides, &server.place).ok_or(gap)?);
+                keys.entries.extend(
+                    self.parse_overrides(overrides, &server.place)
+                        .ok_or(not_checked)?,
+                );
                 keys
             }
-            (StartMethod::Nothing { why, .. }, Some(_)) => return Err(why.clone()),
+            (StartMethod::Unrecognized { reason, .. }, Some(_)) => return Err(reason.clone()),
             (_, None) => {
                 return Err(ConfigFinding::new(&self.place, image_unknown(&self.image)));
             }
         };
-        if let Some(draft) = &self.draft {
-            keys.is_complete &= draft.is_complete;
-            self.gaps.extend(draft.findings.clone());
+        if let Some(chart) = &self.chart {
+            keys.is_complete &= chart.is_complete;
+            self.not_checked_notes.extend(chart.findings.clone());
         }
-        if launch.gap.is_some() {
+        if launch.not_checked.is_some() {
             keys.script_faults.clear();
             keys.generates_cluster_id = false;
         }
-        if let Some(format) = &preparation.format {
+        if let Some(format) = &commands.format {
             keys.generates_cluster_id = false;
             keys.cluster_id = format.cluster_id.clone().or(keys.cluster_id);
         }
-        for (name, assigned) in &self.service_variables {
-            let place = assigned.place.clone().of_key(name);
+        for (name, assignment) in &self.service_variables {
+            let place = assignment.place.clone().of_key(name);
             keys.entries.retain(|entry| entry.place != place);
-            // A pod that is older than the Service lacks the variable, but only until it is replaced.
-            for refused in &mut keys.script_faults {
-                if *refused.place() == place {
-                    *refused = ConfigFinding::new(&place, service_variable(name));
+            // A pod created before the Service lacks the variable, but gets it when it is
+            // recreated.
+            for error in &mut keys.script_faults {
+                if *error.place() == place {
+                    *error = ConfigFinding::new(&place, service_variable(name));
                 }
             }
         }
@@ -560,18 +588,18 @@ impl Instance {
     }
 
     /// Returns the keys of a mounted file that no script changes.
-    fn read_as_it_is(
+    fn read_config_file(
         &mut self,
         path: &str,
         files: &mut FileCache<'_>,
     ) -> Result<Translation, ConfigFinding> {
-        let entries = mounted::entries(&self.mounts, path, &self.command_place, files)?;
+        let entries = mounted::read_properties(&self.mounts, path, &self.command_place, files)?;
         let entries =
             entries.ok_or_else(|| ConfigFinding::new(&self.command_place, file_not_given()))?;
         self.findings.extend(slips::find(&entries));
         let option = |name: &&str| match self.variables.get(*name) {
-            Some(assigned) => assigned.value.known(),
-            None => self.gaps.is_empty().then_some(""),
+            Some(assignment) => assignment.value.known(),
+            None => self.not_checked_notes.is_empty().then_some(""),
         };
         let options: Option<Vec<&str>> = JAVA_OPTIONS.iter().map(option).collect();
         Ok(Translation {
@@ -583,42 +611,57 @@ impl Instance {
     }
 
     /// Reads `--override KEY=VALUE`. Returns `None` for any other argument.
-    fn overrides(&mut self, mut arguments: &[Text], place: &Place) -> Option<Vec<Entry>> {
+    fn parse_overrides(
+        &mut self,
+        mut arguments: &[PartialText],
+        place: &Place,
+    ) -> Option<Vec<Entry>> {
         let mut entries = Vec::new();
         while let [first, rest @ ..] = arguments {
             let (pair, rest) = match first.text.strip_prefix("--override")? {
                 "" => rest
                     .split_first()
                     .map(|(pair, rest)| (pair.clone(), rest))?,
-                joined => (first.part(joined.strip_prefix('=')?), rest),
+                joined => (first.derive(joined.strip_prefix('=')?), rest),
             };
             let (key, value) = pair.text.split_once('=')?;
-            let key: String = pair.part(key).known()?.into();
-            let value = known_value(&key, &pair.part(value), place, &mut self.gaps);
+            let key: String = pair.derive(key).known()?.into();
+            let value = checkable_value(
+                &key,
+                &pair.derive(value),
+                place,
+                &mut self.not_checked_notes,
+            );
             entries.push(Entry::at(place.clone(), key, value));
             arguments = rest;
         }
         Some(entries)
     }
 
+    /// Emulates the image's start script, which translates variables into a configuration.
     fn translate(
         &mut self,
         image: Image,
         dialect: Dialect,
         files: &mut FileCache<'_>,
     ) -> Result<Translation, ConfigFinding> {
-        let (has_all_variables, mut variables) = (self.gaps.is_empty(), Vec::new());
-        for (name, Assigned { place, value }) in &self.variables {
+        let has_all_variables = self.not_checked_notes.is_empty();
+        let mut variables = Vec::new();
+        for (name, Assignment { place, value }) in &self.variables {
             let place = place.clone().of_key(name);
-            let value = known_value(name, value, &place, &mut self.gaps);
+            let value = checkable_value(name, value, &place, &mut self.not_checked_notes);
             variables.push(Variable::at(place, name.clone(), value));
         }
         let mounted = match image {
-            Image::Bitnami if self.draft.is_some() => {
-                Ok(self.draft.as_ref().map(|draft| draft.entries.clone()))
+            Image::Bitnami if self.chart.is_some() => {
+                Ok(self.chart.as_ref().map(|chart| chart.entries.clone()))
             }
-            Image::Apache => mounted::entries(&self.mounts, APACHES_FILE, &self.place, files),
-            Image::Bitnami => mounted::entries(&self.mounts, BITNAMIS_FILE, &self.place, files),
+            Image::Apache => {
+                mounted::read_properties(&self.mounts, APACHE_CONFIG_FILE, &self.place, files)
+            }
+            Image::Bitnami => {
+                mounted::read_properties(&self.mounts, BITNAMI_CONFIG_FILE, &self.place, files)
+            }
             _ => Ok(None),
         };
         let mounted = match mounted {
@@ -638,8 +681,8 @@ impl Instance {
     }
 }
 
-/// Forgets the values that a config provider completes, since it reads them in the container.
-fn hide_provided(entries: &mut [Entry]) {
+/// Marks the values that a config provider resolves as unknown, since it runs in the container.
+fn forget_provider_values(entries: &mut [Entry]) {
     if entries.iter().any(|entry| entry.key == "config.providers") {
         for entry in entries {
             entry.value.take_if(|value| value.contains("${"));
@@ -647,10 +690,10 @@ fn hide_provided(entries: &mut [Entry]) {
     }
 }
 
-/// A container before it runs. The variables and files of this machine are not its own.
-pub(crate) struct NotRunning;
+/// Sources without variables or files. Those of the checking machine do not apply in a container.
+pub(crate) struct NoSources;
 
-impl Sources for NotRunning {
+impl Sources for NoSources {
     fn variable(&self, _: &str) -> Option<String> {
         None
     }

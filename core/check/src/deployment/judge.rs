@@ -1,4 +1,4 @@
-//! Applies the rules to all nodes of a compose file, or of a set of manifests.
+//! Collects the nodes of a Compose project or a set of manifests, and applies the cross-node rules.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -10,11 +10,11 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::mask::masked;
 
-use super::groups::{MOST_PROFILES, NodeGroup, groups};
-use super::instance::Reviewed;
-use super::member::{FirstVoters, Member, NamedController};
+use super::groups::{MAX_PROFILES, NodeGroup, group_into_clusters};
+use super::instance::CheckedContainer;
+use super::member::{ControllerAddress, InitialVoters, Member};
 use super::network::{Network, Placement};
-use super::reach::Reach;
+use super::reach::Reachability;
 use super::{advertised, neighbours, volumes};
 use crate::cluster::{Cluster, ClusterNode};
 use crate::properties::keys::NODE_ID;
@@ -51,12 +51,12 @@ declare_rules! {
     }
 }
 
-/// The length of a name in a finding, since each finding repeats it.
-const MOST_NAME_CHARACTERS: usize = 128;
+/// The maximum length of a service or pod name in a finding, since every finding repeats it.
+const MAX_NAME_CHARACTERS: usize = 128;
 
-/// Returns the name of a service or a pod as a finding has it.
-pub(crate) fn shown_name(name: &str) -> Arc<str> {
-    let name: String = masked(name).chars().take(MOST_NAME_CHARACTERS).collect();
+/// Returns the name of a service or pod for findings, masked and truncated.
+pub(crate) fn display_name(name: &str) -> Arc<str> {
+    let name: String = masked(name).chars().take(MAX_NAME_CHARACTERS).collect();
     name.into()
 }
 
@@ -67,13 +67,13 @@ pub(crate) struct NodeCandidate {
     /// A name that it shares with its replicas, and with no other container.
     pub(crate) workload: Arc<str>,
     pub(crate) placement: Placement,
-    pub(crate) reviewed: Result<Reviewed, ConfigFinding>,
-    pub(crate) first_voters: Option<FirstVoters>,
-    /// The ports that it may open beside its listeners, if they are known.
-    pub(crate) other_ports: Option<BTreeSet<i32>>,
+    pub(crate) reviewed: Result<CheckedContainer, ConfigFinding>,
+    pub(crate) initial_voters: Option<InitialVoters>,
+    /// The ports that it may open in addition to its listeners, if they are known.
+    pub(crate) auxiliary_ports: Option<BTreeSet<i32>>,
 }
 
-/// The rules about what only one platform does to the nodes of a cluster.
+/// The platform-specific rules, which receive the nodes of one cluster.
 pub(crate) type PlatformRules<'a> = &'a dyn Fn(&[Member]) -> Vec<ConfigFinding>;
 
 /// The nodes that have been read so far.
@@ -81,7 +81,7 @@ pub(crate) type PlatformRules<'a> = &'a dyn Fn(&[Member]) -> Vec<ConfigFinding>;
 pub(crate) struct Deployment {
     pub(crate) cluster: Cluster,
     members: Vec<Member>,
-    /// True if a container without a result may belong to any of the clusters.
+    /// True if an unchecked container may be a node of any of the clusters.
     has_unknown_nodes: bool,
 }
 
@@ -95,10 +95,10 @@ impl Deployment {
         }
     }
 
-    /// Adds a finding about a part that was not read, and that may have nodes.
-    pub(crate) fn add_unread(&mut self, found: &ConfigFinding) {
+    /// Adds a finding about input that could not be read, and that may define nodes.
+    pub(crate) fn add_unread(&mut self, finding: &ConfigFinding) {
         self.has_unknown_nodes = true;
-        self.cluster.add_found(found);
+        self.cluster.add_found(finding);
     }
 
     /// Adds the findings about one container, and keeps it if it can be compared with others.
@@ -108,12 +108,13 @@ impl Deployment {
             Ok(reviewed) => reviewed,
             Err(found) => return self.add_unread(&found.in_service(name.as_ref())),
         };
-        let (mut review, surroundings) = (reviewed.review, reviewed.surroundings);
-        // Only a pod whose init container formats has first voters here.
-        let unformatted = reviewed
-            .unformatted
-            .filter(|_| candidate.first_voters.is_none());
-        review.findings.extend(unformatted);
+        let mut review = reviewed.review;
+        let surroundings = reviewed.surroundings;
+        // `initial_voters` is set exactly if a format container runs before this node.
+        let unformatted_note = reviewed
+            .unformatted_note
+            .filter(|_| candidate.initial_voters.is_none());
+        review.findings.extend(unformatted_note);
         let dialect = review.dialect;
         let Some(mut node) = self.cluster.add_review(name, review, surroundings) else {
             self.has_unknown_nodes = true;
@@ -127,33 +128,41 @@ impl Deployment {
             placement: candidate.placement,
             cluster_id: reviewed.cluster_id,
             generates_cluster_id: reviewed.generates_cluster_id,
-            other_ports: candidate.other_ports,
-            first_voters: candidate.first_voters.or(reviewed.first_voters),
+            auxiliary_ports: candidate.auxiliary_ports,
+            initial_voters: candidate.initial_voters.or(reviewed.initial_voters),
         });
     }
 
     /// Applies the rules between the nodes.
-    pub(crate) fn check(self, network: &dyn Network, of_platform: PlatformRules<'_>) -> Checked {
-        let (mut cluster, mut members) = (self.cluster, self.members);
-        // A rule compares a node with the first one, which must not depend on the order in a file.
-        members.sort_by(|one, other| order(&one.node).cmp(&order(&other.node)));
-        let shared_ports = neighbours::shared_ports(&members);
-        for found in volumes::shared(&members).into_iter().chain(shared_ports) {
-            cluster.add_found(&found);
-        }
-        let all = groups(members, network);
-        if all.has_more
-            && let Some(member) = all.groups.iter().flat_map(|group| &group.members).next()
+    pub(crate) fn check(self, network: &dyn Network, platform_rules: PlatformRules<'_>) -> Checked {
+        let mut cluster = self.cluster;
+        let mut members = self.members;
+        // Rules compare each node with the first, so sort to be independent of the file order.
+        members.sort_by(|one, other| sort_key(&one.node).cmp(&sort_key(&other.node)));
+        let port_conflicts = neighbours::port_conflicts(&members);
+        for finding in volumes::check_shared_directories(&members)
+            .into_iter()
+            .chain(port_conflicts)
         {
-            let problem = too_many_profiles(MOST_PROFILES);
+            cluster.add_found(&finding);
+        }
+        let clusters = group_into_clusters(members, network);
+        if clusters.has_skipped_profiles
+            && let Some(member) = clusters
+                .groups
+                .iter()
+                .flat_map(|group| &group.members)
+                .next()
+        {
+            let problem = too_many_profiles(MAX_PROFILES);
             cluster.add_found(&member.node.finding(NODE_ID, problem));
         }
-        for group in all.groups {
-            compare(
+        for group in clusters.groups {
+            check_group(
                 group,
                 self.has_unknown_nodes,
                 network,
-                of_platform,
+                platform_rules,
                 &mut cluster,
             );
         }
@@ -162,24 +171,29 @@ impl Deployment {
 }
 
 /// Puts `kafka-2` before `kafka-10`.
-fn order(node: &ClusterNode) -> impl Ord {
+fn sort_key(node: &ClusterNode) -> impl Ord {
     (node.name().len(), node.name(), node.workload())
 }
 
-fn compare(
-    NodeGroup { members, is_whole }: NodeGroup,
+/// Applies the cross-node rules to one cluster.
+fn check_group(
+    NodeGroup {
+        members,
+        is_complete,
+    }: NodeGroup,
     has_unknown_nodes: bool,
     network: &dyn Network,
-    of_platform: PlatformRules<'_>,
+    platform_rules: PlatformRules<'_>,
     cluster: &mut Cluster,
 ) {
-    let is_whole = is_whole && !has_unknown_nodes;
-    let reach = Reach::new(&members, network, has_unknown_nodes);
-    let mut add = |found: ConfigFinding| cluster.add_found(&found);
-    cluster_ids(&members).into_iter().for_each(&mut add);
-    (reach.findings(is_whole, advertised::judge).into_iter()).for_each(&mut add);
-    of_platform(&members).into_iter().for_each(&mut add);
-    let is_declared = |named: NamedController<'_>| network.outside().has(&named.address.host);
+    let is_complete = is_complete && !has_unknown_nodes;
+    let reach = Reachability::new(&members, network, has_unknown_nodes);
+    let mut add = |finding: ConfigFinding| cluster.add_found(&finding);
+    check_cluster_ids(&members).into_iter().for_each(&mut add);
+    (reach.check(is_complete, advertised::check).into_iter()).for_each(&mut add);
+    platform_rules(&members).into_iter().for_each(&mut add);
+    let is_declared =
+        |controller: ControllerAddress<'_>| network.outside().has(&controller.address.host);
     if members
         .iter()
         .flat_map(Member::controllers)
@@ -194,9 +208,10 @@ fn compare(
         ..member.node
     };
     let nodes: Vec<ClusterNode> = members.into_iter().zip(is_direct).map(node).collect();
-    cluster.compare(&nodes, is_whole);
+    cluster.compare(&nodes, is_complete);
 }
 
+/// Turns the collected findings into the final result.
 pub(crate) fn finish(cluster: Cluster) -> Checked {
     let mut checked = cluster.check_alone();
     let mut codes = checked.findings.iter().map(|finding| finding.code);
@@ -208,14 +223,15 @@ pub(crate) fn finish(cluster: Cluster) -> Checked {
     checked
 }
 
-/// A controller refuses the requests of a node with another cluster id (`KafkaRaftClient`).
-fn cluster_ids(members: &[Member]) -> Vec<ConfigFinding> {
-    let mut found = Vec::new();
+/// Checks that all nodes have the same cluster id. A controller rejects requests with another id
+/// (`KafkaRaftClient`).
+fn check_cluster_ids(members: &[Member]) -> Vec<ConfigFinding> {
+    let mut findings = Vec::new();
     for member in members {
         if member.generates_cluster_id && members.len() > 1 {
             let place = member.config().places.whole.clone();
             let place = place.in_service(member.node.service.as_ref());
-            found.push(ConfigFinding::new(&place, cluster_id_generated()));
+            findings.push(ConfigFinding::new(&place, cluster_id_generated()));
         }
     }
     let mut known = members.iter().filter_map(|member| {
@@ -228,8 +244,8 @@ fn cluster_ids(members: &[Member]) -> Vec<ConfigFinding> {
     if let Some((first, expected)) = known.next() {
         for (place, id) in known.filter(|(_, id)| *id != expected) {
             let problem = cluster_ids_differ(id, &first, expected);
-            found.push(ConfigFinding::new(&place, problem).against(first.clone()));
+            findings.push(ConfigFinding::new(&place, problem).against(first.clone()));
         }
     }
-    found
+    findings
 }

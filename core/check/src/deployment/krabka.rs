@@ -1,5 +1,6 @@
-//! A broker of krabka, against the format before it. Each flag and variable is judged, listed as
-//! harmless, or a gap.
+//! Checks a krabka broker against the format container that runs before it.
+//!
+//! Each flag and `KRABKA_*` variable is checked, listed as harmless, or reported as not checked.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -12,8 +13,8 @@ use krabka_format_formatter::ids::GivenClusterId;
 use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::voters::reach::is_loopback;
 
-use super::format::{Format, Process, other_cluster_id};
-use crate::container::text::{Text, Variables};
+use super::format::{ContainerProcess, FormatContainer, other_cluster_id};
+use crate::container::text::{PartialText, Variables};
 use crate::properties::address::Address;
 use crate::rule::{Words, declare_rules};
 
@@ -59,8 +60,8 @@ declare_rules! {
     }
 }
 
-/// The flags that are compared with the format, and whether a variable may give each.
-const JUDGED: [(&str, bool); 10] = [
+/// The flags that are compared with the format, and whether each can be set by a variable.
+const CHECKED_FLAGS: [(&str, bool); 10] = [
     ("--advertised-listener", true),
     ("--broker-id", false),
     ("--cluster-id", true),
@@ -73,8 +74,8 @@ const JUDGED: [(&str, bool); 10] = [
     ("--process-roles", true),
 ];
 
-/// The beginnings of the flags that decide neither whether the node starts, nor where its data is.
-const HARMLESS: [&str; 7] = [
+/// The prefixes of the flags that affect neither whether the node starts, nor where its data is.
+const HARMLESS_FLAG_PREFIXES: [&str; 7] = [
     "--controller-auto-join",
     "--health-listen-addr",
     "--krabka-otlp-",
@@ -85,43 +86,43 @@ const HARMLESS: [&str; 7] = [
 ];
 
 /// The defaults of krabka's command line.
-const BROKER_ID: &str = "1";
-const LISTEN_ADDRESS: &str = "127.0.0.1:9092";
-const CONTROLLER_PORT: u16 = 9093;
+const DEFAULT_BROKER_ID: &str = "1";
+const DEFAULT_LISTEN_ADDRESS: &str = "127.0.0.1:9092";
+const DEFAULT_CONTROLLER_PORT: u16 = 9093;
 
 /// Returns whether an image is krabka's, by its name without registry, owner and tag.
 pub(crate) fn is_krabka(image: &str) -> bool {
     matches!(image, "krabka" | "krabka-broker")
 }
 
-/// The judged flags of a broker, from its words and its variables.
-struct Flags {
-    values: BTreeMap<&'static str, Text>,
-    /// The gaps of all others.
-    gaps: Vec<Problem>,
+/// The checked flags of a broker, from its command line and its environment.
+struct BrokerFlags {
+    values: BTreeMap<&'static str, PartialText>,
+    /// The notes for the flags and values that cannot be checked.
+    not_checked_notes: Vec<Problem>,
 }
 
-impl Flags {
-    fn of(words: &[Text], variables: &Variables) -> Self {
+impl BrokerFlags {
+    fn parse(words: &[PartialText], variables: &Variables) -> Self {
         let mut flags = Self {
             values: BTreeMap::new(),
-            gaps: Vec::new(),
+            not_checked_notes: Vec::new(),
         };
-        for (name, assigned) in variables {
+        for (name, assignment) in variables {
             if let Some(rest) = name.strip_prefix("KRABKA_") {
                 let flag = ["--", &rest.to_ascii_lowercase().replace('_', "-")].concat();
-                flags.add(&flag, name, assigned.value.clone());
+                flags.add(&flag, name, assignment.value.clone());
             }
         }
         let mut words = words.iter().peekable();
         words.next_if(|program| program.text.rsplit('/').next().is_some_and(is_krabka));
         while let Some(word) = words.next() {
             if !word.text.starts_with("--") {
-                flags.gaps.push(krabka_word());
+                flags.not_checked_notes.push(krabka_word());
                 break;
             }
             let (flag, value) = match word.text.split_once('=') {
-                Some((flag, value)) => (flag, Some(word.part(value))),
+                Some((flag, value)) => (flag, Some(word.derive(value))),
                 None => (
                     &**word.text,
                     words.next_if(|next| !next.text.starts_with("--")).cloned(),
@@ -132,19 +133,21 @@ impl Flags {
         flags
     }
 
-    /// `written` is the flag itself, or its variable.
-    fn add(&mut self, flag: &str, written: &str, value: Text) {
-        let is_taken = |has_variable: bool| has_variable || written == flag;
-        match JUDGED.into_iter().find(|(name, _)| *name == flag) {
-            Some((name, has_variable)) if is_taken(has_variable) => {
-                // Only the platform knows the address of a pod.
-                if value.lacks_input() {
-                    self.gaps.push(krabka_value(written));
+    /// Records a flag. `spelling` is the flag itself, or the name of the variable that sets it.
+    fn add(&mut self, flag: &str, spelling: &str, value: PartialText) {
+        let is_accepted = |has_variable: bool| has_variable || spelling == flag;
+        match CHECKED_FLAGS.into_iter().find(|(name, _)| *name == flag) {
+            Some((name, has_variable)) if is_accepted(has_variable) => {
+                // A run-time value, such as the pod's address, needs no note.
+                if value.needs_user_input() {
+                    self.not_checked_notes.push(krabka_value(spelling));
                 }
                 self.values.insert(name, value);
             }
-            _ if HARMLESS.iter().any(|start| flag.starts_with(start)) => {}
-            _ => self.gaps.push(krabka_flag(written)),
+            _ if HARMLESS_FLAG_PREFIXES
+                .iter()
+                .any(|prefix| flag.starts_with(prefix)) => {}
+            _ => self.not_checked_notes.push(krabka_flag(spelling)),
         }
     }
 
@@ -152,11 +155,11 @@ impl Flags {
         self.values.get(flag)?.known()
     }
 
-    /// Returns the value or else the default, unless something that was not read may set it.
+    /// Returns a flag's value or its default. Returns `None` if an unchecked option may set it.
     fn known_or<'a>(&'a self, flag: &str, default: &'a str) -> Option<&'a str> {
         match self.values.get(flag) {
             Some(value) => value.known(),
-            None => self.gaps.is_empty().then_some(default),
+            None => self.not_checked_notes.is_empty().then_some(default),
         }
     }
 
@@ -180,78 +183,88 @@ impl Flags {
             return Address::parse(self.known("--controller-listen-addr")?);
         }
         let Address { host, .. } =
-            Address::<u16>::parse(self.known_or("--listen-addr", LISTEN_ADDRESS)?)?;
+            Address::<u16>::parse(self.known_or("--listen-addr", DEFAULT_LISTEN_ADDRESS)?)?;
         Some(Address {
             host,
-            port: CONTROLLER_PORT,
+            port: DEFAULT_CONTROLLER_PORT,
         })
     }
 }
 
-pub(crate) fn judge(
-    format: &Format,
-    broker: &Process,
+pub(crate) fn check(
+    format: &FormatContainer,
+    broker: &ContainerProcess,
     variables: &Variables,
 ) -> Vec<ConfigFinding> {
     let request = format.request();
     if request.layout() != Layout::Krabka {
         return format.findings([layout_of_kafka()]);
     }
-    let (flags, mut problems) = (Flags::of(&broker.words, variables), Vec::new());
-    match flags.known_or("--broker-id", BROKER_ID).map(str::parse) {
-        Some(Ok(id)) => problems.extend(format.other_node_id(id)),
+    let flags = BrokerFlags::parse(&broker.words, variables);
+    let mut problems = Vec::new();
+    match flags
+        .known_or("--broker-id", DEFAULT_BROKER_ID)
+        .map(str::parse)
+    {
+        Some(Ok(id)) => problems.extend(format.check_node_id(id)),
         Some(Err(_)) => problems.push(krabka_value("--broker-id")),
         None => {}
     }
     if let Some(paths) = flags.directories() {
-        problems.extend(format.other_directories(&paths, &broker.mounts));
+        problems.extend(format.check_directories(&paths, &broker.mounts));
     }
     if let Some((given, other)) = request.cluster_id().zip(flags.known("--cluster-id"))
         && !GivenClusterId::parse(other).is_ok_and(|other| other.id == given.id)
     {
         problems.push(other_cluster_id(&given.text, other));
     }
-    problems.extend(format.other_user(broker.user));
-    let mut found = format.findings(problems);
-    let doubts = doubts(format, &flags).into_iter().map(krabka_doubt);
-    let gaps = flags.gaps.iter().cloned().chain(doubts);
-    found.extend(gaps.map(|gap| ConfigFinding::new(&broker.place, gap)));
-    found
+    problems.extend(format.check_user(broker.user));
+    let mut findings = format.findings(problems);
+    let reasons = unreachability_reasons(format, &flags)
+        .into_iter()
+        .map(krabka_doubt);
+    let not_checked_notes = flags.not_checked_notes.iter().cloned().chain(reasons);
+    findings.extend(
+        not_checked_notes.map(|not_checked| ConfigFinding::new(&broker.place, not_checked)),
+    );
+    findings
 }
 
-/// Returns what krabka's source says against the addresses. No broker of krabka 1.x was started.
-fn doubts(format: &Format, flags: &Flags) -> Vec<Words> {
-    let (voters, mut doubts) = (format.first_voters().voters, Vec::new());
-    let mut doubt = |applies: bool, text| doubts.extend(applies.then_some(Words(text)));
+/// Returns the reasons why the broker may be unreachable. They are only notes, because they are
+/// derived from krabka's source and not confirmed with a running 1.x broker.
+fn unreachability_reasons(format: &FormatContainer, flags: &BrokerFlags) -> Vec<Words> {
+    let voters = format.initial_voters().voters;
+    let mut reasons = Vec::new();
+    let mut add_if = |applies: bool, text| reasons.extend(applies.then_some(Words(text)));
     let roles = flags.known_or("--process-roles", "controller,broker");
     let has_role = |role| roles.map(|roles| roles.to_ascii_lowercase().contains(role));
     if let Some(own) = voters.get(&format.request().node_id().get()) {
-        doubt(
+        add_if(
             has_role("controller") == Some(false),
             "it is an initial controller without the controller role",
         );
         if let Some(address) = flags.controller_address() {
-            doubt(
+            add_if(
                 address.port != own.port,
                 "its controller port differs from the voter port that it is formatted with",
             );
-            let is_hidden = is_loopback(&address.host) && !is_loopback(&own.host);
-            doubt(
-                is_hidden,
+            let is_loopback_only = is_loopback(&address.host) && !is_loopback(&own.host);
+            add_if(
+                is_loopback_only,
                 "its controller listens only on the loopback interface",
             );
         }
     }
     if has_role("broker") == Some(true) {
-        let listens = flags.known_or("--listen-addr", LISTEN_ADDRESS);
-        let listens = listens.and_then(Address::<u16>::parse);
-        let is_hidden = listens.is_some_and(|address| is_loopback(&address.host));
-        doubt(
-            is_hidden,
+        let listen_address = flags.known_or("--listen-addr", DEFAULT_LISTEN_ADDRESS);
+        let listen_address = listen_address.and_then(Address::<u16>::parse);
+        let is_loopback_only = listen_address.is_some_and(|address| is_loopback(&address.host));
+        add_if(
+            is_loopback_only,
             "it listens for clients only on the loopback interface",
         );
         let lacks_address = flags.known_or("--advertised-listener", "") == Some("");
-        doubt(lacks_address, "it has no --advertised-listener");
+        add_if(lacks_address, "it has no --advertised-listener");
     }
     let servers = flags.known_or("--controller-bootstrap-servers", "");
     let is_voter = |server: &str| {
@@ -259,12 +272,12 @@ fn doubts(format: &Format, flags: &Flags) -> Vec<Words> {
         server.is_some_and(|server| voters.values().any(|voter| !voter.differs_from(&server)))
     };
     match (servers, format.request().quorum()) {
-        (Some(""), Quorum::NoInitialControllers) => doubt(true, "it has no bootstrap server"),
+        (Some(""), Quorum::NoInitialControllers) => add_if(true, "it has no bootstrap server"),
         (Some("") | None, _) | (_, Quorum::Static | Quorum::NoInitialControllers) => {}
-        (Some(list), _) => doubt(
+        (Some(list), _) => add_if(
             !list.split(',').all(is_voter),
             "a bootstrap server is not an initial controller",
         ),
     }
-    doubts
+    reasons
 }

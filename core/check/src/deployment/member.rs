@@ -1,4 +1,4 @@
-//! A node in a container, as the rules between containers see it.
+//! A cluster member: a containerised node with the facts that the cross-node rules need.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -19,18 +19,19 @@ use crate::properties::node::NodeConfig;
 
 /// The voters with which an init container formats a node of a dynamic quorum.
 #[derive(Clone)]
-pub(crate) struct FirstVoters {
+pub(crate) struct InitialVoters {
     pub(crate) voters: BTreeMap<i32, Address>,
     pub(crate) place: Place,
 }
 
-impl FirstVoters {
+impl InitialVoters {
     /// Reads the value of `--initial-controllers`.
     pub(crate) fn parse(list: &str, place: &Place) -> Option<Self> {
         let listener = ListenerName::parse("CONTROLLER").ok()?;
         let voters = parse_initial_controllers(list, &listener).ok()?;
         let address = |voter: &Voter| {
-            let (host, port) = (voter.endpoint.host.clone(), voter.endpoint.port);
+            let host = voter.endpoint.host.clone();
+            let port = voter.endpoint.port;
             (voter.node_id, Address { host, port })
         };
         Some(Self {
@@ -40,15 +41,17 @@ impl FirstVoters {
     }
 }
 
-/// A log directory on storage that another container may have too.
+/// A log directory on storage that another container may also mount.
 #[derive(Clone)]
 pub(super) struct StoredDirectory {
+    /// Identifies the directory across containers.
     pub(super) storage: String,
     pub(super) path: String,
+    /// The configuration key that lists the directory.
     pub(super) key: &'static str,
 }
 
-/// A container whose keys Kafka accepts.
+/// A containerised node with a valid configuration.
 #[derive(Clone)]
 pub(crate) struct Member {
     pub(crate) node: ClusterNode,
@@ -56,18 +59,19 @@ pub(crate) struct Member {
     pub(crate) placement: Placement,
     pub(super) cluster_id: Option<Variable>,
     pub(super) generates_cluster_id: bool,
-    pub(super) first_voters: Option<FirstVoters>,
+    pub(super) initial_voters: Option<InitialVoters>,
     pub(super) directories: Vec<StoredDirectory>,
-    /// The ports that it may open beside its listeners, if they are known.
-    pub(super) other_ports: Option<BTreeSet<i32>>,
+    /// The ports that it may open in addition to its listeners, if they are known.
+    pub(super) auxiliary_ports: Option<BTreeSet<i32>>,
 }
 
-/// The address of a controller, and what names it.
+/// A controller address that a node is configured with.
 #[derive(Clone, Copy)]
-pub(crate) struct NamedController<'a> {
-    /// The id, unless it is a bootstrap server.
+pub(crate) struct ControllerAddress<'a> {
+    /// The voter id, or `None` for a bootstrap server.
     pub(crate) id: Option<i32>,
     pub(crate) address: &'a Address,
+    /// The configuration key or flag that lists the address.
     pub(crate) key: &'static str,
 }
 
@@ -82,60 +86,69 @@ impl Member {
         Some(self.cluster_id.as_ref()?.value.as_ref()?.trim())
     }
 
-    pub(crate) fn controllers(&self) -> impl Iterator<Item = NamedController<'_>> {
+    /// Returns the static voters, the initial voters and the bootstrap servers, in that order.
+    pub(crate) fn controllers(&self) -> impl Iterator<Item = ControllerAddress<'_>> {
         let quorum = &self.config().quorum;
         let voter = |key| {
-            move |(id, address): (&i32, _)| NamedController {
+            move |(id, address): (&i32, _)| ControllerAddress {
                 id: Some(*id),
                 address,
                 key,
             }
         };
-        let first = self.first_voters.iter().flat_map(|first| &first.voters);
+        let initial = self
+            .initial_voters
+            .iter()
+            .flat_map(|initial| &initial.voters);
         let servers = quorum.bootstrap_servers.iter();
-        let servers = servers.map(|address| NamedController {
+        let servers = servers.map(|address| ControllerAddress {
             id: None,
             address,
             key: BOOTSTRAP_SERVERS,
         });
         let voters = quorum.voters.iter().map(voter(VOTERS));
         voters
-            .chain(first.map(voter(INITIAL_CONTROLLERS)))
+            .chain(initial.map(voter(INITIAL_CONTROLLERS)))
             .chain(servers)
     }
 
-    /// Returns the place of a key, or of the flag with the first voters.
+    /// Returns the location of a configuration key, or of `--initial-controllers`.
     pub(crate) fn place(&self, key: &str) -> Place {
-        match &self.first_voters {
-            Some(first) if key == INITIAL_CONTROLLERS => {
-                (first.place.clone()).in_service(self.node.service.as_ref())
+        match &self.initial_voters {
+            Some(initial) if key == INITIAL_CONTROLLERS => {
+                initial.place.clone().in_service(self.node.service.as_ref())
             }
             _ => self.node.place(key),
         }
     }
 
-    /// Resolves a host in this container.
-    pub(crate) fn find(&self, host: &str, port: Option<u16>, network: &dyn Network) -> HostTarget {
+    /// Resolves a host from inside this container.
+    pub(crate) fn resolve_host(
+        &self,
+        host: &str,
+        port: Option<u16>,
+        network: &dyn Network,
+    ) -> HostTarget {
         if host.is_empty() || is_own_machine(host) || is_unknown_host(host) {
-            return HostTarget::Elsewhere;
+            return HostTarget::Exempt;
         }
-        match network.find(&self.placement, &host.to_lowercase(), port) {
-            found @ (HostTarget::Direct(_) | HostTarget::Forwarded(_) | HostTarget::Several) => {
-                found
+        match network.resolve(&self.placement, &host.to_lowercase(), port) {
+            target @ (HostTarget::Direct(_) | HostTarget::Forwarded(_) | HostTarget::Several) => {
+                target
             }
-            _ if network.outside().has(host) => HostTarget::Elsewhere,
-            found => found,
+            _ if network.outside().has(host) => HostTarget::Exempt,
+            target => target,
         }
     }
 
-    /// Returns the listener with this name, as the node opens it.
-    pub(crate) fn bound(&self, name: &str) -> Option<&Listener> {
+    /// Returns the entry of `listeners` with this name.
+    pub(crate) fn bound_listener(&self, name: &str) -> Option<&Listener> {
         let mut bound = self.config().listeners.bound.iter();
         bound.find(|listener| listener.name == name)
     }
 
     pub(crate) fn bound_port(&self, name: &str) -> Option<i32> {
-        Some(self.bound(name)?.port)
+        Some(self.bound_listener(name)?.port)
     }
 
     pub(crate) fn listens_on(&self, port: i32) -> bool {
@@ -146,31 +159,37 @@ impl Member {
     pub(crate) fn controller_listens_on(&self, port: i32) -> bool {
         let listeners = &self.config().listeners;
         let mut bound = listeners.bound.iter();
-        bound.any(|own| own.port == port && listeners.controller_names.contains(&own.name))
+        bound.any(|listener| {
+            listener.port == port && listeners.controller_names.contains(&listener.name)
+        })
     }
 
     pub(crate) fn broker_listens_on(&self, port: i32) -> bool {
         self.listens_on(port) && !self.controller_listens_on(port)
     }
 
-    /// Returns what the broker advertises to a client that asks at this port of the container.
+    /// Returns the advertised address of the listener that is bound to `port`.
     pub(crate) fn advertised_at(&self, port: i32) -> Option<&Listener> {
         let listeners = &self.config().listeners;
         let bound = listeners.bound.iter().find(|bound| bound.port == port)?;
-        listeners.of_broker().find(|own| own.name == bound.name)
+        listeners
+            .of_broker()
+            .find(|listener| listener.name == bound.name)
     }
 
-    /// Returns whether a client that asks at this port is sent to its own machine.
-    pub(crate) fn sends_to_localhost(&self, port: i32) -> bool {
+    /// Returns whether the listener that is bound to `port` advertises a local address.
+    pub(crate) fn advertises_localhost_at(&self, port: i32) -> bool {
         (self.advertised_at(port)).is_some_and(|listener| is_own_machine(&listener.host))
     }
 
     /// Returns whether JMX, an agent or the like may listen on a port.
-    pub(crate) fn may_open(&self, port: i32) -> bool {
-        (self.other_ports.as_ref()).is_none_or(|ports| ports.contains(&port))
+    pub(crate) fn may_use_auxiliary_port(&self, port: i32) -> bool {
+        self.auxiliary_ports
+            .as_ref()
+            .is_none_or(|ports| ports.contains(&port))
     }
 
-    pub(crate) fn reach(&self, address: &Address, network: &dyn Network) -> HostTarget {
-        self.find(&address.host, Some(address.port), network)
+    pub(crate) fn resolve(&self, address: &Address, network: &dyn Network) -> HostTarget {
+        self.resolve_host(&address.host, Some(address.port), network)
     }
 }

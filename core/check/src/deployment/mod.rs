@@ -1,12 +1,11 @@
-//! What compose files and Kubernetes manifests share: nodes in containers.
+//! Checks Kafka nodes that run in containers, whether from a compose file or from Kubernetes.
 //!
-//! ```text
-//! compose | manifests --read--> Instance --its command and image--> keys --> Review
-//!                               Network, Placement --groups--> rules between nodes
-//! ```
+//! A platform's reader turns each container into a `ContainerSpec`. Its command and image determine
+//! the node's configuration, which is checked on its own. The nodes are then grouped into clusters,
+//! and compared using the platform's `Network`.
 //!
-//! A reader knows one kind of file, and a rule knows none. A fault is something that the platform, the
-//! start script or Kafka refuses. What cannot be resolved is a note.
+//! The rules here do not depend on a file format. They report an error if the platform, the start
+//! script or Kafka would fail, and a "not checked" note for anything that cannot be resolved.
 
 pub(crate) mod advertised;
 pub(crate) mod command;
@@ -25,6 +24,6 @@ pub(crate) mod preparation;
 pub(crate) mod probes;
 pub(crate) mod reach;
 pub(crate) mod rules;
-mod skim;
 pub(crate) mod unreplaced;
 pub(crate) mod volumes;
+mod word_scan;

@@ -1,4 +1,4 @@
-//! The nodes that have the addresses of one machine: those in one pod, or in the network of the host.
+//! Finds port conflicts between nodes that share a network namespace: a pod, or the host network.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -19,26 +19,31 @@ declare_rules! {
     }
 }
 
-/// The second node cannot open a port that the first one has. They need not be of one cluster.
-pub(super) fn shared_ports(members: &[Member]) -> Vec<ConfigFinding> {
-    let (mut first_with_port, mut found) = (BTreeMap::new(), Vec::new());
+/// Reports each node that binds the port of an earlier node, even one of another cluster.
+pub(super) fn port_conflicts(members: &[Member]) -> Vec<ConfigFinding> {
+    let mut first_with_port = BTreeMap::new();
+    let mut findings = Vec::new();
     for member in members {
         for listener in &member.config().listeners.bound {
             let port = (&member.placement.machine, listener.port);
             let (first, host) = *first_with_port
                 .entry(port)
                 .or_insert((member, &listener.host));
-            let is_everywhere = |host: &str| host.is_empty() || host == "0.0.0.0";
-            let is_shared =
-                *host == listener.host || is_everywhere(host) || is_everywhere(&listener.host);
-            let runs_too = first.placement.profiles.go_with(&member.placement.profiles);
-            if is_shared && runs_too && listener.port != 0 && !core::ptr::eq(first, member) {
+            let is_wildcard = |host: &str| host.is_empty() || host == "0.0.0.0";
+            let hosts_overlap =
+                *host == listener.host || is_wildcard(host) || is_wildcard(&listener.host);
+            let runs_together = first
+                .placement
+                .profiles
+                .may_run_with(&member.placement.profiles);
+            if hosts_overlap && runs_together && listener.port != 0 && !core::ptr::eq(first, member)
+            {
                 let problem = port_of_neighbour(listener.port, first.node.name());
                 let finding = member.node.finding(LISTENERS, problem);
-                found.push(finding.against(first.node.place(LISTENERS)));
+                findings.push(finding.against(first.node.place(LISTENERS)));
                 break;
             }
         }
     }
-    found
+    findings
 }

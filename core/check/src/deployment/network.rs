@@ -1,4 +1,7 @@
-//! Where a container runs, and what the names of hosts mean there.
+//! The platform-independent model of container networking.
+//!
+//! A *machine* is a network namespace: a container, a pod, or the host. Each platform implements
+//! [`Network`] to resolve host names to machines.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -8,7 +11,7 @@ use krabka_format_formatter::diagnostics::Problem;
 
 use crate::cluster::outside::OutsideNames;
 
-/// The machine of the containers that share the addresses of their host.
+/// The machine of the containers that use the host network.
 pub(crate) const HOST_MACHINE: &str = "host";
 
 /// The alternatives to which a container belongs: the profiles of Compose, or the variants of a
@@ -17,47 +20,48 @@ pub(crate) const HOST_MACHINE: &str = "host";
 pub(crate) struct Profiles(pub(crate) BTreeSet<String>);
 
 impl Profiles {
-    pub(crate) fn go_with(&self, other: &Self) -> bool {
+    /// Returns whether two containers can be running at the same time.
+    pub(crate) fn may_run_with(&self, other: &Self) -> bool {
         self.0.is_empty() || other.0.is_empty() || !self.0.is_disjoint(&other.0)
     }
 }
 
-/// The place of a container among the others.
+/// The position of a container in the deployment's network.
 #[derive(Clone)]
 pub(crate) struct Placement {
-    /// The number by which the [`Network`] knows it.
-    pub(crate) number: usize,
-    /// The number that tells it from its replicas.
+    /// The index of its service or workload in the [`Network`].
+    pub(crate) index: usize,
+    /// The replica number, such as the ordinal of a pod.
     pub(crate) replica: u32,
-    /// A name for its `localhost`.
+    /// Identifies its network namespace.
     pub(crate) machine: Arc<str>,
     pub(crate) profiles: Profiles,
-    /// False if it stands for more replicas than were looked at, or for an unknown number.
-    pub(crate) is_counted: bool,
+    /// False if the workload may have more replicas than were checked.
+    pub(crate) has_all_replicas: bool,
 }
 
-/// What a host leads to.
+/// The result of resolving a host name.
 #[derive(Clone, PartialEq, Eq)]
 pub(crate) enum HostTarget {
-    /// This machine, on its own ports.
+    /// This machine, with no port mapping.
     Direct(Arc<str>),
-    /// This machine, through an address of its own that may change the port.
+    /// This machine, through a Service that may map ports.
     Forwarded(Arc<str>),
     /// One of several machines.
     Several,
-    /// Nothing. The machine with this name is in another network.
+    /// This machine has the name, but shares no network with the caller.
     OtherNetwork(Arc<str>),
-    /// Nothing. Only the files could give this name.
-    Nothing,
-    /// Nothing that the files show, although the name looks like one of theirs.
-    Unlikely,
-    /// Nothing. The workload has fewer replicas.
+    /// Only the input files could define the name, and they do not.
+    Undefined,
+    /// The input files do not define the name, although it looks like an internal one.
+    ProbablyUndefined,
+    /// The name of a pod beyond its workload's replica count.
     NoSuchReplica,
-    /// Anything: nothing in the files gives the name, but outside DNS may resolve it.
-    Outside,
-    /// Something that is not followed, but is accounted for: `localhost`, a host that is not known, a
-    /// name to which the files give an address, or one that the user has declared.
-    Elsewhere,
+    /// The input files do not define the name, but external DNS may resolve it.
+    External,
+    /// A host that is not traced and needs no finding: `localhost`, a value that is unknown, a name
+    /// that the files map to an address, or one declared with `--outside-name`.
+    Exempt,
 }
 
 impl HostTarget {
@@ -71,28 +75,28 @@ impl HostTarget {
     }
 }
 
-/// The names that a platform gives to containers.
+/// The name resolution of a platform.
 pub(crate) trait Network {
-    /// Resolves a name in lower case or an address, which is not `localhost`. `port` is the one to
-    /// connect to, or `None` for a listener.
-    fn find(&self, from: &Placement, host: &str, port: Option<u16>) -> HostTarget;
+    /// Resolves a lowercase name or an address other than `localhost`. `port` is the port to
+    /// connect to, or `None` for a bind address.
+    fn resolve(&self, from: &Placement, host: &str, port: Option<u16>) -> HostTarget;
 
-    /// Returns the names that the user has declared.
+    /// Returns the names declared with `--outside-name`.
     fn outside(&self) -> &OutsideNames;
 
-    /// Returns whether a container publishes this port of the machine.
+    /// Returns whether any container publishes this host port.
     fn publishes(&self, _port: i32) -> bool {
         false
     }
 
     /// Returns whether another container certainly bootstraps at this port of a container.
-    fn has_client(&self, _of: &Placement, _port: i32) -> bool {
+    fn has_client(&self, _placement: &Placement, _port: i32) -> bool {
         false
     }
 
-    /// Returns a name for the containers that take an unresolved host for the same one.
-    fn realm(&self, of: &Placement) -> &str;
+    /// Returns the scope, such as a namespace, within which equal host names mean the same host.
+    fn dns_scope(&self, placement: &Placement) -> &str;
 
-    /// Returns the problem of a host that is [`HostTarget::Unlikely`], and that should lead to `meant`.
-    fn unlikely(&self, meant: &Placement, key: &str, host: &str) -> Problem;
+    /// Describes a [`HostTarget::ProbablyUndefined`] host that should resolve to `intended`.
+    fn undefined_host_problem(&self, intended: &Placement, key: &str, host: &str) -> Problem;
 }

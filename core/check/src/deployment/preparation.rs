@@ -1,4 +1,7 @@
-//! What a command does to the log directories before its node starts, against the keys of that node.
+//! Checks the `kafka-storage` calls that a container's command makes before it starts the node.
+//!
+//! Their flags are compared with the node's configuration. An unrecognised call or flag is reported
+//! as not checked.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -14,17 +17,17 @@ use zeroize::Zeroizing;
 
 use super::command::{Launch, StartMethod};
 use super::credentials;
-use super::member::FirstVoters;
+use super::member::InitialVoters;
 use crate::container::files::resolve;
 use crate::container::mounts::Mounts;
 use crate::container::programs::is_below;
-use crate::container::text::{Text, Variables};
+use crate::container::text::{PartialText, Variables};
 use crate::images::Variable;
 use crate::properties::dialect::Dialect;
 use crate::properties::node::NodeConfig;
 use crate::properties::review::Review;
 use crate::rule::{Words, declare_rules};
-use crate::shell::Call;
+use crate::shell::Invocation;
 
 declare_rules! {
     pub(super) fn cluster_id_at_each_start() {
@@ -63,7 +66,7 @@ declare_rules! {
         help: "Pass --standalone or --initial-controllers.",
     }
 
-    fn format_not_judged(what: Words) {
+    fn format_not_checked(what: Words) {
         name: "deployment/format-not-judged",
         code: NotChecked,
         severity: Note,
@@ -110,7 +113,7 @@ declare_rules! {
 }
 
 /// The flags of `kafka-storage format` that a node depends on.
-const OF_FORMAT: [&str; 15] = [
+const FORMAT_FLAGS: [&str; 15] = [
     "--add-scram",
     "--add-scram-file",
     "--cluster-id",
@@ -128,15 +131,15 @@ const OF_FORMAT: [&str; 15] = [
     "--strict",
 ];
 
-/// The flag of a format about the first voters.
+/// The flag that selects the initial voters of a dynamic quorum.
 enum VotersFlag {
     Standalone,
-    Listed(FirstVoters),
-    Joins,
+    InitialControllers(InitialVoters),
+    NoInitialControllers,
 }
 
 /// A run of `kafka-storage format`.
-pub(super) struct Format {
+pub(super) struct FormatCall {
     place: Place,
     /// The id, unless it comes from the variables.
     pub(super) cluster_id: Option<Variable>,
@@ -145,55 +148,58 @@ pub(super) struct Format {
     ignores_formatted: bool,
     quorum: Option<VotersFlag>,
     /// The value of `--add-scram-file`.
-    credentials: Option<Text>,
-    /// True if this program names first voters without `--found-until`.
-    is_unguarded: bool,
+    credentials: Option<PartialText>,
+    /// True if `krabka-format` sets initial voters without `--found-until`.
+    lacks_found_until: bool,
     /// The values of `--add-scram`.
-    scram: Vec<Text>,
+    scram: Vec<PartialText>,
     /// `--strict` and `--ignore`.
     options: RunOptions,
 }
 
-/// What the runs of `kafka-storage` in a command do.
+/// The combined effect of the `kafka-storage` calls in a command.
 #[derive(Default)]
-pub(super) struct Preparation {
-    pub(super) format: Option<Format>,
+pub(super) struct StorageCommands {
+    pub(super) format: Option<FormatCall>,
     /// True if `kafka-storage properties` writes the variables into the file of the node.
     pub(super) writes_variables: bool,
 }
 
-/// Returns the path that a tool reads.
-pub(super) fn path_in(call: &Call, path: &Text) -> Option<String> {
+/// Resolves a path argument against the working directory of the call.
+pub(super) fn resolve_argument(call: &Invocation, path: &PartialText) -> Option<String> {
     let directory = call.directory.as_deref().unwrap_or(".");
     Some(resolve(directory, path.known()?))
 }
 
-/// The flags of a tool that have not been taken yet.
-struct Flags(Vec<Text>);
+/// The arguments of a call that have not been consumed yet.
+struct RemainingFlags(Vec<PartialText>);
 
-impl Flags {
-    fn of(arguments: &[Text]) -> Self {
-        let parts = |word: &Text| match word.text.split_once('=') {
+impl RemainingFlags {
+    fn parse(arguments: &[PartialText]) -> Self {
+        let parts = |word: &PartialText| match word.text.split_once('=') {
             Some((flag, value)) if flag.starts_with("--") => {
-                Vec::from([word.part(flag), word.part(value)])
+                Vec::from([word.derive(flag), word.derive(value)])
             }
             _ => Vec::from([word.clone()]),
         };
         Self(arguments.iter().flat_map(parts).collect())
     }
 
-    /// Returns the flag of a format that a word is near to. The tool takes the beginning of a flag, and
-    /// that of a vendor may have others.
-    fn misspelt(&self) -> Option<Words> {
-        self.0.iter().filter_map(Text::known).find_map(|word| {
-            let mut known = OF_FORMAT.into_iter();
-            if !word.starts_with("--") || known.clone().any(|flag| flag.starts_with(word)) {
-                return None;
-            }
-            known
-                .find(|flag| is_within(word.as_bytes(), flag.as_bytes(), 2))
-                .map(Words)
-        })
+    /// Returns the known flag that an argument probably misspells. Other unknown flags are not
+    /// errors: `kafka-storage` accepts abbreviations, and a vendor's build may have more flags.
+    fn find_misspelt(&self) -> Option<Words> {
+        self.0
+            .iter()
+            .filter_map(PartialText::known)
+            .find_map(|word| {
+                let mut known = FORMAT_FLAGS.into_iter();
+                if !word.starts_with("--") || known.clone().any(|flag| flag.starts_with(word)) {
+                    return None;
+                }
+                known
+                    .find(|flag| is_within(word.as_bytes(), flag.as_bytes(), 2))
+                    .map(Words)
+            })
     }
 
     fn position(&self, names: &[&str]) -> Option<usize> {
@@ -202,96 +208,108 @@ impl Flags {
             .position(|word| names.contains(&word.text.as_str()))
     }
 
-    fn switch(&mut self, names: &[&str]) -> bool {
-        self.position(names).map(|at| self.0.remove(at)).is_some()
+    fn take_switch(&mut self, names: &[&str]) -> bool {
+        self.position(names)
+            .map(|index| self.0.remove(index))
+            .is_some()
     }
 
-    fn value(&mut self, names: &[&str]) -> Option<Text> {
-        let at = self.position(names)?;
-        self.0.get(at.checked_add(1)?)?;
-        self.0.remove(at);
-        Some(self.0.remove(at))
+    fn take_value(&mut self, names: &[&str]) -> Option<PartialText> {
+        let index = self.position(names)?;
+        self.0.get(index.checked_add(1)?)?;
+        self.0.remove(index);
+        Some(self.0.remove(index))
     }
 }
 
-/// Returns the variables that become keys.
-fn of_kafka(variables: &Variables) -> impl Iterator<Item = [&str; 2]> {
+/// Returns the names and values of the variables that configure Kafka.
+fn kafka_variables(variables: &Variables) -> impl Iterator<Item = [&str; 2]> {
     let all = variables
         .iter()
-        .map(|(name, assigned)| [name.as_str(), &assigned.value.text]);
+        .map(|(name, assignment)| [name.as_str(), &assignment.value.text]);
     all.filter(|[name, _]| name.starts_with("KAFKA_") || *name == "CLUSTER_ID")
 }
 
-impl Preparation {
-    /// Fails with a gap for a run that is not judged. `variables` are those of the node.
-    pub(super) fn of(launch: &Launch, variables: &Variables) -> Result<Self, ConfigFinding> {
+impl StorageCommands {
+    /// Parses the calls, and fails on an unsupported or misspelt one. `variables` is the node's
+    /// environment.
+    pub(super) fn parse(launch: &Launch, variables: &Variables) -> Result<Self, ConfigFinding> {
         let file = match &launch.start {
             StartMethod::Server(server) => server
                 .arguments
                 .first()
-                .and_then(|path| path_in(server, path)),
+                .and_then(|path| resolve_argument(server, path)),
             _ => None,
         };
-        let (mut preparation, mut of_environment) = (Self::default(), None);
+        let mut commands = Self::default();
+        let mut mismatch_note = None;
         for call in &launch.trace.storage_calls {
-            let gap = |what| ConfigFinding::new(&call.place, format_not_judged(Words(what)));
+            let not_checked =
+                |what| ConfigFinding::new(&call.place, format_not_checked(Words(what)));
             let (command, arguments) = call
                 .arguments
                 .split_first()
-                .ok_or_else(|| gap("no subcommand"))?;
-            let mut flags = Flags::of(arguments);
-            if let Some(meant) = flags.misspelt().filter(|_| *command.text == "format") {
-                return Err(ConfigFinding::new(&call.place, format_flag_misspelt(meant)));
+                .ok_or_else(|| not_checked("no subcommand"))?;
+            let mut flags = RemainingFlags::parse(arguments);
+            if let Some(suggestion) = flags.find_misspelt().filter(|_| *command.text == "format") {
+                return Err(ConfigFinding::new(
+                    &call.place,
+                    format_flag_misspelt(suggestion),
+                ));
             }
-            let reads_variables = flags.switch(&["--from-environment"]);
-            if reads_variables && !of_kafka(&call.variables).eq(of_kafka(variables)) {
-                return Err(gap("different variables from the node"));
+            let reads_variables = flags.take_switch(&["--from-environment"]);
+            if reads_variables && !kafka_variables(&call.variables).eq(kafka_variables(variables)) {
+                return Err(not_checked("different variables from the node"));
             }
-            let path = flags.value(if reads_variables {
+            let path = flags.take_value(if reads_variables {
                 &["--output"]
             } else {
                 &["--config", "-c"]
             });
-            let is_of_node =
-                file.is_some() && path.as_ref().and_then(|path| path_in(call, path)) == file;
+            let is_node_config = file.is_some()
+                && path.as_ref().and_then(|path| resolve_argument(call, path)) == file;
             match command.text.as_str() {
-                "properties" if reads_variables && is_of_node => {
-                    preparation.writes_variables = true;
+                "properties" if reads_variables && is_node_config => {
+                    commands.writes_variables = true;
                 }
                 "format"
-                    if preparation.format.is_none()
+                    if commands.format.is_none()
                         && (if reads_variables {
                             path.is_none()
                         } else {
-                            is_of_node
+                            is_node_config
                         }) =>
                 {
-                    let format = Format::of(&mut flags, &call.place, reads_variables);
-                    preparation.format = Some(format.map_err(gap)?);
-                    of_environment =
-                        reads_variables.then(|| gap("different settings from the node"));
+                    let format = FormatCall::parse(&mut flags, &call.place, reads_variables);
+                    commands.format = Some(format.map_err(not_checked)?);
+                    mismatch_note =
+                        reads_variables.then(|| not_checked("different settings from the node"));
                 }
-                _ => return Err(gap("a different subcommand or file than the node needs")),
+                _ => {
+                    return Err(not_checked(
+                        "a different subcommand or file than the node needs",
+                    ));
+                }
             }
             if !flags.0.is_empty() {
-                return Err(gap("an extra flag"));
+                return Err(not_checked("an extra flag"));
             }
         }
-        match of_environment {
-            Some(gap) if file.is_some() && !preparation.writes_variables => Err(gap),
-            _ => Ok(preparation),
+        match mismatch_note {
+            Some(not_checked) if file.is_some() && !commands.writes_variables => Err(not_checked),
+            _ => Ok(commands),
         }
     }
 
-    pub(super) fn first_voters(&self) -> Option<FirstVoters> {
+    pub(super) fn initial_voters(&self) -> Option<InitialVoters> {
         match &self.format.as_ref()?.quorum {
-            Some(VotersFlag::Listed(voters)) => Some(voters.clone()),
+            Some(VotersFlag::InitialControllers(voters)) => Some(voters.clone()),
             _ => None,
         }
     }
 
-    /// Decides the rules of a review that depend on the voters and the users of the format.
-    pub(super) fn judge_review(&self, review: &mut Review, mounts: &Mounts) {
+    /// Applies the configuration rules that depend on the initial voters and SCRAM users.
+    pub(super) fn check_bootstrap(&self, review: &mut Review, mounts: &Mounts) {
         let (Some(format), Some(config)) = (&self.format, &review.config) else {
             return;
         };
@@ -300,12 +318,12 @@ impl Preparation {
             credentials: format.known_credentials(mounts),
             has_access_control_entries: false,
         };
-        let joins = matches!(format.quorum, Some(VotersFlag::Joins));
+        let joins = matches!(format.quorum, Some(VotersFlag::NoInitialControllers));
         review.judge_deployed_format(&bootstrap, joins, &format.options, &format.place);
     }
 
     /// Compares the command with the node. `place` is the line of the command.
-    pub(super) fn judge(
+    pub(super) fn check(
         &self,
         launch: &Launch,
         config: &NodeConfig,
@@ -313,33 +331,35 @@ impl Preparation {
         mounts: &Mounts,
         place: &Place,
     ) -> Vec<ConfigFinding> {
-        let (paths, trace, mut problems) = (config.storage.paths(), &launch.trace, Vec::new());
+        let paths = config.storage.paths();
+        let trace = &launch.trace;
+        let mut problems = Vec::new();
         let is_log_directory = |path: &String| paths.contains(&resolve("/", path));
         if !trace.tested_directories.iter().all(is_log_directory) {
             problems.push(tests_other_directory());
         }
-        // A broker stops on a folder in its log directory that is no partition.
+        // A broker fails on a subdirectory of a log directory that is not a partition.
         let is_inside =
             |path: &String| !is_log_directory(path) && paths.iter().any(|log| is_below(path, log));
         if trace.created_directories.iter().any(is_inside) {
             problems.push(creates_in_log_directory());
         }
         if let Some(format) = &self.format {
-            problems.extend(format.against_quorum(config));
+            problems.extend(format.check_quorum(config));
             let file = format.credentials.as_ref();
-            problems.extend(file.and_then(|path| credentials::judge(path, mounts)));
+            problems.extend(file.and_then(|path| credentials::check(path, mounts)));
             let has_credentials = file.is_some() || !format.scram.is_empty();
             let refuses_credentials = format.options.refuses_warning(Code::CredentialsIgnored);
             if has_credentials && refuses_credentials && !config.roles.is_controller {
                 problems.push(credentials_on_broker());
             }
-            problems.extend(format.is_unguarded.then(founding_unguarded));
+            problems.extend(format.lacks_found_until.then(founding_unguarded));
             if launch.starts_only_once {
-                let is_persistent = paths.iter().any(|path| mounts.lasts(path));
-                problems.push(format.refused_rerun(is_persistent, dialect));
+                let is_persistent = paths.iter().any(|path| mounts.is_persistent(path));
+                problems.push(format.restart_problem(is_persistent, dialect));
             }
-            // The format does not get the overrides of the node.
-            let is_of_format = |word: &Text| {
+            // `--override` applies only to the server, so the format would see other values.
+            let affects_format = |word: &PartialText| {
                 [
                     "node.id=",
                     "broker.id=",
@@ -350,9 +370,12 @@ impl Preparation {
                 .iter()
                 .any(|key| word.text.contains(key))
             };
-            if matches!(&launch.start, StartMethod::Server(server) if server.arguments.iter().skip(1).any(is_of_format))
+            if let StartMethod::Server(server) = &launch.start
+                && server.arguments.iter().skip(1).any(affects_format)
             {
-                problems.push(format_not_judged(Words("different settings from the node")));
+                problems.push(format_not_checked(Words(
+                    "different settings from the node",
+                )));
             }
         }
         let place = self.format.as_ref().map_or(place, |format| &format.place);
@@ -363,13 +386,17 @@ impl Preparation {
     }
 }
 
-impl Format {
-    /// Fails with the subject of a gap.
-    fn of(flags: &mut Flags, place: &Place, reads_variables: bool) -> Result<Self, &'static str> {
+impl FormatCall {
+    /// Consumes the flags of a format. The error is the description for a "not checked" note.
+    fn parse(
+        flags: &mut RemainingFlags,
+        place: &Place,
+        reads_variables: bool,
+    ) -> Result<Self, &'static str> {
         const UNKNOWN_ID: &str = "a cluster id that these files do not define";
-        let ignores_formatted = flags.switch(&["--ignore-formatted", "-g"]);
-        let given_id = flags.value(&["--cluster-id", "-t"]);
-        let generates_cluster_id = given_id.as_ref().is_some_and(Text::is_random);
+        let ignores_formatted = flags.take_switch(&["--ignore-formatted", "-g"]);
+        let given_id = flags.take_value(&["--cluster-id", "-t"]);
+        let generates_cluster_id = given_id.as_ref().is_some_and(PartialText::is_random);
         let cluster_id = match given_id {
             Some(_) if generates_cluster_id => {
                 Some(Variable::at(place.clone(), "--cluster-id".into(), None))
@@ -382,31 +409,35 @@ impl Format {
             None if reads_variables => None,
             None => return Err(UNKNOWN_ID),
         };
-        let quorum = if let Some(list) = flags.value(&["--initial-controllers", "-I"]) {
+        let quorum = if let Some(list) = flags.take_value(&["--initial-controllers", "-I"]) {
             let voters = list
                 .known()
-                .and_then(|list| FirstVoters::parse(list, place));
-            Some(VotersFlag::Listed(
+                .and_then(|list| InitialVoters::parse(list, place));
+            Some(VotersFlag::InitialControllers(
                 voters.ok_or("initial controllers that cannot be parsed")?,
             ))
-        } else if flags.switch(&["--standalone", "-s"]) {
+        } else if flags.take_switch(&["--standalone", "-s"]) {
             Some(VotersFlag::Standalone)
         } else {
             flags
-                .switch(&["--no-initial-controllers", "-N"])
-                .then_some(VotersFlag::Joins)
+                .take_switch(&["--no-initial-controllers", "-N"])
+                .then_some(VotersFlag::NoInitialControllers)
         };
-        let scram = core::iter::from_fn(|| flags.value(&["--add-scram", "-S"])).collect();
-        // Only this program has these flags, and `--from-environment` shows that it runs.
-        let (mut credentials, mut is_unguarded) = (None, false);
+        let scram = core::iter::from_fn(|| flags.take_value(&["--add-scram", "-S"])).collect();
+        // Only `krabka-format` has these flags. `--from-environment` shows that it is the tool.
+        let mut credentials = None;
+        let mut lacks_found_until = false;
         let mut options = RunOptions::default();
         if reads_variables {
-            credentials = flags.value(&["--add-scram-file"]);
-            let founds = matches!(quorum, Some(VotersFlag::Standalone | VotersFlag::Listed(_)));
-            is_unguarded = flags.value(&["--found-until"]).is_none() && founds;
-            flags.value(&["--replaced-nodes"]);
-            options.strict = flags.switch(&["--strict"]);
-            while let Some(list) = flags.value(&["--ignore"]) {
+            credentials = flags.take_value(&["--add-scram-file"]);
+            let sets_voters = matches!(
+                quorum,
+                Some(VotersFlag::Standalone | VotersFlag::InitialControllers(_))
+            );
+            lacks_found_until = flags.take_value(&["--found-until"]).is_none() && sets_voters;
+            flags.take_value(&["--replaced-nodes"]);
+            options.strict = flags.take_switch(&["--strict"]);
+            while let Some(list) = flags.take_value(&["--ignore"]) {
                 for name in list.known().unwrap_or_default().split(',') {
                     let code = Code::from_name(name);
                     options
@@ -422,44 +453,44 @@ impl Format {
             ignores_formatted,
             quorum,
             credentials,
-            is_unguarded,
+            lacks_found_until,
             scram,
             options,
         })
     }
 
-    /// Returns why the command ends at its second start.
-    fn refused_rerun(&self, is_persistent: bool, dialect: Dialect) -> Problem {
+    /// Explains why the command exits on a restart.
+    fn restart_problem(&self, is_persistent: bool, dialect: Dialect) -> Problem {
         if self.generates_cluster_id && is_persistent && dialect.compares_ids() {
             cluster_id_at_each_start()
         } else if self.generates_cluster_id && self.ignores_formatted {
-            format_not_judged(Words("a new cluster id at each start"))
+            format_not_checked(Words("a new cluster id at each start"))
         } else if is_persistent {
             formats_only_once()
         } else {
-            format_not_judged(Words("no --ignore-formatted"))
+            format_not_checked(Words("no --ignore-formatted"))
         }
     }
 
     fn voter_ports(&self, config: &NodeConfig) -> BTreeMap<i32, u16> {
         match &self.quorum {
-            None | Some(VotersFlag::Joins) => BTreeMap::new(),
+            None | Some(VotersFlag::NoInitialControllers) => BTreeMap::new(),
             Some(VotersFlag::Standalone) => {
                 let own = config.configured_quorum().own;
                 own.map(|own| (config.node_id.get(), own.port))
                     .into_iter()
                     .collect()
             }
-            Some(VotersFlag::Listed(first)) => {
-                let voters = first.voters.iter();
+            Some(VotersFlag::InitialControllers(initial)) => {
+                let voters = initial.voters.iter();
                 voters.map(|(id, address)| (*id, address.port)).collect()
             }
         }
     }
 
-    /// Returns `None` if a credential comes from a place that these files do not show.
+    /// Returns the SCRAM credentials, or `None` if any cannot be read from the input files.
     fn known_credentials(&self, mounts: &Mounts) -> Option<Vec<ScramSpecification>> {
-        let parse = |text: &Text| ScramSpecification::parse(text.known()?).ok();
+        let parse = |text: &PartialText| ScramSpecification::parse(text.known()?).ok();
         let mut known: Vec<ScramSpecification> =
             self.scram.iter().map(parse).collect::<Option<_>>()?;
         if let Some(path) = &self.credentials {
@@ -468,21 +499,22 @@ impl Format {
         Some(known)
     }
 
-    fn against_quorum(&self, config: &NodeConfig) -> Option<Problem> {
-        let (is_controller, is_static) = (config.roles.is_controller, config.quorum.is_static());
-        let fits = match &self.quorum {
+    fn check_quorum(&self, config: &NodeConfig) -> Option<Problem> {
+        let is_controller = config.roles.is_controller;
+        let is_static = config.quorum.is_static();
+        let is_consistent = match &self.quorum {
             None if is_controller && !is_static => return Some(format_without_voters()),
             None => true,
-            // Whether a tool takes a flag beside static voters depends on its release.
+            // Whether a quorum flag is allowed with static voters depends on the Kafka version.
             Some(_) if is_static => false,
-            Some(VotersFlag::Joins) => !is_controller,
+            Some(VotersFlag::NoInitialControllers) => !is_controller,
             Some(VotersFlag::Standalone) => is_controller && !config.quorum.names_several(),
-            Some(VotersFlag::Listed(first)) => {
-                is_controller && first.voters.contains_key(&config.node_id.get())
+            Some(VotersFlag::InitialControllers(initial)) => {
+                is_controller && initial.voters.contains_key(&config.node_id.get())
             }
         };
-        (!fits).then(|| {
-            format_not_judged(Words(
+        (!is_consistent).then(|| {
+            format_not_checked(Words(
                 "a quorum flag that may not match the \
                                                  configuration",
             ))

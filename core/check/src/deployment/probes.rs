@@ -1,4 +1,4 @@
-//! Whether a probe or a health check asks a port on which the node answers.
+//! Checks that a Kubernetes probe or a Compose health check connects to a port that answers.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::voters::reach::{is_loopback, is_own_machine};
 
-use super::instance::Instance;
+use super::instance::ContainerSpec;
 use super::member::Member;
 use super::network::{HostTarget, Network};
 use crate::image_table::Image;
@@ -71,28 +71,30 @@ declare_rules! {
     }
 }
 
-/// The parts of the names of the variables that open a port beside the listeners.
-const OPENING_A_PORT: [&str; 6] = ["JMX", "OPTS", "OPTIONS", "EXTRA_ARGS", "HTTP", "REST"];
+/// Substrings of the names of variables that may open a port other than a Kafka listener.
+const PORT_VARIABLE_PARTS: [&str; 6] = ["JMX", "OPTS", "OPTIONS", "EXTRA_ARGS", "HTTP", "REST"];
 
 /// The port of the REST proxy in `confluent-local`, and that of the HTTP server in `cp-server`.
-const OF_CONFLUENT: [i32; 2] = [8082, 8090];
+const CONFLUENT_HTTP_PORTS: [i32; 2] = [8082, 8090];
 
-/// Returns the ports on which a container may listen beside Kafka's listeners: each number in the
-/// options of Java and its agents. Returns `None` if such an option is not known.
-pub(crate) fn other_ports(instance: &Instance) -> Option<BTreeSet<i32>> {
+/// Returns the ports that a container may open in addition to Kafka's listeners. Every number in
+/// the JVM and agent options counts. Returns `None` if such an option has an unknown value.
+pub(crate) fn auxiliary_ports(instance: &ContainerSpec) -> Option<BTreeSet<i32>> {
     let mut ports = BTreeSet::new();
     let image = instance.reference.map(|reference| reference.image);
     if matches!(image, Some(Image::ConfluentServer | Image::ConfluentLocal)) {
-        ports.extend(OF_CONFLUENT);
+        ports.extend(CONFLUENT_HTTP_PORTS);
     }
-    for (name, assigned) in &instance.variables {
-        if OPENING_A_PORT.iter().any(|part| name.contains(part)) && !name.contains("HOSTNAME") {
-            ports.extend(numbers(assigned.value.known()?));
+    for (name, assignment) in &instance.variables {
+        if PORT_VARIABLE_PARTS.iter().any(|part| name.contains(part)) && !name.contains("HOSTNAME")
+        {
+            ports.extend(numbers(assignment.value.known()?));
         }
     }
     for argument in &instance.command {
         let lines = argument.value.text.lines();
-        let opening = lines.filter(|line| OPENING_A_PORT.iter().any(|part| line.contains(part)));
+        let opening =
+            lines.filter(|line| PORT_VARIABLE_PARTS.iter().any(|part| line.contains(part)));
         ports.extend(opening.flat_map(numbers));
     }
     Some(ports)
@@ -103,36 +105,37 @@ fn numbers(text: &str) -> impl Iterator<Item = i32> {
     digits.filter_map(|number| Some(number.parse::<u16>().ok()?.into()))
 }
 
-/// What a probe says to the port.
+/// The protocol that a probe uses.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Speaks {
-    /// It only connects.
-    Nothing,
+pub(crate) enum ProbeProtocol {
+    /// Only opens a connection.
+    Tcp,
     Http,
-    /// It asks a broker, with one of Kafka's tools.
+    /// Sends a broker request with one of Kafka's tools.
     Kafka,
 }
 
 /// The connection that a probe makes.
-pub(crate) struct Probe {
+pub(crate) struct ProbeConnection {
     /// The host, or `None` for the address of the container.
     pub(crate) host: Option<String>,
     pub(crate) port: i32,
-    pub(crate) speaks: Speaks,
+    pub(crate) protocol: ProbeProtocol,
     /// True if the probe fails whenever this connection does.
     pub(crate) is_decisive: bool,
 }
 
-/// Why a probe gets no answer.
-pub(crate) struct Failure {
+/// The reason why a probe gets no answer.
+pub(crate) struct ProbeFailure {
     pub(crate) cause: Problem,
+    /// False if the probe may still pass.
     pub(crate) is_certain: bool,
 }
 
-impl Probe {
+impl ProbeConnection {
     /// Finds the connection in a command: `--bootstrap-server HOST:PORT`, `nc -z HOST PORT`,
     /// `/dev/tcp/HOST/PORT`, or `http://HOST:PORT` for `curl` or `wget`.
-    pub(crate) fn of_command(command: &str) -> Option<Self> {
+    pub(crate) fn from_command(command: &str) -> Option<Self> {
         let command = command.trim();
         let command = command.strip_suffix("|| exit 1").unwrap_or(command);
         if command.contains("|| true") || command.contains("|| exit 0") {
@@ -140,58 +143,59 @@ impl Probe {
         }
         let words = command.split(|next: char| next.is_whitespace() || "'\";=<>".contains(next));
         let words: Vec<&str> = words.filter(|word| !word.is_empty()).collect();
-        let (Address { host, port }, speaks) = connection(&words)?;
+        let (Address { host, port }, protocol) = find_connection(&words)?;
         Some(Self {
             host: Some(host),
             port: port.into(),
-            speaks,
+            protocol,
             is_decisive: !command.contains(['|', ';', '!', '\n', '(', '`']),
         })
     }
 
-    /// Returns why the node does not answer. `is_alone` is false if another container may listen on
-    /// the same addresses.
+    /// Returns why the connection fails, if it does. `is_alone` is false if another container
+    /// shares the network namespace, and so may answer instead.
     pub(crate) fn failure(
         &self,
         member: &Member,
         is_alone: bool,
         network: &dyn Network,
-    ) -> Option<Failure> {
+    ) -> Option<ProbeFailure> {
         let failure = |cause, is_certain| {
-            Some(Failure {
+            Some(ProbeFailure {
                 cause,
                 is_certain: is_certain && self.is_decisive,
             })
         };
         let is_local = self.host.as_deref().is_some_and(is_own_machine);
         if let Some(host) = self.host.as_deref().filter(|_| !is_local) {
-            match member.find(host, None, network) {
+            match member.resolve_host(host, None, network) {
                 HostTarget::Direct(machine) if machine == member.placement.machine => {}
-                HostTarget::Nothing => return failure(probed_host_unknown(host), false),
+                HostTarget::Undefined => return failure(probed_host_unknown(host), false),
                 _ => return None,
             }
         }
         let listeners = &member.config().listeners;
-        let Some(listener) = (listeners.bound.iter()).find(|bound| bound.port == self.port) else {
-            let is_of_kafka = self.speaks == Speaks::Kafka;
-            if !is_of_kafka && (!is_alone || member.may_open(self.port)) {
+        let Some(listener) = listeners.bound.iter().find(|bound| bound.port == self.port) else {
+            let is_kafka_request = self.protocol == ProbeProtocol::Kafka;
+            if !is_kafka_request && (!is_alone || member.may_use_auxiliary_port(self.port)) {
                 return None;
             }
             return failure(probed_port_closed(self.port), is_alone);
         };
-        let (name, host) = (listener.name.as_str(), listener.host.as_str());
+        let name = listener.name.as_str();
+        let host = listener.host.as_str();
         let is_on_own_address = !host.is_empty() && !is_own_machine(host) && !is_unknown_host(host);
         if (is_local && is_on_own_address) || (!is_local && is_loopback(host)) {
             return failure(probed_other_interface(name, host), is_alone);
         }
-        match self.speaks {
-            Speaks::Nothing => None,
-            Speaks::Http => failure(probed_with_http(name), true),
-            Speaks::Kafka if !member.broker_listens_on(self.port) => {
+        match self.protocol {
+            ProbeProtocol::Tcp => None,
+            ProbeProtocol::Http => failure(probed_with_http(name), true),
+            ProbeProtocol::Kafka if !member.broker_listens_on(self.port) => {
                 failure(probed_controller(name), true)
             }
-            // The tool goes on to the advertised address, but not each tool needs an answer there.
-            Speaks::Kafka => {
+            // The tool then connects to the advertised address, but not every tool needs an answer.
+            ProbeProtocol::Kafka => {
                 let advertised = listeners.of_broker().find(|own| own.name == name)?;
                 if !is_alone
                     || !is_own_machine(&advertised.host)
@@ -205,20 +209,20 @@ impl Probe {
     }
 }
 
-fn connection(mut words: &[&str]) -> Option<(Address, Speaks)> {
+fn find_connection(mut words: &[&str]) -> Option<(Address, ProbeProtocol)> {
     let address = |host: &str, port: &str| Address::parse(&[host, ":", port].concat());
     while let [word, rest @ ..] = words {
         if let ("--bootstrap-server", [servers, ..]) = (*word, rest) {
             // Any server of a list may answer, and a list does not parse.
-            return Some((Address::parse(servers)?, Speaks::Kafka));
+            return Some((Address::parse(servers)?, ProbeProtocol::Kafka));
         }
         if let Some(path) = word.strip_prefix("/dev/tcp/") {
             let (host, port) = path.split_once('/')?;
-            return Some((address(host, port)?, Speaks::Nothing));
+            return Some((address(host, port)?, ProbeProtocol::Tcp));
         }
         if matches!(*word, "curl" | "wget") {
             let url = rest.iter().find_map(|word| word.strip_prefix("http://"))?;
-            return Some((Address::parse(url.split('/').next()?)?, Speaks::Http));
+            return Some((Address::parse(url.split('/').next()?)?, ProbeProtocol::Http));
         }
         if *word == "nc" {
             // `-w` has a number as its value.
@@ -226,7 +230,7 @@ fn connection(mut words: &[&str]) -> Option<(Address, Speaks)> {
             let mut operands = rest.iter().skip_while(is_option);
             return Some((
                 address(operands.next()?, operands.next()?)?,
-                Speaks::Nothing,
+                ProbeProtocol::Tcp,
             ));
         }
         words = rest;

@@ -1,4 +1,7 @@
-//! Whether each host that a node names leads to the container that is meant.
+//! Checks that the hosts in a node's configuration resolve to the intended containers.
+//!
+//! This covers the voters, the bootstrap servers and the bind addresses in `listeners`. A *machine*
+//! is a network namespace: a container, a pod, or the host.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -8,7 +11,7 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::voters::reach::{is_loopback, is_own_machine};
 
-use super::member::{FirstVoters, Member, NamedController};
+use super::member::{ControllerAddress, InitialVoters, Member};
 use super::network::{HOST_MACHINE, HostTarget, Network};
 use crate::cluster::missing::voter_not_given;
 use crate::cluster::servers::{self, ServerPort};
@@ -123,14 +126,15 @@ declare_rules! {
     }
 }
 
-/// A rule about a broker, which also gets another broker of its cluster.
-pub(super) type BrokerRule = fn(&Reach<'_>, &Member, Option<&Member>) -> Option<ConfigFinding>;
+/// A rule that checks a broker, given any other broker of its cluster.
+pub(super) type BrokerRule =
+    fn(&Reachability<'_>, &Member, Option<&Member>) -> Option<ConfigFinding>;
 
-/// The nodes of one cluster.
-pub(super) struct Reach<'a> {
+/// The nodes of one cluster, indexed for the reachability rules.
+pub(super) struct Reachability<'a> {
     members: &'a [Member],
     pub(super) network: &'a dyn Network,
-    /// True if a container without a result may be a node. It has a finding of its own.
+    /// True if an unchecked container, which is reported separately, may be a node.
     has_unknown_nodes: bool,
     by_machine: BTreeMap<&'a str, &'a Member>,
     /// The ports of the controller listeners on each machine.
@@ -139,13 +143,14 @@ pub(super) struct Reach<'a> {
     controllers: BTreeMap<i32, Option<&'a Member>>,
 }
 
-impl<'a> Reach<'a> {
+impl<'a> Reachability<'a> {
     pub(super) fn new(
         members: &'a [Member],
         network: &'a dyn Network,
         has_unknown_nodes: bool,
     ) -> Self {
-        let (mut by_machine, mut controllers) = (BTreeMap::new(), BTreeMap::new());
+        let mut by_machine = BTreeMap::new();
+        let mut controllers = BTreeMap::new();
         let mut controller_ports = BTreeMap::<_, Vec<i32>>::new();
         for member in members {
             by_machine.insert(&*member.placement.machine, member);
@@ -170,117 +175,135 @@ impl<'a> Reach<'a> {
         }
     }
 
-    /// `is_whole` is true if a voter that is no member is a fault, which another rule finds.
-    pub(super) fn findings(&self, is_whole: bool, advertised: BrokerRule) -> Vec<ConfigFinding> {
+    /// Checks every node. `is_complete` is true if all nodes of the cluster are known, in which
+    /// case another rule reports a missing voter.
+    pub(super) fn check(
+        &self,
+        is_complete: bool,
+        check_advertised: BrokerRule,
+    ) -> Vec<ConfigFinding> {
         let is_broker = |member: &&Member| member.config().roles.is_broker;
         let brokers: Vec<&Member> = self.members.iter().filter(is_broker).take(2).collect();
-        let mut found = self.first_ports();
+        let mut findings = self.check_initial_ports();
         for member in self.members {
-            // One is enough: the addresses of a list are alike.
-            let named = member.controllers();
-            let named = named.filter_map(|named| self.controller(member, named, is_whole));
-            let named = named.min_by_key(|found| found.severity().is_note());
-            let of_controllers = match self.bootstrap_servers(member) {
-                Some(fault) if !fault.severity().is_note() => Some(fault),
-                gap => named.or(gap),
+            // Report one address only: those of one list usually share a mistake.
+            let address_finding = member
+                .controllers()
+                .filter_map(|controller| self.check_controller(member, controller, is_complete))
+                .min_by_key(|finding| finding.severity().is_note());
+            let controller_finding = match self.check_bootstrap_servers(member) {
+                Some(error) if !error.severity().is_note() => Some(error),
+                note => address_finding.or(note),
             };
-            let earlier = of_controllers.as_ref().map(ConfigFinding::code);
-            found.extend(of_controllers);
-            found.extend(servers::judge_ports(&member.node, &|server| {
+            let earlier = controller_finding.as_ref().map(ConfigFinding::code);
+            findings.extend(controller_finding);
+            findings.extend(servers::judge_ports(&member.node, &|server| {
                 self.server_port(member, server)
             }));
             let mut bound = member.config().listeners.bound.iter();
-            found.extend(bound.find_map(|listener| self.bound(member, listener)));
-            let on_loopback = self.bound_to_loopback(member, &brokers);
-            found.extend(on_loopback.or_else(|| self.misses_own_controller(member)));
+            findings.extend(bound.find_map(|listener| self.check_bind_host(member, listener)));
+            let on_loopback = self.check_loopback_bind(member, &brokers);
+            findings.extend(on_loopback.or_else(|| self.check_own_controller(member)));
             if member.config().roles.is_broker {
                 let mut others = brokers.iter().copied();
                 let follower = others.find(|other| !core::ptr::eq(*other, member));
-                // A wrong name is often wrong for the controllers too.
+                // Skip a finding that probably repeats the one about the controllers.
                 let is_new =
                     |code: Code| earlier.is_none_or(|other| other != code && !code.is_note());
-                let advertised = advertised(self, member, follower);
-                found.extend(advertised.filter(|found| is_new(found.code())));
+                let advertised = check_advertised(self, member, follower);
+                findings.extend(advertised.filter(|finding| is_new(finding.code())));
             }
         }
-        found
+        findings
     }
 
     /// Returns the node on a machine.
-    pub(super) fn on(&self, machine: &str) -> Option<&'a Member> {
+    pub(super) fn member_on(&self, machine: &str) -> Option<&'a Member> {
         self.by_machine.get(machine).copied()
     }
 
-    /// Returns what is wrong with a host that should lead to `meant`.
-    pub(super) fn misleads(
+    /// Reports a host that resolves to `target`, but should resolve to `intended`.
+    pub(super) fn check_target(
         &self,
         key: &str,
         host: &str,
-        found: &HostTarget,
-        meant: &Member,
+        target: &HostTarget,
+        intended: &Member,
     ) -> Option<Problem> {
-        match found {
-            HostTarget::Nothing => Some(host_unknown(key, host, meant.node.name())),
-            HostTarget::Unlikely => Some(self.network.unlikely(&meant.placement, key, host)),
+        match target {
+            HostTarget::Undefined => Some(host_unknown(key, host, intended.node.name())),
+            HostTarget::ProbablyUndefined => Some(self.network.undefined_host_problem(
+                &intended.placement,
+                key,
+                host,
+            )),
             HostTarget::OtherNetwork(_) => Some(no_common_network(key, host)),
             HostTarget::Direct(machine) | HostTarget::Forwarded(machine) => {
-                // Another container than a node may be a proxy.
-                let (name, other) = (meant.node.name(), self.on(machine)?.node.name());
-                (*machine != meant.placement.machine).then(|| host_of_other(key, host, other, name))
+                // A container that is not a node may be a proxy.
+                let name = intended.node.name();
+                let other = self.member_on(machine)?.node.name();
+                (*machine != intended.placement.machine)
+                    .then(|| host_of_other(key, host, other, name))
             }
             HostTarget::Several
             | HostTarget::NoSuchReplica
-            | HostTarget::Outside
-            | HostTarget::Elsewhere => None,
+            | HostTarget::External
+            | HostTarget::Exempt => None,
         }
     }
 
-    /// Returns the gap of a host that should lead to a node, if the files do not show that it does.
-    pub(super) fn unproven(&self, key: &str, host: &str, found: &HostTarget) -> Option<Problem> {
-        match found {
+    /// Returns a "not checked" note unless the input files show that the host leads to a node.
+    pub(super) fn note_if_unverified(
+        &self,
+        key: &str,
+        host: &str,
+        target: &HostTarget,
+    ) -> Option<Problem> {
+        match target {
             HostTarget::Direct(machine) | HostTarget::Forwarded(machine) => {
-                let is_explained = self.on(machine).is_some()
+                let is_explained = self.member_on(machine).is_some()
                     || self.has_unknown_nodes
                     || self.network.outside().has(host);
                 (!is_explained).then(|| host_of_no_node(key, host))
             }
-            HostTarget::Several | HostTarget::Elsewhere => None,
+            HostTarget::Several | HostTarget::Exempt => None,
             _ => Some(host_not_given(key, host)),
         }
     }
 
-    /// Each node connects to a voter at the address in its own list (`KafkaNetworkChannel`). So does
-    /// the broker of a sole voter.
-    fn controller(
+    /// Checks one controller address. Each node connects to a voter at the address in its own list
+    /// (`KafkaNetworkChannel`), even the broker of a single combined node.
+    fn check_controller(
         &self,
         member: &Member,
-        named: NamedController<'_>,
-        is_whole: bool,
+        controller: ControllerAddress<'_>,
+        is_complete: bool,
     ) -> Option<ConfigFinding> {
-        let NamedController { id, address, key } = named;
-        let (host, found) = (address.host.as_str(), member.reach(address, self.network));
+        let ControllerAddress { id, address, key } = controller;
+        let host = address.host.as_str();
+        let target = member.resolve(address, self.network);
         let may_lack_nodes = !self.has_unknown_nodes && !self.network.outside().has(host);
-        let problem = match id.map(|id| (id, self.controllers.get(&id))) {
-            Some((_, Some(Some(_)))) if found == HostTarget::Several => {
-                voter_among_containers(key, host)
-            }
-            Some((_, Some(Some(voter)))) => (self.misleads(key, host, &found, voter))
-                .or_else(|| self.unproven(key, host, &found))?,
-            Some((id, None)) if may_lack_nodes && !(is_whole && is_counted(key, &found)) => {
-                voter_not_given(id, host)
-            }
-            Some(_) => return None,
-            // The list of voters wins.
+        let problem = match id {
+            Some(id) => match self.controllers.get(&id) {
+                Some(Some(_)) if target == HostTarget::Several => voter_among_containers(key, host),
+                Some(Some(voter)) => self
+                    .check_target(key, host, &target, voter)
+                    .or_else(|| self.note_if_unverified(key, host, &target))?,
+                None if is_complete && is_reported_as_missing(key, &target) => return None,
+                None if may_lack_nodes => voter_not_given(id, host),
+                _ => return None,
+            },
+            // A static quorum ignores the bootstrap servers.
             None if member.config().quorum.is_static() => return None,
             None if self.controllers.is_empty() && may_lack_nodes => controller_not_given(host),
-            None => self.unproven(key, host, &found)?,
+            None => self.note_if_unverified(key, host, &target)?,
         };
         Some(ConfigFinding::new(&member.place(key), problem))
     }
 
     fn server_port(&self, member: &Member, server: &Address) -> ServerPort {
-        let node = match member.reach(server, self.network) {
-            HostTarget::Direct(machine) => self.on(&machine),
+        let node = match member.resolve(server, self.network) {
+            HostTarget::Direct(machine) => self.member_on(&machine),
             _ if is_own_machine(&server.host) => Some(member),
             _ => None,
         };
@@ -290,52 +313,55 @@ impl<'a> Reach<'a> {
         };
         match self.controller_ports.get(&**machine) {
             Some(ports) if ports.contains(&port) => ServerPort::MayBeOpen,
-            // `localhost` among containers has a finding of its own.
+            // Another rule reports `localhost` as the address of another container.
             None if is_own_machine(&server.host) => ServerPort::MayBeOpen,
             _ if self.has_unknown_nodes || &**machine == HOST_MACHINE => ServerPort::OfNoController,
             _ => ServerPort::Closed,
         }
     }
 
-    /// A candidate asks a voter at the port with which it was formatted. A voter with a wrong one can
-    /// still win the first election, and the leader then records the right port.
-    fn first_ports(&self) -> Vec<ConfigFinding> {
+    /// Checks the ports of the initial voters, to which candidates send their vote requests.
+    ///
+    /// This is an error only if all ports are wrong. A voter with a wrong port can still win the
+    /// first election, and the leader then records the right port.
+    fn check_initial_ports(&self) -> Vec<ConfigFinding> {
         let wrong = self.members.iter().filter_map(|member| {
-            let first = member.first_voters.as_ref()?;
-            Some((first, self.first_port(member, first)?))
+            let initial = member.initial_voters.as_ref()?;
+            Some((initial, self.check_initial_port(member, initial)?))
         });
-        let wrong: Vec<(&FirstVoters, Problem)> = wrong.collect();
-        let finding = |(first, problem): &(&FirstVoters, Problem)| {
-            if wrong.len() > 1 && wrong.len() >= first.voters.len() {
-                return ConfigFinding::new(&first.place, all_first_ports_differ(problem));
+        let wrong: Vec<(&InitialVoters, Problem)> = wrong.collect();
+        let finding = |(initial, problem): &(&InitialVoters, Problem)| {
+            if wrong.len() > 1 && wrong.len() >= initial.voters.len() {
+                return ConfigFinding::new(&initial.place, all_first_ports_differ(problem));
             }
-            ConfigFinding::new(&first.place, problem.clone())
+            ConfigFinding::new(&initial.place, problem.clone())
         };
         wrong.iter().map(finding).collect()
     }
 
-    fn first_port(&self, member: &Member, first: &FirstVoters) -> Option<Problem> {
+    fn check_initial_port(&self, member: &Member, initial: &InitialVoters) -> Option<Problem> {
         let config = member.config();
-        let listed = first.voters.get(&config.node_id.get())?.port;
+        let listed = initial.voters.get(&config.node_id.get())?.port;
         let name = config.listeners.of_quorum()?;
         let port = member.bound_port(&name)?;
         (port != i32::from(listed) && self.is_reached_directly(member))
             .then(|| first_port_differs(listed, &name, port))
     }
 
-    /// A broker finds a dynamic quorum only through a bootstrap server (`RequestManager`).
-    fn bootstrap_servers(&self, member: &Member) -> Option<ConfigFinding> {
+    /// Reports a broker for which no bootstrap server resolves. It has no other way to find a
+    /// dynamic quorum (`RequestManager`).
+    fn check_bootstrap_servers(&self, member: &Member) -> Option<ConfigFinding> {
         let config = member.config();
         if config.roles.is_controller || config.quorum.is_static() {
             return None;
         }
         let controller = self.controllers.values().flatten().next()?;
         let mut problems = config.quorum.bootstrap_servers.iter().map(|server| {
-            let found = member.reach(server, self.network);
-            if matches!(found, HostTarget::Direct(_) | HostTarget::Forwarded(_)) {
+            let target = member.resolve(server, self.network);
+            if matches!(target, HostTarget::Direct(_) | HostTarget::Forwarded(_)) {
                 return None;
             }
-            self.misleads(BOOTSTRAP_SERVERS, &server.host, &found, controller)
+            self.check_target(BOOTSTRAP_SERVERS, &server.host, &target, controller)
         });
         let first = problems.next()??;
         let place = member.place(BOOTSTRAP_SERVERS);
@@ -344,47 +370,48 @@ impl<'a> Reach<'a> {
 
     /// A node stops if it cannot resolve the host of a listener, or if the address is not its own
     /// (`Acceptor.openServerSocket`).
-    fn bound(&self, member: &Member, listener: &Listener) -> Option<ConfigFinding> {
+    fn check_bind_host(&self, member: &Member, listener: &Listener) -> Option<ConfigFinding> {
         let Listener { name, host, .. } = listener;
-        let problem = match member.find(host, None, self.network) {
+        let problem = match member.resolve_host(host, None, self.network) {
             HostTarget::Direct(machine) if machine == member.placement.machine => return None,
-            HostTarget::Direct(_) | HostTarget::OtherNetwork(_) | HostTarget::Nothing => {
+            HostTarget::Direct(_) | HostTarget::OtherNetwork(_) | HostTarget::Undefined => {
                 listener_host_foreign(name, host)
             }
-            HostTarget::Unlikely | HostTarget::NoSuchReplica => {
-                self.network.unlikely(&member.placement, LISTENERS, host)
-            }
-            // A container in the network of the host has the names of the machine.
-            HostTarget::Outside if &*member.placement.machine != HOST_MACHINE => {
+            HostTarget::ProbablyUndefined | HostTarget::NoSuchReplica => self
+                .network
+                .undefined_host_problem(&member.placement, LISTENERS, host),
+            // A container on the host network can bind to the host's names.
+            HostTarget::External if &*member.placement.machine != HOST_MACHINE => {
                 listener_host_not_given(name, host)
             }
             HostTarget::Forwarded(_)
             | HostTarget::Several
-            | HostTarget::Outside
-            | HostTarget::Elsewhere => {
+            | HostTarget::External
+            | HostTarget::Exempt => {
                 return None;
             }
         };
         Some(member.node.finding(LISTENERS, problem))
     }
 
-    /// No other container reaches a listener on the loopback interface.
-    fn bound_to_loopback(&self, member: &Member, brokers: &[&Member]) -> Option<ConfigFinding> {
-        let (config, machine) = (member.config(), &member.placement.machine);
+    /// Reports a listener that other containers need, but that binds to the loopback interface.
+    fn check_loopback_bind(&self, member: &Member, brokers: &[&Member]) -> Option<ConfigFinding> {
+        let config = member.config();
+        let machine = &member.placement.machine;
         let is_elsewhere = |other: &&Member| other.placement.machine != *machine;
-        let of_quorum = config.listeners.of_quorum();
+        let quorum_listener = config.listeners.of_quorum();
         let is_needed = |listener: &&Listener| {
-            if config.roles.is_controller && of_quorum.as_ref() == Some(&listener.name) {
+            if config.roles.is_controller && quorum_listener.as_ref() == Some(&listener.name) {
                 return self.by_machine.len() > 1 && self.is_reached_directly(member);
             }
             listener.name == config.inter_broker_listener && brokers.iter().any(is_elsewhere)
         };
         let mut bound = config.listeners.bound.iter();
         let listener = bound.find(|it| is_loopback(&it.host) && is_needed(it))?;
-        // A list with `localhost` in it has a finding of its own.
+        // Another rule reports `localhost` in these lists.
         let mut controllers = member
             .controllers()
-            .map(|named| named.address.host.as_str());
+            .map(|controller| controller.address.host.as_str());
         let advertised = config
             .listeners
             .advertised
@@ -398,33 +425,35 @@ impl<'a> Reach<'a> {
         Some(member.node.finding(LISTENERS, problem))
     }
 
-    /// The broker of a sole voter connects to the voter's host too, whose name has no loopback address.
-    fn misses_own_controller(&self, member: &Member) -> Option<ConfigFinding> {
+    /// Reports a single combined node whose controller binds to loopback, while its broker connects
+    /// to that controller by the container's name.
+    fn check_own_controller(&self, member: &Member) -> Option<ConfigFinding> {
         let config = member.config();
         let own = config.quorum.voters.get(&config.node_id.get())?;
-        let listener = member.bound(&config.listeners.of_quorum()?)?;
-        let is_by_name =
-            member.reach(own, self.network) == HostTarget::Direct(member.placement.machine.clone());
+        let listener = member.bound_listener(&config.listeners.of_quorum()?)?;
+        let is_by_name = member.resolve(own, self.network)
+            == HostTarget::Direct(member.placement.machine.clone());
         let is_sole = self.by_machine.len() == 1 && config.roles.is_broker;
         let problem = || listener_on_loopback(&listener.name, &listener.host);
         (is_sole && is_by_name && is_loopback(&listener.host))
             .then(|| member.node.finding(LISTENERS, problem()))
     }
 
-    /// Returns whether the other nodes connect to a port of this voter itself, not to a forwarded one.
+    /// Returns whether the other nodes connect to a port of this voter itself, not to a forwarded
+    /// one.
     pub(super) fn is_reached_directly(&self, voter: &Member) -> bool {
         let id = Some(voter.config().node_id.get());
-        let mut own = voter.controllers().filter(|named| named.id == id);
-        own.all(|NamedController { address, .. }| {
-            let found = voter.reach(address, self.network);
+        let mut own = voter.controllers().filter(|controller| controller.id == id);
+        own.all(|ControllerAddress { address, .. }| {
+            let target = voter.resolve(address, self.network);
             is_own_machine(&address.host)
-                || found == HostTarget::Direct(voter.placement.machine.clone())
+                || target == HostTarget::Direct(voter.placement.machine.clone())
         })
     }
 }
 
-/// Returns whether another rule finds that a whole cluster lacks this voter: that about the static
-/// voters, or that about the flags of a format.
-fn is_counted(key: &str, found: &HostTarget) -> bool {
-    key == VOTERS || *found == HostTarget::NoSuchReplica
+/// Returns whether the rule for static voters, or the one for format flags, reports this voter as
+/// missing from a complete cluster.
+fn is_reported_as_missing(key: &str, target: &HostTarget) -> bool {
+    key == VOTERS || *target == HostTarget::NoSuchReplica
 }

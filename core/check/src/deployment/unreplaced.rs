@@ -1,4 +1,5 @@
-//! The `$(NAME)` of a container of Kubernetes. Only an earlier variable replaces one.
+//! Reports the `$(NAME)` references that Kubernetes leaves unexpanded, because `NAME` is not
+//! defined earlier in the container's environment.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -29,46 +30,54 @@ declare_rules! {
     }
 }
 
-/// The names in the `$(NAME)` of a container of Kubernetes.
+/// The `$(NAME)` references in a Kubernetes container.
 #[derive(Default)]
-pub(crate) struct References {
+pub(crate) struct EnvReferences {
     pub(crate) names: BTreeSet<String>,
-    pub(crate) unreplaced: Vec<Unreplaced>,
+    pub(crate) unexpanded: Vec<UnexpandedReference>,
 }
 
-/// A `$(NAME)` that stays in the value of a variable of Kafka.
-pub(crate) struct Unreplaced {
+/// An unexpanded `$(NAME)` in the value of a `KAFKA_*` variable.
+pub(crate) struct UnexpandedReference {
+    /// The name inside the parentheses.
     pub(crate) name: String,
+    /// The variable whose value contains the reference.
     pub(crate) variable: String,
     pub(crate) place: Place,
     pub(crate) is_set_later: bool,
 }
 
-impl References {
-    /// Adds a finding for each `$(NAME)` that stays. Its cause takes the place of Kafka's refusal.
-    pub(super) fn name_unreplaced(&self, variables: &Variables, findings: &mut Vec<ConfigFinding>) {
-        for unreplaced in &self.unreplaced {
-            let (name, variable, place) =
-                (&unreplaced.name, &unreplaced.variable, &unreplaced.place);
-            let is_kept = variables
+impl EnvReferences {
+    /// Reports the unexpanded references. If a name is merely defined too late, that finding
+    /// replaces Kafka's error about the resulting value.
+    pub(super) fn report_unexpanded(
+        &self,
+        variables: &Variables,
+        findings: &mut Vec<ConfigFinding>,
+    ) {
+        for reference in &self.unexpanded {
+            let name = &reference.name;
+            let variable = &reference.variable;
+            let place = &reference.place;
+            let is_effective = variables
                 .get(variable)
                 .is_some_and(|own| own.place == *place);
-            // Bitnami's script gives these to a shell.
-            if !is_kept || variable.ends_with("_COMMAND") {
+            // Bitnami's script runs `*_COMMAND` in a shell, where `$(…)` is a command substitution.
+            if !is_effective || variable.ends_with("_COMMAND") {
                 continue;
             }
-            let is_refusal = |found: &ConfigFinding| {
-                !found.severity().is_note() && found.place().without_key() == *place
+            let is_error_here = |finding: &ConfigFinding| {
+                !finding.severity().is_note() && finding.place().without_key() == *place
             };
-            let is_refused = findings.iter().any(is_refusal);
+            let has_error = findings.iter().any(is_error_here);
             let is_address = variable.ends_with("LISTENERS") || variable.ends_with("VOTERS");
-            if unreplaced.is_set_later && (is_address || is_refused) {
-                findings.retain(|found| !is_refusal(found));
+            if reference.is_set_later && (is_address || has_error) {
+                findings.retain(|finding| !is_error_here(finding));
                 findings.push(ConfigFinding::new(
                     place,
                     reference_too_early(name, variable),
                 ));
-            } else if !is_refused {
+            } else if !has_error {
                 findings.push(ConfigFinding::new(
                     place,
                     reference_not_replaced(name, variable),

@@ -1,4 +1,4 @@
-//! Whether each node has log directories of its own.
+//! Checks that no two nodes use the same log directory on a shared volume.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -30,12 +30,13 @@ declare_rules! {
     }
 }
 
+/// Returns the log directories of a node that are on identifiable storage.
 pub(super) fn stored_directories(storage: &Storage, mounts: &Mounts) -> Vec<StoredDirectory> {
     let mut directories = Vec::<StoredDirectory>::new();
     for named in storage.named_paths() {
         let is_first = |first: &StoredDirectory| first.path == named.path;
         // By default, the metadata log is in the first log directory.
-        if let Some(storage) = mounts.storage_of(named.path)
+        if let Some(storage) = mounts.storage_id(named.path)
             && !directories.first().is_some_and(is_first)
         {
             directories.push(StoredDirectory {
@@ -48,28 +49,35 @@ pub(super) fn stored_directories(storage: &Storage, mounts: &Mounts) -> Vec<Stor
     directories
 }
 
-/// The second node finds the id of the first one in `meta.properties`, or its lock, and stops
-/// (`MetaPropertiesEnsemble.verify`, `LogManager.lockLogDirs`). The nodes need not be of one cluster.
-pub(super) fn shared(members: &[Member]) -> Vec<ConfigFinding> {
-    let (mut users, mut found) = (BTreeMap::<&str, Vec<&Member>>::new(), Vec::new());
+/// Reports each node that shares a log directory with an earlier node, even of another cluster.
+///
+/// The second node to start fails on the other's node id in `meta.properties`, or on its lock
+/// (`MetaPropertiesEnsemble.verify`, `LogManager.lockLogDirs`).
+pub(super) fn check_shared_directories(members: &[Member]) -> Vec<ConfigFinding> {
+    let mut members_by_directory = BTreeMap::<&str, Vec<&Member>>::new();
+    let mut findings = Vec::new();
     for member in members {
         for StoredDirectory { storage, path, key } in &member.directories {
-            let earlier = users.entry(storage).or_default();
-            let runs_too = |other: &&&Member| {
+            let earlier = members_by_directory.entry(storage).or_default();
+            let runs_together = |other: &&&Member| {
                 let is_itself = core::ptr::eq(**other, member);
-                !is_itself && other.placement.profiles.go_with(&member.placement.profiles)
+                !is_itself
+                    && other
+                        .placement
+                        .profiles
+                        .may_run_with(&member.placement.profiles)
             };
-            if let Some(other) = earlier.iter().find(runs_too) {
+            if let Some(other) = earlier.iter().find(runs_together) {
                 let place = other.node.place(key);
                 let problem = if other.node.workload() == member.node.workload() {
                     replicas_share_directory(path)
                 } else {
                     directory_shared(path, other.node.name())
                 };
-                found.push(member.node.finding(key, problem).against(place));
+                findings.push(member.node.finding(key, problem).against(place));
             }
             earlier.push(member);
         }
     }
-    found
+    findings
 }

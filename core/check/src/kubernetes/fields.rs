@@ -1,5 +1,8 @@
-//! INV-12 for the fields of a node's workload, pod and container, as Kubernetes 1.34 has them. The
-//! types of their values, and all other objects, are the job of a validator such as kubeconform.
+//! Lists the fields of a node's workload, pod and container that are checked or harmless, and
+//! reports every other field (INV-12).
+//!
+//! The tables follow Kubernetes 1.34. Value types and all other objects are left to a schema
+//! validator such as kubeconform.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
@@ -9,8 +12,8 @@ use krabka_format_formatter::definitions::near::is_within;
 
 use super::workload::Workload;
 use crate::container::yaml::Yaml;
-use crate::deployment::fields::Inner::{HarmlessIf, Has, ListOf};
-use crate::deployment::fields::{Fields, LeftOver, field_not_judged};
+use crate::deployment::fields::NestedField::{HarmlessIf, ListOf, MapOf};
+use crate::deployment::fields::{FieldTable, UncheckedField, field_not_checked};
 use crate::rule::{Words, declare_rules};
 
 declare_rules! {
@@ -39,52 +42,54 @@ declare_rules! {
     }
 }
 
-const OBJECT: Fields = Fields {
-    judged: "apiVersion kind metadata spec",
+const OBJECT: FieldTable = FieldTable {
+    checked: "apiVersion kind metadata spec",
     harmless: "status",
-    ..Fields::NONE
+    ..FieldTable::NONE
 };
 
-const STATEFUL_SET: Fields = Fields {
-    judged: "ordinals podManagementPolicy replicas selector serviceName",
+const STATEFUL_SET: FieldTable = FieldTable {
+    checked: "ordinals podManagementPolicy replicas selector serviceName",
     harmless: "minReadySeconds revisionHistoryLimit updateStrategy",
-    others: "",
-    inner: &[
-        Has("template", &TEMPLATE),
-        Has("volumeClaimTemplates", &CLAIM),
-        // `Delete` takes the records with a scaling to zero.
+    unchecked: "",
+    nested: &[
+        MapOf("template", &TEMPLATE),
+        MapOf("volumeClaimTemplates", &PVC),
+        // `Delete` destroys the data when the set is scaled to zero.
         HarmlessIf("persistentVolumeClaimRetentionPolicy", |policy| {
-            (policy.pairs()).all(|(_, when)| when.text() == Some("Retain"))
+            policy
+                .pairs()
+                .all(|(_, when)| when.text() == Some("Retain"))
         }),
     ],
 };
 
 /// A `Deployment`, a `ReplicaSet` or a `DaemonSet`.
-const OTHER_WORKLOAD: Fields = Fields {
-    judged: "replicas selector",
+const OTHER_WORKLOAD: FieldTable = FieldTable {
+    checked: "replicas selector",
     harmless: "minReadySeconds progressDeadlineSeconds revisionHistoryLimit strategy updateStrategy",
-    others: "",
-    inner: &[Has("template", &TEMPLATE), HarmlessIf("paused", is_off)],
+    unchecked: "",
+    nested: &[MapOf("template", &TEMPLATE), HarmlessIf("paused", is_off)],
 };
 
-const TEMPLATE: Fields = Fields {
-    judged: "metadata",
-    inner: &[Has("spec", &POD)],
-    ..Fields::NONE
+const TEMPLATE: FieldTable = FieldTable {
+    checked: "metadata",
+    nested: &[MapOf("spec", &POD)],
+    ..FieldTable::NONE
 };
 
-const CLAIM: Fields = Fields {
-    judged: "metadata",
+const PVC: FieldTable = FieldTable {
+    checked: "metadata",
     harmless: "apiVersion kind status",
-    others: "",
-    inner: &[Has("spec", &CLAIM_SPEC)],
+    unchecked: "",
+    nested: &[MapOf("spec", &PVC_SPEC)],
 };
 
-const CLAIM_SPEC: Fields = Fields {
-    judged: "",
+const PVC_SPEC: FieldTable = FieldTable {
+    checked: "",
     harmless: "resources selector storageClassName volumeAttributesClassName",
-    others: "dataSource dataSourceRef volumeName",
-    inner: &[
+    unchecked: "dataSource dataSourceRef volumeName",
+    nested: &[
         HarmlessIf("volumeMode", |mode| mode.text() == Some("Filesystem")),
         HarmlessIf("accessModes", |modes| {
             let mut modes = modes.items().iter().filter_map(Yaml::text);
@@ -93,28 +98,28 @@ const CLAIM_SPEC: Fields = Fields {
     ],
 };
 
-const POD: Fields = Fields {
-    judged: "containers dnsConfig dnsPolicy enableServiceLinks hostAliases hostNetwork hostname \
+const POD: FieldTable = FieldTable {
+    checked: "containers dnsConfig dnsPolicy enableServiceLinks hostAliases hostNetwork hostname \
              initContainers setHostnameAsFQDN subdomain",
     harmless: "affinity automountServiceAccountToken hostIPC hostPID imagePullSecrets nodeName \
                nodeSelector os overhead preemptionPolicy priority priorityClassName \
                runtimeClassName schedulerName serviceAccount serviceAccountName \
                shareProcessNamespace terminationGracePeriodSeconds tolerations \
                topologySpreadConstraints",
-    others: "activeDeadlineSeconds ephemeralContainers hostUsers hostnameOverride readinessGates \
+    unchecked: "activeDeadlineSeconds ephemeralContainers hostUsers hostnameOverride readinessGates \
              resourceClaims resources schedulingGates",
-    inner: &[
-        Has("securityContext", &POD_SECURITY),
-        Has("volumes", &VOLUME),
+    nested: &[
+        MapOf("securityContext", &POD_SECURITY),
+        MapOf("volumes", &VOLUME),
         HarmlessIf("restartPolicy", |policy| policy.text() == Some("Always")),
     ],
 };
 
-const POD_SECURITY: Fields = Fields {
-    judged: "fsGroup runAsGroup runAsNonRoot runAsUser supplementalGroups",
+const POD_SECURITY: FieldTable = FieldTable {
+    checked: "fsGroup runAsGroup runAsNonRoot runAsUser supplementalGroups",
     harmless: "fsGroupChangePolicy seLinuxChangePolicy supplementalGroupsPolicy",
-    others: "windowsOptions",
-    inner: &[
+    unchecked: "windowsOptions",
+    nested: &[
         HarmlessIf("appArmorProfile", is_usual_profile),
         HarmlessIf("seccompProfile", is_usual_profile),
         HarmlessIf("seLinuxOptions", is_empty),
@@ -122,103 +127,103 @@ const POD_SECURITY: Fields = Fields {
     ],
 };
 
-const VOLUME: Fields = Fields {
-    judged: "configMap downwardAPI ephemeral hostPath name nfs persistentVolumeClaim projected secret",
+const VOLUME: FieldTable = FieldTable {
+    checked: "configMap downwardAPI ephemeral hostPath name nfs persistentVolumeClaim projected secret",
     harmless: "",
-    others: "awsElasticBlockStore azureDisk azureFile cephfs cinder csi fc flexVolume flocker \
+    unchecked: "awsElasticBlockStore azureDisk azureFile cephfs cinder csi fc flexVolume flocker \
              gcePersistentDisk gitRepo glusterfs image iscsi photonPersistentDisk portworxVolume \
              quobyte rbd scaleIO storageos vsphereVolume",
-    inner: &[Has("emptyDir", &EMPTY_DIR)],
+    nested: &[MapOf("emptyDir", &EMPTY_DIR)],
 };
 
-const EMPTY_DIR: Fields = Fields {
+const EMPTY_DIR: FieldTable = FieldTable {
     harmless: "medium sizeLimit",
-    ..Fields::NONE
+    ..FieldTable::NONE
 };
 
-const CONTAINER: Fields = Fields {
-    judged: "args command image name",
+const CONTAINER: FieldTable = FieldTable {
+    checked: "args command image name",
     harmless: "imagePullPolicy resizePolicy stdin stdinOnce terminationMessagePath \
                terminationMessagePolicy tty workingDir",
-    others: "restartPolicy restartPolicyRules volumeDevices",
-    inner: &[
-        ListOf("env", &VARIABLE),
-        Has("envFrom", &VARIABLES),
-        Has("lifecycle", &LIFECYCLE),
-        Has("livenessProbe", &PROBE),
-        Has("ports", &PORT),
-        Has("readinessProbe", &PROBE),
-        Has("resources", &RESOURCES),
-        Has("securityContext", &SECURITY),
-        Has("startupProbe", &PROBE),
-        Has("volumeMounts", &MOUNT),
+    unchecked: "restartPolicy restartPolicyRules volumeDevices",
+    nested: &[
+        ListOf("env", &ENV_VAR),
+        MapOf("envFrom", &ENV_FROM),
+        MapOf("lifecycle", &LIFECYCLE),
+        MapOf("livenessProbe", &PROBE),
+        MapOf("ports", &PORT),
+        MapOf("readinessProbe", &PROBE),
+        MapOf("resources", &RESOURCES),
+        MapOf("securityContext", &SECURITY),
+        MapOf("startupProbe", &PROBE),
+        MapOf("volumeMounts", &MOUNT),
     ],
 };
 
-const VARIABLE: Fields = Fields {
-    judged: "name value",
-    inner: &[Has("valueFrom", &VALUE_FROM)],
-    ..Fields::NONE
+const ENV_VAR: FieldTable = FieldTable {
+    checked: "name value",
+    nested: &[MapOf("valueFrom", &VALUE_FROM)],
+    ..FieldTable::NONE
 };
 
-const VALUE_FROM: Fields = Fields {
-    judged: "configMapKeyRef fieldRef resourceFieldRef secretKeyRef",
-    others: "fileKeyRef",
-    ..Fields::NONE
+const VALUE_FROM: FieldTable = FieldTable {
+    checked: "configMapKeyRef fieldRef resourceFieldRef secretKeyRef",
+    unchecked: "fileKeyRef",
+    ..FieldTable::NONE
 };
 
-const VARIABLES: Fields = Fields {
-    judged: "configMapRef prefix secretRef",
-    ..Fields::NONE
+const ENV_FROM: FieldTable = FieldTable {
+    checked: "configMapRef prefix secretRef",
+    ..FieldTable::NONE
 };
 
 /// The container is killed if its `postStart` fails.
-const LIFECYCLE: Fields = Fields {
+const LIFECYCLE: FieldTable = FieldTable {
     harmless: "preStop",
-    others: "postStart stopSignal",
-    ..Fields::NONE
+    unchecked: "postStart stopSignal",
+    ..FieldTable::NONE
 };
 
-const PROBE: Fields = Fields {
-    judged: "exec httpGet tcpSocket",
+const PROBE: FieldTable = FieldTable {
+    checked: "exec httpGet tcpSocket",
     harmless: "failureThreshold initialDelaySeconds periodSeconds successThreshold \
                terminationGracePeriodSeconds timeoutSeconds",
-    others: "grpc",
-    inner: &[],
+    unchecked: "grpc",
+    nested: &[],
 };
 
-const PORT: Fields = Fields {
-    judged: "containerPort name",
+const PORT: FieldTable = FieldTable {
+    checked: "containerPort name",
     harmless: "hostIP hostPort",
-    others: "",
-    inner: &[HarmlessIf("protocol", |name| name.text() == Some("TCP"))],
+    unchecked: "",
+    nested: &[HarmlessIf("protocol", |name| name.text() == Some("TCP"))],
 };
 
-const RESOURCES: Fields = Fields {
-    judged: "limits requests",
-    others: "claims",
-    ..Fields::NONE
+const RESOURCES: FieldTable = FieldTable {
+    checked: "limits requests",
+    unchecked: "claims",
+    ..FieldTable::NONE
 };
 
-const SECURITY: Fields = Fields {
-    judged: "capabilities readOnlyRootFilesystem runAsGroup runAsNonRoot runAsUser",
+const SECURITY: FieldTable = FieldTable {
+    checked: "capabilities readOnlyRootFilesystem runAsGroup runAsNonRoot runAsUser",
     harmless: "allowPrivilegeEscalation privileged procMount",
-    others: "windowsOptions",
-    inner: &[
+    unchecked: "windowsOptions",
+    nested: &[
         HarmlessIf("appArmorProfile", is_usual_profile),
         HarmlessIf("seccompProfile", is_usual_profile),
         HarmlessIf("seLinuxOptions", is_empty),
     ],
 };
 
-const MOUNT: Fields = Fields {
-    judged: "mountPath name readOnly subPath subPathExpr",
+const MOUNT: FieldTable = FieldTable {
+    checked: "mountPath name readOnly subPath subPathExpr",
     harmless: "mountPropagation recursiveReadOnly",
-    ..Fields::NONE
+    ..FieldTable::NONE
 };
 
-/// The maps between which a field strays by a wrong indentation.
-const LEVELS: [&Fields; 6] = [
+/// The maps between which wrong indentation can move a field.
+const LEVELS: [&FieldTable; 6] = [
     &STATEFUL_SET,
     &OTHER_WORKLOAD,
     &POD,
@@ -227,8 +232,8 @@ const LEVELS: [&Fields; 6] = [
     &SECURITY,
 ];
 
-/// A name of this length may have two slips. A shorter one may have one.
-const LONG_NAME: usize = 9;
+/// A name of at least this length may have two typos. A shorter name may have one.
+const LONG_NAME_LENGTH: usize = 9;
 
 fn is_off(value: &Yaml) -> bool {
     !value.is_on()
@@ -246,52 +251,54 @@ fn is_usual_profile(profile: &Yaml) -> bool {
 }
 
 /// Returns the findings about a workload and its pod, without those about their containers.
-pub(super) fn of_workload(workload: &Workload<'_>) -> Vec<ConfigFinding> {
-    let (yaml, mut left_over) = (&workload.object.yaml, Vec::new());
+pub(super) fn check_workload(workload: &Workload<'_>) -> Vec<ConfigFinding> {
+    let yaml = &workload.object.yaml;
+    let mut unchecked = Vec::new();
     let spec = match yaml.text_at(&["kind"]) {
         Some("Pod") => &POD,
         Some("StatefulSet") => &STATEFUL_SET,
         _ => &OTHER_WORKLOAD,
     };
-    OBJECT.left_over(yaml, &mut left_over);
+    OBJECT.collect_unchecked(yaml, &mut unchecked);
     if let Some(own) = yaml.get("spec") {
-        spec.left_over(own, &mut left_over);
+        spec.collect_unchecked(own, &mut unchecked);
     }
-    left_over.iter().map(finding).collect()
+    unchecked.iter().map(report_field).collect()
 }
 
 /// Returns the findings about a container.
-pub(super) fn of_container(yaml: &Yaml) -> Vec<ConfigFinding> {
-    let mut left_over = Vec::new();
-    CONTAINER.left_over(yaml, &mut left_over);
-    let mut found: Vec<ConfigFinding> = left_over.iter().map(finding).collect();
+pub(super) fn check_container(yaml: &Yaml) -> Vec<ConfigFinding> {
+    let mut unchecked = Vec::new();
+    CONTAINER.collect_unchecked(yaml, &mut unchecked);
+    let mut findings: Vec<ConfigFinding> = unchecked.iter().map(report_field).collect();
     let mut targets = BTreeSet::new();
     for target in (yaml.items_at(&["volumeMounts"]).iter()).filter_map(|it| it.at(&["mountPath"])) {
         if !targets.insert(target.text()) {
-            found.push(ConfigFinding::new(&target.place, mount_repeated()));
+            findings.push(ConfigFinding::new(&target.place, mount_repeated()));
         }
     }
-    found
+    findings
 }
 
-/// `kubectl` refuses a field that Kubernetes lacks. One that is near no known field may be that of a
-/// later release.
-fn finding(field: &LeftOver<'_>) -> ConfigFinding {
+/// Reports a field as misspelt, misplaced or not checked. `kubectl` rejects unknown fields, but one
+/// that resembles no known field may belong to a newer Kubernetes.
+fn report_field(field: &UncheckedField<'_>) -> ConfigFinding {
     let name = field.name;
-    let most_slips = if name.len() < LONG_NAME { 1 } else { 2 };
+    let max_typos = if name.len() < LONG_NAME_LENGTH { 1 } else { 2 };
     let is_near = |known: &&str| {
-        let (name, known) = (name.to_ascii_lowercase(), known.to_ascii_lowercase());
-        is_within(name.as_bytes(), known.as_bytes(), most_slips)
+        let name = name.to_ascii_lowercase();
+        let known = known.to_ascii_lowercase();
+        is_within(name.as_bytes(), known.as_bytes(), max_typos)
     };
-    let has_it = |fields: &Fields| fields.names().any(|known| known == name);
-    let problem = if has_it(field.among) {
-        field_not_judged(name)
-    } else if let Some(meant) = field.among.names().find(is_near) {
-        field_misspelt(name, Words(meant))
-    } else if LEVELS.into_iter().any(has_it) {
+    let has_field = |fields: &FieldTable| fields.names().any(|known| known == name);
+    let problem = if has_field(field.table) {
+        field_not_checked(name)
+    } else if let Some(suggestion) = field.table.names().find(is_near) {
+        field_misspelt(name, Words(suggestion))
+    } else if LEVELS.into_iter().any(has_field) {
         field_misplaced(name)
     } else {
-        field_not_judged(name)
+        field_not_checked(name)
     };
     ConfigFinding::new(&field.value.place, problem)
 }

@@ -1,4 +1,5 @@
-//! This program as an init container: whether its image runs, and whether it runs before the node.
+//! The Kubernetes-specific rules for a `krabka-format` init container: its container runtime, its
+//! user, and the DNS names of the initial voters.
 
 use alloc::collections::BTreeMap;
 use alloc::string::ToString as _;
@@ -8,13 +9,15 @@ use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Problem;
 
 use super::container::{PodContainer, image_name};
-use super::names::{Name, Names};
-use super::objects::{Lookup, ObjectKind, switch};
+use super::names::{ClusterDns, DnsTarget};
+use super::objects::{Lookup, ObjectKind, boolean_at};
 use super::security;
-use super::variables::InPod;
+use super::variables::PodContext;
 use super::workload::Pod;
 use crate::container::yaml::Yaml;
-use crate::deployment::format::{self, Build, Format, Process, runtime_unknown};
+use crate::deployment::format::{
+    self, ContainerProcess, FormatContainer, FormatterImage, runtime_unknown,
+};
 use crate::deployment::reach::host_not_given;
 use crate::rule::declare_rules;
 
@@ -72,124 +75,159 @@ declare_rules! {
 }
 
 /// The annotation with which crun runs an entry point in `WasmEdge`.
-const VARIANT: &str = "module.wasm.image/variant";
+const VARIANT_ANNOTATION: &str = "module.wasm.image/variant";
 
-/// Returns a container as the rules about a format see it. `of_image` is the user of its image.
-pub(super) fn process(
+/// Returns the command, mounts and user of a container. `image_uid` is the image's default user.
+pub(super) fn read_process(
     container: &PodContainer<'_>,
     pod: Pod<'_>,
-    of_image: Option<u32>,
-) -> Process {
-    let security = security::of(container.yaml, pod.workload.spec);
+    image_uid: Option<u32>,
+) -> ContainerProcess {
+    let security = security::read(container.yaml, pod.workload.spec);
     let words = container.arguments.iter();
-    Process {
+    ContainerProcess {
         words: words.map(|argument| argument.value.clone()).collect(),
-        names_program: !container.yaml.items_at(&["command"]).is_empty(),
+        overrides_entrypoint: !container.yaml.items_at(&["command"]).is_empty(),
         place: container.command_place.clone(),
         mounts: container.mounts.clone(),
-        user: format::user(&security, of_image),
+        user: format::effective_uid(&security, image_uid),
     }
 }
 
-/// Returns what keeps an init container from ending before the node, with its own exit code.
-pub(super) fn judge(container: &Yaml, process: &Process, pod: InPod<'_>) -> Vec<ConfigFinding> {
+/// Checks that the init container can start, and that its exit code reaches the kubelet.
+pub(super) fn check(
+    container: &Yaml,
+    process: &ContainerProcess,
+    context: PodContext<'_>,
+) -> Vec<ConfigFinding> {
     let at =
         |key, problem| ConfigFinding::new(&container.get(key).unwrap_or(container).place, problem);
-    let (mut found, build) = (Vec::new(), Build::of(image_name(container)));
-    let security = security::of(container, pod.pod.workload.spec);
-    if security.refuses_root.is_some() && process.user == Some(0) {
-        found.push(at("securityContext", root_refused()));
+    let mut findings = Vec::new();
+    let image = FormatterImage::from_image_name(image_name(container));
+    let security = security::read(container, context.pod.workload.spec);
+    if security.run_as_non_root.is_some() && process.user == Some(0) {
+        findings.push(at("securityContext", root_refused()));
     }
-    if let Some(build) = build {
-        found.extend(build.lacks(process).map(|problem| at("command", problem)));
-        found.extend(under_runtime(build, pod).map(|problem| at("image", problem)));
+    if let Some(image) = image {
+        findings.extend(
+            image
+                .check_entrypoint(process)
+                .map(|problem| at("command", problem)),
+        );
+        findings.extend(check_runtime(image, context).map(|problem| at("image", problem)));
     }
-    found
+    findings
 }
 
-/// `packaging/crun` has run each image in crun.
-fn under_runtime(build: Build, pod: InPod<'_>) -> Option<Problem> {
-    let workload = pod.pod.workload;
+/// Checks that the pod's runtime can run the image. `packaging/crun` tests each image in crun.
+fn check_runtime(image: FormatterImage, context: PodContext<'_>) -> Option<Problem> {
+    let workload = context.pod.workload;
     let class = workload.spec.text_at(&["runtimeClassName"]);
-    let handler = class.map(|name| match pod.find(ObjectKind::RuntimeClass, name) {
+    let handler = class.map(|name| match context.find(ObjectKind::RuntimeClass, name) {
         Lookup::Found(class) => class.yaml.text_at(&["handler"]).unwrap_or(name),
         Lookup::Missing | Lookup::Ambiguous => name,
     });
-    let variant = workload.annotation(VARIANT);
+    let variant = workload.annotation(VARIANT_ANNOTATION);
     let is_crun = handler.map_or(variant.is_some(), |handler| handler.contains("crun"));
     let is_wasmtime = handler.is_some_and(|handler| handler.contains("wasmtime"));
-    match build {
-        Build::Native => None,
-        Build::Wasm if is_crun => Some(exit_codes_lost()),
-        Build::Runwasi if is_crun => Some(runwasi_in_crun()),
-        Build::Init if is_crun && variant == Some("compat-smart") => None,
-        Build::Init if is_crun => Some(variant_missing()),
-        Build::Init | Build::Wasm | Build::Runwasi if is_wasmtime => None,
-        Build::Init | Build::Wasm | Build::Runwasi | Build::Other => Some(runtime_unknown()),
+    match image {
+        FormatterImage::Native => None,
+        FormatterImage::Wasm if is_crun => Some(exit_codes_lost()),
+        FormatterImage::Runwasi if is_crun => Some(runwasi_in_crun()),
+        FormatterImage::Init if is_crun && variant == Some("compat-smart") => None,
+        FormatterImage::Init if is_crun => Some(variant_missing()),
+        FormatterImage::Init | FormatterImage::Wasm | FormatterImage::Runwasi if is_wasmtime => {
+            None
+        }
+        FormatterImage::Init
+        | FormatterImage::Wasm
+        | FormatterImage::Runwasi
+        | FormatterImage::Other => Some(runtime_unknown()),
     }
 }
 
-/// A new volume belongs to root, unless the pod has an `fsGroup`. Some drivers open it to everybody.
-pub(super) fn volume_of_root(format: &Format, pod: Pod<'_>) -> Vec<ConfigFinding> {
+/// Notes a missing `fsGroup`, without which a new volume belongs to root. This is not an error,
+/// because some storage drivers make the volume world-writable.
+pub(super) fn check_fs_group(format: &FormatContainer, pod: Pod<'_>) -> Vec<ConfigFinding> {
     let has_group = pod
         .workload
         .spec
         .at(&["securityContext", "fsGroup"])
         .is_some();
-    let may_be_closed = !has_group && format.needs_a_group();
-    format.findings(may_be_closed.then(no_volume_group))
+    let may_be_unwritable = !has_group && format.needs_fs_group();
+    format.findings(may_be_unwritable.then(no_volume_group))
 }
 
-/// The format of one pod.
+/// The format container of one pod.
 pub(super) struct PodFormat<'a> {
     pub(super) pod: Pod<'a>,
-    pub(super) format: Format,
-    /// True if its node is krabka, to which the rules between nodes of Kafka do not apply.
+    pub(super) format: FormatContainer,
+    /// True if the node is krabka, to which Kafka's cross-node rules do not apply.
     pub(super) is_for_krabka: bool,
 }
 
-/// Applies the rules about a file of flags to the pods that share a cluster id, or else a workload.
-pub(super) fn compare<'a>(formats: Vec<PodFormat<'a>>, names: &Names<'a>) -> Vec<ConfigFinding> {
-    let (mut clusters, mut found) = (BTreeMap::<_, Vec<PodFormat<'_>>>::new(), Vec::new());
-    for of_pod in formats {
-        if of_pod.is_for_krabka {
-            found.extend(of_pod.format.findings(unreached_voter(&of_pod, names)));
+/// Checks that the format commands of each cluster agree. Pods are grouped by cluster id or,
+/// without one, by workload.
+pub(super) fn check_clusters<'a>(
+    formats: Vec<PodFormat<'a>>,
+    names: &ClusterDns<'a>,
+) -> Vec<ConfigFinding> {
+    let mut clusters = BTreeMap::<_, Vec<PodFormat<'_>>>::new();
+    let mut findings = Vec::new();
+    for pod_format in formats {
+        if pod_format.is_for_krabka {
+            findings.extend(
+                pod_format
+                    .format
+                    .findings(check_voter_hosts(&pod_format, names)),
+            );
         }
-        let workload = of_pod.pod.workload;
-        let id = of_pod.format.request().cluster_id();
+        let workload = pod_format.pod.workload;
+        let id = pod_format.format.request().cluster_id();
         let id = id
             .map(|given| given.id.to_string())
             .ok_or(&workload.object.name);
         let cluster = (id, workload.namespace, &workload.object.profiles.0);
-        clusters.entry(cluster).or_default().push(of_pod);
+        clusters.entry(cluster).or_default().push(pod_format);
     }
     for formats in clusters.into_values() {
         let lacks_a_replica = formats
             .first()
             .is_some_and(|PodFormat { pod, format, .. }| {
-                let mut voters = format.first_voters().voters.into_values();
-                voters.any(|voter| matches!(names.resolve(*pod, &voter.host), Name::NoSuchReplica))
+                let mut voters = format.initial_voters().voters.into_values();
+                voters.any(|voter| {
+                    matches!(
+                        names.resolve_in_pod(*pod, &voter.host),
+                        DnsTarget::NoSuchReplica
+                    )
+                })
             });
-        let formats = formats.into_iter().map(|of_pod| of_pod.format);
-        found.extend(format::compare(formats, lacks_a_replica));
+        let formats = formats.into_iter().map(|pod_format| pod_format.format);
+        findings.extend(format::check_cluster(formats, lacks_a_replica));
     }
-    found
+    findings
 }
 
-fn unreached_voter<'a>(of_pod: &PodFormat<'a>, names: &Names<'a>) -> Option<Problem> {
-    let PodFormat { pod, format, .. } = of_pod;
-    let mut voters = format.first_voters().voters.into_values();
+/// Reports the first initial voter whose host may not resolve while the pods are starting.
+fn check_voter_hosts<'a>(pod_format: &PodFormat<'a>, names: &ClusterDns<'a>) -> Option<Problem> {
+    let PodFormat { pod, format, .. } = pod_format;
+    let mut voters = format.initial_voters().voters.into_values();
     voters.find_map(
-        |voter| match names.resolve(*pod, &voter.host.to_lowercase()) {
-            Name::Pod(voter_pod) => match names.service_of(voter_pod, pod.workload.object) {
-                Ok(service) => {
-                    let service = service?;
-                    let is_early = switch(&service.yaml, &["spec", "publishNotReadyAddresses"]);
-                    (is_early != Some(true)).then(|| krabka_may_wait(&service.name))
+        |voter| match names.resolve_in_pod(*pod, &voter.host.to_lowercase()) {
+            DnsTarget::Pod(voter_pod) => {
+                match names.governing_service(voter_pod, pod.workload.object) {
+                    Ok(service) => {
+                        let service = service?;
+                        let publishes_unready =
+                            boolean_at(&service.yaml, &["spec", "publishNotReadyAddresses"]);
+                        (publishes_unready != Some(true)).then(|| krabka_may_wait(&service.name))
+                    }
+                    Err(problem) => Some(problem),
                 }
-                Err(problem) => Some(problem),
-            },
-            Name::Unlikely | Name::Outside if !names.is_declared(&voter.host) => {
+            }
+            DnsTarget::ProbablyUndefined | DnsTarget::External
+                if !names.is_declared(&voter.host) =>
+            {
                 Some(host_not_given("--initial-controllers", &voter.host))
             }
             _ => None,

@@ -1,23 +1,23 @@
-//! The init containers of a node's pod that no other rule reads.
+//! Recognises the common init containers that only prepare volumes, for example with `chown`.
 
 use alloc::vec::Vec;
 
 use crate::container::yaml::Yaml;
 
-/// The programs that change no content of a file, and that wait for nothing.
-const HARMLESS: [&str; 10] = [
+/// The programs that neither change file contents nor wait for another service.
+const HARMLESS_PROGRAMS: [&str; 10] = [
     "chgrp", "chmod", "chown", "echo", "id", "ls", "mkdir", "set", "sleep", "true",
 ];
 
-/// What an init container does to the volumes of its pod.
+/// The effects of a pod's init containers on its volumes.
 #[derive(Default)]
-pub(super) struct Preparation {
+pub(super) struct InitEffects {
     pub(super) changes_owners: bool,
     pub(super) removes_lost_and_found: bool,
 }
 
-impl Preparation {
-    /// Adds what a container does. Returns false if it may do more.
+impl InitEffects {
+    /// Records the effects of a container. Returns false if it may have other, unknown effects.
     pub(super) fn add(&mut self, container: &Yaml) -> bool {
         let words = ["command", "args"].into_iter();
         let words = words.flat_map(|key| container.items_at(&[key]));
@@ -26,7 +26,7 @@ impl Preparation {
             [shell, "-c" | "-ec", script] if shell.ends_with("sh") => script.into(),
             _ => words.join(" "),
         };
-        // Without a command, the image decides.
+        // Without `command`, the image's unknown entrypoint runs.
         if container.at(&["command"]).is_none() || script.contains(['$', '`', '>', '<', '(']) {
             return false;
         }
@@ -42,7 +42,7 @@ impl Preparation {
                 }
                 Some(name) => {
                     self.changes_owners |= name.starts_with("ch");
-                    name.starts_with('#') || HARMLESS.contains(&name)
+                    name.starts_with('#') || HARMLESS_PROGRAMS.contains(&name)
                 }
             }
         })

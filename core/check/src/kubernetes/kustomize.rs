@@ -1,4 +1,6 @@
-//! What kustomizations change in the files that they list. Only `namespace` is applied.
+//! Tracks which kustomizations apply to which manifests.
+//!
+//! Only `namespace` is emulated. Any other key that may change a node is reported as not checked.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -23,12 +25,12 @@ declare_rules! {
 }
 
 /// The keys that list files and folders.
-const LISTS: [&str; 3] = ["resources", "bases", "components"];
+const RESOURCE_LISTS: [&str; 3] = ["resources", "bases", "components"];
 
 /// The keys that list patches.
 pub(crate) const PATCH_LISTS: [&str; 3] = ["patches", "patchesJson6902", "patchesStrategicMerge"];
 
-/// The keys that change nothing that a node sees. Labels go into selectors and pods alike.
+/// The keys that do not affect a node. Labels are added to selectors and pods alike.
 const HARMLESS: [&str; 9] = [
     "apiVersion",
     "kind",
@@ -51,10 +53,10 @@ struct Kustomization {
 #[derive(Clone, Default)]
 pub(crate) struct Kustomizations {
     all: Vec<Kustomization>,
-    /// The numbers of those that list each file or folder.
-    listing: BTreeMap<String, Vec<usize>>,
+    /// For each file or folder, the indices of the kustomizations that list it.
+    listed_by: BTreeMap<String, Vec<usize>>,
     folders: BTreeSet<String>,
-    /// The names of the patched workloads, by the folder of a kustomization that patches nothing else.
+    /// For each kustomization known to patch only workloads: its folder, and their names.
     patched_workloads: BTreeMap<String, BTreeSet<String>>,
 }
 
@@ -62,92 +64,101 @@ pub(crate) struct Kustomizations {
 pub(crate) fn is_kustomization(yaml: &Yaml) -> bool {
     match yaml.text_at(&["kind"]) {
         Some(kind) => matches!(kind, "Kustomization" | "Component"),
-        None => LISTS.iter().any(|list| yaml.get(list).is_some()),
+        None => RESOURCE_LISTS.iter().any(|list| yaml.get(list).is_some()),
     }
 }
 
 impl Kustomizations {
     pub(crate) fn add(&mut self, yaml: &Yaml, path: &str) {
-        let (folder, number) = (resolve(split_path(path).0, "."), self.all.len());
-        let listed = LISTS.iter().flat_map(|list| yaml.items_at(&[list]));
+        let folder = resolve(split_path(path).0, ".");
+        let index = self.all.len();
+        let listed = RESOURCE_LISTS
+            .iter()
+            .flat_map(|list| yaml.items_at(&[list]));
         let listed = listed.filter_map(Yaml::text);
         let mut listed: Vec<String> = listed.map(|path| resolve(&folder, path)).collect();
-        // That of Flux has a `spec`, whose path is relative to a repository that is not known.
+        // A Flux Kustomization has a `spec`, whose path is relative to an unknown repository root.
         if yaml.get("spec").is_some() {
             listed.push(folder.clone());
         }
         for path in listed {
-            self.listing.entry(path).or_default().push(number);
+            self.listed_by.entry(path).or_default().push(index);
         }
         self.folders.insert(folder.clone());
         let yaml = yaml.clone();
         self.all.push(Kustomization { yaml, folder });
     }
 
-    /// Returns the kustomizations that list a file, or the folder of one that does.
-    fn above(&self, path: &str) -> Vec<&Kustomization> {
+    /// Returns the kustomizations that include a file, directly or through other kustomizations.
+    fn including(&self, path: &str) -> Vec<&Kustomization> {
         if self.all.is_empty() {
             return Vec::new();
         }
         let path = resolve(".", path);
-        let (mut seen, mut found) = (BTreeSet::new(), Vec::new());
-        let mut waiting = Vec::from([path.as_str(), split_path(&path).0]);
-        while let Some(listed) = waiting.pop() {
-            let numbers = self.listing.get(listed).into_iter().flatten();
-            let new = numbers.filter(|number| seen.insert(**number));
-            for kustomization in new.filter_map(|number| self.all.get(*number)) {
-                waiting.push(&kustomization.folder);
-                found.push(kustomization);
+        let mut seen = BTreeSet::new();
+        let mut findings = Vec::new();
+        let mut pending = Vec::from([path.as_str(), split_path(&path).0]);
+        while let Some(listed) = pending.pop() {
+            let indices = self.listed_by.get(listed).into_iter().flatten();
+            let new = indices.filter(|index| seen.insert(**index));
+            for kustomization in new.filter_map(|index| self.all.get(*index)) {
+                pending.push(&kustomization.folder);
+                findings.push(kustomization);
             }
         }
-        found
+        findings
     }
 
     /// Returns the folders of the kustomizations that apply a file.
     pub(crate) fn folders_applying(&self, path: &str) -> BTreeSet<&str> {
-        // Of a folder with a kustomization, only the listed files are applied.
-        let is_left_out = !self.listing.contains_key(&resolve(".", path))
+        // In a folder with a kustomization, only the listed files are applied.
+        let is_left_out = !self.listed_by.contains_key(&resolve(".", path))
             && self.folders.contains(&resolve(split_path(path).0, "."));
         if is_left_out {
             return BTreeSet::new();
         }
-        self.above(path)
+        self.including(path)
             .into_iter()
-            .map(|above| &*above.folder)
+            .map(|parent| &*parent.folder)
             .collect()
     }
 
+    /// Records that the kustomization at `path` patches only these workloads.
     pub(super) fn limit_patches(&mut self, path: &str, workloads: BTreeSet<String>) {
         self.patched_workloads
             .insert(resolve(split_path(path).0, "."), workloads);
     }
 
     fn namespaces(&self, path: &str) -> BTreeSet<&str> {
-        let above = self.above(path).into_iter();
-        (above.filter_map(|above| above.yaml.text_at(&["namespace"]))).collect()
+        let parents = self.including(path).into_iter();
+        parents
+            .filter_map(|parent| parent.yaml.text_at(&["namespace"]))
+            .collect()
     }
 
     fn may_add_labels(&self, path: &str) -> bool {
-        let above = self.above(path);
+        let parents = self.including(path);
         // A file that no kustomization lists may be the patch of one.
-        if above.is_empty() {
+        if parents.is_empty() {
             return self.folders.contains(&resolve(split_path(path).0, "."));
         }
-        above.iter().any(|above| {
-            let patched = self.patched_workloads.get(&above.folder);
+        parents.iter().any(|parent| {
+            let patched = self.patched_workloads.get(&parent.folder);
             let may_patch = patched.is_none_or(|names| !names.is_empty());
-            above.yaml.pairs().any(|(key, _)| {
+            parent.yaml.pairs().any(|(key, _)| {
                 matches!(key, "labels" | "commonLabels")
                     || (may_patch && PATCH_LISTS.contains(&key))
             })
         })
     }
 
-    /// Moves each object into the namespace of its kustomizations. If they differ, it may be in any.
+    /// Moves each object into the namespace of its kustomizations. If they differ, it may be in
+    /// any.
     pub(super) fn apply_namespaces(&self, objects: &mut [KubernetesObject]) {
         for in_file in objects.chunk_by_mut(|first, second| first.path == second.path) {
             let path = in_file.first().map_or("", |object| &object.path);
-            let (namespaces, is_kustomized) = (self.namespaces(path), self.may_add_labels(path));
+            let namespaces = self.namespaces(path);
+            let is_kustomized = self.may_add_labels(path);
             let only = namespaces.first().filter(|_| namespaces.len() == 1);
             for object in in_file {
                 object.is_kustomized = is_kustomized;
@@ -158,11 +169,11 @@ impl Kustomizations {
         }
     }
 
-    /// Returns a gap for each kustomization that may change the nodes of a workload.
-    pub(super) fn gaps(&self, workload: &Workload<'_>) -> Vec<ConfigFinding> {
+    /// Returns a "not checked" note for each kustomization that may change a workload's nodes.
+    pub(super) fn not_checked_notes(&self, workload: &Workload<'_>) -> Vec<ConfigFinding> {
         let path = &workload.object.path;
         let has_one_namespace = self.namespaces(path).len() < 2;
-        let gap = |kustomization: &Kustomization| {
+        let not_checked = |kustomization: &Kustomization| {
             let mut keys = kustomization.yaml.pairs();
             let (key, value) = keys.find(|(key, value)| match *key {
                 "namespace" => !has_one_namespace,
@@ -170,22 +181,26 @@ impl Kustomizations {
                     let patched = self.patched_workloads.get(&kustomization.folder);
                     patched.is_none_or(|names| names.contains(&*workload.object.name))
                 }
-                _ => !value.is_null() && changes(key, value, workload),
+                _ => !value.is_null() && may_change(key, value, workload),
             })?;
             Some(ConfigFinding::new(
                 &value.place,
                 kustomization_not_applied(key),
             ))
         };
-        self.above(path).into_iter().filter_map(gap).collect()
+        self.including(path)
+            .into_iter()
+            .filter_map(not_checked)
+            .collect()
     }
 }
 
-fn changes(key: &str, value: &Yaml, workload: &Workload<'_>) -> bool {
+/// Returns whether a key of a kustomization may change the workload.
+fn may_change(key: &str, value: &Yaml, workload: &Workload<'_>) -> bool {
     let mut items = value.items().iter();
     let mut names = items.clone().filter_map(|item| item.text_at(&["name"]));
     match key {
-        // A new object is missing among the files, which is a gap where a node uses it.
+        // A newly generated object is reported as missing where a node refers to it.
         "configMapGenerator" | "secretGenerator" => {
             items.any(|item| item.get("behavior").is_some())
         }
@@ -198,6 +213,6 @@ fn changes(key: &str, value: &Yaml, workload: &Workload<'_>) -> bool {
         }),
         // A component may have patches, and is applied to all resources.
         "components" => true,
-        _ => !HARMLESS.contains(&key) && !LISTS.contains(&key),
+        _ => !HARMLESS.contains(&key) && !RESOURCE_LISTS.contains(&key),
     }
 }

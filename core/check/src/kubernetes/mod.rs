@@ -1,9 +1,8 @@
-//! The reader of Kubernetes manifests. Each replica is a node.
+//! Reads Kubernetes manifests, and applies the Kubernetes-specific rules.
 //!
-//! ```text
-//! files --yaml--> Objects --for each pod--> Instance, Placement --> Deployment
-//!                                           this program's init container --> against its node
-//! ```
+//! The documents are indexed as `Objects`. The Kafka container of each replica becomes a
+//! `ContainerSpec` with a `Placement`, which the platform-independent `Deployment` checks. A
+//! `krabka-format` init container is checked against the node in its pod. Start reading at `run`.
 
 pub(crate) mod chart;
 pub(crate) mod container;

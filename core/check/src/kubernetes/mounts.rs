@@ -1,4 +1,4 @@
-//! What is mounted in a container of a pod.
+//! Resolves the `volumeMounts` of a container against the volumes and PVC templates of its pod.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -9,11 +9,11 @@ use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use krabka_format_formatter::filesystem::{clean, join};
 
 use super::objects::ObjectKind;
-use super::variables::{Environment, InPod, data, reference};
-use crate::container::mounts::{Backing, Mount, MountSource, MountedText, Mounts};
-use crate::container::text::Text;
+use super::variables::{Environment, PodContext, config_reference, data_entries};
+use crate::container::mounts::{Mount, MountSource, MountedText, Mounts, VolumeKind};
+use crate::container::text::PartialText;
 use crate::container::yaml::Yaml;
-use crate::deployment::fields::field_not_judged;
+use crate::deployment::fields::field_not_checked;
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -26,7 +26,7 @@ declare_rules! {
     }
 }
 
-/// The kinds of volumes whose content goes with the pod.
+/// The volume types whose content is deleted with the pod.
 const EPHEMERAL: [&str; 6] = [
     "emptyDir",
     "ephemeral",
@@ -36,74 +36,76 @@ const EPHEMERAL: [&str; 6] = [
     "downwardAPI",
 ];
 
-pub(super) fn of(
+pub(super) fn read(
     container: &Yaml,
     environment: &mut Environment,
-    pod: InPod<'_>,
+    context: PodContext<'_>,
 ) -> Result<Mounts, ConfigFinding> {
     let mut mounts = Mounts::default();
     for item in container.items_at(&["volumeMounts"]) {
-        let below = match item.at(&["subPathExpr"]) {
-            Some(expression) => environment.expand(expression, pod.expansion)?,
-            None => Text::of(item.text_at(&["subPath"]).unwrap_or_default()),
+        let sub_path = match item.at(&["subPathExpr"]) {
+            Some(expression) => environment.expand(expression, context.budget)?,
+            None => PartialText::new(item.text_at(&["subPath"]).unwrap_or_default()),
         };
         let name = item.text_at(&["name"]).unwrap_or_default();
-        let Some(mut mount) = volume(name, &item.place, environment, pod)? else {
-            mounts.has_others = true;
-            let fault = ConfigFinding::new(&item.place, volume_missing(name));
-            environment.findings.push(fault);
+        let Some(mut mount) = resolve_volume(name, &item.place, environment, context)? else {
+            mounts.may_be_incomplete = true;
+            let error = ConfigFinding::new(&item.place, volume_missing(name));
+            environment.findings.push(error);
             continue;
         };
         mount.is_read_only |= item.at(&["readOnly"]).is_some_and(Yaml::is_on);
-        if let Some((target, below)) = item.text_at(&["mountPath"]).zip(below.known()) {
-            mounts.add(target, part(mount, below));
+        if let Some((target, sub_path)) = item.text_at(&["mountPath"]).zip(sub_path.known()) {
+            mounts.add(target, apply_sub_path(mount, sub_path));
         } else {
-            mounts.has_others = true;
-            let gap = field_not_judged("volumeMounts");
+            mounts.may_be_incomplete = true;
+            let not_checked = field_not_checked("volumeMounts");
             environment
                 .findings
-                .push(ConfigFinding::new(&item.place, gap));
+                .push(ConfigFinding::new(&item.place, not_checked));
         }
     }
     Ok(mounts)
 }
 
 /// Applies `subPath`.
-fn part(mut mount: Mount, below: &str) -> Mount {
-    if below.is_empty() {
+fn apply_sub_path(mut mount: Mount, sub_path: &str) -> Mount {
+    if sub_path.is_empty() {
         return mount;
     }
-    mount.is_part = true;
-    let below = clean(below);
-    mount.storage = mount.storage.map(|storage| join(&storage, &below));
-    if let MountSource::Texts(texts) = &mut mount.source {
-        mount.source = match texts.remove(&below) {
-            Some(text) => MountSource::Texts([(String::new(), text)].into()),
-            None => MountSource::NotKnown,
+    mount.is_sub_path = true;
+    let sub_path = clean(sub_path);
+    mount.storage_id = mount.storage_id.map(|storage| join(&storage, &sub_path));
+    if let MountSource::Embedded(texts) = &mut mount.source {
+        mount.source = match texts.remove(&sub_path) {
+            Some(text) => MountSource::Embedded([(String::new(), text)].into()),
+            None => MountSource::Unknown,
         };
     }
     mount
 }
 
-/// A template of a claim counts before a volume with its name.
-fn volume(
+/// Returns the mount for a volume name, or `None` if the pod has no such volume. A PVC template
+/// takes precedence over a volume of the same name.
+fn resolve_volume(
     name: &str,
     place: &Place,
     environment: &mut Environment,
-    pod: InPod<'_>,
+    context: PodContext<'_>,
 ) -> Result<Option<Mount>, ConfigFinding> {
-    let (workload, machine) = (pod.pod.workload, pod.pod.machine());
+    let workload = context.pod.workload;
+    let machine = context.pod.machine();
     let claims = workload
         .object
         .yaml
         .items_at(&["spec", "volumeClaimTemplates"]);
     let volumes = workload.spec.items_at(&["volumes"]);
     let searched = claims.len().saturating_add(volumes.len());
-    pod.expansion.add(searched, &workload.spec.place)?;
+    context.budget.charge(searched, &workload.spec.place)?;
     let mut mount = Mount {
-        storage: Some(format!("pod:{machine}/{name}")),
-        lasts: true,
-        ..Mount::at(place, Backing::Claim)
+        storage_id: Some(format!("pod:{machine}/{name}")),
+        is_persistent: true,
+        ..Mount::new(place, VolumeKind::Pvc)
     };
     if claims
         .iter()
@@ -119,26 +121,27 @@ fn volume(
     };
     // A volume without a kind is an `emptyDir`.
     let is_ephemeral = |(key, _): (&str, _)| key == "name" || EPHEMERAL.contains(&key);
-    mount.lasts = !volume.pairs().all(is_ephemeral);
-    describe(volume, &mut mount, environment, pod);
+    mount.is_persistent = !volume.pairs().all(is_ephemeral);
+    apply_volume_type(volume, &mut mount, environment, context);
     let projected = volume.items_at(&["projected", "sources"]).iter();
     let sources = projected.chain([volume]);
-    let mut sources = sources.filter_map(|source| reference(source, ["configMap", "secret"]));
+    let mut sources =
+        sources.filter_map(|source| config_reference(source, ["configMap", "secret"]));
     let mut texts = BTreeMap::new();
     let mut is_known = sources.clone().next().is_some();
     for (kind, source) in sources.by_ref() {
         let modes = volume.get("projected").unwrap_or(source);
-        is_known &= add_texts(
+        is_known &= add_embedded_files(
             kind,
             source,
             may_execute(modes, source),
             environment,
-            pod,
+            context,
             &mut texts,
         )?;
     }
     if is_known {
-        mount.source = MountSource::Texts(texts);
+        mount.source = MountSource::Embedded(texts);
     }
     Ok(Some(mount))
 }
@@ -151,87 +154,92 @@ fn may_execute(volume: &Yaml, source: &Yaml) -> bool {
         || items.any(|item| item.get("mode").is_some())
 }
 
-/// Sets what the kind of a volume means for its mount.
-fn describe(volume: &Yaml, mount: &mut Mount, environment: &mut Environment, pod: InPod<'_>) {
-    let workload = pod.pod.workload;
+/// Sets the properties of `mount` that depend on the volume type.
+fn apply_volume_type(
+    volume: &Yaml,
+    mount: &mut Mount,
+    environment: &mut Environment,
+    context: PodContext<'_>,
+) {
+    let workload = context.pod.workload;
     let Some((kind, source)) = volume.pairs().find(|(key, _)| *key != "name") else {
-        mount.backing = Backing::Empty;
+        mount.kind = VolumeKind::EmptyDir;
         return;
     };
     let text = |key| source.text_at(&[key]).unwrap_or_default();
     mount.is_read_only = source.at(&["readOnly"]).is_some_and(Yaml::is_on);
-    mount.backing = match kind {
-        "emptyDir" => Backing::Empty,
+    mount.kind = match kind {
+        "emptyDir" => VolumeKind::EmptyDir,
         "configMap" | "secret" | "projected" | "downwardAPI" => {
             mount.is_read_only = true;
-            Backing::Keys
+            VolumeKind::ConfigFiles
         }
-        "ephemeral" => Backing::Claim,
+        "ephemeral" => VolumeKind::Pvc,
         "persistentVolumeClaim" => {
             let claim = text("claimName");
-            mount.storage = Some(format!("claim:{}/{claim}", workload.namespace));
-            environment.require(ObjectKind::Claim, claim, source, pod);
-            Backing::Claim
+            mount.storage_id = Some(format!("claim:{}/{claim}", workload.namespace));
+            environment.require(ObjectKind::Pvc, claim, source, context);
+            VolumeKind::Pvc
         }
         "nfs" => {
-            mount.storage = Some(format!("nfs:{}/{}", text("server"), text("path")));
-            Backing::NotKnown
+            mount.storage_id = Some(format!("nfs:{}/{}", text("server"), text("path")));
+            VolumeKind::Unknown
         }
         "hostPath" => {
-            // Two pods on one machine have the same directory.
+            // Two replicas on the same Kubernetes node would share the directory.
             if workload.replicas > Some(1) {
-                let gap = field_not_judged(kind);
+                let not_checked = field_not_checked(kind);
                 environment
                     .findings
-                    .push(ConfigFinding::new(&source.place, gap));
+                    .push(ConfigFinding::new(&source.place, not_checked));
             }
-            Backing::HostDirectory
+            VolumeKind::HostDirectory
         }
-        _ => Backing::NotKnown,
+        _ => VolumeKind::Unknown,
     };
 }
 
 /// Adds the files of a `ConfigMap` or a `Secret`, and returns whether it is among the manifests.
-fn add_texts(
+fn add_embedded_files(
     kind: ObjectKind,
     source: &Yaml,
     is_executable: bool,
     environment: &mut Environment,
-    pod: InPod<'_>,
-    into: &mut BTreeMap<String, MountedText>,
+    context: PodContext<'_>,
+    files: &mut BTreeMap<String, MountedText>,
 ) -> Result<bool, ConfigFinding> {
     let name = source
         .text_at(&["name"])
         .or(source.text_at(&["secretName"]));
-    let Some(object) = environment.require(kind, name.unwrap_or_default(), source, pod) else {
+    let Some(object) = environment.require(kind, name.unwrap_or_default(), source, context) else {
         return Ok(false);
     };
-    pod.expansion.add(object.yaml.bytes(), &source.place)?;
-    pod.expansion.add(source.bytes(), &source.place)?;
+    context.budget.charge(object.yaml.bytes(), &source.place)?;
+    context.budget.charge(source.bytes(), &source.place)?;
     let items = source.items_at(&["items"]).iter();
     let paths = items.filter_map(|item| item.text_at(&["key"]).zip(item.text_at(&["path"])));
     let paths: BTreeMap<&str, &str> = paths.collect();
-    for datum in data(object) {
-        let path = match paths.get(datum.key) {
+    for entry in data_entries(object) {
+        let path = match paths.get(entry.key) {
             Some(path) => path,
-            None if paths.is_empty() => datum.key,
+            None if paths.is_empty() => entry.key,
             None => continue,
         };
-        // A finding never shows a line of a Secret, but the line that names it.
+        // A finding must not show a line of a Secret, so point at the line that refers to it.
         let (place, first_line) = match kind {
             ObjectKind::Secret => (source.place.clone(), None),
-            _ if datum.is_encoded => (datum.yaml.place.clone(), None),
-            _ => (datum.yaml.place.clone(), datum.yaml.first_line),
+            _ if entry.is_encoded => (entry.yaml.place.clone(), None),
+            _ => (entry.yaml.place.clone(), entry.yaml.first_line),
         };
-        // A key store is no text, and no rule reads it.
-        let text = Rc::new(datum.text().unwrap_or_default());
+        // Binary content, such as a keystore, becomes empty text. No rule reads it.
+        let text = Rc::new(entry.text().unwrap_or_default());
         let mounted = MountedText {
             text,
             place,
             first_line,
             is_executable,
         };
-        into.insert(clean(path), mounted);
+        files.insert(clean(path), mounted);
     }
     Ok(true)
 }

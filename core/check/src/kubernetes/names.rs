@@ -1,4 +1,7 @@
-//! The names that the DNS of a cluster gives to Services and pods.
+//! Models cluster DNS: resolves a host name, as seen from a pod, to a Service or a pod.
+//!
+//! `referrer` is the workload that uses a name. It selects among alternative definitions of an
+//! object, such as those in `dev` and `prod` folders.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -8,7 +11,7 @@ use alloc::vec::Vec;
 use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::voters::reach::is_own_machine;
 
-use super::objects::{KubernetesObject, Lookup, MOST_WITH_NAME, ObjectKind, Objects};
+use super::objects::{KubernetesObject, Lookup, MAX_OBJECTS_PER_NAME, ObjectKind, Objects};
 use super::workload::{DOMAIN, POD_NAME, Pod, Workload, number};
 use crate::cluster::outside::OutsideNames;
 use crate::container::yaml::Yaml;
@@ -83,24 +86,25 @@ declare_rules! {
 /// The domain of a cluster, unless the user declares another.
 const CLUSTER_DOMAIN: [&str; 2] = ["cluster", "local"];
 
-/// What a host stands for.
+/// The result of resolving a host name in a pod.
 #[derive(Clone, Copy)]
-pub(super) enum Name<'a> {
+pub(super) enum DnsTarget<'a> {
     /// A name of the pod itself, which is in its `/etc/hosts`.
-    Own,
+    OwnPod,
     /// The name of a pod under the Service of its workload.
     Pod(Pod<'a>),
     Service(&'a KubernetesObject),
+    /// The name of a pod beyond its workload's replica count.
     NoSuchReplica,
-    /// It begins like the name of a pod or a Service, but is none.
-    Unlikely,
-    /// Nothing in the files gives it.
-    Outside,
-    /// It needs no DNS, or the files give it but do not show to which pod.
-    Elsewhere,
+    /// A name that looks like that of a pod or a Service, but that the manifests do not define.
+    ProbablyUndefined,
+    /// A name that the manifests do not define.
+    External,
+    /// A name that needs no DNS, or that the manifests define without identifying a pod.
+    Exempt,
 }
 
-impl Name<'_> {
+impl DnsTarget<'_> {
     /// Returns whether only the DNS of the cluster has the name.
     pub(super) const fn needs_dns(self) -> bool {
         matches!(self, Self::Pod(_) | Self::Service(_))
@@ -118,7 +122,7 @@ struct DnsRecord<'h> {
 
 impl<'h> DnsRecord<'h> {
     /// Reads `[POD.]SERVICE`.
-    fn of(labels: &[&'h str], namespace: Option<&'h str>) -> Option<Self> {
+    fn parse(labels: &[&'h str], namespace: Option<&'h str>) -> Option<Self> {
         let (service, before) = labels.split_last()?;
         (before.len() <= 1).then(|| Self {
             pod: before.first().copied(),
@@ -128,50 +132,51 @@ impl<'h> DnsRecord<'h> {
     }
 
     /// Reads `[POD.]SERVICE.NAMESPACE`.
-    fn in_namespace(labels: &[&'h str]) -> Option<Self> {
+    fn parse_with_namespace(labels: &[&'h str]) -> Option<Self> {
         let (namespace, before) = labels.split_last()?;
-        Self::of(before, Some(namespace))
+        Self::parse(before, Some(namespace))
     }
 
     /// Reads `[POD.]SERVICE.NAMESPACE.svc.cluster.local`.
-    fn in_full(labels: &[&'h str]) -> Option<Self> {
-        Self::in_namespace(
+    fn parse_fqdn(labels: &[&'h str]) -> Option<Self> {
+        Self::parse_with_namespace(
             labels
                 .strip_suffix(&CLUSTER_DOMAIN)?
                 .strip_suffix(&["svc"])?,
         )
     }
 
-    /// Returns what a pod asks for, in the order of its search path: `NAMESPACE.svc.cluster.local`,
-    /// `svc.cluster.local`, `cluster.local`, and then the name itself. A name that ends with a dot is
-    /// only asked for itself.
-    fn searched(host: &'h str, own: Option<&'h str>) -> impl Iterator<Item = Self> {
+    /// Returns the records that a pod queries, in the order of its search path:
+    /// `NAMESPACE.svc.cluster.local`, `svc.cluster.local`, `cluster.local`, and then the name
+    /// itself. A name with a trailing dot skips the search path.
+    fn search_order(host: &'h str, namespace: Option<&'h str>) -> impl Iterator<Item = Self> {
         let labels: Vec<&str> = host.strip_suffix('.').unwrap_or(host).split('.').collect();
         let relative = [
-            Self::of(&labels, own),
-            Self::in_namespace(&labels),
-            (labels.strip_suffix(&["svc"])).and_then(Self::in_namespace),
+            Self::parse(&labels, namespace),
+            Self::parse_with_namespace(&labels),
+            (labels.strip_suffix(&["svc"])).and_then(Self::parse_with_namespace),
         ];
         let relative = relative.into_iter().filter(move |_| !host.ends_with('.'));
-        relative.chain([Self::in_full(&labels)]).flatten()
+        relative.chain([Self::parse_fqdn(&labels)]).flatten()
     }
 }
 
-/// The pods that a Service leads to.
-pub(super) enum Selected<'a> {
+/// The pods that a Service selects.
+pub(super) enum SelectedPods<'a> {
     None,
     One(Pod<'a>),
     Several,
-    /// It has no selector, so that something else has to give it endpoints.
+    /// The Service has no selector, so its endpoints are managed elsewhere.
     NoSelector,
-    /// It stands for a name outside the cluster.
-    Outside,
+    /// An `ExternalName` Service.
+    External,
 }
 
-pub(super) struct Names<'a> {
+/// The Services and workloads of the manifests, indexed for name resolution.
+pub(super) struct ClusterDns<'a> {
     pub(super) objects: &'a Objects,
     pub(super) workloads: &'a [Workload<'a>],
-    /// The workloads by the names of their pods. That of a `StatefulSet` lacks the ordinal.
+    /// The workloads by pod host name. For a `StatefulSet`, the key has no ordinal.
     by_pod_name: BTreeMap<&'a str, Vec<&'a Workload<'a>>>,
     by_label: BTreeMap<[&'a str; 2], Vec<&'a Workload<'a>>>,
     /// The Services by the values in their selectors, and by their names.
@@ -186,15 +191,15 @@ pub(super) fn is_headless(service: &KubernetesObject) -> bool {
 }
 
 /// Returns whether a Service may be applied together with a workload, in its namespace.
-fn is_near(service: &KubernetesObject, workload: &Workload<'_>) -> bool {
+fn is_deployed_with(service: &KubernetesObject, workload: &Workload<'_>) -> bool {
     workload.object.may_be_in(service.namespace.as_deref())
-        && workload.object.profiles.go_with(&service.profiles)
+        && workload.object.profiles.may_run_with(&service.profiles)
 }
 
 /// Returns whether the `/etc/hosts` of a pod has a name for the pod itself.
-fn is_own(pod: Pod<'_>, host: &str) -> bool {
+fn is_own_name(pod: Pod<'_>, host: &str) -> bool {
     let workload = pod.workload;
-    // Making the names takes long, and each node asks for every voter.
+    // Fast path: building the names is slow, and every node resolves every voter.
     let hostname = workload.spec.text_at(&["hostname"]);
     if !host.starts_with(&workload.object.name) && hostname.is_none_or(|own| !host.starts_with(own))
     {
@@ -208,7 +213,7 @@ fn is_own(pod: Pod<'_>, host: &str) -> bool {
         return true;
     }
     // A manifest without a namespace may be applied in any.
-    let record = DnsRecord::in_full(&host.split('.').collect::<Vec<_>>());
+    let record = DnsRecord::parse_fqdn(&host.split('.').collect::<Vec<_>>());
     record.is_some_and(|record| {
         workload.object.namespace.is_none()
             && record.pod.is_some()
@@ -217,13 +222,13 @@ fn is_own(pod: Pod<'_>, host: &str) -> bool {
     })
 }
 
-impl<'a> Names<'a> {
+impl<'a> ClusterDns<'a> {
     pub(super) fn new(
         objects: &'a Objects,
         workloads: &'a [Workload<'a>],
         outside: &'a OutsideNames,
     ) -> Self {
-        let mut names = Self {
+        let mut dns = Self {
             objects,
             workloads,
             by_pod_name: BTreeMap::new(),
@@ -234,7 +239,7 @@ impl<'a> Names<'a> {
             outside,
         };
         for service in objects.of_kind(ObjectKind::Service) {
-            names.add_service(service);
+            dns.add_service(service);
         }
         for workload in workloads {
             let name = if workload.is_stateful {
@@ -243,19 +248,19 @@ impl<'a> Names<'a> {
                 workload.spec.text_at(&["hostname"])
             };
             if let Some(name) = name {
-                names.by_pod_name.entry(name).or_default().push(workload);
+                dns.by_pod_name.entry(name).or_default().push(workload);
             }
             for (label, value) in workload.labels() {
                 let label = [label, value.text().unwrap_or_default()];
-                names.by_label.entry(label).or_default().push(workload);
+                dns.by_label.entry(label).or_default().push(workload);
             }
         }
-        names
+        dns
     }
 
     /// Returns the pod of a container.
     pub(super) fn pod_of(&self, placement: &Placement) -> Option<Pod<'a>> {
-        Some(self.workloads.get(placement.number)?.pod(placement.replica))
+        Some(self.workloads.get(placement.index)?.pod(placement.replica))
     }
 
     fn add_service(&mut self, service: &'a KubernetesObject) {
@@ -286,7 +291,7 @@ impl<'a> Names<'a> {
     }
 
     /// Returns the Services that may select the pods of a workload, or are named after it.
-    pub(super) fn services_near(
+    pub(super) fn related_services(
         &self,
         workload: &Workload<'a>,
     ) -> impl Iterator<Item = &'a KubernetesObject> + use<'a> {
@@ -295,107 +300,132 @@ impl<'a> Names<'a> {
             .chain([&*workload.object.name])
             .chain(workload.subdomain());
         let services = words.filter_map(|word| self.services.get(word));
-        let services = services.flat_map(|services| services.iter().take(MOST_WITH_NAME));
-        let near = services.filter(|service| is_near(service, workload));
+        let services = services.flat_map(|services| services.iter().take(MAX_OBJECTS_PER_NAME));
+        let near = services.filter(|service| is_deployed_with(service, workload));
         let near = near.map(|service| ((&service.yaml.place, &service.name), *service));
         near.collect::<BTreeMap<_, _>>().into_values()
     }
 
-    /// Returns the Service beside a workload that has a `nodePort`, and its port.
+    /// Finds the Service with this `nodePort` in a workload's namespace, and its `ports` entry.
     pub(super) fn with_node_port(
         &self,
         number: i32,
         workload: &Workload<'_>,
     ) -> Option<(&'a KubernetesObject, &'a Yaml)> {
-        let mut all = self.by_node_port.get(&number)?.iter().take(MOST_WITH_NAME);
-        all.find(|(service, _)| is_near(service, workload)).copied()
+        let mut all = self
+            .by_node_port
+            .get(&number)?
+            .iter()
+            .take(MAX_OBJECTS_PER_NAME);
+        all.find(|(service, _)| is_deployed_with(service, workload))
+            .copied()
     }
 
+    /// Returns whether the host was declared with `--outside-name`.
     pub(super) fn is_declared(&self, host: &str) -> bool {
         self.outside.has(host)
     }
 
-    pub(super) fn has_service(&self, name: &str, user: &KubernetesObject) -> bool {
-        let found = (self.objects).find(ObjectKind::Service, name, user.namespace.as_deref(), user);
+    pub(super) fn has_service(&self, name: &str, referrer: &KubernetesObject) -> bool {
+        let found = self.objects.find(
+            ObjectKind::Service,
+            name,
+            referrer.namespace.as_deref(),
+            referrer,
+        );
         !matches!(found, Lookup::Missing) || self.outside.has(name)
     }
 
     /// Resolves a host in a pod: in its `/etc/hosts`, and then in the DNS of the cluster.
-    pub(super) fn resolve(&self, from: Pod<'a>, host: &str) -> Name<'a> {
-        let (spec, user) = (from.workload.spec, from.workload.object);
+    pub(super) fn resolve_in_pod(&self, from: Pod<'a>, host: &str) -> DnsTarget<'a> {
+        let spec = from.workload.spec;
+        let referrer = from.workload.object;
         if host.is_empty() || is_own_machine(host) || is_unknown_host(host) {
-            return Name::Elsewhere;
+            return DnsTarget::Exempt;
         }
-        if is_own(from, host) {
-            return Name::Own;
+        if is_own_name(from, host) {
+            return DnsTarget::OwnPod;
         }
         let aliases = spec.items_at(&["hostAliases"]).iter();
         let mut aliases = aliases.flat_map(|alias| alias.items_at(&["hostnames"]));
         if aliases.any(|alias| alias.text() == Some(host)) {
-            return Name::Elsewhere;
+            return DnsTarget::Exempt;
         }
         if let Some(service) = self.by_address.get(host) {
-            return Name::Service(service);
+            return DnsTarget::Service(service);
         }
         let is_declared = self.outside.has(host);
         let domains = spec.items_at(&["dnsConfig", "searches"]).iter();
-        let domains = domains.filter_map(Yaml::text).take(MOST_WITH_NAME);
-        let mut further: Vec<String> = domains.map(|domain| format!("{host}.{domain}")).collect();
-        // A declared domain behind `svc` is that of the cluster.
+        let domains = domains.filter_map(Yaml::text).take(MAX_OBJECTS_PER_NAME);
+        let mut extra_names: Vec<String> =
+            domains.map(|domain| format!("{host}.{domain}")).collect();
+        // In a declared host, treat whatever follows `.svc.` as a custom cluster domain.
         let in_domain = host.split_once(".svc.").filter(|_| is_declared);
-        further.extend(in_domain.map(|(before, _)| format!("{before}.{DOMAIN}")));
-        let further = further.iter().filter_map(|name| {
-            DnsRecord::in_full(&name.trim_end_matches('.').split('.').collect::<Vec<_>>())
+        extra_names.extend(in_domain.map(|(before, _)| format!("{before}.{DOMAIN}")));
+        let extra_names = extra_names.iter().filter_map(|name| {
+            DnsRecord::parse_fqdn(&name.trim_end_matches('.').split('.').collect::<Vec<_>>())
         });
-        let mut records = DnsRecord::searched(host, user.namespace.as_deref()).chain(further);
-        match records.find_map(|record| self.look_up(record, user)) {
-            Some(Name::Pod(pod)) if is_declared && self.service_of(pod, user).is_err() => {
-                Name::Elsewhere
-            }
-            Some(Name::Service(service))
-                if is_declared && matches!(self.selected(service, user), Selected::NoSelector) =>
+        let mut records =
+            DnsRecord::search_order(host, referrer.namespace.as_deref()).chain(extra_names);
+        match records.find_map(|record| self.look_up(record, referrer)) {
+            Some(DnsTarget::Pod(pod))
+                if is_declared && self.governing_service(pod, referrer).is_err() =>
             {
-                Name::Elsewhere
+                DnsTarget::Exempt
+            }
+            Some(DnsTarget::Service(service))
+                if is_declared
+                    && matches!(
+                        self.selected_pods(service, referrer),
+                        SelectedPods::NoSelector
+                    ) =>
+            {
+                DnsTarget::Exempt
             }
             Some(name) => name,
-            None if self.seems_inside(host, user) => Name::Unlikely,
-            None => Name::Outside,
+            None if self.looks_internal(host, referrer) => DnsTarget::ProbablyUndefined,
+            None => DnsTarget::External,
         }
     }
 
-    fn look_up(&self, record: DnsRecord<'_>, user: &KubernetesObject) -> Option<Name<'a>> {
+    fn look_up(&self, record: DnsRecord<'_>, referrer: &KubernetesObject) -> Option<DnsTarget<'a>> {
         if let Some(pod) = record.pod {
-            return self.pod(pod, Some(record.service), record.namespace, user);
+            return self.find_pod(pod, Some(record.service), record.namespace, referrer);
         }
-        match (self.objects).find(ObjectKind::Service, record.service, record.namespace, user) {
-            Lookup::Found(service) => Some(Name::Service(service)),
-            Lookup::Ambiguous => Some(Name::Elsewhere),
+        match self.objects.find(
+            ObjectKind::Service,
+            record.service,
+            record.namespace,
+            referrer,
+        ) {
+            Lookup::Found(service) => Some(DnsTarget::Service(service)),
+            Lookup::Ambiguous => Some(DnsTarget::Exempt),
             Lookup::Missing => None,
         }
     }
 
-    /// Returns the namespace that a host names for a pod or a Service whose manifest names none.
+    /// Returns the namespace in `host`, if the host refers to an object whose manifest sets none.
     pub(super) fn named_namespace<'h>(
         &self,
         host: &'h str,
-        user: &KubernetesObject,
+        referrer: &KubernetesObject,
     ) -> Option<&'h str> {
-        let mut records = DnsRecord::searched(host, None);
+        let mut records = DnsRecord::search_order(host, None);
         let (record, name) =
-            records.find_map(|record| Some((record, self.look_up(record, user)?)))?;
+            records.find_map(|record| Some((record, self.look_up(record, referrer)?)))?;
         let object = match name {
-            Name::Pod(pod) => pod.workload.object,
-            Name::Service(service) => service,
+            DnsTarget::Pod(pod) => pod.workload.object,
+            DnsTarget::Service(service) => service,
             _ => return None,
         };
         record.namespace.filter(|_| object.namespace.is_none())
     }
 
-    /// Returns whether a host that nothing gives has the form of a name inside the cluster.
-    fn seems_inside(&self, host: &str, user: &KubernetesObject) -> bool {
+    /// Returns whether an undefined host looks like a cluster-internal name.
+    fn looks_internal(&self, host: &str, referrer: &KubernetesObject) -> bool {
         let labels: Vec<&str> = host.trim_end_matches('.').split('.').collect();
         let is_service = |name| {
-            let found = self.objects.find(ObjectKind::Service, name, None, user);
+            let found = self.objects.find(ObjectKind::Service, name, None, referrer);
             !matches!(found, Lookup::Missing)
         };
         match *labels {
@@ -403,23 +433,25 @@ impl<'a> Names<'a> {
             _ if labels.contains(&"svc") || labels.ends_with(&CLUSTER_DOMAIN) => true,
             // Machines and ingresses often have such names.
             [_, "local" | "localhost" | "internal" | "test"] => false,
-            [first, _] => self.pod(first, None, None, user).is_some() || is_service(first),
-            [pod, service, _] => self.pod(pod, Some(service), None, user).is_some(),
+            [first, _] => self.find_pod(first, None, None, referrer).is_some() || is_service(first),
+            [pod, service, _] => self.find_pod(pod, Some(service), None, referrer).is_some(),
             _ => false,
         }
     }
 
-    /// A pod has a name in the DNS only under a Service that selects it.
-    pub(super) fn service_of(
+    /// Returns the Service that gives a pod its DNS name, or `None` if several files define it.
+    /// Fails if the Service is missing, or does not select the pod.
+    pub(super) fn governing_service(
         &self,
         pod: Pod<'a>,
-        user: &KubernetesObject,
+        referrer: &KubernetesObject,
     ) -> Result<Option<&'a KubernetesObject>, Problem> {
-        let (workload, name) = (pod.workload, pod.workload.subdomain().unwrap_or_default());
+        let workload = pod.workload;
+        let name = pod.workload.subdomain().unwrap_or_default();
         let namespace = workload.object.namespace.as_deref();
         match self
             .objects
-            .find(ObjectKind::Service, name, namespace, user)
+            .find(ObjectKind::Service, name, namespace, referrer)
         {
             Lookup::Found(service) => {
                 if service.yaml.at(&["spec", "selector"]).is_none() {
@@ -430,7 +462,7 @@ impl<'a> Names<'a> {
                 }
                 Ok(Some(service))
             }
-            Lookup::Missing => Err(match self.headless_of(pod) {
+            Lookup::Missing => Err(match self.headless_service(pod) {
                 Some(other) => service_of_other_name(name, &other.name),
                 None => service_missing(name),
             }),
@@ -439,59 +471,63 @@ impl<'a> Names<'a> {
     }
 
     /// Finds a pod under a Service, or under any if `subdomain` is `None`.
-    fn pod(
+    fn find_pod(
         &self,
         name: &str,
         subdomain: Option<&str>,
         namespace: Option<&str>,
-        user: &KubernetesObject,
-    ) -> Option<Name<'a>> {
-        let of_set = name.rsplit_once('-').map(|(set, _)| set);
-        let named = of_set.into_iter().chain([name]);
+        referrer: &KubernetesObject,
+    ) -> Option<DnsTarget<'a>> {
+        let set_name = name.rsplit_once('-').map(|(set, _)| set);
+        let named = set_name.into_iter().chain([name]);
         let workloads = named
             .filter_map(|name| self.by_pod_name.get(name))
             .flatten();
-        workloads.take(MOST_WITH_NAME).find_map(|workload| {
+        workloads.take(MAX_OBJECTS_PER_NAME).find_map(|workload| {
             let fits = (subdomain.is_none() || workload.subdomain() == subdomain)
                 && workload.object.may_be_in(namespace)
-                && workload.object.profiles.go_with(&user.profiles);
+                && workload.object.profiles.may_run_with(&referrer.profiles);
             let ordinal = if workload.is_stateful {
                 workload.ordinal_of(name)?
             } else {
                 (workload.spec.text_at(&["hostname"]) == Some(name)).then_some(0)?
             };
             fits.then(|| match workload.replicas {
-                None => Name::Elsewhere,
+                None => DnsTarget::Exempt,
                 Some(_) if workload.ordinals().contains(&ordinal) => {
-                    Name::Pod(workload.pod(ordinal))
+                    DnsTarget::Pod(workload.pod(ordinal))
                 }
-                Some(_) => Name::NoSuchReplica,
+                Some(_) => DnsTarget::NoSuchReplica,
             })
         })
     }
 
-    /// Returns a headless Service that selects a pod. If the files have it, they are taken to have
-    /// all Services that give the pod a name.
-    fn headless_of(&self, pod: Pod<'a>) -> Option<&'a KubernetesObject> {
-        let mut services = self.services_near(pod.workload);
+    /// Returns a headless Service that selects a pod. If there is one, the manifests are assumed to
+    /// include every Service that names the pod.
+    fn headless_service(&self, pod: Pod<'a>) -> Option<&'a KubernetesObject> {
+        let mut services = self.related_services(pod.workload);
         services.find(|service| is_headless(service) && pod.is_selected_by(service))
     }
 
-    /// Returns the right name of a pod, if `host` has it without its Service, under another one, or in
-    /// another zone of the cluster.
-    fn right_name(&self, meant: Pod<'a>, host: &str) -> Option<String> {
-        let (mut labels, user) = (host.split('.'), meant.workload.object);
+    /// Suggests `POD.SERVICE` if `host` names a pod without its Service, under the wrong Service,
+    /// or in the wrong zone of the cluster.
+    fn suggest_pod_name(&self, intended: Pod<'a>, host: &str) -> Option<String> {
+        let mut labels = host.split('.');
+        let referrer = intended.workload.object;
         let first = labels.next()?;
-        let Name::Pod(pod) = self.pod(first, None, None, user)? else {
+        let DnsTarget::Pod(pod) = self.find_pod(first, None, None, referrer)? else {
             return None;
         };
         let subdomain = pod.workload.subdomain()?;
-        self.headless_of(pod)?;
+        self.headless_service(pod)?;
         let is_wrong = labels.next().is_none_or(|second| {
-            let service = self.objects.find(ObjectKind::Service, second, None, user);
+            let service = self
+                .objects
+                .find(ObjectKind::Service, second, None, referrer);
             // Outside DNS may know any other domain.
-            let is_inside =
-                host.contains(".svc") || second == user.name || matches!(service, Lookup::Found(_));
+            let is_inside = host.contains(".svc")
+                || second == referrer.name
+                || matches!(service, Lookup::Found(_));
             // The DNS of the cluster alone answers for these zones.
             let is_in_zone = host.trim_end_matches('.').ends_with(".cluster.local")
                 || host.rsplit('.').next() == Some("svc");
@@ -511,7 +547,7 @@ impl<'a> Names<'a> {
         };
         self.candidates(selector).any(|other| {
             !core::ptr::eq(other.object, workload.object)
-                && is_near(service, other)
+                && is_deployed_with(service, other)
                 && !other.selected_by(selector).is_empty()
         })
     }
@@ -520,9 +556,9 @@ impl<'a> Names<'a> {
     fn candidates(&self, selector: &'a Yaml) -> impl Iterator<Item = &'a Workload<'a>> {
         let with_label = |(label, value): (&'a str, &'a Yaml)| {
             let value = value.text().unwrap_or_default();
-            let of_pod = value.rsplit_once('-').map(|(set, _)| set);
+            let set_name = value.rsplit_once('-').map(|(set, _)| set);
             match label {
-                POD_NAME => self.by_pod_name.get(of_pod?),
+                POD_NAME => self.by_pod_name.get(set_name?),
                 _ => self.by_label.get(&[label, value]),
             }
         };
@@ -531,53 +567,56 @@ impl<'a> Names<'a> {
         rarest.into_iter().flatten().copied()
     }
 
-    pub(super) fn selected(
+    /// Returns the pods that a Service selects.
+    pub(super) fn selected_pods(
         &self,
         service: &'a KubernetesObject,
-        user: &KubernetesObject,
-    ) -> Selected<'a> {
+        referrer: &KubernetesObject,
+    ) -> SelectedPods<'a> {
         let Some(selector) = service.yaml.at(&["spec", "selector"]) else {
             if service.yaml.at(&["spec", "externalName"]).is_some() {
-                return Selected::Outside;
+                return SelectedPods::External;
             }
-            return Selected::NoSelector;
+            return SelectedPods::NoSelector;
         };
-        let mut selected = Selected::None;
+        let mut selected = SelectedPods::None;
         for workload in self.candidates(selector) {
-            let is_near = workload.object.may_be_in(service.namespace.as_deref())
-                && workload.object.profiles.go_with(&user.profiles);
+            let is_deployed_with = workload.object.may_be_in(service.namespace.as_deref())
+                && workload.object.profiles.may_run_with(&referrer.profiles);
             let ordinals = workload.selected_by(selector);
-            if !is_near || ordinals.is_empty() {
+            if !is_deployed_with || ordinals.is_empty() {
                 continue;
             }
-            if ordinals.len() > 1 || !matches!(selected, Selected::None) {
-                return Selected::Several;
+            if ordinals.len() > 1 || !matches!(selected, SelectedPods::None) {
+                return SelectedPods::Several;
             }
-            selected = Selected::One(workload.pod(ordinals.start));
+            selected = SelectedPods::One(workload.pod(ordinals.start));
         }
         selected
     }
 }
 
-impl Network for Names<'_> {
-    fn find(&self, from: &Placement, host: &str, _: Option<u16>) -> HostTarget {
+impl Network for ClusterDns<'_> {
+    fn resolve(&self, from: &Placement, host: &str, _: Option<u16>) -> HostTarget {
         let Some(pod) = self.pod_of(from) else {
-            return HostTarget::Outside;
+            return HostTarget::External;
         };
-        match self.resolve(pod, host) {
-            Name::Own => HostTarget::Direct(from.machine.clone()),
-            Name::Pod(pod) => HostTarget::Direct(pod.machine()),
-            Name::Service(service) => match self.selected(service, pod.workload.object) {
-                Selected::One(pod) if is_headless(service) => HostTarget::Direct(pod.machine()),
-                Selected::One(pod) => HostTarget::Forwarded(pod.machine()),
-                Selected::Several => HostTarget::Several,
+        match self.resolve_in_pod(pod, host) {
+            DnsTarget::OwnPod => HostTarget::Direct(from.machine.clone()),
+            DnsTarget::Pod(pod) => HostTarget::Direct(pod.machine()),
+            DnsTarget::Service(service) => match self.selected_pods(service, pod.workload.object) {
+                SelectedPods::One(pod) if is_headless(service) => HostTarget::Direct(pod.machine()),
+                SelectedPods::One(pod) => HostTarget::Forwarded(pod.machine()),
+                SelectedPods::Several => HostTarget::Several,
                 // The rules about Services report one that selects no pod.
-                Selected::None | Selected::NoSelector | Selected::Outside => HostTarget::Elsewhere,
+                SelectedPods::None | SelectedPods::NoSelector | SelectedPods::External => {
+                    HostTarget::Exempt
+                }
             },
-            Name::NoSuchReplica => HostTarget::NoSuchReplica,
-            Name::Unlikely => HostTarget::Unlikely,
-            Name::Outside => HostTarget::Outside,
-            Name::Elsewhere => HostTarget::Elsewhere,
+            DnsTarget::NoSuchReplica => HostTarget::NoSuchReplica,
+            DnsTarget::ProbablyUndefined => HostTarget::ProbablyUndefined,
+            DnsTarget::External => HostTarget::External,
+            DnsTarget::Exempt => HostTarget::Exempt,
         }
     }
 
@@ -585,14 +624,15 @@ impl Network for Names<'_> {
         self.outside
     }
 
-    fn realm(&self, of: &Placement) -> &str {
-        self.pod_of(of).map_or("", |pod| pod.workload.namespace)
+    fn dns_scope(&self, placement: &Placement) -> &str {
+        self.pod_of(placement)
+            .map_or("", |pod| pod.workload.namespace)
     }
 
-    fn unlikely(&self, meant: &Placement, key: &str, host: &str) -> Problem {
+    fn undefined_host_problem(&self, intended: &Placement, key: &str, host: &str) -> Problem {
         match self
-            .pod_of(meant)
-            .and_then(|pod| self.right_name(pod, host))
+            .pod_of(intended)
+            .and_then(|pod| self.suggest_pod_name(pod, host))
         {
             Some(name) => name_of_no_pod(key, host, &name),
             None => name_not_given(key, host),

@@ -1,4 +1,7 @@
-//! The objects in the manifests of one check, by their kinds and names.
+//! Indexes the objects in a set of manifests by kind and name.
+//!
+//! Files that define the same object are treated as *variants*, such as `dev` and `prod`, which are
+//! never applied together.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -14,7 +17,7 @@ const DEFAULT_NAMESPACE: &str = "default";
 
 #[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum ObjectKind {
-    /// Anything that runs pods. They have one space of names here, since the pods have one.
+    /// A supported kind that runs pods. These kinds share one set of names, as their pods do.
     Workload,
     /// An object of another kind that has containers.
     OtherWorkload,
@@ -22,11 +25,11 @@ pub(super) enum ObjectKind {
     ConfigMap,
     Secret,
     RuntimeClass,
-    Claim,
+    Pvc,
 }
 
 impl ObjectKind {
-    pub(super) fn of(kind: &str) -> Option<Self> {
+    pub(super) fn parse(kind: &str) -> Option<Self> {
         match kind {
             "StatefulSet" | "Deployment" | "ReplicaSet" | "DaemonSet" | "Pod" => {
                 Some(Self::Workload)
@@ -34,7 +37,7 @@ impl ObjectKind {
             "Service" => Some(Self::Service),
             "ConfigMap" => Some(Self::ConfigMap),
             "Secret" => Some(Self::Secret),
-            "PersistentVolumeClaim" => Some(Self::Claim),
+            "PersistentVolumeClaim" => Some(Self::Pvc),
             "RuntimeClass" => Some(Self::RuntimeClass),
             _ => None,
         }
@@ -47,7 +50,7 @@ impl ObjectKind {
             Self::ConfigMap => "ConfigMap",
             Self::Secret => "Secret",
             Self::RuntimeClass => "RuntimeClass",
-            Self::Claim => "PersistentVolumeClaim",
+            Self::Pvc => "PersistentVolumeClaim",
         }
     }
 }
@@ -60,8 +63,9 @@ pub(super) struct KubernetesObject {
     pub(super) namespace: Option<String>,
     pub(super) yaml: Yaml,
     pub(super) path: Arc<str>,
-    /// True if a kustomization may add labels and selectors to it, or may take it for a patch.
+    /// True if a kustomization may add labels and selectors to it, or may use it as a patch.
     pub(super) is_kustomized: bool,
+    /// The variants that the object belongs to.
     pub(super) profiles: Profiles,
 }
 
@@ -85,13 +89,13 @@ impl KubernetesObject {
     }
 }
 
-/// Returns false for a placeholder, which a pipeline replaces.
+/// Returns whether `name` is a real namespace, and not a placeholder for a CI pipeline.
 fn is_namespace(name: &str) -> bool {
-    let is_of_name = |next: char| matches!(next, 'a'..='z' | '0'..='9' | '-');
-    !name.is_empty() && name.chars().all(is_of_name)
+    let is_name_char = |next: char| matches!(next, 'a'..='z' | '0'..='9' | '-');
+    !name.is_empty() && name.chars().all(is_name_char)
 }
 
-/// The answer to the search for an object.
+/// The result of looking up an object.
 pub(super) enum Lookup<'a> {
     Found(&'a KubernetesObject),
     Missing,
@@ -99,13 +103,13 @@ pub(super) enum Lookup<'a> {
     Ambiguous,
 }
 
-/// The maximum number of objects of one kind and name that are told apart.
-pub(super) const MOST_WITH_NAME: usize = 64;
+/// The maximum number of objects with one name that a look-up considers.
+pub(super) const MAX_OBJECTS_PER_NAME: usize = 64;
 
 pub(super) struct Objects {
     all: Vec<KubernetesObject>,
     by_name: BTreeMap<String, Vec<usize>>,
-    /// The namespace that a pod takes for its own, if its workload names none.
+    /// The namespace assumed for a workload that sets none.
     pub(super) namespace: String,
 }
 
@@ -130,7 +134,7 @@ impl Objects {
             let in_files = definitions.entry(identity).or_default();
             in_files.insert(&object.path, index);
         }
-        let variants = Variants::of(definitions.values());
+        let variants = Variants::detect(definitions.values());
         let kept: BTreeSet<usize> = (definitions.values().flat_map(BTreeMap::values))
             .copied()
             .collect();
@@ -155,23 +159,23 @@ impl Objects {
         self.all.iter().filter(move |object| object.kind == kind)
     }
 
-    /// Finds an object in a namespace, among those that are applied together with `user`.
+    /// Finds an object in a namespace, among those that are applied together with `referrer`.
     pub(super) fn find(
         &self,
         kind: ObjectKind,
         name: &str,
         namespace: Option<&str>,
-        user: &KubernetesObject,
+        referrer: &KubernetesObject,
     ) -> Lookup<'_> {
         let named = self.by_name.get(name).map_or(&[][..], Vec::as_slice);
-        if named.len() > MOST_WITH_NAME {
+        if named.len() > MAX_OBJECTS_PER_NAME {
             return Lookup::Ambiguous;
         }
         let named = named.iter().filter_map(|index| self.all.get(*index));
         let mut found = named.filter(|object| {
             object.kind == kind
                 && object.may_be_in(namespace)
-                && object.profiles.go_with(&user.profiles)
+                && object.profiles.may_run_with(&referrer.profiles)
         });
         match (found.next(), found.next()) {
             (None, _) => Lookup::Missing,
@@ -181,8 +185,7 @@ impl Objects {
     }
 }
 
-/// Removes the pods and the `ReplicaSet`s that another workload has made, as `kubectl get all` lists
-/// them.
+/// Removes the pods and `ReplicaSet`s whose owner is also present, as in `kubectl get all`.
 fn remove_owned(all: &mut Vec<KubernetesObject>) {
     let identity = |kind: Option<&str>, name: Option<&str>, object: &KubernetesObject| {
         [kind, name, object.namespace.as_deref()].map(|part| part.map(String::from))
@@ -201,18 +204,18 @@ fn remove_owned(all: &mut Vec<KubernetesObject>) {
             .iter();
         !references.any(|owner| {
             let kind = owner.text_at(&["kind"]);
-            let makes_it = match own_kind {
+            let is_owner_kind = match own_kind {
                 Some("Pod") => kind != Some("Pod"),
                 Some("ReplicaSet") => kind == Some("Deployment"),
                 _ => false,
             };
-            makes_it && owners.contains(&identity(kind, owner.text_at(&["name"]), object))
+            is_owner_kind && owners.contains(&identity(kind, owner.text_at(&["name"]), object))
         })
     });
 }
 
 /// Returns the value of a boolean, in each spelling of YAML 1.1, which `kubectl` follows.
-pub(super) fn switch(yaml: &Yaml, keys: &[&str]) -> Option<bool> {
+pub(super) fn boolean_at(yaml: &Yaml, keys: &[&str]) -> Option<bool> {
     match yaml.text_at(keys)? {
         "true" | "y" | "Y" | "yes" | "Yes" | "YES" | "on" | "On" | "ON" => Some(true),
         "false" | "n" | "N" | "no" | "No" | "NO" | "off" | "Off" | "OFF" => Some(false),
@@ -220,15 +223,16 @@ pub(super) fn switch(yaml: &Yaml, keys: &[&str]) -> Option<bool> {
     }
 }
 
-/// The folders and files that are alternatives, such as `dev` and `prod`: they define one object.
+/// The folders and files that are alternatives, because they define the same object.
 #[derive(Default)]
 struct Variants {
-    /// The variants in each folder. It is one itself if another folder has one of its objects.
+    /// The variants in each folder: its files that define the same object, and the folder itself if
+    /// another folder defines one of its objects.
     in_folders: BTreeMap<String, BTreeSet<String>>,
 }
 
 impl Variants {
-    fn of<'a>(definitions: impl Iterator<Item = &'a BTreeMap<&'a str, usize>>) -> Self {
+    fn detect<'a>(definitions: impl Iterator<Item = &'a BTreeMap<&'a str, usize>>) -> Self {
         let mut variants = Self::default();
         for files in definitions.filter(|files| files.len() > 1) {
             let mut by_folder = BTreeMap::<&str, Vec<&str>>::new();
@@ -255,9 +259,13 @@ impl Variants {
         let folder = split_path(path).0;
         match self.in_folders.get(folder) {
             Some(variants) if variants.contains(path) => Profiles([path.into()].into()),
-            Some(variants) if variants.contains(folder) => {
-                Profiles(variants.iter().take(MOST_WITH_NAME).cloned().collect())
-            }
+            Some(variants) if variants.contains(folder) => Profiles(
+                variants
+                    .iter()
+                    .take(MAX_OBJECTS_PER_NAME)
+                    .cloned()
+                    .collect(),
+            ),
             _ => Profiles::default(),
         }
     }

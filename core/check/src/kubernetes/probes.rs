@@ -1,16 +1,16 @@
-//! Whether the probes of a node can pass.
+//! Checks that the startup, liveness and readiness probes of a node can pass.
 
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Problem;
 
-use super::names::Names;
+use super::names::ClusterDns;
 use super::services::port_name_unknown;
 use super::workload::Pod;
 use crate::container::yaml::Yaml;
 use crate::deployment::member::Member;
-use crate::deployment::probes::{Failure, Probe, Speaks};
+use crate::deployment::probes::{ProbeConnection, ProbeFailure, ProbeProtocol};
 use crate::rule::{Words, declare_rules};
 
 declare_rules! {
@@ -31,21 +31,21 @@ declare_rules! {
     }
 }
 
-/// The probes, and what follows if one never passes.
+/// Each kind of probe, with the consequence if it never passes.
 const PROBES: [(&str, Words); 3] = [
     ("startupProbe", Words("keeps restarting the node")),
     ("livenessProbe", Words("keeps restarting the node")),
     ("readinessProbe", Words("never marks the pod as ready")),
 ];
 
-pub(super) fn judge(member: &Member, pod: Pod<'_>, names: &Names<'_>) -> Vec<ConfigFinding> {
+pub(super) fn check(member: &Member, pod: Pod<'_>, dns: &ClusterDns<'_>) -> Vec<ConfigFinding> {
     let mut containers = pod.workload.containers();
     let Some(container) = containers.find(|yaml| yaml.place == member.config().places.whole) else {
         return Vec::new();
     };
     let finding = |(key, effect): (&str, Words)| {
         let probe = container.at(&[key])?;
-        let Failure { cause, is_certain } = failure(probe, member, pod, names)?;
+        let ProbeFailure { cause, is_certain } = failure(probe, member, pod, dns)?;
         let problem = if is_certain {
             probe_fails(&cause, effect)
         } else {
@@ -57,32 +57,44 @@ pub(super) fn judge(member: &Member, pod: Pod<'_>, names: &Names<'_>) -> Vec<Con
     PROBES.into_iter().filter_map(finding).collect()
 }
 
-fn failure(probe: &Yaml, member: &Member, pod: Pod<'_>, names: &Names<'_>) -> Option<Failure> {
+fn failure(
+    probe: &Yaml,
+    member: &Member,
+    pod: Pod<'_>,
+    dns: &ClusterDns<'_>,
+) -> Option<ProbeFailure> {
     let workload = pod.workload;
-    let handlers = [("tcpSocket", Speaks::Nothing), ("httpGet", Speaks::Http)];
+    let handlers = [
+        ("tcpSocket", ProbeProtocol::Tcp),
+        ("httpGet", ProbeProtocol::Http),
+    ];
     let mut handlers = handlers.into_iter();
-    let Some((handler, speaks)) =
-        handlers.find_map(|(key, speaks)| Some((probe.at(&[key])?, speaks)))
+    let Some((handler, protocol)) =
+        handlers.find_map(|(key, protocol)| Some((probe.at(&[key])?, protocol)))
     else {
         let words = probe.items_at(&["exec", "command"]).iter();
         let words: Vec<&str> = words.filter_map(Yaml::text).collect();
-        return Probe::of_command(&words.join(" "))?.failure(member, workload.is_alone(), names);
+        return ProbeConnection::from_command(&words.join(" "))?.failure(
+            member,
+            workload.is_alone(),
+            dns,
+        );
     };
-    // kubelet connects from the machine, so another host is not the pod.
+    // The kubelet connects from the Kubernetes node, so an explicit `host` is not the pod.
     let port = handler
         .at(&["port"])
         .filter(|_| handler.at(&["host"]).is_none())?;
-    let Some(port) = workload.port_of(port) else {
-        return Some(Failure {
+    let Some(port) = workload.port_number(port) else {
+        return Some(ProbeFailure {
             cause: port_name_unknown(port.text()?),
             is_certain: false,
         });
     };
-    let probe = Probe {
+    let probe = ProbeConnection {
         host: None,
         port,
-        speaks,
+        protocol,
         is_decisive: true,
     };
-    probe.failure(member, workload.is_alone(), names)
+    probe.failure(member, workload.is_alone(), dns)
 }

@@ -1,5 +1,8 @@
-//! What the API server refuses in the selectors and ports of a node's workload and of its Services.
-//! These are rules between fields, which no schema has. The API server of 1.34 refuses each fault.
+//! Reports what the API server rejects in the selectors and ports of a node's workload and
+//! Services.
+//!
+//! A schema validator misses these cross-field rules. Kubernetes 1.34 rejects each error reported
+//! here.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
@@ -9,7 +12,7 @@ use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Problem;
 
 use super::kustomize::kustomization_not_applied;
-use super::names::{Names, is_headless};
+use super::names::{ClusterDns, is_headless};
 use super::objects::KubernetesObject;
 use super::workload::{Workload, number};
 use crate::container::yaml::Yaml;
@@ -119,7 +122,7 @@ declare_rules! {
 }
 
 /// The maximum length of the name of a container's port (RFC 6335, section 5.1).
-const MOST_PORT_NAME: usize = 15;
+const MAX_PORT_NAME_LENGTH: usize = 15;
 
 /// The default of `--service-node-port-range`.
 const NODE_PORTS: RangeInclusive<i32> = 30_000..=32_767;
@@ -128,36 +131,40 @@ fn at(yaml: &Yaml, problem: Problem) -> ConfigFinding {
     ConfigFinding::new(&yaml.place, problem)
 }
 
-/// Returns whether a pipeline fills in the text.
+/// Returns whether the text is a placeholder that a CI pipeline fills in.
 fn is_placeholder(text: &str) -> bool {
     text.contains(['$', '{'])
 }
 
-/// Judges the workloads that have nodes, and the Services that select their pods.
-pub(super) fn find<'a>(workloads: &[&'a Workload<'a>], names: &Names<'a>) -> Vec<ConfigFinding> {
-    let (mut found, mut seen) = (Vec::new(), BTreeSet::new());
+/// Checks the workloads that run nodes, and the Services that select their pods.
+pub(super) fn check<'a>(
+    workloads: &[&'a Workload<'a>],
+    dns: &ClusterDns<'a>,
+) -> Vec<ConfigFinding> {
+    let mut findings = Vec::new();
+    let mut seen = BTreeSet::new();
     for workload in workloads {
-        found.extend(version(workload));
-        found.extend(selector(workload).map(|refused| {
+        findings.extend(check_api_version(workload));
+        findings.extend(check_selector(workload).map(|error| {
             if workload.object.is_kustomized {
-                return ConfigFinding::new(refused.place(), kustomization_not_applied("labels"));
+                return ConfigFinding::new(error.place(), kustomization_not_applied("labels"));
             }
-            refused
+            error
         }));
-        found.extend(policy(workload));
-        found.extend(workload.containers().filter_map(port_name));
-        for service in names.services_near(workload) {
+        findings.extend(check_pod_management_policy(workload));
+        findings.extend(workload.containers().filter_map(check_port_names));
+        for service in dns.related_services(workload) {
             let selector = service.yaml.at(&["spec", "selector"]);
             let selects = selector.is_some_and(|labels| !workload.selected_by(labels).is_empty());
             if selects && seen.insert(&service.yaml.place) {
-                found.extend(address(service).or_else(|| ports(service)));
+                findings.extend(check_cluster_ip(service).or_else(|| check_service_ports(service)));
             }
         }
     }
-    found
+    findings
 }
 
-fn version(workload: &Workload<'_>) -> Option<ConfigFinding> {
+fn check_api_version(workload: &Workload<'_>) -> Option<ConfigFinding> {
     let version = workload.object.yaml.at(&["apiVersion"])?;
     let expected = if workload.is_pod { "v1" } else { "apps/v1" };
     let given = version.text()?;
@@ -166,7 +173,7 @@ fn version(workload: &Workload<'_>) -> Option<ConfigFinding> {
         .then(|| at(version, other_api_version(Words(expected))))
 }
 
-fn selector(workload: &Workload<'_>) -> Option<ConfigFinding> {
+fn check_selector(workload: &Workload<'_>) -> Option<ConfigFinding> {
     let spec = workload.object.yaml.at(&["spec"]);
     let spec = spec.filter(|_| !workload.is_pod)?;
     let selector = spec.at(&["selector"]).unwrap_or(spec);
@@ -182,24 +189,24 @@ fn selector(workload: &Workload<'_>) -> Option<ConfigFinding> {
     (!values.any(is_placeholder)).then(|| at(value, selector_misses_template(label)))
 }
 
-fn policy(workload: &Workload<'_>) -> Option<ConfigFinding> {
+fn check_pod_management_policy(workload: &Workload<'_>) -> Option<ConfigFinding> {
     let policy = workload.object.yaml.at(&["spec", "podManagementPolicy"])?;
     let text = policy.text()?;
-    let is_taken = matches!(text, "" | "OrderedReady" | "Parallel") || is_placeholder(text);
-    (!is_taken).then(|| at(policy, policy_unknown()))
+    let is_valid = matches!(text, "" | "OrderedReady" | "Parallel") || is_placeholder(text);
+    (!is_valid).then(|| at(policy, policy_unknown()))
 }
 
-fn port_name(container: &Yaml) -> Option<ConfigFinding> {
+fn check_port_names(container: &Yaml) -> Option<ConfigFinding> {
     let mut seen = BTreeSet::new();
     container.items_at(&["ports"]).iter().find_map(|port| {
         let named = port.at(&["name"])?;
         let name = named.text()?;
-        let is_of_name = |next: char| matches!(next, 'a'..='z' | '0'..='9' | '-');
+        let is_name_char = |next: char| matches!(next, 'a'..='z' | '0'..='9' | '-');
         if name.is_empty() || is_placeholder(name) {
             return None;
         }
-        if name.len() > MOST_PORT_NAME || !name.chars().all(is_of_name) {
-            return Some(at(named, port_name_malformed(name, MOST_PORT_NAME)));
+        if name.len() > MAX_PORT_NAME_LENGTH || !name.chars().all(is_name_char) {
+            return Some(at(named, port_name_malformed(name, MAX_PORT_NAME_LENGTH)));
         }
         (!seen.insert(name)).then(|| at(named, port_repeated()))
     })
@@ -210,7 +217,7 @@ fn has_node_ports(service: &KubernetesObject) -> bool {
     matches!(kind, Some("NodePort" | "LoadBalancer"))
 }
 
-fn address(service: &KubernetesObject) -> Option<ConfigFinding> {
+fn check_cluster_ip(service: &KubernetesObject) -> Option<ConfigFinding> {
     let address = service.yaml.at(&["spec", "clusterIP"])?;
     if is_headless(service) {
         return has_node_ports(service).then(|| at(address, headless_with_node_ports()));
@@ -219,13 +226,15 @@ fn address(service: &KubernetesObject) -> Option<ConfigFinding> {
     is_misspelt.then(|| at(address, none_misspelt()))
 }
 
-fn ports(service: &KubernetesObject) -> Option<ConfigFinding> {
+fn check_service_ports(service: &KubernetesObject) -> Option<ConfigFinding> {
     let spec = service.yaml.at(&["spec"])?;
-    let (ports, kind) = (spec.items_at(&["ports"]), spec.text_at(&["type"]));
+    let ports = spec.items_at(&["ports"]);
+    let kind = spec.text_at(&["type"]);
     if ports.is_empty() && !is_headless(service) && kind != Some("ExternalName") {
         return Some(at(spec, ports_missing()));
     }
-    let (mut names, mut numbers) = (BTreeSet::new(), BTreeSet::new());
+    let mut names = BTreeSet::new();
+    let mut numbers = BTreeSet::new();
     ports.iter().find_map(|port| {
         let name = port.text_at(&["name"]).unwrap_or_default();
         let protocol = port.text_at(&["protocol"]).unwrap_or("TCP");

@@ -1,12 +1,12 @@
-//! The `resources` of a container.
+//! Validates the `resources` of a container, and reads its memory limit.
 
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
 
-use crate::container::runtime::Stated;
+use crate::container::runtime::Located;
 use crate::container::yaml::Yaml;
-use crate::deployment::fields::field_not_judged;
+use crate::deployment::fields::field_not_checked;
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -27,11 +27,10 @@ declare_rules! {
     }
 }
 
-const KNOWN: [&str; 3] = ["cpu", "ephemeral-storage", "memory"];
+const KNOWN_RESOURCES: [&str; 3] = ["cpu", "ephemeral-storage", "memory"];
 
-/// Returns the limit of the memory, and adds what Kubernetes refuses.
-pub(super) fn memory_limit(yaml: &Yaml, into: &mut Vec<ConfigFinding>) -> Option<Stated<u64>> {
-    let amount = |kind, name| thousandths(yaml.text_at(&["resources", kind, name])?);
+/// Reports malformed quantities, requests above their limits, and unknown resources.
+pub(super) fn check(yaml: &Yaml, findings: &mut Vec<ConfigFinding>) {
     for kind in ["limits", "requests"] {
         for (name, value) in yaml
             .at(&["resources", kind])
@@ -39,33 +38,42 @@ pub(super) fn memory_limit(yaml: &Yaml, into: &mut Vec<ConfigFinding>) -> Option
             .flat_map(Yaml::pairs)
         {
             let text = value.text().unwrap_or_default();
-            let problem = match thousandths(text) {
+            let problem = match parse_quantity(text) {
                 _ if value.is_null() => continue,
-                // A pipeline may fill in a placeholder.
-                _ if !KNOWN.contains(&name) || text.contains(['$', '{', 'e']) => {
-                    field_not_judged(name)
+                // A CI pipeline may fill in a placeholder. Exponents are not parsed.
+                _ if !KNOWN_RESOURCES.contains(&name) || text.contains(['$', '{', 'e']) => {
+                    field_not_checked(name)
                 }
                 None => quantity_malformed(name),
-                Some(own)
+                Some(request)
                     if kind == "requests"
-                        && amount("limits", name).is_some_and(|most| own > most) =>
+                        && quantity(yaml, "limits", name).is_some_and(|limit| request > limit) =>
                 {
                     request_above_limit(name)
                 }
                 Some(_) => continue,
             };
-            into.push(ConfigFinding::new(&value.place, problem));
+            findings.push(ConfigFinding::new(&value.place, problem));
         }
     }
-    let bytes = amount("limits", "memory").filter(|amount| *amount > 0)? / 1000;
-    Some(Stated {
+}
+
+/// Returns the memory limit in bytes, unless it is absent or 0.
+pub(super) fn memory_limit(yaml: &Yaml) -> Option<Located<u64>> {
+    let bytes = quantity(yaml, "limits", "memory").filter(|amount| *amount > 0)? / 1000;
+    Some(Located {
         value: u64::try_from(bytes).unwrap_or(u64::MAX),
         place: yaml.at(&["resources", "limits", "memory"])?.place.clone(),
     })
 }
 
+/// Returns an entry of `limits` or `requests`, in thousandths.
+fn quantity(yaml: &Yaml, kind: &str, name: &str) -> Option<u128> {
+    parse_quantity(yaml.text_at(&["resources", kind, name])?)
+}
+
 /// Reads a quantity, such as `1.5Gi` or `500m`, in thousandths.
-fn thousandths(text: &str) -> Option<u128> {
+fn parse_quantity(text: &str) -> Option<u128> {
     let number = text.trim_end_matches(|letter: char| letter.is_ascii_alphabetic());
     let unit: u128 = match text.strip_prefix(number)? {
         "m" => 1,

@@ -1,4 +1,7 @@
-//! The check of a set of manifests, from their bytes to the findings.
+//! The entry point for checking a set of Kubernetes manifests.
+//!
+//! [`Manifests`] collects the documents, reads every pod of every workload, and then applies the
+//! cross-node rules.
 
 use alloc::collections::BTreeSet;
 use alloc::format;
@@ -10,22 +13,24 @@ use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Problem;
 
-use super::container::{PodContainer, image_name, is_this_program};
+use super::container::{PodContainer, image_name, runs_krabka_format};
 use super::init::{self, PodFormat};
 use super::kustomize::{Kustomizations, is_kustomization};
-use super::names::Names;
+use super::names::ClusterDns;
 use super::objects::{KubernetesObject, ObjectKind, Objects};
-use super::variables::InPod;
-use super::workload::{Pod, Workload, has_containers, is_patch, names_kafka};
+use super::variables::PodContext;
+use super::workload::{Pod, Workload, has_containers, is_patch, mentions_kafka};
 use super::{fields, refusals, secrets, traps};
 use crate::cluster::outside::OutsideNames;
 use crate::container::files::FileCache;
-use crate::container::limits::{MOST_REPLICAS, replicas_not_known};
+use crate::container::limits::{MAX_REPLICAS, replicas_not_known};
 use crate::container::server_name::is_server_name;
 use crate::container::yaml::{self, RepeatedKeys, Yaml};
-use crate::deployment::format::{self, Format, Formatter, OWN_USER, unrecognised_run};
-use crate::deployment::instance::{NotRunning, are_of_a_node};
-use crate::deployment::judge::{Deployment, NodeCandidate, shown_name};
+use crate::deployment::format::{
+    self, FORMATTER_UID, FormatContainer, Formatter, unrecognised_run,
+};
+use crate::deployment::instance::{NoSources, has_node_variables};
+use crate::deployment::judge::{Deployment, NodeCandidate, display_name};
 use crate::deployment::network::Placement;
 use crate::deployment::{krabka, probes};
 use crate::properties::dialect::Dialect;
@@ -43,7 +48,7 @@ declare_rules! {
                  command.",
     }
 
-    fn beside_the_node() {
+    fn format_in_sidecar() {
         name: "formatter/beside-the-node",
         code: NotChecked,
         severity: Note,
@@ -69,7 +74,7 @@ declare_rules! {
         advice: "Pass the manifest of the Kafka workload too.",
     }
 
-    fn of_operator(kind: &str, name: &str) {
+    fn managed_by_operator(kind: &str, name: &str) {
         name: "kubernetes/of-operator",
         code: NotChecked,
         severity: Note,
@@ -77,7 +82,7 @@ declare_rules! {
         advice: "Validate the resource with the operator's tools, and accept the note.",
     }
 
-    fn of_chart(kind: &str, name: &str) {
+    fn installed_by_chart(kind: &str, name: &str) {
         name: "kubernetes/of-chart",
         code: NotChecked,
         severity: Note,
@@ -104,8 +109,8 @@ declare_rules! {
     }
 }
 
-/// The resources from which an operator makes nodes.
-const OF_OPERATORS: [&str; 5] = [
+/// The custom resources from which an operator creates nodes.
+const OPERATOR_KINDS: [&str; 5] = [
     "Kafka",
     "KafkaCluster",
     "KafkaNodePool",
@@ -114,11 +119,12 @@ const OF_OPERATORS: [&str; 5] = [
 ];
 
 /// The resources that install a chart.
-const OF_CHARTS: [&str; 3] = ["Application", "HelmChart", "HelmRelease"];
+const CHART_INSTALLER_KINDS: [&str; 3] = ["Application", "HelmChart", "HelmRelease"];
 
-/// Returns whether a file has the keys of an object of Kubernetes, in YAML or in JSON.
+/// Returns whether a YAML or JSON file has the keys `apiVersion` and `kind`.
 pub(crate) fn is_manifest<'a>(lines: impl Iterator<Item = &'a [u8]>) -> bool {
-    let (mut has_version, mut has_kind) = (false, false);
+    let mut has_version = false;
+    let mut has_kind = false;
     for line in lines {
         // A compose file may have a manifest in one of its values.
         if line.trim_ascii_end() == b"services:" {
@@ -140,14 +146,14 @@ pub(crate) fn is_manifest<'a>(lines: impl Iterator<Item = &'a [u8]>) -> bool {
     false
 }
 
-/// Parses a file, within limits of its own.
+/// Parses a file, with a separate expansion budget.
 pub(crate) fn parse_manifests(path: &str, bytes: &[u8]) -> Result<Vec<Yaml>, ConfigFinding> {
-    let mut files = FileCache::new(&NotRunning);
+    let mut files = FileCache::new(&NoSources);
     let file = files.add(path, bytes)?;
-    yaml::parse(&file, &files.expansion, RepeatedKeys::LastCounts)
+    yaml::parse(&file, &files.budget, RepeatedKeys::LastWins)
 }
 
-/// The manifests of one check. They are taken for all that is applied together.
+/// A set of manifests, which is assumed to be everything that is applied together.
 #[derive(derive_more::Debug)]
 #[debug("Manifests")]
 pub(crate) struct Manifests {
@@ -155,22 +161,22 @@ pub(crate) struct Manifests {
     objects: Vec<KubernetesObject>,
     deployment: Deployment,
     kustomizations: Kustomizations,
-    /// The gaps that count only if the manifests have a node.
-    gaps_of_nodes: Vec<ConfigFinding>,
-    /// The first file, until something is said about a node.
-    without_node: Option<Place>,
+    /// The notes that are reported only if the manifests have a node.
+    notes_if_node_found: Vec<ConfigFinding>,
+    /// The file at which to report that there is no node. Cleared by a node, or by unread input.
+    no_node_place: Option<Place>,
     is_empty: bool,
 }
 
 impl Default for Manifests {
     fn default() -> Self {
         Self {
-            files: FileCache::new(&NotRunning),
+            files: FileCache::new(&NoSources),
             objects: Vec::new(),
             deployment: Deployment::default(),
             kustomizations: Kustomizations::default(),
-            gaps_of_nodes: Vec::new(),
-            without_node: None,
+            notes_if_node_found: Vec::new(),
+            no_node_place: None,
             is_empty: true,
         }
     }
@@ -181,7 +187,7 @@ impl Manifests {
     pub(crate) fn add_parsed(&mut self, path: &str, documents: Result<&[Yaml], &ConfigFinding>) {
         self.deployment.cluster.name_file(path);
         if core::mem::take(&mut self.is_empty) {
-            self.without_node = Some(Place::file(path));
+            self.no_node_place = Some(Place::file(path));
         }
         match documents {
             Ok(documents) => {
@@ -190,13 +196,13 @@ impl Manifests {
                     self.add_document(document, &path);
                 }
             }
-            Err(refused) => self.add_unread(refused),
+            Err(error) => self.add_unread(error),
         }
     }
 
-    /// Adds a gap that is reported if the manifests have a node. It disables no rule.
-    pub(crate) fn add_gap_of_nodes(&mut self, gap: ConfigFinding) {
-        self.gaps_of_nodes.push(gap);
+    /// Adds a note that is reported only if the manifests have a node. It disables no rule.
+    pub(crate) fn add_gap_of_nodes(&mut self, not_checked: ConfigFinding) {
+        self.notes_if_node_found.push(not_checked);
     }
 
     /// Declares that the kustomization at `path` patches only these workloads of the manifests.
@@ -204,14 +210,17 @@ impl Manifests {
         self.kustomizations.limit_patches(path, workloads);
     }
 
-    /// The readers that both platforms share refuse a file with the code for Compose.
-    fn add_unread(&mut self, found: &ConfigFinding) {
-        self.without_node = None;
-        if found.code() == Code::ComposeFile {
-            let problem = Problem::of_error(Code::ManifestFile, &found.text());
-            return (self.deployment).add_unread(&ConfigFinding::new(found.place(), problem));
+    /// Adds a finding about input that could not be read. The YAML reader is shared with Compose,
+    /// so its `ComposeFile` code is changed to `ManifestFile`.
+    fn add_unread(&mut self, finding: &ConfigFinding) {
+        self.no_node_place = None;
+        if finding.code() == Code::ComposeFile {
+            let problem = Problem::of_error(Code::ManifestFile, &finding.text());
+            return self
+                .deployment
+                .add_unread(&ConfigFinding::new(finding.place(), problem));
         }
-        self.deployment.add_unread(found);
+        self.deployment.add_unread(finding);
     }
 
     fn add_document(&mut self, document: &Yaml, path: &Arc<str>) {
@@ -219,8 +228,8 @@ impl Manifests {
         let name = document.text_at(&["metadata", "name"]).unwrap_or_default();
         let place = &document.get("kind").unwrap_or(document).place;
         let note = |problem| ConfigFinding::new(place, problem);
-        match ObjectKind::of(kind) {
-            Some(ObjectKind::Workload) if is_patch(document) && names_kafka(document) => {
+        match ObjectKind::parse(kind) {
+            Some(ObjectKind::Workload) if is_patch(document) && mentions_kafka(document) => {
                 self.add_unread(&note(patch(name)));
             }
             Some(ObjectKind::Workload) if is_patch(document) => {}
@@ -232,11 +241,11 @@ impl Manifests {
                     self.add_document(item, path);
                 }
             }
-            None if OF_OPERATORS.contains(&kind) => {
-                self.add_unread(&note(of_operator(kind, name)));
+            None if OPERATOR_KINDS.contains(&kind) => {
+                self.add_unread(&note(managed_by_operator(kind, name)));
             }
-            None if OF_CHARTS.contains(&kind) && installs_server(document, name) => {
-                self.add_unread(&note(of_chart(kind, name)));
+            None if CHART_INSTALLER_KINDS.contains(&kind) && installs_server(document, name) => {
+                self.add_unread(&note(installed_by_chart(kind, name)));
             }
             None if is_kustomization(document) => {
                 for chart in document.items_at(&["helmCharts"]) {
@@ -244,14 +253,14 @@ impl Manifests {
                     {
                         self.add_unread(&ConfigFinding::new(
                             &chart.place,
-                            of_chart("helmCharts entry", name),
+                            installed_by_chart("helmCharts entry", name),
                         ));
                     }
                 }
                 self.kustomizations.add(document, path);
             }
             None if has_containers(document) => {
-                (self.objects).push(KubernetesObject::new(
+                self.objects.push(KubernetesObject::new(
                     ObjectKind::OtherWorkload,
                     document,
                     path,
@@ -261,7 +270,8 @@ impl Manifests {
         }
     }
 
-    /// Checks the nodes. `dialect` is for images whose tag names no release.
+    /// Checks the nodes, and redacts Secret values from the result. `dialect` applies to images
+    /// without a version tag.
     pub(crate) fn check(
         self,
         dialect: Dialect,
@@ -271,7 +281,7 @@ impl Manifests {
         let with_decoys = self.with_decoys();
         let mut checked = self.check_objects(dialect, formatter, outside);
         if let Some(other) = with_decoys {
-            secrets::hide(
+            secrets::redact(
                 &mut checked,
                 &other.check_objects(dialect, formatter, outside),
             );
@@ -279,15 +289,15 @@ impl Manifests {
         checked
     }
 
-    /// Returns the same manifests with other values in their Secrets, if they have one.
+    /// Returns a copy with decoy values in the Secrets, or `None` if there is no Secret.
     fn with_decoys(&self) -> Option<Self> {
         Some(Self {
             objects: secrets::with_decoys(&self.objects)?,
-            files: FileCache::new(&NotRunning),
+            files: FileCache::new(&NoSources),
             deployment: self.deployment.with_same_findings(),
             kustomizations: self.kustomizations.clone(),
-            gaps_of_nodes: self.gaps_of_nodes.clone(),
-            without_node: self.without_node.clone(),
+            notes_if_node_found: self.notes_if_node_found.clone(),
+            no_node_place: self.no_node_place.clone(),
             is_empty: self.is_empty,
         })
     }
@@ -301,7 +311,7 @@ impl Manifests {
         self.kustomizations.apply_namespaces(&mut self.objects);
         let objects = Objects::new(core::mem::take(&mut self.objects));
         let workloads = objects.of_kind(ObjectKind::Workload);
-        let workloads = workloads.filter_map(|object| Workload::of(object, &objects.namespace));
+        let workloads = workloads.filter_map(|object| Workload::new(object, &objects.namespace));
         let workloads: Vec<Workload<'_>> = workloads.collect();
         let mut reader = PodReader {
             manifests: &mut self,
@@ -309,29 +319,30 @@ impl Manifests {
             dialect,
             formatter,
             formats: Vec::new(),
-            with_nodes: Vec::new(),
+            node_workloads: Vec::new(),
         };
         let mut numbered = workloads.iter().enumerate();
-        let read = numbered.try_for_each(|(number, workload)| reader.add(number, workload));
+        let read = numbered.try_for_each(|(index, workload)| reader.add(index, workload));
         let mut others = objects.of_kind(ObjectKind::OtherWorkload);
-        let read = read.and_then(|()| others.try_for_each(|object| reader.add_other(object)));
-        let names = Names::new(&objects, &workloads, outside);
-        let refused = refusals::find(&reader.with_nodes, &names);
-        for found in init::compare(reader.formats, &names)
+        let read =
+            read.and_then(|()| others.try_for_each(|object| reader.add_unsupported_kind(object)));
+        let dns = ClusterDns::new(&objects, &workloads, outside);
+        let api_errors = refusals::check(&reader.node_workloads, &dns);
+        for finding in init::check_clusters(reader.formats, &dns)
             .into_iter()
-            .chain(refused)
+            .chain(api_errors)
         {
-            self.deployment.cluster.add_found(&found);
+            self.deployment.cluster.add_found(&finding);
         }
         if let Err(limit) = read {
             self.add_unread(&limit);
         }
-        if let Some(first) = &self.without_node {
+        if let Some(first) = &self.no_node_place {
             let note = ConfigFinding::new(first, no_node()).without_node();
             self.deployment.add_unread(&note);
         }
         self.deployment
-            .check(&names, &|members| traps::find(&names, members))
+            .check(&dns, &|members| traps::check(&dns, members))
     }
 }
 
@@ -342,62 +353,64 @@ struct PodReader<'m, 'a> {
     dialect: Dialect,
     formatter: &'a dyn Formatter,
     formats: Vec<PodFormat<'a>>,
-    with_nodes: Vec<&'a Workload<'a>>,
+    node_workloads: Vec<&'a Workload<'a>>,
 }
 
 impl<'a> PodReader<'_, 'a> {
-    /// Adds the pods of a workload. Fails at the limit of the whole check.
-    fn add(&mut self, number: usize, workload: &'a Workload<'a>) -> Result<(), ConfigFinding> {
+    /// Adds the pods of a workload. Fails if a size limit is exceeded.
+    fn add(&mut self, index: usize, workload: &'a Workload<'a>) -> Result<(), ConfigFinding> {
         for pod in workload.pods() {
-            if !self.add_pod(number, pod)? {
+            if !self.add_pod(index, pod)? {
                 break;
             }
-            self.manifests.without_node = None;
+            self.manifests.no_node_place = None;
             if pod.ordinal == workload.ordinals().start {
-                self.add_once(workload);
+                self.record_node_workload(workload);
             }
-            if workload.replicas > Some(MOST_REPLICAS) {
+            if workload.replicas > Some(MAX_REPLICAS) {
                 let place = workload.object.yaml.at(&["spec", "replicas"]);
                 let place = &place.unwrap_or(workload.spec).place;
-                let most = usize::try_from(MOST_REPLICAS).unwrap_or(usize::MAX);
-                return Err(ConfigFinding::new(place, too_many_replicas(most)));
+                let max = usize::try_from(MAX_REPLICAS).unwrap_or(usize::MAX);
+                return Err(ConfigFinding::new(place, too_many_replicas(max)));
             }
         }
         Ok(())
     }
 
-    /// Adds the gaps that all pods of a workload with nodes share.
-    fn add_once(&mut self, workload: &'a Workload<'a>) {
-        self.with_nodes.push(workload);
-        for gap in core::mem::take(&mut self.manifests.gaps_of_nodes) {
-            self.manifests.deployment.cluster.add_found(&gap);
+    /// Records a workload that runs nodes, with the notes that apply to all its pods.
+    fn record_node_workload(&mut self, workload: &'a Workload<'a>) {
+        self.node_workloads.push(workload);
+        for not_checked in core::mem::take(&mut self.manifests.notes_if_node_found) {
+            self.manifests.deployment.cluster.add_found(&not_checked);
         }
-        let (yaml, name) = (&workload.object.yaml, shown_name(&workload.object.name));
-        let mut gaps = self.manifests.kustomizations.gaps(workload);
+        let yaml = &workload.object.yaml;
+        let name = display_name(&workload.object.name);
+        let mut not_checked_notes = self.manifests.kustomizations.not_checked_notes(workload);
         if workload.replicas.is_none() {
             let place = &yaml.at(&["spec", "replicas"]).unwrap_or(yaml).place;
-            gaps.push(ConfigFinding::new(place, replicas_not_known()));
+            not_checked_notes.push(ConfigFinding::new(place, replicas_not_known()));
         }
-        for gap in gaps {
-            self.manifests.add_unread(&gap.in_service(Some(&name)));
+        for not_checked in not_checked_notes {
+            self.manifests
+                .add_unread(&not_checked.in_service(Some(&name)));
         }
     }
 
-    /// Adds the gap of an object of another kind, if it may run a node. A `Job` often runs a client.
-    fn add_other(&mut self, object: &KubernetesObject) -> Result<(), ConfigFinding> {
-        let Some(workload) = Workload::of(object, &self.objects.namespace) else {
+    /// Reports a workload of an unsupported kind if it may run a node. A `Job` often runs a client.
+    fn add_unsupported_kind(&mut self, object: &KubernetesObject) -> Result<(), ConfigFinding> {
+        let Some(workload) = Workload::new(object, &self.objects.namespace) else {
             return Ok(());
         };
-        let pod = InPod {
+        let pod = PodContext {
             pod: workload.pod(0),
             objects: self.objects,
-            expansion: &self.manifests.files.expansion,
+            budget: &self.manifests.files.budget,
         };
         let mut has_node = false;
         for yaml in workload.containers() {
-            let container = PodContainer::of(yaml, pod)?;
+            let container = PodContainer::read(yaml, pod)?;
             let mut words = container.arguments.iter();
-            has_node |= are_of_a_node(&container.environment.variables)
+            has_node |= has_node_variables(&container.environment.variables)
                 || words.any(|word| word.value.text.contains("kafka-server-start"))
                 || is_krabka(yaml)
                 || (container.may_run_kafka() && container.arguments.is_empty());
@@ -405,94 +418,99 @@ impl<'a> PodReader<'_, 'a> {
         if has_node {
             let kind = object.yaml.get("kind").unwrap_or(&object.yaml);
             let problem = kind_unknown(kind.text().unwrap_or_default(), &object.name);
-            (self.manifests).add_unread(&ConfigFinding::new(&kind.place, problem));
+            self.manifests
+                .add_unread(&ConfigFinding::new(&kind.place, problem));
         }
         Ok(())
     }
 
     fn container(&self, yaml: &'a Yaml, pod: Pod<'a>) -> Result<PodContainer<'a>, ConfigFinding> {
-        PodContainer::of(yaml, self.in_pod(pod))
+        PodContainer::read(yaml, self.pod_context(pod))
     }
 
-    fn in_pod(&self, pod: Pod<'a>) -> InPod<'_> {
-        InPod {
+    fn pod_context(&self, pod: Pod<'a>) -> PodContext<'_> {
+        PodContext {
             pod,
             objects: self.objects,
-            expansion: &self.manifests.files.expansion,
+            budget: &self.manifests.files.budget,
         }
     }
 
-    /// Judges the init containers that run this program, and returns the format of the pod.
+    /// Checks the init containers that run `krabka-format`, and returns the first that formats.
     fn add_format(
         &mut self,
         pod: Pod<'a>,
         name: &Arc<str>,
-    ) -> Result<Option<Format>, ConfigFinding> {
+    ) -> Result<Option<FormatContainer>, ConfigFinding> {
         let mut first = None;
         let containers = pod.workload.spec.items_at(&["initContainers"]).iter();
-        for yaml in containers.filter(|yaml| is_this_program(yaml)) {
+        for yaml in containers.filter(|yaml| runs_krabka_format(yaml)) {
             let container = self.container(yaml, pod)?;
-            // Another image has a user of its own.
-            let of_image = format::Build::of(image_name(yaml)).map(|_| OWN_USER);
-            let process = init::process(&container, pod, of_image);
-            let mut found = init::judge(yaml, &process, self.in_pod(pod));
-            let has_fault = found.iter().any(|found| !found.severity().is_note());
-            found.extend(container.environment.findings);
-            match Format::of(process, name, self.formatter) {
+            // The default user is known only for the `krabka-format` images.
+            let image_uid =
+                format::FormatterImage::from_image_name(image_name(yaml)).map(|_| FORMATTER_UID);
+            let process = init::read_process(&container, pod, image_uid);
+            let mut findings = init::check(yaml, &process, self.pod_context(pod));
+            let has_error = findings.iter().any(|finding| !finding.severity().is_note());
+            findings.extend(container.environment.findings);
+            match FormatContainer::parse(process, name, self.formatter) {
                 Ok(None) => {}
                 Ok(Some(second)) if first.is_some() => {
-                    found.extend(second.findings([unrecognised_run()]));
+                    findings.extend(second.findings([unrecognised_run()]));
                 }
                 Ok(Some(format)) => {
-                    found.extend(format.judge());
-                    found.extend(init::volume_of_root(&format, pod));
+                    findings.extend(format.check());
+                    findings.extend(init::check_fs_group(&format, pod));
                     first = Some(format);
                 }
-                Err(_) if has_fault => {}
-                Err(refused) => self.manifests.add_unread(&refused),
+                Err(_) if has_error => {}
+                Err(error) => self.manifests.add_unread(&error),
             }
-            self.add_found(&found, name);
+            self.report(&findings, name);
         }
         Ok(first)
     }
 
-    /// Returns whether the pod has a node, or a format.
-    fn add_pod(&mut self, number: usize, pod: Pod<'a>) -> Result<bool, ConfigFinding> {
-        let (spec, name) = (pod.workload.spec, shown_name(&pod.shown_name()));
+    /// Checks a pod. Returns whether it has a node or a format container.
+    fn add_pod(&mut self, index: usize, pod: Pod<'a>) -> Result<bool, ConfigFinding> {
+        let spec = pod.workload.spec;
+        let name = display_name(&pod.display_name());
         let format = self.add_format(pod, &name)?;
-        let (mut has_node, mut is_for_krabka) = (false, false);
+        let mut has_node = false;
+        let mut is_for_krabka = false;
         for yaml in pod.workload.containers() {
             let container = self.container(yaml, pod)?;
             if let Some(format) = format.as_ref().filter(|_| is_krabka(yaml)) {
-                let broker = init::process(&container, pod, None);
+                let broker = init::read_process(&container, pod, None);
                 let environment = container.environment;
-                let of_flags = krabka::judge(format, &broker, &environment.variables);
-                let of_workload = fields::of_workload(pod.workload);
-                for found in [
-                    of_flags,
-                    of_workload,
+                let flag_findings = krabka::check(format, &broker, &environment.variables);
+                let workload_findings = fields::check_workload(pod.workload);
+                for findings in [
+                    flag_findings,
+                    workload_findings,
                     environment.findings,
-                    environment.gaps,
+                    environment.not_checked_notes,
                 ] {
-                    self.add_found(&found, &name);
+                    self.report(&findings, &name);
                 }
                 self.manifests.deployment.cluster.count_node();
-                (has_node, is_for_krabka) = (true, true);
+                has_node = true;
+                is_for_krabka = true;
             } else if container.may_run_kafka() {
-                has_node |= self.add_kafka(container, number, pod, format.as_ref())?;
+                has_node |= self.add_kafka(container, index, pod, format.as_ref())?;
             }
         }
-        let mut beside = pod.workload.containers().filter(|_| has_node);
-        if let Some(yaml) = beside.find(|yaml| is_this_program(yaml)) {
-            let gap = ConfigFinding::new(&yaml.place, beside_the_node());
-            self.add_found(&[gap], &name);
+        let mut sidecars = pod.workload.containers().filter(|_| has_node);
+        if let Some(yaml) = sidecars.find(|yaml| runs_krabka_format(yaml)) {
+            let not_checked = ConfigFinding::new(&yaml.place, format_in_sidecar());
+            self.report(&[not_checked], &name);
         }
         let Some(format) = format else {
             return Ok(has_node);
         };
         if !has_node {
-            let gap = ConfigFinding::new(&spec.place, node_after_format_unknown());
-            self.add_found(&[gap], &name);
+            let not_checked = ConfigFinding::new(&spec.place, node_after_format_unknown());
+            self.report(&[not_checked], &name);
         }
         self.formats.push(PodFormat {
             pod,
@@ -502,49 +520,51 @@ impl<'a> PodReader<'_, 'a> {
         Ok(true)
     }
 
-    fn add_found(&mut self, findings: &[ConfigFinding], name: &Arc<str>) {
-        for found in findings {
-            let found = found.clone().in_service(Some(name));
-            self.manifests.deployment.cluster.add_found(&found);
+    fn report(&mut self, findings: &[ConfigFinding], name: &Arc<str>) {
+        for finding in findings {
+            let finding = finding.clone().in_service(Some(name));
+            self.manifests.deployment.cluster.add_found(&finding);
         }
     }
 
-    /// Returns whether the container runs a node, or may do so.
+    /// Checks a container. Returns whether it runs a node, or may do so.
     fn add_kafka(
         &mut self,
         mut container: PodContainer<'a>,
-        number: usize,
+        index: usize,
         pod: Pod<'a>,
-        format: Option<&Format>,
+        format: Option<&FormatContainer>,
     ) -> Result<bool, ConfigFinding> {
-        let (workload, machine) = (pod.workload, pod.machine());
-        let (name, place) = (shown_name(&pod.shown_name()), &container.yaml.place);
-        let refused = core::mem::take(&mut container.environment.findings);
-        let instance = container.into_instance(self.in_pod(pod))?;
-        let user = format::user_of_node(&instance);
-        let other_ports = probes::other_ports(&instance);
-        let reviewed = instance.review(&machine, self.dialect, &mut self.manifests.files);
-        self.manifests.files.expansion.add(0, place)?;
+        let workload = pod.workload;
+        let machine = pod.machine();
+        let name = display_name(&pod.display_name());
+        let place = &container.yaml.place;
+        let api_errors = core::mem::take(&mut container.environment.findings);
+        let instance = container.into_spec(self.pod_context(pod))?;
+        let user = format::node_uid(&instance);
+        let auxiliary_ports = probes::auxiliary_ports(&instance);
+        let reviewed = instance.check(&machine, self.dialect, &mut self.manifests.files);
+        self.manifests.files.budget.charge(0, place)?;
         let Some(mut reviewed) = reviewed.transpose() else {
             return Ok(false);
         };
-        self.add_found(&refused, &name);
+        self.report(&api_errors, &name);
         if let (Some(format), Ok(reviewed)) = (format, &mut reviewed) {
-            self.add_found(&format.against_kafka(reviewed, user), &name);
+            self.report(&format.check_against_kafka(reviewed, user), &name);
         }
         self.manifests.deployment.add(NodeCandidate {
             name,
             workload: format!("{}/{}/{place}", workload.namespace, workload.object.name).into(),
             placement: Placement {
-                number,
+                index,
                 replica: pod.ordinal,
                 machine,
                 profiles: workload.object.profiles.clone(),
-                is_counted: workload.is_counted(),
+                has_all_replicas: workload.has_all_replicas(),
             },
             reviewed,
-            first_voters: format.map(Format::first_voters),
-            other_ports,
+            initial_voters: format.map(FormatContainer::initial_voters),
+            auxiliary_ports,
         });
         Ok(true)
     }
@@ -554,8 +574,8 @@ fn is_krabka(container: &Yaml) -> bool {
     krabka::is_krabka(image_name(container))
 }
 
-/// Returns whether a resource of Flux, Argo CD or K3s installs a Kafka server. If it names no chart,
-/// any mention of Kafka in its own name counts.
+/// Returns whether a resource of Flux, Argo CD or K3s installs a Kafka server. If it names no
+/// chart, any mention of Kafka in its own name counts.
 fn installs_server(resource: &Yaml, name: &str) -> bool {
     let single = [
         resource.at(&["spec"]),

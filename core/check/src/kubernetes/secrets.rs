@@ -1,8 +1,9 @@
 //! Keeps the values of Secrets out of the result.
 //!
-//! A value reaches a node in many ways, and scripts and rules change it on its way. So nothing follows
-//! it. The manifests are checked a second time, with each letter and digit of each Secret changed. What
-//! both results say alike has nothing of a Secret. All else loses what it quotes.
+//! Scripts and rules transform a value in too many ways to track it. Instead, the manifests are
+//! checked a second time with *decoys*: every letter and digit of every Secret is changed. A
+//! message that is identical in both runs reveals no Secret. Every other message has its values
+//! redacted.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -13,11 +14,11 @@ use base64::engine::general_purpose::STANDARD;
 use zeroize::Zeroizing;
 
 use super::objects::{KubernetesObject, ObjectKind};
-use super::variables::Datum;
+use super::variables::DataEntry;
 use crate::container::yaml::Yaml;
 use crate::report::result::{Checked, Finding};
 
-/// Returns the objects with other values in their Secrets, or `None` if they have no Secret.
+/// Returns the objects with decoy values in their Secrets, or `None` if there is no Secret.
 pub(super) fn with_decoys(objects: &[KubernetesObject]) -> Option<Vec<KubernetesObject>> {
     if objects
         .iter()
@@ -40,41 +41,41 @@ pub(super) fn with_decoys(objects: &[KubernetesObject]) -> Option<Vec<Kubernetes
 }
 
 fn decoy(key: &str, yaml: &Yaml, is_encoded: bool) -> Yaml {
-    let datum = Datum {
+    let entry = DataEntry {
         key,
         yaml,
         is_encoded,
     };
-    // No rule reads a value that is no text, such as a key store.
-    let Some(text) = yaml.text().and(datum.text()) else {
+    // No rule reads a binary value, such as a keystore.
+    let Some(text) = yaml.text().and(entry.text()) else {
         return yaml.clone();
     };
-    // The signs stay, so that an id or a list is still one, and its node is still compared with others.
-    let keeps_signs = text.contains(char::is_alphanumeric);
-    let other = text
+    // Keep punctuation, so that ids and lists stay well-formed and the same rules still run.
+    let keeps_punctuation = text.contains(char::is_alphanumeric);
+    let scrambled = text
         .chars()
-        .map(|letter| other_character(letter, keeps_signs));
-    let other = Zeroizing::new(other.collect::<String>());
+        .map(|letter| decoy_character(letter, keeps_punctuation));
+    let scrambled = Zeroizing::new(scrambled.collect::<String>());
     yaml.with_text(if is_encoded {
-        Zeroizing::new(STANDARD.encode(&*other))
+        Zeroizing::new(STANDARD.encode(&*scrambled))
     } else {
-        other
+        scrambled
     })
 }
 
-fn other_character(character: char, keeps_signs: bool) -> char {
+fn decoy_character(character: char, keeps_punctuation: bool) -> char {
     match character {
         'z' => 'a',
         'Z' => 'A',
         '9' => '0',
         'a'..='y' | 'A'..='Y' | '0'..='8' => (character..='z').nth(1).unwrap_or('x'),
-        _ if keeps_signs && character.is_ascii() => character,
+        _ if keeps_punctuation && character.is_ascii() => character,
         _ => 'x',
     }
 }
 
-/// Hides all that the result with the decoys does not say too.
-pub(super) fn hide(checked: &mut Checked, with_decoys: &Checked) {
+/// Redacts every message that does not also appear in the result with decoys.
+pub(super) fn redact(checked: &mut Checked, with_decoys: &Checked) {
     fn wording(finding: &Finding) -> (Option<&str>, usize, &str) {
         (finding.file.as_deref(), finding.line, &finding.message)
     }
@@ -84,8 +85,9 @@ pub(super) fn hide(checked: &mut Checked, with_decoys: &Checked) {
             finding.hide_values();
         }
     }
-    let (phrases, public) = (&mut checked.not_checked, &with_decoys.not_checked);
-    let (count, public) = (phrases.len(), BTreeSet::from_iter(public));
+    let phrases = &mut checked.not_checked;
+    let count = phrases.len();
+    let public = BTreeSet::from_iter(&with_decoys.not_checked);
     phrases.retain(|phrase| public.contains(phrase));
     if phrases.len() < count {
         phrases.push("values that depend on a Secret".into());

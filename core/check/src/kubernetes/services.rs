@@ -1,4 +1,6 @@
-//! Whether the Services lead to the listeners of a node. `traps` has the way to the controllers.
+//! Checks that Services route to the listeners that a node binds and advertises.
+//!
+//! The routes to the controllers are checked separately, by the caller.
 
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
@@ -8,7 +10,7 @@ use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::voters::reach::is_own_machine;
 
 use super::names::{
-    Name, Names, Selected, is_headless, name_not_given, no_cluster_dns, no_selector,
+    ClusterDns, DnsTarget, SelectedPods, is_headless, name_not_given, no_cluster_dns, no_selector,
 };
 use super::objects::KubernetesObject;
 use super::workload::{Pod, Workload, number};
@@ -99,99 +101,110 @@ declare_rules! {
     }
 }
 
-/// The Services that concern the nodes of one cluster.
-pub(super) struct Services<'a> {
-    names: &'a Names<'a>,
+/// The Service rules for the nodes of one cluster.
+pub(super) struct ServiceChecker<'a> {
+    dns: &'a ClusterDns<'a>,
     has_several_brokers: bool,
-    /// The workloads whose Services have been looked at. Their replicas are alike.
+    /// The workloads whose Services have been checked. One replica stands for all.
     seen: BTreeSet<usize>,
 }
 
-impl<'a> Services<'a> {
-    pub(super) fn new(names: &'a Names<'a>, members: &[Member]) -> Self {
-        let mut brokers = (members.iter()).filter(|member| member.config().roles.is_broker);
+impl<'a> ServiceChecker<'a> {
+    pub(super) fn new(dns: &'a ClusterDns<'a>, members: &[Member]) -> Self {
+        let mut brokers = members
+            .iter()
+            .filter(|member| member.config().roles.is_broker);
         Self {
-            names,
+            dns,
             has_several_brokers: brokers.nth(1).is_some(),
             seen: BTreeSet::new(),
         }
     }
 
-    /// `has_finding` is true if the way to the controllers has one, often for the same cause.
-    pub(super) fn judge(
+    /// Checks one node. `has_finding` is true if its routes to the controllers already have a
+    /// finding. Most rules are then skipped, since they would often report the same cause.
+    pub(super) fn check(
         &mut self,
         member: &Member,
         pod: Pod<'a>,
         has_finding: bool,
     ) -> Vec<ConfigFinding> {
-        let mut found = Vec::from_iter(self.bound(member, pod, has_finding));
-        if !has_finding && found.is_empty() {
-            found.extend(self.advertised(member, pod));
+        let mut findings = Vec::from_iter(self.check_bind_hosts(member, pod, has_finding));
+        if !has_finding && findings.is_empty() {
+            findings.extend(self.check_advertised(member, pod));
         }
-        if self.seen.insert(member.placement.number) && !has_finding && found.is_empty() {
-            let services = self.names.services_near(pod.workload);
-            found.extend(services.filter_map(|service| self.unnamed(service, member, pod)));
+        if self.seen.insert(member.placement.index) && !has_finding && findings.is_empty() {
+            let services = self.dns.related_services(pod.workload);
+            findings.extend(
+                services.filter_map(|service| self.check_bootstrap_service(service, member, pod)),
+            );
         }
-        found
+        findings
     }
 
-    /// The address of a Service belongs to no pod, so no listener can have it.
-    fn bound(&self, member: &Member, pod: Pod<'a>, has_finding: bool) -> Option<ConfigFinding> {
+    /// Checks the hosts in `listeners`. A pod cannot bind to the cluster IP of a Service.
+    fn check_bind_hosts(
+        &self,
+        member: &Member,
+        pod: Pod<'a>,
+        has_finding: bool,
+    ) -> Option<ConfigFinding> {
         let problem = member
             .config()
             .listeners
             .bound
             .iter()
-            .find_map(
-                |listener| match self.names.resolve(pod, &listener.host.to_lowercase()) {
-                    Name::Service(service) if !is_headless(service) => {
+            .find_map(|listener| {
+                match self.dns.resolve_in_pod(pod, &listener.host.to_lowercase()) {
+                    DnsTarget::Service(service) if !is_headless(service) => {
                         Some(listener_on_service(&listener.name, &listener.host))
                     }
-                    Name::Pod(named) if !has_finding => {
-                        self.names.service_of(named, pod.workload.object).err()
+                    DnsTarget::Pod(named) if !has_finding => {
+                        self.dns.governing_service(named, pod.workload.object).err()
                     }
                     _ => None,
-                },
-            )?;
+                }
+            })?;
         Some(member.node.finding(LISTENERS, problem))
     }
 
-    fn advertised(&self, member: &Member, pod: Pod<'a>) -> Option<ConfigFinding> {
+    fn check_advertised(&self, member: &Member, pod: Pod<'a>) -> Option<ConfigFinding> {
         let config = member.config();
         let listeners = config
             .listeners
             .of_broker()
             .filter(|_| config.roles.is_broker);
         let problems = listeners.filter_map(|listener| {
-            let users = AddressUsers::of(member, listener, self.has_several_brokers);
-            let problem = self.on_the_way(member, pod, listener, users)?;
+            let users = AddressUsers::for_listener(member, listener, self.has_several_brokers);
+            let problem = self.check_route(member, pod, listener, users)?;
             Some(if problem.severity().is_note() {
                 problem
             } else {
-                users.weigh(problem)
+                users.downgrade_if_unused(problem)
             })
         });
-        let gravest = problems.min_by_key(|problem| problem.severity().is_note())?;
-        Some(member.node.finding(ADVERTISED, gravest))
+        let most_severe = problems.min_by_key(|problem| problem.severity().is_note())?;
+        Some(member.node.finding(ADVERTISED, most_severe))
     }
 
-    /// Returns what keeps another pod from the advertised address.
-    fn on_the_way(
+    /// Returns the problem that keeps other pods from reaching an advertised address.
+    fn check_route(
         &self,
         member: &Member,
         pod: Pod<'a>,
         listener: &Listener,
         users: AddressUsers,
     ) -> Option<Problem> {
-        let (user, host) = (pod.workload.object, listener.host.to_lowercase());
+        let referrer = pod.workload.object;
+        let host = listener.host.to_lowercase();
         let bound = member.bound_port(&listener.name)?;
-        let name = match self.names.resolve(pod, &host) {
+        let name = match self.dns.resolve_in_pod(pod, &host) {
             // Without a host, Kafka advertises the full name of the pod.
             _ if host.is_empty()
                 && users == AddressUsers::Followers
-                && !pod.workload.is_on_host() =>
+                && !pod.workload.uses_host_network() =>
             {
-                Name::Own
+                DnsTarget::OwnPod
             }
             name => name,
         };
@@ -200,51 +213,54 @@ impl<'a> Services<'a> {
         }
         match name {
             // Only the pod itself finds these names in its `/etc/hosts`.
-            Name::Own if host.is_empty() || host.contains('.') => {
+            DnsTarget::OwnPod if host.is_empty() || host.contains('.') => {
                 pod.workload.subdomain()?;
-                self.names.service_of(pod, user).err()
+                self.dns.governing_service(pod, referrer).err()
             }
-            Name::Own if users != AddressUsers::Followers => {
-                let is_service = self.names.has_service(&host, user);
+            DnsTarget::OwnPod if users != AddressUsers::Followers => {
+                let is_service = self.dns.has_service(&host, referrer);
                 (!is_service).then(|| name_not_given(ADVERTISED, &host))
             }
-            Name::Pod(named) => self.names.service_of(named, user).err(),
-            Name::Service(service) => match self.names.selected(service, user) {
-                Selected::None => Some(misses_advertiser(&service.name)),
-                Selected::NoSelector => Some(no_selector(&service.name)),
-                Selected::Several if users == AddressUsers::Followers => {
+            DnsTarget::Pod(named) => self.dns.governing_service(named, referrer).err(),
+            DnsTarget::Service(service) => match self.dns.selected_pods(service, referrer) {
+                SelectedPods::None => Some(misses_advertiser(&service.name)),
+                SelectedPods::NoSelector => Some(no_selector(&service.name)),
+                SelectedPods::Several if users == AddressUsers::Followers => {
                     Some(broker_among_pods(&host))
                 }
-                Selected::One(other) if other.machine() != pod.machine() => None,
-                Selected::One(_) | Selected::Several if !is_headless(service) => {
+                SelectedPods::One(other) if other.machine() != pod.machine() => None,
+                SelectedPods::One(_) | SelectedPods::Several if !is_headless(service) => {
                     let ports = ports(service);
-                    let mut ports = ports.filter(|port| has(port, "port", listener.port));
+                    let mut ports = ports.filter(|port| has_number(port, "port", listener.port));
                     match ports.next() {
-                        Some(port) => astray(service, port, member, pod.workload, listener, bound),
+                        Some(port) => {
+                            check_target_port(service, port, member, pod.workload, listener, bound)
+                        }
                         None => Some(advertised_port_not_given(&service.name, listener.port)),
                     }
                 }
                 _ => None,
             },
-            Name::Outside | Name::Elsewhere if !host.is_empty() => {
-                self.node_port(member, pod, listener, bound)
+            DnsTarget::External | DnsTarget::Exempt if !host.is_empty() => {
+                self.check_node_port(member, pod, listener, bound)
             }
             _ => None,
         }
     }
 
-    /// An address outside the cluster often has the `nodePort` of a Service.
-    fn node_port(
+    /// Checks an advertised address outside the cluster, whose port is often a Service's
+    /// `nodePort`.
+    fn check_node_port(
         &self,
         member: &Member,
         pod: Pod<'a>,
         listener: &Listener,
         bound: i32,
     ) -> Option<Problem> {
-        if let Some((service, port)) = self.names.with_node_port(listener.port, pod.workload) {
+        if let Some((service, port)) = self.dns.with_node_port(listener.port, pod.workload) {
             let problem = if pod.is_selected_by(service) {
-                astray(service, port, member, pod.workload, listener, bound)?
-            } else if matches!(self.names.selected(service, service), Selected::None) {
+                check_target_port(service, port, member, pod.workload, listener, bound)?
+            } else if matches!(self.dns.selected_pods(service, service), SelectedPods::None) {
                 misses_advertiser(&service.name)
             } else {
                 return None;
@@ -263,8 +279,9 @@ impl<'a> Services<'a> {
         is_for_pod.then(|| clients_may_fail(&differs()))
     }
 
-    /// Judges a Service that no address of the node names, but that its clients may bootstrap at.
-    fn unnamed(
+    /// Checks a related Service that clients may bootstrap at, even if the node does not advertise
+    /// it.
+    fn check_bootstrap_service(
         &self,
         service: &'a KubernetesObject,
         member: &Member,
@@ -272,21 +289,24 @@ impl<'a> Services<'a> {
     ) -> Option<ConfigFinding> {
         let workload = pod.workload;
         let selector = service.yaml.at(&["spec", "selector"])?;
-        let targets = || ports(service).map(|port| target(port, workload));
+        let targets = || ports(service).map(|port| target_port(port, workload));
         let is_listener = |target: Option<i32>| target.is_some_and(|port| member.listens_on(port));
         let (yaml, problem) = if workload.selected_by(selector).is_empty() {
-            let is_meant = workload.subdomain() == Some(&service.name)
+            let is_for_workload = workload.subdomain() == Some(&service.name)
                 || (service.name.contains(&workload.object.name) && targets().any(is_listener));
-            if !is_meant || !matches!(self.names.selected(service, service), Selected::None) {
+            if !is_for_workload
+                || !matches!(self.dns.selected_pods(service, service), SelectedPods::None)
+            {
                 return None;
             }
             (selector, selects_no_given_pod(&service.name))
         } else {
-            // Many a Service has more ports than the node, which does no harm.
+            // Surplus Service ports are common and harmless, so report only if none is open.
             let may_be_open = |target: Option<i32>| {
-                is_listener(target) || target.is_some_and(|port| member.may_open(port))
+                is_listener(target)
+                    || target.is_some_and(|port| member.may_use_auxiliary_port(port))
             };
-            let is_for_others = self.names.selects_others(service, workload);
+            let is_for_others = self.dns.selects_others(service, workload);
             if is_headless(service)
                 || !workload.is_alone()
                 || is_for_others
@@ -305,17 +325,17 @@ pub(super) fn ports(service: &KubernetesObject) -> impl Iterator<Item = &Yaml> {
     service.yaml.items_at(&["spec", "ports"]).iter()
 }
 
-pub(super) fn has(port: &Yaml, key: &str, value: i32) -> bool {
+pub(super) fn has_number(port: &Yaml, key: &str, value: i32) -> bool {
     number(port.text_at(&[key])) == Some(value)
 }
 
-/// Returns the port of the pod to which a port of a Service leads, unless the pod lacks its name.
-pub(super) fn target(port: &Yaml, workload: &Workload<'_>) -> Option<i32> {
-    workload.port_of(port.at(&["targetPort"]).or(port.at(&["port"]))?)
+/// Returns the pod port that a Service port targets, or `None` for an undefined port name.
+pub(super) fn target_port(port: &Yaml, workload: &Workload<'_>) -> Option<i32> {
+    workload.port_number(port.at(&["targetPort"]).or(port.at(&["port"]))?)
 }
 
-/// Returns the problem of a port of a Service that should lead to the port `bound`.
-fn astray(
+/// Checks that a Service port targets `bound`, the port that the listener binds to.
+fn check_target_port(
     service: &KubernetesObject,
     port: &Yaml,
     member: &Member,
@@ -323,7 +343,7 @@ fn astray(
     listener: &Listener,
     bound: i32,
 ) -> Option<Problem> {
-    let Some(target) = target(port, workload) else {
+    let Some(target) = target_port(port, workload) else {
         let cause = port_name_unknown(port.text_at(&["targetPort"])?);
         return Some(target_not_known(&service.name, &cause));
     };
@@ -331,9 +351,9 @@ fn astray(
         return None;
     }
     let problem = advertised_leads_elsewhere(&service.name, target, &listener.name, bound);
-    // Another listener answers there, or a proxy beside the node may. With `localhost`, that listener
-    // sends each other pod to itself.
-    let may_serve = member.broker_listens_on(target) && !member.sends_to_localhost(target);
+    // Another listener or a sidecar proxy may serve the clients there. A listener that advertises
+    // `localhost` cannot, since it sends each client back to its own pod.
+    let may_serve = member.broker_listens_on(target) && !member.advertises_localhost_at(target);
     if may_serve || !workload.is_alone() {
         return Some(clients_may_fail(&problem));
     }

@@ -1,5 +1,8 @@
-//! What Kubernetes does to the addresses of controllers. A trap is a fault if a real cluster
-//! fails on it (`tests/platforms/traps.py`), and if no object that the files lack can mend it.
+//! Checks that each pod can reach the controllers through Services and cluster DNS, and that
+//! readiness probes cannot deadlock the first election.
+//!
+//! A problem is an error only if a real cluster fails on it (`tests/platforms/traps.py`), and no
+//! object outside the input files could fix it.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -7,13 +10,15 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Problem;
 
-use super::names::{Name, Names, Selected, is_headless, no_cluster_dns, no_selector};
-use super::objects::{KubernetesObject, switch};
+use super::names::{ClusterDns, DnsTarget, SelectedPods, is_headless, no_cluster_dns, no_selector};
+use super::objects::{KubernetesObject, boolean_at};
 use super::probes;
-use super::services::{self, Services, port_name_unknown, selects_no_given_pod, target_not_known};
+use super::services::{
+    self, ServiceChecker, port_name_unknown, selects_no_given_pod, target_not_known,
+};
 use super::workload::{Pod, Workload};
 use crate::container::yaml::Yaml;
-use crate::deployment::member::{Member, NamedController};
+use crate::deployment::member::{ControllerAddress, Member};
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -80,58 +85,69 @@ declare_rules! {
     }
 }
 
-pub(super) fn find<'a>(names: &'a Names<'a>, members: &[Member]) -> Vec<ConfigFinding> {
-    let controllers = members.iter().filter(|it| it.config().roles.is_controller);
-    let traps = Traps {
-        names,
-        controllers: controllers.map(|it| (&*it.placement.machine, it)).collect(),
+/// Applies all Kubernetes-specific rules to one cluster, including the Service and probe rules.
+pub(super) fn check<'a>(dns: &'a ClusterDns<'a>, members: &[Member]) -> Vec<ConfigFinding> {
+    let controllers = members
+        .iter()
+        .filter(|member| member.config().roles.is_controller);
+    let routes = ControllerRoutes {
+        dns,
+        controllers: controllers
+            .map(|member| (&*member.placement.machine, member))
+            .collect(),
     };
-    let (mut services, mut found) = (Services::new(names, members), Vec::new());
+    let mut services = ServiceChecker::new(dns, members);
+    let mut findings = Vec::new();
     for member in members {
-        let Some(pod) = names.pod_of(&member.placement) else {
+        let Some(pod) = dns.pod_of(&member.placement) else {
             continue;
         };
-        let of_controllers = traps.of_controllers(member, pod);
-        let of_controllers = of_controllers.or_else(|| traps.in_two_namespaces(member, pod));
-        found.extend(services.judge(member, pod, of_controllers.is_some()));
-        found.extend(of_controllers);
-        found.extend(probes::judge(member, pod, names));
-        found.extend(started_in_order(member, pod));
+        let route_finding = routes.check_addresses(member, pod);
+        let route_finding = route_finding.or_else(|| routes.check_namespaces(member, pod));
+        findings.extend(services.check(member, pod, route_finding.is_some()));
+        findings.extend(route_finding);
+        findings.extend(probes::check(member, pod, dns));
+        findings.extend(check_ordered_start(member, pod));
     }
-    found
+    findings
 }
 
-/// What keeps a pod from a controller.
+/// The reason why a pod cannot reach a controller.
 enum Obstacle<'a> {
     Always(Problem),
-    /// This Service leads to the controller only once the broker beside it has found a leader.
+    /// This Service routes to the controller only once the broker in its pod has found a leader.
     UntilReady(&'a KubernetesObject),
 }
 
-struct Traps<'a> {
-    names: &'a Names<'a>,
-    /// The controllers by their machines.
+struct ControllerRoutes<'a> {
+    dns: &'a ClusterDns<'a>,
+    /// The controllers, by pod.
     controllers: BTreeMap<&'a str, &'a Member>,
 }
 
-impl<'a> Traps<'a> {
-    /// Returns one finding, since the addresses of a list are alike.
-    fn of_controllers(&self, member: &Member, pod: Pod<'a>) -> Option<ConfigFinding> {
-        let with_obstacle = |named| (named, self.on_the_way(pod, named));
-        let ways = member.controllers().map(with_obstacle);
-        let (voters, servers): (Vec<_>, Vec<_>) = ways.partition(|(named, _)| named.id.is_some());
-        let hidden = voters.iter();
-        let hidden =
-            hidden.filter(|(_, obstacle)| matches!(obstacle, Some(Obstacle::UntilReady(_))));
-        let is_deadlock = lacks_majority(voters.len(), hidden.count()) && opens_late(member);
+impl<'a> ControllerRoutes<'a> {
+    /// Checks a node's controller addresses. Returns one finding, since they usually share a
+    /// mistake.
+    fn check_addresses(&self, member: &Member, pod: Pod<'a>) -> Option<ConfigFinding> {
+        let with_obstacle = |controller| (controller, self.find_obstacle(pod, controller));
+        let routes = member.controllers().map(with_obstacle);
+        let (voters, servers): (Vec<_>, Vec<_>) =
+            routes.partition(|(controller, _)| controller.id.is_some());
+        let unready = voters.iter();
+        let unready =
+            unready.filter(|(_, obstacle)| matches!(obstacle, Some(Obstacle::UntilReady(_))));
+        let is_deadlock = lacks_majority(voters.len(), unready.count())
+            && listens_only_after_registration(member);
         // One bootstrap server is enough, and a controller may be the leader itself.
         let needs_servers = !member.config().roles.is_controller
             && servers.iter().all(|(_, obstacle)| obstacle.is_some());
-        let mut ways = voters.into_iter().chain(servers);
-        ways.find_map(|(named, obstacle)| {
+        let mut routes = voters.into_iter().chain(servers);
+        routes.find_map(|(controller, obstacle)| {
             let problem = match obstacle? {
                 Obstacle::Always(problem)
-                    if named.id.is_none() && !needs_servers && !problem.severity().is_note() =>
+                    if controller.id.is_none()
+                        && !needs_servers
+                        && !problem.severity().is_note() =>
                 {
                     server_may_be_missed(&problem)
                 }
@@ -139,15 +155,17 @@ impl<'a> Traps<'a> {
                 Obstacle::UntilReady(service) if is_deadlock => name_needs_readiness(&service.name),
                 Obstacle::UntilReady(service) => name_may_need_readiness(&service.name),
             };
-            Some(ConfigFinding::new(&member.place(named.key), problem))
+            Some(ConfigFinding::new(&member.place(controller.key), problem))
         })
     }
 
-    /// Manifests without a namespace may be applied in any, but all in the same one.
-    fn in_two_namespaces(&self, member: &Member, pod: Pod<'a>) -> Option<ConfigFinding> {
+    /// Reports controller hosts in two namespaces, if their manifests set none. Such manifests can
+    /// be applied in any namespace, but all in the same one.
+    fn check_namespaces(&self, member: &Member, pod: Pod<'a>) -> Option<ConfigFinding> {
         let mut named = member.controllers().filter_map(|named| {
-            let namespace =
-                (self.names).named_namespace(&named.address.host, pod.workload.object)?;
+            let namespace = self
+                .dns
+                .named_namespace(&named.address.host, pod.workload.object)?;
             Some((named.key, namespace))
         });
         let (_, first) = named.next()?;
@@ -156,37 +174,38 @@ impl<'a> Traps<'a> {
         Some(ConfigFinding::new(&member.place(key), problem))
     }
 
-    fn on_the_way(&self, from: Pod<'a>, named: NamedController<'_>) -> Option<Obstacle<'a>> {
+    fn find_obstacle(&self, from: Pod<'a>, named: ControllerAddress<'_>) -> Option<Obstacle<'a>> {
         let address = named.address;
-        let (host, user) = (address.host.as_str(), from.workload.object);
+        let host = address.host.as_str();
+        let referrer = from.workload.object;
         let always = |problem| Some(Obstacle::Always(problem));
-        let name = self.names.resolve(from, &host.to_lowercase());
+        let name = self.dns.resolve_in_pod(from, &host.to_lowercase());
         if name.needs_dns() && !from.workload.has_cluster_dns() {
             return always(no_cluster_dns(host));
         }
         let (service, target) = match name {
-            Name::Pod(pod) => match self.names.service_of(pod, user) {
+            DnsTarget::Pod(pod) => match self.dns.governing_service(pod, referrer) {
                 Ok(service) => (service?, pod),
                 Err(problem) => return always(problem),
             },
-            Name::Service(service) => match self.names.selected(service, user) {
-                Selected::One(pod) => match self.port_mismatch(service, pod, address.port) {
+            DnsTarget::Service(service) => match self.dns.selected_pods(service, referrer) {
+                SelectedPods::One(pod) => match self.port_mismatch(service, pod, address.port) {
                     Some(problem) => return always(problem),
                     None => (service, pod),
                 },
-                Selected::None => return always(selects_no_given_pod(&service.name)),
-                Selected::NoSelector => return always(no_selector(&service.name)),
-                Selected::Several | Selected::Outside => return None,
+                SelectedPods::None => return always(selects_no_given_pod(&service.name)),
+                SelectedPods::NoSelector => return always(no_selector(&service.name)),
+                SelectedPods::Several | SelectedPods::External => return None,
             },
             _ => return None,
         };
         let controller = self.controllers.get(&*target.machine())?;
-        let is_hidden =
+        let needs_readiness =
             waits_for_quorum(controller, target.workload) && !publishes_unready(service);
-        is_hidden.then_some(Obstacle::UntilReady(service))
+        needs_readiness.then_some(Obstacle::UntilReady(service))
     }
 
-    /// A Service with an address forwards only the ports that it lists.
+    /// Checks the controller port of a Service. Unless headless, it forwards only the listed ports.
     fn port_mismatch(
         &self,
         service: &KubernetesObject,
@@ -197,10 +216,11 @@ impl<'a> Traps<'a> {
             return None;
         }
         let mut ports = services::ports(service);
-        let Some(listed) = ports.find(|listed| services::has(listed, "port", port.into())) else {
+        let Some(listed) = ports.find(|listed| services::has_number(listed, "port", port.into()))
+        else {
             return Some(port_not_given(&service.name, port));
         };
-        let Some(target) = services::target(listed, pod.workload) else {
+        let Some(target) = services::target_port(listed, pod.workload) else {
             let cause = port_name_unknown(listed.text_at(&["targetPort"])?);
             return Some(target_not_known(&service.name, &cause));
         };
@@ -214,17 +234,18 @@ const fn lacks_majority(voters: usize, absent: usize) -> bool {
     absent > 0 && voters.saturating_sub(absent) <= voters / 2
 }
 
-/// Brokers of 3.5, 3.9 and 4.3 open their port only once they are registered. Older ones were not tried.
-fn opens_late(member: &Member) -> bool {
+/// Returns whether the broker opens its port only after registering with the controller. This was
+/// observed in 3.5, 3.9 and 4.3. Older versions were not tested.
+fn listens_only_after_registration(member: &Member) -> bool {
     member.dialect.is_at_least(3, 5)
 }
 
 fn publishes_unready(service: &KubernetesObject) -> bool {
-    switch(&service.yaml, &["spec", "publishNotReadyAddresses"]) == Some(true)
+    boolean_at(&service.yaml, &["spec", "publishNotReadyAddresses"]) == Some(true)
 }
 
-/// Returns whether a probe asks the broker of a pod, which answers only after it has registered with
-/// the leader (`BrokerServer.startup`).
+/// Returns whether a probe asks the broker of a pod, which answers only after it has registered
+/// with the leader (`BrokerServer.startup`).
 fn waits_for_quorum(member: &Member, workload: &Workload<'_>) -> bool {
     let config = member.config();
     let probes = workload.containers().flat_map(|container| {
@@ -234,7 +255,7 @@ fn waits_for_quorum(member: &Member, workload: &Workload<'_>) -> bool {
     let needs_broker = |word: &str| word.contains("--bootstrap-server") && !word.contains("||");
     let asks_broker = |probe: &Yaml| {
         let port = probe.at(&["tcpSocket", "port"]);
-        let port = port.and_then(|port| workload.port_of(port));
+        let port = port.and_then(|port| workload.port_number(port));
         let words = probe.items_at(&["exec", "command"]).iter();
         let mut words = words.filter_map(Yaml::text);
         port.is_some_and(|port| member.broker_listens_on(port)) || words.any(needs_broker)
@@ -242,21 +263,23 @@ fn waits_for_quorum(member: &Member, workload: &Workload<'_>) -> bool {
     config.roles.is_broker && probes.flatten().any(asks_broker)
 }
 
-/// By default, a `StatefulSet` creates a pod only when the one before it is ready.
-fn started_in_order(member: &Member, pod: Pod<'_>) -> Option<ConfigFinding> {
+/// Reports a deadlock under `OrderedReady`: the first pod needs a quorum to become ready, but the
+/// other voters are created only once it is ready.
+fn check_ordered_start(member: &Member, pod: Pod<'_>) -> Option<ConfigFinding> {
     let workload = pod.workload;
     let policy = workload
         .object
         .yaml
         .text_at(&["spec", "podManagementPolicy"]);
     let voters = member.controllers().filter(|named| named.id.is_some());
-    let (voters, later_pods) = (voters.count(), workload.ordinals().len().saturating_sub(1));
+    let voters = voters.count();
+    let later_pods = workload.ordinals().len().saturating_sub(1);
     let is_stuck = workload.is_stateful
         && pod.ordinal == workload.ordinals().start
         && policy != Some("Parallel")
         && member.config().roles.is_controller
         && lacks_majority(voters, later_pods.min(voters.saturating_sub(1)))
-        && opens_late(member)
+        && listens_only_after_registration(member)
         && waits_for_quorum(member, workload);
     let place = workload.object.yaml.at(&["spec"])?.place.clone();
     let place = place.in_service(member.node.service.as_ref());

@@ -1,4 +1,4 @@
-//! The variables that a container gets from `envFrom` and `env`, and `$(NAME)`.
+//! Builds the environment of a container from `envFrom` and `env`, and expands `$(NAME)`.
 
 use alloc::format;
 use alloc::string::String;
@@ -12,10 +12,10 @@ use zeroize::Zeroizing;
 
 use super::objects::{KubernetesObject, Lookup, ObjectKind, Objects};
 use super::workload::Pod;
-use crate::container::limits::Expansion;
-use crate::container::text::{self, Assigned, Text, Variables};
+use crate::container::limits::ExpansionBudget;
+use crate::container::text::{self, Assignment, PartialText, Variables};
 use crate::container::yaml::Yaml;
-use crate::deployment::unreplaced::{References, Unreplaced};
+use crate::deployment::unreplaced::{EnvReferences, UnexpandedReference};
 use crate::rule::{Words, declare_rules};
 
 declare_rules! {
@@ -85,35 +85,38 @@ declare_rules! {
     }
 }
 
-/// The further booleans of YAML 1.1, which `kubectl` follows.
-const SWITCHES: [&str; 16] = [
+/// The booleans of YAML 1.1, which `kubectl` follows, other than `true` and `false`.
+const YAML_1_1_BOOLEANS: [&str; 16] = [
     "y", "Y", "yes", "Yes", "YES", "n", "N", "no", "No", "NO", "on", "On", "ON", "off", "Off",
     "OFF",
 ];
 
-/// What the reading of a pod needs.
+/// A pod, with the objects that it can refer to.
 #[derive(Clone, Copy)]
-pub(super) struct InPod<'a> {
+pub(super) struct PodContext<'a> {
     pub(super) pod: Pod<'a>,
     pub(super) objects: &'a Objects,
-    pub(super) expansion: &'a Expansion,
+    pub(super) budget: &'a ExpansionBudget,
 }
 
-impl<'a> InPod<'a> {
+impl<'a> PodContext<'a> {
     pub(super) fn find(self, kind: ObjectKind, name: &str) -> Lookup<'a> {
-        let user = self.pod.workload.object;
-        (self.objects).find(kind, name, user.namespace.as_deref(), user)
+        let referrer = self.pod.workload.object;
+        self.objects
+            .find(kind, name, referrer.namespace.as_deref(), referrer)
     }
 }
 
-/// A key of a `ConfigMap` or a `Secret`.
-pub(super) struct Datum<'a> {
+/// An entry of a `ConfigMap` or a `Secret`.
+pub(super) struct DataEntry<'a> {
     pub(super) key: &'a str,
     pub(super) yaml: &'a Yaml,
+    /// True if the value is in base64.
     pub(super) is_encoded: bool,
 }
 
-impl Datum<'_> {
+impl DataEntry<'_> {
+    /// Returns the decoded value, or `None` if it is invalid base64 or not UTF-8.
     pub(super) fn text(&self) -> Option<Zeroizing<String>> {
         let text = self.yaml.text().unwrap_or_default();
         if !self.is_encoded {
@@ -137,38 +140,41 @@ impl Datum<'_> {
             }
     }
 
-    fn value(&self, object: &KubernetesObject) -> Text {
+    fn value(&self, object: &KubernetesObject) -> PartialText {
         match self.text() {
-            Some(text) if !is_for_envsubst(&text) => Text::of(text.as_str()),
+            Some(text) if !is_for_envsubst(&text) => PartialText::new(text.as_str()),
             _ => unknown_key(object.kind, &object.name),
         }
     }
 }
 
-/// The maps with the keys, and whether each is in base64. A later map counts before an earlier one.
-const fn maps(kind: ObjectKind) -> [(&'static str, bool); 2] {
+/// Returns the fields that hold an object's entries, and whether each is in base64. The later field
+/// takes precedence.
+const fn data_fields(kind: ObjectKind) -> [(&'static str, bool); 2] {
     match kind {
         ObjectKind::Secret => [("data", true), ("stringData", false)],
         _ => [("binaryData", true), ("data", false)],
     }
 }
 
-pub(super) fn data(object: &KubernetesObject) -> impl Iterator<Item = Datum<'_>> {
-    maps(object.kind).into_iter().flat_map(|(map, is_encoded)| {
-        let pairs = object.yaml.get(map).into_iter().flat_map(Yaml::pairs);
-        pairs.map(move |(key, yaml)| Datum {
-            key,
-            yaml,
-            is_encoded,
+pub(super) fn data_entries(object: &KubernetesObject) -> impl Iterator<Item = DataEntry<'_>> {
+    data_fields(object.kind)
+        .into_iter()
+        .flat_map(|(map, is_encoded)| {
+            let pairs = object.yaml.get(map).into_iter().flat_map(Yaml::pairs);
+            pairs.map(move |(key, yaml)| DataEntry {
+                key,
+                yaml,
+                is_encoded,
+            })
         })
-    })
 }
 
-fn datum<'a>(object: &'a KubernetesObject, key: &'a str) -> Option<Datum<'a>> {
-    let mut maps = maps(object.kind).into_iter().rev();
+fn find_entry<'a>(object: &'a KubernetesObject, key: &'a str) -> Option<DataEntry<'a>> {
+    let mut maps = data_fields(object.kind).into_iter().rev();
     maps.find_map(|(map, is_encoded)| {
         let yaml = object.yaml.get(map)?.get(key)?;
-        Some(Datum {
+        Some(DataEntry {
             key,
             yaml,
             is_encoded,
@@ -176,11 +182,12 @@ fn datum<'a>(object: &'a KubernetesObject, key: &'a str) -> Option<Datum<'a>> {
     })
 }
 
-fn unknown_key(kind: ObjectKind, name: &str) -> Text {
-    Text::unset(&format!("the {} {name}", kind.name()))
+fn unknown_key(kind: ObjectKind, name: &str) -> PartialText {
+    PartialText::unset(&format!("the {} {name}", kind.name()))
 }
 
-/// Returns whether a whole value is `${NAME}`, which a pipeline replaces before it applies the file.
+/// Returns whether a whole value is `${NAME}`, which a pipeline replaces before it applies the
+/// file.
 fn is_for_envsubst(value: &str) -> bool {
     let name = value.strip_prefix("${").and_then(|it| it.strip_suffix('}'));
     name.is_some_and(is_name)
@@ -197,8 +204,8 @@ fn is_field_path(path: &str) -> bool {
 }
 
 fn is_name(text: &str) -> bool {
-    let is_of_name = |next: char| next.is_ascii_alphanumeric() || next == '_';
-    !text.is_empty() && text.chars().all(is_of_name)
+    let is_name_char = |next: char| next.is_ascii_alphanumeric() || next == '_';
+    !text.is_empty() && text.chars().all(is_name_char)
 }
 
 /// The variables of a container.
@@ -206,52 +213,53 @@ fn is_name(text: &str) -> bool {
 pub(super) struct Environment {
     pub(super) variables: Variables,
     /// The notes on the objects of `envFrom` that are not among the files.
-    pub(super) gaps: Vec<ConfigFinding>,
-    /// What Kubernetes refuses in the container, or may refuse.
+    pub(super) not_checked_notes: Vec<ConfigFinding>,
+    /// The fields of the container that Kubernetes rejects, or that cannot be checked.
     pub(super) findings: Vec<ConfigFinding>,
-    /// The gaps on the objects that it needs, but that the files lack.
+    /// The notes about required objects that the manifests do not define.
     pub(super) missing_objects: Vec<ConfigFinding>,
-    pub(super) references: References,
+    pub(super) references: EnvReferences,
 }
 
 impl Environment {
-    pub(super) fn of(container: &Yaml, pod: InPod<'_>) -> Result<Self, ConfigFinding> {
+    pub(super) fn read(container: &Yaml, context: PodContext<'_>) -> Result<Self, ConfigFinding> {
         let mut environment = Self::default();
         for source in container.items_at(&["envFrom"]) {
-            environment.add_all(source, pod)?;
+            environment.add_env_from(source, context)?;
         }
         if let Some(list) = container.at(&["env"]).filter(|list| list.is_map()) {
-            let fault = ConfigFinding::new(&list.place, env_is_no_list());
-            environment.findings.push(fault);
+            let error = ConfigFinding::new(&list.place, env_is_no_list());
+            environment.findings.push(error);
         }
         for item in container.items_at(&["env"]) {
-            pod.expansion.add(item.bytes(), &item.place)?;
-            environment.add(item, container, pod)?;
+            context.budget.charge(item.bytes(), &item.place)?;
+            environment.add_env_var(item, container, context)?;
         }
         Ok(environment)
     }
 
-    /// Returns the object that `source` names. The pod does not start without it, unless it is optional.
+    /// Looks up the object that `source` refers to. Adds a note if it is missing and not optional,
+    /// since the pod does not start without it.
     pub(super) fn require<'a>(
         &mut self,
         kind: ObjectKind,
         name: &str,
         source: &Yaml,
-        pod: InPod<'a>,
+        context: PodContext<'a>,
     ) -> Option<&'a KubernetesObject> {
-        if let Lookup::Found(object) = pod.find(kind, name) {
+        if let Lookup::Found(object) = context.find(kind, name) {
             return Some(object);
         }
         if !source.at(&["optional"]).is_some_and(Yaml::is_on) {
-            let gap = object_missing(Words(kind.name()), name);
+            let not_checked = object_missing(Words(kind.name()), name);
             self.missing_objects
-                .push(ConfigFinding::new(&source.place, gap));
+                .push(ConfigFinding::new(&source.place, not_checked));
         }
         None
     }
 
-    /// Notes the names in each `$(NAME)` of a value.
-    pub(super) fn note_references(
+    /// Records each `$(NAME)` in the value of `variable`, and whether it stays unexpanded.
+    pub(super) fn record_references(
         &mut self,
         value: &Yaml,
         container: &Yaml,
@@ -270,7 +278,7 @@ impl Environment {
             let is_first = self.references.names.insert(name.into());
             if is_first && self.value_of(name).is_none() && variable.starts_with("KAFKA_") {
                 let mut items = container.items_at(&["env"]).iter().take(1_000);
-                self.references.unreplaced.push(Unreplaced {
+                self.references.unexpanded.push(UnexpandedReference {
                     name: name.into(),
                     variable: variable.into(),
                     place: place.clone(),
@@ -280,68 +288,82 @@ impl Environment {
         }
     }
 
-    fn add_all(&mut self, source: &Yaml, pod: InPod<'_>) -> Result<(), ConfigFinding> {
-        let Some((kind, named)) = reference(source, ["configMapRef", "secretRef"]) else {
+    fn add_env_from(
+        &mut self,
+        source: &Yaml,
+        context: PodContext<'_>,
+    ) -> Result<(), ConfigFinding> {
+        let Some((kind, named)) = config_reference(source, ["configMapRef", "secretRef"]) else {
             return Ok(());
         };
         let name = named.text_at(&["name"]).unwrap_or_default();
-        let object = match pod.find(kind, name) {
+        let object = match context.find(kind, name) {
             Lookup::Found(object) => object,
             Lookup::Missing if named.text_at(&["optional"]) == Some("true") => return Ok(()),
             Lookup::Missing | Lookup::Ambiguous => {
-                // It may change each variable of the objects before it.
+                // The unknown object may override any variable from the earlier ones.
                 self.variables.clear();
                 let problem = object_not_given(Words(kind.name()), name);
-                self.gaps.push(ConfigFinding::new(&source.place, problem));
+                self.not_checked_notes
+                    .push(ConfigFinding::new(&source.place, problem));
                 return Ok(());
             }
         };
-        pod.expansion.add(object.yaml.bytes(), &source.place)?;
+        context.budget.charge(object.yaml.bytes(), &source.place)?;
         let prefix = source.text_at(&["prefix"]).unwrap_or_default();
-        for datum in data(object) {
-            pod.expansion.add(prefix.len(), &source.place)?;
-            let assigned = self.assigned(&datum, object, &source.place);
+        for entry in data_entries(object) {
+            context.budget.charge(prefix.len(), &source.place)?;
+            let assignment = self.read_entry(&entry, object, &source.place);
             self.variables
-                .insert([prefix, datum.key].concat(), assigned);
+                .insert([prefix, entry.key].concat(), assignment);
         }
         Ok(())
     }
 
-    /// A finding never shows a line of a Secret, but the line that names it.
-    fn assigned(
+    /// Validates an entry and returns its value. A finding must not show a line of a Secret, so the
+    /// location of a Secret's value is the line that refers to it.
+    fn read_entry(
         &mut self,
-        datum: &Datum<'_>,
+        entry: &DataEntry<'_>,
         object: &KubernetesObject,
-        named_in: &Place,
-    ) -> Assigned {
+        referenced_at: &Place,
+    ) -> Assignment {
         let place = match object.kind {
-            ObjectKind::Secret => named_in,
-            _ => &datum.yaml.place,
+            ObjectKind::Secret => referenced_at,
+            _ => &entry.yaml.place,
         };
-        self.require_text(datum.yaml, datum.key, place);
-        if datum.is_malformed() {
-            let fault = ConfigFinding::new(place, not_base64(datum.key));
-            self.findings.push(fault);
+        self.require_string(entry.yaml, entry.key, place);
+        if entry.is_malformed() {
+            let error = ConfigFinding::new(place, not_base64(entry.key));
+            self.findings.push(error);
         }
-        Assigned {
+        Assignment {
             place: place.clone(),
-            value: datum.value(object),
+            value: entry.value(object),
         }
     }
 
     /// The API server decodes these values as strings, and refuses a number or a boolean.
-    pub(super) fn require_text(&mut self, value: &Yaml, name: &str, place: &Place) {
-        let is_switch = value.is_plain && value.text().is_some_and(|text| SWITCHES.contains(&text));
-        if value.is_typed || is_switch || value.is_map() || value.is_list() {
-            let fault = ConfigFinding::new(place, value_needs_quotes(name));
-            self.findings.push(fault);
+    pub(super) fn require_string(&mut self, value: &Yaml, name: &str, place: &Place) {
+        let is_boolean = value.is_plain
+            && value
+                .text()
+                .is_some_and(|text| YAML_1_1_BOOLEANS.contains(&text));
+        if value.is_number_or_bool || is_boolean || value.is_map() || value.is_list() {
+            let error = ConfigFinding::new(place, value_needs_quotes(name));
+            self.findings.push(error);
         }
     }
 
-    fn add(&mut self, item: &Yaml, container: &Yaml, pod: InPod<'_>) -> Result<(), ConfigFinding> {
+    fn add_env_var(
+        &mut self,
+        item: &Yaml,
+        container: &Yaml,
+        context: PodContext<'_>,
+    ) -> Result<(), ConfigFinding> {
         let Some(named) = item.at(&["name"]) else {
-            let fault = ConfigFinding::new(&item.place, env_is_no_list());
-            self.findings.push(fault);
+            let error = ConfigFinding::new(&item.place, env_is_no_list());
+            self.findings.push(error);
             return Ok(());
         };
         let name = named.text().unwrap_or_default();
@@ -351,76 +373,86 @@ impl Environment {
                 .text_at(&["value"])
                 .is_some_and(|value| !value.is_empty())
             {
-                let fault = ConfigFinding::new(&place, value_beside_source(name));
-                self.findings.push(fault);
+                let error = ConfigFinding::new(&place, value_beside_source(name));
+                self.findings.push(error);
             }
-            match self.referred_to(source, pod) {
-                Some(assigned) if !is_name_of_secret(name) => {
-                    place = assigned.place;
-                    assigned.value
+            match self.resolve_value_from(source, context) {
+                Some(assignment) if !is_name_of_secret(name) => {
+                    place = assignment.place;
+                    assignment.value
                 }
-                assigned => assigned.map_or_else(|| Text::of_platform("the pod"), |it| it.value),
+                assignment => {
+                    assignment.map_or_else(|| PartialText::runtime_value("the pod"), |it| it.value)
+                }
             }
         } else if let Some(value) = item.at(&["value"]) {
-            // The line of the value does not show that it is a secret.
+            // For a secret, point at the name: the value's line alone is not recognisable as
+            // secret.
             if !is_name_of_secret(name) {
                 place = value.place.clone();
             }
-            self.require_text(value, name, &place);
-            self.note_references(value, container, name, &place);
-            let expanded = self.expand(value, pod.expansion)?;
-            without_templates(&expanded, container)
+            self.require_string(value, name, &place);
+            self.record_references(value, container, name, &place);
+            let expanded = self.expand(value, context.budget)?;
+            mark_envsubst_placeholders(&expanded, container)
         } else {
-            Text::default()
+            PartialText::default()
         };
-        pod.expansion.add(value.text.len(), &place)?;
+        context.budget.charge(value.text.len(), &place)?;
         self.variables
-            .insert(name.into(), Assigned { place, value });
+            .insert(name.into(), Assignment { place, value });
         Ok(())
     }
 
-    fn referred_to(&mut self, source: &Yaml, pod: InPod<'_>) -> Option<Assigned> {
+    fn resolve_value_from(&mut self, source: &Yaml, context: PodContext<'_>) -> Option<Assignment> {
         let place = source.place.clone();
         if let Some(path) = source.text_at(&["fieldRef", "fieldPath"]) {
             if !is_field_path(path) {
-                let fault = ConfigFinding::new(&place, field_path_unknown());
-                self.findings.push(fault);
+                let error = ConfigFinding::new(&place, field_path_unknown());
+                self.findings.push(error);
             }
-            let value = pod.pod.field(path);
-            return Some(Assigned { place, value });
+            let value = context.pod.field(path);
+            return Some(Assignment { place, value });
         }
-        let (kind, named) = reference(source, ["configMapKeyRef", "secretKeyRef"])?;
-        let (name, key) = (named.text_at(&["name"])?, named.text_at(&["key"])?);
+        let (kind, named) = config_reference(source, ["configMapKeyRef", "secretKeyRef"])?;
+        let name = named.text_at(&["name"])?;
+        let key = named.text_at(&["key"])?;
         let value = unknown_key(kind, name);
-        let Some(object) = self.require(kind, name, named, pod) else {
-            return Some(Assigned { place, value });
+        let Some(object) = self.require(kind, name, named, context) else {
+            return Some(Assignment { place, value });
         };
-        if let Some(datum) = datum(object, key) {
-            return Some(self.assigned(&datum, object, &place));
+        if let Some(entry) = find_entry(object, key) {
+            return Some(self.read_entry(&entry, object, &place));
         }
-        // A pipeline may fill in the keys of an object that the files have as a sample.
+        // Only a note: the object may be a stub whose keys a CI pipeline fills in.
         if named.text_at(&["optional"]) != Some("true") {
             let problem = key_missing(Words(kind.name()), name, key);
             self.findings.push(ConfigFinding::new(&place, problem));
         }
-        Some(Assigned { place, value })
+        Some(Assignment { place, value })
     }
 
-    /// Replaces each `$(NAME)` of a variable that is set so far. Kubernetes leaves the others as they
-    /// are, and makes `$` of `$$`.
-    pub(super) fn expand(&self, yaml: &Yaml, expansion: &Expansion) -> Result<Text, ConfigFinding> {
-        let (mut result, mut rest) = (Text::default(), yaml.text().unwrap_or_default());
+    /// Expands each `$(NAME)` that is defined so far. Like Kubernetes, leaves other references
+    /// unchanged, and turns `$$` into `$`.
+    pub(super) fn expand(
+        &self,
+        yaml: &Yaml,
+        budget: &ExpansionBudget,
+    ) -> Result<PartialText, ConfigFinding> {
+        let mut result = PartialText::default();
+        let mut rest = yaml.text().unwrap_or_default();
         while let Some((before, after)) = rest.split_once('$') {
             result.text.push_str(before);
             let inside = after.strip_prefix('(').map(|inside| {
-                let is_of_name = |next: char| next.is_ascii_alphanumeric() || "_.-".contains(next);
-                let after = inside.trim_start_matches(is_of_name);
+                let is_name_char =
+                    |next: char| next.is_ascii_alphanumeric() || "_.-".contains(next);
+                let after = inside.trim_start_matches(is_name_char);
                 (text::before(inside, after), after)
             });
             let known = inside
                 .and_then(|(name, after)| Some((after.strip_prefix(')')?, self.value_of(name)?)));
             if let Some((after, value)) = known {
-                expansion.add(value.text.len(), &yaml.place)?;
+                budget.charge(value.text.len(), &yaml.place)?;
                 result.append(value);
                 rest = after;
             } else {
@@ -432,32 +464,38 @@ impl Environment {
         Ok(result)
     }
 
-    fn value_of(&self, name: &str) -> Option<Text> {
-        if let Some(assigned) = self.variables.get(name) {
-            return Some(assigned.value.clone());
+    fn value_of(&self, name: &str) -> Option<PartialText> {
+        if let Some(assignment) = self.variables.get(name) {
+            return Some(assignment.value.clone());
         }
         // Kubernetes adds variables for each Service.
-        let is_of_port = name.contains("_PORT_") && name.contains("_TCP");
-        if name.ends_with("_SERVICE_HOST") || name.contains("_SERVICE_PORT") || is_of_port {
-            return Some(Text::of_platform("a Service"));
+        let is_port_variable = name.contains("_PORT_") && name.contains("_TCP");
+        if name.ends_with("_SERVICE_HOST") || name.contains("_SERVICE_PORT") || is_port_variable {
+            return Some(PartialText::runtime_value("a Service"));
         }
-        let may_be_set = !self.gaps.is_empty() && name == name.to_ascii_uppercase();
-        may_be_set.then(|| Text::unset(name))
+        let may_be_set = !self.not_checked_notes.is_empty() && name == name.to_ascii_uppercase();
+        may_be_set.then(|| PartialText::unset(name))
     }
 }
 
 /// Returns the `ConfigMap` or the `Secret` that one of two keys names.
-pub(super) fn reference<'a>(source: &'a Yaml, keys: [&str; 2]) -> Option<(ObjectKind, &'a Yaml)> {
+pub(super) fn config_reference<'a>(
+    source: &'a Yaml,
+    keys: [&str; 2],
+) -> Option<(ObjectKind, &'a Yaml)> {
     let mut kinds = [ObjectKind::ConfigMap, ObjectKind::Secret]
         .into_iter()
         .zip(keys);
     kinds.find_map(|(kind, key)| Some((kind, source.at(&[key])?)))
 }
 
-/// Takes `${NAME}` for a placeholder of `envsubst`. If the container has such a variable, its author
-/// has expected Kubernetes to replace it, and the node gets the text as it is.
-fn without_templates(value: &Text, container: &Yaml) -> Text {
-    let (mut result, mut rest) = (Text::default(), value.text.as_str());
+/// Marks each `${NAME}` as unknown, assuming that `envsubst` replaces it before deployment.
+///
+/// The exceptions are `HOSTNAME` and the container's `fieldRef` variables. There the author wrongly
+/// expected Kubernetes to expand the name, and the node receives the literal text.
+fn mark_envsubst_placeholders(value: &PartialText, container: &Yaml) -> PartialText {
+    let mut result = PartialText::default();
+    let mut rest = value.text.as_str();
     while let Some((before, after)) = rest.split_once("${")
         && let Some((name, after)) = after.split_once('}')
     {
@@ -468,10 +506,10 @@ fn without_templates(value: &Text, container: &Yaml) -> Text {
         if !is_name(name) || name == "HOSTNAME" || own.any(is_named) {
             break;
         }
-        result.append(value.part(before));
-        result.append(Text::lacking(name, true));
+        result.append(value.derive(before));
+        result.append(PartialText::unset_reference(name, true));
         rest = after;
     }
-    result.append(value.part(rest));
+    result.append(value.derive(rest));
     result
 }

@@ -1,20 +1,21 @@
-//! A `StatefulSet`, a `Deployment` or a `Pod`, and the pods that it runs.
+//! A workload, such as a `StatefulSet`, a `Deployment` or a bare `Pod`, and the names, labels and
+//! ports of its pods.
 
 use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::sync::Arc;
 use core::ops::Range;
 
-use super::objects::{KubernetesObject, switch};
-use crate::container::text::Text;
+use super::objects::{KubernetesObject, boolean_at};
+use crate::container::text::PartialText;
 use crate::container::yaml::Yaml;
-use crate::shell::Host;
+use crate::shell::HostNames;
 
 /// The labels that Kubernetes gives to each pod of a `StatefulSet`.
 pub(super) const POD_NAME: &str = "statefulset.kubernetes.io/pod-name";
 const POD_INDEX: &str = "apps.kubernetes.io/pod-index";
 
-/// The end of the full name of a pod, unless the cluster has another domain.
+/// The suffix of a pod's fully qualified name, with the default cluster domain.
 pub(super) const DOMAIN: &str = "svc.cluster.local";
 
 pub(super) struct Workload<'a> {
@@ -38,7 +39,7 @@ pub(super) struct Pod<'a> {
     pub(super) ordinal: u32,
 }
 
-/// Returns the `spec` of the pods of a workload. A patch may lack it.
+/// Returns the pod template of a workload, or the object itself for a pod. A patch may have none.
 fn template_of(yaml: &Yaml) -> Option<&Yaml> {
     if yaml.text_at(&["kind"]) == Some("Pod") || yaml.at(&["spec", "containers"]).is_some() {
         return Some(yaml);
@@ -69,7 +70,7 @@ pub(super) fn is_patch(yaml: &Yaml) -> bool {
 }
 
 /// Returns whether a workload, or one of its containers or images, is named after Kafka.
-pub(super) fn names_kafka(yaml: &Yaml) -> bool {
+pub(super) fn mentions_kafka(yaml: &Yaml) -> bool {
     let containers = template_of(yaml).map(|pod| pod.items_at(&["spec", "containers"]));
     let containers = containers.unwrap_or_default().iter();
     let names = containers.flat_map(|it| [it.text_at(&["name"]), it.text_at(&["image"])]);
@@ -78,8 +79,9 @@ pub(super) fn names_kafka(yaml: &Yaml) -> bool {
 }
 
 impl<'a> Workload<'a> {
-    pub(super) fn of(object: &'a KubernetesObject, default_namespace: &'a str) -> Option<Self> {
-        let (yaml, template) = (&object.yaml, template_of(&object.yaml)?);
+    pub(super) fn new(object: &'a KubernetesObject, default_namespace: &'a str) -> Option<Self> {
+        let yaml = &object.yaml;
+        let template = template_of(&object.yaml)?;
         let kind = yaml.text_at(&["kind"])?;
         let number = |keys: &[&str], default: u32| match yaml.at(keys) {
             Some(number) => number.text()?.parse().ok(),
@@ -106,10 +108,11 @@ impl<'a> Workload<'a> {
         self.first_ordinal..self.first_ordinal.saturating_add(count)
     }
 
-    /// Returns the pods that differ. Outside a `StatefulSet`, two show all that more would.
+    /// Returns the pods to check. Outside a `StatefulSet` all replicas are identical, so two
+    /// suffice.
     pub(super) fn pods(&'a self) -> impl Iterator<Item = Pod<'a>> {
-        let most = if self.is_stateful { usize::MAX } else { 2 };
-        self.ordinals().take(most).map(|ordinal| self.pod(ordinal))
+        let max = if self.is_stateful { usize::MAX } else { 2 };
+        self.ordinals().take(max).map(|ordinal| self.pod(ordinal))
     }
 
     pub(super) const fn pod(&'a self, ordinal: u32) -> Pod<'a> {
@@ -119,7 +122,8 @@ impl<'a> Workload<'a> {
         }
     }
 
-    pub(super) fn is_counted(&self) -> bool {
+    /// Returns whether the pods to check are known to be all replicas.
+    pub(super) fn has_all_replicas(&self) -> bool {
         self.replicas == Some(1) || (self.is_stateful && self.replicas.is_some())
     }
 
@@ -151,7 +155,7 @@ impl<'a> Workload<'a> {
     }
 
     /// Returns the number of a port of its pods, which may be given by its name.
-    pub(super) fn port_of(&self, port: &Yaml) -> Option<i32> {
+    pub(super) fn port_number(&self, port: &Yaml) -> Option<i32> {
         let sidecars = self.spec.items_at(&["initContainers"]).iter();
         let containers = self.containers().chain(sidecars);
         let mut ports = containers.flat_map(|container| container.items_at(&["ports"]));
@@ -161,29 +165,30 @@ impl<'a> Workload<'a> {
         })
     }
 
-    /// Returns whether its pods have the addresses of their machines.
-    pub(super) fn is_on_host(&self) -> bool {
-        switch(self.spec, &["hostNetwork"]) == Some(true)
+    /// Returns whether `hostNetwork` is set.
+    pub(super) fn uses_host_network(&self) -> bool {
+        boolean_at(self.spec, &["hostNetwork"]) == Some(true)
     }
 
-    /// Returns whether one container has the addresses of a pod to itself.
+    /// Returns whether a single container has the pod's network namespace to itself.
     pub(super) fn is_alone(&self) -> bool {
-        let mut first = self.spec.items_at(&["initContainers"]).iter();
-        let has_sidecar = first.any(|container| container.at(&["restartPolicy"]).is_some());
-        self.containers().nth(1).is_none() && !has_sidecar && !self.is_on_host()
+        let mut init_containers = self.spec.items_at(&["initContainers"]).iter();
+        let has_sidecar =
+            init_containers.any(|container| container.at(&["restartPolicy"]).is_some());
+        self.containers().nth(1).is_none() && !has_sidecar && !self.uses_host_network()
     }
 
-    /// Returns whether its pods ask the DNS of the cluster. On the host's network, the default
-    /// policy asks that of the machine.
+    /// Returns whether the pods use cluster DNS. With `hostNetwork`, the default policy uses the
+    /// DNS of the Kubernetes node.
     pub(super) fn has_cluster_dns(&self) -> bool {
         match self.spec.text_at(&["dnsPolicy"]) {
             Some("ClusterFirstWithHostNet") => true,
-            None | Some("ClusterFirst") => !self.is_on_host(),
+            None | Some("ClusterFirst") => !self.uses_host_network(),
             Some(_) => false,
         }
     }
 
-    /// Returns the ordinals of the pods that a selector of a Service takes.
+    /// Returns the ordinals of the pods that a Service's selector matches.
     pub(super) fn selected_by(&self, selector: &Yaml) -> Range<u32> {
         let mut ordinals = self.ordinals();
         for (label, value) in selector.pairs() {
@@ -204,7 +209,7 @@ impl<'a> Workload<'a> {
         ordinals
     }
 
-    /// Returns the ordinal in the name of a pod, even if the workload has fewer.
+    /// Returns the ordinal in a pod name, even if it is beyond the replica count.
     pub(super) fn ordinal_of(&self, pod: &str) -> Option<u32> {
         let ordinal = pod.strip_prefix(&self.object.name)?.strip_prefix('-')?;
         ordinal.parse().ok()
@@ -213,7 +218,7 @@ impl<'a> Workload<'a> {
 
 impl Pod<'_> {
     /// Returns its name, or that of its workload if Kubernetes generates one.
-    pub(super) fn shown_name(self) -> String {
+    pub(super) fn display_name(self) -> String {
         let name = &self.workload.object.name;
         if self.workload.is_stateful {
             return format!("{name}-{}", self.ordinal);
@@ -226,8 +231,10 @@ impl Pod<'_> {
         selector.is_some_and(|labels| self.workload.selected_by(labels).contains(&self.ordinal))
     }
 
+    /// Returns a name that identifies the pod's network namespace.
     pub(super) fn machine(self) -> Arc<str> {
-        let (namespace, name) = (self.workload.namespace, &self.workload.object.name);
+        let namespace = self.workload.namespace;
+        let name = &self.workload.object.name;
         [
             namespace,
             "/",
@@ -239,50 +246,55 @@ impl Pod<'_> {
         .into()
     }
 
-    fn name(self) -> Text {
+    fn name(self) -> PartialText {
         if self.workload.is_stateful || self.workload.is_pod {
-            return Text::of(self.shown_name());
+            return PartialText::new(self.display_name());
         }
-        Text::of_platform("the pod's name")
+        PartialText::runtime_value("the pod's name")
     }
 
-    pub(super) fn host(self) -> Host {
-        let (workload, spec) = (self.workload, self.workload.spec);
+    pub(super) fn host(self) -> HostNames {
+        let workload = self.workload;
+        let spec = self.workload.spec;
         let mut name = match spec.text_at(&["hostname"]) {
-            Some(name) if !workload.is_stateful => Text::of(name),
+            Some(name) if !workload.is_stateful => PartialText::new(name),
             _ => self.name(),
         };
-        if workload.is_on_host() {
-            name = Text::of_platform("the name of the pod's Kubernetes node");
+        if workload.uses_host_network() {
+            name = PartialText::runtime_value("the name of the pod's Kubernetes node");
         }
         let mut full_name = name.clone();
         if let Some(subdomain) = workload.subdomain() {
             let namespace = workload.namespace;
-            full_name.append(Text::of(format!(".{subdomain}.{namespace}.{DOMAIN}")));
+            full_name.append(PartialText::new(format!(
+                ".{subdomain}.{namespace}.{DOMAIN}"
+            )));
         }
-        if switch(spec, &["setHostnameAsFQDN"]) == Some(true) {
+        if boolean_at(spec, &["setHostnameAsFQDN"]) == Some(true) {
             name = full_name.clone();
         }
-        Host { name, full_name }
+        HostNames { name, full_name }
     }
 
     /// Returns the value of a `fieldRef`.
-    pub(super) fn field(self, path: &str) -> Text {
+    pub(super) fn field(self, path: &str) -> PartialText {
         let workload = self.workload;
         let in_map = path.strip_prefix("metadata.").and_then(|rest| {
             let (map, key) = rest.strip_suffix("']")?.split_once("['")?;
             match (map, key) {
-                ("labels", POD_NAME) if workload.is_stateful => Some(self.shown_name()),
+                ("labels", POD_NAME) if workload.is_stateful => Some(self.display_name()),
                 ("labels", POD_INDEX) if workload.is_stateful => Some(self.ordinal.to_string()),
                 _ => Some(workload.template.text_at(&["metadata", map, key])?.into()),
             }
         });
         match (path, in_map) {
-            (_, Some(value)) => Text::of(value),
+            (_, Some(value)) => PartialText::new(value),
             ("metadata.name", _) => self.name(),
-            ("metadata.namespace", _) => Text::of(workload.namespace),
-            ("status.podIP" | "status.podIPs", _) => Text::of_platform("the pod's address"),
-            _ => Text::of_platform("a field of the pod"),
+            ("metadata.namespace", _) => PartialText::new(workload.namespace),
+            ("status.podIP" | "status.podIPs", _) => {
+                PartialText::runtime_value("the pod's address")
+            }
+            _ => PartialText::runtime_value("a field of the pod"),
         }
     }
 }

@@ -1,14 +1,15 @@
-//! What a shell does by itself: lists, conditions, and the commands that change its state.
+//! Interprets the parts of a script that need no external program: command lists, conditions,
+//! assignments and shell builtins.
 
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
 
-use super::filters::{before_ordinal, is_short_line, matched_ordinal, number};
-use super::outcome::{OWN_VARIABLE, SYNTAX, Status, Stop};
-use super::scope::{Interpreter, is_of_the_shell};
-use super::syntax::{Branch, Item, Parser, ShellCommand, Simple, Word, is_name};
+use super::filters::{is_short_line, matched_ordinal, number, ordinal_pattern_prefix};
+use super::outcome::{SPECIAL_VARIABLE, Status, Stop, UNSUPPORTED_SYNTAX};
+use super::scope::{Interpreter, is_special_variable};
+use super::syntax::{Branch, ListItem, Parser, ShellCommand, SimpleCommand, Word, is_name};
 use super::words::known;
 use crate::container::programs::has_directory;
-use crate::container::text::{Text, UNKNOWN};
+use crate::container::text::{PartialText, UNKNOWN};
 use crate::image_table::traits::Sh;
 use crate::rule::declare_rules;
 
@@ -32,25 +33,29 @@ declare_rules! {
     }
 }
 
-const CONDITION: Stop = Stop::NotFollowed("a condition");
+const UNSUPPORTED_CONDITION: Stop = Stop::Unsupported("a condition");
 
 impl Interpreter<'_, '_> {
-    pub(super) fn script(&mut self, text: &str) -> Status {
+    /// Parses and runs a script, one line at a time.
+    pub(super) fn run_script(&mut self, text: &str) -> Status {
         self.charge(text.len())?;
         let is_bash = self.scope.sh == Some(Sh::Bash);
-        let (mut parser, mut status) = (Parser::new(text, is_bash), Ok(true));
-        while let Ok(last) = status
+        let mut parser = Parser::new(text, is_bash);
+        let mut status = Ok(true);
+        while let Ok(last_status) = status
             && !parser.rest.is_empty()
         {
-            self.go_to(parser.line);
-            status = (parser.list()).and_then(|items| self.list(&items, last, false));
+            self.move_to_line(parser.line);
+            status = parser
+                .list()
+                .and_then(|items| self.run_list(&items, last_status, false));
         }
         let problem = match (&status, self.scope.sh) {
-            (Err(Stop::Malformed), sh) if sh.is_none() || text.contains(UNKNOWN) => {
-                return Err(SYNTAX);
+            (Err(Stop::SyntaxError), sh) if sh.is_none() || text.contains(UNKNOWN) => {
+                return Err(UNSUPPORTED_SYNTAX);
             }
-            (Err(Stop::Malformed), Some(Sh::Bash)) => bash_refuses(),
-            (Err(Stop::Malformed), _) => sh_refuses(),
+            (Err(Stop::SyntaxError), Some(Sh::Bash)) => bash_refuses(),
+            (Err(Stop::SyntaxError), _) => sh_refuses(),
             _ => return status,
         };
         let failure = ConfigFinding::new(&self.place, problem);
@@ -58,22 +63,22 @@ impl Interpreter<'_, '_> {
         Ok(false)
     }
 
-    fn go_to(&mut self, line: usize) {
+    fn move_to_line(&mut self, line: usize) {
         if let Some(first) = self.scope.first_line.as_ref().and_then(Place::in_file) {
             self.place = Place::line(first.path.clone(), first.number.saturating_add(line));
         }
     }
 
-    /// `set -e` ignores a command whose status is tested.
-    fn list(&mut self, items: &[Item<'_>], mut status: bool, is_tested: bool) -> Status {
+    /// Runs a command list. `is_tested` is true inside a condition, where `set -e` has no effect.
+    fn run_list(&mut self, items: &[ListItem<'_>], mut status: bool, is_tested: bool) -> Status {
         let mut items = items.iter().peekable();
         while let Some(item) = items.next() {
             let is_joined = items.peek().is_some_and(|next| next.runs_after.is_some());
             let is_tested = is_tested || is_joined || item.is_negated;
             let has_succeeded = match &item.command {
                 _ if item.runs_after == Some(!status) => continue,
-                ShellCommand::Block(branches) => self.block(branches, is_tested)?,
-                ShellCommand::Simple(simple) => match self.simple(simple)? {
+                ShellCommand::Block(branches) => self.run_block(branches, is_tested)?,
+                ShellCommand::Simple(simple) => match self.run_simple(simple)? {
                     false if self.scope.exits_on_error && !is_tested => {
                         return Err(Stop::Exited(false));
                     }
@@ -85,50 +90,50 @@ impl Interpreter<'_, '_> {
         Ok(status)
     }
 
-    fn block(&mut self, branches: &[Branch<'_>], is_tested: bool) -> Status {
+    fn run_block(&mut self, branches: &[Branch<'_>], is_tested: bool) -> Status {
         for Branch { condition, body } in branches {
-            if self.list(condition, true, true)? {
-                return self.list(body, true, is_tested);
+            if self.run_list(condition, true, true)? {
+                return self.run_list(body, true, is_tested);
             }
         }
         Ok(true)
     }
 
-    fn simple(&mut self, Simple { words, line, .. }: &Simple<'_>) -> Status {
-        self.go_to(*line);
+    fn run_simple(&mut self, SimpleCommand { words, line, .. }: &SimpleCommand<'_>) -> Status {
+        self.move_to_line(*line);
         self.trace.last_place = Some(self.place.clone());
         let count = words.iter().take_while(|word| word.is_assignment()).count();
-        let (assignments, words) = words.split_at_checked(count).ok_or(SYNTAX)?;
+        let (assignments, words) = words.split_at_checked(count).ok_or(UNSUPPORTED_SYNTAX)?;
         let Some(first) = words.first() else {
             return self.assign(assignments, false);
         };
-        let arguments = self.arguments(words, true)?;
-        let (_, rest) = arguments.split_first().ok_or(SYNTAX)?;
-        if first.written == "exec" || !assignments.is_empty() {
-            let is_last = first.written == "exec";
-            let status = self.child(|run| {
-                run.assign(assignments, true)?;
-                run.program(if is_last { rest } else { &arguments })
+        let arguments = self.expand_arguments(words, true)?;
+        let (_, rest) = arguments.split_first().ok_or(UNSUPPORTED_SYNTAX)?;
+        if first.raw == "exec" || !assignments.is_empty() {
+            let is_exec = first.raw == "exec";
+            let status = self.run_child(|child| {
+                child.assign(assignments, true)?;
+                child.run_program(if is_exec { rest } else { &arguments })
             })?;
-            return (!is_last).then_some(status).ok_or(Stop::Exited(status));
+            return (!is_exec).then_some(status).ok_or(Stop::Exited(status));
         }
-        match (first.written, known(rest).as_deref()) {
+        match (first.raw, known(rest).as_deref()) {
             (":", _) => {}
             ("export", _) => rest.iter().try_for_each(|word| self.set(word, true))?,
             ("unset", Some(names)) => names.iter().try_for_each(|name| self.unset(name))?,
-            ("set", Some(flags)) if self.options(flags, false) == Some(&[]) => {}
+            ("set", Some(flags)) if self.apply_options(flags, false) == Some(&[]) => {}
             ("exit", Some([code @ ("0" | "1" | "2")])) => return Err(Stop::Exited(*code == "0")),
-            ("cd", Some([path])) if has_directory(self.setting.reference, path) => {
+            ("cd", Some([path])) if has_directory(self.context.reference, path) => {
                 self.scope.directory = Some((*path).into());
             }
             (".", Some([path])) => return self.source(path),
             ("source", Some([path])) if self.scope.sh == Some(Sh::Bash) => {
                 return self.source(path);
             }
-            ("[", Some([operands @ .., "]"])) => return self.test(operands, false),
-            ("[[", Some([operands @ .., "]]"])) => return self.test(operands, true),
-            ("[" | "[[", _) => return Err(CONDITION),
-            _ => return self.program(&arguments),
+            ("[", Some([operands @ .., "]"])) => return self.evaluate_test(operands, false),
+            ("[[", Some([operands @ .., "]]"])) => return self.evaluate_test(operands, true),
+            ("[" | "[[", _) => return Err(UNSUPPORTED_CONDITION),
+            _ => return self.run_program(&arguments),
         }
         Ok(true)
     }
@@ -145,15 +150,16 @@ impl Interpreter<'_, '_> {
     fn unset(&mut self, name: &str) -> Result<(), Stop> {
         self.scope.local.remove(name);
         self.scope.exported.remove(name);
-        let is_plain = is_name(name) && !is_of_the_shell(name) && name != "HOSTNAME";
-        is_plain.then_some(()).ok_or(OWN_VARIABLE)
+        let is_plain = is_name(name) && !is_special_variable(name) && name != "HOSTNAME";
+        is_plain.then_some(()).ok_or(SPECIAL_VARIABLE)
     }
 
-    /// Applies the flags of `set` or of a shell, and returns the words behind them.
-    pub(super) fn options<'w>(
+    /// Applies the options of `set`, or of a shell's command line, and returns the remaining words.
+    /// Returns `None` for an unsupported option.
+    pub(super) fn apply_options<'w>(
         &mut self,
         mut words: &'w [&'w str],
-        is_of_shell: bool,
+        is_command_line: bool,
     ) -> Option<&'w [&'w str]> {
         while let [first, rest @ ..] = words
             && let Some(letters) = first.strip_prefix('-').filter(|text| !text.is_empty())
@@ -163,9 +169,9 @@ impl Interpreter<'_, '_> {
                 let name = (letter == 'o').then(|| words.split_off_first());
                 match (letter, name.flatten()) {
                     ('e', _) | (_, Some(&"errexit")) => self.scope.exits_on_error = true,
-                    ('u', _) | (_, Some(&"nounset")) => self.scope.refuses_unset = true,
-                    ('x' | 'c', _) if letter == 'x' || is_of_shell => {}
-                    // Each pipeline that is followed succeeds in all its parts.
+                    ('u', _) | (_, Some(&"nounset")) => self.scope.fails_on_unset = true,
+                    ('x' | 'c', _) if letter == 'x' || is_command_line => {}
+                    // `pipefail` has no effect: every stage of a supported pipeline succeeds.
                     (_, Some(&"pipefail")) if matches!(self.scope.sh, Some(Sh::Bash | Sh::Ash)) => {
                     }
                     _ => return None,
@@ -175,33 +181,40 @@ impl Interpreter<'_, '_> {
         Some(words)
     }
 
-    /// Answers `[`, or with `is_bash` `[[`. In that, the right side of `==` is a glob.
-    fn test(&mut self, operands: &[&str], is_bash: bool) -> Status {
+    /// Evaluates `[ … ]`, or `[[ … ]]`, in which the right side of `==` is a glob.
+    fn evaluate_test(&mut self, operands: &[&str], is_double_bracket: bool) -> Status {
         let is_plain = |text: &str| !text.contains(['*', '?', '[', '\\', '(', ')', '!', '=']);
-        let has_doubled_sign = matches!(self.scope.sh, Some(Sh::Bash | Sh::Ash));
+        let supports_double_equals = matches!(self.scope.sh, Some(Sh::Bash | Sh::Ash));
         match *operands {
             ["!", "-f", path] => Ok(!self.is_file(path)?),
             ["-f", path] => self.is_file(path),
             [flag @ ("-z" | "-n"), text] if is_plain(text) => Ok(text.is_empty() == (flag == "-z")),
-            [left, ..] if left.starts_with('-') || !is_plain(left) => Err(CONDITION),
-            [_, "==", _] if !has_doubled_sign => Err(CONDITION),
+            [left, ..] if left.starts_with('-') || !is_plain(left) => Err(UNSUPPORTED_CONDITION),
+            [_, "==", _] if !supports_double_equals => Err(UNSUPPORTED_CONDITION),
             [left, "=" | "==", right] if is_plain(right) => Ok(left == right),
             [left, "!=", right] if is_plain(right) => Ok(left != right),
             [left, "-eq", right] if number(left).and(number(right)).is_some() => Ok(left == right),
-            [line, "=~", pattern] if is_bash && is_short_line(line) => {
-                let digits = matched_ordinal(before_ordinal(pattern).ok_or(CONDITION)?, line);
-                self.scope.matched_group = digits.map(Text::of);
+            [line, "=~", pattern] if is_double_bracket && is_short_line(line) => {
+                let digits = matched_ordinal(
+                    ordinal_pattern_prefix(pattern).ok_or(UNSUPPORTED_CONDITION)?,
+                    line,
+                );
+                self.scope.matched_group = digits.map(PartialText::new);
                 Ok(digits.is_some())
             }
-            _ => Err(CONDITION),
+            _ => Err(UNSUPPORTED_CONDITION),
         }
     }
 
+    /// Evaluates `-f`, which is supported for `meta.properties` and for mounted files.
     fn is_file(&mut self, path: &str) -> Status {
         let Some(directory) = path.strip_suffix("/meta.properties") else {
-            return self.mounted(path)?.map(|_| true).ok_or(CONDITION);
+            return self
+                .read_mounted(path)?
+                .map(|_| true)
+                .ok_or(UNSUPPORTED_CONDITION);
         };
         self.trace.tested_directories.push(directory.into());
-        Ok(self.setting.is_formatted || !self.trace.storage_calls.is_empty())
+        Ok(self.context.is_formatted || !self.trace.storage_calls.is_empty())
     }
 }

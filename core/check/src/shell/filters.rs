@@ -1,23 +1,28 @@
-//! What programs and `${NAME…}` make of one short line, such as a host name. Each function returns
-//! `None` for a form that is not followed.
+//! Emulates the text operations with which scripts derive a node id from a host name:
+//! `${NAME##*-}`, `$((…))`, `sed`, `cut` and the like.
+//!
+//! The input is one short line. An unsupported form yields `None`.
 
 use alloc::string::{String, ToString as _};
 
 /// The length of the longest host name.
-const MOST_LINE: usize = 253;
+const MAX_LINE_LENGTH: usize = 253;
 
 pub(super) fn is_short_line(text: &str) -> bool {
-    text.len() <= MOST_LINE && text.bytes().all(|byte| byte.is_ascii_graphic())
+    text.len() <= MAX_LINE_LENGTH && text.bytes().all(|byte| byte.is_ascii_graphic())
 }
 
-/// The shell takes a number with a leading zero for an octal one, and other programs do not.
+/// Parses a decimal number. A leading zero is rejected, because only the shell reads it as octal.
 pub(super) fn number(text: &str) -> Option<i64> {
     let number: u32 = text.parse().ok()?;
     (number.to_string() == text).then_some(number.into())
 }
 
 /// Evaluates sums and differences of products. `operand` gives the value of a number or a name.
-pub(super) fn sum(expression: &str, operand: &dyn Fn(&str) -> Option<i64>) -> Option<i64> {
+pub(super) fn evaluate_arithmetic(
+    expression: &str,
+    operand: &dyn Fn(&str) -> Option<i64>,
+) -> Option<i64> {
     let product = |term: &str| {
         let mut factors = term.split('*').map(|text| operand(text.trim_matches(' ')));
         factors.try_fold(1_i64, |product, factor| product.checked_mul(factor?))
@@ -33,13 +38,17 @@ fn digits(line: &str) -> String {
     line.chars().filter(char::is_ascii_digit).collect()
 }
 
-/// Applies what follows the name in `${…}`. A glob may have one `*`, at its outer end.
-pub(super) fn parameter(sign: &str, operand: &str, value: &str) -> Option<String> {
-    let starred = operand.strip_prefix('*').filter(|_| sign.starts_with('#'));
-    let starred = starred.or(operand.strip_suffix('*').filter(|_| sign.starts_with('%')));
+/// Evaluates `${NAME<operator><operand>}`. A glob may have one `*`, at its outer end.
+pub(super) fn expand_parameter(operator: &str, operand: &str, value: &str) -> Option<String> {
+    let starred = operand
+        .strip_prefix('*')
+        .filter(|_| operator.starts_with('#'));
+    let starred = starred.or(operand
+        .strip_suffix('*')
+        .filter(|_| operator.starts_with('%')));
     let text = starred.unwrap_or(operand);
     let is_plain = !text.is_empty() && !text.contains(['*', '?', '[', '\\']);
-    let kept = match (sign, starred.is_some()) {
+    let kept = match (operator, starred.is_some()) {
         ("//", _) if matches!(operand, "[!0-9]/" | "[^0-9]/") => return Some(digits(value)),
         (":", _) if operand == " -1" => Some(value.get(value.len().checked_sub(1)?..)?),
         (":", _) => Some(value.get(usize::try_from(number(operand)?).ok()?..)?),
@@ -66,8 +75,8 @@ fn ordinal(line: &str) -> Option<&str> {
     digits.filter(|digits| !digits.is_empty())
 }
 
-/// Returns what stands before the group in `-([0-9]+)$`, `.*-([0-9]+)$` or `^NAME-([0-9]+)$`.
-pub(super) fn before_ordinal(pattern: &str) -> Option<&str> {
+/// Returns the text before the group in `-([0-9]+)$`, `.*-([0-9]+)$` or `^NAME-([0-9]+)$`.
+pub(super) fn ordinal_pattern_prefix(pattern: &str) -> Option<&str> {
     let before = pattern.strip_suffix("([0-9]+)$")?;
     if matches!(before, ".*-" | "^.*-") {
         return Some("-");
@@ -76,15 +85,17 @@ pub(super) fn before_ordinal(pattern: &str) -> Option<&str> {
     (is_known || before.is_empty()).then_some(before)
 }
 
-/// Returns the group of such a pattern, if it matches.
+/// Returns the trailing digits of `line` if they follow `before`, which is a result of
+/// [`ordinal_pattern_prefix`].
 pub(super) fn matched_ordinal<'a>(before: &str, line: &'a str) -> Option<&'a str> {
     let digits = ordinal(line)?;
-    let (name, whole) = (line.strip_suffix(digits)?, before.strip_prefix('^'));
+    let name = line.strip_suffix(digits)?;
+    let whole = before.strip_prefix('^');
     (whole == Some(name) || (whole.is_none() && name.ends_with(before))).then_some(digits)
 }
 
-/// Returns what a program prints for a line, if it also succeeds.
-pub(super) fn output(words: &[&str], line: &str) -> Option<String> {
+/// Returns the output of the command `words` for the input `line`, if the command succeeds.
+pub(super) fn run_filter(words: &[&str], line: &str) -> Option<String> {
     let field = |position: &str| {
         let index = usize::try_from(number(position)?).ok()?.checked_sub(1)?;
         line.split('-').nth(index).filter(|_| line.contains('-'))

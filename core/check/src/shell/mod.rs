@@ -1,7 +1,9 @@
-//! Runs the command of a container up to the start of its node.
+//! Interprets the command of a container up to the point where it starts Kafka. Nothing is
+//! executed.
 //!
-//! It follows only forms on which a seeded test finds bash, dash and the shell of `BusyBox` to agree
-//! with it. At the first other word it stops, and the caller reports a gap.
+//! The interpreter supports only constructs for which a seeded test shows that it agrees with bash,
+//! dash and `BusyBox` ash. It stops at any other construct, which the caller reports as not
+//! checked.
 
 pub(crate) mod builtins;
 mod filters;
@@ -14,35 +16,41 @@ mod words;
 use krabka_format_disks::config_finding::Place;
 
 use crate::container::files::FileCache;
-use crate::container::text::Text;
-pub(crate) use outcome::{Call, Stop, Trace};
-pub(crate) use scope::{Host, ShellContext};
+use crate::container::text::PartialText;
+pub(crate) use outcome::{Invocation, Stop, Trace};
+pub(crate) use scope::{HostNames, ShellContext};
 use scope::{Interpreter, ProcessState};
 
-/// How far a command was followed.
-pub(crate) struct Followed {
+/// The result of interpreting a command.
+pub(crate) struct Interpretation {
     pub(crate) stop: Stop,
-    /// The line in which it has stopped.
+    /// The line at which the interpreter stopped.
     pub(crate) place: Place,
     pub(crate) trace: Trace,
 }
 
-/// `first_line` is the line in which the last word begins, if its lines are those of the file.
-pub(crate) fn follow(
-    words: &[Text],
+/// Interprets a command line.
+///
+/// `first_line` is the line at which the last word begins, if that word is a script whose lines map
+/// one to one to those of the input file.
+pub(crate) fn interpret(
+    words: &[PartialText],
     first_line: Option<Place>,
-    setting: ShellContext<'_>,
+    context: ShellContext<'_>,
     files: &mut FileCache<'_>,
-) -> Followed {
-    let mut run = Interpreter {
-        setting,
+) -> Interpretation {
+    let mut interpreter = Interpreter {
+        context,
         files,
         scope: ProcessState::default(),
-        place: setting.place.clone(),
+        place: context.place.clone(),
         trace: Trace::default(),
     };
-    (run.scope.exported, run.scope.first_line) = (setting.variables.clone(), first_line);
-    let stop = run.program(words).map_or_else(|stop| stop, Stop::Exited);
-    let Interpreter { place, trace, .. } = run;
-    Followed { stop, place, trace }
+    interpreter.scope.exported = context.variables.clone();
+    interpreter.scope.first_line = first_line;
+    let stop = interpreter
+        .run_program(words)
+        .map_or_else(|stop| stop, Stop::Exited);
+    let Interpreter { place, trace, .. } = interpreter;
+    Interpretation { stop, place, trace }
 }

@@ -1,4 +1,4 @@
-//! What a command is found to do.
+//! The result of interpreting a command: the effects that it had, and why the interpreter stopped.
 
 use alloc::boxed::Box;
 use alloc::string::String;
@@ -7,26 +7,27 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
 
 use crate::container::mounts::MountedText;
-use crate::container::text::{Text, Variables};
+use crate::container::text::{PartialText, Variables};
 
 /// A run of a start script, or of one of Kafka's tools.
 #[derive(Clone)]
-pub(crate) struct Call {
-    pub(crate) arguments: Vec<Text>,
+pub(crate) struct Invocation {
+    pub(crate) arguments: Vec<PartialText>,
     pub(crate) variables: Variables,
     pub(crate) place: Place,
     /// The working directory, if the command has chosen one.
     pub(crate) directory: Option<String>,
 }
 
-/// What a command has done so far.
+/// The effects of a command so far.
 #[derive(Default)]
 pub(crate) struct Trace {
     /// Each run of `kafka-storage`.
-    pub(crate) storage_calls: Vec<Call>,
-    /// The directories in which it looks for `meta.properties`.
+    pub(crate) storage_calls: Vec<Invocation>,
+    /// The directories in which the command tests for `meta.properties`.
     pub(crate) tested_directories: Vec<String>,
     pub(crate) created_directories: Vec<String>,
+    /// The mounted files that the command has read.
     pub(crate) scripts: Vec<MountedText>,
     /// The line of the latest command.
     pub(crate) last_place: Option<Place>,
@@ -34,27 +35,27 @@ pub(crate) struct Trace {
     pub(crate) failure: Option<ConfigFinding>,
 }
 
-/// Why no further command runs.
+/// The reason why the interpreter stopped.
 pub(crate) enum Stop {
     /// The start script of the image runs.
-    Script(Variables),
+    StartScript(Variables),
     /// `kafka-server-start` runs.
-    Server(Box<Call>),
+    Server(Box<Invocation>),
     /// The shell has ended, with or without success.
     Exited(bool),
-    /// The shell refuses the text.
-    Malformed,
-    /// The subject of a gap.
-    NotFollowed(&'static str),
-    /// A fault, or a limit of the check.
-    Refused(ConfigFinding),
+    /// The shell would reject the script.
+    SyntaxError,
+    /// An unsupported construct, with its description for the "not checked" note.
+    Unsupported(&'static str),
+    /// The image lacks a program, or a size limit was exceeded.
+    Error(ConfigFinding),
 }
 
-/// Whether a command succeeds.
+/// `Ok(true)` if a command succeeds, `Ok(false)` if it fails, and `Err` if interpretation ends.
 pub(super) type Status = Result<bool, Stop>;
 
-pub(super) const SYNTAX: Stop = Stop::NotFollowed("a shell construct");
-pub(super) const EXPANSION: Stop = Stop::NotFollowed("a shell expansion");
-pub(super) const PROGRAM: Stop = Stop::NotFollowed("an external program");
-pub(super) const OWN_VARIABLE: Stop = Stop::NotFollowed("a special shell variable");
-pub(super) const UNSET: Stop = Stop::NotFollowed("a variable without a value");
+pub(super) const UNSUPPORTED_SYNTAX: Stop = Stop::Unsupported("a shell construct");
+pub(super) const UNSUPPORTED_EXPANSION: Stop = Stop::Unsupported("a shell expansion");
+pub(super) const UNSUPPORTED_PROGRAM: Stop = Stop::Unsupported("an external program");
+pub(super) const SPECIAL_VARIABLE: Stop = Stop::Unsupported("a special shell variable");
+pub(super) const UNSET_VARIABLE: Stop = Stop::Unsupported("a variable without a value");

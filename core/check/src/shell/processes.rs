@@ -1,4 +1,6 @@
-//! The programs that a command may run before its node. Any other one is a gap.
+//! Interprets the external programs and nested shells that a command runs before Kafka starts.
+//!
+//! A program that is not modelled here stops the interpreter, and is reported as not checked.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -7,14 +9,14 @@ use core::mem;
 use krabka_format_disks::config_finding::ConfigFinding;
 
 use super::filters::number;
-use super::outcome::{Call, OWN_VARIABLE, PROGRAM, Status, Stop};
-use super::scope::{Interpreter, is_of_the_shell};
+use super::outcome::{Invocation, SPECIAL_VARIABLE, Status, Stop, UNSUPPORTED_PROGRAM};
+use super::scope::{Interpreter, is_special_variable};
 use super::words::known;
 use crate::container::files::resolve;
 use crate::container::mounted;
 use crate::container::mounts::MountedText;
 use crate::container::programs::{Program, recognize};
-use crate::container::text::Text;
+use crate::container::text::PartialText;
 use crate::image_table::traits::Sh;
 use crate::rule::declare_rules;
 
@@ -36,32 +38,35 @@ declare_rules! {
     }
 }
 
-/// The maximum number of processes inside each other.
-const MOST_PROCESSES: usize = 10;
+/// The maximum nesting depth of processes and sourced files.
+const MAX_PROCESS_DEPTH: usize = 10;
 
 impl Interpreter<'_, '_> {
-    /// Runs a process, whose variables end with it.
-    pub(super) fn child(&mut self, body: impl FnOnce(&mut Self) -> Status) -> Status {
-        for (name, assigned) in self.scope.exported.iter().chain(&self.scope.local) {
-            self.charge(name.len().saturating_add(assigned.value.text.len()))?;
+    /// Runs `body` as a child process, whose changes to variables are then discarded.
+    pub(super) fn run_child(&mut self, body: impl FnOnce(&mut Self) -> Status) -> Status {
+        for (name, assignment) in self.scope.exported.iter().chain(&self.scope.local) {
+            self.charge(name.len().saturating_add(assignment.value.text.len()))?;
         }
-        let (outer, place) = (self.scope.clone(), self.place.clone());
+        let outer = self.scope.clone();
+        let place = self.place.clone();
         self.scope.depth = outer.depth.saturating_add(1);
-        let status = match (outer.depth < MOST_PROCESSES).then(|| body(self)) {
+        let status = match (outer.depth < MAX_PROCESS_DEPTH).then(|| body(self)) {
             Some(Err(Stop::Exited(status))) => status,
-            other => other.ok_or(PROGRAM)??,
+            other => other.ok_or(UNSUPPORTED_PROGRAM)??,
         };
-        (self.scope, self.place) = (outer, place);
+        self.scope = outer;
+        self.place = place;
         Ok(status)
     }
 
-    /// Returns the text of a mounted file, and fails if that is not among the files.
-    pub(super) fn mounted(&mut self, path: &str) -> Result<Option<MountedText>, Stop> {
-        if !self.setting.mounts.covers(path) {
+    /// Reads a mounted file. Returns `None` if `path` is not on a mount, and fails if the content
+    /// is unknown.
+    pub(super) fn read_mounted(&mut self, path: &str) -> Result<Option<MountedText>, Stop> {
+        if !self.context.mounts.covers(path) {
             return Ok(None);
         }
-        let script = mounted::script(self.setting.mounts, path, &self.place, self.files);
-        let script = script.ok_or(Stop::NotFollowed("a script outside these files"))?;
+        let script = mounted::read_script(self.context.mounts, path, &self.place, self.files);
+        let script = script.ok_or(Stop::Unsupported("a script outside these files"))?;
         self.charge(script.text.len())?;
         self.trace.scripts.push(script.clone());
         Ok(Some(script))
@@ -74,73 +79,82 @@ impl Interpreter<'_, '_> {
         }
     }
 
-    pub(super) fn program(&mut self, words: &[Text]) -> Status {
-        let (first, rest) = words.split_first().ok_or(PROGRAM)?;
-        let path = self.program_path(first.known().ok_or(PROGRAM)?);
-        match recognize(&path, rest, self.setting.reference, self.setting.mounts) {
-            Program::StartScript => Err(Stop::Script(self.call(rest)?.variables)),
-            Program::Server => Err(Stop::Server(self.call(rest)?.into())),
-            Program::Storage {
+    pub(super) fn run_program(&mut self, words: &[PartialText]) -> Status {
+        let (first, rest) = words.split_first().ok_or(UNSUPPORTED_PROGRAM)?;
+        let path = self.program_path(first.known().ok_or(UNSUPPORTED_PROGRAM)?);
+        match recognize(&path, rest, self.context.reference, self.context.mounts) {
+            Program::StartScript => Err(Stop::StartScript(self.invocation(rest)?.variables)),
+            Program::Server => Err(Stop::Server(self.invocation(rest)?.into())),
+            Program::StorageTool {
                 needs_empty_directories,
-            } => self.child(|run| {
-                let call = run.call(rest)?;
-                run.trace.storage_calls.push(call);
+            } => self.run_child(|child| {
+                let call = child.invocation(rest)?;
+                child.trace.storage_calls.push(call);
                 // Even `--ignore-formatted` refuses a directory with another cluster id.
-                let refuses_rerun = needs_empty_directories || rest.iter().any(Text::is_random);
-                Ok(!(refuses_rerun && run.setting.is_formatted))
+                let refuses_rerun =
+                    needs_empty_directories || rest.iter().any(PartialText::is_random);
+                Ok(!(refuses_rerun && child.context.is_formatted))
             }),
             Program::Entrypoint { sets_variables } => {
-                self.setting.has_all_variables &= !sets_variables;
-                self.child(|run| run.program(rest))
+                self.context.has_all_variables &= !sets_variables;
+                self.run_child(|child| child.run_program(rest))
             }
-            Program::Shell { is_bash } => self.child(|run| run.shell(is_bash, rest)),
-            Program::Mounted => self.executable(&path),
-            Program::Lacking if self.setting.has_further_files => Err(PROGRAM),
-            Program::Lacking => {
-                let fault = ConfigFinding::new(&self.place, image_lacks(&path));
-                Err(Stop::Refused(fault))
+            Program::Shell { is_bash } => self.run_child(|child| child.run_shell(is_bash, rest)),
+            Program::Mounted => self.run_executable(&path),
+            Program::MissingFromImage if self.context.may_have_unknown_files => {
+                Err(UNSUPPORTED_PROGRAM)
             }
-            Program::NotFollowed(what) => Err(Stop::NotFollowed(what)),
-            Program::Other("env") if !rest.is_empty() => self.child(|run| {
+            Program::MissingFromImage => {
+                let error = ConfigFinding::new(&self.place, image_lacks(&path));
+                Err(Stop::Error(error))
+            }
+            Program::Unsupported(what) => Err(Stop::Unsupported(what)),
+            Program::Other("env") if !rest.is_empty() => self.run_child(|child| {
                 let count = rest
                     .iter()
                     .take_while(|word| word.text.contains('='))
                     .count();
-                let (assignments, words) = rest.split_at_checked(count).ok_or(PROGRAM)?;
+                let (assignments, words) =
+                    rest.split_at_checked(count).ok_or(UNSUPPORTED_PROGRAM)?;
                 assignments
                     .iter()
-                    .try_for_each(|word| run.set(word, true))?;
-                run.program(words)
+                    .try_for_each(|word| child.set(word, true))?;
+                child.run_program(words)
             }),
             Program::Other("echo" | "true") => Ok(true),
-            Program::Other(name) => self.harmless(name, &known(rest).ok_or(PROGRAM)?),
+            Program::Other(name) => {
+                self.run_harmless(name, &known(rest).ok_or(UNSUPPORTED_PROGRAM)?)
+            }
         }
     }
 
-    /// Answers for a program that changes neither a variable nor a key.
-    fn harmless(&mut self, name: &str, arguments: &[&str]) -> Status {
-        let is_lost = |path: &&str| path.trim_end_matches('/').ends_with("/lost+found");
+    /// Returns the status of a program that changes neither variables nor Kafka's configuration.
+    fn run_harmless(&mut self, name: &str, arguments: &[&str]) -> Status {
+        let is_lost_and_found = |path: &&str| path.trim_end_matches('/').ends_with("/lost+found");
         match (name, arguments) {
             ("false" | "date" | "env" | "hostname" | "id" | "printenv", []) => {}
             ("sleep", [seconds]) if number(seconds).is_some_and(|seconds| seconds <= 300) => {}
-            ("rm", ["-rf" | "-fr", paths @ ..]) if paths.iter().all(is_lost) => {}
-            ("mkdir", ["-p", path]) if self.setting.mounts.lasts(path) => {
+            ("rm", ["-rf" | "-fr", paths @ ..]) if paths.iter().all(is_lost_and_found) => {}
+            ("mkdir", ["-p", path]) if self.context.mounts.is_persistent(path) => {
                 self.trace.created_directories.push(resolve("/", path));
             }
-            _ => return Err(PROGRAM),
+            _ => return Err(UNSUPPORTED_PROGRAM),
         }
         Ok(name != "false")
     }
 
-    /// A plain assignment reaches a program if the image has exported that name.
-    fn call(&self, arguments: &[Text]) -> Result<Call, Stop> {
+    /// Captures the arguments and the environment that a program receives.
+    ///
+    /// Fails if a Kafka variable was assigned without `export` and may be inherited: the program
+    /// then sees the value only if the image has exported that name.
+    fn invocation(&self, arguments: &[PartialText]) -> Result<Invocation, Stop> {
         let mut names = self.scope.local.keys();
         if names.any(|name| {
-            (name.starts_with("KAFKA_") || name == "CLUSTER_ID") && self.may_be_given(name)
+            (name.starts_with("KAFKA_") || name == "CLUSTER_ID") && self.may_be_inherited(name)
         }) {
-            return Err(Stop::NotFollowed("an unexported variable"));
+            return Err(Stop::Unsupported("an unexported variable"));
         }
-        Ok(Call {
+        Ok(Invocation {
             arguments: arguments.into(),
             variables: self.scope.exported.clone(),
             place: self.place.clone(),
@@ -149,68 +163,83 @@ impl Interpreter<'_, '_> {
     }
 
     /// Runs a mounted file with the shell that its first line names.
-    fn executable(&mut self, path: &str) -> Status {
-        let script = self.mounted(path)?.ok_or(PROGRAM)?;
+    fn run_executable(&mut self, path: &str) -> Status {
+        let script = self.read_mounted(path)?.ok_or(UNSUPPORTED_PROGRAM)?;
         if !script.is_executable {
             let failure = ConfigFinding::new(&self.place, not_executable(path));
             self.trace.failure.get_or_insert(failure);
             return Ok(false);
         }
         let line = script.text.split('\n').next().unwrap_or_default();
-        let shell = match line.strip_prefix("#!").ok_or(PROGRAM)?.trim_matches(' ') {
+        let shell = match line
+            .strip_prefix("#!")
+            .ok_or(UNSUPPORTED_PROGRAM)?
+            .trim_matches(' ')
+        {
             "/usr/bin/env bash" => "/bin/bash",
             shell if shell.starts_with("/bin/") => shell,
-            _ => return Err(PROGRAM),
+            _ => return Err(UNSUPPORTED_PROGRAM),
         };
-        let words: Vec<Text> = shell.splitn(2, ' ').chain([path]).map(Text::of).collect();
-        self.child(|run| run.program(&words))
+        let words: Vec<PartialText> = shell
+            .splitn(2, ' ')
+            .chain([path])
+            .map(PartialText::new)
+            .collect();
+        self.run_child(|child| child.run_program(&words))
     }
 
     /// Runs `sh -c SCRIPT` or `sh FILE`. It gets only the exported variables.
-    fn shell(&mut self, is_bash: bool, words: &[Text]) -> Status {
-        if self.scope.exported.keys().any(|name| is_of_the_shell(name)) {
-            return Err(OWN_VARIABLE);
+    fn run_shell(&mut self, is_bash: bool, words: &[PartialText]) -> Status {
+        if self
+            .scope
+            .exported
+            .keys()
+            .any(|name| is_special_variable(name))
+        {
+            return Err(SPECIAL_VARIABLE);
         }
-        let of_image = self.setting.reference.and_then(|image| image.traits().sh);
+        let image_shell = self.context.reference.and_then(|image| image.traits().sh);
         let outer = mem::take(&mut self.scope);
-        (self.scope.exported, self.scope.directory) = (outer.exported, outer.directory);
-        self.scope.sh = if is_bash { Some(Sh::Bash) } else { of_image };
+        self.scope.exported = outer.exported;
+        self.scope.directory = outer.directory;
+        self.scope.sh = if is_bash { Some(Sh::Bash) } else { image_shell };
         self.scope.depth = outer.depth;
         let texts: Vec<&str> = words.iter().map(|word| word.text.as_str()).collect();
-        let (Some([last]), Some(source)) = (self.options(&texts, true), words.last()) else {
-            return Err(PROGRAM);
+        let (Some([last]), Some(source)) = (self.apply_options(&texts, true), words.last()) else {
+            return Err(UNSUPPORTED_PROGRAM);
         };
-        let is_flag = |word: &&str| word.starts_with('-') && word.contains('c');
-        if texts.iter().any(is_flag) {
+        let is_command_flag = |word: &&str| word.starts_with('-') && word.contains('c');
+        if texts.iter().any(is_command_flag) {
             self.scope.source = source.clone();
-            // Only the shell that the container starts has the lines of the file.
+            // Only the script of the outermost shell maps to lines of the input file.
             self.scope.first_line = outer.first_line.filter(|_| outer.sh.is_none());
-            return self.script(last);
+            return self.run_script(last);
         }
-        self.file(last)
+        self.run_file(last)
     }
 
-    /// Runs `. FILE`. The shells differ about an error in such a file.
+    /// Runs `. FILE`. A failure in the file is unsupported, because shells handle it differently.
     pub(super) fn source(&mut self, path: &str) -> Status {
-        let (depth, first_line) = (self.scope.depth, self.scope.first_line.clone());
+        let depth = self.scope.depth;
+        let first_line = self.scope.first_line.clone();
         let place = self.place.clone();
         self.scope.depth = depth.saturating_add(1);
-        let status = (depth < MOST_PROCESSES).then(|| self.file(path));
-        match status.ok_or(PROGRAM)? {
+        let status = (depth < MAX_PROCESS_DEPTH).then(|| self.run_file(path));
+        match status.ok_or(UNSUPPORTED_PROGRAM)? {
             Ok(true) => (self.scope.depth, self.scope.first_line) = (depth, first_line),
-            Ok(false) | Err(Stop::Exited(_)) => return Err(PROGRAM),
+            Ok(false) | Err(Stop::Exited(_)) => return Err(UNSUPPORTED_PROGRAM),
             stop => return stop,
         }
         self.place = place;
         Ok(true)
     }
 
-    fn file(&mut self, path: &str) -> Status {
-        let script = self.mounted(path)?.ok_or(PROGRAM)?;
+    fn run_file(&mut self, path: &str) -> Status {
+        let script = self.read_mounted(path)?.ok_or(UNSUPPORTED_PROGRAM)?;
         self.scope.first_line = script
             .first_line
-            .map(|line| mounted::at(&script.place, line));
+            .map(|line| mounted::with_line_number(&script.place, line));
         self.place = script.place;
-        self.script(&script.text)
+        self.run_script(&script.text)
     }
 }

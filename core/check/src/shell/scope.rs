@@ -1,52 +1,53 @@
-//! The state of a container's command while it runs.
+//! The state of the interpreter: the container around it, and the variables and options of the
+//! current process.
 
 use alloc::string::String;
 
 use krabka_format_disks::config_finding::Place;
 
-use super::outcome::{OWN_VARIABLE, Stop, Trace, UNSET};
-use super::syntax::{is_among, is_name};
+use super::outcome::{SPECIAL_VARIABLE, Stop, Trace, UNSET_VARIABLE};
+use super::syntax::{is_in_list, is_name};
 use crate::container::files::FileCache;
 use crate::container::mounts::Mounts;
 use crate::container::reference::Reference;
-use crate::container::text::{Assigned, Text, Variables};
+use crate::container::text::{Assignment, PartialText, Variables};
 use crate::image_table::traits::Sh;
 
-/// The variables that change what a shell does, or whose values a shell makes by itself.
-const OF_THE_SHELL: &str = "_ CDPATH DIRSTACK ENV EPOCHREALTIME EPOCHSECONDS EUID FUNCNAME GROUPS \
+/// The variables that change a shell's behaviour, or that a shell sets by itself.
+const SPECIAL_VARIABLES: &str = "_ CDPATH DIRSTACK ENV EPOCHREALTIME EPOCHSECONDS EUID FUNCNAME GROUPS \
     HISTCMD IFS LD_PRELOAD LINENO OPTIND PATH PIPESTATUS POSIXLY_CORRECT PPID PS4 PWD RANDOM SECONDS \
     SHELLOPTS SHLVL SRANDOM UID";
 
-/// Parts of the names that an image, a shell or Kubernetes may set.
-const OF_OTHERS: &str = "_PORT _SERVICE_ ADVERTISED_LISTENERS BITNAMI CLASSPATH CLUSTER_ID COMPONENT \
+/// Substrings of the variable names that an image, a shell or Kubernetes may set.
+const INHERITED_NAME_PARTS: &str = "_PORT _SERVICE_ ADVERTISED_LISTENERS BITNAMI CLASSPATH CLUSTER_ID COMPONENT \
     HOME JAVA LANG LC_ OLDPWD OPTERR OS_ SHELL TERM TYPE VERSION ZOOKEEPER container";
 
-pub(super) fn is_of_the_shell(name: &str) -> bool {
-    name.starts_with("BASH") || is_among(name, OF_THE_SHELL)
+pub(super) fn is_special_variable(name: &str) -> bool {
+    name.starts_with("BASH") || is_in_list(name, SPECIAL_VARIABLES)
 }
 
-/// The names of a container's machine.
+/// The host names of a container.
 #[derive(Clone)]
-pub(crate) struct Host {
-    pub(crate) name: Text,
+pub(crate) struct HostNames {
+    pub(crate) name: PartialText,
     /// The name with its domain.
-    pub(crate) full_name: Text,
+    pub(crate) full_name: PartialText,
 }
 
-/// What a command finds in its container.
+/// The container in which a command runs.
 #[derive(Clone, Copy)]
 pub(crate) struct ShellContext<'a> {
     pub(crate) reference: Option<Reference>,
     /// The line of the command.
     pub(crate) place: &'a Place,
-    pub(crate) host: &'a Host,
+    pub(crate) host: &'a HostNames,
     pub(crate) mounts: &'a Mounts,
     pub(crate) variables: &'a Variables,
     /// False if more variables may come from a place that was not read.
     pub(crate) has_all_variables: bool,
     /// True if the container may have programs that neither its image nor its mounts show.
-    pub(crate) has_further_files: bool,
-    /// True at a later start, when the log directories are formatted.
+    pub(crate) may_have_unknown_files: bool,
+    /// True to simulate a restart, when the log directories are already formatted.
     pub(crate) is_formatted: bool,
 }
 
@@ -56,63 +57,71 @@ pub(super) struct ProcessState {
     pub(super) exported: Variables,
     pub(super) local: Variables,
     /// `${BASH_REMATCH[1]}`, if it is known.
-    pub(super) matched_group: Option<Text>,
-    /// The argument of `-c`, which tells why a part of it is not known.
-    pub(super) source: Text,
-    /// The line in which the script begins, if its lines are those of a file.
+    pub(super) matched_group: Option<PartialText>,
+    /// The argument of `-c`, which records the variable behind any unknown part of the script.
+    pub(super) source: PartialText,
+    /// The line at which the script begins, if its lines map one to one to those of an input file.
     pub(super) first_line: Option<Place>,
     pub(super) directory: Option<String>,
     pub(super) sh: Option<Sh>,
+    /// `set -e`
     pub(super) exits_on_error: bool,
-    pub(super) refuses_unset: bool,
+    /// `set -u`
+    pub(super) fails_on_unset: bool,
     pub(super) depth: usize,
 }
 
 pub(super) struct Interpreter<'a, 'f> {
-    pub(super) setting: ShellContext<'a>,
+    pub(super) context: ShellContext<'a>,
     pub(super) files: &'a mut FileCache<'f>,
     pub(super) scope: ProcessState,
-    /// The line of the present command.
+    /// The line of the current command.
     pub(super) place: Place,
     pub(super) trace: Trace,
 }
 
 impl Interpreter<'_, '_> {
-    /// Counts work towards the limit of the check.
+    /// Charges work to the expansion budget.
     pub(super) fn charge(&self, bytes: usize) -> Result<(), Stop> {
-        let added = self.files.expansion.add(bytes, &self.place);
-        added.map_err(Stop::Refused)
+        let added = self.files.budget.charge(bytes, &self.place);
+        added.map_err(Stop::Error)
     }
 
-    pub(super) fn get(&self, name: &str) -> Option<&Text> {
-        let assigned = self.scope.local.get(name).or(self.scope.exported.get(name));
-        let of_platform = (name == "HOSTNAME").then_some(&self.setting.host.name);
-        assigned.map(|assigned| &assigned.value).or(of_platform)
+    pub(super) fn get(&self, name: &str) -> Option<&PartialText> {
+        let assignment = self.scope.local.get(name).or(self.scope.exported.get(name));
+        let host_name = (name == "HOSTNAME").then_some(&self.context.host.name);
+        assignment.map(|assignment| &assignment.value).or(host_name)
     }
 
-    /// Returns whether a variable that the files do not set may be in the environment all the same.
-    pub(super) fn may_be_given(&self, name: &str) -> bool {
-        let is_of_others = OF_OTHERS.split(' ').any(|part| name.contains(part));
-        is_of_others || is_of_the_shell(name) || !self.setting.has_all_variables
+    /// Returns whether a variable may be in the environment although the input files do not set it.
+    pub(super) fn may_be_inherited(&self, name: &str) -> bool {
+        let has_inherited_name = INHERITED_NAME_PARTS
+            .split(' ')
+            .any(|part| name.contains(part));
+        has_inherited_name || is_special_variable(name) || !self.context.has_all_variables
     }
 
     /// Applies `NAME=VALUE`, or exports a `NAME` that has a value.
-    pub(super) fn set(&mut self, word: &Text, exports: bool) -> Result<(), Stop> {
+    pub(super) fn set(&mut self, word: &PartialText, exports: bool) -> Result<(), Stop> {
         let (name, value) = match word.text.split_once('=') {
-            Some((name, value)) => (name, word.part(value)),
-            None => (&**word.text, self.get(&word.text).cloned().ok_or(UNSET)?),
+            Some((name, value)) => (name, word.derive(value)),
+            None => (
+                &**word.text,
+                self.get(&word.text).cloned().ok_or(UNSET_VARIABLE)?,
+            ),
         };
-        if !is_name(name) || is_of_the_shell(name) {
-            return Err(OWN_VARIABLE);
+        if !is_name(name) || is_special_variable(name) {
+            return Err(SPECIAL_VARIABLE);
         }
-        let (scope, place) = (&mut self.scope, self.place.clone());
+        let scope = &mut self.scope;
+        let place = self.place.clone();
         if exports || name == "HOSTNAME" || scope.exported.contains_key(name) {
             scope.local.remove(name);
             scope
                 .exported
-                .insert(name.into(), Assigned { place, value });
+                .insert(name.into(), Assignment { place, value });
         } else {
-            scope.local.insert(name.into(), Assigned { place, value });
+            scope.local.insert(name.into(), Assignment { place, value });
         }
         Ok(())
     }

@@ -1,14 +1,16 @@
-//! The forms of the shell that are followed. The parser stops at the first other one, and never goes
-//! back, so its time is linear.
+//! Parses the supported subset of shell syntax.
+//!
+//! The parser stops at the first unsupported construct and never backtracks, so it takes linear
+//! time.
 
 use alloc::vec::Vec;
 
-use super::filters::before_ordinal;
-use super::outcome::{EXPANSION, SYNTAX, Stop};
+use super::filters::ordinal_pattern_prefix;
+use super::outcome::{Stop, UNSUPPORTED_EXPANSION, UNSUPPORTED_SYNTAX};
 use crate::container::text::before;
 
 /// The maximum depth of blocks and expansions.
-const MOST_NESTED: usize = 8;
+const MAX_NESTING: usize = 8;
 
 const WORD_ENDS: &str = " \t\n;&|()<>";
 const BLOCK_ENDS: &str = "then elif else fi }";
@@ -18,68 +20,76 @@ const RESERVED: &str = "! ]] } case coproc do done elif else esac fi for functio
 /// The redirections that write no file.
 const REDIRECTIONS: &str = ">&2,1>&2,2>&1,>/dev/null,> /dev/null,2>/dev/null,2> /dev/null";
 
-/// What may follow the name in `${…}`. A sign comes before those with which it begins.
-const SIGNS: [&str; 10] = [":-", ":?", "##", "%%", "//", "[1]", "-", "#", "%", ":"];
+/// The operators that may follow the name in `${…}`. Each is listed before its own prefixes.
+const PARAMETER_OPERATORS: [&str; 10] = [":-", ":?", "##", "%%", "//", "[1]", "-", "#", "%", ":"];
 
 pub(super) enum WordPart<'a> {
     Literal(&'a str),
-    /// The name, one of [`SIGNS`] or none, and what follows that.
-    Variable(&'a str, &'a str, Word<'a>),
+    /// `$NAME` or `${NAME<operator><operand>}`.
+    Variable {
+        name: &'a str,
+        /// One of [`PARAMETER_OPERATORS`], or empty.
+        operator: &'a str,
+        operand: Word<'a>,
+    },
     /// `$(…)` around one pipeline.
-    Output(Vec<Simple<'a>>),
-    Sum(Word<'a>),
+    CommandSubstitution(Vec<SimpleCommand<'a>>),
+    /// `$((…))`
+    Arithmetic(Word<'a>),
 }
 
 #[derive(Default)]
 pub(super) struct Word<'a> {
     /// Each part, and whether it is quoted.
     pub(super) parts: Vec<(WordPart<'a>, bool)>,
-    pub(super) written: &'a str,
+    /// The source text of the word.
+    pub(super) raw: &'a str,
 }
 
 impl Word<'_> {
     pub(super) fn is_assignment(&self) -> bool {
-        let parts = self.written.split_once('=');
+        let parts = self.raw.split_once('=');
         parts.is_some_and(|(name, _)| is_name(name))
     }
 }
 
 #[derive(Default)]
-pub(super) struct Simple<'a> {
+pub(super) struct SimpleCommand<'a> {
     pub(super) words: Vec<Word<'a>>,
-    /// The number of lines before it.
+    /// The zero-based line in the script.
     pub(super) line: usize,
-    pub(super) diverts_output: bool,
+    pub(super) redirects_stdout: bool,
 }
 
 /// A part of an `if`. The condition of `else`, and of `{ … }`, is empty.
 pub(super) struct Branch<'a> {
-    pub(super) condition: Vec<Item<'a>>,
-    pub(super) body: Vec<Item<'a>>,
+    pub(super) condition: Vec<ListItem<'a>>,
+    pub(super) body: Vec<ListItem<'a>>,
 }
 
 pub(super) enum ShellCommand<'a> {
-    Simple(Simple<'a>),
+    Simple(SimpleCommand<'a>),
     Block(Vec<Branch<'a>>),
 }
 
-pub(super) struct Item<'a> {
-    /// The status after which it runs: true behind `&&`, and false behind `||`.
+/// One command of a command list.
+pub(super) struct ListItem<'a> {
+    /// The previous status that this command requires: true after `&&`, and false after `||`.
     pub(super) runs_after: Option<bool>,
     pub(super) is_negated: bool,
     pub(super) command: ShellCommand<'a>,
 }
 
-pub(super) const fn is_of_name(character: char) -> bool {
+pub(super) const fn is_name_char(character: char) -> bool {
     character.is_ascii_alphanumeric() || character == '_'
 }
 
 pub(super) fn is_name(text: &str) -> bool {
-    text.starts_with(|first: char| !first.is_ascii_digit()) && text.chars().all(is_of_name)
+    text.starts_with(|first: char| !first.is_ascii_digit()) && text.chars().all(is_name_char)
 }
 
-/// Returns whether a word is in a list with blanks between its words.
-pub(super) fn is_among(word: &str, list: &str) -> bool {
+/// Returns whether `word` is in a space-separated list.
+pub(super) fn is_in_list(word: &str, list: &str) -> bool {
     list.split(' ').any(|listed| listed == word)
 }
 
@@ -108,17 +118,18 @@ impl<'a> Parser<'a> {
         taken
     }
 
-    fn takes(&mut self, sign: &str) -> bool {
-        self.rest.starts_with(sign) && !self.take(sign.len()).is_empty()
+    /// Consumes `token` if the input begins with it.
+    fn eat(&mut self, token: &str) -> bool {
+        self.rest.starts_with(token) && !self.take(token.len()).is_empty()
     }
 
     fn take_until(&mut self, is_end: impl Fn(char) -> bool) -> &'a str {
         self.take(self.rest.find(is_end).unwrap_or(self.rest.len()))
     }
 
-    /// Skips blanks and a comment, and returns the text up to the next end of a word.
+    /// Skips whitespace and a comment, and returns the next word without consuming it.
     fn peek(&mut self) -> &'a str {
-        while self.takes(" ") || self.takes("\t") || self.takes("\\\n") {}
+        while self.eat(" ") || self.eat("\t") || self.eat("\\\n") {}
         if self.rest.starts_with('#') {
             self.take_until(|next| next == '\n');
         }
@@ -126,40 +137,44 @@ impl<'a> Parser<'a> {
         words.next().unwrap_or_default()
     }
 
-    fn keyword(&mut self, keyword: &str) -> bool {
-        self.peek() == keyword && self.takes(keyword)
+    fn eat_keyword(&mut self, keyword: &str) -> bool {
+        self.peek() == keyword && self.eat(keyword)
     }
 
     fn nested<T>(&mut self, parse: impl FnOnce(&mut Self) -> Result<T, Stop>) -> Result<T, Stop> {
         let outer = self.depth;
         self.depth = outer.saturating_add(1);
-        let parsed = (outer < MOST_NESTED).then(|| parse(self));
+        let parsed = (outer < MAX_NESTING).then(|| parse(self));
         self.depth = outer;
-        parsed.ok_or(SYNTAX)?
+        parsed.ok_or(UNSUPPORTED_SYNTAX)?
     }
 
-    /// Reads the commands of a block, or else of one line. A shell runs each line before it reads on.
-    pub(super) fn list(&mut self) -> Result<Vec<Item<'a>>, Stop> {
-        let (mut items, mut runs_after, is_line) = (Vec::new(), None, self.depth == 0);
+    /// Parses the commands of a block or, at the top level, of one line. A shell runs each line
+    /// before it parses the next.
+    pub(super) fn list(&mut self) -> Result<Vec<ListItem<'a>>, Stop> {
+        let mut items = Vec::new();
+        let mut runs_after = None;
+        let is_top_level = self.depth == 0;
         loop {
-            if is_among(self.peek(), BLOCK_ENDS) || self.rest.is_empty() {
-                let has_end = (is_line && self.rest.is_empty()) || (!is_line && !items.is_empty());
-                let is_whole = has_end && runs_after.is_none();
-                return is_whole.then_some(items).ok_or(Stop::Malformed);
-            } else if self.takes("\n") {
-                if is_line && runs_after.is_none() {
+            if is_in_list(self.peek(), BLOCK_ENDS) || self.rest.is_empty() {
+                let has_end =
+                    (is_top_level && self.rest.is_empty()) || (!is_top_level && !items.is_empty());
+                let is_complete = has_end && runs_after.is_none();
+                return is_complete.then_some(items).ok_or(Stop::SyntaxError);
+            } else if self.eat("\n") {
+                if is_top_level && runs_after.is_none() {
                     return Ok(items);
                 }
                 continue;
             } else if self.rest.starts_with([';', '|']) || self.rest.starts_with("&&") {
-                return Err(Stop::Malformed);
+                return Err(Stop::SyntaxError);
             }
-            let is_negated = self.keyword("!");
+            let is_negated = self.eat_keyword("!");
             let command = match self.peek() {
                 "if" | "{" => ShellCommand::Block(self.nested(Self::block)?),
                 _ => ShellCommand::Simple(self.simple()?),
             };
-            items.push(Item {
+            items.push(ListItem {
                 runs_after,
                 is_negated,
                 command,
@@ -167,96 +182,108 @@ impl<'a> Parser<'a> {
             self.peek();
             runs_after = match self.rest.as_bytes() {
                 [b'&', b'&', ..] | [b'|', b'|', ..] => Some(self.take(2) == "&&"),
-                [b'&', ..] => return Err(Stop::NotFollowed("a background job")),
-                [b'|', ..] => return Err(Stop::NotFollowed("a pipeline")),
+                [b'&', ..] => return Err(Stop::Unsupported("a background job")),
+                [b'|', ..] => return Err(Stop::Unsupported("a pipeline")),
                 [] | [b'\n', ..] => None,
-                _ if self.takes(";") => None,
-                _ => return Err(SYNTAX),
+                _ if self.eat(";") => None,
+                _ => return Err(UNSUPPORTED_SYNTAX),
             };
         }
     }
 
     fn block(&mut self) -> Result<Vec<Branch<'a>>, Stop> {
-        let (mut branches, mut keyword) = (Vec::new(), "if");
-        while self.keyword(keyword) {
+        let mut branches = Vec::new();
+        let mut keyword = "if";
+        while self.eat_keyword(keyword) {
             let condition = self.list()?;
-            self.keyword("then").then_some(()).ok_or(Stop::Malformed)?;
+            self.eat_keyword("then")
+                .then_some(())
+                .ok_or(Stop::SyntaxError)?;
             let body = self.list()?;
             branches.push(Branch { condition, body });
             keyword = "elif";
         }
         let is_group = branches.is_empty();
         let [last, end] = if is_group { ["{", "}"] } else { ["else", "fi"] };
-        if self.keyword(last) {
-            let (condition, body) = (Vec::new(), self.list()?);
+        if self.eat_keyword(last) {
+            let condition = Vec::new();
+            let body = self.list()?;
             branches.push(Branch { condition, body });
         }
-        self.keyword(end).then_some(branches).ok_or(Stop::Malformed)
+        self.eat_keyword(end)
+            .then_some(branches)
+            .ok_or(Stop::SyntaxError)
     }
 
-    fn simple(&mut self) -> Result<Simple<'a>, Stop> {
-        let (first, mut simple) = (self.peek(), Simple::default());
+    fn simple(&mut self) -> Result<SimpleCommand<'a>, Stop> {
+        let first = self.peek();
+        let mut simple = SimpleCommand::default();
         simple.line = self.line;
-        // A keyword may go on in the next line.
-        let is_broken = first.ends_with('\\') && !first.contains('=');
-        if first.is_empty() || is_broken || is_among(first, RESERVED) {
-            return Err(SYNTAX);
+        // A line continuation may split a keyword.
+        let is_continued = first.ends_with('\\') && !first.contains('=');
+        if first.is_empty() || is_continued || is_in_list(first, RESERVED) {
+            return Err(UNSUPPORTED_SYNTAX);
         }
-        let mut written = Vec::new();
+        let mut raw = Vec::new();
         while !self.peek().is_empty() || self.rest.starts_with(['<', '>']) {
-            let is_next = |sign: &&str| first != "[[" && self.rest.starts_with(sign);
-            if let Some(sign) = REDIRECTIONS.split(',').find(is_next) {
-                simple.diverts_output |= !self.take(sign.len()).starts_with('2');
+            let is_next = |token: &&str| first != "[[" && self.rest.starts_with(token);
+            if let Some(token) = REDIRECTIONS.split(',').find(is_next) {
+                simple.redirects_stdout |= !self.take(token.len()).starts_with('2');
             } else {
-                let is_pattern = matches!(*written, ["[[", _, "=~"]);
+                let is_pattern = matches!(*raw, ["[[", _, "=~"]);
                 let word = is_pattern.then(|| self.pattern());
                 let word = word.unwrap_or_else(|| self.word(WORD_ENDS))?;
-                written.push(word.written);
+                raw.push(word.raw);
                 simple.words.push(word);
             }
             if !self.rest.is_empty() && !self.rest.starts_with(|next| " \t\n;&|)".contains(next)) {
-                return Err(Stop::NotFollowed("a redirection or a function"));
+                return Err(Stop::Unsupported("a redirection or a function"));
             }
         }
         // Bash refuses a malformed `[[` even in a branch that it does not take.
-        let operand = match *written {
+        let operand = match *raw {
             ["[[", "!", "-f", word, "]]"] | ["[[", "-z" | "-n" | "-f", word, "]]"] => word,
             ["[[", word, "=" | "==" | "!=" | "=~", right, "]]"] if right != "]]" => word,
-            [] | ["[[", ..] => return Err(SYNTAX),
+            [] | ["[[", ..] => return Err(UNSUPPORTED_SYNTAX),
             _ => return Ok(simple),
         };
-        let is_known = self.is_bash && !operand.starts_with(['-', '!', ']', '=']);
-        is_known.then_some(simple).ok_or(SYNTAX)
+        let is_supported = self.is_bash && !operand.starts_with(['-', '!', ']', '=']);
+        is_supported.then_some(simple).ok_or(UNSUPPORTED_SYNTAX)
     }
 
-    /// Reads what follows `=~`. Only bash takes the parentheses in it for letters.
+    /// Parses the pattern after `=~`. Only bash accepts the parentheses in it.
     fn pattern(&mut self) -> Result<Word<'a>, Stop> {
-        let written = self.take_until(char::is_whitespace);
-        before_ordinal(written).ok_or(SYNTAX)?;
-        let parts = Vec::from([(WordPart::Literal(written), true)]);
-        let word = Word { parts, written };
-        self.is_bash.then_some(word).ok_or(Stop::Malformed)
+        let raw = self.take_until(char::is_whitespace);
+        ordinal_pattern_prefix(raw).ok_or(UNSUPPORTED_SYNTAX)?;
+        let parts = Vec::from([(WordPart::Literal(raw), true)]);
+        let word = Word { parts, raw };
+        self.is_bash.then_some(word).ok_or(Stop::SyntaxError)
     }
 
-    /// Reads a word up to one of the `ends`. The shells differ about quotes inside an expansion.
+    /// Parses a word up to one of the characters in `ends`. Quotes inside an expansion are
+    /// unsupported, because shells handle them differently.
     fn word(&mut self, ends: &str) -> Result<Word<'a>, Stop> {
-        let (from_start, mut parts, mut is_quoted) = (self.rest, Vec::new(), false);
+        let from_start = self.rest;
+        let mut parts = Vec::new();
+        let mut is_quoted = false;
         loop {
             let is_end = |next| "\"'\\$`".contains(next) || (!is_quoted && ends.contains(next));
             let plain = self.take_until(is_end);
             let is_exact = is_quoted || (plain == "=~" && parts.is_empty());
             if plain.contains('\r') || (!is_exact && plain.contains(['~', '{', '}'])) {
-                return Err(SYNTAX);
+                return Err(UNSUPPORTED_SYNTAX);
             }
             parts.push((WordPart::Literal(plain), is_quoted));
             let (literal, length) = match self.rest.as_bytes() {
-                [] if is_quoted => return Err(Stop::Malformed),
-                [b'"' | b'\'' | b'\\', ..] if ends != WORD_ENDS => return Err(EXPANSION),
-                [b'\\'] => return Err(SYNTAX),
+                [] if is_quoted => return Err(Stop::SyntaxError),
+                [b'"' | b'\'' | b'\\', ..] if ends != WORD_ENDS => {
+                    return Err(UNSUPPORTED_EXPANSION);
+                }
+                [b'\\'] => return Err(UNSUPPORTED_SYNTAX),
                 [b'$' | b'`', ..] => {
-                    let part = self.nested(|parser| parser.expansion(is_quoted));
-                    // The shells differ in when they read the inside.
-                    parts.push((part.map_err(|_| EXPANSION)?, is_quoted));
+                    let part = self.nested(|parser| parser.parse_expansion(is_quoted));
+                    // Shells parse the inside at different times, so an error there is not certain.
+                    parts.push((part.map_err(|_| UNSUPPORTED_EXPANSION)?, is_quoted));
                     continue;
                 }
                 [b'"', ..] => {
@@ -272,48 +299,65 @@ impl<'a> Parser<'a> {
                 [b'\\', ..] => (self.rest.get(1..2), 2),
                 [b'\'', after @ ..] => {
                     let length = after.iter().position(|next| *next == b'\'');
-                    let length = length.ok_or(Stop::Malformed)?;
+                    let length = length.ok_or(Stop::SyntaxError)?;
                     (self.rest.get(1..=length), length.saturating_add(2))
                 }
                 _ => break,
             };
-            parts.push((WordPart::Literal(literal.ok_or(SYNTAX)?), true));
+            parts.push((WordPart::Literal(literal.ok_or(UNSUPPORTED_SYNTAX)?), true));
             self.take(length);
         }
-        let written = before(from_start, self.rest);
-        Ok(Word { parts, written })
+        let raw = before(from_start, self.rest);
+        Ok(Word { parts, raw })
     }
 
-    fn expansion(&mut self, is_quoted: bool) -> Result<WordPart<'a>, Stop> {
-        let (part, end) = if self.takes("`") {
+    fn parse_expansion(&mut self, is_quoted: bool) -> Result<WordPart<'a>, Stop> {
+        let (part, end) = if self.eat("`") {
             let rest = self.take_until(|next| "`\\".contains(next));
             let mut inner = Self { rest, ..*self };
             let pipeline = inner.pipeline().ok().filter(|_| inner.rest.is_empty());
-            (WordPart::Output(pipeline.ok_or(SYNTAX)?), "`")
-        } else if self.takes("$((") {
-            (WordPart::Sum(self.word("()")?), "))")
-        } else if self.takes("$(") {
-            (WordPart::Output(self.pipeline()?), ")")
+            (
+                WordPart::CommandSubstitution(pipeline.ok_or(UNSUPPORTED_SYNTAX)?),
+                "`",
+            )
+        } else if self.eat("$((") {
+            (WordPart::Arithmetic(self.word("()")?), "))")
+        } else if self.eat("$(") {
+            (WordPart::CommandSubstitution(self.pipeline()?), ")")
         } else {
-            let has_braces = self.takes("$") && self.takes("{");
-            let name = self.take_until(|next| !is_of_name(next));
+            let has_braces = self.eat("$") && self.eat("{");
+            let name = self.take_until(|next| !is_name_char(next));
             if name.is_empty() && !has_braces && is_quoted && self.rest.starts_with('"') {
                 return Ok(WordPart::Literal("$"));
             } else if !is_name(name) || self.rest.starts_with("\\\n") {
-                return Err(SYNTAX);
-            } else if !has_braces || self.takes("}") {
-                return Ok(WordPart::Variable(name, "", Word::default()));
+                return Err(UNSUPPORTED_SYNTAX);
+            } else if !has_braces || self.eat("}") {
+                return Ok(WordPart::Variable {
+                    name,
+                    operator: "",
+                    operand: Word::default(),
+                });
             }
-            let sign = SIGNS.into_iter().find(|sign| self.takes(sign));
-            let sign = sign.ok_or(SYNTAX)?;
-            (WordPart::Variable(name, sign, self.word("}()")?), "}")
+            let operator = PARAMETER_OPERATORS
+                .into_iter()
+                .find(|operator| self.eat(operator));
+            let operator = operator.ok_or(UNSUPPORTED_SYNTAX)?;
+            let operand = self.word("}()")?;
+            (
+                WordPart::Variable {
+                    name,
+                    operator,
+                    operand,
+                },
+                "}",
+            )
         };
-        self.takes(end).then_some(part).ok_or(SYNTAX)
+        self.eat(end).then_some(part).ok_or(UNSUPPORTED_SYNTAX)
     }
 
-    fn pipeline(&mut self) -> Result<Vec<Simple<'a>>, Stop> {
+    fn pipeline(&mut self) -> Result<Vec<SimpleCommand<'a>>, Stop> {
         let mut commands = Vec::from([self.simple()?]);
-        while self.takes("|") {
+        while self.eat("|") {
             commands.push(self.simple()?);
         }
         Ok(commands)

@@ -1,10 +1,10 @@
-//! Whether the image has the plugins that the node loads at its start.
+//! Checks that the image contains the plugin classes that the node loads at startup.
 
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
 
-use super::subject::Subject;
+use super::node_container::NodeContainer;
 use crate::image_table::Image;
 use crate::rule::declare_rules;
 
@@ -20,48 +20,51 @@ declare_rules! {
 }
 
 /// The keys whose classes a node loads in any role.
-const LOADED: [&str; 3] = [
+const PLUGIN_KEYS: [&str; 3] = [
     "authorizer.class.name",
     "kafka.metrics.reporters",
     "metric.reporters",
 ];
 
-/// The words with which a variable or a command may add jars.
-const ADDING_JARS: [&str; 4] = [".jar", "classpath", "-cp", "libs"];
+/// Substrings of a variable or a mount point that suggest additional jars.
+const EXTRA_JAR_HINTS: [&str; 4] = [".jar", "classpath", "-cp", "libs"];
 
-pub(super) fn review(subject: &Subject<'_>, into: &mut Vec<ConfigFinding>) {
-    for key in LOADED {
-        let Some(entry) = subject.entry(key) else {
+pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFinding>) {
+    for key in PLUGIN_KEYS {
+        let Some(entry) = container.entry(key) else {
             continue;
         };
         let Some(value) = &entry.value else {
             continue;
         };
-        // `properties::security::classes` judges the packages of Kafka.
-        let is_foreign = |name: &str| {
+        // `properties::security::classes` checks the classes in Kafka's own packages.
+        let is_third_party = |name: &str| {
             let is_name = |next: char| next.is_ascii_alphanumeric() || next == '.';
             name.contains('.')
                 && name.chars().all(is_name)
                 && !name.starts_with("kafka.")
                 && !name.starts_with("org.apache.kafka.")
         };
-        if value.split(',').map(str::trim).any(is_foreign) && has_only_kafkas_jars(subject) {
-            into.push(ConfigFinding::new(&entry.place, class_not_in_image(key)));
+        if value.split(',').map(str::trim).any(is_third_party) && has_only_kafka_jars(container) {
+            findings.push(ConfigFinding::new(&entry.place, class_not_in_image(key)));
         }
     }
 }
 
-/// Apache's and Bitnami's images have the jars of Kafka's own archive.
-fn has_only_kafkas_jars(subject: &Subject<'_>) -> bool {
-    let image = subject.reference.map(|reference| reference.image);
+/// Returns whether the class path has only the jars of Kafka's release archive, as in an unmodified
+/// image from Apache or Bitnami.
+fn has_only_kafka_jars(container: &NodeContainer<'_>) -> bool {
+    let image = container.reference.map(|reference| reference.image);
     let adds_jars = |text: &str| {
         let text = text.to_ascii_lowercase();
-        ADDING_JARS.iter().any(|word| text.contains(word))
+        EXTRA_JAR_HINTS.iter().any(|word| text.contains(word))
     };
-    let targets = subject.mounts.targets();
-    let mut variables = subject.variables.iter();
+    let targets = container.mounts.targets();
+    let mut variables = container.variables.iter();
     matches!(image, Some(Image::Apache | Image::Bitnami))
-        && subject.has_known_files()
-        && !variables.any(|(name, set)| adds_jars(name) || set.value.known().is_none_or(adds_jars))
+        && container.has_known_files()
+        && !variables.any(|(name, assignment)| {
+            adds_jars(name) || assignment.value.known().is_none_or(adds_jars)
+        })
         && !targets.iter().any(|target| adds_jars(target))
 }

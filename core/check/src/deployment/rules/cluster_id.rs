@@ -1,9 +1,9 @@
-//! What the image and its release demand of the cluster id with which the start script formats.
+//! Checks that the image's start script and Kafka version accept the configured cluster id.
 
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::ids::Uuid;
 
-use super::subject::{KeySource, Subject};
+use super::node_container::{ConfigSource, NodeContainer};
 use super::variables::value_needs;
 use crate::deployment::preparation::cluster_id_at_each_start;
 use crate::image_table::image::Image;
@@ -37,37 +37,38 @@ declare_rules! {
     }
 }
 
-pub(super) fn review(subject: &Subject<'_>) -> Option<ConfigFinding> {
-    let (variable, image) = (subject.cluster_id?, subject.reference?.image);
+pub(super) fn check(container: &NodeContainer<'_>) -> Option<ConfigFinding> {
+    let variable = container.cluster_id?;
+    let image = container.reference?.image;
     let Some(id) = &variable.value else {
-        // The Secret of a chart gives it to all nodes, but a variable of the check is just missing.
-        let assigned = subject.variables.get(&variable.name)?;
+        // The id is unknown: it is either random, or depends on a missing variable or Secret.
+        let assignment = container.variables.get(&variable.name)?;
         // Some builds of Bitnami's script take the id from the volume.
-        if assigned.value.is_random() && image != Image::Bitnami && refuses_new_id(subject) {
+        if assignment.value.is_random() && image != Image::Bitnami && refuses_new_id(container) {
             return Some(ConfigFinding::new(
                 &variable.place,
                 cluster_id_at_each_start(),
             ));
         }
-        let needed = assigned.value.needed_variable(&variable.name)?;
+        let needed = assignment.value.missing_variable(&variable.name)?;
         let problem = value_needs(&variable.name, &needed);
         return Some(ConfigFinding::new(&variable.place, problem));
     };
-    if subject.key_source != KeySource::Script {
+    if container.config_source != ConfigSource::Script {
         return None;
     }
-    let is_of_confluent = !matches!(image, Image::Apache | Image::Bitnami);
+    let is_confluent = !matches!(image, Image::Apache | Image::Bitnami);
     let is_uuid = Uuid::parse(id.trim()).is_ok();
-    let problem = if is_of_confluent && id.trim().contains(char::is_whitespace) {
-        // Their script does not quote the variable.
+    let problem = if is_confluent && id.trim().contains(char::is_whitespace) {
+        // Confluent's script does not quote the variable.
         cluster_id_with_blank(&variable.name)
-    } else if !is_uuid && !subject.review.dialect.compares_ids() {
-        // Kafka's tool takes any text only from 3.7 on.
+    } else if !is_uuid && !container.review.dialect.compares_ids() {
+        // `kafka-storage` accepts an arbitrary string only since 3.7.
         cluster_id_no_uuid(&variable.name)
     } else if !is_uuid && (image == Image::ConfluentServer || id.contains('$')) {
         cluster_id_not_known(&variable.name)
     } else if image == Image::Bitnami && id.starts_with('-') {
-        // Some builds pass it as a word of its own, which the tool takes for a flag.
+        // Some builds pass the id as a separate argument, which is then parsed as a flag.
         cluster_id_not_known(&variable.name)
     } else {
         return None;
@@ -76,9 +77,9 @@ pub(super) fn review(subject: &Subject<'_>) -> Option<ConfigFinding> {
 }
 
 /// Returns whether the start script compares its cluster id with that of an earlier start.
-fn refuses_new_id(subject: &Subject<'_>) -> bool {
-    let mut paths = subject.review.storage.iter().flat_map(Storage::paths);
-    subject.key_source == KeySource::Script
-        && subject.review.dialect.compares_ids()
-        && paths.any(|path| subject.mounts.lasts(&path))
+fn refuses_new_id(container: &NodeContainer<'_>) -> bool {
+    let mut paths = container.review.storage.iter().flat_map(Storage::paths);
+    container.config_source == ConfigSource::Script
+        && container.review.dialect.compares_ids()
+        && paths.any(|path| container.mounts.is_persistent(&path))
 }

@@ -1,4 +1,5 @@
-//! Whether the container has the files that its node opens at the start.
+//! Checks that the files a node opens at startup exist in its container: keystores, password files,
+//! the JAAS file and Java agents.
 
 use alloc::format;
 use alloc::vec::Vec;
@@ -8,8 +9,8 @@ use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::filesystem::{ErrorKind, components};
 use zeroize::Zeroizing;
 
-use super::java::Jvm;
-use super::subject::{KeySource, Subject};
+use super::java::JvmOptions;
+use super::node_container::{ConfigSource, NodeContainer};
 use crate::container::files::resolve;
 use crate::container::mounts::MountSource;
 use crate::image_table::image::Image;
@@ -68,66 +69,71 @@ declare_rules! {
 }
 
 /// The variables that name a file with a password in `/etc/kafka/secrets`.
-const CREDENTIALS: [&str; 2] = [
+const PASSWORD_FILE_VARIABLES: [&str; 2] = [
     "KAFKA_SSL_KEY_CREDENTIALS",
     "KAFKA_SSL_KEYSTORE_CREDENTIALS",
 ];
 
-/// What the files show of a path in the container.
+/// The status of a file in the container, as far as the input files show it.
 enum Presence {
-    /// It is there. The flag is false for a text that lacks the section of a server.
-    Present { may_have_section: bool },
+    /// The file exists. The flag is false if it is known to lack a JAAS `KafkaServer` section.
+    Present { may_have_server_section: bool },
     /// Neither the image nor a mount has it.
     NotMounted,
-    /// The objects that are mounted there lack it.
+    /// The `ConfigMap` or Secret that is mounted there has no such key.
     NotAmongKeys,
-    /// It is missing beside the compose file, but may be created before the start.
-    NotBeside,
-    /// The machine of the container decides, or something that was not read.
-    NotKnown,
+    /// The source of the bind mount cannot be read, but may be created before the start.
+    UnreadableOnHost,
+    /// The answer depends on the host, or on input that was not read.
+    Unknown,
 }
 
-pub(super) fn review(subject: &Subject<'_>, jvm: &Jvm<'_>, into: &mut Vec<ConfigFinding>) {
-    let mut need = |what: &'static str, path: &str, place: &Place| {
-        let found = missing(Words(what), path, subject).map(|why| ConfigFinding::new(place, why));
-        if let Some(found) = found.filter(|found| !into.contains(found)) {
-            into.push(found);
+pub(super) fn check(
+    container: &NodeContainer<'_>,
+    jvm: &JvmOptions<'_>,
+    findings: &mut Vec<ConfigFinding>,
+) {
+    let mut require = |what: &'static str, path: &str, place: &Place| {
+        let finding = check_file(Words(what), path, container)
+            .map(|problem| ConfigFinding::new(place, problem));
+        if let Some(finding) = finding.filter(|finding| !findings.contains(finding)) {
+            findings.push(finding);
         }
     };
     for file in &jvm.agent_files {
-        need("a Java agent's file", file.value, &file.place);
+        require("a Java agent's file", file.value, &file.place);
     }
-    let needed = &subject.review.needed_files;
+    let needed = &container.review.needed_files;
     if let Some(file) = jvm.jaas_file.as_ref().filter(|_| needed.has_jaas_file) {
-        need(JAAS_FILE, file.value, &file.place);
+        require(JAAS_FILE, file.value, &file.place);
     }
-    // Bitnami's script copies the stores to where its keys name them.
-    let is_script = subject.key_source == KeySource::Script;
+    // Bitnami's script copies the stores from its `certs` directory to the configured paths.
+    let is_script = container.config_source == ConfigSource::Script;
     if is_script
-        && subject
+        && container
             .reference
             .is_some_and(|image| image.image == Image::Bitnami)
     {
         if let Some(store) = needed.stores.first()
-            && !subject
+            && !container
                 .mounts
                 .targets()
                 .iter()
                 .any(|path| path.contains("/certs"))
         {
-            into.push(ConfigFinding::new(&store.place, certificates_not_mounted()));
+            findings.push(ConfigFinding::new(&store.place, certificates_not_mounted()));
         }
         return;
     }
     for store in &needed.stores {
-        need("the keystore or truststore", &store.path, &store.place);
+        require("the keystore or truststore", &store.path, &store.place);
     }
-    let advertised = subject.value("KAFKA_ADVERTISED_LISTENERS");
+    let advertised = container.variable("KAFKA_ADVERTISED_LISTENERS");
     if is_script && advertised.is_some_and(|listeners| listeners.contains("SSL://")) {
-        for name in CREDENTIALS {
-            if let Some(file) = subject.value(name) {
+        for name in PASSWORD_FILE_VARIABLES {
+            if let Some(file) = container.variable(name) {
                 let path = format!("/etc/kafka/secrets/{file}");
-                need("the password file", &path, &subject.place_of(name));
+                require("the password file", &path, &container.place_of(name));
             }
         }
     }
@@ -135,28 +141,28 @@ pub(super) fn review(subject: &Subject<'_>, jvm: &Jvm<'_>, into: &mut Vec<Config
 
 const JAAS_FILE: &str = "the JAAS file";
 
-/// No message has the path, since a user may have written the secret in its place.
-fn missing(what: Words, path: &str, subject: &Subject<'_>) -> Option<Problem> {
-    match presence(path, subject) {
+/// Checks one file. Messages omit the path, since a user may have written a secret in its place.
+fn check_file(what: Words, path: &str, container: &NodeContainer<'_>) -> Option<Problem> {
+    match presence(path, container) {
         Presence::Present {
-            may_have_section: false,
+            may_have_server_section: false,
         } if what == Words(JAAS_FILE) => Some(no_server_section()),
         Presence::Present { .. } => None,
         Presence::NotMounted => Some(file_not_mounted(what)),
         Presence::NotAmongKeys => Some(file_not_among_keys(what)),
-        Presence::NotBeside => Some(file_not_beside(what)),
-        Presence::NotKnown => Some(file_not_known(what)),
+        Presence::UnreadableOnHost => Some(file_not_beside(what)),
+        Presence::Unknown => Some(file_not_known(what)),
     }
 }
 
-fn presence(path: &str, subject: &Subject<'_>) -> Presence {
+fn presence(path: &str, container: &NodeContainer<'_>) -> Presence {
     if !path.starts_with('/') || path.contains('$') {
-        return Presence::NotKnown;
+        return Presence::Unknown;
     }
     let present = |bytes: &[u8]| Presence::Present {
-        may_have_section: bytes.windows(11).any(|word| word == b"KafkaServer"),
+        may_have_server_section: bytes.windows(11).any(|word| word == b"KafkaServer"),
     };
-    let Some(found) = subject.mounts.find(path) else {
+    let Some(mounted) = container.mounts.find(path) else {
         // Java's own trust store and Confluent's agents are in the images.
         let may_be_in_image = matches!(
             components(path)[..],
@@ -164,27 +170,29 @@ fn presence(path: &str, subject: &Subject<'_>) -> Presence {
                 | ["opt", "java" | "bitnami", ..]
                 | ["etc", "ssl" | "pki", ..]
         );
-        if subject.has_known_files() && !may_be_in_image {
+        if container.has_known_files() && !may_be_in_image {
             return Presence::NotMounted;
         }
-        return Presence::NotKnown;
+        return Presence::Unknown;
     };
-    match &found.mount.source {
-        MountSource::Texts(texts) => match texts.get(&found.below) {
-            // A key store has no text.
+    match &mounted.mount.source {
+        MountSource::Embedded(texts) => match texts.get(&mounted.relative_path) {
+            // Binary content, such as a keystore, is stored as empty text.
             Some(file) if file.text.is_empty() => present(b"KafkaServer"),
             Some(file) => present(file.text.as_bytes()),
-            None if subject.mounts.has_others => Presence::NotKnown,
+            None if container.mounts.may_be_incomplete => Presence::Unknown,
             None => Presence::NotAmongKeys,
         },
         MountSource::Path(source) => {
-            let bytes = subject.sources.file(&resolve(source, &found.below));
+            let bytes = container
+                .sources
+                .file(&resolve(source, &mounted.relative_path));
             match bytes.map(Zeroizing::new) {
                 Ok(bytes) => present(&bytes),
                 Err(fault) if fault.kind == ErrorKind::FileTooLarge => present(b"KafkaServer"),
-                Err(_) => Presence::NotBeside,
+                Err(_) => Presence::UnreadableOnHost,
             }
         }
-        MountSource::NotKnown => Presence::NotKnown,
+        MountSource::Unknown => Presence::Unknown,
     }
 }

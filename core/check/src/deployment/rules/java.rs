@@ -1,5 +1,7 @@
-//! The options of the node's JVM. `kafka-run-class.sh` splits each variable at its blanks, and
-//! removes no quotation mark. No message has a value, since a word may be a part of a password.
+//! Checks the JVM options in variables such as `KAFKA_OPTS` and `KAFKA_HEAP_OPTS`.
+//!
+//! `kafka-run-class.sh` splits each variable at whitespace, and does not remove quotes. Messages
+//! never include a value, since a word may be part of a password.
 
 use alloc::vec::Vec;
 
@@ -7,9 +9,9 @@ use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use krabka_format_formatter::diagnostics::Problem;
 
 use super::java_option::JavaOption;
-use super::subject::{KeySource, Subject};
+use super::node_container::{ConfigSource, NodeContainer};
 use super::variables::value_needs;
-use crate::container::runtime::Stated;
+use crate::container::runtime::Located;
 use crate::image_table::image::Image;
 use crate::properties::surroundings::JAVA_OPTIONS;
 use crate::rule::{Words, declare_rules};
@@ -83,67 +85,72 @@ declare_rules! {
     }
 }
 
-const PERFORMANCE: &str = "KAFKA_JVM_PERFORMANCE_OPTS";
-const HEAP: &str = "KAFKA_HEAP_OPTS";
+const PERFORMANCE_OPTS: &str = "KAFKA_JVM_PERFORMANCE_OPTS";
+const HEAP_OPTS: &str = "KAFKA_HEAP_OPTS";
 
 /// The variables that Java reads itself. It removes their quotation marks.
 const READ_BY_JAVA: [&str; 3] = ["JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"];
 
-/// It has the arguments of `kafka-run-class.sh`, and Java gets what follows these.
+/// Holds the arguments of `kafka-run-class.sh`, which passes those after its own on to Java.
 const EXTRA_ARGS: &str = "EXTRA_ARGS";
 
-/// What the options ask of the container. A later option takes the place of an earlier one.
+/// The effective JVM options that other rules need. A later option overrides an earlier one.
 #[derive(Default)]
-pub(super) struct Jvm<'a> {
-    pub(super) most_heap: Option<Stated<u64>>,
-    first_heap: Option<Stated<u64>>,
-    collector: Option<Stated<&'static str>>,
-    pub(super) jaas_file: Option<Stated<&'a str>>,
+pub(super) struct JvmOptions<'a> {
+    pub(super) max_heap: Option<Located<u64>>,
+    initial_heap: Option<Located<u64>>,
+    collector: Option<Located<&'static str>>,
+    pub(super) jaas_file: Option<Located<&'a str>>,
     /// The files without which Java does not start.
-    pub(super) agent_files: Vec<Stated<&'a str>>,
-    /// The ports of JMX. They may be one and the same.
-    pub(super) jmx_ports: Vec<Stated<&'a str>>,
-    pub(super) agent_ports: Vec<Stated<&'a str>>,
+    pub(super) agent_files: Vec<Located<&'a str>>,
+    /// The JMX and RMI ports, which may be equal.
+    pub(super) jmx_ports: Vec<Located<&'a str>>,
+    pub(super) agent_ports: Vec<Located<&'a str>>,
 }
 
-pub(super) fn review<'a>(subject: &Subject<'a>, into: &mut Vec<ConfigFinding>) -> Jvm<'a> {
-    let mut jvm = Jvm::default();
+/// Checks all option variables, and returns the effective options.
+pub(super) fn check<'a>(
+    container: &NodeContainer<'a>,
+    findings: &mut Vec<ConfigFinding>,
+) -> JvmOptions<'a> {
+    let mut jvm = JvmOptions::default();
     for name in JAVA_OPTIONS {
-        // `kafka-server-start.sh` sets the heap behind what Java reads first.
-        if name == HEAP && subject.value(HEAP).is_none() {
-            (jvm.most_heap, jvm.first_heap) = (None, None);
+        // The default heap of `kafka-server-start.sh` overrides the options that Java read earlier.
+        if name == HEAP_OPTS && container.variable(HEAP_OPTS).is_none() {
+            jvm.max_heap = None;
+            jvm.initial_heap = None;
         }
-        let Some(assigned) = subject.variables.get(name) else {
+        let Some(assignment) = container.variables.get(name) else {
             continue;
         };
-        let place = subject.place_of(name);
-        let problem = if let Some(options) = assigned.value.known() {
-            jvm.read(name, options, &place, subject)
+        let place = container.place_of(name);
+        let problem = if let Some(options) = assignment.value.known() {
+            jvm.apply_variable(name, options, &place, container)
         } else {
-            let needed = assigned.value.needed_variable(name).unwrap_or_default();
+            let needed = assignment.value.missing_variable(name).unwrap_or_default();
             Some(value_needs(name, &needed))
         };
-        into.extend(problem.map(|problem| ConfigFinding::new(&place, problem)));
+        findings.extend(problem.map(|problem| ConfigFinding::new(&place, problem)));
     }
-    if let (Some(first), Some(most)) = (&jvm.first_heap, &jvm.most_heap)
-        && first.value > most.value
+    if let (Some(initial), Some(max)) = (&jvm.initial_heap, &jvm.max_heap)
+        && initial.value > max.value
     {
-        into.push(ConfigFinding::new(&first.place, heap_inverted()));
+        findings.push(ConfigFinding::new(&initial.place, heap_inverted()));
     }
-    into.extend(beside_default_collector(subject, &jvm));
+    findings.extend(check_default_collector(container, &jvm));
     jvm
 }
 
-impl<'a> Jvm<'a> {
-    /// Takes the options of one variable. Returns the first fault, or else the first gap.
-    fn read(
+impl<'a> JvmOptions<'a> {
+    /// Applies the options in one variable. Returns the first error, or else the first note.
+    fn apply_variable(
         &mut self,
         name: &'static str,
         options: &'a str,
         place: &Place,
-        subject: &Subject<'_>,
+        container: &NodeContainer<'_>,
     ) -> Option<Problem> {
-        let is_native = subject.reference.is_some_and(|image| image.is_native);
+        let is_native = container.reference.is_some_and(|image| image.is_native);
         if is_native && name != "KAFKA_OPTS" && name != "KAFKA_JMX_OPTS" {
             // That image has no JVM, and its script passes only those two on.
             return None;
@@ -152,54 +159,55 @@ impl<'a> Jvm<'a> {
             return Some(option_not_known(Words(name), 1));
         }
         let mut words = (1..).zip(options.split_ascii_whitespace());
-        let mut gap = None;
+        let mut not_checked = None;
         while let Some((number, word)) = words.next() {
-            let option = match JavaOption::of(word) {
+            let option = match JavaOption::parse(word) {
                 _ if name == EXTRA_ARGS && word == "-name" => JavaOption::TakesNextWord,
                 _ if name == EXTRA_ARGS && word == "-loggc" => JavaOption::Harmless,
                 option @ JavaOption::Property { .. } => option,
-                _ if is_native => JavaOption::NotKnown,
+                _ if is_native => JavaOption::Unknown,
                 option => option,
             };
             // An unknown option may take the next word, or make Java more lenient.
-            let is_certain = gap.is_none() && !options.contains("IgnoreUnrecognizedVMOptions");
-            let fault = match option {
+            let is_certain =
+                not_checked.is_none() && !options.contains("IgnoreUnrecognizedVMOptions");
+            let error = match option {
                 JavaOption::TakesNextWord => {
                     words.next();
                     continue;
                 }
-                JavaOption::NoOption if word.starts_with(['"', '\'']) => {
+                JavaOption::NotAnOption if word.starts_with(['"', '\'']) => {
                     Some(option_in_quotes(Words(name)))
                 }
-                JavaOption::NoOption => Some(word_without_dash(Words(name), number)),
+                JavaOption::NotAnOption => Some(word_without_dash(Words(name), number)),
                 JavaOption::Malformed(flag) => Some(option_malformed(Words(name), Words(flag))),
-                JavaOption::Gone { flag, since } if earliest_java(subject) >= since => {
+                JavaOption::Removed { flag, since } if earliest_java(container) >= since => {
                     Some(option_gone(Words(name), Words(flag)))
                 }
-                JavaOption::Gone { .. } | JavaOption::NotKnown => None,
-                known => match self.take(known, place) {
+                JavaOption::Removed { .. } | JavaOption::Unknown => None,
+                known => match self.apply_option(known, place) {
                     Ok(()) => continue,
-                    Err(fault) => Some(fault),
+                    Err(error) => Some(error),
                 },
             };
-            if fault.is_some() && is_certain {
-                return fault;
+            if error.is_some() && is_certain {
+                return error;
             }
-            gap.get_or_insert_with(|| option_not_known(Words(name), number));
+            not_checked.get_or_insert_with(|| option_not_known(Words(name), number));
         }
-        gap
+        not_checked
     }
 
-    fn take(&mut self, option: JavaOption<'a>, place: &Place) -> Result<(), Problem> {
-        fn at<T>(value: T, place: &Place) -> Stated<T> {
+    fn apply_option(&mut self, option: JavaOption<'a>, place: &Place) -> Result<(), Problem> {
+        fn located<T>(value: T, place: &Place) -> Located<T> {
             let place = place.clone();
-            Stated { value, place }
+            Located { value, place }
         }
         match option {
-            JavaOption::MostHeap(bytes) => self.most_heap = Some(at(bytes, place)),
-            JavaOption::FirstHeap(bytes) => self.first_heap = Some(at(bytes, place)),
+            JavaOption::MaxHeap(bytes) => self.max_heap = Some(located(bytes, place)),
+            JavaOption::InitialHeap(bytes) => self.initial_heap = Some(located(bytes, place)),
             JavaOption::Collector(name) => {
-                let earlier = self.collector.replace(at(name, place));
+                let earlier = self.collector.replace(located(name, place));
                 if let Some(earlier) = earlier.filter(|earlier| earlier.value != name) {
                     return Err(two_collectors(Words(earlier.value), Words(name)));
                 }
@@ -207,22 +215,22 @@ impl<'a> Jvm<'a> {
             JavaOption::Property { name, value } => match name {
                 "java.security.auth.login.config" => {
                     let path = value.strip_prefix('=').unwrap_or(value);
-                    self.jaas_file = Some(at(path, place));
+                    self.jaas_file = Some(located(path, place));
                 }
                 "com.sun.management.jmxremote.port" | "com.sun.management.jmxremote.rmi.port" => {
-                    self.jmx_ports.push(at(value, place));
+                    self.jmx_ports.push(located(value, place));
                 }
                 _ => {}
             },
             JavaOption::Agent { jar, options } => {
-                self.agent_files.push(at(jar, place));
+                self.agent_files.push(located(jar, place));
                 // The exporter for Prometheus takes `[HOST:]PORT:FILE`.
                 let mut parts = options.rsplit(':');
                 if jar.contains("jmx")
                     && let (Some(file), Some(port)) = (parts.next(), parts.next())
                 {
-                    self.agent_files.push(at(file, place));
-                    self.agent_ports.push(at(port, place));
+                    self.agent_files.push(located(file, place));
+                    self.agent_ports.push(located(port, place));
                 }
             }
             _ => {}
@@ -231,22 +239,27 @@ impl<'a> Jvm<'a> {
     }
 }
 
-/// Kafka 4 needs Java 17, and Apache's image has never had an earlier one.
-fn earliest_java(subject: &Subject<'_>) -> u16 {
-    let image = subject.reference.map(|reference| reference.image);
-    if image == Some(Image::Apache) || subject.review.dialect.is_at_least(4, 0) {
+/// Returns the oldest Java that the image may have. Kafka 4 needs Java 17, and Apache's image has
+/// never had an older one.
+fn earliest_java(container: &NodeContainer<'_>) -> u16 {
+    let image = container.reference.map(|reference| reference.image);
+    if image == Some(Image::Apache) || container.review.dialect.is_at_least(4, 0) {
         17
     } else {
         11
     }
 }
 
-/// `kafka-run-class.sh` chooses G1 unless its variable for that is set. Apache's start script sets it.
-fn beside_default_collector(subject: &Subject<'_>, jvm: &Jvm<'_>) -> Option<ConfigFinding> {
+/// Reports a collector that conflicts with G1, which `kafka-run-class.sh` selects unless
+/// `KAFKA_JVM_PERFORMANCE_OPTS` is set. Apache's start script sets that variable.
+fn check_default_collector(
+    container: &NodeContainer<'_>,
+    jvm: &JvmOptions<'_>,
+) -> Option<ConfigFinding> {
     let collector = jvm.collector.as_ref()?;
-    let image = subject.reference?.image;
-    let is_set = subject.variables.contains_key(PERFORMANCE)
-        || (image == Image::Apache && subject.key_source == KeySource::Script);
+    let image = container.reference?.image;
+    let is_set = container.variables.contains_key(PERFORMANCE_OPTS)
+        || (image == Image::Apache && container.config_source == ConfigSource::Script);
     if is_set || collector.value == "UseG1GC" {
         return None;
     }

@@ -1,11 +1,11 @@
-//! Whether the heap and the container's limit hold a node.
+//! Checks that the JVM heap and the container's memory limit are large enough for a node.
 
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
 
-use super::java::Jvm;
-use super::subject::Subject;
+use super::java::JvmOptions;
+use super::node_container::NodeContainer;
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -61,69 +61,78 @@ declare_rules! {
 
 const MIB: u64 = 1 << 20;
 
-/// The default of `log.cleaner.dedupe.buffer.size`. A broker fills it at its start (`LogCleaner`).
+/// The default of `log.cleaner.dedupe.buffer.size`, which `LogCleaner` allocates at startup.
 const CLEANER_BUFFER: u64 = 128 * MIB;
 
 /// No node starts with a smaller heap.
-const LEAST_HEAP: u64 = 8 * MIB;
+const MIN_HEAP: u64 = 8 * MIB;
 
-/// The heap, beside that buffer, with which an idle node is known to run.
+/// The heap, excluding the cleaner's buffer, with which an idle node is known to run.
 const ENOUGH_HEAP: u64 = 64 * MIB;
 
-/// The memory beside that buffer without which the JVM of a node is killed at its start, and that
-/// with which an idle node is known to run. A new node of 4.3 takes some 160 MiB beside the buffer.
-const LEAST_MEMORY: u64 = 64 * MIB;
+/// The memory, excluding the cleaner's buffer, at or below which the JVM is killed at startup. A
+/// new Kafka 4.3 node uses about 160 MiB.
+const MIN_MEMORY: u64 = 64 * MIB;
+/// The memory, excluding the cleaner's buffer, with which an idle node is known to run.
 const ENOUGH_MEMORY: u64 = 256 * MIB;
 
-pub(super) fn review(subject: &Subject<'_>, jvm: &Jvm<'_>, into: &mut Vec<ConfigFinding>) {
-    if subject.reference.is_some_and(|image| image.is_native) {
-        let limit = subject.runtime.memory_limit.as_ref();
+pub(super) fn check(
+    container: &NodeContainer<'_>,
+    jvm: &JvmOptions<'_>,
+    findings: &mut Vec<ConfigFinding>,
+) {
+    if container.reference.is_some_and(|image| image.is_native) {
+        let limit = container.runtime.memory_limit.as_ref();
         if let Some(limit) = limit.filter(|limit| limit.value < ENOUGH_MEMORY) {
-            into.push(ConfigFinding::new(&limit.place, limit_small()));
+            findings.push(ConfigFinding::new(&limit.place, limit_small()));
         }
         return;
     }
-    let buffer = cleaner_buffer(subject);
-    if let Some(heap) = &jvm.most_heap {
-        if heap.value < LEAST_HEAP {
-            into.push(ConfigFinding::new(&heap.place, heap_tiny()));
+    let buffer = cleaner_buffer(container);
+    if let Some(heap) = &jvm.max_heap {
+        if heap.value < MIN_HEAP {
+            findings.push(ConfigFinding::new(&heap.place, heap_tiny()));
         } else if heap.value <= buffer {
-            into.push(ConfigFinding::new(&heap.place, heap_below_buffer()));
+            findings.push(ConfigFinding::new(&heap.place, heap_below_buffer()));
         } else if heap.value < buffer.saturating_add(ENOUGH_HEAP) {
-            into.push(ConfigFinding::new(&heap.place, heap_small()));
+            findings.push(ConfigFinding::new(&heap.place, heap_small()));
         }
     }
-    let Some(limit) = &subject.runtime.memory_limit else {
+    let Some(limit) = &container.runtime.memory_limit else {
         return;
     };
-    // Docker adds as much swap, if the machine has some.
-    let shares = if subject.runtime.runner.has_pods() {
+    // Docker allows the same amount again as swap, if the host has any.
+    let swap_factor = if container.runtime.runner.has_pods() {
         1
     } else {
         2
     };
-    let problem = if limit.value.saturating_mul(shares) <= buffer.saturating_add(LEAST_MEMORY) {
+    let problem = if limit.value.saturating_mul(swap_factor) <= buffer.saturating_add(MIN_MEMORY) {
         limit_too_small()
     } else if limit.value < buffer.saturating_add(ENOUGH_MEMORY) {
         limit_small()
-    } else if (jvm.most_heap.as_ref()).is_some_and(|heap| heap.value > limit.value) {
+    } else if jvm
+        .max_heap
+        .as_ref()
+        .is_some_and(|heap| heap.value > limit.value)
+    {
         heap_above_limit()
     } else {
         return;
     };
-    into.push(ConfigFinding::new(&limit.place, problem));
+    findings.push(ConfigFinding::new(&limit.place, problem));
 }
 
-/// Returns the bytes that the node's cleaner is known to take.
-fn cleaner_buffer(subject: &Subject<'_>) -> u64 {
-    let is_default = |key| subject.entry(key).is_none();
-    if !subject.is_broker()
+/// Returns the size of the log cleaner's buffer, or 0 if there is none or the size is unknown.
+fn cleaner_buffer(container: &NodeContainer<'_>) -> u64 {
+    let is_default = |key| container.entry(key).is_none();
+    if !container.is_broker()
         || !is_default("log.cleaner.enable")
         || !is_default("log.cleaner.threads")
     {
         return 0;
     }
-    match subject.entry("log.cleaner.dedupe.buffer.size") {
+    match container.entry("log.cleaner.dedupe.buffer.size") {
         Some(entry) => {
             let bytes = entry
                 .value

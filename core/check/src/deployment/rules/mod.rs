@@ -1,5 +1,5 @@
-//! The rules about one container beside the keys of its node: what it may write, the files that it
-//! needs, its JVM, its ports, and the variables that nothing has judged.
+//! The rules about a node's container, as opposed to its Kafka configuration: write permissions,
+//! required files, JVM options, ports, probes and unrecognised variables.
 
 pub(crate) mod classes;
 pub(crate) mod cluster_id;
@@ -8,9 +8,9 @@ pub(crate) mod java;
 mod java_option;
 pub(crate) mod memory;
 pub(crate) mod mounts;
+pub(super) mod node_container;
 pub(crate) mod ports;
 pub(crate) mod probes;
-pub(super) mod subject;
 pub(crate) mod variables;
 pub(crate) mod writes;
 
@@ -18,20 +18,20 @@ use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
 
-use subject::Subject;
+use node_container::NodeContainer;
 
 /// Applies every rule.
-pub(super) fn all(subject: &Subject<'_>) -> Vec<ConfigFinding> {
-    let mut found = Vec::new();
-    let jvm = java::review(subject, &mut found);
-    memory::review(subject, &jvm, &mut found);
-    ports::review(subject, &jvm, &mut found);
-    files::review(subject, &jvm, &mut found);
-    classes::review(subject, &mut found);
-    writes::review(subject, &mut found);
-    mounts::review(subject, &mut found);
-    probes::review(subject, &mut found);
-    found.extend(cluster_id::review(subject));
-    variables::review(subject, &mut found);
-    found
+pub(super) fn check_all(container: &NodeContainer<'_>) -> Vec<ConfigFinding> {
+    let mut findings = Vec::new();
+    let jvm = java::check(container, &mut findings);
+    memory::check(container, &jvm, &mut findings);
+    ports::check(container, &jvm, &mut findings);
+    files::check(container, &jvm, &mut findings);
+    classes::check(container, &mut findings);
+    writes::check(container, &mut findings);
+    mounts::check(container, &mut findings);
+    probes::check(container, &mut findings);
+    findings.extend(cluster_id::check(container));
+    variables::check(container, &mut findings);
+    findings
 }

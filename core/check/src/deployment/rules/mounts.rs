@@ -1,5 +1,6 @@
-//! What a mount does to the files of the image. One that only adds files changes nothing, unless the
-//! node or its script loads them.
+//! Checks whether a mount hides or replaces files that the image needs to start.
+//!
+//! A mount that only adds files is harmless, unless the node or its start script loads them.
 
 use alloc::vec::Vec;
 
@@ -7,13 +8,13 @@ use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::filesystem::components;
 
-use super::subject::{KeySource, Subject};
-use crate::container::mounts::{Backing, Mount};
+use super::node_container::{ConfigSource, NodeContainer};
+use crate::container::mounts::{Mount, VolumeKind};
 use crate::image_table::traits::ImageTraits;
 use crate::rule::{Words, declare_rules};
 
 declare_rules! {
-    fn mount_not_judged(target: &str) {
+    fn mount_not_checked(target: &str) {
         name: "container/mount-not-judged",
         code: NotChecked,
         severity: Note,
@@ -31,8 +32,8 @@ declare_rules! {
     }
 }
 
-/// What each start reads, beside Kafka's own files.
-const OF_SYSTEM: [&str; 8] = [
+/// The system paths that are read at startup.
+const SYSTEM_PATHS: [&str; 8] = [
     "/docker-entrypoint-initdb.d",
     "/etc/group",
     "/etc/hosts",
@@ -43,69 +44,71 @@ const OF_SYSTEM: [&str; 8] = [
     "/usr/lib",
 ];
 
-/// The only `server.properties` that the start scripts read.
-const READ_BY_SCRIPTS: [&str; 3] = [
+/// The only paths at which the start scripts read a `server.properties`.
+const SCRIPT_CONFIG_PATHS: [&str; 3] = [
     "/mnt/shared/config/server.properties",
     "/bitnami/kafka/config/server.properties",
     "/opt/bitnami/kafka/config/server.properties",
 ];
 
-pub(super) fn review(subject: &Subject<'_>, into: &mut Vec<ConfigFinding>) {
-    let Some(traits) = subject.traits() else {
+pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFinding>) {
+    let Some(traits) = container.traits() else {
         return;
     };
-    for (target, mount) in subject.mounts.all() {
-        let problem = hides(target, mount, traits, subject)
-            .or_else(|| is_loaded(target, traits, subject).then(|| mount_not_judged(target)));
-        into.extend(problem.map(|problem| ConfigFinding::new(&mount.place, problem)));
+    for (target, mount) in container.mounts.all() {
+        let problem = check_hidden_files(target, mount, traits, container).or_else(|| {
+            may_affect_startup(target, traits, container).then(|| mount_not_checked(target))
+        });
+        findings.extend(problem.map(|problem| ConfigFinding::new(&mount.place, problem)));
     }
 }
 
-/// Judges a mount above what the container starts with.
-fn hides(
+/// Reports a mount on a parent directory of the Kafka installation or the start scripts.
+fn check_hidden_files(
     target: &str,
     mount: &Mount,
     traits: &ImageTraits,
-    subject: &Subject<'_>,
+    container: &NodeContainer<'_>,
 ) -> Option<Problem> {
     // Docker fills a new volume with the image's files.
-    if mount.backing == Backing::DockerVolume {
+    if mount.kind == VolumeKind::DockerVolume {
         return None;
     }
-    let above = components(target);
-    let scripts = Some(&traits.scripts).filter(|_| subject.key_source == KeySource::Script);
+    let mount_point = components(target);
+    let scripts = Some(&traits.scripts).filter(|_| container.config_source == ConfigSource::Script);
     let mut needed = scripts.into_iter().chain(traits.installation);
     let hidden = needed.find(|path| {
         let path = components(path);
-        path.starts_with(&above) && path != above
+        path.starts_with(&mount_point) && path != mount_point
     })?;
-    let may_have_it = matches!(mount.backing, Backing::HostDirectory | Backing::NotKnown)
-        || subject.runtime.has_prepared_volumes;
-    Some(if may_have_it {
-        mount_not_judged(target)
+    let may_supply_files = matches!(mount.kind, VolumeKind::HostDirectory | VolumeKind::Unknown)
+        || container.runtime.has_prepared_volumes;
+    Some(if may_supply_files {
+        mount_not_checked(target)
     } else {
         image_hidden(target, Words(hidden))
     })
 }
 
-/// Returns whether the start may load what is mounted, or whether its author seems to expect that.
-fn is_loaded(target: &str, traits: &ImageTraits, subject: &Subject<'_>) -> bool {
+/// Returns whether the mount may have an unchecked effect on startup, or is a configuration file at
+/// a path that the start script ignores.
+fn may_affect_startup(target: &str, traits: &ImageTraits, container: &NodeContainer<'_>) -> bool {
     let names = components(target);
     let is_in = |directory: &&str| names.starts_with(&components(directory));
     let is_configuration = matches!(
         names.last(),
         Some(&("server.properties" | "kafka.properties"))
     );
-    if is_configuration && subject.key_source == KeySource::Script {
-        let reads_it = READ_BY_SCRIPTS.contains(&target)
+    if is_configuration && container.config_source == ConfigSource::Script {
+        let is_read_by_script = SCRIPT_CONFIG_PATHS.contains(&target)
             && target.contains("bitnami") == traits.scripts.contains("bitnami")
             && !traits.scripts.contains("confluent");
-        return !reads_it;
+        return !is_read_by_script;
     }
-    // A further program replaces none.
+    // An additional program in `bin` replaces nothing.
     let is_program = names.iter().rev().nth(1) == Some(&"bin");
     if is_program && traits.has_program(target) != Some(true) {
         return false;
     }
-    OF_SYSTEM.iter().chain(traits.installation).any(is_in)
+    SYSTEM_PATHS.iter().chain(traits.installation).any(is_in)
 }

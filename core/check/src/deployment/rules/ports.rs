@@ -1,12 +1,13 @@
-//! The ports that the JVM opens before Kafka opens its listeners.
+//! Checks that the ports of JMX and Java agents are valid, and clash neither with each other nor
+//! with a Kafka listener.
 
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
 
-use super::java::Jvm;
-use super::subject::{KeySource, Subject};
-use crate::container::runtime::Stated;
+use super::java::JvmOptions;
+use super::node_container::{ConfigSource, NodeContainer};
+use crate::container::runtime::Located;
 use crate::image_table::image::Image;
 use crate::rule::{Words, declare_rules};
 
@@ -36,43 +37,54 @@ declare_rules! {
     }
 }
 
-pub(super) fn review(subject: &Subject<'_>, jvm: &Jvm<'_>, into: &mut Vec<ConfigFinding>) {
-    let mut of_jmx = jvm.jmx_ports.clone();
-    // The scripts of Apache and Confluent put their own variable in the place of Kafka's.
-    let is_translated = subject.key_source == KeySource::Script
-        && (subject.reference).is_some_and(|reference| reference.image != Image::Bitnami);
-    let name = if is_translated && subject.variables.contains_key("KAFKA_JMX_PORT") {
+pub(super) fn check(
+    container: &NodeContainer<'_>,
+    jvm: &JvmOptions<'_>,
+    findings: &mut Vec<ConfigFinding>,
+) {
+    let mut jmx_ports = jvm.jmx_ports.clone();
+    // Apache's and Confluent's start scripts override `JMX_PORT` with `KAFKA_JMX_PORT`.
+    let is_translated = container.config_source == ConfigSource::Script
+        && container
+            .reference
+            .is_some_and(|reference| reference.image != Image::Bitnami);
+    let name = if is_translated && container.variables.contains_key("KAFKA_JMX_PORT") {
         "KAFKA_JMX_PORT"
     } else {
         "JMX_PORT"
     };
-    // The address of a Service has a fault of its own.
-    if let Some(value) = subject.value(name).filter(|value| !value.contains("://")) {
-        let place = subject.place_of(name);
-        of_jmx.push(Stated { value, place });
+    // Another rule reports a `tcp://…` value that Kubernetes injects for a Service.
+    if let Some(value) = container
+        .variable(name)
+        .filter(|value| !value.contains("://"))
+    {
+        let place = container.place_of(name);
+        jmx_ports.push(Located { value, place });
     }
-    let jmx = of_jmx.iter().map(|port| (Words("JMX"), port));
+    let jmx = jmx_ports.iter().map(|port| (Words("JMX"), port));
     let agents = jvm
         .agent_ports
         .iter()
         .map(|port| (Words("a Java agent"), port));
-    for (user, stated) in jmx.chain(agents) {
-        let Ok(port) = stated.value.trim().parse::<u16>() else {
-            into.push(ConfigFinding::new(&stated.place, port_no_number(user)));
+    for (owner, setting) in jmx.chain(agents) {
+        let Ok(port) = setting.value.trim().parse::<u16>() else {
+            findings.push(ConfigFinding::new(&setting.place, port_no_number(owner)));
             continue;
         };
-        let listeners = subject.review.config.iter();
+        let listeners = container.review.config.iter();
         let mut listeners = listeners.flat_map(|config| &config.listeners.bound);
-        let is_of_jmx = |other: &Stated<&str>| other.value.trim().parse() == Ok(port);
+        let is_same_port = |other: &Located<&str>| other.value.trim().parse() == Ok(port);
         let problem = match listeners.find(|listener| listener.port == i32::from(port)) {
             _ if port == 0 => continue,
-            Some(listener) => port_of_listener(user, port, &listener.name),
-            None if user != Words("JMX") && of_jmx.iter().any(is_of_jmx) => port_of_jmx(port),
+            Some(listener) => port_of_listener(owner, port, &listener.name),
+            None if owner != Words("JMX") && jmx_ports.iter().any(is_same_port) => {
+                port_of_jmx(port)
+            }
             None => continue,
         };
-        let found = ConfigFinding::new(&stated.place, problem);
-        if !into.contains(&found) {
-            into.push(found);
+        let finding = ConfigFinding::new(&setting.place, problem);
+        if !findings.contains(&finding) {
+            findings.push(finding);
         }
     }
 }

@@ -1,12 +1,12 @@
-//! Whether the image has the programs that the container's probes run.
+//! Checks that the image contains the programs that the container's probes run.
 
 use alloc::format;
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
 
-use super::subject::Subject;
-use crate::container::reference::Release;
+use super::node_container::NodeContainer;
+use crate::container::reference::ImageVersion;
 use crate::image_table::utilities::{Presence, presence};
 use crate::rule::declare_rules;
 
@@ -42,38 +42,40 @@ declare_rules! {
 /// A probe that works in every known image, since their start scripts need bash.
 const PORTABLE_PROBE: &str = "bash -c 'echo >/dev/tcp/localhost/PORT'";
 
-pub(super) fn review(subject: &Subject<'_>, into: &mut Vec<ConfigFinding>) {
-    let Some(traits) = subject.traits() else {
+pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFinding>) {
+    let Some(traits) = container.traits() else {
         return;
     };
-    if !subject.has_known_files() || subject.variables.contains_key("PATH") {
+    if !container.has_known_files() || container.variables.contains_key("PATH") {
         return;
     }
-    for probe in &subject.runtime.probes {
-        let Some(program) = deciding_program(&probe.command.value) else {
+    for probe in &container.runtime.probes {
+        let Some(program) = required_program(&probe.command.value) else {
             continue;
         };
-        let utility = utility_presence(subject, program);
+        let utility = utility_presence(container, program);
         let is_absent =
             traits.has_program(program) == Some(false) || utility == Some(Presence::Absent);
-        if (!is_absent && utility != Some(Presence::Unknown)) || is_mounted(subject, program) {
+        if (!is_absent && utility != Some(Presence::Unknown)) || is_mounted(container, program) {
             continue;
         }
-        let tool = traits.tool(name(program)).filter(|_| utility.is_none());
-        let right = tool.unwrap_or_else(|| PORTABLE_PROBE.into());
+        let tool = traits
+            .tool(file_name(program))
+            .filter(|_| utility.is_none());
+        let suggestion = tool.unwrap_or_else(|| PORTABLE_PROBE.into());
         let problem = if !is_absent {
-            probe_program_unknown(program, &right)
-        } else if probe.is_vital {
-            probe_lacks_program(program, &right)
+            probe_program_unknown(program, &suggestion)
+        } else if probe.is_required {
+            probe_lacks_program(program, &suggestion)
         } else {
-            healthcheck_lacks_program(program, &right)
+            healthcheck_lacks_program(program, &suggestion)
         };
-        into.push(ConfigFinding::new(&probe.command.place, problem));
+        findings.push(ConfigFinding::new(&probe.command.place, problem));
     }
 }
 
 /// Returns the first program of a command, if the command fails without it.
-fn deciding_program(command: &str) -> Option<&str> {
+fn required_program(command: &str) -> Option<&str> {
     let is_failure = |code: &str| {
         code.trim_matches([' ', '\n', ';', '\'', '"'])
             .parse::<i8>()
@@ -89,7 +91,7 @@ fn deciding_program(command: &str) -> Option<&str> {
     let is_prefix = |word: &str| {
         word.starts_with(|first: char| first == '-' || first.is_ascii_digit())
             || word.contains('=')
-            || matches!(name(word), "sh" | "bash" | "exec" | "timeout")
+            || matches!(file_name(word), "sh" | "bash" | "exec" | "timeout")
     };
     let words = command.split_ascii_whitespace();
     words
@@ -97,20 +99,25 @@ fn deciding_program(command: &str) -> Option<&str> {
         .find(|word| !is_prefix(word))
 }
 
-fn utility_presence(subject: &Subject<'_>, program: &str) -> Option<Presence> {
-    let reference = subject.reference?;
+fn utility_presence(container: &NodeContainer<'_>, program: &str) -> Option<Presence> {
+    let reference = container.reference?;
     let is_minimal = match reference.release {
-        Release::Known(dialect) => Some(dialect.is_at_least(4, 1)),
+        ImageVersion::Known(dialect) => Some(dialect.is_at_least(4, 1)),
         _ => None,
     };
     presence(program, reference.image, is_minimal)
 }
 
-fn is_mounted(subject: &Subject<'_>, program: &str) -> bool {
+fn is_mounted(container: &NodeContainer<'_>, program: &str) -> bool {
     let mut prefixes = ["", "/bin/", "/usr/bin/", "/usr/local/bin/"].into_iter();
-    prefixes.any(|prefix| subject.mounts.find(&format!("{prefix}{program}")).is_some())
+    prefixes.any(|prefix| {
+        container
+            .mounts
+            .find(&format!("{prefix}{program}"))
+            .is_some()
+    })
 }
 
-fn name(path: &str) -> &str {
+fn file_name(path: &str) -> &str {
     path.rsplit('/').next().unwrap_or(path)
 }

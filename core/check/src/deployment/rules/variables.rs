@@ -1,4 +1,7 @@
-//! INV-12 for variables: each is judged by another rule, is listed as harmless, or is a gap.
+//! Reports the environment variables that no rule covers.
+//!
+//! Each variable is checked by another rule, is listed here as harmless, or gets a "not checked"
+//! note (INV-12). In the lists, a trailing `*` matches any suffix.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -10,7 +13,7 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::definitions::{Definitions, Key, Scope};
 use krabka_format_formatter::mask::HIDDEN;
 
-use super::subject::{KeySource, Subject};
+use super::node_container::{ConfigSource, NodeContainer};
 use crate::image_table::image::Image;
 use crate::images::key_without_prefix;
 use crate::properties::surroundings::JAVA_OPTIONS;
@@ -51,14 +54,13 @@ declare_rules! {
     }
 }
 
-/// The variables beside keys that the rules about the JVM and the start scripts read. A name that ends
-/// with `*` stands for all with that beginning.
-const JUDGED: &str = "CLUSTER_ID JMX_PORT KAFKA_CLUSTER_ID KAFKA_JMX_PORT KAFKA_KRAFT_CLUSTER_ID \
+/// The variables that set no Kafka key, but that the JVM and start script rules check.
+const CHECKED: &str = "CLUSTER_ID JMX_PORT KAFKA_CLUSTER_ID KAFKA_JMX_PORT KAFKA_KRAFT_CLUSTER_ID \
     KAFKA_SSL_KEYSTORE_CREDENTIALS KAFKA_SSL_KEYSTORE_FILENAME KAFKA_SSL_KEY_CREDENTIALS \
     KAFKA_SSL_TRUSTSTORE_CREDENTIALS KAFKA_SSL_TRUSTSTORE_FILENAME LOG_DIR";
 
-/// The same for Bitnami's script.
-const JUDGED_FOR_BITNAMI: &str = "BROKER_ID_COMMAND KAFKA_BROKER_ID_COMMAND KAFKA_BROKER_PASSWORD \
+/// The additional variables that the rules for Bitnami's start script check.
+const CHECKED_FOR_BITNAMI: &str = "BROKER_ID_COMMAND KAFKA_BROKER_ID_COMMAND KAFKA_BROKER_PASSWORD \
     KAFKA_BROKER_USER KAFKA_CERTIFICATE_PASSWORD* KAFKA_CLIENT_LISTENER_NAME KAFKA_CLIENT_PASSWORDS* \
     KAFKA_CLIENT_SASL_MECHANISM KAFKA_CLIENT_USERS* KAFKA_CLUSTER_ID_FILE KAFKA_CONTROLLER_PASSWORD* \
     KAFKA_CONTROLLER_QUORUM_* KAFKA_CONTROLLER_USER* KAFKA_INITIAL_CONTROLLERS* \
@@ -70,86 +72,87 @@ const JUDGED_FOR_BITNAMI: &str = "BROKER_ID_COMMAND KAFKA_BROKER_ID_COMMAND KAFK
 const HARMLESS: &str = "BITNAMI_DEBUG KAFKA_JMX_HOSTNAME KAFKA_LOG4J_LOGGERS \
     KAFKA_LOG4J_ROOT_LOGLEVEL KAFKA_TOOLS_LOG4J_LOGLEVEL KAFKA_VERSION LANG LANGUAGE LC_* TZ";
 
-/// The variables that examples hand on from earlier and other images. No known start script needs
-/// them, and Kafka ignores the keys that they become.
+/// The variables that are often copied from examples for older or other images. No known start
+/// script needs them, and Kafka ignores the resulting keys.
 const WITHOUT_EFFECT: &str = "ALLOW_ANONYMOUS_LOGIN ALLOW_PLAINTEXT_LISTENER KAFKA_ADVERTISED_HOST_NAME \
     KAFKA_ALLOW_PLAINTEXT_LISTENER KAFKA_BROKERCONNECT KAFKA_CFG_CLUSTER_ID KAFKA_CFG_ENABLE_KRAFT \
     KAFKA_CFG_KRAFT_CLUSTER_ID KAFKA_CFG_KRAFT_MODE KAFKA_AUTO_CREATE_TOPICS KAFKA_CREATE_TOPICS \
     KAFKA_ENABLE_KRAFT KAFKA_KRAFT_MODE KRAFT_MODE KAFKA_SCHEMA_REGISTRY_URL";
 
 /// The keys of Confluent's own builds. Apache Kafka ignores them.
-const OF_CONFLUENT: &str = "CONFLUENT_METRICS_* CONFLUENT_SUPPORT_* KAFKA_CONFLUENT_* KAFKA_REST_*";
+const CONFLUENT_ONLY: &str =
+    "CONFLUENT_METRICS_* CONFLUENT_SUPPORT_* KAFKA_CONFLUENT_* KAFKA_REST_*";
 
-/// The usual names for the fields of a pod, and the variables of the programs with which a node shares
-/// its `env_file`.
-const OF_OTHERS: &str = "COMPOSE_* DATABASE_* DB_* GF_* HOSTNAME HOST_IP KAFKAJS_* MINIO_* MONGO_* MYSQL_* MY_* \
+/// The usual names for the fields of a pod, and the variables of the programs with which a node
+/// shares its `env_file`.
+const UNRELATED: &str = "COMPOSE_* DATABASE_* DB_* GF_* HOSTNAME HOST_IP KAFKAJS_* MINIO_* MONGO_* MYSQL_* MY_* \
     NAMESPACE NODE_IP NODE_NAME POD POD_* POSTGRES_* REDIS_* SCHEMA_REGISTRY_* SPRING_*";
 
-/// The variables that change the shell, the loader or Kafka's scripts. That a command names one does
-/// not explain it.
-const OF_SYSTEM: &str = "BASH* CLASSPATH DAEMON_MODE ENV IFS JAVA_HOME KAFKA_DEBUG LD_* PATH PYTHON* \
+/// The variables that affect the shell, the dynamic loader or Kafka's scripts. They are reported
+/// even if the command mentions them.
+const SYSTEM_VARIABLES: &str = "BASH* CLASSPATH DAEMON_MODE ENV IFS JAVA_HOME KAFKA_DEBUG LD_* PATH PYTHON* \
     SHELLOPTS";
 
-/// The beginnings of the keys without which a node is another one, or is not reached.
-const VITAL: &str = "advertised.listeners* controller.* inter.broker.listener* listener* log.dir* \
+/// The keys that determine a node's identity, storage or reachability.
+const ESSENTIAL_KEYS: &str = "advertised.listeners* controller.* inter.broker.listener* listener* log.dir* \
     metadata.log.dir node.id offsets.topic.replication.factor process.roles sasl.* ssl.*";
 
 fn is_listed(names: &str, name: &str) -> bool {
     let mut listed = names.split_ascii_whitespace();
     listed.any(|listed| match listed.strip_suffix('*') {
-        Some(start) => name.starts_with(start),
+        Some(prefix) => name.starts_with(prefix),
         None => name == listed,
     })
 }
 
-pub(super) fn review(subject: &Subject<'_>, into: &mut Vec<ConfigFinding>) {
-    let image = subject.reference.map(|reference| reference.image);
-    let words: LazyCell<BTreeSet<String>, _> = LazyCell::new(subject.words);
-    // The note that an image does not read a name leaves open whether the other name is a key.
-    let findings = subject.review.findings.iter();
-    let of_keys = findings.filter(|found| found.code() != Code::VariableNotRead);
-    let with_finding: BTreeSet<&Place> = of_keys.map(ConfigFinding::place).collect();
-    for (name, assigned) in subject.variables {
-        let key = key_of(name).filter(|_| subject.key_source != KeySource::File);
-        let is_settled = key.as_deref().is_some_and(is_of_kafka)
+pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFinding>) {
+    let image = container.reference.map(|reference| reference.image);
+    let words: LazyCell<BTreeSet<String>, _> = LazyCell::new(container.words);
+    // A `VariableNotRead` note does not establish that the name it suggests is a valid key.
+    let earlier = container.review.findings.iter();
+    let key_findings = earlier.filter(|finding| finding.code() != Code::VariableNotRead);
+    let with_finding: BTreeSet<&Place> = key_findings.map(ConfigFinding::place).collect();
+    for (name, assignment) in container.variables {
+        let key = key_of(name).filter(|_| container.config_source != ConfigSource::File);
+        let is_covered = key.as_deref().is_some_and(is_kafka_key)
             || JAVA_OPTIONS.contains(&name.as_str())
-            || (image == Some(Image::Bitnami) && is_listed(JUDGED_FOR_BITNAMI, name))
-            || [JUDGED, HARMLESS, WITHOUT_EFFECT, OF_CONFLUENT, OF_OTHERS]
+            || (image == Some(Image::Bitnami) && is_listed(CHECKED_FOR_BITNAMI, name))
+            || [CHECKED, HARMLESS, WITHOUT_EFFECT, CONFLUENT_ONLY, UNRELATED]
                 .iter()
                 .any(|names| is_listed(names, name))
-            || (!is_listed(OF_SYSTEM, name) && words.contains(name));
-        // A login entry has a form, unlike a password.
-        let needed = assigned
+            || (!is_listed(SYSTEM_VARIABLES, name) && words.contains(name));
+        // Unlike a password, a JAAS entry has a syntax to check, so its value is needed.
+        let needed = assignment
             .value
-            .needed_variable(name)
+            .missing_variable(name)
             .filter(|_| name.ends_with("_JAAS_CONFIG"));
-        if is_settled && needed.is_none() {
+        if is_covered && needed.is_none() {
             continue;
         }
-        let place = subject.place_of(name);
+        let place = container.place_of(name);
         let has_finding = with_finding.contains(&place);
         let problem = match key {
-            _ if is_settled => value_needs(name, &needed.unwrap_or_default()),
-            Some(key) if has_finding && !hides_vital_key(&key, subject) => continue,
+            _ if is_covered => value_needs(name, &needed.unwrap_or_default()),
+            Some(key) if has_finding && !misspells_essential_key(&key, container) => continue,
             Some(_) => variable_of_no_key(name),
             None if key_of(name).is_some() => variable_beside_file(name),
             None if may_be_wrapped_secret(name) => variable_not_known(HIDDEN),
             None => variable_not_known(name),
         };
-        into.push(ConfigFinding::new(&place, problem));
+        findings.push(ConfigFinding::new(&place, problem));
     }
 }
 
-/// An env file turns the second line of a base64 value into a name. Real names have one letter case,
-/// or a separator.
+/// An env file turns the second line of a base64 value into a name. Real names have one letter
+/// case, or a separator.
 fn may_be_wrapped_secret(name: &str) -> bool {
     name.contains(char::is_lowercase)
         && name.contains(char::is_uppercase)
         && !name.contains(['_', '.'])
 }
 
-/// Returns the key that a variable stands for in any of the images. A rule of its own finds those with
-/// the prefix of another image.
+/// Returns the key that a variable sets in any of the images. Another rule reports a prefix that
+/// belongs to a different image.
 fn key_of(name: &str) -> Option<String> {
     let name = name.strip_prefix("KAFKA_")?;
     let name = name.strip_prefix("CFG_").unwrap_or(name);
@@ -157,12 +160,12 @@ fn key_of(name: &str) -> Option<String> {
 }
 
 /// Returns whether a release of Kafka defines a key, by itself or for a listener.
-fn is_of_kafka(key: &str) -> bool {
+fn is_kafka_key(key: &str) -> bool {
     let is_defined = |key: &str| Key::find(Scope::Broker, key).is_some();
-    if let Some(of_listener) = key.strip_prefix("listener.name.") {
-        let mut dots = of_listener.match_indices('.').take(8);
+    if let Some(listener_key) = key.strip_prefix("listener.name.") {
+        let mut dots = listener_key.match_indices('.').take(8);
         return dots.any(|(dot, _)| {
-            of_listener
+            listener_key
                 .get(dot.saturating_add(1)..)
                 .is_some_and(is_defined)
         });
@@ -173,9 +176,12 @@ fn is_of_kafka(key: &str) -> bool {
         || key.starts_with("config.providers")
 }
 
-/// A note says that Kafka ignores the key. That settles it, unless the node lacks a vital key for it.
-fn hides_vital_key(key: &str, subject: &Subject<'_>) -> bool {
-    let definitions = Definitions::of(subject.review.dialect.release);
-    let meant = definitions.and_then(|all| all.nearest(Scope::Broker, key));
-    meant.is_some_and(|meant| is_listed(VITAL, meant) && subject.entry(meant).is_none())
+/// Returns whether `key` looks like a misspelling of an essential key that is not set. The existing
+/// note, that Kafka ignores `key`, is then not enough.
+fn misspells_essential_key(key: &str, container: &NodeContainer<'_>) -> bool {
+    let definitions = Definitions::of(container.review.dialect.release);
+    let intended = definitions.and_then(|all| all.nearest(Scope::Broker, key));
+    intended.is_some_and(|intended| {
+        is_listed(ESSENTIAL_KEYS, intended) && container.entry(intended).is_none()
+    })
 }

@@ -1,4 +1,5 @@
-//! Whether the container may write where its start script and its node do.
+//! Checks that the container's user can write the configuration, the JVM logs and the log
+//! directories. Also checks `runAsNonRoot`, and `lost+found` in a log directory.
 
 use alloc::vec::Vec;
 
@@ -6,9 +7,9 @@ use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use krabka_format_formatter::diagnostics::{Detail, Problem};
 use krabka_format_formatter::filesystem::{ErrorKind, components, is_below, join};
 
-use super::subject::{KeySource, Subject};
+use super::node_container::{ConfigSource, NodeContainer};
 use crate::container::files::resolve;
-use crate::container::mounts::{Backing, MountSource, Mounted};
+use crate::container::mounts::{MountSource, MountedPath, VolumeKind};
 use crate::container::runtime::User;
 use crate::image_table::image::Image;
 use crate::image_table::traits::{ImageTraits, Writers};
@@ -136,34 +137,34 @@ declare_rules! {
 }
 
 /// A directory that has to be writable.
-struct Write<'a> {
-    /// What it is for, in words.
+struct RequiredWrite<'a> {
+    /// The reason for the write, as it appears in a message.
     purpose: Words,
     path: &'a str,
-    /// The line that names it, or else that of the container.
+    /// The line that sets the path, or else the line of the container.
     place: Place,
 }
 
-pub(super) fn review(subject: &Subject<'_>, into: &mut Vec<ConfigFinding>) {
-    into.extend(refused_user(subject));
-    // The first fault stops the node, and the others often have the same cause.
+pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFinding>) {
+    findings.extend(check_run_as_non_root(container));
+    // Report only the first error: it stops the node, and later ones often have the same cause.
     let mut note = None;
-    for write in writes(subject) {
-        match judge(&write, subject) {
-            Some(fault) if !fault.severity().is_note() => return into.push(fault),
-            Some(found) if found.is_gap() => note = Some(found),
-            found => note = note.or(found),
+    for write in required_writes(container) {
+        match check_write(&write, container) {
+            Some(error) if !error.severity().is_note() => return findings.push(error),
+            Some(finding) if finding.is_gap() => note = Some(finding),
+            finding => note = note.or(finding),
         }
     }
-    into.extend(note);
-    into.extend(root_of_file_system(subject));
+    findings.extend(note);
+    findings.extend(check_lost_and_found(container));
 }
 
-/// The kubelet cannot tell whether the name of an image's user is that of root.
-fn refused_user(subject: &Subject<'_>) -> Option<ConfigFinding> {
-    let security = &subject.runtime.security;
-    let place = security.refuses_root.as_ref()?;
-    let problem = match (&security.user, subject.reference) {
+/// Checks `runAsNonRoot`, which the kubelet can verify only for a numeric user.
+fn check_run_as_non_root(container: &NodeContainer<'_>) -> Option<ConfigFinding> {
+    let security = &container.runtime.security;
+    let place = security.run_as_non_root.as_ref()?;
+    let problem = match (&security.user, container.reference) {
         (Some(user), _) if user.value == User::Id(0) => root_refused(),
         (Some(_), _) => return None,
         (None, None) => user_not_known(),
@@ -171,7 +172,7 @@ fn refused_user(subject: &Subject<'_>) -> Option<ConfigFinding> {
             let user = reference.traits().user;
             let name = user.name?;
             // Some builds of Confluent's 8.x have the number in place of the name.
-            if reference.image != Image::Apache && subject.review.dialect.is_at_least(4, 0) {
+            if reference.image != Image::Apache && container.review.dialect.is_at_least(4, 0) {
                 user_not_known()
             } else {
                 named_user_refused(Words(name), &user.uid)
@@ -181,38 +182,39 @@ fn refused_user(subject: &Subject<'_>) -> Option<ConfigFinding> {
     Some(ConfigFinding::new(place, problem))
 }
 
-fn writes<'a>(subject: &'a Subject<'_>) -> Vec<Write<'a>> {
+fn required_writes<'a>(container: &'a NodeContainer<'_>) -> Vec<RequiredWrite<'a>> {
     let mut writes = Vec::new();
-    if let Some(traits) = subject.traits() {
-        // Bitnami's script leaves a file alone that is mounted in the place of its own.
+    if let Some(traits) = container.traits() {
+        // Bitnami's script does not write its configuration file if one is mounted at that path.
         let own_file = join(traits.config.path, "server.properties");
-        let is_given = subject
+        let is_config_mounted = container
             .reference
             .is_some_and(|it| it.image == Image::Bitnami)
-            && subject.mounts.targets().contains(&own_file);
-        if subject.key_source == KeySource::Script && !is_given {
-            writes.push(Write {
+            && container.mounts.targets().contains(&own_file);
+        if container.config_source == ConfigSource::Script && !is_config_mounted {
+            writes.push(RequiredWrite {
                 purpose: Words("the start script writes the node's configuration"),
                 path: traits.config.path,
-                place: subject.place.clone(),
+                place: container.place.clone(),
             });
         }
-        // Java ends if it cannot open the log of its collector.
-        let has_own_options = ["KAFKA_GC_LOG_OPTS", "EXTRA_ARGS"].map(|name| subject.value(name));
+        // The JVM exits if it cannot open its GC log.
+        let has_own_options =
+            ["KAFKA_GC_LOG_OPTS", "EXTRA_ARGS"].map(|name| container.variable(name));
         if let Some(logs) = traits.logs.filter(|_| has_own_options == [None, None]) {
-            writes.push(Write {
+            writes.push(RequiredWrite {
                 purpose: Words("Java writes its own logs"),
-                path: subject.value("LOG_DIR").unwrap_or(logs.path),
-                place: subject.place_of("LOG_DIR"),
+                path: container.variable("LOG_DIR").unwrap_or(logs.path),
+                place: container.place_of("LOG_DIR"),
             });
         }
     }
-    let storage = subject.review.storage.iter();
+    let storage = container.review.storage.iter();
     for NamedPath { key, path } in storage.flat_map(Storage::named_paths) {
-        let place = subject
+        let place = container
             .entry(key)
-            .map_or(subject.place, |entry| &entry.place);
-        writes.push(Write {
+            .map_or(container.place, |entry| &entry.place);
+        writes.push(RequiredWrite {
             purpose: Words("the node stores its data"),
             path,
             place: place.clone(),
@@ -221,69 +223,75 @@ fn writes<'a>(subject: &'a Subject<'_>) -> Vec<Write<'a>> {
     writes
 }
 
-fn judge(write: &Write<'_>, subject: &Subject<'_>) -> Option<ConfigFinding> {
-    let Write { purpose, path, .. } = *write;
+fn check_write(write: &RequiredWrite<'_>, container: &NodeContainer<'_>) -> Option<ConfigFinding> {
+    let RequiredWrite { purpose, path, .. } = *write;
     if !path.starts_with('/') {
         return Some(ConfigFinding::new(&write.place, path_relative(purpose)));
     }
-    if subject.mounts.has_others {
-        // That has a gap of its own.
+    if container.mounts.may_be_incomplete {
+        // The unknown mounts are already reported.
         return None;
     }
-    let image_volumes = subject.traits().map_or(&[][..], |traits| traits.volumes);
+    let image_volumes = container.traits().map_or(&[][..], |traits| traits.volumes);
     let image_volume = image_volumes.iter().find(|volume| is_below(path, volume));
-    let mounted = subject.mounts.find(path);
-    let is_hidden =
-        |found: &Mounted<'_>| image_volume.is_some_and(|it| !is_below(found.target, it));
-    if let Some(found) = mounted.filter(|found| !is_hidden(found)) {
-        return on_mount(write, &found, subject);
+    let mounted = container.mounts.find(path);
+    let is_shadowed =
+        |mounted: &MountedPath<'_>| image_volume.is_some_and(|it| !is_below(mounted.target, it));
+    if let Some(mounted) = mounted.filter(|mounted| !is_shadowed(mounted)) {
+        return check_write_on_mount(write, &mounted, container);
     }
-    if let Some(place) = &subject.runtime.security.read_only_root
+    if let Some(place) = &container.runtime.security.read_only_root
         && image_volume.is_none()
     {
         return Some(ConfigFinding::new(place, root_read_only(purpose, path)));
     }
-    in_image(write, path, subject)
+    check_write_in_image(write, path, container)
 }
 
-fn on_mount(
-    write: &Write<'_>,
-    found: &Mounted<'_>,
-    subject: &Subject<'_>,
+fn check_write_on_mount(
+    write: &RequiredWrite<'_>,
+    mounted: &MountedPath<'_>,
+    container: &NodeContainer<'_>,
 ) -> Option<ConfigFinding> {
-    let (mount, runtime) = (found.mount, subject.runtime);
+    let mount = mounted.mount;
+    let runtime = container.runtime;
     let at_mount = |problem: Problem| Some(ConfigFinding::new(&mount.place, problem));
     if mount.is_read_only {
         return at_mount(mount_read_only(write.purpose, write.path));
     }
-    let traits = subject.traits()?;
-    let is_given_away = runtime.security.may_be_root() || runtime.has_prepared_volumes;
-    match (mount.backing, &mount.source) {
-        // A new one gets the owner and the mode of the image's directory. One at a path that the image
-        // lacks has a rule of its own.
-        (Backing::DockerVolume, _) if traits.writers(found.target).is_some() => {
-            in_image(write, found.target, subject)
+    let traits = container.traits()?;
+    let may_have_access = runtime.security.may_be_root() || runtime.has_prepared_volumes;
+    match (mount.kind, &mount.source) {
+        // A new volume inherits the owner and mode of the image's directory. Another rule covers a
+        // volume at a path that the image lacks.
+        (VolumeKind::DockerVolume, _) if traits.writers(mounted.target).is_some() => {
+            check_write_in_image(write, mounted.target, container)
         }
-        (Backing::Claim, _) if !is_given_away && runtime.security.volume_group.is_none() => {
+        (VolumeKind::Pvc, _) if !may_have_access && runtime.security.fs_group.is_none() => {
             at_mount(claim_of_root(&traits.user.uid))
         }
-        (Backing::HostDirectory, MountSource::Path(source)) if !is_given_away => {
-            let fault = subject.sources.file(&resolve(source, "")).err()?;
-            if fault.kind != ErrorKind::NotFound {
+        (VolumeKind::HostDirectory, MountSource::Path(source)) if !may_have_access => {
+            let error = container.sources.file(&resolve(source, "")).err()?;
+            if error.kind != ErrorKind::NotFound {
                 return None;
             }
             at_mount(directory_of_root(&traits.user.uid))
         }
-        (Backing::HostDirectory, _) if !is_given_away && runtime.runner.has_pods() => {
+        (VolumeKind::HostDirectory, _) if !may_have_access && runtime.runner.has_pods() => {
             at_mount(host_path_of_root(&traits.user.uid))
         }
         _ => None,
     }
 }
 
-/// Judges a write by the directory of the image at `path`.
-fn in_image(write: &Write<'_>, path: &str, subject: &Subject<'_>) -> Option<ConfigFinding> {
-    let (traits, security) = (subject.traits()?, &subject.runtime.security);
+/// Checks a write against the permissions that the image has at `path`.
+fn check_write_in_image(
+    write: &RequiredWrite<'_>,
+    path: &str,
+    container: &NodeContainer<'_>,
+) -> Option<ConfigFinding> {
+    let traits = container.traits()?;
+    let security = &container.runtime.security;
     let writers = traits.writers(path);
     let may_write = security.may_write(traits.user, writers.unwrap_or(Writers::Root));
     if may_write == Some(true) {
@@ -292,8 +300,8 @@ fn in_image(write: &Write<'_>, path: &str, subject: &Subject<'_>) -> Option<Conf
     let user = security.user.as_ref().filter(|_| writers.is_some());
     let place = user.map_or(&write.place, |user| &user.place);
     let is_certain = may_write.is_some()
-        && subject.has_known_files()
-        && (writers.is_some() || is_known_to_be_closed(path, traits));
+        && container.has_known_files()
+        && (writers.is_some() || needs_root_to_create(path, traits));
     let problem = match writers {
         _ if !is_certain => write_not_known(write.purpose, write.path),
         Some(Writers::RootGroup) => group_cannot_write(write.purpose, write.path),
@@ -303,8 +311,9 @@ fn in_image(write: &Write<'_>, path: &str, subject: &Subject<'_>) -> Option<Conf
     Some(ConfigFinding::new(place, problem))
 }
 
-/// Returns whether a path would have to be created in a directory that belongs to root in each image.
-fn is_known_to_be_closed(path: &str, traits: &ImageTraits) -> bool {
+/// Returns whether a path would have to be created in a directory that belongs to root in each
+/// image.
+fn needs_root_to_create(path: &str, traits: &ImageTraits) -> bool {
     match components(path)[..] {
         ["var", "lib", name, ..] | ["opt" | "mnt", name, ..] => {
             name.starts_with("kafka") || name.ends_with("data")
@@ -316,23 +325,24 @@ fn is_known_to_be_closed(path: &str, traits: &ImageTraits) -> bool {
     }
 }
 
-/// ext4 has `lost+found` in its root. A broker takes each folder of a log directory for a partition,
-/// and stops on that name (`LogManager.loadLogs`).
-fn root_of_file_system(subject: &Subject<'_>) -> Option<ConfigFinding> {
-    if !subject.is_broker() || subject.runtime.removes_lost_and_found {
+/// Reports a log directory at the root of a PVC, where ext4 has `lost+found`. A broker parses each
+/// subdirectory name as a partition, and fails on that one (`LogManager.loadLogs`).
+fn check_lost_and_found(container: &NodeContainer<'_>) -> Option<ConfigFinding> {
+    if !container.is_broker() || container.runtime.removes_lost_and_found {
         return None;
     }
-    let mut paths = subject
+    let mut paths = container
         .review
         .storage
         .iter()
         .flat_map(|storage| &storage.log_dirs);
     paths.find_map(|path| {
-        let found = subject.mounts.find(path)?;
-        let mount = found.mount;
-        let is_root = mount.backing == Backing::Claim && !mount.is_part && found.below.is_empty();
-        // The command may remove it.
-        let is_root = is_root && !(subject.words)().contains("found");
+        let mounted = container.mounts.find(path)?;
+        let mount = mounted.mount;
+        let is_root =
+            mount.kind == VolumeKind::Pvc && !mount.is_sub_path && mounted.relative_path.is_empty();
+        // A command that mentions `lost+found` may remove it.
+        let is_root = is_root && !(container.words)().contains("found");
         is_root.then(|| ConfigFinding::new(&mount.place, lost_and_found(path)))
     })
 }

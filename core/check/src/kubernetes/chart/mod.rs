@@ -1,7 +1,10 @@
-//! Bitnami's Helm chart, whose init container completes the `server.properties` of each node.
+//! Derives a node's configuration from the init container of Bitnami's Helm chart.
+//!
+//! That container fills in a `server.properties` template. `script` recognises its script, and
+//! `emulator` emulates it.
 
 mod digests;
-mod keys;
+mod emulator;
 mod script;
 
 use alloc::string::String;
@@ -10,16 +13,16 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::definitions::{Key, Scope};
 
-use super::variables::{Environment, InPod};
+use super::variables::{Environment, PodContext};
 use crate::container::mounted;
 use crate::container::mounts::Mounts;
 use crate::container::programs::is_bitnami;
 use crate::container::reference::Reference;
 use crate::container::yaml::Yaml;
 use crate::deployment::command::Argument;
-use crate::deployment::draft::{CHARTS_FILE, ConfigDraft};
+use crate::deployment::draft::{CHART_CONFIG_FILE, ChartConfig};
 use crate::rule::declare_rules;
-use keys::Init;
+use emulator::InitEmulator;
 use script::Script;
 
 declare_rules! {
@@ -33,14 +36,14 @@ declare_rules! {
     }
 }
 
-const DRAFT: &str = "/configmaps/server.properties";
-const RESULT: &str = "/config/server.properties";
-const SECRET_KEYS: &str = "/secret-config/server-secret.properties";
+const TEMPLATE_FILE: &str = "/configmaps/server.properties";
+const GENERATED_FILE: &str = "/config/server.properties";
+const SECRET_CONFIG_FILE: &str = "/secret-config/server-secret.properties";
 const MOUNTED_SCRIPT: &str = "/scripts/kafka-init.sh";
 const VOTERS_FILE: &str = "/shared/initial-controllers.txt";
 
-/// The beginnings of the names of the variables that the chart gives its init container.
-const OF_THE_CHART: [&str; 6] = [
+/// The prefixes of the variables that the chart sets on its init container.
+const CHART_VARIABLE_PREFIXES: [&str; 6] = [
     "BITNAMI_DEBUG",
     "CLUSTER_DOMAIN",
     "EXTERNAL_ACCESS_",
@@ -49,7 +52,7 @@ const OF_THE_CHART: [&str; 6] = [
     "MY_POD_",
 ];
 
-pub(super) fn is_of_chart(container: &Yaml) -> bool {
+pub(super) fn is_chart_init_container(container: &Yaml) -> bool {
     matches!(
         container.text_at(&["name"]),
         Some("prepare-config" | "kafka-init")
@@ -65,67 +68,71 @@ pub(super) struct InitContainer<'a> {
 }
 
 impl InitContainer<'_> {
-    /// Returns `None` unless it has a draft, and a node with these mounts reads its result.
-    pub(super) fn draft(
+    /// Emulates the init container. Returns `None` unless it mounts the template, and writes the
+    /// result to a file that the node reads.
+    pub(super) fn generate_config(
         &self,
-        of_node: &Mounts,
-        pod: InPod<'_>,
-    ) -> Result<Option<ConfigDraft>, ConfigFinding> {
+        node_mounts: &Mounts,
+        context: PodContext<'_>,
+    ) -> Result<Option<ChartConfig>, ConfigFinding> {
         let is_shared = |own, path| {
             self.mounts
-                .storage_of(own)
-                .is_some_and(|own| Some(own) == of_node.storage_of(path))
+                .storage_id(own)
+                .is_some_and(|own| Some(own) == node_mounts.storage_id(path))
         };
-        let Some(draft) = self
+        let Some(template) = self
             .mounts
-            .text_of(DRAFT)
-            .filter(|_| is_shared(RESULT, CHARTS_FILE))
+            .embedded_file(TEMPLATE_FILE)
+            .filter(|_| is_shared(GENERATED_FILE, CHART_CONFIG_FILE))
         else {
             return Ok(None);
         };
-        let (place, name) = (&self.yaml.place, pod.pod.field("metadata.name"));
-        let mut init = Init {
+        let place = &self.yaml.place;
+        let name = context.pod.field("metadata.name");
+        let mut init = InitEmulator {
             place,
             variables: &self.environment.variables,
             mounts: self.mounts,
             pod_name: name.known().unwrap_or_default(),
-            entries: mounted::in_manifest(&draft, pod.expansion)?,
-            gaps: self.environment.gaps.clone(),
+            entries: mounted::parse_embedded_properties(&template, context.budget)?,
+            not_checked_notes: self.environment.not_checked_notes.clone(),
         };
         let texts = self.texts();
-        pod.expansion
-            .add(texts.iter().map(String::len).sum(), place)?;
-        let script = self.script(&init);
+        context
+            .budget
+            .charge(texts.iter().map(String::len).sum(), place)?;
+        let script = self.recognize_script(&init);
         let mut is_complete = true;
-        let first_voters = if let Some(script) = &script {
+        let initial_voters = if let Some(script) = &script {
             init.run(script);
-            init.first_voters(script)
+            init.initial_voters(script)
         } else {
-            init.gaps
+            init.not_checked_notes
                 .push(ConfigFinding::new(place, chart_script_unknown()));
             init.run_unknown();
-            is_complete = !texts.iter().any(|text| names_further_key(text));
+            is_complete = !texts.iter().any(|text| mentions_extra_key(text));
             None
         };
-        match self.mounts.text_of(SECRET_KEYS) {
+        match self.mounts.embedded_file(SECRET_CONFIG_FILE) {
             Some(keys) => init
                 .entries
-                .extend(mounted::in_manifest(&keys, pod.expansion)?),
-            None if self.has_unread_keys(pod) => {
-                init.gap("the Secret with additional settings");
+                .extend(mounted::parse_embedded_properties(&keys, context.budget)?),
+            None if self.has_unread_keys(context) => {
+                init.note_missing("the Secret with additional settings");
                 is_complete = false;
             }
             None => {}
         }
-        init.gaps.extend(self.environment.findings.clone());
-        Ok(Some(ConfigDraft {
+        init.not_checked_notes
+            .extend(self.environment.findings.clone());
+        Ok(Some(ChartConfig {
             place: place.clone(),
             entries: init.entries,
             is_complete,
-            is_for_dynamic_quorum: script.map(|script| script.controllers.is_some()),
+            is_for_dynamic_quorum: script.map(|script| script.is_chart_32()),
             voters_file: is_shared(VOTERS_FILE, VOTERS_FILE).then_some(VOTERS_FILE),
-            first_voters,
-            findings: init.gaps,
+            initial_voters,
+            findings: init.not_checked_notes,
         }))
     }
 
@@ -134,7 +141,7 @@ impl InitContainer<'_> {
         let arguments = self.arguments.iter().map(|word| word.value.text.as_str());
         let words = arguments.clone().flat_map(str::split_whitespace);
         let scripts = words.filter(|word| word.starts_with("/scripts/")).take(1);
-        let scripts = scripts.filter_map(|path| self.mounts.text_of(path));
+        let scripts = scripts.filter_map(|path| self.mounts.embedded_file(path));
         arguments
             .map(String::from)
             .chain(scripts.map(|script| script.text.as_str().into()))
@@ -142,7 +149,7 @@ impl InitContainer<'_> {
     }
 
     /// Returns the script, if the container runs it as the chart does.
-    fn script(&self, init: &Init<'_>) -> Option<Script> {
+    fn recognize_script(&self, init: &InitEmulator<'_>) -> Option<Script> {
         let words: Option<Vec<&str>> = self
             .arguments
             .iter()
@@ -151,30 +158,35 @@ impl InitContainer<'_> {
         let ["/bin/bash", "-ec", text] = *words? else {
             return None;
         };
-        let is_of_chart = |name: &String| OF_THE_CHART.iter().any(|start| name.starts_with(start));
+        let is_chart_variable = |name: &String| {
+            CHART_VARIABLE_PREFIXES
+                .iter()
+                .any(|prefix| name.starts_with(prefix))
+        };
         let is_as_in_chart = is_bitnami(Reference::parse(self.yaml.text_at(&["image"])?))
-            && init.variables.keys().all(is_of_chart)
+            && init.variables.keys().all(is_chart_variable)
             && init.text("MY_POD_NAME") == Some(init.pod_name);
         if !is_as_in_chart {
             return None;
         }
         if text.trim_end() != MOUNTED_SCRIPT {
             return Script::recognize(text, digests::INLINE)
-                .filter(|_| init.text("KAFKA_CONF_FILE") == Some(RESULT));
+                .filter(|_| init.text("KAFKA_CONF_FILE") == Some(GENERATED_FILE));
         }
-        let file = self.mounts.text_of(MOUNTED_SCRIPT)?;
+        let file = self.mounts.embedded_file(MOUNTED_SCRIPT)?;
         Script::recognize(&file.text, digests::MOUNTED)
             .filter(|_| file.is_executable && file.text.starts_with("#!/bin/bash\n"))
     }
 
-    /// Without further keys, the chart mounts an empty directory in place of their Secret.
-    fn has_unread_keys(&self, pod: InPod<'_>) -> bool {
+    /// Returns whether `/secret-config` may hold extra settings. If there are none, the chart
+    /// mounts an `emptyDir` there instead of a Secret.
+    fn has_unread_keys(&self, context: PodContext<'_>) -> bool {
         let mut mounts = self.yaml.items_at(&["volumeMounts"]).iter();
         let mount = mounts.find(|mount| mount.text_at(&["mountPath"]) == Some("/secret-config"));
         let Some(name) = mount.and_then(|mount| mount.text_at(&["name"])) else {
             return false;
         };
-        let mut volumes = pod.pod.workload.spec.items_at(&["volumes"]).iter();
+        let mut volumes = context.pod.workload.spec.items_at(&["volumes"]).iter();
         !volumes.any(|volume| {
             volume.text_at(&["name"]) == Some(name) && volume.get("emptyDir").is_some()
         })
@@ -182,7 +194,7 @@ impl InitContainer<'_> {
 }
 
 /// Returns whether a script names a key that not every version of the chart's script sets.
-fn names_further_key(script: &str) -> bool {
+fn mentions_extra_key(script: &str) -> bool {
     let mut words = script.split(|next: char| !next.is_ascii_alphanumeric() && next != '.');
     words.any(|word| {
         word != "node.id"

@@ -1,4 +1,6 @@
-//! Recognizes the init script of the chart by the digests of its parts, so that any change to it shows.
+//! Recognises the init script of Bitnami's chart by the digests of its steps.
+//!
+//! A script with any modified command is not recognised, so it is never emulated wrongly.
 
 use alloc::collections::BTreeSet;
 use alloc::format;
@@ -20,7 +22,7 @@ pub(super) enum ScriptStep {
     ControllerSecret,
     ClientPasswords,
     CloseSasl,
-    /// Copies the draft, and adds the node id. From chart 32 on, it also lists the first voters.
+    /// Copies the template, and adds the node id. Since chart 32, also lists the initial voters.
     Identity,
     Advertise,
     External,
@@ -34,7 +36,7 @@ pub(super) enum ScriptStep {
 pub(super) struct StepVariant {
     step: ScriptStep,
     lines: usize,
-    /// The first half of their SHA-256.
+    /// The first 128 bits of the SHA-256 of the lines.
     digest: u128,
 }
 
@@ -46,7 +48,8 @@ pub(super) const fn part(step: ScriptStep, lines: usize, digest: u128) -> StepVa
     }
 }
 
-/// What stands around a value that the chart fills in. `scripts/chart-digests` has the same list.
+/// The text before and after each value that Helm fills in. `scripts/chart-digests` has the same
+/// list.
 const AROUND_VALUES: [[&str; 2]; 4] = [
     ["i < ", "; "],
     ["NAME}.", "-${POD_ROLE}"],
@@ -54,7 +57,7 @@ const AROUND_VALUES: [[&str; 2]; 4] = [
     ["\\1,", "://"],
 ];
 
-/// A script of the chart.
+/// A recognised script: its steps, and the values that Helm filled in.
 #[derive(Debug, Default)]
 pub(super) struct Script {
     steps: BTreeSet<ScriptStep>,
@@ -71,32 +74,39 @@ pub(super) struct Script {
 impl Script {
     /// Returns `None` unless the text consists of known parts that fit together.
     pub(super) fn recognize(text: &str, parts: &[StepVariant]) -> Option<Self> {
-        let (mut script, mut lines) = (Self::default(), Vec::<String>::new());
+        let mut script = Self::default();
+        let mut lines = Vec::<String>::new();
         for line in text.split('\n').map(|line| line.trim_start_matches(' ')) {
             let is_continued = lines.last().is_some_and(|last| last.ends_with("\\\n"));
             if is_continued || !(line.is_empty() || line.starts_with('#')) {
-                lines.push(script.without_values(line)?);
+                lines.push(script.extract_values(line)?);
             }
         }
         let mut rest = lines.as_slice();
         for part in parts {
-            if let Some((own, after)) = rest.split_at_checked(part.lines)
+            if let Some((step_lines, after)) = rest.split_at_checked(part.lines)
                 && script.steps.last() < Some(&part.step)
-                && digest(own) == Some(part.digest)
+                && digest(step_lines) == Some(part.digest)
             {
                 script.steps.insert(part.step);
                 rest = after;
             }
         }
-        (rest.is_empty() && script.is_whole()).then_some(script)
+        (rest.is_empty() && script.is_complete()).then_some(script)
+    }
+
+    /// Returns whether the script is from chart 32, the first to contain the controller count.
+    pub(super) const fn is_chart_32(&self) -> bool {
+        self.controllers.is_some()
     }
 
     pub(super) fn has(&self, step: ScriptStep) -> bool {
         self.steps.contains(&step)
     }
 
-    /// Takes the values out of a line, and leaves a star for each. Fails for a line with such a star.
-    fn without_values(&mut self, line: &str) -> Option<String> {
+    /// Stores the values that Helm filled into a line, and replaces each with `*`. Returns `None`
+    /// if a value is already `*`.
+    fn extract_values(&mut self, line: &str) -> Option<String> {
         let mut line = format!("{line}\n");
         let values = [
             &mut self.controllers,
@@ -122,14 +132,14 @@ impl Script {
         Some(line)
     }
 
-    /// Returns whether it defines each function that it calls, and has the steps that it always has.
-    fn is_whole(&self) -> bool {
+    /// Returns whether the script has all mandatory steps, and defines each function that it calls.
+    fn is_complete(&self) -> bool {
         let has_password = self
             .steps
             .range(ScriptStep::BrokerPassword..ScriptStep::CloseSasl)
             .next()
             .is_some();
-        let of_sasl = [
+        let sasl_steps = [
             ScriptStep::OpenSasl,
             ScriptStep::CloseSasl,
             ScriptStep::Sasl,
@@ -141,7 +151,9 @@ impl Script {
         ]
         .iter()
         .all(|step| self.has(*step))
-            && of_sasl.iter().all(|step| self.has(*step) == has_password)
+            && sasl_steps
+                .iter()
+                .all(|step| self.has(*step) == has_password)
             && self.has(ScriptStep::DefineTls) == self.has(ScriptStep::Tls)
             && (self.has(ScriptStep::DefineExternal) || !self.has(ScriptStep::External))
     }
@@ -184,13 +196,13 @@ mod tests {
     ];
 
     #[test]
-    fn takes_the_values_out_of_a_known_script() {
+    fn extracts_values_from_known_script() {
         let script = Script::recognize(TEXT, &PARTS).expect("a known script");
         assert_eq!(script.controllers.as_deref(), Some("3"));
     }
 
     #[test]
-    fn refuses_each_change() {
+    fn rejects_modified_script() {
         for [old, new] in [
             ["one\n", ""],
             ["three", "three\nfour"],

@@ -1,38 +1,38 @@
-//! The keys that Compose 5.5 knows, and the types of their values.
+//! The schema of a compose file: the keys that Compose 5.5 knows, and the types of their values.
 
-use Shape::{Any, Either, Fields, List, Named, Null, Scalar, Text, Word};
+use Shape::{Any, Either, Enum, Fields, List, MapOf, Null, Scalar, Text};
 
-/// What a value may be.
+/// The allowed type of a value.
 #[derive(Clone, Copy)]
 pub(super) enum Shape {
-    /// A value that is not looked at.
+    /// A value that is not validated.
     Any,
     Null,
-    /// A string, and so no number or boolean without quotes.
+    /// A string. An unquoted number or boolean does not match.
     Text,
-    /// One of these strings, which have a comma and a blank between them.
-    Word(&'static str),
+    /// One of the strings in this list, which is separated by `", "`.
+    Enum(&'static str),
     /// A string, a number or a boolean.
     Scalar,
     List(&'static Shape),
     /// A map whose keys the author chooses.
-    Named(&'static Shape),
+    MapOf(&'static Shape),
     /// A map with known keys, and those that begin with `x-`.
     Fields(Keys),
-    /// One of several shapes, no two of which are lists or maps.
+    /// One of several shapes, with at most one list and one map. The first is the usual one.
     Either(&'static [Shape]),
 }
 
 /// The keys of a map.
 #[derive(Clone, Copy)]
 pub(super) struct Keys {
-    /// For each shape its keys, with blanks between them.
+    /// Space-separated key names, each group with the shape of its values.
     groups: &'static [(&'static str, Shape)],
     pub(super) required: &'static [&'static str],
 }
 
 impl Keys {
-    const fn of(groups: &'static [(&'static str, Shape)]) -> Self {
+    const fn new(groups: &'static [(&'static str, Shape)]) -> Self {
         Self {
             groups,
             required: &[],
@@ -54,24 +54,24 @@ impl Keys {
     }
 }
 
-const MAP: Shape = Named(&Any);
+const MAP: Shape = MapOf(&Any);
 const TEXTS: Shape = List(&Text);
 const TEXT_OR_TEXTS: Shape = Either(&[Text, TEXTS]);
-const PAIRS: Shape = Either(&[TEXTS, Named(&Either(&[Scalar, Null]))]);
+const PAIRS: Shape = Either(&[TEXTS, MapOf(&Either(&[Scalar, Null]))]);
 
-/// The keys of a document. The services are looked at once their definitions are merged.
-pub(super) const DOCUMENT: Keys = Keys::of(&[
+/// The top-level keys. Services are validated separately, once their definitions are merged.
+pub(super) const DOCUMENT: Keys = Keys::new(&[
     ("services models", MAP),
     ("version name", Text),
     ("include", Either(&[List(&Any), Null])),
-    ("networks", Named(&Either(&[Fields(NETWORK), Null]))),
-    ("volumes", Named(&Either(&[Fields(VOLUME), Null]))),
-    ("configs secrets", Named(&MAP)),
+    ("networks", MapOf(&Either(&[Fields(NETWORK), Null]))),
+    ("volumes", MapOf(&Either(&[Fields(VOLUME), Null]))),
+    ("configs secrets", MapOf(&MAP)),
 ]);
 
-const VOLUME: Keys = Keys::of(&[("name driver", Text), ("driver_opts external labels", Any)]);
+const VOLUME: Keys = Keys::new(&[("name driver", Text), ("driver_opts external labels", Any)]);
 
-const NETWORK: Keys = Keys::of(&[
+const NETWORK: Keys = Keys::new(&[
     ("name driver", Text),
     (
         "attachable driver_opts enable_ipv4 enable_ipv6 external internal ipam labels",
@@ -79,7 +79,7 @@ const NETWORK: Keys = Keys::of(&[
     ),
 ]);
 
-pub(super) const SERVICE: Keys = Keys::of(&[
+pub(super) const SERVICE: Keys = Keys::new(&[
     ("environment annotations labels sysctls", PAIRS),
     ("image container_name hostname network_mode", Text),
     ("command entrypoint", Either(&[Text, TEXTS, Null])),
@@ -91,9 +91,9 @@ pub(super) const SERVICE: Keys = Keys::of(&[
     ),
     (
         "networks",
-        Either(&[TEXTS, Named(&Either(&[Fields(ATTACHMENT), Null]))]),
+        Either(&[TEXTS, MapOf(&Either(&[Fields(SERVICE_NETWORK), Null]))]),
     ),
-    ("depends_on", Either(&[TEXTS, Named(&Fields(DEPENDENCY))])),
+    ("depends_on", Either(&[TEXTS, MapOf(&Fields(DEPENDENCY))])),
     ("deploy", Either(&[Fields(DEPLOY), Null])),
     ("healthcheck", Fields(HEALTHCHECK)),
     ("build", Either(&[Text, Fields(BUILD)])),
@@ -126,44 +126,44 @@ pub(super) const SERVICE: Keys = Keys::of(&[
     ),
 ]);
 
-const BUILD: Keys = Keys::of(&[(
+const BUILD: Keys = Keys::new(&[(
     "additional_contexts args cache_from cache_to context dockerfile dockerfile_inline entitlements \
      extra_hosts isolation labels network no_cache no_cache_filter platforms privileged provenance \
      pull sbom secrets shm_size ssh tags target ulimits",
     Any,
 )]);
 
-const MOUNT: Keys = Keys::of(&[
+const MOUNT: Keys = Keys::new(&[
     ("type source target consistency", Text),
     ("read_only bind volume tmpfs image", Any),
 ])
 .requiring(&["target", "type"]);
 
-const PORT: Keys = Keys::of(&[
+const PORT: Keys = Keys::new(&[
     ("target published", Scalar),
     ("name mode host_ip protocol app_protocol", Text),
 ])
 .requiring(&["target"]);
 
 const ENV_FILE: Keys =
-    Keys::of(&[("path format", Text), ("required", Scalar)]).requiring(&["path"]);
+    Keys::new(&[("path format", Text), ("required", Scalar)]).requiring(&["path"]);
 
-const ATTACHMENT: Keys = Keys::of(&[
+const SERVICE_NETWORK: Keys = Keys::new(&[
     ("aliases link_local_ips", TEXTS),
     ("interface_name ipv4_address ipv6_address mac_address", Text),
     ("driver_opts gw_priority priority", Any),
 ]);
 
-const DEPENDENCY: Keys = Keys::of(&[
+const DEPENDENCY: Keys = Keys::new(&[
     (
         "condition",
-        Word("service_started, service_healthy, service_completed_successfully"),
+        Enum("service_started, service_healthy, service_completed_successfully"),
     ),
     ("required restart", Scalar),
 ])
 .requiring(&["condition"]);
 
-const DEPLOY: Keys = Keys::of(&[
+const DEPLOY: Keys = Keys::new(&[
     ("replicas", Scalar),
     (
         "endpoint_mode labels mode placement resources restart_policy rollback_config update_config",
@@ -171,7 +171,7 @@ const DEPLOY: Keys = Keys::of(&[
     ),
 ]);
 
-const HEALTHCHECK: Keys = Keys::of(&[
+const HEALTHCHECK: Keys = Keys::new(&[
     ("test", TEXT_OR_TEXTS),
     ("interval timeout start_period start_interval", Text),
     ("disable retries", Scalar),

@@ -1,12 +1,13 @@
-//! What the mere words of a command show, where the shell has not followed it.
+//! Scans the words of a command that the shell interpreter cannot handle, to guess whether it
+//! starts a node, runs a client or idles.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
 
 use crate::container::programs::{START_SCRIPTS, file_name};
 
-/// Parts of the words with which a command starts a node, or may do so.
-const OF_A_START: [&str; 6] = [
+/// Substrings of the words that may start a node.
+const NODE_START_HINTS: [&str; 6] = [
     "kafka-server-start",
     "kafka.Kafka",
     "docker/launch",
@@ -15,8 +16,8 @@ const OF_A_START: [&str; 6] = [
     "scripts/kafka/",
 ];
 
-/// The beginnings of the names of the tools that are no node.
-const CLIENTS: [&str; 20] = [
+/// The name prefixes of the tools that do not start a node.
+const CLIENT_TOOLS: [&str; 20] = [
     "connect-distributed",
     "connect-mirror-maker",
     "connect-standalone",
@@ -39,23 +40,23 @@ const CLIENTS: [&str; 20] = [
     "zookeeper-",
 ];
 
-/// The words of a command that only keeps its container alive, beside flags and numbers.
-const OF_WAITING: [&str; 14] = [
+/// The words, apart from flags and numbers, of a command that only keeps its container alive.
+const IDLE_WORDS: [&str; 14] = [
     ":", "bash", "cat", "do", "done", "exec", "infinity", "null", "sh", "sleep", "tail", "true",
     "wait", "while",
 ];
 
 /// The words of a command and of its scripts.
 #[derive(Default)]
-pub(super) struct Skimmed {
+pub(super) struct WordScan {
     words: BTreeSet<String>,
-    /// The paths that it may run: the first word of each command, and each `.sh`.
+    /// The paths that may be run: one at the start of a command, or one that ends with `.sh`.
     paths: BTreeSet<String>,
-    /// The names that it may assign. `$NAME` only reads one.
-    pub(super) names: BTreeSet<String>,
+    /// The variable names that may be assigned. `$NAME` is only a read, and does not match.
+    pub(super) assigned_names: BTreeSet<String>,
 }
 
-impl Skimmed {
+impl WordScan {
     pub(super) fn add(&mut self, text: &str) {
         let text = text.replace("\\\n", " ");
         let lines = text
@@ -74,45 +75,47 @@ impl Skimmed {
             }
             let names =
                 command.split(|next: char| !next.is_ascii_alphanumeric() && !"_$".contains(next));
-            self.names.extend(names.map(String::from));
+            self.assigned_names.extend(names.map(String::from));
         }
     }
 
     /// Returns the paths of the programs that are neither a client nor a shell.
     pub(super) fn scripts(&self) -> impl Iterator<Item = &str> {
         let paths = self.paths.iter().map(String::as_str);
-        paths.filter(|path| !is_client(path) && !is_of_waiting(path))
+        paths.filter(|path| !is_client(path) && !is_idle_word(path))
     }
 
-    pub(super) fn names_start_script(&self) -> bool {
+    pub(super) fn mentions_start_script(&self) -> bool {
         START_SCRIPTS
             .iter()
             .any(|script| self.words.contains(*script))
     }
 
-    pub(super) fn names_a_start(&self) -> bool {
-        let is_of_a_start = |word: &String| OF_A_START.iter().any(|part| word.contains(part));
-        self.words.iter().any(is_of_a_start)
+    pub(super) fn may_start_node(&self) -> bool {
+        let is_start_hint = |word: &String| NODE_START_HINTS.iter().any(|part| word.contains(part));
+        self.words.iter().any(is_start_hint)
     }
 
-    /// Returns whether it may run text that it does not show.
+    /// Returns whether the command may run hidden code through `.`, `source` or `eval`.
     pub(super) fn may_source(&self) -> bool {
         [".", "source", "eval"]
             .iter()
             .any(|word| self.words.contains(*word))
     }
 
-    pub(super) fn names_a_client_or_waits(&self) -> bool {
+    pub(super) fn is_client_or_idle(&self) -> bool {
         let mut words = self.words.iter();
-        words.clone().any(|word| is_client(word)) || words.all(|word| is_of_waiting(word))
+        words.clone().any(|word| is_client(word)) || words.all(|word| is_idle_word(word))
     }
 }
 
 fn is_client(word: &str) -> bool {
-    CLIENTS.iter().any(|name| file_name(word).starts_with(name))
+    CLIENT_TOOLS
+        .iter()
+        .any(|name| file_name(word).starts_with(name))
 }
 
-fn is_of_waiting(word: &str) -> bool {
-    OF_WAITING.contains(&file_name(word))
+fn is_idle_word(word: &str) -> bool {
+    IDLE_WORDS.contains(&file_name(word))
         || word.starts_with(|first: char| first == '-' || first.is_ascii_digit())
 }

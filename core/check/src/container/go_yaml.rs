@@ -1,4 +1,6 @@
-//! The text that Go's library of YAML takes, although the specification refuses it.
+//! Rewrites syntax that Go's YAML library accepts although the YAML specification forbids it.
+//!
+//! Compose and `kubectl` use that library, whereas our parser follows the specification.
 
 use alloc::string::String;
 
@@ -9,9 +11,9 @@ pub(super) fn first_error(text: &str) -> Option<ScanError> {
     Parser::new_from_str(text).find_map(Result::err)
 }
 
-/// Returns the text with the place of the error written as the specification has it, if Go takes
-/// that place. All lines keep their numbers.
-pub(super) fn mend(text: &str, error: &ScanError) -> Option<Zeroizing<String>> {
+/// Rewrites the syntax at `error` as standard YAML, without changing line numbers. Returns `None`
+/// if it is not one of the forms that Go is known to accept.
+pub(super) fn rewrite_as_standard(text: &str, error: &ScanError) -> Option<Zeroizing<String>> {
     let (before, rest) = text.split_at_checked(error.marker().byte_offset()?)?;
     let joined = |parts: &[&str]| Some(Zeroizing::new(parts.concat()));
     match error.kind() {
@@ -48,9 +50,11 @@ pub(super) fn mend(text: &str, error: &ScanError) -> Option<Zeroizing<String>> {
     }
 }
 
-/// Returns the text up to the closing `"` with `'` for `\'`, and the rest, if it has that escape.
+/// Replaces `\'` with `'` up to the closing `"`. Returns the new content and the remaining text, or
+/// `None` if there is no such escape.
 fn without_escaped_apostrophes(text: &str) -> Option<(Zeroizing<String>, &str)> {
-    let (mut inside, mut characters) = (Zeroizing::new(String::new()), text.chars());
+    let mut inside = Zeroizing::new(String::new());
+    let mut characters = text.chars();
     let mut is_changed = false;
     while !characters.as_str().starts_with('"') {
         match characters.next()? {
@@ -67,7 +71,7 @@ fn without_escaped_apostrophes(text: &str) -> Option<(Zeroizing<String>, &str)> 
     is_changed.then_some((inside, characters.as_str()))
 }
 
-/// Splits a text that begins with an alias behind its name.
+/// Splits a text that begins with `*alias` into the alias name and the remainder.
 fn split_alias(text: &str) -> Option<(&str, &str)> {
     let text = text.strip_prefix('*')?;
     text.split_at_checked(text.find(|next: char| next.is_whitespace() || ":,[]{}".contains(next))?)
@@ -78,7 +82,7 @@ fn ends_between_brackets(text: &str) -> bool {
     error.is_some_and(|error| matches!(error.kind(), ErrorKind::UnclosedFlowCollection { .. }))
 }
 
-/// Returns whether the error is an alias whose anchor is in an earlier document, as Go allows it.
+/// Returns whether the error is an alias to an anchor in an earlier document, which Go allows.
 pub(super) fn is_alias_across_documents(text: &str, error: &ScanError) -> bool {
     let offset = error.marker().byte_offset().unwrap_or_default();
     let (before, rest) = text.split_at_checked(offset).unwrap_or_default();

@@ -1,4 +1,5 @@
-//! What the init script of the chart makes of the draft of a node's `server.properties`.
+//! Emulates the init script of Bitnami's chart, which turns a template with placeholders into the
+//! `server.properties` of one node.
 
 use alloc::format;
 use alloc::string::{String, ToString as _};
@@ -9,39 +10,45 @@ use zeroize::Zeroizing;
 
 use super::script::{Script, ScriptStep};
 use crate::container::mounts::Mounts;
-use crate::container::text::{Text, Variables};
+use crate::container::text::{PartialText, Variables};
 use crate::deployment::draft::chart_needs;
-use crate::deployment::member::FirstVoters;
+use crate::deployment::member::InitialVoters;
 use crate::properties::address::UNKNOWN_HOST;
 use crate::properties::entry::Entry;
 use crate::properties::keys::{NODE_ID, ROLES};
 use crate::rule::Words;
 
 const ADVERTISED: &str = "advertised.listeners";
-const ADDRESS: &str = "advertised-address-placeholder";
+const ADDRESS_PLACEHOLDER: &str = "advertised-address-placeholder";
 
-/// The placeholders of single passwords, and the variables with their values.
-const PASSWORDS: [(ScriptStep, &str, &str); 4] = [
-    (
-        ScriptStep::BrokerPassword,
-        "interbroker-password-placeholder",
-        "KAFKA_INTER_BROKER_PASSWORD",
-    ),
-    (
-        ScriptStep::BrokerSecret,
-        "interbroker-client-secret-placeholder",
-        "KAFKA_INTER_BROKER_CLIENT_SECRET",
-    ),
-    (
-        ScriptStep::ControllerPassword,
-        "controller-password-placeholder",
-        "KAFKA_CONTROLLER_PASSWORD",
-    ),
-    (
-        ScriptStep::ControllerSecret,
-        "controller-client-secret-placeholder",
-        "KAFKA_CONTROLLER_CLIENT_SECRET",
-    ),
+/// A step that replaces one placeholder with the password in a variable.
+struct PasswordStep {
+    step: ScriptStep,
+    placeholder: &'static str,
+    variable: &'static str,
+}
+
+const PASSWORD_STEPS: [PasswordStep; 4] = [
+    PasswordStep {
+        step: ScriptStep::BrokerPassword,
+        placeholder: "interbroker-password-placeholder",
+        variable: "KAFKA_INTER_BROKER_PASSWORD",
+    },
+    PasswordStep {
+        step: ScriptStep::BrokerSecret,
+        placeholder: "interbroker-client-secret-placeholder",
+        variable: "KAFKA_INTER_BROKER_CLIENT_SECRET",
+    },
+    PasswordStep {
+        step: ScriptStep::ControllerPassword,
+        placeholder: "controller-password-placeholder",
+        variable: "KAFKA_CONTROLLER_PASSWORD",
+    },
+    PasswordStep {
+        step: ScriptStep::ControllerSecret,
+        placeholder: "controller-client-secret-placeholder",
+        variable: "KAFKA_CONTROLLER_CLIENT_SECRET",
+    },
 ];
 
 /// The keys with the passwords of the key stores, and their variables.
@@ -52,44 +59,45 @@ const STORE_PASSWORDS: [[&str; 2]; 3] = [
 ];
 
 /// Before chart 28, the placeholder of the second client also matches that of the eleventh.
-const MOST_CLIENTS_OF_OLD_CHARTS: usize = 10;
-const MOST_CLIENTS: usize = 1_000;
+const MAX_CLIENTS_OF_OLD_CHARTS: usize = 10;
+const MAX_CLIENTS: usize = 1_000;
 
-/// The init container of one pod while its script runs.
-pub(super) struct Init<'a> {
+/// The state of the emulated init script for one pod.
+pub(super) struct InitEmulator<'a> {
     pub(super) place: &'a Place,
     pub(super) variables: &'a Variables,
     pub(super) mounts: &'a Mounts,
     pub(super) pod_name: &'a str,
     pub(super) entries: Vec<Entry>,
-    pub(super) gaps: Vec<ConfigFinding>,
+    pub(super) not_checked_notes: Vec<ConfigFinding>,
 }
 
-/// Returns whether `sed` and Java take each character of a value for itself.
+/// Returns whether a value has no character that is special to `sed` or to Java.
 fn is_literal(value: &str) -> bool {
     let is_plain = |next: char| next.is_ascii_graphic() && !"&\\/|\"".contains(next);
     !value.is_empty() && value.chars().all(is_plain)
 }
 
-/// The shell takes a number with a leading zero for an octal one.
-fn number(text: &str) -> Option<u32> {
+/// Parses a decimal number. A leading zero is rejected, because the shell reads it as octal.
+fn parse_decimal(text: &str) -> Option<u32> {
     text.parse()
         .ok()
         .filter(|number: &u32| number.to_string() == text)
 }
 
-fn items(list: &str) -> impl Iterator<Item = &str> {
+fn split_list(list: &str) -> impl Iterator<Item = &str> {
     list.split([',', ';', ' ']).filter(|item| !item.is_empty())
 }
 
-impl<'a> Init<'a> {
-    pub(super) fn gap(&mut self, what: &'static str) {
-        self.gaps
+impl<'a> InitEmulator<'a> {
+    /// Adds a "not checked" note that names the missing input.
+    pub(super) fn note_missing(&mut self, what: &'static str) {
+        self.not_checked_notes
             .push(ConfigFinding::new(self.place, chart_needs(Words(what))));
     }
 
-    fn value(&self, name: &str) -> Option<&'a Text> {
-        let value = self.variables.get(name).map(|assigned| &assigned.value);
+    fn value(&self, name: &str) -> Option<&'a PartialText> {
+        let value = self.variables.get(name).map(|assignment| &assignment.value);
         value.filter(|value| !value.text.is_empty())
     }
 
@@ -98,9 +106,10 @@ impl<'a> Init<'a> {
     }
 
     fn ordinal(&self) -> Option<u32> {
-        number(self.pod_name.rsplit('-').next()?)
+        parse_decimal(self.pod_name.rsplit('-').next()?)
     }
 
+    /// Returns the role in the pod name `RELEASE-ROLE-ORDINAL`.
     fn role(&self) -> &'a str {
         self.pod_name.rsplit('-').nth(1).unwrap_or_default()
     }
@@ -112,23 +121,24 @@ impl<'a> Init<'a> {
             .push(Entry::at(self.place.clone(), key.into(), value));
     }
 
-    /// Replaces a placeholder in the keys with this end.
-    fn replace(&mut self, end: &str, placeholder: &str, with: &str) {
+    /// Replaces a placeholder in the values of the keys that end with `key_suffix`.
+    fn replace(&mut self, key_suffix: &str, placeholder: &str, replacement: &str) {
         let entries = self
             .entries
             .iter_mut()
-            .filter(|entry| entry.key.ends_with(end));
+            .filter(|entry| entry.key.ends_with(key_suffix));
         for value in entries.filter_map(|entry| entry.value.as_mut()) {
-            *value = Zeroizing::new(value.replace(placeholder, with));
+            *value = Zeroizing::new(value.replace(placeholder, replacement));
         }
     }
 
-    fn set_node_id(&mut self, least: Option<u32>) {
-        let id = least.and_then(|least| least.checked_add(self.ordinal()?));
+    fn set_node_id(&mut self, min_id: Option<u32>) {
+        let id = min_id.and_then(|min_id| min_id.checked_add(self.ordinal()?));
         self.set(NODE_ID, id.map(|id| id.to_string()).as_deref());
     }
 
-    /// Does what each version of the script does. The placeholders of passwords stand for them.
+    /// Applies the steps common to all versions, for an unrecognised script. Password placeholders
+    /// stay in the JAAS entries as dummy values.
     pub(super) fn run_unknown(&mut self) {
         let is_controller = |entry: &Entry| {
             entry.key == ROLES
@@ -137,27 +147,32 @@ impl<'a> Init<'a> {
                     .as_ref()
                     .is_some_and(|roles| roles.contains("controller"))
         };
-        let least = match self.value("KAFKA_MIN_ID") {
-            Some(least) => least.known().and_then(number),
+        let min_id = match self.value("KAFKA_MIN_ID") {
+            Some(min_id) => min_id.known().and_then(parse_decimal),
             None => self.entries.iter().any(is_controller).then_some(0),
         };
-        self.set_node_id(least);
-        self.replace(ADVERTISED, ADDRESS, UNKNOWN_HOST);
+        self.set_node_id(min_id);
+        self.replace(ADVERTISED, ADDRESS_PLACEHOLDER, UNKNOWN_HOST);
         self.forget_placeholders();
     }
 
+    /// Applies the steps of a recognised script.
     pub(super) fn run(&mut self, script: &Script) {
         // Each version of the chart writes this key, which Kafka ignores.
         self.entries.retain(|entry| entry.key != "logs.dir");
-        self.set_node_id(self.text("KAFKA_MIN_ID").and_then(number));
+        self.set_node_id(self.text("KAFKA_MIN_ID").and_then(parse_decimal));
         if script.has(ScriptStep::Advertise) {
             let host = self.own_host(script);
             if host.is_none() {
-                self.gap("the names of the pod's Service");
+                self.note_missing("the names of the pod's Service");
             }
-            self.replace(ADVERTISED, ADDRESS, host.as_deref().unwrap_or(UNKNOWN_HOST));
+            self.replace(
+                ADVERTISED,
+                ADDRESS_PLACEHOLDER,
+                host.as_deref().unwrap_or(UNKNOWN_HOST),
+            );
         }
-        let is_enabled = script.controllers.is_some()
+        let is_enabled = script.is_chart_32()
             || matches!(self.text("EXTERNAL_ACCESS_ENABLED"), Some("yes" | "true"));
         if script.has(ScriptStep::External) && is_enabled {
             self.add_external(script);
@@ -172,12 +187,13 @@ impl<'a> Init<'a> {
                 .as_ref()
                 .is_some_and(|value| value.contains("-placeholder"))
         };
-        if self.gaps.is_empty() && self.entries.iter().any(has_placeholder) {
-            self.gap("a value for each placeholder");
+        if self.not_checked_notes.is_empty() && self.entries.iter().any(has_placeholder) {
+            self.note_missing("a value for each placeholder");
         }
         self.forget_placeholders();
     }
 
+    /// Marks the values that still have a placeholder as unknown, except for JAAS entries.
     fn forget_placeholders(&mut self) {
         for entry in self
             .entries
@@ -188,9 +204,10 @@ impl<'a> Init<'a> {
         }
     }
 
-    /// Returns the domain of the Services. A manifest without a namespace leaves it open.
+    /// Returns the DNS domain of the Services, if the namespace and the cluster domain are known.
     fn domain(&self) -> Option<String> {
-        let (namespace, cluster) = (self.text("MY_POD_NAMESPACE")?, self.text("CLUSTER_DOMAIN")?);
+        let namespace = self.text("MY_POD_NAMESPACE")?;
+        let cluster = self.text("CLUSTER_DOMAIN")?;
         Some(format!("{namespace}.svc.{cluster}"))
     }
 
@@ -205,9 +222,9 @@ impl<'a> Init<'a> {
         is_literal(&host).then_some(host)
     }
 
-    /// Returns the item of this pod in a variable with a list.
+    /// Returns the item at this pod's ordinal in a list variable.
     fn own_item(&self, list: &str) -> Option<&'a str> {
-        items(self.text(list)?).nth(self.ordinal()?.try_into().ok()?)
+        split_list(self.text(list)?).nth(self.ordinal()?.try_into().ok()?)
     }
 
     fn is_yes(&self, name: &str) -> bool {
@@ -220,7 +237,7 @@ impl<'a> Init<'a> {
             .as_deref()
             .or(self.text("EXTERNAL_ACCESS_LISTENER_NAME"))?;
         let host = match self.value("EXTERNAL_ACCESS_HOST") {
-            Some(host) if host.lacks_input() => return None,
+            Some(host) if host.needs_user_input() => return None,
             Some(host) => host.known().unwrap_or(UNKNOWN_HOST),
             None if self.value("EXTERNAL_ACCESS_HOSTS_LIST").is_some() => {
                 self.own_item("EXTERNAL_ACCESS_HOSTS_LIST")?
@@ -231,16 +248,17 @@ impl<'a> Init<'a> {
         };
         let port = match self.value("EXTERNAL_ACCESS_PORT") {
             Some(port) if self.is_yes("EXTERNAL_ACCESS_PORT_AUTOINCREMENT") => {
-                number(port.known()?)?.checked_add(self.ordinal()?)?
+                parse_decimal(port.known()?)?.checked_add(self.ordinal()?)?
             }
-            Some(port) => number(port.known()?)?,
-            None => number(self.own_item("EXTERNAL_ACCESS_PORTS_LIST")?)?,
+            Some(port) => parse_decimal(port.known()?)?,
+            None => parse_decimal(self.own_item("EXTERNAL_ACCESS_PORTS_LIST")?)?,
         };
         (is_literal(name) && (host == UNKNOWN_HOST || is_literal(host)))
             .then(|| format!(",{name}://{host}:{port}"))
     }
 
-    /// The script only adds to a list without blanks.
+    /// Appends the external listener to `advertised.listeners`. The script handles only a list
+    /// without spaces, so any other list becomes unknown.
     fn add_external(&mut self, script: &Script) {
         let added = self.external_listener(script);
         for entry in self
@@ -255,33 +273,36 @@ impl<'a> Init<'a> {
         }
     }
 
-    /// The script makes key stores of the mounted certificates, and ends if one is missing.
+    /// Emulates the TLS step, which builds keystores from the mounted certificates and exits if one
+    /// is missing.
     fn add_stores(&mut self, script: &Script) {
-        let is_old = script.controllers.is_none();
-        let own = format!(
+        let is_before_chart_32 = !script.is_chart_32();
+        let pod_prefix = format!(
             "kafka-{}-{}",
             self.role(),
             self.ordinal().unwrap_or_default()
         );
         let has = |name: &str| {
             self.mounts
-                .text_of(&format!("/mounted-certs/{name}"))
+                .embedded_file(&format!("/mounted-certs/{name}"))
                 .is_some()
         };
         let has_pair = |name: &str| has(&format!("{name}.crt")) && has(&format!("{name}.key"));
         let has_files = match self.text("KAFKA_TLS_TYPE") {
             Some("PEM") => {
-                (has_pair(&own) || has_pair("tls") || (is_old && has_pair("kafka")))
-                    && (has("ca.crt") || (is_old && has("kafka-ca.crt")))
+                (has_pair(&pod_prefix)
+                    || has_pair("tls")
+                    || (is_before_chart_32 && has_pair("kafka")))
+                    && (has("ca.crt") || (is_before_chart_32 && has("kafka-ca.crt")))
             }
             Some("JKS") => {
-                (has(&format!("{own}.keystore.jks")) || has("kafka.keystore.jks"))
+                (has(&format!("{pod_prefix}.keystore.jks")) || has("kafka.keystore.jks"))
                     && has("kafka.truststore.jks")
             }
             _ => false,
         };
         if !has_files {
-            self.gap("the certificates");
+            self.note_missing("the certificates");
         }
         for [key, name] in STORE_PASSWORDS {
             if let Some(password) = self.value(name) {
@@ -297,11 +318,11 @@ impl<'a> Init<'a> {
     fn password(&self, name: &str, script: &Script) -> Option<Zeroizing<String>> {
         match self
             .value(&format!("{name}_FILE"))
-            .filter(|_| script.controllers.is_some())
+            .filter(|_| script.is_chart_32())
         {
             Some(path) => Some(Zeroizing::new(
                 self.mounts
-                    .text_of(path.known()?)?
+                    .embedded_file(path.known()?)?
                     .text
                     .trim_end_matches('\n')
                     .into(),
@@ -311,30 +332,39 @@ impl<'a> Init<'a> {
     }
 
     fn add_passwords(&mut self, script: &Script) {
-        const PASSWORD: &str = "passwords from Secrets among these files, without characters \
+        const USABLE_PASSWORDS: &str = "passwords from Secrets among these files, without characters \
                                 that are special to sed";
-        for (_, placeholder, name) in PASSWORDS.into_iter().filter(|(step, ..)| script.has(*step)) {
+        for PasswordStep {
+            step,
+            placeholder,
+            variable,
+        } in PASSWORD_STEPS
+        {
+            if !script.has(step) {
+                continue;
+            }
             match self
-                .password(name, script)
+                .password(variable, script)
                 .filter(|password| is_literal(password))
             {
                 Some(password) => self.replace("jaas.config", placeholder, &password),
-                None => self.gap(PASSWORD),
+                None => self.note_missing(USABLE_PASSWORDS),
             }
         }
         if !script.has(ScriptStep::ClientPasswords) {
             return;
         }
         let Some(passwords) = self.password("KAFKA_CLIENT_PASSWORDS", script) else {
-            return self.gap(PASSWORD);
+            return self.note_missing(USABLE_PASSWORDS);
         };
-        let most = script
-            .controllers
-            .as_ref()
-            .map_or(MOST_CLIENTS_OF_OLD_CHARTS, |_| MOST_CLIENTS);
-        for (index, password) in items(&passwords).enumerate() {
-            if !is_literal(password) || index >= most {
-                return self.gap(PASSWORD);
+        let max_clients = if script.is_chart_32() {
+            MAX_CLIENTS
+        } else {
+            MAX_CLIENTS_OF_OLD_CHARTS
+        };
+        for (index, password) in split_list(&passwords).enumerate() {
+            if !is_literal(password) || index >= max_clients {
+                return self.note_missing(USABLE_PASSWORDS);
             }
             let quoted = Zeroizing::new(format!("{password}\""));
             self.replace(
@@ -345,27 +375,26 @@ impl<'a> Init<'a> {
         }
     }
 
-    /// Returns the voters that the script lists for the format of a controller.
-    pub(super) fn first_voters(&mut self, script: &Script) -> Option<FirstVoters> {
+    /// Returns the initial controllers that the script writes for a controller pod.
+    pub(super) fn initial_voters(&mut self, script: &Script) -> Option<InitialVoters> {
         let count = script
             .controllers
             .as_deref()
             .filter(|_| self.role() == "controller")?;
         let voter = |id: u32| {
-            let (release, service) = (
-                self.text("KAFKA_FULLNAME")?,
-                self.text("KAFKA_CONTROLLER_SVC_NAME")?,
-            );
-            let (domain, port) = (self.domain()?, self.text("KAFKA_CONTROLLER_PORT")?);
+            let release = self.text("KAFKA_FULLNAME")?;
+            let service = self.text("KAFKA_CONTROLLER_SVC_NAME")?;
+            let domain = self.domain()?;
+            let port = self.text("KAFKA_CONTROLLER_PORT")?;
             let directory = self.text(&format!("KAFKA_CONTROLLER_{id}_DIR_ID"))?;
             Some(format!(
                 "{id}@{release}-controller-{id}.{service}.{domain}:{port}:{directory}"
             ))
         };
-        let list: Option<Vec<String>> = (0..number(count).unwrap_or(0)).map(voter).collect();
-        let voters = list.and_then(|list| FirstVoters::parse(&list.join(","), self.place));
+        let list: Option<Vec<String>> = (0..parse_decimal(count).unwrap_or(0)).map(voter).collect();
+        let voters = list.and_then(|list| InitialVoters::parse(&list.join(","), self.place));
         if voters.is_none() {
-            self.gap("the names and the directory ids of the controllers");
+            self.note_missing("the names and the directory ids of the controllers");
         }
         voters
     }

@@ -1,4 +1,4 @@
-//! All that is known about a container once the keys of its node are judged.
+//! The input of the container rules: everything known after the node's configuration was checked.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -15,38 +15,38 @@ use crate::properties::entry::Entry;
 use crate::properties::providers::Sources;
 use crate::properties::review::Review;
 
-/// How the node gets its keys.
+/// The origin of a node's configuration.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(crate) enum KeySource {
-    /// The start script of the image writes them from the variables.
+pub(crate) enum ConfigSource {
+    /// The image's start script generates it from the environment.
     Script,
-    /// The command writes them from the variables.
+    /// The command generates it from the environment, with `kafka-storage properties`.
     Variables,
-    /// The command gives a file to Kafka.
+    /// The command passes an existing file to Kafka.
     File,
 }
 
-/// The container that the rules judge.
-pub(crate) struct Subject<'a> {
+/// A container that runs a node.
+pub(crate) struct NodeContainer<'a> {
     pub(crate) place: &'a Place,
     pub(crate) reference: Option<Reference>,
-    pub(crate) key_source: KeySource,
-    /// False if its command does something that was not followed, such as to create a file.
-    pub(crate) is_followed: bool,
+    pub(crate) config_source: ConfigSource,
+    /// False if the command has an unsupported step, which may create files, for example.
+    pub(crate) is_command_analyzed: bool,
     /// The variables as the node gets them.
     pub(crate) variables: &'a Variables,
-    /// The words of its command, its scripts and its values, which may name variables and files.
+    /// Returns the words in the command, scripts and values, which may name variables and files.
     pub(crate) words: &'a dyn Fn() -> BTreeSet<String>,
     pub(crate) mounts: &'a Mounts,
     pub(crate) runtime: &'a Runtime,
     pub(crate) entries: &'a [Entry],
     pub(crate) cluster_id: Option<&'a Variable>,
     pub(crate) review: &'a Review,
-    /// The files beside a compose file.
+    /// Reads the sources of bind mounts.
     pub(crate) sources: &'a dyn Sources,
 }
 
-impl Subject<'_> {
+impl NodeContainer<'_> {
     pub(super) fn traits(&self) -> Option<&'static ImageTraits> {
         self.reference.map(Reference::traits)
     }
@@ -54,24 +54,26 @@ impl Subject<'_> {
     /// Returns whether the container has only the files of a known image and of its mounts.
     pub(super) fn has_known_files(&self) -> bool {
         self.reference.is_some()
-            && self.is_followed
-            && !self.mounts.has_others
+            && self.is_command_analyzed
+            && !self.mounts.may_be_incomplete
             && !self.runtime.has_changed_image
     }
 
     /// Returns the value of a variable if it is known, and not empty.
-    pub(super) fn value(&self, name: &str) -> Option<&str> {
+    pub(super) fn variable(&self, name: &str) -> Option<&str> {
         let value = self.variables.get(name)?.value.known()?;
         (!value.is_empty()).then_some(value)
     }
 
+    /// Returns the line that sets a variable, or else the line of the container.
     pub(super) fn place_of(&self, name: &str) -> Place {
         match self.variables.get(name) {
-            Some(assigned) => assigned.place.clone().of_key(name),
+            Some(assignment) => assignment.place.clone().of_key(name),
             None => self.place.clone(),
         }
     }
 
+    /// Returns the effective configuration entry for a key.
     pub(super) fn entry(&self, key: &str) -> Option<&Entry> {
         self.entries.iter().rfind(|entry| entry.key == key)
     }
