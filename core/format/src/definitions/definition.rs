@@ -1,11 +1,12 @@
-//! One key: its type, its default, and how a text becomes its value (`ConfigDef.parseType`).
+//! The definition of a configuration key: its type, default and validator. Values are parsed as by
+//! `ConfigDef.parseType`.
 
 use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
-use super::check::{Check, Fault, Value};
 use super::table::KeyRow;
+use super::validator::{Validator, Value, Violation};
 use crate::java::number::{parse_f64, parse_i16, parse_i32};
 use crate::java::text::trim;
 use crate::shown::{Refused, Shown};
@@ -15,25 +16,25 @@ use crate::shown::{Refused, Shown};
 #[error("{}", self.message(&|value| Shown(value).to_string()))]
 pub struct InvalidValue {
     key: &'static str,
-    fault: Fault,
+    violation: Violation,
 }
 
 impl InvalidValue {
-    /// Returns Kafka's message, in which `quote` has escaped the value.
+    /// Returns Kafka's message, with the value escaped by `quote`.
     #[doc(hidden)]
     pub fn message(&self, quote: &dyn Fn(&str) -> String) -> String {
-        // A line that ends with a backslash takes in the next one, with its password.
+        // After a trailing backslash, the value includes the next line, which may hold a password.
         let quoted = |value: &str| quote(&Refused(value).to_string());
-        let (value, why) = match &self.fault {
-            Fault::Value { value, why } => (value, why.clone()),
-            Fault::Version(value) => (
+        let (value, reason) = match &self.violation {
+            Violation::Value { value, reason } => (value, reason.clone()),
+            Violation::Version(value) => (
                 value,
                 format!("Version {} is not a valid version", quoted(value)),
             ),
-            Fault::List(why) => return format!("Configuration '{}' {why}", self.key),
+            Violation::List(reason) => return format!("Configuration '{}' {reason}", self.key),
         };
         format!(
-            "Invalid value {} for configuration {}: {why}",
+            "Invalid value {} for configuration {}: {reason}",
             quoted(value),
             self.key
         )
@@ -64,7 +65,7 @@ enum Type {
 }
 
 impl Type {
-    fn named(name: &str) -> Option<Self> {
+    fn from_name(name: &str) -> Option<Self> {
         Some(match name {
             "BOOLEAN" => Self::Boolean,
             "SHORT" => Self::Short,
@@ -102,24 +103,24 @@ pub struct Definition {
     key: &'static str,
     value_type: Type,
     default: &'static str,
-    check: Check,
+    validator: Validator,
 }
 
-pub(super) fn is_type_of_secret(value_type: &str) -> bool {
-    Type::named(value_type) == Some(Type::Password)
+pub(super) fn is_password_type(value_type: &str) -> bool {
+    Type::from_name(value_type) == Some(Type::Password)
 }
 
 impl Definition {
-    pub(super) fn of(row: &KeyRow) -> Option<Self> {
+    pub(super) fn from_row(row: &KeyRow) -> Option<Self> {
         Some(Self {
             key: row.key,
-            value_type: Type::named(row.value_type)?,
+            value_type: Type::from_name(row.value_type)?,
             default: row.default,
-            check: Check::named(row.check, row.arguments)?,
+            validator: Validator::from_name(row.validator, row.arguments)?,
         })
     }
 
-    /// Returns the default, as a file would have it.
+    /// Returns the default, as it would be written in a properties file.
     pub fn default(self) -> Option<&'static str> {
         Some(self.default).filter(|default| *default != "null")
     }
@@ -129,38 +130,38 @@ impl Definition {
         self.value_type == Type::Password
     }
 
-    /// Returns whether the value is the name of a class, which Kafka loads as it reads the key.
+    /// Returns whether the value is a class name. Kafka loads the class while it parses the key.
     pub fn is_class(self) -> bool {
         self.value_type == Type::Class
     }
 
-    /// Returns whether [`Self::check`] accepts each text.
+    /// Returns whether [`Self::check`] accepts every value.
     pub fn accepts_any_text(self) -> bool {
         let is_text = matches!(self.value_type, Type::Text | Type::List | Type::Class);
-        self.is_secret() || (is_text && matches!(self.check, Check::Any))
+        self.is_secret() || (is_text && matches!(self.validator, Validator::Any))
     }
 
     /// Checks a value as `ConfigDef.parse` does, but loads no class.
     ///
     /// # Errors
-    /// If the value has another type, or is not among the allowed ones.
+    /// If the value has the wrong type, or the key's validator rejects it.
     pub fn check(self, text: &str) -> Result<(), InvalidValue> {
         if self.accepts_any_text() {
             return Ok(());
         }
         let key = self.key;
-        let fault = match self.value_type.parse(trim(text)) {
-            Some(value) => self.check.apply(key, &value).err(),
+        let violation = match self.value_type.parse(trim(text)) {
+            Some(value) => self.validator.validate(key, &value).err(),
             None => Some(self.wrong_type(text)),
         };
-        fault.map_or(Ok(()), |fault| Err(InvalidValue { key, fault }))
+        violation.map_or(Ok(()), |violation| Err(InvalidValue { key, violation }))
     }
 
-    fn wrong_type(self, text: &str) -> Fault {
-        let why = match self.value_type {
+    fn wrong_type(self, text: &str) -> Violation {
+        let reason = match self.value_type {
             Type::Boolean => "Expected value to be either true or false".to_string(),
             number => format!("Not a number of type {number}"),
         };
-        Fault::of(text, why)
+        Violation::invalid_value(text, reason)
     }
 }

@@ -1,11 +1,11 @@
-//! The keys of brokers and topics in each release of Kafka, and the values that each key accepts.
+//! The broker and topic configuration keys of each Kafka release, and the values that they accept.
 //!
-//! `tests/kafka/definitions` asks Kafka's own `ConfigDef` for them, and writes `table.tsv`.
+//! `tests/kafka/definitions` generates `table.tsv` from Kafka's own `ConfigDef`.
 
-mod check;
 mod definition;
 pub mod near;
 mod table;
+mod validator;
 
 pub use definition::{Definition, InvalidValue};
 
@@ -13,7 +13,7 @@ use alloc::string::{String, ToString as _};
 
 use crate::features::KafkaRelease;
 
-/// The kind of thing that a key configures.
+/// The resource type that a key configures.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum Scope {
@@ -32,60 +32,57 @@ impl Scope {
     }
 }
 
-/// Why a version lacks a key.
+/// The reason why a Kafka version lacks a key.
 #[derive(Debug)]
 pub enum Absence {
-    /// `is_patch` is true if a patch of the same minor release has it.
-    ComesWith {
-        version: String,
-        is_patch: bool,
-    },
+    /// A later version adds the key. `is_patch` is true if it is in the same minor release.
+    ComesWith { version: String, is_patch: bool },
+    /// The key was removed in this version.
     RemovedIn(String),
 }
 
-/// A key that some release defines.
+/// A configuration key that at least one release defines.
 #[derive(Debug)]
-pub struct Key(table::Rows);
+pub struct Key(table::KeyRows);
 
 impl Key {
+    /// Looks up a key. Returns `None` if no release defines it.
     pub fn find(scope: Scope, name: &str) -> Option<Self> {
-        table::Rows::of(scope.name(), name).map(Self)
+        table::KeyRows::find(scope.name(), name).map(Self)
     }
 
     /// Returns the definition in one release.
     pub fn definition(&self, release: Definitions) -> Option<Definition> {
-        Definition::of(&self.0.of_release(release.numbers)?)
+        Definition::from_row(&self.0.for_release(release.version)?)
     }
 
-    /// Returns why a version lacks the key. A patch release may bring a key of a later release.
-    pub fn absence(&self, own: Definitions) -> Option<Absence> {
-        if self.0.has_release(own.numbers) {
+    /// Returns why a version lacks the key, or `None` if it has the key. Patch numbers matter,
+    /// because keys are sometimes backported.
+    pub fn absence(&self, definitions: Definitions) -> Option<Absence> {
+        let version = definitions.version;
+        if self.0.has_release(version) {
             return None;
         }
-        let own = own.numbers;
-        let first = self
-            .0
-            .parsed()
-            .map(|row| row.since)
-            .find(|since| *since > own);
-        let ends = self.0.parsed().filter_map(|row| row.until);
-        match (first, ends.filter(|until| *until <= own).max()) {
-            (Some(first), _) => Some(Absence::ComesWith {
-                version: first.to_string(),
-                is_patch: first.without_patch() == own.without_patch(),
-            }),
-            (None, removal) => Some(Absence::RemovedIn(removal?.to_string())),
+        let mut starts = self.0.parsed().map(|row| row.since);
+        if let Some(added_in) = starts.find(|since| *since > version) {
+            return Some(Absence::ComesWith {
+                version: added_in.to_string(),
+                is_patch: added_in.without_patch() == version.without_patch(),
+            });
         }
+        let ends = self.0.parsed().filter_map(|row| row.until);
+        let removed_in = ends.filter(|until| *until <= version).max()?;
+        Some(Absence::RemovedIn(removed_in.to_string()))
     }
 
     /// Returns whether the value is a secret in some release.
     pub fn is_secret(&self) -> bool {
-        self.0.value_types().any(definition::is_type_of_secret)
+        self.0.value_types().any(definition::is_password_type)
     }
 
-    /// Returns whether no release refuses any value by itself.
+    /// Returns whether the key's definition accepts every value, in all releases.
     pub fn accepts_any_text(&self) -> bool {
-        let mut definitions = self.0.parsed().filter_map(|row| Definition::of(&row));
+        let mut definitions = self.0.parsed().filter_map(|row| Definition::from_row(&row));
         definitions.all(Definition::accepts_any_text)
     }
 }
@@ -94,29 +91,29 @@ impl Key {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Definitions {
     release: KafkaRelease,
-    numbers: table::Numbers,
+    version: table::Version,
 }
 
 impl Definitions {
-    /// Returns the keys of the first patch of a release, if the table has it.
+    /// Returns the keys of a release at patch 0, or `None` if the table lacks the release.
     pub fn of(release: KafkaRelease) -> Option<Self> {
-        let numbers = table::Numbers::parse(release.name())?;
-        let is_in_table = table::releases().any(|listed| listed == numbers);
-        is_in_table.then_some(Self { release, numbers })
+        let version = table::Version::parse(release.name())?;
+        let is_in_table = table::releases().any(|listed| listed == version);
+        is_in_table.then_some(Self { release, version })
     }
 
-    /// Returns the keys of each release in the table, from the earliest on.
+    /// Returns the keys of each release in the table, oldest release first.
     pub fn of_all_releases() -> impl Iterator<Item = Self> {
-        table::releases().filter_map(|numbers| {
-            let release = KafkaRelease::new(numbers.major, numbers.minor)?;
-            Some(Self { release, numbers })
+        table::releases().filter_map(|version| {
+            let release = KafkaRelease::new(version.major, version.minor)?;
+            Some(Self { release, version })
         })
     }
 
-    /// Returns the keys of a patch of this release. `None` stands for the latest one.
+    /// Selects a patch version of this release. `None` selects the latest patch.
     #[must_use]
     pub fn with_patch(mut self, patch: Option<u16>) -> Self {
-        self.numbers.patch = patch.unwrap_or(u16::MAX);
+        self.version.patch = patch.unwrap_or(u16::MAX);
         self
     }
 
@@ -125,12 +122,12 @@ impl Definitions {
         self.release
     }
 
-    /// Returns the definition of a key. Kafka ignores a key that has none.
+    /// Returns the definition of a key. Kafka ignores undefined keys.
     pub fn get(self, scope: Scope, key: &str) -> Option<Definition> {
         Key::find(scope, key)?.definition(self)
     }
 
-    /// Returns the key that an unknown name is probably meant to be.
+    /// Suggests the correct key for a misspelled name.
     #[doc(hidden)]
     pub fn nearest(self, scope: Scope, name: &str) -> Option<&'static str> {
         let nearest = near::nearest(name, table::names(scope.name()));
@@ -140,12 +137,12 @@ impl Definitions {
     /// Returns the names of the keys, in alphabetical order.
     pub fn keys(self, scope: Scope) -> impl Iterator<Item = &'static str> {
         let rows = table::rows().filter(move |row| row.scope == scope.name());
-        rows.filter(move |row| row.holds_for(self.numbers))
+        rows.filter(move |row| row.applies_to(self.version))
             .map(|row| row.key)
     }
 
-    /// Checks a value as `ConfigDef.parse` does. An unknown key accepts each value, and so does a
-    /// key of a class, which only a JVM can load.
+    /// Checks a value as `ConfigDef.parse` does. Any value passes if the key is unknown, or if it
+    /// takes a class name, because only a JVM can load the class.
     ///
     /// # Errors
     /// If the release refuses the value.
@@ -191,7 +188,7 @@ mod tests {
         assert!(Definitions::of(KafkaRelease::named("3.4").unwrap()).is_none());
     }
 
-    /// A node of 4.3.1 does not start with such a topic of 3.9.1.
+    /// Kafka 3.9.1 accepts this topic config, but a 4.3.1 node does not start with it.
     #[test]
     fn applies_the_range_of_the_release() {
         let check = |name| release(name).check(Scope::Topic, "segment.bytes", "4000");

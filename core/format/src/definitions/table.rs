@@ -1,4 +1,7 @@
-//! The rows of `table.tsv`. The compiler makes an index of them.
+//! Reads `table.tsv` through a hash index that is built at compile time.
+//!
+//! Line 1 lists the recorded Kafka versions, and line 2 names the columns. Every other line is a
+//! [`KeyRow`]. A key whose definition has changed has several adjacent rows.
 
 use core::fmt;
 
@@ -6,15 +9,15 @@ use memchr::{memchr, memchr_iter};
 
 pub(super) const TEXT: &str = include_str!("table.tsv");
 
-/// The numbers of a version. It is displayed without a patch of 0, as the table has it.
+/// A Kafka version. As in the table, `Display` omits a patch number of 0.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(super) struct Numbers {
+pub(super) struct Version {
     pub(super) major: u16,
     pub(super) minor: u16,
     pub(super) patch: u16,
 }
 
-impl fmt::Display for Numbers {
+impl fmt::Display for Version {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}.{}", self.major, self.minor)?;
         match self.patch {
@@ -24,9 +27,9 @@ impl fmt::Display for Numbers {
     }
 }
 
-impl Numbers {
+impl Version {
     pub(super) fn parse(version: &str) -> Option<Self> {
-        // Each row has two versions, and almost all are this short.
+        // Fast path: each row has two version columns, and most versions look like `4.1`.
         if let [major @ b'0'..=b'9', b'.', minor @ b'0'..=b'9'] = *version.as_bytes() {
             let [major, minor] = [major, minor].map(|digit| u16::from(digit & 0xf));
             return Some(Self {
@@ -46,7 +49,7 @@ impl Numbers {
         })
     }
 
-    fn is_in(self, since: Self, until: Option<Self>) -> bool {
+    fn is_in_range(self, since: Self, until: Option<Self>) -> bool {
         since <= self && until.is_none_or(|until| self < until)
     }
 
@@ -55,17 +58,17 @@ impl Numbers {
     }
 }
 
-/// The definition of a key in a run of releases.
+/// The definition of a key in a range of versions.
 #[derive(Debug)]
 pub(super) struct KeyRow {
     pub(super) scope: &'static str,
     pub(super) key: &'static str,
-    pub(super) since: Numbers,
-    /// The first release for which the row no longer holds.
-    pub(super) until: Option<Numbers>,
+    pub(super) since: Version,
+    /// The first version to which the row no longer applies.
+    pub(super) until: Option<Version>,
     pub(super) value_type: &'static str,
     pub(super) default: &'static str,
-    pub(super) check: &'static str,
+    pub(super) validator: &'static str,
     pub(super) arguments: &'static str,
 }
 
@@ -73,7 +76,8 @@ impl KeyRow {
     /// Parses the first line of a text.
     fn parse(text: &'static str) -> Option<Self> {
         let line = text.get(..memchr(b'\n', text.as_bytes()).unwrap_or(text.len()))?;
-        let (ends, mut start) = (memchr_iter(b'\t', line.as_bytes()), 0);
+        let ends = memchr_iter(b'\t', line.as_bytes());
+        let mut start = 0;
         let mut columns = ends.chain([line.len()]).filter_map(|end| {
             let column = line.get(start..end);
             start = end.saturating_add(1);
@@ -82,26 +86,26 @@ impl KeyRow {
         Some(Self {
             scope: columns.next()?,
             key: columns.next()?,
-            since: Numbers::parse(columns.next()?)?,
-            until: Numbers::parse(columns.next()?),
+            since: Version::parse(columns.next()?)?,
+            until: Version::parse(columns.next()?),
             value_type: columns.next()?,
             default: columns.next()?,
-            check: columns.next()?,
+            validator: columns.next()?,
             arguments: columns.next().unwrap_or_default(),
         })
     }
 
-    pub(super) fn holds_for(&self, release: Numbers) -> bool {
-        release.is_in(self.since, self.until)
+    pub(super) fn applies_to(&self, release: Version) -> bool {
+        release.is_in_range(self.since, self.until)
     }
 }
 
-/// Returns the minor releases of the versions in the first line.
-pub(super) fn releases() -> impl Iterator<Item = Numbers> {
+/// Returns the distinct minor releases that the table's first line lists.
+pub(super) fn releases() -> impl Iterator<Item = Version> {
     let versions = TEXT.lines().next().unwrap_or_default();
-    let versions = versions.split(' ').filter_map(Numbers::parse);
+    let versions = versions.split(' ').filter_map(Version::parse);
     let mut last = None;
-    let releases = versions.map(Numbers::without_patch);
+    let releases = versions.map(Version::without_patch);
     releases.filter(move |release| last.replace(*release) != Some(*release))
 }
 
@@ -111,33 +115,33 @@ pub(super) fn rows() -> impl Iterator<Item = KeyRow> {
 
 /// Returns the names of the keys in all releases. A name with several rows is repeated.
 pub(super) fn names(scope: &str) -> impl Iterator<Item = &'static str> {
-    let rests = TEXT
+    let after_scopes = TEXT
         .lines()
         .filter_map(move |line| line.strip_prefix(scope));
-    rests.filter_map(|rest| rest.split('\t').nth(1))
+    after_scopes.filter_map(|rest| rest.split('\t').nth(1))
 }
 
-/// The rows of one key, as the positions of their lines. Most look-ups only ask whether a key exists
-/// or is a password, so a line is parsed when it is asked for.
+/// The rows of one key, as byte offsets into [`TEXT`]. Rows are parsed on demand, because most
+/// lookups only ask whether a key exists or is a password.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Rows(&'static [u16]);
+pub(super) struct KeyRows(&'static [u16]);
 
-impl Rows {
-    pub(super) fn of(scope: &str, key: &str) -> Option<Self> {
+impl KeyRows {
+    pub(super) fn find(scope: &str, key: &str) -> Option<Self> {
         let end_of_key = scope.len().saturating_add(key.len()).saturating_add(1);
-        let is_of_key = |start: &&u16| {
-            // Most other rows have a key of another length.
+        let is_row_for_key = |start: &&u16| {
+            // Comparing the key's length first rules out most rows cheaply.
             if text_from(**start).as_bytes().get(end_of_key) != Some(&b'\t') {
                 return false;
             }
-            let behind_scope = text_from(**start).strip_prefix(scope);
-            let from_key = behind_scope.and_then(|rest| rest.strip_prefix('\t'));
+            let after_scope = text_from(**start).strip_prefix(scope);
+            let from_key = after_scope.and_then(|rest| rest.strip_prefix('\t'));
             from_key.is_some_and(|rest| rest.starts_with(key)) && !key.contains('\t')
         };
-        let slots = SLOT_LINES.get(slot_of(key.as_bytes())..)?.iter();
+        let slots = SLOT_LINES.get(hash_slot(key.as_bytes())..)?.iter();
         slots.take_while(|line| **line != 0).find_map(|line| {
             let rest = LINE_STARTS.get(usize::from(*line)..)?;
-            let starts = rest.get(..rest.iter().take_while(is_of_key).count())?;
+            let starts = rest.get(..rest.iter().take_while(is_row_for_key).count())?;
             (!starts.is_empty()).then_some(Self(starts))
         })
     }
@@ -146,15 +150,17 @@ impl Rows {
         (self.0.iter()).filter_map(|start| KeyRow::parse(text_from(*start)))
     }
 
-    /// Returns whether a row holds for a release. It reads only the columns `since` and `until`.
-    pub(super) fn has_release(self, release: Numbers) -> bool {
-        self.0.iter().any(|start| holds(text_from(*start), release))
+    /// Returns whether any row applies to a release. Parses only `since` and `until`.
+    pub(super) fn has_release(self, release: Version) -> bool {
+        self.0
+            .iter()
+            .any(|start| row_applies_to(text_from(*start), release))
     }
 
-    /// Returns the row that holds for a release, and parses no other.
-    pub(super) fn of_release(self, release: Numbers) -> Option<KeyRow> {
+    /// Returns the row that applies to a release, without fully parsing the other rows.
+    pub(super) fn for_release(self, release: Version) -> Option<KeyRow> {
         let mut texts = self.0.iter().map(|start| text_from(*start));
-        KeyRow::parse(texts.find(|text| holds(text, release))?)
+        KeyRow::parse(texts.find(|text| row_applies_to(text, release))?)
     }
 
     /// Returns the column `value_type` of each row.
@@ -167,25 +173,30 @@ impl Rows {
     }
 }
 
-/// Returns whether the row in the first line of a text holds for a release.
-fn holds(text: &str, release: Numbers) -> bool {
+/// Returns whether the row at the start of `text` applies to a release.
+fn row_applies_to(text: &str, release: Version) -> bool {
     let mut tabs = memchr_iter(b'\t', text.as_bytes());
-    let (Some(first), Some(second), Some(third)) = (tabs.nth(1), tabs.next(), tabs.next()) else {
+    let (Some(before_since), Some(before_until), Some(after_until)) =
+        (tabs.nth(1), tabs.next(), tabs.next())
+    else {
         return false;
     };
-    let between = |tab: usize, end| Numbers::parse(text.get(tab.saturating_add(1)..end)?);
-    between(first, second).is_some_and(|since| release.is_in(since, between(second, third)))
+    let between = |tab: usize, end| Version::parse(text.get(tab.saturating_add(1)..end)?);
+    between(before_since, before_until)
+        .is_some_and(|since| release.is_in_range(since, between(before_until, after_until)))
 }
 
 fn text_from(start: u16) -> &'static str {
     TEXT.get(usize::from(start)..).unwrap_or_default()
 }
 
-/// The position of each line. A check looks up each key of each node, and some dozen defaults.
+/// The byte offset of each line. Lookups must be fast: `check` looks up every key of every node,
+/// and dozens of defaults.
 static LINE_STARTS: [u16; count_lines()] = line_starts();
 
 const fn count_lines() -> usize {
-    let (mut rest, mut count) = (TEXT.as_bytes(), 0_usize);
+    let mut rest = TEXT.as_bytes();
+    let mut count = 0_usize;
     while let [byte, after @ ..] = rest {
         if *byte == b'\n' {
             count = count.saturating_add(1);
@@ -202,7 +213,9 @@ const fn count_lines() -> usize {
     reason = "it runs in the compiler, so a table that is too long fails the build"
 )]
 const fn line_starts<const LINES: usize>() -> [u16; LINES] {
-    let (mut starts, mut position, mut line) = ([0; LINES], 0_u16, 1);
+    let mut starts = [0; LINES];
+    let mut position = 0_u16;
+    let mut line = 1;
     while line < LINES {
         position += 1;
         if TEXT.as_bytes()[position as usize - 1] == b'\n' {
@@ -215,17 +228,20 @@ const fn line_starts<const LINES: usize>() -> [u16; LINES] {
 
 const SLOTS: usize = 2048;
 
-/// The number of each row's line, at the slot of its key or in the next free one. 0 marks a free slot.
-/// The rows of a key are adjacent, so a search meets the first one first.
+/// A hash table from key to line number, with linear probing. 0 marks a free slot.
+///
+/// Probing does not wrap around, hence the spare slots. Rows are inserted in order, so a probe
+/// reaches a key's first row before its other rows.
 static SLOT_LINES: [u16; SLOTS + 64] = slot_lines();
 
-/// Hashes a key, four bytes at a time. The last few bytes count only for the length.
+/// Hashes a key, four bytes at a time. Leftover bytes contribute only through the key's length.
 #[expect(clippy::as_conversions, reason = "`From` is not const")]
-const fn slot_of(mut key: &[u8]) -> usize {
+const fn hash_slot(mut key: &[u8]) -> usize {
     let mut hash = key.len();
     while let Some((word, rest)) = key.split_first_chunk() {
         let mixed = u32::from_le_bytes(*word).wrapping_mul(0x9e37_79b1) >> 16;
-        (hash, key) = (hash.wrapping_mul(31).wrapping_add(mixed as usize), rest);
+        hash = hash.wrapping_mul(31).wrapping_add(mixed as usize);
+        key = rest;
     }
     hash % SLOTS
 }
@@ -237,18 +253,20 @@ const fn slot_of(mut key: &[u8]) -> usize {
     reason = "it runs in the compiler, so a table that is too full fails the build"
 )]
 const fn slot_lines<const LENGTH: usize>() -> [u16; LENGTH] {
+    let mut slots = [0; LENGTH];
     // The first two lines are comments.
-    let (mut slots, mut line) = ([0; LENGTH], 2_u16);
+    let mut line = 2_u16;
     while (line as usize) < LINE_STARTS.len() {
-        let mut behind_scope = LINE_STARTS[line as usize] as usize;
-        while TEXT.as_bytes()[behind_scope - 1] != b'\t' {
-            behind_scope += 1;
+        let mut after_scope = LINE_STARTS[line as usize] as usize;
+        while TEXT.as_bytes()[after_scope - 1] != b'\t' {
+            after_scope += 1;
         }
-        let (from_key, mut length) = (TEXT.as_bytes().split_at(behind_scope).1, 0);
+        let from_key = TEXT.as_bytes().split_at(after_scope).1;
+        let mut length = 0;
         while from_key[length] != b'\t' {
             length += 1;
         }
-        let mut slot = slot_of(from_key.split_at(length).0);
+        let mut slot = hash_slot(from_key.split_at(length).0);
         while slots[slot] != 0 {
             slot += 1;
         }

@@ -1,11 +1,14 @@
-//! The keys, variables and fields whose values are known to be no secrets.
+//! The allowlist of configuration keys, environment variables and YAML fields.
+//!
+//! A name is *harmless* if its value is known not to be a secret, and may therefore be printed. A
+//! name is *known* if Kafka or an image defines it, even if its value is a secret.
 
 use alloc::string::String;
 
 use crate::definitions::{Key, Scope};
 
-/// The keys that Kafka reads, but that its table of keys lacks.
-const OTHER_KEYS: [&str; 8] = [
+/// Harmless keys that Kafka reads, but does not declare in its `ConfigDef`.
+const UNDECLARED_KEYS: [&str; 8] = [
     "advertised.host.name",
     "advertised.port",
     "allow.everyone.if.no.acl.found",
@@ -16,16 +19,16 @@ const OTHER_KEYS: [&str; 8] = [
     "super.users",
 ];
 
-/// The ends of the keys of plugins that name a class, or limit a config provider.
-const OF_PLUGINS: [&str; 4] = [
+/// Suffixes of harmless plugin keys, which name a class or restrict a config provider.
+const PLUGIN_KEY_SUFFIXES: [&str; 4] = [
     ".class",
     ".class.name",
     ".param.allowed.paths",
     ".param.allowlist.pattern",
 ];
 
-/// The ends of the keys whose values have the [`Form::Free`].
-const FREE: [&str; 11] = [
+/// Suffixes of keys whose values are [`Form::Free`].
+const FREE_FORM_SUFFIXES: [&str; 11] = [
     ".dir",
     ".dirs",
     ".file",
@@ -39,8 +42,8 @@ const FREE: [&str; 11] = [
     ".users",
 ];
 
-/// The variables of images that stand for no key.
-const VARIABLES: [&str; 16] = [
+/// Environment variables of container images that do not map to a configuration key.
+const HARMLESS_VARIABLES: [&str; 16] = [
     "CLUSTER_ID",
     "HOSTNAME",
     "JMX_PORT",
@@ -59,8 +62,8 @@ const VARIABLES: [&str; 16] = [
     "POD_NAMESPACE",
 ];
 
-/// The fields of compose files and manifests.
-const FIELDS: [&str; 41] = [
+/// Fields of Compose files and Kubernetes manifests.
+const HARMLESS_FIELDS: [&str; 41] = [
     "aliases",
     "apiVersion",
     "claimName",
@@ -104,8 +107,8 @@ const FIELDS: [&str; 41] = [
     "volumes",
 ];
 
-/// The last words of the names that users give to passwords.
-const OF_PASSWORDS: [&str; 9] = [
+/// A name that ends in one of these words is assumed to hold a secret.
+const SECRET_WORDS: [&str; 9] = [
     "credentials",
     "key",
     "license",
@@ -117,24 +120,25 @@ const OF_PASSWORDS: [&str; 9] = [
     "token",
 ];
 
-/// What a sound value of a harmless key looks like.
+/// The syntax of a harmless key's valid values. Text that does not fit may belong to another key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Form {
-    /// Numbers, words, classes and addresses, with commas between them.
+    /// Comma-separated numbers, words, class names or addresses.
     Plain,
-    /// A path, a principal or a pattern, which may have `=` and blanks.
+    /// A path, a principal or a pattern, which may contain `=` and spaces.
     Free,
 }
 
 impl Form {
-    /// Returns `None` unless a key is known, and no password in any release of Kafka.
+    /// Returns the syntax of a key's value, or `None` if the key is not on the allowlist or is a
+    /// password in any Kafka release.
     pub fn of_key(name: &str) -> Option<Self> {
-        let has_end = |ends: &[&str]| ends.iter().any(|end| name.ends_with(end));
-        let is_harmless = match kafkas_key(name) {
+        let has_suffix = |suffixes: &[&str]| suffixes.iter().any(|suffix| name.ends_with(suffix));
+        let is_harmless = match find_kafka_key(name) {
             Some(key) => !key.is_secret(),
-            None => OTHER_KEYS.contains(&name) || has_end(&OF_PLUGINS),
+            None => UNDECLARED_KEYS.contains(&name) || has_suffix(&PLUGIN_KEY_SUFFIXES),
         };
-        let form = if has_end(&FREE) {
+        let form = if has_suffix(&FREE_FORM_SUFFIXES) {
             Self::Free
         } else {
             Self::Plain
@@ -143,23 +147,25 @@ impl Form {
     }
 }
 
+/// Returns whether a character can be part of a key or variable name.
 pub const fn is_of_name(character: char) -> bool {
     character.is_ascii_alphanumeric() || matches!(character, '.' | '_' | '-')
 }
 
-/// Finds a key, also in `listener.name.LISTENER.[MECHANISM.]KEY`.
-fn kafkas_key(name: &str) -> Option<Key> {
-    let Some(of_listener) = name.strip_prefix("listener.name.") else {
+/// Looks up a broker or topic key. Also accepts `listener.name.LISTENER.[MECHANISM.]KEY`.
+fn find_kafka_key(name: &str) -> Option<Key> {
+    let Some(listener_and_key) = name.strip_prefix("listener.name.") else {
         return Key::find(Scope::Broker, name).or_else(|| Key::find(Scope::Topic, name));
     };
-    // The name of a listener may have dots, as it has after an image has replaced its underscores.
-    let dots = of_listener.match_indices('.').take(8);
-    let mut ends = dots.filter_map(|(position, _)| of_listener.get(position..)?.strip_prefix('.'));
-    ends.find_map(|end| Key::find(Scope::Broker, end))
+    // The listener name may contain dots, because images turn its underscores into dots.
+    let dots = listener_and_key.match_indices('.').take(8);
+    let mut suffixes =
+        dots.filter_map(|(position, _)| listener_and_key.get(position..)?.strip_prefix('.'));
+    suffixes.find_map(|suffix| Key::find(Scope::Broker, suffix))
 }
 
-/// Returns the key that a name is, or that the images make of it.
-fn key_of(name: &str) -> String {
+/// Converts a variable such as `KAFKA_NODE_ID` to its key. Returns any other name unchanged.
+fn to_key(name: &str) -> String {
     let prefixed = name
         .strip_prefix("KAFKA_CFG_")
         .or(name.strip_prefix("KAFKA_"));
@@ -169,41 +175,47 @@ fn key_of(name: &str) -> String {
     }
 }
 
-/// Returns whether the value of a key or a variable is known to be no secret.
+/// Returns whether the value of a key or variable is safe to print.
 pub fn is_harmless(name: &str) -> bool {
-    VARIABLES.contains(&name) || is_harmless_key(&key_of(name))
+    HARMLESS_VARIABLES.contains(&name) || is_harmless_key(&to_key(name))
 }
 
-/// Returns the same for a key.
+/// Returns whether the value of a key is safe to print.
 pub(crate) fn is_harmless_key(key: &str) -> bool {
-    // The rules compare a URL, but its query may have a token.
+    // URL keys have a syntax because rules compare their values, but a query string may hold a
+    // token.
     Form::of_key(key).is_some() && !key.contains(".url")
 }
 
-/// Returns whether a name is that of a key, or of its variable, whatever its value is. The keys of
-/// plugins do not count: only their ends are known, and a secret may be joined to the front.
+/// Returns whether a name is a known key or variable, so that the name itself is safe to print.
+///
+/// Plugin keys do not count: only their suffixes are known, and the part before may be a secret.
 pub fn is_known(name: &str) -> bool {
-    let key = key_of(name);
-    VARIABLES.contains(&name) || OTHER_KEYS.contains(&key.as_str()) || kafkas_key(&key).is_some()
+    let key = to_key(name);
+    HARMLESS_VARIABLES.contains(&name)
+        || UNDECLARED_KEYS.contains(&key.as_str())
+        || find_kafka_key(&key).is_some()
 }
 
+/// Returns whether the value of a Compose or Kubernetes field is safe to print.
 pub fn is_harmless_field(name: &str) -> bool {
-    FIELDS.contains(&name)
+    HARMLESS_FIELDS.contains(&name)
 }
 
-/// Returns whether a subject is a key or a variable whose value is not shown. A harmless field, a flag
-/// and a phrase are none.
+/// Returns whether `subject` is a key or variable whose value must be hidden. Returns false for
+/// harmless fields, flags and phrases.
 pub fn is_unknown_setting(subject: &str) -> bool {
     let is_name = !subject.starts_with('-') && subject.chars().all(is_of_name);
     is_name && !is_harmless(subject) && !is_harmless_field(subject)
 }
 
-/// Returns whether a name is meant for a password. A value is not shown just because this is false.
+/// Returns whether a name suggests a secret. False does not mean that the value is safe to print:
+/// use [`is_harmless`] for that.
 pub fn is_name_of_secret(name: &str) -> bool {
     let lower = name.to_ascii_lowercase();
     let last_word = lower.rsplit(['.', '_', '-']).next().unwrap_or_default();
-    OF_PASSWORDS.contains(&last_word)
+    SECRET_WORDS.contains(&last_word)
         || lower.ends_with("jaas.config")
         || lower.ends_with("jaas_config")
-        || kafkas_key(&key_of(name)).is_some_and(|key| key.is_secret())
+        || find_kafka_key(&to_key(name)).is_some_and(|key| key.is_secret())
 }

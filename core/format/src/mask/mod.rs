@@ -1,15 +1,17 @@
-//! Decides which text of a file is shown: only what is known to be no secret.
+//! Keeps secrets in input files out of the output. A value is printed only if it is on the
+//! allowlist in [`known`].
 //!
-//! | text | passes through | is shown |
+//! | text | masked by | what is printed |
 //! |---|---|---|
-//! | the value of a key | [`Secret`], which cannot be displayed, and `Redaction` | if `known` has the key, and up to a comment or the value of any other key in it |
-//! | any other text in a message | [`Masked`] | up to the value of a key that `known` lacks |
-//! | the arguments in a file of flags | `masked_arguments` | if they are flags, or values of known ones |
-//! | the lines of a file | `masked_lines` | likewise |
-//! | a line of Kafka's log | `masked_log_line` | without what it quotes, and only its known names if it speaks of a secret |
-//! | a message that depends on a Secret of Kubernetes | [`Quoting`] | without what it quotes |
+//! | a key's value | [`Secret`], `Redaction` | an allowlisted value, cut as [`value`] describes |
+//! | other text in a message | [`Masked`] | the part before the value of an unlisted key |
+//! | a file of flags | `masked_arguments` | flag names, and the values of allowlisted flags |
+//! | source lines | `masked_lines` | names, and allowlisted values |
+//! | a line of Kafka's log | `masked_log_line` | the unquoted parts |
+//! | a log line about a secret | `masked_log_line` | only known names |
+//! | a message based on a Kubernetes Secret | [`Quoting`] | the parts that come from no file |
 //!
-//! Rules read the real value. Only their messages are masked.
+//! Rules see the real value. Only their messages are masked.
 
 pub mod known;
 mod quoting;
@@ -28,37 +30,41 @@ pub(crate) use known::is_harmless_key;
 pub use known::{is_name_of_secret, is_unknown_setting};
 pub use quoting::{Quoted, Quoting};
 
-/// The text in the place of what is not shown. It does not tell the length.
+/// The replacement for hidden text. It does not reveal the text's length.
 pub const HIDDEN: &str = "***";
 
-/// A value as it was written. Any value may be a secret: after a stray backslash or a forgotten dash,
-/// it has the next line in it.
+/// A raw configuration value, which cannot be displayed.
+///
+/// Any value may contain a secret: after a stray backslash or a missing YAML list dash, it includes
+/// the next line.
 #[derive(Clone, derive_more::Debug)]
 #[debug("{HIDDEN}")]
 pub struct Secret(Zeroizing<String>);
 
 impl Secret {
+    /// Wraps a value.
     pub const fn new(text: Zeroizing<String>) -> Self {
         Self(text)
     }
 
-    /// Returns the text for a file or a parser. It must not get into a message.
+    /// Returns the text, to parse it or write it to a file. Never put it in a message.
     pub fn reveal(&self) -> &str {
         &self.0
     }
 }
 
-/// Returns whether a text has the value of a key in it that is not known to be harmless.
+/// Returns whether a text contains a possible secret: see [`value::secret_suffix`].
 pub fn has_secret(text: &str) -> bool {
-    value::foreign_part(text, Form::Free).is_some()
+    value::secret_suffix(text, Form::Free).is_some()
 }
 
-/// Returns a text up to such a value, or up to a comment. Nothing shows where that ends.
+/// Hides everything from the first possible secret or comment onwards, because the end of a secret
+/// cannot be recognised.
 pub fn masked(text: &str) -> Cow<'_, str> {
     value::shown(text, Form::Free)
 }
 
-/// Text of a file in a message: without secrets, and escaped like [`Shown`].
+/// Displays text from an input file with secrets hidden, and escaped like [`Shown`].
 #[derive(Clone, Copy, derive_more::Debug)]
 #[debug("{self}")]
 pub struct Masked<'a>(pub &'a str);

@@ -1,4 +1,4 @@
-//! A message that knows which of its parts come from a file.
+//! Marks the parts of a message that quote an input file, so that they can be hidden later.
 
 use alloc::string::String;
 use core::fmt;
@@ -6,10 +6,11 @@ use core::fmt;
 use super::HIDDEN;
 use super::known::is_known;
 
-/// The mark before and after a quoted part. Text of a file is escaped, so it has none.
+/// The delimiter around a quoted part. Escaping removes control characters, so input cannot contain
+/// it.
 const MARK: char = '\u{1}';
 
-/// A part of a message that comes from a file, or is derived from one. It must be escaped.
+/// A part of a message that is taken or derived from an input file. The caller must escape it.
 #[derive(derive_more::Debug)]
 #[debug("Quoted {{ .. }}")]
 pub struct Quoted<T>(pub T);
@@ -20,8 +21,8 @@ impl<T: fmt::Display> fmt::Display for Quoted<T> {
     }
 }
 
-/// A message in which each [`Quoted`] part is marked. It is displayed with the marks, so that another
-/// message can take it in.
+/// A message in which each [`Quoted`] part is marked. `Display` keeps the marks, so that the
+/// message can be embedded in another one.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
 pub struct Quoting(String);
 
@@ -30,6 +31,7 @@ impl Quoting {
         Self(marked)
     }
 
+    /// Returns the whole message, without the marks.
     pub fn text(&self) -> String {
         self.0.replace(MARK, "")
     }
@@ -39,8 +41,8 @@ impl Quoting {
     pub fn map_values(&self, replace: impl Fn(&str) -> String) -> Self {
         let mut marked = String::new();
         let mut parts = self.0.split(MARK);
-        while let Some(words) = parts.next() {
-            marked.push_str(words);
+        while let Some(unquoted) = parts.next() {
+            marked.push_str(unquoted);
             if let Some(quoted) = parts.next() {
                 marked.push(MARK);
                 marked.push_str(&replace(quoted));
@@ -50,9 +52,11 @@ impl Quoting {
         Self(marked)
     }
 
-    /// Returns the message without its quoted parts. The names of keys stay, and what `is_public`.
+    /// Returns the message with its quoted parts hidden, except for known key names and the parts
+    /// that `is_public` accepts.
     pub fn without_values(&self, is_public: impl Fn(&str) -> bool) -> String {
-        let (mut text, mut is_quoted) = (String::new(), false);
+        let mut text = String::new();
+        let mut is_quoted = false;
         for part in self.0.split(MARK) {
             let is_shown = !is_quoted || is_known(part) || is_public(part);
             text.push_str(if is_shown { part } else { HIDDEN });

@@ -1,4 +1,4 @@
-//! The characters that get into a value unseen, and their names.
+//! Recognises quotes and invisible characters, and names them for messages.
 
 use core::fmt;
 
@@ -31,7 +31,7 @@ impl fmt::Display for NamedCharacter {
     }
 }
 
-/// Returns whether a character has Unicode's `Quotation_Mark` property, or is used as if it had.
+/// Returns whether a character is a quotation mark, or is often used as one.
 pub(super) const fn is_quote(character: char) -> bool {
     matches!(
         character,

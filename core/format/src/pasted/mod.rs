@@ -1,8 +1,8 @@
-//! Finds what pasting, saving or templating has left in a value: surrounding quotes, invisible
-//! characters, and references that nothing has expanded. Kafka stores all of these as they are.
+//! Detects artifacts of pasting, editors and templating in a value: surrounding quotes, invisible
+//! characters and unexpanded variables. Kafka would store them as part of the value.
 //!
-//! No result holds more of the value than one quote or invisible character, so a password can be
-//! checked too.
+//! A result reveals at most one quote or invisible character of the value, so it is safe to check
+//! passwords.
 
 mod characters;
 mod templates;
@@ -16,10 +16,10 @@ use alloc::vec::Vec;
 pub use characters::NamedCharacter;
 use characters::is_quote;
 
-/// What jq, Python, JavaScript and Go templates print for a missing value.
+/// The texts that jq, Python, JavaScript and Go templates print for a missing value.
 const MISSING_VALUES: [&str; 5] = ["null", "None", "undefined", "<nil>", "<no value>"];
 
-/// The kind of a value. It decides which characters the user may have meant.
+/// The kind of value, which decides what characters may be intentional.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Field {
     /// An id, a host, a user, or a part of an ACL.
@@ -29,7 +29,8 @@ pub enum Field {
     Password,
 }
 
-/// Something in a value that its author has not meant. The text fits after the value's name.
+/// A probably unintended part of a value. Its text completes a sentence that begins with the
+/// value's name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
 pub enum Artifact {
     #[display("looks like an unexpanded variable or template")]
@@ -62,7 +63,7 @@ pub fn find(text: &str, field: Field) -> Option<Artifact> {
     if let Some(quote) = surrounding_quote(&text, field) {
         return Some(Artifact::Quote(NamedCharacter(quote)));
     }
-    // A password keeps such a space only if the user has put it in double quotes.
+    // A password only keeps surrounding spaces if the user quoted it, so they are intentional.
     let has_space = text.starts_with(' ') || text.ends_with(' ');
     (has_space && field != Field::Password).then_some(Artifact::Space)
 }
@@ -80,7 +81,10 @@ pub fn as_saved(text: &str) -> Cow<'_, str> {
     if text.is_ascii() {
         return text.into();
     }
-    let bytes: Option<Vec<u8>> = text.chars().map(|one| u8::try_from(one).ok()).collect();
+    let bytes: Option<Vec<u8>> = text
+        .chars()
+        .map(|character| u8::try_from(character).ok())
+        .collect();
     let decoded = bytes.and_then(|bytes| String::from_utf8(bytes).ok());
     decoded.map_or(text.into(), Cow::Owned)
 }
@@ -88,7 +92,8 @@ pub fn as_saved(text: &str) -> Cow<'_, str> {
 fn surrounding_quote(text: &str, field: Field) -> Option<char> {
     match field {
         Field::Name => opening_quote(text).or_else(|| closing_quote(text)),
-        // A variable with quotes may have supplied one component. A name may end in an apostrophe.
+        // A quoted variable may have supplied a single component. A trailing apostrophe can be part
+        // of a directory name.
         Field::Path => opening_quote(text)
             .or_else(|| closing_quote(text).filter(|quote| *quote != '\''))
             .or_else(|| text.split('/').find_map(enclosing_quote)),
@@ -104,7 +109,7 @@ fn enclosing_quote(text: &str) -> Option<char> {
     (opening == closing || !opening.is_ascii()).then_some(opening)
 }
 
-/// A quote may be escaped for a shell or for JSON.
+/// Returns the leading quote, even if it is backslash-escaped for a shell or JSON.
 fn opening_quote(text: &str) -> Option<char> {
     let first = text.trim_start_matches('\\').chars().next();
     first.filter(|character| is_quote(*character))

@@ -1,4 +1,4 @@
-//! Recognises references that no shell, Kubernetes or template engine has expanded.
+//! Recognises unexpanded references of shells, Kubernetes and template engines, such as `${ID}`.
 
 use super::Field;
 
@@ -13,7 +13,7 @@ const fn delimiters(open: &'static str, close: &'static str) -> Delimiters {
     Delimiters { open, close }
 }
 
-/// Delimiters around any expression, which are unlikely to occur in a generated password.
+/// Expression delimiters that are unlikely to occur by chance in a generated password.
 const DISTINCTIVE: [Delimiters; 5] = [
     // Kubernetes, Azure Pipelines, and command substitution
     delimiters("$(", ")"),
@@ -26,7 +26,7 @@ const DISTINCTIVE: [Delimiters; 5] = [
     delimiters("<%", "%>"),
 ];
 
-/// Further delimiters around any expression.
+/// Expression delimiters that may occur by chance in a generated password.
 const LESS_DISTINCTIVE: [Delimiters; 4] = [
     // Hiera
     delimiters("%{", "}"),
@@ -39,7 +39,7 @@ const LESS_DISTINCTIVE: [Delimiters; 4] = [
 ];
 
 /// Delimiters around the name of a placeholder. They also occur in ordinary values.
-const AROUND_NAMES: [Delimiters; 4] = [
+const PLACEHOLDER_DELIMITERS: [Delimiters; 4] = [
     // cmd.exe
     delimiters("%", "%"),
     // Autoconf, CMake, Maven
@@ -52,38 +52,42 @@ const AROUND_NAMES: [Delimiters; 4] = [
 
 pub(super) fn has_reference(text: &str, field: Field) -> bool {
     match field {
-        Field::Name => in_name(text),
+        Field::Name => name_has_reference(text),
         // Only a shell expands a leading `~`.
-        Field::Path => text.starts_with('~') || in_name(text),
-        Field::Password => in_password(text),
+        Field::Path => text.starts_with('~') || name_has_reference(text),
+        Field::Password => password_has_reference(text),
     }
 }
 
-fn in_name(text: &str) -> bool {
+fn name_has_reference(text: &str) -> bool {
     let mut after_dollars = text.split('$').skip(1);
-    let has = |pair: &Delimiters| pair.contents(text).any(is_expression);
+    let has_expression = |pair: &Delimiters| pair.contents(text).any(is_expression);
     // A shorter name may be a percent-encoded character, or an abbreviation.
     let has_placeholder = |pair: &Delimiters| {
         pair.contents(text)
             .any(|name| is_upper_case_name(name) && name.len() > 3)
     };
     after_dollars.any(|rest| rest.starts_with(starts_identifier))
-        || DISTINCTIVE.iter().chain(&LESS_DISTINCTIVE).any(has)
-        || AROUND_NAMES.iter().any(has_placeholder)
+        || DISTINCTIVE
+            .iter()
+            .chain(&LESS_DISTINCTIVE)
+            .any(has_expression)
+        || PLACEHOLDER_DELIMITERS.iter().any(has_placeholder)
         || text.split('/').any(is_documentation_placeholder)
         || is_backquoted(text)
 }
 
 /// Real passwords often contain `$` and brackets, so most forms count only as the whole password.
-fn in_password(password: &str) -> bool {
+fn password_has_reference(password: &str) -> bool {
     let is_variable =
         |name: &str| is_identifier(name) && name.contains('_') || is_upper_case_name(name);
-    let has = |pair: &Delimiters| pair.contents(password).any(is_expression);
-    let is_all = |pair: &Delimiters| pair.enclosed(password).is_some_and(is_expression);
+    let has_expression = |pair: &Delimiters| pair.contents(password).any(is_expression);
+    let is_whole_expression =
+        |pair: &Delimiters| pair.enclosed(password).is_some_and(is_expression);
     let is_placeholder = |pair: &Delimiters| pair.enclosed(password).is_some_and(is_variable);
-    DISTINCTIVE.iter().any(has)
-        || LESS_DISTINCTIVE.iter().any(is_all)
-        || AROUND_NAMES.iter().any(is_placeholder)
+    DISTINCTIVE.iter().any(has_expression)
+        || LESS_DISTINCTIVE.iter().any(is_whole_expression)
+        || PLACEHOLDER_DELIMITERS.iter().any(is_placeholder)
         || is_documentation_placeholder(password)
         || is_backquoted(password)
         || password.strip_prefix('$').is_some_and(is_variable)
@@ -101,7 +105,7 @@ impl Delimiters {
         after_openings.filter_map(move |rest| Some(rest.split_once(self.close)?.0))
     }
 
-    /// Returns the content of a text that is one reference.
+    /// Returns the text between the delimiters, if they enclose all of `text`.
     fn enclosed(self, text: &str) -> Option<&str> {
         text.strip_prefix(self.open)?.strip_suffix(self.close)
     }
@@ -109,10 +113,10 @@ impl Delimiters {
 
 /// Returns whether a text is like `<cluster-id>` or `<your password>`.
 fn is_documentation_placeholder(text: &str) -> bool {
-    let is_of_words =
+    let is_phrase_char =
         |character: char| character.is_ascii_alphabetic() || " -_".contains(character);
     let content = delimiters("<", ">").enclosed(text);
-    content.is_some_and(|words| is_expression(words) && words.chars().all(is_of_words))
+    content.is_some_and(|words| is_expression(words) && words.chars().all(is_phrase_char))
 }
 
 fn is_backquoted(text: &str) -> bool {
@@ -120,7 +124,7 @@ fn is_backquoted(text: &str) -> bool {
     content.is_some_and(is_expression)
 }
 
-/// Returns whether the content of a reference begins like a variable, a command or a template field.
+/// Returns whether a reference's content begins like a variable, command or template field.
 fn is_expression(content: &str) -> bool {
     content
         .trim_start_matches([' ', '.', '/', '-', '<', '=', '@', '$', ':'])

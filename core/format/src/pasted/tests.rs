@@ -1,3 +1,5 @@
+//! Tests that artifacts are found, and that legitimate names, paths and passwords pass.
+
 use alloc::format;
 use alloc::string::ToString as _;
 
@@ -88,11 +90,11 @@ fn names_an_invisible_character_in_any_place() {
 }
 
 #[test]
-fn names_the_saved_character_in_a_value_that_java_has_read() {
-    let read = |text: &str| text.bytes().map(char::from).collect::<String>();
-    let found = find(&read("/data\u{200b}"), Field::Path);
+fn names_the_original_character_after_latin_1_decoding() {
+    let as_latin_1 = |text: &str| text.bytes().map(char::from).collect::<String>();
+    let found = find(&as_latin_1("/data\u{200b}"), Field::Path);
     assert_eq!(found, Some(Artifact::Invisible(NamedCharacter('\u{200b}'))));
-    assert_eq!(find(&read("/data/日本"), Field::Path), None);
+    assert_eq!(find(&as_latin_1("/data/日本"), Field::Path), None);
 }
 
 #[test]
@@ -140,7 +142,7 @@ fn accepts_ordinary_names() {
 }
 
 #[test]
-fn tells_paths_with_references_from_literal_paths() {
+fn distinguishes_templated_paths_from_literal_paths() {
     for path in [
         "~",
         "~/kafka",

@@ -33,7 +33,7 @@ impl Display for Value<'_> {
 }
 
 impl Value<'_> {
-    /// Compares a number with a bound. An empty bound, and `NaN`, have no order.
+    /// Compares a number with a bound. Returns `None` for an empty bound, `NaN` or a non-number.
     fn compare(&self, bound: &str) -> Option<Ordering> {
         match self {
             Self::Integer(number) => Some(number.cmp(&bound.parse().ok()?)),
@@ -58,22 +58,22 @@ impl Value<'_> {
     }
 }
 
-/// The forms of Kafka's messages.
+/// The reason why a value is invalid. Each variant has its own message template in Kafka.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(super) enum Fault {
-    Value { value: String, why: String },
+pub(super) enum Violation {
+    Value { value: String, reason: String },
     Version(String),
     List(String),
 }
 
-impl Fault {
-    pub(super) fn of(value: impl Display, why: String) -> Self {
+impl Violation {
+    pub(super) fn invalid_value(value: impl Display, reason: String) -> Self {
         let value = value.to_string();
-        Self::Value { value, why }
+        Self::Value { value, reason }
     }
 }
 
-/// Allowed words, with commas between them. They are displayed with a blank behind each comma.
+/// A comma-separated list of allowed words. `Display` adds a space after each comma.
 #[derive(Debug, Clone, Copy, derive_more::Display)]
 #[display("{}", _0.replace(',', ", "))]
 pub(super) struct Words(&'static str);
@@ -83,30 +83,35 @@ impl Words {
         self.0.split(',').any(|word| word == text)
     }
 
-    fn require(self, text: &str) -> Result<(), Fault> {
+    fn require(self, text: &str) -> Result<(), Violation> {
         if self.contains(text) {
             return Ok(());
         }
-        Err(Fault::of(text, format!("String must be one of: {self}")))
+        Err(Violation::invalid_value(
+            text,
+            format!("String must be one of: {self}"),
+        ))
     }
 }
 
-/// A validator. `tests/kafka/java/Definitions.java` gives each of Kafka's its name in the table.
+/// One of Kafka's validators. `tests/kafka/java/Definitions.java` assigns the names that they have
+/// in `table.tsv`.
 #[derive(Debug, Clone, Copy)]
-pub(super) enum Check {
+pub(super) enum Validator {
     Any,
-    /// `Range`. A bound that is missing is empty.
+    /// `Range`. An empty bound means no limit.
     Range {
-        least: &'static str,
-        most: &'static str,
+        min: &'static str,
+        max: &'static str,
     },
-    /// The levels of gzip (`CompressionType.levelValidator`).
+    /// A range, or one special value: gzip levels (`CompressionType.levelValidator`).
     RangeOr {
-        least: &'static str,
-        most: &'static str,
-        other: &'static str,
+        min: &'static str,
+        max: &'static str,
+        special: &'static str,
     },
-    /// The sizes of thread pools in `RemoteLogManagerConfig` of Kafka 3.9.
+    /// A positive number, or one special value: thread pool sizes in Kafka 3.9's
+    /// `RemoteLogManagerConfig`.
     PositiveOr(&'static str),
     /// `ValidString`.
     Word(Words),
@@ -116,7 +121,7 @@ pub(super) enum Check {
     NotEmpty,
     /// `ValidList` before Kafka 4.2.
     Words(Words),
-    /// `ValidList` from Kafka 4.2 on. Without words, each item is allowed that is not empty.
+    /// `ValidList` since Kafka 4.2. If `words` is empty, any non-empty item is allowed.
     Items {
         words: Words,
         may_be_empty: bool,
@@ -127,20 +132,21 @@ pub(super) enum Check {
     Version(Words),
 }
 
-impl Check {
-    pub(super) fn named(name: &str, arguments: &'static str) -> Option<Self> {
-        let (words, mut bounds) = (Words(arguments), arguments.split(','));
+impl Validator {
+    pub(super) fn from_name(name: &str, arguments: &'static str) -> Option<Self> {
+        let words = Words(arguments);
+        let mut bounds = arguments.split(',');
         Some(match name {
-            // The voters and the bootstrap servers have their parsers in `krabka-format-check`.
+            // `krabka-format-check` validates the voters and bootstrap servers itself.
             "any" | "quorum" => Self::Any,
             "range" => Self::Range {
-                least: bounds.next()?,
-                most: bounds.next()?,
+                min: bounds.next()?,
+                max: bounds.next()?,
             },
             "range-or" => Self::RangeOr {
-                least: bounds.next()?,
-                most: bounds.next()?,
-                other: bounds.next()?,
+                min: bounds.next()?,
+                max: bounds.next()?,
+                special: bounds.next()?,
             },
             "positive-or" => Self::PositiveOr(arguments),
             "word" => Self::Word(words),
@@ -157,9 +163,9 @@ impl Check {
         })
     }
 
-    pub(super) fn apply(self, key: &str, value: &Value<'_>) -> Result<(), Fault> {
+    pub(super) fn validate(self, key: &str, value: &Value<'_>) -> Result<(), Violation> {
         let text = value.to_string();
-        let why = match self {
+        let reason = match self {
             Self::Word(words) => return words.require(&text),
             Self::Words(words) => {
                 return value
@@ -173,57 +179,57 @@ impl Check {
             } => {
                 return check_items(value.items(), words, may_be_empty);
             }
-            Self::Range { least, .. } if value.is_below(least) => {
-                format!("Value must be at least {least}")
+            Self::Range { min, .. } if value.is_below(min) => {
+                format!("Value must be at least {min}")
             }
-            Self::Range { most, .. } if value.is_above(most) => {
-                format!("Value must be no more than {most}")
+            Self::Range { max, .. } if value.is_above(max) => {
+                format!("Value must be no more than {max}")
             }
-            Self::RangeOr { least, most, other }
-                if text != other && (value.is_below(least) || value.is_above(most)) =>
+            Self::RangeOr { min, max, special }
+                if text != special && (value.is_below(min) || value.is_above(max)) =>
             {
-                format!("Value must be between {least} and {most} or equal to {other}")
+                format!("Value must be between {min} and {max} or equal to {special}")
             }
-            Self::PositiveOr(other) if text != other && value.is_below("1") => {
-                format!("Value can be {other} or greater than 0")
+            Self::PositiveOr(special) if text != special && value.is_below("1") => {
+                format!("Value can be {special} or greater than 0")
             }
             Self::WordInAnyCase(words) if !words.contains(&text.to_uppercase()) => {
                 format!("String must be one of (case insensitive): {words}")
             }
             Self::NotEmpty if text.is_empty() => "String must be non-empty".into(),
-            Self::Replicas if !are_replicas(value.items()) => format!(
+            Self::Replicas if !is_replica_list(value.items()) => format!(
                 "{key} must be the literal '*' or a list of replicas in the following format: \
                  [partitionId]:[brokerId],[partitionId]:[brokerId],..."
             ),
             Self::Version(versions) if !versions.contains(&version_name(&text)) => {
-                return Err(Fault::Version(text));
+                return Err(Violation::Version(text));
             }
             _ => return Ok(()),
         };
-        Err(Fault::of(text, why))
+        Err(Violation::invalid_value(text, reason))
     }
 }
 
-fn check_items(items: &[&str], words: Words, may_be_empty: bool) -> Result<(), Fault> {
-    let is_free = words.0.is_empty();
+fn check_items(items: &[&str], words: Words, may_be_empty: bool) -> Result<(), Violation> {
+    let allows_any_word = words.0.is_empty();
     if items.is_empty() && !may_be_empty {
-        let valid = if is_free {
+        let valid = if allows_any_word {
             "any non-empty value".into()
         } else {
             format!("[{words}]")
         };
-        return Err(Fault::List(format!(
+        return Err(Violation::List(format!(
             "must not be empty. Valid values include: {valid}"
         )));
     }
     items.iter().try_for_each(|item| match *item {
-        "" => Err(Fault::List("values must not be empty.".into())),
-        _ if is_free => Ok(()),
+        "" => Err(Violation::List("values must not be empty.".into())),
+        _ if allows_any_word => Ok(()),
         item => words.require(item),
     })
 }
 
-fn are_replicas(items: &[&str]) -> bool {
+fn is_replica_list(items: &[&str]) -> bool {
     let is_number = |text: &str| !text.is_empty() && text.bytes().all(|byte| byte.is_ascii_digit());
     let is_replica = |item: &&str| match item.split_once(':') {
         Some((partition, broker)) => is_number(partition) && is_number(broker),
@@ -232,12 +238,12 @@ fn are_replicas(items: &[&str]) -> bool {
     items.iter().all(is_replica) || items.concat() == "*"
 }
 
-/// Drops the number of the patch: `2.8.1` is `2.8`, and `0.10.2.1` is `0.10.2`
+/// Drops the patch number: `2.8.1` becomes `2.8`, and `0.10.2.1` becomes `0.10.2`
 /// (`MetadataVersion.fromVersionString`).
 fn version_name(text: &str) -> String {
-    let kept = if text.starts_with("0.") { 3 } else { 2 };
+    let significant_parts = if text.starts_with("0.") { 3 } else { 2 };
     let parts: Vec<&str> = text.trim_end_matches('.').split('.').collect();
-    match parts.split_at_checked(kept) {
+    match parts.split_at_checked(significant_parts) {
         Some((name, [_, ..])) => name.join("."),
         _ => text.into(),
     }
