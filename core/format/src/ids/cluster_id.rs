@@ -8,8 +8,8 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 use thiserror::Error;
 
-use super::given::{self, NotAnId};
-use super::slip::Slip;
+use super::argument::{self, NotAnId};
+use super::mistake::Mistake;
 use super::uuid::Uuid;
 use crate::shown::looks_like_a_credential;
 
@@ -23,7 +23,7 @@ use crate::shown::looks_like_a_credential;
 #[serde(transparent)]
 pub struct ClusterId(pub Uuid);
 
-/// A text on the command line that is not a cluster id.
+/// A command-line value that is not a valid cluster id.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 #[error("invalid cluster id: {0}")]
 pub struct InvalidClusterId(#[from] pub NotAnId);
@@ -35,11 +35,12 @@ impl ClusterId {
     ///
     /// [`InvalidClusterId`] when the text has neither form.
     pub fn parse_given(text: &str) -> Result<Self, InvalidClusterId> {
-        Ok(Self(given::parse(text)?))
+        Ok(Self(argument::parse(text)?))
     }
 
-    /// Returns the id that a text spells. Any other text gets the beginning of its SHA-256, so that
-    /// different texts are different clusters. No file and no message has such bytes.
+    /// Converts any text to an id, for comparisons. A text that is not a valid id maps to the first
+    /// 16 bytes of its SHA-256, so different texts stay different clusters. That digest never
+    /// appears in a file or a message.
     pub(crate) fn of_text(text: &str) -> Self {
         Self::parse_given(text).unwrap_or_else(|_| {
             let digest = Sha256::digest(text);
@@ -59,18 +60,18 @@ impl FromStr for ClusterId {
     }
 }
 
-/// A cluster id, with the text in which it was given. Nodes of Apache Kafka compare the
-/// text, so for them, two spellings of the same id are two different clusters.
+/// A cluster id, with the text that the user gave. Apache Kafka compares the text, so it treats two
+/// spellings of one id as different clusters.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct GivenClusterId {
-    /// The id. For a text that spells no id, this is a digest of the text.
+    /// The id, or a digest of the text if the text is not a valid id.
     pub id: ClusterId,
     /// The text as it was given.
     pub text: String,
 }
 
 impl GivenClusterId {
-    /// Takes any text, as `kafka-storage` does.
+    /// Accepts any text, as `kafka-storage` does.
     #[doc(hidden)]
     pub fn as_typed(text: &str) -> Self {
         Self {
@@ -95,16 +96,16 @@ impl GivenClusterId {
     ///
     /// # Errors
     ///
-    /// [`InvalidClusterId`] for a text that is an accident: it is blank, a variable that nothing
-    /// expanded, a flag or a credential. Also for characters other than printable ASCII, since
+    /// [`InvalidClusterId`] if the text is probably a mistake: it is blank, an unexpanded variable,
+    /// a flag or a credential. Characters other than printable ASCII are also refused, because
     /// Kafka writes them in one encoding and reads them in another.
     pub fn parse_for_kafka(text: &str) -> Result<Self, InvalidClusterId> {
-        let is_accident = text.trim().is_empty()
+        let is_likely_mistake = text.trim().is_empty()
             || text.starts_with('-')
-            || text.contains(|one| !matches!(one, ' '..='~'))
-            || Slip::of(text) == Some(Slip::NotExpanded)
+            || text.contains(|character| !matches!(character, ' '..='~'))
+            || Mistake::detect(text) == Some(Mistake::NotExpanded)
             || looks_like_a_credential(text);
-        if is_accident {
+        if is_likely_mistake {
             return Self::parse(text);
         }
         Ok(Self {
@@ -113,8 +114,8 @@ impl GivenClusterId {
         })
     }
 
-    /// Returns why the text spells no id, if [`parse_for_kafka`](Self::parse_for_kafka) took it as
-    /// mere text.
+    /// Returns the parse error of a free-form id such as `my-cluster`, which
+    /// [`parse_for_kafka`](Self::parse_for_kafka) accepts. Returns `None` for a valid id.
     pub(crate) fn as_mere_text(&self) -> Option<InvalidClusterId> {
         let error = ClusterId::parse_given(&self.text).err()?;
         (self.id == ClusterId::of_text(&self.text)).then_some(error)

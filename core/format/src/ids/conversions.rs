@@ -1,4 +1,5 @@
-//! The ids as the crate `uuid` has them. The bytes are the same, and only the texts differ.
+//! Conversions to and from the `uuid` crate's type. The bytes stay the same; only the text form
+//! differs.
 
 use super::{ClusterId, DirectoryId, Uuid};
 

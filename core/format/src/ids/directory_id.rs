@@ -7,8 +7,8 @@ use derive_more::Display;
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
+use super::argument::{self, NotAnId};
 use super::entropy::{Entropy, EntropyError};
-use super::given::{self, NotAnId};
 use super::uuid::Uuid;
 
 /// The id of a log directory. Its text is in Kafka's canonical form, 22 characters.
@@ -21,7 +21,7 @@ use super::uuid::Uuid;
 #[serde(transparent)]
 pub struct DirectoryId(pub Uuid);
 
-/// A text on the command line that is not an id for a log directory.
+/// A command-line value that is not a valid directory id.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 #[non_exhaustive]
 pub enum InvalidDirectoryId {
@@ -44,7 +44,7 @@ impl DirectoryId {
     /// [`InvalidDirectoryId`] when the text has neither form, or when the id is
     /// reserved.
     pub fn parse_given(text: &str) -> Result<Self, InvalidDirectoryId> {
-        let id = Self(given::parse(text)?);
+        let id = Self(argument::parse(text)?);
         if id.is_reserved() {
             return Err(InvalidDirectoryId::Reserved(id));
         }

@@ -1,4 +1,4 @@
-//! The random bytes of generated ids and salts.
+//! The source of random bytes for generated ids and salts.
 
 use alloc::string::String;
 
@@ -23,7 +23,7 @@ pub enum EntropyError {
     /// The source can't be read. The text comes from the platform.
     #[error("no random bytes: {}", Shown(.0))]
     Unavailable(String),
-    /// Every draw gave an unusable id. A sound source never does this.
+    /// Every attempt gave an unusable id, so the source is not random.
     #[error("the random source gave only unusable ids: it seems to repeat the same bytes")]
     Unfit,
 }

@@ -4,18 +4,18 @@
 //! accepts the hyphenated form ([`ClusterId::parse_given`], [`DirectoryId::parse_given`]).
 //! Ids are always written in Kafka's form.
 
+mod argument;
 mod cluster_id;
 mod conversions;
 mod directory_id;
 mod entropy;
-mod given;
+mod mistake;
 mod node_id;
-mod slip;
 mod uuid;
 
+pub use argument::NotAnId;
 pub use cluster_id::{ClusterId, GivenClusterId, InvalidClusterId};
 pub use directory_id::{DirectoryId, InvalidDirectoryId};
 pub use entropy::{Entropy, EntropyError};
-pub use given::NotAnId;
 pub use node_id::{NegativeNodeId, NodeId};
 pub use uuid::{Uuid, UuidError};

@@ -18,14 +18,14 @@ use crate::shown::Shown;
 
 /// The longest text that Kafka decodes, in UTF-16 units: 22 characters and
 /// their padding.
-const MOST_UNITS: usize = 24;
+const MAX_UTF16_UNITS: usize = 24;
 
 /// The length of the text of an id.
 const TEXT_BYTES: usize = 22;
 
-/// The number of draws before the source is considered unfit. One id in 64 begins with `-`
-/// and is drawn again. A sound source never gives so many of these ids in a row.
-const MOST_DRAWS: u32 = 64;
+/// The attempts to generate an id before giving up. One id in 64 begins with `-` and is discarded,
+/// so a working random source practically never reaches this limit.
+const MAX_ATTEMPTS: u32 = 64;
 
 /// An id of 16 bytes, in network order. Its text is Kafka's: 22 characters of unpadded base64url
 /// (`Uuid.toString`). Ids are ordered by their bytes.
@@ -96,10 +96,12 @@ impl Uuid {
 
     /// Appends the same text that `Display` writes.
     pub(crate) fn append_to(&self, out: &mut String) {
-        // A dump prints millions of ids. The crate base64 needs twice the instructions for so few
-        // bytes, and `from_utf8` is fastest on whole blocks of 16 bytes.
+        // A dump prints millions of ids. The `base64` crate needs twice as many instructions for
+        // such a short input. The buffer has 32 bytes because `from_utf8` is fastest on multiples
+        // of 16.
         let digits = b"ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
-        let (mut bits, mut block) = (u128::from_be_bytes(self.0), [0; 32]);
+        let mut bits = u128::from_be_bytes(self.0);
+        let mut block = [0; 32];
         for digit in block.iter_mut().take(TEXT_BYTES) {
             let [first, ..] = bits.to_be_bytes();
             *digit = digits.get(usize::from(first >> 2)).copied().unwrap_or(0);
@@ -122,13 +124,13 @@ impl Uuid {
     ///
     /// [`UuidError`], with Kafka's text.
     pub fn parse(text: &str) -> Result<Self, UuidError> {
-        // The usual spelling needs no allocation. Java also takes others, and has its own errors.
+        // Fast path for the canonical form. The rest handles Java's other spellings and its errors.
         let mut bytes = [0; 16];
         if URL_SAFE_NO_PAD.decode_slice(text, &mut bytes) == Ok(bytes.len()) {
             return Ok(Self(bytes));
         }
-        if text.encode_utf16().nth(MOST_UNITS).is_some() {
-            let prefix = prefix_of_units(text, MOST_UNITS);
+        if text.encode_utf16().nth(MAX_UTF16_UNITS).is_some() {
+            let prefix = utf16_prefix(text, MAX_UTF16_UNITS);
             return Err(UuidError::TooLong { prefix });
         }
         let bytes = java_base64::decode(text, Alphabet::Url)?;
@@ -162,21 +164,22 @@ impl Uuid {
         u64::try_from(u128::from_be_bytes(self.0)).is_ok_and(|low| low.cast_signed() < 100)
     }
 
-    /// Generates a version 4 id (RFC 9562) that `refuse` does not reject. As in Kafka's
-    /// `Uuid.randomUuid`, its text does not begin with `-`. The id is never reserved, since
-    /// its version is in the high half.
+    /// Generates a version 4 id (RFC 9562) for which `is_rejected` is false.
+    ///
+    /// As in Kafka's `Uuid.randomUuid`, its text does not begin with `-`. The id is never reserved,
+    /// because the version bits make its high half non-zero.
     ///
     /// # Errors
     ///
     /// [`EntropyError`], when the source fails or gives only unusable ids.
     pub fn generate(
         entropy: &mut dyn Entropy,
-        refuse: &dyn Fn(&Self) -> bool,
+        is_rejected: &dyn Fn(&Self) -> bool,
     ) -> Result<Self, EntropyError> {
-        for _ in 0..MOST_DRAWS {
+        for _ in 0..MAX_ATTEMPTS {
             let drawn = uuid::Builder::from_random_bytes(entropy.draw()?).into_uuid();
             let id = Self(drawn.into_bytes());
-            if !id.to_string().starts_with('-') && !refuse(&id) {
+            if !id.to_string().starts_with('-') && !is_rejected(&id) {
                 return Ok(id);
             }
         }
@@ -186,7 +189,7 @@ impl Uuid {
 
 /// Returns the first `units` UTF-16 units of a text. Half a surrogate pair at the end
 /// becomes `?`, as Java prints it.
-fn prefix_of_units(text: &str, units: usize) -> String {
+fn utf16_prefix(text: &str, units: usize) -> String {
     char::decode_utf16(text.encode_utf16().take(units))
         .map(|c| c.unwrap_or('?'))
         .collect()
@@ -302,9 +305,9 @@ mod tests {
     }
 
     /// A source that returns its values in turn, and then fails.
-    struct Scripted(Vec<[u8; 16]>);
+    struct ScriptedEntropy(Vec<[u8; 16]>);
 
-    impl Entropy for Scripted {
+    impl Entropy for ScriptedEntropy {
         fn draw(&mut self) -> Result<[u8; 16], EntropyError> {
             if self.0.is_empty() {
                 return Err(EntropyError::Unavailable("the end\n".into()));
@@ -313,8 +316,11 @@ mod tests {
         }
     }
 
-    fn generate(draws: &[[u8; 16]], refuse: &dyn Fn(&Uuid) -> bool) -> Result<Uuid, EntropyError> {
-        Uuid::generate(&mut Scripted(draws.into()), refuse)
+    fn generate(
+        draws: &[[u8; 16]],
+        is_rejected: &dyn Fn(&Uuid) -> bool,
+    ) -> Result<Uuid, EntropyError> {
+        Uuid::generate(&mut ScriptedEntropy(draws.into()), is_rejected)
     }
 
     #[test]

@@ -1,8 +1,8 @@
 //! Java's base64 decoder, `java.util.Base64.Decoder`, as Kafka uses it.
 //!
-//! The crate `base64` only gets a text that has passed Java's checks: Kafka's messages have Java's
-//! error texts, and the crate would accept one `=` where Java requires two. The tests compare with
-//! the results of Java 17.
+//! The input is validated by Java's rules before the `base64` crate decodes it. Kafka's messages
+//! quote Java's errors, and the crate would accept one `=` where Java requires two. The tests
+//! compare the results with Java 17.
 
 use alloc::vec::Vec;
 
@@ -64,12 +64,12 @@ pub fn decode(text: &str, alphabet: Alphabet) -> Result<Vec<u8>, Base64Error> {
     if bytes.len() == 1 {
         return Err(Base64Error::TooShort);
     }
-    let (engine, last) = match alphabet {
+    let (engine, symbols) = match alphabet {
         Alphabet::Standard => (&STANDARD, b"+/"),
         Alphabet::Url => (&URL, b"-_"),
     };
     let digits = bytes.split(|byte| *byte == b'=').next().unwrap_or_default();
-    let is_illegal = |byte: &&u8| !byte.is_ascii_alphanumeric() && !last.contains(byte);
+    let is_illegal = |byte: &&u8| !byte.is_ascii_alphanumeric() && !symbols.contains(byte);
     if let Some(byte) = digits.iter().find(is_illegal) {
         return Err(Base64Error::IllegalCharacter(*byte));
     }
@@ -77,11 +77,11 @@ pub fn decode(text: &str, alphabet: Alphabet) -> Result<Vec<u8>, Base64Error> {
     engine.decode(digits).or(Err(Base64Error::NotEnoughBits))
 }
 
-/// Checks that the text ends after the `decoded` characters, or after the padding that
+/// Checks that the text ends after the `digit_count` characters, or after the padding that
 /// completes the last unit.
-fn check_ending(bytes: &[u8], decoded: usize) -> Result<(), Base64Error> {
-    let ending = bytes.get(decoded..).unwrap_or_default();
-    let rest = match (decoded % 4, ending) {
+fn check_ending(bytes: &[u8], digit_count: usize) -> Result<(), Base64Error> {
+    let ending = bytes.get(digit_count..).unwrap_or_default();
+    let rest = match (digit_count % 4, ending) {
         (1, _) => return Err(Base64Error::NotEnoughBits),
         (_, []) => return Ok(()),
         (2, [b'=', b'=', rest @ ..]) | (3, [b'=', rest @ ..]) => rest,

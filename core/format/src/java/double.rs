@@ -25,19 +25,19 @@ pub(crate) fn write(out: &mut String, value: f64) {
 fn write_finite(out: &mut String, value: f64) {
     let shortest = scientific(value);
     let (digits, exponent) = shortest.split_once('e').unwrap_or((&shortest, "0"));
-    let (first, others) = digits.split_once('.').unwrap_or((digits, "0"));
+    let (first, fraction) = digits.split_once('.').unwrap_or((digits, "0"));
     match exponent.parse() {
         Ok(exponent @ -3..0_i32) => {
             out.push_str("0.");
             out.extend((exponent..-1).map(|_| '0'));
             out.push_str(first);
-            if others != "0" {
-                out.push_str(others);
+            if fraction != "0" {
+                out.push_str(fraction);
             }
         }
-        Ok(exponent @ 0..7) => write_decimal(out, first, others, exponent),
+        Ok(exponent @ 0..7) => write_decimal(out, first, fraction, exponent),
         _ => {
-            for part in [first, ".", others, "E", exponent] {
+            for part in [first, ".", fraction, "E", exponent] {
                 out.push_str(part);
             }
         }
@@ -45,29 +45,28 @@ fn write_finite(out: &mut String, value: f64) {
 }
 
 /// Appends a number whose decimal point is `exponent` digits after the first digit.
-fn write_decimal(out: &mut String, first: &str, others: &str, exponent: i32) {
+fn write_decimal(out: &mut String, first: &str, fraction: &str, exponent: i32) {
     out.push_str(first);
-    let mut others = others.chars();
-    out.extend((0..exponent).map(|_| others.next().unwrap_or('0')));
+    let mut fraction = fraction.chars();
+    out.extend((0..exponent).map(|_| fraction.next().unwrap_or('0')));
     out.push('.');
-    match others.as_str() {
+    match fraction.as_str() {
         "" => out.push('0'),
         rest => out.push_str(rest),
     }
 }
 
-/// Returns a number in scientific notation, with the fewest digits that identify it, but at least
-/// two. Of the texts with this many digits that identify the number, the result is the nearest. If
-/// two texts are equally near, the result is the text whose last digit is even.
+/// Returns the shortest scientific notation that parses back to `value`, with at least two digits.
+/// Among texts of that length, the nearest wins, and a tie goes to the even last digit.
 fn scientific(value: f64) -> String {
     let shortest = format!("{value:e}");
     let places = match shortest.split_once('.') {
-        Some((_, others)) => others.find('e').unwrap_or(1),
+        Some((_, fraction)) => fraction.find('e').unwrap_or(1),
         None => 1,
     };
     let nearest = format!("{value:.places$e}");
-    // Below a power of two, numbers are closer together than above it. So the nearest text
-    // can belong to another number.
+    // Doubles are denser below a power of two than above it, so the nearest text may parse to a
+    // different double.
     if nearest.parse() == Ok(value) {
         nearest
     } else {

@@ -1,4 +1,4 @@
-//! Java's text rules, as far as Kafka's files and messages follow them.
+//! Ports of the Java parsing and formatting rules that Kafka's files and messages depend on.
 
 pub mod base64;
 pub(crate) mod double;

@@ -25,23 +25,27 @@ pub(crate) fn parse_f64(text: &str) -> Option<f64> {
     let digits = unsigned
         .strip_suffix(['d', 'D', 'f', 'F'])
         .unwrap_or(unsigned);
-    let size = match digits.split_at_checked(2) {
+    let magnitude = match digits.split_at_checked(2) {
         _ if unsigned == "NaN" => f64::NAN,
         _ if unsigned == "Infinity" => f64::INFINITY,
         Some(("0x" | "0X", hexadecimal)) => parse_hexadecimal(hexadecimal)?,
-        // Rust also has the words `inf` and `nan`.
+        // The guard excludes `inf` and `nan`, which only Rust accepts.
         _ if digits.starts_with(|first: char| first.is_ascii_digit() || first == '.') => {
             digits.parse().ok()?
         }
         _ => return None,
     };
-    Some(if text.starts_with('-') { -size } else { size })
+    Some(if text.starts_with('-') {
+        -magnitude
+    } else {
+        magnitude
+    })
 }
 
 /// Parses a number such as `1.8p3`, which is 1.5 times 2 to the power of 3.
 fn parse_hexadecimal(text: &str) -> Option<f64> {
-    /// Beyond this exponent, each number is zero or infinite.
-    const MOST_EXPONENT: u32 = 2200;
+    /// Beyond this exponent, the result is zero or infinite.
+    const MAX_EXPONENT: u32 = 2200;
     let (digits, exponent) = text.split_once(['p', 'P'])?;
     let (whole, fraction) = digits.split_once('.').unwrap_or((digits, ""));
     let exponent = parse_i32(exponent).filter(|_| !whole.is_empty() || !fraction.is_empty())?;
@@ -50,7 +54,7 @@ fn parse_hexadecimal(text: &str) -> Option<f64> {
     let fraction =
         (fraction.chars()).try_rfold(0.0, |sum, next| Some((sum + digit(next)?) / 16.0))?;
     let factor = if exponent < 0 { 0.5 } else { 2.0 };
-    let steps = 0..exponent.unsigned_abs().min(MOST_EXPONENT);
+    let steps = 0..exponent.unsigned_abs().min(MAX_EXPONENT);
     Some(steps.fold(whole + fraction, |number, _| number * factor))
 }
 

@@ -1,4 +1,4 @@
-//! Text as Java's `String` trims and decodes it.
+//! Trims and decodes text as Java's `String` does.
 
 use alloc::string::String;
 

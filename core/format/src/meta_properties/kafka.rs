@@ -85,7 +85,7 @@ impl KafkaMetaProperties {
                 directory_id: directory_id(&pairs)?,
                 cluster_id: pairs.remove(CLUSTER_ID),
             }),
-            1 => Self::version_1(pairs),
+            1 => Self::from_version_1(pairs),
             unknown => Err(KafkaMetaPropertiesError::UnknownVersion(unknown)),
         }
     }
@@ -96,11 +96,11 @@ impl KafkaMetaProperties {
     pub fn parse_newer(bytes: &[u8]) -> Option<NewerMetaProperties> {
         let pairs = properties::load(bytes).ok()?;
         let version = u8::try_from(version(&pairs).ok()?).ok()?;
-        let ids = Self::version_1(pairs).ok()?;
+        let ids = Self::from_version_1(pairs).ok()?;
         (version > 1).then_some(NewerMetaProperties { version, ids })
     }
 
-    fn version_1(mut pairs: Pairs) -> Result<Self, KafkaMetaPropertiesError> {
+    fn from_version_1(mut pairs: Pairs) -> Result<Self, KafkaMetaPropertiesError> {
         Ok(Self::V1 {
             node_id: integer(&pairs, NODE_ID)?.ok_or(KafkaMetaPropertiesError::NoNodeId)?,
             directory_id: directory_id(&pairs)?,
@@ -118,7 +118,7 @@ impl KafkaMetaProperties {
 pub struct NewerMetaProperties {
     /// The version of the file.
     pub version: u8,
-    /// The ids, as version 1 has them.
+    /// The ids, read by the rules of version 1.
     pub ids: KafkaMetaProperties,
 }
 

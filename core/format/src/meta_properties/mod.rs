@@ -1,10 +1,10 @@
-//! The reader and the writer of `meta.properties`, the file that names the cluster and the
-//! node of a log directory.
+//! Reads and writes `meta.properties`, which records the cluster and node that a log directory
+//! belongs to.
 //!
-//! The file is read in two layers. [`KafkaMetaProperties`] accepts the same files as
-//! Kafka's `MetaProperties`, with Kafka's messages. [`MetaProperties`] is stricter, as
-//! krabka is: it refuses version 0, and a cluster id that is not 16 bytes long. Only a survey
-//! for Kafka's layout creates it from every file that a node of Kafka starts with.
+//! The file is read in two layers. [`KafkaMetaProperties`] accepts the same files as Kafka's
+//! `MetaProperties`, with Kafka's messages. [`MetaProperties::parse`] adds krabka's rules: it
+//! refuses version 0, and a cluster id that is not 16 bytes long. These extra rules are skipped
+//! when directories are read for Kafka's layout.
 
 mod kafka;
 mod start;
@@ -33,7 +33,7 @@ use crate::shown::Shown;
 /// The name of the file in a log directory.
 pub const FILE_NAME: &str = "meta.properties";
 
-/// The name of the file until a rename publishes it.
+/// The temporary name under which the file is written, before it is renamed.
 pub const TEMPORARY_FILE_NAME: &str = TEMPORARY_MARKER;
 
 /// The maximum size of the file, 1 MiB. Kafka and krabka write about 140 bytes, so neither
@@ -110,7 +110,7 @@ impl MetaProperties {
         Self::spelled(&cluster_id.to_string(), node_id, directory_id)
     }
 
-    /// Creates the properties of a new log directory whose cluster id has this text.
+    /// Like [`new`](Self::new), but takes the cluster id as text, which may be free-form.
     #[doc(hidden)]
     pub fn spelled(text: &str, node_id: NodeId, directory_id: DirectoryId) -> Self {
         Self {
@@ -173,9 +173,10 @@ impl MetaProperties {
         Ok(properties)
     }
 
+    /// Like [`parse`](Self::parse), but also accepts version 0 and a free-form cluster id.
     #[doc(hidden)]
     pub fn parse_for_kafka(bytes: &[u8]) -> Result<Self, MetaPropertiesError> {
-        Self::of_kafka(&KafkaMetaProperties::parse(bytes)?)
+        Self::from_kafka(&KafkaMetaProperties::parse(bytes)?)
     }
 
     /// Reads the ids from a file whose version is newer than the known ones.
@@ -183,28 +184,28 @@ impl MetaProperties {
         let NewerMetaProperties { version, ids } = KafkaMetaProperties::parse_newer(bytes)?;
         Some(Self {
             version,
-            ..Self::of_kafka(&ids).ok()?
+            ..Self::from_kafka(&ids).ok()?
         })
     }
 
-    /// Returns whether a newer Kafka has written the file. It may have fields that are not known,
-    /// so it must never be written again.
+    /// Returns whether the file's version is newer than 1. Such a file must never be rewritten,
+    /// because its unknown fields would be lost.
     pub(crate) const fn is_newer(&self) -> bool {
         self.version > 1
     }
 
-    fn of_kafka(read: &KafkaMetaProperties) -> Result<Self, MetaPropertiesError> {
-        let (node_id, text) = read.required_ids().map_err(MetaPropertiesError::Start)?;
+    fn from_kafka(parsed: &KafkaMetaProperties) -> Result<Self, MetaPropertiesError> {
+        let (node_id, text) = parsed.required_ids().map_err(MetaPropertiesError::Start)?;
         Ok(Self {
             cluster_id: ClusterId::of_text(text),
             cluster_id_text: text.into(),
             node_id,
-            directory_id: read.directory_id().map(DirectoryId),
-            version: matches!(read, KafkaMetaProperties::V1 { .. }).into(),
+            directory_id: parsed.directory_id().map(DirectoryId),
+            version: matches!(parsed, KafkaMetaProperties::V1 { .. }).into(),
         })
     }
 
-    /// Checks what krabka requires beyond Kafka.
+    /// Checks krabka's extra rules: version 1, and a 16-byte cluster id.
     pub(crate) fn check_for_krabka(&self) -> Result<(), MetaPropertiesError> {
         if self.version == 0 {
             return Err(MetaPropertiesError::Version0);
@@ -227,9 +228,10 @@ impl MetaProperties {
         self.version
     }
 
-    /// Returns the cluster id, which does not depend on the spelling in the file. Two
-    /// directories belong to the same cluster if their ids are equal. In Kafka's layout, the file
-    /// may have a text that spells no id. The result is then a digest of that text.
+    /// Returns the cluster id, regardless of its spelling in the file.
+    ///
+    /// Two directories belong to the same cluster if their ids are equal. For a free-form id, which
+    /// Kafka's layout allows, the result is a digest of the text.
     pub fn cluster_id(&self) -> ClusterId {
         self.cluster_id
     }
@@ -251,9 +253,8 @@ impl MetaProperties {
         self.directory_id
     }
 
-    /// Returns the bytes that Kafka writes on Java 18 and later for the same ids, with the
-    /// date in UTC. The description of [`java_date`] has the range of `unix_seconds`. The
-    /// ids are in their canonical form.
+    /// Returns the bytes that Kafka writes on Java 18 and later, with the ids in canonical form and
+    /// the date in UTC. See [`java_date`] for the range of `unix_seconds`.
     ///
     /// ```
     /// use krabka_format_formatter::ids::{ClusterId, DirectoryId, NodeId};
@@ -283,7 +284,7 @@ impl MetaProperties {
         };
         let directory_id = self.directory_id.map(|id| id.to_string());
         let node_id = self.node_id.to_string();
-        // In the order of the keys, as Java sorts them.
+        // Sorted by key, as Java writes them.
         let pairs: Vec<(&str, &str)> = [
             Some((kafka::CLUSTER_ID, cluster_id)),
             directory_id.as_deref().map(|id| (kafka::DIRECTORY_ID, id)),
@@ -293,13 +294,13 @@ impl MetaProperties {
         .into_iter()
         .flatten()
         .collect();
-        in_ascii(&store(&pairs, &java_date(unix_seconds)))
+        escape_non_ascii(&store(&pairs, &java_date(unix_seconds)))
     }
 }
 
-/// Escapes the characters beyond ASCII. Kafka reads each byte of the file as one character, so it
-/// would read another cluster id than that of the node's other directories.
-fn in_ascii(file: &str) -> Vec<u8> {
+/// Escapes non-ASCII characters as `\uXXXX`. Kafka reads the file as ISO-8859-1, so a cluster id in
+/// UTF-8 would no longer match the node's other directories.
+fn escape_non_ascii(file: &str) -> Vec<u8> {
     let mut bytes = Vec::with_capacity(file.len());
     for unit in file.encode_utf16() {
         match u8::try_from(unit) {

@@ -1,14 +1,15 @@
-//! The check whether a Kafka broker starts on a log directory with a given `meta.properties`. The
-//! rules are in `MetaPropertiesEnsemble.verify` and `KafkaRaftServer.initializeLogDirs`. Rules that
-//! compare several directories are left out.
+//! Checks whether a Kafka broker would start with a given `meta.properties`.
+//!
+//! The rules come from `MetaPropertiesEnsemble.verify` and `KafkaRaftServer.initializeLogDirs`.
+//! Rules that compare several directories are not covered here.
 
 use thiserror::Error;
 
 use super::kafka::KafkaMetaProperties;
 use crate::ids::Uuid;
 
-/// The reason why no Kafka broker starts with a file, although it can be parsed. The first
-/// words of each text are Kafka's.
+/// The reason why Kafka would not start with a well-formed file. Each message begins with Kafka's
+/// wording.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Error)]
 #[non_exhaustive]
 pub enum StartError {
@@ -117,11 +118,14 @@ mod tests {
             let file = content.replace("CLUSTER", CLUSTER);
             let read = KafkaMetaProperties::parse(file.as_bytes()).unwrap();
             let refused = read.check_start().err().map(|error| error.to_string());
-            let is_kafkas = match (&refused, kafka) {
+            let matches_kafka = match (&refused, kafka) {
                 (Some(text), Some(kafka)) => text.starts_with(kafka),
                 (refused, kafka) => refused.is_none() && kafka.is_none(),
             };
-            assert!(is_kafkas, "{content}: {refused:?}, but {kafka:?} in Kafka");
+            assert!(
+                matches_kafka,
+                "{content}: {refused:?}, but {kafka:?} in Kafka"
+            );
         }
     }
 }

@@ -1,30 +1,30 @@
-//! Compares a `meta.properties` with the one of a log directory, and writes it there.
+//! Stores a `meta.properties` in a log directory atomically, and never changes an existing id.
 
 use thiserror::Error;
 
 use super::{FILE_NAME, MetaProperties, ReadError, TEMPORARY_FILE_NAME};
 use crate::filesystem::{Directory, Durability, ErrorKind, Fault, Readers};
 
-/// How the `meta.properties` of a log directory compares with the expected one.
+/// The result of comparing a log directory's `meta.properties` with the expected one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, derive_more::Display)]
 #[non_exhaustive]
 pub enum Comparison {
-    /// The directory has none.
+    /// The directory has no such file.
     #[display("it is missing")]
     Absent,
-    /// It has the same ids, in whichever spelling.
+    /// The ids match, although their spelling may differ.
     #[display("it has the same ids")]
     Same,
-    /// It has the same cluster and node, but no directory id, as Kafka before 3.7 writes it.
+    /// The cluster and node match, but the file has no directory id, as before Kafka 3.7.
     #[display("it lacks the directory id")]
     LacksDirectoryId,
-    /// It has another cluster id.
+    /// The cluster id differs.
     #[display("it has another cluster id")]
     OtherCluster,
-    /// It has the same cluster, and another node id.
+    /// The cluster matches, but the node id differs.
     #[display("it has another node id")]
     OtherNode,
-    /// It has the same cluster and node, and another directory id.
+    /// The cluster and node match, but the directory id differs.
     #[display("it has another directory id")]
     OtherDirectory,
 }
@@ -45,7 +45,7 @@ pub enum StoreError {
 }
 
 impl MetaProperties {
-    /// Does what [`read`](Self::read) does, but returns `None` if the directory has no such file.
+    /// Like [`read`](Self::read), but returns `None` if the file does not exist.
     ///
     /// # Errors
     /// [`ReadError`].
@@ -56,7 +56,7 @@ impl MetaProperties {
         }
     }
 
-    /// Compares the ids of a stored file with these. Unlike `==`, it ignores their spelling.
+    /// Compares these ids with a stored file's. Unlike `==`, this ignores their spelling.
     pub fn compare_with(&self, stored: Option<&Self>) -> Comparison {
         match stored {
             None => Comparison::Absent,
@@ -68,8 +68,8 @@ impl MetaProperties {
         }
     }
 
-    /// Writes the file into a directory that has none, or adds the directory id. After a crash, the
-    /// directory has the earlier file or the new one, and the same call finishes the job.
+    /// Creates the file if it is missing, or adds a missing directory id. A crash leaves either the
+    /// old state or the new file, and repeating the call finishes the job.
     ///
     /// # Errors
     /// [`StoreError`]. No id is ever changed.
@@ -81,25 +81,25 @@ impl MetaProperties {
         directory.lock().map_err(StoreError::File)?;
         let stored = Self::find(directory)?;
         let comparison = self.compare_with(stored.as_ref());
-        // Nodes of Apache Kafka compare the cluster id as text.
+        // Keep the stored spelling, because Apache Kafka compares cluster ids as text.
         let spelling = &stored.as_ref().unwrap_or(self).cluster_id_text;
         let bytes = self.write_spelled(unix_seconds, spelling);
         let written = match comparison {
             Comparison::Same => Ok(()),
-            Comparison::Absent => stage(directory, &bytes)
+            Comparison::Absent => write_temporary_file(directory, &bytes)
                 .and_then(|()| directory.rename_exclusively(TEMPORARY_FILE_NAME, FILE_NAME)),
-            Comparison::LacksDirectoryId => stage(directory, &bytes)
+            Comparison::LacksDirectoryId => write_temporary_file(directory, &bytes)
                 .and_then(|()| directory.rename_replacing(TEMPORARY_FILE_NAME, FILE_NAME)),
             other => return Err(StoreError::Conflict(other)),
         };
-        // An earlier call may have failed at this sync.
+        // Sync even if nothing was written: an earlier call may have failed at this step.
         written
             .and_then(|()| directory.sync())
             .map_err(StoreError::File)
     }
 }
 
-fn stage(directory: &dyn Directory, bytes: &[u8]) -> Result<(), Fault> {
+fn write_temporary_file(directory: &dyn Directory, bytes: &[u8]) -> Result<(), Fault> {
     if directory.lookup(TEMPORARY_FILE_NAME)?.is_some() {
         directory.remove_file(TEMPORARY_FILE_NAME)?;
     }

@@ -63,7 +63,7 @@ fn version_1(cluster_id: &str, directory_id: &str) -> Vec<u8> {
 }
 
 /// Formats a result as in `java17.tsv`.
-fn verdict(result: Result<KafkaMetaProperties, KafkaMetaPropertiesError>) -> String {
+fn describe_result(result: Result<KafkaMetaProperties, KafkaMetaPropertiesError>) -> String {
     let text = |value: Option<String>| value.unwrap_or_else(|| "null".into());
     let (version, node, cluster, directory) = match result {
         Err(error) => return format!("REJECTED: {error}"),
@@ -92,13 +92,13 @@ fn reads_every_file_as_kafka_does() {
         .lines()
         .map(|row| {
             let (name, rest) = row.split_once(".properties\t").unwrap();
-            let (_, verdict) = rest.split_once(" => ").unwrap();
-            (name, verdict.into())
+            let (_, result) = rest.split_once(" => ").unwrap();
+            (name, result.into())
         })
         .collect();
     let actual: BTreeMap<&str, String> = FILES
         .iter()
-        .map(|(name, bytes)| (*name, verdict(KafkaMetaProperties::parse(bytes))))
+        .map(|(name, bytes)| (*name, describe_result(KafkaMetaProperties::parse(bytes))))
         .collect();
     assert_eq!(actual, expected);
 }
@@ -178,7 +178,7 @@ fn reads_numbers_as_java_does() {
             "v0 node=2 cluster=null dir=null",
         ),
     ] {
-        let actual = verdict(KafkaMetaProperties::parse(content.as_bytes()));
+        let actual = describe_result(KafkaMetaProperties::parse(content.as_bytes()));
         assert_eq!(actual, format!("LOADS as {expected}"), "{content}");
     }
 }

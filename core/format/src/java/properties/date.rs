@@ -1,4 +1,4 @@
-//! Java's text of a date, `java.util.Date.toString`.
+//! Formats a date as `java.util.Date.toString` does.
 
 use alloc::format;
 use alloc::string::String;
@@ -15,7 +15,8 @@ pub const LAST_SECOND: i64 = 253_402_300_799;
 pub fn java_date(unix_seconds: i64) -> String {
     let time = UtcDateTime::from_unix_timestamp(unix_seconds.clamp(0, LAST_SECOND));
     let time = time.unwrap_or(UtcDateTime::MAX);
-    let ((year, month, day), (hour, minute, second)) = (time.to_calendar_date(), time.as_hms());
+    let (year, month, day) = time.to_calendar_date();
+    let (hour, minute, second) = time.as_hms();
     let weekday = time.weekday();
     format!("{weekday:.3} {month:.3} {day:02} {hour:02}:{minute:02}:{second:02} UTC {year}")
 }

@@ -1,4 +1,7 @@
-//! The reader, `java.util.Properties.load(InputStream)`.
+//! Parses a properties file as `java.util.Properties.load(InputStream)` does.
+//!
+//! In Java's terms, a *natural line* is one line of the file. A *logical line* holds one key and
+//! its value, and continues over several natural lines if they end in a backslash.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -31,49 +34,51 @@ pub fn load(bytes: &[u8]) -> Result<BTreeMap<String, String>, PropertiesError> {
     Ok(pairs.collect())
 }
 
-/// The number of a line, a key and a value.
+/// A line number, a key and a value.
 type NumberedPair = (usize, String, String);
 
-/// Does what [`load`] does, but returns each pair with the number of its first line.
+/// Like [`load`], but returns every pair in file order, with the number of its first line.
 ///
 /// # Errors
 ///
-/// The number of the line, and Java's text.
+/// The line number, and Java's error.
 #[doc(hidden)]
 pub fn load_with_lines(bytes: &[u8]) -> Result<Vec<NumberedPair>, (usize, PropertiesError)> {
-    let (mut lines, mut pairs) = (LogicalLines::of(bytes), Vec::new());
+    let mut lines = LogicalLines::new(bytes);
+    let mut pairs = Vec::new();
     while let Some(line) = lines.next() {
         let (key, value) = split_pair(&line);
-        let unescape = |text| unescape(text).map_err(|error| (lines.first, error));
-        pairs.push((lines.first, unescape(key)?, unescape(value)?));
+        let unescape = |text| unescape(text).map_err(|error| (lines.start_line, error));
+        pairs.push((lines.start_line, unescape(key)?, unescape(value)?));
     }
     Ok(pairs)
 }
 
-/// Returns whether the line `key=value` is certainly loaded as just this pair. Almost all are.
+/// Returns true only if the line `key=value` loads as exactly this pair. The test is conservative,
+/// but nearly all real pairs pass it.
 #[doc(hidden)]
 pub fn loads_unchanged(key: &str, value: &str) -> bool {
-    let is_of_key = |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'_' | b'-');
-    let is_of_value = |byte: u8| byte.is_ascii_graphic() && byte != b'\\';
-    key.bytes().all(is_of_key) && value.bytes().all(is_of_value)
+    let is_plain_key_byte =
+        |byte: u8| byte.is_ascii_alphanumeric() || matches!(byte, b'.' | b'_' | b'-');
+    let is_plain_value_byte = |byte: u8| byte.is_ascii_graphic() && byte != b'\\';
+    key.bytes().all(is_plain_key_byte) && value.bytes().all(is_plain_value_byte)
 }
 
-/// The lines that have a key and a value. Blank lines and comments are left out. A line
-/// that ends in a backslash is joined with the next line.
+/// An iterator over logical lines, which skips blank lines and comments.
 struct LogicalLines<'a> {
     rest: &'a [u8],
     /// The number of natural lines that were read.
-    read: usize,
-    /// The number of the natural line with which the last logical line begins.
-    first: usize,
+    lines_read: usize,
+    /// The natural line on which the most recent logical line begins.
+    start_line: usize,
 }
 
 impl<'a> LogicalLines<'a> {
-    const fn of(rest: &'a [u8]) -> Self {
+    const fn new(rest: &'a [u8]) -> Self {
         Self {
             rest,
-            read: 0,
-            first: 0,
+            lines_read: 0,
+            start_line: 0,
         }
     }
 }
@@ -84,10 +89,10 @@ impl Iterator for LogicalLines<'_> {
     fn next(&mut self) -> Option<Vec<u8>> {
         let mut line = Vec::new();
         while !self.rest.is_empty() {
-            let (natural, end) = self.natural_line();
-            self.read = self.read.saturating_add(1);
+            let (natural, end) = self.next_natural_line();
+            self.lines_read = self.lines_read.saturating_add(1);
             if line.is_empty() {
-                self.first = self.read;
+                self.start_line = self.lines_read;
             }
             // While `line` is empty, comments and blank lines are skipped, even after a
             // line with only a backslash.
@@ -125,7 +130,7 @@ enum LineEnd {
 impl<'a> LogicalLines<'a> {
     /// Removes the next line from the rest of the file, and returns it without its leading
     /// blanks.
-    fn natural_line(&mut self) -> (&'a [u8], LineEnd) {
+    fn next_natural_line(&mut self) -> (&'a [u8], LineEnd) {
         let length = self
             .rest
             .iter()
@@ -199,7 +204,7 @@ fn unescape(mut text: &[u8]) -> Result<String, PropertiesError> {
                     .split_first_chunk::<4>()
                     .ok_or(PropertiesError::MalformedEscape)?;
                 text = rest;
-                hexadecimal(*digits).ok_or(PropertiesError::MalformedEscape)?
+                parse_hex_unit(*digits).ok_or(PropertiesError::MalformedEscape)?
             }
             [b'\\', escaped, rest @ ..] => {
                 text = rest;
@@ -222,7 +227,7 @@ fn unescape(mut text: &[u8]) -> Result<String, PropertiesError> {
 }
 
 /// Parses four hexadecimal digits in upper or lower case.
-fn hexadecimal(digits: [u8; 4]) -> Option<u16> {
+fn parse_hex_unit(digits: [u8; 4]) -> Option<u16> {
     digits.into_iter().try_fold(0_u16, |number, digit| {
         let digit = u16::try_from(char::from(digit).to_digit(16)?).ok()?;
         Some(number << 4 | digit)
@@ -240,9 +245,10 @@ mod tests {
     ));
 
     #[test]
-    fn a_pair_that_loads_unchanged_is_loaded_so() {
-        let signs = (0..=u8::MAX).map(char::from);
-        let texts = signs.flat_map(|sign| [[sign, 'a'], ['a', sign]].map(String::from_iter));
+    fn loads_unchanged_agrees_with_the_parser() {
+        let characters = (0..=u8::MAX).map(char::from);
+        let texts = characters
+            .flat_map(|character| [[character, 'a'], ['a', character]].map(String::from_iter));
         let mut unchanged = 0;
         for text in texts.chain([String::new()]) {
             for (key, value) in [(&*text, "v"), ("k", &*text)] {
@@ -253,7 +259,7 @@ mod tests {
                 }
             }
         }
-        // 65 signs of a key and 93 of a value, in two positions, and the two empty texts.
+        // 65 key characters and 93 value characters, in two positions, and two empty strings.
         assert_eq!(unchanged, 2 * (65 + 93) + 2);
     }
 

@@ -1,4 +1,4 @@
-//! The writer, `java.util.Properties.store(Writer, "")`.
+//! Writes a properties file as `java.util.Properties.store(Writer, "")` does.
 
 use alloc::format;
 use alloc::string::String;
@@ -23,9 +23,10 @@ pub fn store(pairs: &[(&str, &str)], date: &str) -> String {
     file
 }
 
-/// Writes a line `key=value` for each pair, from which `Properties.load(InputStream)` gets the same
-/// pair. Characters that are not printable ASCII become `\uXXXX`. For the sake of human readers,
-/// `=`, `:`, `#` and `!` stay as they are in a value, where they have no meaning.
+/// Writes `key=value` lines that `Properties.load(InputStream)` reads back unchanged.
+///
+/// Characters other than printable ASCII are escaped. For readability, `=`, `:`, `#` and `!` are
+/// not escaped in values, where they have no special meaning.
 #[doc(hidden)]
 pub fn store_ascii<'a>(pairs: impl Iterator<Item = (&'a str, &'a str)>) -> String {
     let mut file = String::new();

@@ -1,11 +1,11 @@
-//! Ids as they are given on the command line.
+//! Parses an id from a command-line argument.
 
 use alloc::string::String;
 use core::fmt;
 
 use thiserror::Error;
 
-use super::slip::Slip;
+use super::mistake::Mistake;
 use super::uuid::{Uuid, UuidError};
 use crate::shown::Shown;
 
@@ -21,10 +21,10 @@ pub struct NotAnId {
 
 impl fmt::Display for NotAnId {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let slip = Slip::of(&self.text);
+        let mistake = Mistake::detect(&self.text);
         // The syntax of an id is no help if the value is missing.
-        if let Some(unset @ Slip::Unset) = &slip {
-            return unset.fmt(f);
+        if let Some(empty @ Mistake::Empty) = &mistake {
+            return empty.fmt(f);
         }
         write!(
             f,
@@ -32,7 +32,7 @@ impl fmt::Display for NotAnId {
             Shown(&self.text),
             self.cause
         )?;
-        slip.map_or(Ok(()), |slip| write!(f, ": {slip}"))
+        mistake.map_or(Ok(()), |mistake| write!(f, ": {mistake}"))
     }
 }
 

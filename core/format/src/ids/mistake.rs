@@ -1,4 +1,4 @@
-//! The common mistakes in texts that are not ids.
+//! Recognises common mistakes in an invalid id, so that the error can suggest a fix.
 
 use derive_more::Display;
 
@@ -6,24 +6,24 @@ use super::uuid::Uuid;
 use crate::shown::noun;
 
 /// The number of characters of an id.
-const LENGTH: usize = 22;
+const ID_LENGTH: usize = 22;
 
 /// The maximum number of missing characters. A shorter text does not look like an id.
 const MAX_MISSING: usize = 3;
 
-/// The number of lower-case letters in a row that make a word. About one in 35 generated ids that
-/// lack characters also has such a row, and is taken for a name.
-const WORD: usize = 6;
+/// This many consecutive lower-case letters count as a word. About 1 in 35 truncated ids has such a
+/// run by chance, and is mistaken for a cluster name.
+const MIN_WORD_LENGTH: usize = 6;
 
 /// A common mistake in a text that is not an id.
 #[derive(Debug, Clone, PartialEq, Eq, Display)]
-pub(super) enum Slip {
+pub(super) enum Mistake {
     /// The text is empty.
     #[display(
         "the value is empty. Is the variable set? Generate a new id with krabka-format \
                random-uuid"
     )]
-    Unset,
+    Empty,
     /// The text is a variable or a command that no shell has expanded.
     #[display(
         "it was not expanded. Remove single quotes or, if no shell runs the command, pass the id \
@@ -38,43 +38,45 @@ pub(super) enum Slip {
         "{_0} {} missing: copy the whole id, and put it in single quotes",
         noun(*_0, "character is", "characters are")
     )]
-    Cut(usize),
+    Truncated(usize),
 }
 
-impl Slip {
+impl Mistake {
     /// Finds the mistake in a text that is not an id.
-    pub(super) fn of(text: &str) -> Option<Self> {
+    pub(super) fn detect(text: &str) -> Option<Self> {
         if text.is_empty() {
-            return Some(Self::Unset);
+            return Some(Self::Empty);
         }
         if text.starts_with(['$', '`']) {
             return Some(Self::NotExpanded);
         }
-        if let Some(id) = in_another_form(text) {
+        if let Some(id) = parse_leniently(text) {
             return Some(Self::OtherForm(id));
         }
-        let missing = LENGTH.checked_sub(text.len())?;
-        let is_part = text
+        let missing = ID_LENGTH.checked_sub(text.len())?;
+        let is_base64url = text
             .bytes()
             .all(|byte| byte.is_ascii_alphanumeric() || b"-_".contains(&byte));
-        let is_cut = (1..=MAX_MISSING).contains(&missing) && is_part && !is_name(text);
-        is_cut.then_some(Self::Cut(missing))
+        let is_truncated =
+            (1..=MAX_MISSING).contains(&missing) && is_base64url && !looks_like_a_name(text);
+        is_truncated.then_some(Self::Truncated(missing))
     }
 }
 
 /// Returns whether a text looks like the name of a cluster, such as `production-cluster-1`. Nearly
 /// every id has an upper-case letter.
-fn is_name(text: &str) -> bool {
+fn looks_like_a_name(text: &str) -> bool {
     let mut words = text.split(|character: char| !character.is_ascii_lowercase());
     !text.contains(|character: char| character.is_ascii_uppercase())
-        || words.any(|word| word.len() >= WORD)
+        || words.any(|word| word.len() >= MIN_WORD_LENGTH)
 }
 
-/// Finds an id in quotes, between blanks, or in a text such as `Some(…)`, as Scala and Java
-/// print an optional value. The id may have the standard base64 alphabet instead of the
-/// URL-safe one, and any padding. It may also be a UUID without hyphens, in braces or after
-/// `urn:uuid:`.
-fn in_another_form(text: &str) -> Option<Uuid> {
+/// Parses an id that is wrapped or spelled differently:
+///
+/// - in quotes or whitespace, or in Scala's `Some(…)` or Java's `Optional[…]`
+/// - in the standard base64 alphabet, or with any padding
+/// - as a UUID without hyphens, in braces or after `urn:uuid:`
+fn parse_leniently(text: &str) -> Option<Uuid> {
     let inner = match text.strip_suffix([')', ']']) {
         Some(rest) => rest.split_once(['(', '['])?.1,
         None => text,
@@ -115,9 +117,11 @@ mod tests {
             ("L6g3nShT-eMCtK--X86sw", "1 character is missing"),
             ("4L6g3nShT-eMCtK--X86", "2 characters are missing"),
         ] {
-            let slip = Slip::of(text).map(|slip| slip.to_string());
-            let is_told = slip.as_ref().is_some_and(|slip| slip.starts_with(advice));
-            assert!(is_told, "{text:?}: {slip:?}");
+            let mistake = Mistake::detect(text).map(|mistake| mistake.to_string());
+            let has_advice = mistake
+                .as_ref()
+                .is_some_and(|mistake| mistake.starts_with(advice));
+            assert!(has_advice, "{text:?}: {mistake:?}");
         }
     }
 
@@ -137,7 +141,7 @@ mod tests {
             "MyKafkaClusterProd01",
             "010203040506-0708-090a-0b0c-0d0e0f10",
         ] {
-            assert_eq!(Slip::of(text), None, "{text:?}");
+            assert_eq!(Mistake::detect(text), None, "{text:?}");
         }
     }
 }
