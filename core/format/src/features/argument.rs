@@ -1,4 +1,4 @@
-//! The text of a feature on the command line.
+//! Parses the `NAME=LEVEL` value of `--feature`.
 
 use alloc::borrow::ToOwned as _;
 use alloc::string::String;
@@ -44,7 +44,8 @@ pub fn parse_feature_argument(text: &str) -> Result<(String, i16), FeatureArgume
         .ok_or_else(|| FeatureArgumentError::NoEqualsSign {
             text: text.to_owned(),
         })?;
-    let (name, level) = (java_text::trim(name), java_text::trim(level));
+    let name = java_text::trim(name);
+    let level = java_text::trim(level);
     let number = parse_i16(level).ok_or_else(|| FeatureArgumentError::NotAShort {
         text: text.to_owned(),
         level: level.to_owned(),

@@ -1,4 +1,4 @@
-//! The errors of requested features.
+//! Errors in the values of `--release-version` and `--feature`.
 
 use alloc::string::String;
 

@@ -74,7 +74,7 @@ impl Feature {
         }
     }
 
-    /// Returns the text of a level. That of metadata.version also has the name of the version.
+    /// Formats `NAME=LEVEL`. For metadata.version, the version's name follows in parentheses.
     #[doc(hidden)]
     pub fn at(self, level: i16) -> String {
         match MetadataVersion::from_feature_level(level) {
@@ -99,7 +99,7 @@ impl Feature {
     }
 
     /// Returns the levels that a krabka node supports, with or without
-    /// `unstable.feature.versions.enable`. Those of Apache Kafka depend on its release.
+    /// `unstable.feature.versions.enable`. Apache Kafka's levels depend on its release.
     pub const fn levels(self, unstable: bool) -> RangeInclusive<i16> {
         match self {
             Self::MetadataVersion => {
@@ -122,17 +122,17 @@ impl Feature {
     /// `Feature.defaultLevel`). For kraft.version, the result is always 0, because its
     /// level depends on the quorum mode, not on the metadata.version.
     pub fn default_level(self, metadata_version: MetadataVersion) -> i16 {
-        let mv = metadata_version.feature_level();
+        let metadata_level = metadata_version.feature_level();
         match self {
-            Self::MetadataVersion => mv,
-            Self::GroupVersion => i16::from(mv >= 22),
+            Self::MetadataVersion => metadata_level,
+            Self::GroupVersion => i16::from(metadata_level >= 22),
             // Kafka assigns levels 1 and 2 to the same metadata.version, 24. So the default changes
             // from 0 to 2, and is never 1.
-            Self::TransactionVersion if mv >= 24 => 2,
-            Self::ShareVersion if mv >= 31 => 2,
-            Self::ShareVersion => i16::from(mv >= 28),
-            Self::StreamsVersion => i16::from(mv >= 29),
-            Self::EligibleLeaderReplicasVersion => i16::from(mv >= 26),
+            Self::TransactionVersion if metadata_level >= 24 => 2,
+            Self::ShareVersion if metadata_level >= 31 => 2,
+            Self::ShareVersion => i16::from(metadata_level >= 28),
+            Self::StreamsVersion => i16::from(metadata_level >= 29),
+            Self::EligibleLeaderReplicasVersion => i16::from(metadata_level >= 26),
             Self::TransactionVersion | Self::KRaftVersion | Self::KrabkaVersion => 0,
         }
     }

@@ -104,8 +104,8 @@ fn level(
     metadata_version: MetadataVersion,
     overrides: &BTreeMap<Feature, i16>,
 ) -> i16 {
-    let set = overrides.get(&feature).copied();
-    set.unwrap_or_else(|| feature.default_level(metadata_version))
+    let overridden = overrides.get(&feature).copied();
+    overridden.unwrap_or_else(|| feature.default_level(metadata_version))
 }
 
 fn is_recorded(feature: Feature, level: i16) -> bool {

@@ -1,35 +1,35 @@
-//! The Kafka that is to start on a disk, and the levels and records that it reads.
+//! The Kafka version that a node runs, and the feature levels and records that it supports.
 
 use alloc::format;
 use alloc::string::String;
 
 use super::{Feature, KafkaRelease, MetadataVersion};
 
-/// A release of Apache Kafka, and what else decides which disks it accepts.
+/// An Apache Kafka release, with the patch number and the setting that affect what it supports.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct KafkaVersion {
-    /// The first two numbers of the version.
+    /// The major and minor version.
     pub release: KafkaRelease,
-    /// The third number, if it is known.
+    /// The patch number, if it is known.
     pub patch: Option<u16>,
     /// The value of `unstable.feature.versions.enable`, if it is known.
     pub is_unstable: Option<bool>,
 }
 
-/// What a release does with a feature level.
+/// A Kafka version's support for a feature level.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[doc(hidden)]
 pub enum Support {
     Supported,
-    /// It needs `unstable.feature.versions.enable`.
+    /// The level needs `unstable.feature.versions.enable`.
     Unstable,
     TooOld,
     TooNew,
 }
 
 impl KafkaVersion {
-    /// Creates the version of a release whose configuration is not known.
+    /// Creates a version for a node whose configuration is unknown.
     pub const fn new(release: KafkaRelease, patch: Option<u16>) -> Self {
         Self {
             release,
@@ -46,7 +46,7 @@ impl KafkaVersion {
         }
     }
 
-    /// Judges a level as `QuorumFeatures.localSupportedFeature` does. Level 0 is "off".
+    /// Checks a level as `QuorumFeatures.localSupportedFeature` does. Level 0 is "off".
     #[doc(hidden)]
     pub fn support(self, name: &str, level: i16) -> Support {
         let release = self.release;
@@ -69,7 +69,8 @@ impl KafkaVersion {
         }
     }
 
-    /// Returns the first release that reads a metadata record, if this one does not.
+    /// Returns the first later release that can read this record type and version. Returns `None`
+    /// if this release can read it, or if no later one can.
     #[doc(hidden)]
     pub fn lacks_record(self, api_key: i16, version: i16) -> Option<&'static str> {
         if self.release.reads_record(api_key, version) {
@@ -95,7 +96,8 @@ impl KafkaVersion {
 mod tests {
     use super::*;
 
-    /// The highest versions of the types 0, 3, 5, 17, 27, 28 and 29 in the jars of each release.
+    /// The expected values are the highest versions of record types 0, 3, 5, 17, 27, 28 and 29 in
+    /// each release's jars.
     #[test]
     fn knows_the_records_of_each_release() {
         for (name, highest) in [

@@ -1,4 +1,4 @@
-//! The version of krabka that a node runs, as far as it decides which levels are stable.
+//! Parses the krabka version that a node runs, which decides what feature levels are stable.
 
 use core::str::FromStr;
 
@@ -14,14 +14,14 @@ pub struct KrabkaRelease {
     patch: u16,
 }
 
-/// A text that is no version of krabka.
+/// A text that is not a krabka version.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("expected a krabka version, such as 1.1.6")]
 #[non_exhaustive]
 pub struct InvalidKrabkaRelease;
 
 impl KrabkaRelease {
-    /// The first version in which the levels of Kafka 4.4 are stable, and the default.
+    /// The first version in which Kafka 4.4's feature levels are stable and used by default.
     pub(crate) const FIRST_WITH_4_4: Self = Self {
         major: 1,
         minor: 1,
@@ -32,8 +32,8 @@ impl KrabkaRelease {
 impl FromStr for KrabkaRelease {
     type Err = InvalidKrabkaRelease;
 
-    /// Parses a version, or the tag of an image. A missing number is 0, since a level that is too new
-    /// stops the node. A suffix after `-` or `+` is ignored.
+    /// Parses a version or an image tag, and ignores a suffix after `-` or `+`. A missing number
+    /// counts as 0: assuming a newer version could select a level that stops the node.
     fn from_str(text: &str) -> Result<Self, InvalidKrabkaRelease> {
         let text = text.strip_prefix('v').unwrap_or(text);
         let numbers = text.split(['-', '+']).next().unwrap_or_default();
@@ -67,7 +67,7 @@ mod tests {
     }
 
     #[test]
-    fn refuses_what_is_no_version() {
+    fn refuses_malformed_versions() {
         for text in ["", "v", "latest", "1.", "1.x", "1.1.6.1", "-1", " 1.1.6"] {
             assert!(text.parse::<KrabkaRelease>().is_err(), "{text}");
         }

@@ -22,8 +22,8 @@ impl MetadataVersion {
     /// The lowest version that a cluster can be formatted with.
     pub const MINIMUM: Self = Self(TABLE.first().expect("the table has rows"));
 
-    /// The default of a format that names neither a Kafka nor a krabka version: 4.3-IV0. New Kafka
-    /// releases do not change it.
+    /// The default if neither a Kafka nor a krabka version is given: 4.3-IV0. New Kafka releases do
+    /// not change it.
     pub const LATEST_PRODUCTION: Self = Self::at_most(30);
 
     /// The latest version that Kafka 4.3 knows: 4.4-IV0, which is not stable in Kafka 4.3.
@@ -53,7 +53,7 @@ impl MetadataVersion {
         Self::MINIMUM
     }
 
-    /// Returns the latest version that a format supports if it names no Kafka, with or without
+    /// Returns the latest supported version if no Kafka version is given, with or without
     /// `unstable.feature.versions.enable`. This version is also the default.
     pub const fn latest(unstable: bool) -> Self {
         if unstable {
@@ -63,9 +63,9 @@ impl MetadataVersion {
         }
     }
 
-    /// Returns the latest version that messages about feature levels mention, if this is the latest
-    /// one that krabka supports.
-    pub(super) fn end_of_known(self) -> Self {
+    /// Returns the upper end of the "valid feature levels" in an error message, given that `self`
+    /// is the latest version that krabka supports.
+    pub(super) fn latest_in_messages(self) -> Self {
         if self > Self::LATEST_PRODUCTION {
             Self::TESTING_IN_KRABKA
         } else {
@@ -161,12 +161,12 @@ impl<'de> Deserialize<'de> for MetadataVersion {
 /// Shortens a release to the text that is looked up. Java's `String.split` drops trailing
 /// empty segments, so `4.3.` has two segments and stays whole.
 fn release_key(text: &str) -> &str {
-    let has_more = text
+    let major_and_minor = text
         .trim_end_matches('.')
         .match_indices('.')
         .nth(1)
         .and_then(|(end, _)| text.get(..end));
-    has_more.unwrap_or(text)
+    major_and_minor.unwrap_or(text)
 }
 
 #[cfg(test)]
@@ -202,7 +202,7 @@ mod tests {
 
     /// The segments are those of `"…".split("\\.")` on Java 17.
     #[test]
-    fn a_release_is_cut_down_as_java_splits_it() {
+    fn release_key_matches_javas_split() {
         for (text, key) in [
             ("4.3", "4.3"),
             ("4.3.1", "4.3"),

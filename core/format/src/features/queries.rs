@@ -1,4 +1,4 @@
-//! The answers of `kafka-storage version-mapping` and `feature-dependencies`.
+//! Implements `kafka-storage version-mapping` and `feature-dependencies`.
 
 use alloc::format;
 use alloc::string::{String, ToString as _};
@@ -10,7 +10,7 @@ use crate::Code;
 use crate::java::text::trim;
 use crate::shown::{NOT_SHOWN, Refused, Shown, looks_like_a_credential};
 
-/// Lists the features of Kafka except `metadata.version`, each with its level in a release.
+/// Lists Kafka's features except `metadata.version`, each with its default level at `version`.
 pub fn version_mapping(version: MetadataVersion) -> impl Iterator<Item = (Feature, i16)> {
     KafkaRelease::LATEST.mapped_levels(version)
 }
@@ -89,7 +89,8 @@ pub fn feature_dependency(text: &str) -> Result<Dependency, DependencyError> {
     let (name, level_text) = text
         .split_once('=')
         .ok_or_else(|| DependencyError::NoEqualsSign(text.into()))?;
-    let (name, level_text) = (trim(name), trim(level_text));
+    let name = trim(name);
+    let level_text = trim(level_text);
     let level = level_text
         .parse::<i16>()
         .map_err(|_| DependencyError::Format {

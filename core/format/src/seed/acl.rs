@@ -1,4 +1,4 @@
-//! Requested entries of the access control list (`--add-acl`).
+//! Parses the value of `--add-acl`, and creates its access control entry.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -14,7 +14,7 @@ use crate::shown::Refused;
 /// The keys of a specification.
 const KEYS: [&str; 5] = ["principal", "host", "operation", "permission", "resource"];
 
-/// The values that krabka's formatter takes: none about delegation tokens or users.
+/// The values that krabka's formatter accepts, which exclude delegation tokens and users.
 const OPERATIONS: &[AclOperation] = AclOperation::ALL.split_at(12).0;
 const RESOURCE_TYPES: &[ResourceType] = ResourceType::ALL.split_at(4).0;
 
@@ -59,7 +59,7 @@ pub enum AclError {
     /// There is no permission.
     #[error("permission required")]
     NoPermission,
-    /// The text has every key more than once.
+    /// Every key occurs more than once, so the text holds several entries.
     #[error("the value holds more than one entry. Give each entry its own --add-acl.")]
     SecondEntry,
 }
@@ -85,13 +85,13 @@ struct Resource {
 impl AclSpecification {
     /// Reads `KEY=VALUE,…`, with the keys in any order, as krabka 1.x does.
     ///
-    /// | Key | Value |
-    /// |---|---|
-    /// | `principal` | e.g. `User:alice`; not checked |
-    /// | `host` | an address or `*`; not checked |
-    /// | `operation` | `All`, `Read`, `Write`, `Create`, `Delete`, `Alter`, `Describe`, `ClusterAction`, `DescribeConfigs`, `AlterConfigs`, `IdempotentWrite`, `TwoPhaseCommit` |
-    /// | `permission` | `Allow`, `Deny` |
-    /// | `resource` | `TYPE:NAME` or `TYPE:NAME:PATTERN`, of the types `Topic`, `Group`, `Cluster`, `TransactionalId` and the patterns `Literal` (the default) and `Prefixed` |
+    /// - `principal`: e.g. `User:alice`; not checked
+    /// - `host`: an address or `*`; not checked
+    /// - `operation`: `All`, `Read`, `Write`, `Create`, `Delete`, `Alter`, `Describe`,
+    ///   `ClusterAction`, `DescribeConfigs`, `AlterConfigs`, `IdempotentWrite` or `TwoPhaseCommit`
+    /// - `permission`: `Allow` or `Deny`
+    /// - `resource`: `TYPE:NAME` or `TYPE:NAME:PATTERN`. The type is `Topic`, `Group`, `Cluster` or
+    ///   `TransactionalId`. The pattern is `Literal` (the default) or `Prefixed`.
     ///
     /// All keys are required. If a key is repeated, the last value counts. Keys and values
     /// are case-sensitive, and are not trimmed. A value cannot contain a comma, and a
@@ -103,11 +103,11 @@ impl AclSpecification {
     /// [`AclError`] for the first faulty `KEY=VALUE` from the left. If there is none, for the first
     /// missing key, in the order `resource`, `principal`, `host`, `operation`, `permission`.
     pub fn parse(text: &str) -> Result<Self, AclError> {
-        let is_twice = |key: &&str| {
+        let is_repeated = |key: &&str| {
             let after = text.split(*key).skip(1);
             after.filter(|rest| rest.starts_with('=')).count() > 1
         };
-        if KEYS.iter().all(is_twice) {
+        if KEYS.iter().all(is_repeated) {
             return Err(AclError::SecondEntry);
         }
         let mut values = BTreeMap::new();
@@ -128,10 +128,14 @@ impl AclSpecification {
                 "principal" => principal = Some(value.into()),
                 "host" => host = Some(value.into()),
                 "operation" => {
-                    operation = Some(named(OPERATIONS, value, AclError::UnknownOperation)?);
+                    operation = Some(parse_variant(
+                        OPERATIONS,
+                        value,
+                        AclError::UnknownOperation,
+                    )?);
                 }
                 "permission" => {
-                    permission = Some(named(
+                    permission = Some(parse_variant(
                         AclPermission::ALL,
                         value,
                         AclError::UnknownPermission,
@@ -166,14 +170,15 @@ impl AclSpecification {
         self.repeated.0
     }
 
-    /// Returns the principal and the name of the resource, if they seem to hold more than a name.
-    /// They are not refused, since the grammar has no quotes with which to insist on such a name.
+    /// Returns the principal and the resource name, if they seem to include stray text, as after a
+    /// missing comma. This is not an error, because the syntax has no quotes to mark such a name as
+    /// intended.
     pub(crate) fn overrun_names(&self) -> impl Iterator<Item = &str> {
         let Resource { kind, name, .. } = &self.resource;
-        // Groups and principals may have blanks in their names, but topics may not.
-        let is_topics = *kind == ResourceType::Topic && name.contains(is_mistaken_for_comma);
-        let resource = (is_topics || is_overrun(name)).then_some(name.as_str());
-        let principal = is_overrun(&self.principal).then_some(self.principal.as_str());
+        // Group and principal names may contain spaces, but topic names may not.
+        let is_invalid_topic = *kind == ResourceType::Topic && name.contains(is_mistaken_for_comma);
+        let resource = (is_invalid_topic || has_stray_text(name)).then_some(name.as_str());
+        let principal = has_stray_text(&self.principal).then_some(self.principal.as_str());
         principal.into_iter().chain(resource)
     }
 
@@ -201,25 +206,28 @@ impl FromStr for AclSpecification {
     }
 }
 
-/// Returns whether a name has a line end, blanks around it, or a key or a principal after it.
-fn is_overrun(name: &str) -> bool {
+/// Returns whether a name includes a line break, surrounding whitespace, or a later word that
+/// starts another `KEY=` or principal.
+fn has_stray_text(name: &str) -> bool {
     let has_key = |word: &str| {
         word.split_once('=')
             .is_some_and(|(key, _)| KEYS.contains(&key))
     };
-    let mut later = name.split(is_mistaken_for_comma).skip(1);
+    let mut later_words = name.split(is_mistaken_for_comma).skip(1);
     name.contains(['\n', '\r'])
         || name.trim() != name
-        || later.any(|word| has_key(word) || word.starts_with("User:"))
+        || later_words.any(|word| has_key(word) || word.starts_with("User:"))
 }
 
-/// Finds a value by its name.
-fn named<T: Copy + fmt::Debug>(
+/// Finds the variant whose `Debug` name is `text`.
+fn parse_variant<T: Copy + fmt::Debug>(
     all: &[T],
     text: &str,
     error: fn(String) -> AclError,
 ) -> Result<T, AclError> {
-    let found = all.iter().find(|one| alloc::format!("{one:?}") == text);
+    let found = all
+        .iter()
+        .find(|variant| alloc::format!("{variant:?}") == text);
     found.copied().ok_or_else(|| error(text.into()))
 }
 
@@ -227,9 +235,9 @@ fn parse_resource(text: &str) -> Result<Resource, AclError> {
     let (kind, rest) = text.split_once(':').ok_or(AclError::NoResourceName)?;
     let (name, pattern) = rest.split_once(':').unwrap_or((rest, "Literal"));
     // The pattern is checked before the type.
-    let pattern = named(PatternType::ALL, pattern, AclError::UnknownPattern)?;
+    let pattern = parse_variant(PatternType::ALL, pattern, AclError::UnknownPattern)?;
     Ok(Resource {
-        kind: named(RESOURCE_TYPES, kind, AclError::UnknownResourceType)?,
+        kind: parse_variant(RESOURCE_TYPES, kind, AclError::UnknownResourceType)?,
         name: name.into(),
         pattern,
     })
@@ -359,7 +367,7 @@ mod tests {
 
     #[test]
     fn refuses_malformed_entries_with_krabkas_messages() {
-        let faulty_resource = |resource| text("All", "Allow", resource);
+        let with_resource = |resource| text("All", "Allow", resource);
         for (text, message) in [
             (String::new(), "malformed pair: "),
             ("x".into(), "malformed pair: x"),
@@ -380,23 +388,20 @@ mod tests {
                 "unknown operation: DescribeTokens",
             ),
             (text("All", "ALLOW", "Topic:t"), "unknown permission: ALLOW"),
-            (faulty_resource("x"), "missing resource name"),
+            (with_resource("x"), "missing resource name"),
+            (with_resource("Topic:t:literal"), "unknown pattern: literal"),
+            (with_resource("Topic:t:"), "unknown pattern: "),
             (
-                faulty_resource("Topic:t:literal"),
-                "unknown pattern: literal",
-            ),
-            (faulty_resource("Topic:t:"), "unknown pattern: "),
-            (
-                faulty_resource("Topic:t:Literal:x"),
+                with_resource("Topic:t:Literal:x"),
                 "unknown pattern: Literal:x",
             ),
-            (faulty_resource("x:t:y"), "unknown pattern: y"),
-            (faulty_resource("topic:t"), "unknown resource type: topic"),
+            (with_resource("x:t:y"), "unknown pattern: y"),
+            (with_resource("topic:t"), "unknown resource type: topic"),
             (
-                faulty_resource("DelegationToken:t"),
+                with_resource("DelegationToken:t"),
                 "unknown resource type: DelegationToken",
             ),
-            (faulty_resource("User:t"), "unknown resource type: User"),
+            (with_resource("User:t"), "unknown resource type: User"),
             (
                 "permission=x,operation=y,resource=z".into(),
                 "unknown permission: x",

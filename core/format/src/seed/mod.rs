@@ -1,8 +1,8 @@
-//! The records that flags can seed besides the feature levels: SCRAM credentials (`--add-scram`,
-//! `--add-scram-file`) and entries of the access control list (`--add-acl`).
+//! Bootstrap records other than feature levels: SCRAM credentials (`--add-scram`,
+//! `--add-scram-file`) and ACLs (`--add-acl`).
 //!
-//! A specification is a requested record. Random bytes are needed to create the record.
-//! They become the salt of a credential, if no salt was given, or the id of an entry.
+//! A *specification* is the parsed value of such a flag. Turning it into a record takes random
+//! bytes, for an ACL's id or for a salt that was not given.
 
 mod acl;
 mod repeated;
@@ -15,7 +15,8 @@ pub use acl::{AclError, AclSpecification};
 pub use scram::{ScramError, ScramSpecification};
 pub use scram_file::{ScramFileError, ScramFileFault, parse_scram_file};
 
-/// Returns whether people, or a YAML scalar, put this character where a list needs a comma.
+/// Returns whether this character often takes the place of a list's comma, through a typo or a
+/// multi-line YAML scalar.
 #[doc(hidden)]
 pub const fn is_mistaken_for_comma(character: char) -> bool {
     character.is_whitespace() || character == ';'

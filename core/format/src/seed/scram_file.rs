@@ -1,4 +1,4 @@
-//! SCRAM specifications in a file, which keeps passwords out of the process list and the
+//! Parses the file of `--add-scram-file`, which keeps passwords out of the process list and the
 //! shell's history.
 
 use alloc::vec::Vec;
@@ -22,12 +22,12 @@ pub enum ScramFileError {
     Line {
         /// The number of the line, from 1.
         line: usize,
-        /// The fault in the line.
+        /// The error in the line.
         fault: ScramFileFault,
     },
 }
 
-/// A fault in one line of a file of SCRAM specifications.
+/// An error in one line of a file of SCRAM specifications.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum ScramFileFault {
@@ -68,10 +68,9 @@ impl ScramFileError {
     }
 }
 
-/// Parses a file of SCRAM specifications. The file is a [`TextFile`], and has one
-/// [specification](ScramSpecification::parse) per line. The specifications are returned in the
-/// order of the lines.
-/// Blank lines are ignored, and so are comments: lines whose first character after blanks is `#`.
+/// Parses a [`TextFile`] with one [specification](ScramSpecification::parse) per line, in order.
+///
+/// Blank lines and lines whose first non-blank character is `#` are ignored.
 ///
 /// # Errors
 ///
@@ -99,14 +98,14 @@ pub fn parse_scram_file(text: &[u8]) -> Result<Vec<ScramSpecification>, ScramFil
     Ok(specifications)
 }
 
-/// Returns the fault that explains why a line is refused.
+/// Replaces a parse error with its likely cause, if that is a wrong encoding or a stray line break.
 fn likely_cause(fault: ScramFileFault, line: &[u8], next_line: &[u8]) -> ScramFileFault {
-    // A password may have a zero byte, so only a refused line is blamed on its encoding.
+    // A valid password may contain NUL, so the encoding is only suspected after parsing fails.
     if let Some(encoding) = EncodingFault::of_line(line) {
         return ScramFileFault::Encoding(encoding);
     }
-    let is_cut = fault == ScramError::NoClosingBracket.into();
-    if is_cut && matches!(next_line.first(), Some(b']' | b',' | b'"')) {
+    let is_unclosed = fault == ScramError::NoClosingBracket.into();
+    if is_unclosed && matches!(next_line.first(), Some(b']' | b',' | b'"')) {
         return ScramFileFault::LineBreak;
     }
     fault
@@ -170,7 +169,7 @@ mod tests {
     }
 
     #[test]
-    fn the_first_fault_is_reported_with_its_line() {
+    fn the_first_error_is_reported_with_its_line() {
         let good = line("a");
         for (text, message) in [
             (

@@ -3,18 +3,18 @@
 use crate::ids::{Entropy, EntropyError};
 
 /// A source that returns the bytes 00 to 0f once, and then fails.
-pub(super) struct Once {
+pub(super) struct OneShotEntropy {
     drawn: bool,
 }
 
 /// Creates a source that returns the bytes 00 to 0f at the first call.
-pub(super) const fn once() -> Once {
-    Once { drawn: false }
+pub(super) const fn once() -> OneShotEntropy {
+    OneShotEntropy { drawn: false }
 }
 
 /// Creates a source that can't be read.
-pub(super) const fn never() -> Once {
-    Once { drawn: true }
+pub(super) const fn never() -> OneShotEntropy {
+    OneShotEntropy { drawn: true }
 }
 
 /// Returns the error of a source that can't be read.
@@ -22,7 +22,7 @@ pub(super) fn unavailable() -> EntropyError {
     EntropyError::Unavailable("drawn too often".into())
 }
 
-impl Entropy for Once {
+impl Entropy for OneShotEntropy {
     fn draw(&mut self) -> Result<[u8; 16], EntropyError> {
         if core::mem::replace(&mut self.drawn, true) {
             return Err(unavailable());

@@ -1,4 +1,4 @@
-//! The addresses of voters that have no directory ids yet.
+//! Parses a list of voter addresses without directory ids.
 
 use alloc::collections::BTreeMap;
 use alloc::string::String;
@@ -14,20 +14,20 @@ use crate::shown::Shown;
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Addresses(#[doc(hidden)] pub BTreeMap<i32, ControllerListener>);
 
-/// The reason why a text is not that of [`Addresses`].
+/// An error in the text form of [`Addresses`].
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum AddressesError {
     /// An item does not begin with a node id and `@`.
     #[error("'{}' is not ID@HOST:PORT.", Shown(.0))]
     NoNodeId(String),
-    /// The rest of an item is no address.
+    /// The part after the `@` is not a valid `HOST:PORT`.
     #[error(transparent)]
     Address(#[from] ControllerListenerError),
     /// This node has two addresses.
     #[error("Node id {0} was specified more than once.")]
     RepeatedNodeId(i32),
-    /// This node has the address of another one.
+    /// This node has the same address as another voter.
     #[error("Node {0} has the address of another voter.")]
     RepeatedAddress(i32),
 }

@@ -1,4 +1,4 @@
-//! The host of a voter as Kafka records it.
+//! Normalises a voter's host as Kafka does before it writes a `VotersRecord`.
 //!
 //! Kafka calls `new InetSocketAddress(host, port).getHostString()`, which rewrites IP
 //! literals. Java's literals (`sun.net.util.IPAddressUtil`) differ from those of
@@ -15,7 +15,7 @@ use core::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use crate::java::number::parse_digits;
 
 /// The longest text that Java parses as an IPv4 literal.
-const LONGEST_IPV4: usize = 15;
+const MAX_IPV4_LENGTH: usize = 15;
 
 /// Returns the text that Kafka writes into a `VotersRecord` for this host.
 ///
@@ -41,13 +41,13 @@ pub fn recorded_host(host: &str) -> String {
     };
     match (address, scope) {
         (Some(IpAddr::V4(address)), None) => address.to_string(),
-        (Some(IpAddr::V6(address)), None) => in_full(&address),
+        (Some(IpAddr::V6(address)), None) => format_uncompressed(&address),
         (Some(IpAddr::V6(address)), Some(scope)) if !scope.is_empty() => {
             // A number that fits an `int` loses its leading zeros.
             let number = parse_digits(scope).map(|number: i32| number.to_string());
             format!(
                 "{}%{}",
-                in_full(&address),
+                format_uncompressed(&address),
                 number.as_deref().unwrap_or(scope)
             )
         }
@@ -74,7 +74,7 @@ pub(super) fn split_scope(host: &str) -> (&str, Option<&str>) {
 /// fewer with `::`. An IPv4 literal in four parts may replace the last two
 /// groups.
 pub(super) fn parse_ipv6(text: &str) -> Option<Ipv6Addr> {
-    // Most hosts are names.
+    // Fast path for host names.
     if !text.contains(':') {
         return None;
     }
@@ -134,8 +134,8 @@ fn parse_group(text: &str) -> Option<u16> {
 /// Reads an IPv4 literal as Java does: one to four decimal numbers, the last of
 /// which fills the remaining bytes (`127.1`, `2130706433`).
 fn parse_ipv4(text: &str) -> Option<Ipv4Addr> {
-    // Most hosts are names, which their first character shows.
-    if text.len() > LONGEST_IPV4 || !text.starts_with(|first: char| first.is_ascii_digit()) {
+    // The first character rules out most host names cheaply.
+    if text.len() > MAX_IPV4_LENGTH || !text.starts_with(|first: char| first.is_ascii_digit()) {
         return None;
     }
     let numbers: Vec<u64> = text.split('.').map(parse_digits).collect::<Option<_>>()?;
@@ -155,7 +155,7 @@ fn parse_ipv4(text: &str) -> Option<Ipv4Addr> {
 }
 
 /// Prints all eight groups without leading zeros, as Java does.
-fn in_full(address: &Ipv6Addr) -> String {
+fn format_uncompressed(address: &Ipv6Addr) -> String {
     address
         .segments()
         .map(|group| format!("{group:x}"))

@@ -1,5 +1,5 @@
-//! The text of `--initial-controllers`, in the grammar of Kafka's
-//! `DynamicVoters` and `DynamicVoter` (KIP-853).
+//! Parses `--initial-controllers` with the grammar of Kafka's `DynamicVoters` and `DynamicVoter`
+//! (KIP-853).
 
 use alloc::vec::Vec;
 
@@ -265,9 +265,9 @@ mod tests {
         }
     }
 
-    /// Kafka checks from left to right, and reports only the first fault.
+    /// Kafka checks from left to right, and reports only the first error.
     #[test]
-    fn the_first_fault_from_the_left_is_reported() {
+    fn the_leftmost_error_is_reported() {
         for (text, message) in [
             ("3", "No @ found in dynamic voter string."),
             ("[:", "No @ found in dynamic voter string."),

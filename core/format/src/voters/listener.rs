@@ -1,5 +1,4 @@
-//! The address of this node's controller listener, as it is given on the
-//! command line.
+//! Parses `--controller-listener`, the address of this node's controller listener.
 
 use alloc::borrow::ToOwned as _;
 use alloc::string::String;
@@ -90,8 +89,8 @@ pub enum ControllerListenerError {
 impl ControllerListener {
     /// Parses `HOST:PORT` or `[IPv6]:PORT`.
     ///
-    /// An empty host and an address that means "every interface" become `localhost`, as for Kafka's
-    /// `--standalone`. Other nodes cannot reach this node at `localhost`.
+    /// An empty host or a wildcard address becomes `localhost`, as with Kafka's `--standalone`.
+    /// Other nodes then cannot reach this node.
     ///
     /// # Errors
     ///
@@ -102,13 +101,12 @@ impl ControllerListener {
             Some(bracketed) => split_bracketed(text, bracketed)?,
             None => split_plain(text)?,
         };
-        let host = if is_every_interface(host) {
-            "localhost"
-        } else {
-            host
-        };
-        match (host.to_owned(), parse_digits(port)) {
-            (host, Some(port @ 1..)) => Ok(Self { host, port }),
+        let host = if is_wildcard(host) { "localhost" } else { host };
+        match parse_digits(port) {
+            Some(port @ 1..) => Ok(Self {
+                host: host.to_owned(),
+                port,
+            }),
             _ => Err(ControllerListenerError::InvalidPort { port: port.into() }),
         }
     }
@@ -179,7 +177,7 @@ fn split_bracketed<'a>(
     }
 }
 
-fn is_every_interface(host: &str) -> bool {
+fn is_wildcard(host: &str) -> bool {
     host.is_empty() || parse_ip(host).is_some_and(|address| IpAddr::is_unspecified(&address))
 }
 
@@ -222,7 +220,7 @@ mod tests {
     }
 
     #[test]
-    fn each_fault_has_its_message() {
+    fn each_error_has_its_message() {
         for (text, message) in [
             (
                 "",

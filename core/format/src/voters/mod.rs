@@ -1,5 +1,4 @@
-//! The voters of a dynamic quorum (KIP-853): their form on the command line,
-//! and their form in the records.
+//! The voters of a dynamic quorum (KIP-853), as given on the command line and as stored in records.
 
 mod addresses;
 mod host;

@@ -1,5 +1,5 @@
-//! The checks of the host that is recorded for a voter: other nodes must be able to reach
-//! the voter at this host.
+//! Classifies a host by its text, to tell whether other nodes could reach a voter there. Nothing is
+//! resolved through DNS.
 
 use alloc::string::{String, ToString as _};
 use core::net::{IpAddr, Ipv4Addr, Ipv6Addr};
@@ -9,17 +9,17 @@ use crate::shown::Shown;
 
 /// The maximum length of a host name, and of a label in a host name. RFC 1035, section 2.3.4,
 /// allows 255 bytes for an encoded name, which is 253 characters of text.
-const MAX_NAME: usize = 253;
-const MAX_LABEL: usize = 63;
+const MAX_NAME_LENGTH: usize = 253;
+const MAX_LABEL_LENGTH: usize = 63;
 
 /// Returns whether a host is an IP address or can be a host name (RFC 1123, section 2.1).
 /// Underscores are allowed, because names of containers can have them.
 pub fn is_host(host: &str) -> bool {
-    is_address(host) || is_name(host)
+    is_address(host) || is_host_name(host)
 }
 
-/// Returns whether every machine that connects to this host connects to itself:
-/// `localhost`, a loopback address, or the address for every interface.
+/// Returns whether a host always means the connecting machine itself: `localhost`, a loopback
+/// address or a wildcard address.
 pub fn is_own_machine(host: &str) -> bool {
     if let Some(address) = parse_ip(split_scope(host).0) {
         return address.is_loopback() || IpAddr::is_unspecified(&address);
@@ -30,12 +30,12 @@ pub fn is_own_machine(host: &str) -> bool {
         || name.eq_ignore_ascii_case(b"localhost.localdomain")
 }
 
-/// Returns whether a listener with this host is open only to its own machine.
+/// Returns whether a listener on this host accepts only local connections.
 pub fn is_loopback(host: &str) -> bool {
     is_own_machine(host) && !matches!(host, "0.0.0.0" | "::")
 }
 
-/// A host and a port, in one spelling for all that lead to the same place.
+/// A normalised host and port, so that different spellings of one address compare equal.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, derive_more::Display)]
 #[display("{}:{port}", Shown(host))]
 pub struct Destination {
@@ -44,6 +44,7 @@ pub struct Destination {
 }
 
 impl Destination {
+    /// Normalises IP literals, case and trailing dots. `127.0.0.1` and `::1` become `localhost`.
     pub fn new(host: &str, port: u16) -> Self {
         let host = match parse_ip(host) {
             Some(address) if address == Ipv4Addr::LOCALHOST || address == Ipv6Addr::LOCALHOST => {
@@ -56,6 +57,7 @@ impl Destination {
     }
 }
 
+/// Returns whether a host is an IP literal. An IPv6 literal may have a scope.
 pub fn is_address(host: &str) -> bool {
     match split_scope(host) {
         (literal, None) => parse_ip(literal).is_some(),
@@ -63,16 +65,17 @@ pub fn is_address(host: &str) -> bool {
     }
 }
 
-fn is_name(host: &str) -> bool {
+fn is_host_name(host: &str) -> bool {
     let name = host.strip_suffix('.').unwrap_or(host);
-    let is_letter = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
-    let is_label =
-        |label: &str| (1..=MAX_LABEL).contains(&label.len()) && label.bytes().all(is_letter);
+    let is_label_byte = |byte: u8| byte.is_ascii_alphanumeric() || b"-_".contains(&byte);
+    let is_label = |label: &str| {
+        (1..=MAX_LABEL_LENGTH).contains(&label.len()) && label.bytes().all(is_label_byte)
+    };
     // A text of only numbers and dots is a mistyped address, such as 10.0.0.256.
     let is_number = !name
         .bytes()
         .any(|byte| byte != b'.' && !byte.is_ascii_digit());
-    name.len() <= MAX_NAME
+    name.len() <= MAX_NAME_LENGTH
         && !name.starts_with('-')
         && name.split('.').all(is_label)
         && !(is_number && name.contains('.'))
@@ -86,7 +89,7 @@ mod tests {
     #[test]
     fn addresses_and_names_are_hosts() {
         let longest = format!("{0}.{0}.{0}.{1}", "a".repeat(63), "a".repeat(61));
-        assert_eq!(longest.len(), MAX_NAME);
+        assert_eq!(longest.len(), MAX_NAME_LENGTH);
         for host in [
             "c1",
             "C1.example",

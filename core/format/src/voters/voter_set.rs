@@ -1,4 +1,4 @@
-//! The voters of a dynamic quorum, as they are recorded.
+//! The voter set of a dynamic quorum, and its validation.
 
 use alloc::borrow::ToOwned as _;
 use alloc::collections::BTreeMap;
@@ -67,7 +67,7 @@ impl fmt::Display for Endpoint {
     }
 }
 
-/// A voter of the metadata quorum (KIP-853). Its text is that in `--initial-controllers`.
+/// A voter of the metadata quorum (KIP-853). It is displayed as in `--initial-controllers`.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, Display)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]

@@ -4,26 +4,26 @@
     reason = "each field is a column of the table"
 )]
 
-/// What `kafka-storage` does (`StorageTool`, `Formatter`).
+/// The behaviour of `kafka-storage` (`StorageTool`, `Formatter`).
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct ToolBehavior {
-    /// The patch versions whose refusals the tests compare with the drop-in replacement.
+    /// The patch versions whose errors the tests compare with those of the drop-in replacement.
     pub compared_patches: &'static [u16],
     /// The cluster id is text, which is compared with the formatted directories. Otherwise it is a
     /// UUID, and `--ignore-formatted` does not read `meta.properties`.
     pub compares_ids: bool,
     /// The tool has `--add-scram`.
     pub has_add_scram: bool,
-    /// What `--feature` accepts.
+    /// The features that `--feature` accepts.
     pub feature_flag: FeatureFlag,
     /// With `unstable.feature.versions.enable`, the default metadata.version is the testing one.
     pub defaults_to_unstable: bool,
     /// Several log directories need a metadata.version with directory ids
     /// (`KafkaConfig.validateWithMetadataVersion`).
     pub checks_directory_count: bool,
-    /// The quorum is dynamic exactly if `controller.quorum.voters` is empty. Otherwise, it is dynamic
-    /// exactly if a flag says so.
+    /// The quorum is dynamic if and only if `controller.quorum.voters` is empty. In other versions,
+    /// the flags decide.
     pub takes_quorum_from_config: Patches,
     /// The progress lines say `metadata directory` or `data directory`.
     pub prints_directory_kind: bool,
@@ -31,18 +31,18 @@ pub struct ToolBehavior {
     pub prints_bootstrap_metadata: bool,
 }
 
-/// How `KafkaConfig` and the security code read a configuration, beyond the definitions of the keys.
+/// The rules of `KafkaConfig` and the security code that the key definitions do not express.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct ConfigBehavior {
-    /// A broker can run with `ZooKeeper`, and `inter.broker.protocol.version` counts.
+    /// A broker can run with `ZooKeeper`, and `inter.broker.protocol.version` has an effect.
     pub has_zookeeper_mode: bool,
     /// `unstable.feature.versions.enable` exists.
     pub has_unstable_versions: bool,
     /// Lists have `ConfigDef`'s type `LIST`, which drops repeated items and refuses empty ones.
     /// Otherwise they are text, whose empty items are dropped.
     pub has_typed_lists: bool,
-    /// `controller.listener.names` is a list. Otherwise, the text is only cut at its commas.
+    /// `controller.listener.names` is parsed as a list. Otherwise, it is split but not trimmed.
     pub trims_controller_names: bool,
     /// Any text may precede the host of a controller (`Utils.HOST_PORT_PATTERN`). Otherwise, only a
     /// protocol may.
@@ -53,37 +53,36 @@ pub struct ConfigBehavior {
     pub checks_inter_broker_on_controller: bool,
     /// A group's heartbeat interval must be below its session timeout.
     pub checks_heartbeat_within_session: bool,
-    /// The refusal of a `broker.id` that differs from `node.id` has its newer text.
+    /// The error for a `broker.id` that differs from `node.id` has the newer wording.
     pub rewords_id_conflict: bool,
     /// `org.apache.kafka.disallowed.login.modules` exists, and has the JNDI module by default.
     pub disallows_jndi_login: bool,
-    /// That default also has the LDAP module.
+    /// The LDAP login module is also disallowed by default.
     pub disallows_ldap_login: Patches,
     /// `org.apache.kafka.allowed.login.modules` replaces the list of disallowed modules.
     pub has_allowed_login_modules: bool,
     /// `org.apache.kafka.sasl.oauthbearer.allowed.urls` exists.
     pub has_allowed_urls: Patches,
-    /// Without that property, no URL is allowed.
+    /// No OAuth URL is allowed unless `org.apache.kafka.sasl.oauthbearer.allowed.urls` is set.
     pub allows_no_url_by_default: bool,
 }
 
-/// What a node does with its disks.
+/// The behaviour of a node at startup and at run time.
 #[derive(Debug)]
 #[non_exhaustive]
 pub struct NodeBehavior {
     /// The metadata versions before 3.3-IV3 are supported.
     pub reads_levels_before_3_3_iv3: bool,
-    /// Every start looks up the metadata.version of `bootstrap.checkpoint`. Since KAFKA-19192, only a
-    /// new cluster does.
+    /// Every start looks up the metadata.version of `bootstrap.checkpoint`. Since KAFKA-19192, only
+    /// a new cluster does.
     pub checks_bootstrap_version: Patches,
-    /// What happens to bootstrap records in a dynamic quorum's zero checkpoint.
+    /// The handling of bootstrap records in a dynamic quorum's zero checkpoint.
     pub zero_checkpoint_records: ZeroCheckpointRecords,
-    /// A broker starts beside the folder `__cluster_metadata-0.aside-stray` of an earlier repair.
+    /// A broker starts even if an earlier repair left `__cluster_metadata-0.aside-stray` behind.
     pub ignores_old_repair_folder: Patches,
-    /// A partition in the cleaner's checkpoints of two log directories ends the log cleaner.
+    /// The log cleaner dies if the cleaner checkpoints of two log directories list one partition.
     pub cleaner_dies_on_duplicate: bool,
-    /// A minimum of in-sync replicas is lowered to the number of replicas
-    /// (`Partition.effectiveMinIsr`).
+    /// `min.insync.replicas` is capped at the number of replicas (`Partition.effectiveMinIsr`).
     pub lowers_min_isr: bool,
     /// The host of an ACL may be an address range (KIP-1276).
     pub matches_address_ranges: bool,
@@ -103,7 +102,8 @@ pub enum Patches {
 }
 
 impl Patches {
-    /// Returns whether a patch version has the behaviour, or `None` if the missing number decides.
+    /// Returns whether a patch version has the behaviour. Returns `None` if the answer depends on
+    /// the patch number, and that is unknown.
     pub fn include(self, patch: Option<u16>) -> Option<bool> {
         match self {
             Self::None => Some(false),
@@ -119,8 +119,8 @@ impl Patches {
 pub enum FeatureFlag {
     /// The tool lacks the flag.
     Absent,
-    /// Other names are skipped. The flag conflicts with `--release-version`, and overrides
-    /// `inter.broker.protocol.version`.
+    /// Only metadata.version; other features are ignored. The flag conflicts with
+    /// `--release-version`, and overrides `inter.broker.protocol.version`.
     OnlyMetadataVersion,
     /// Every feature of the release.
     AllFeatures,

@@ -1,4 +1,5 @@
-//! The types of the values that are recorded from the jars of a Kafka release.
+//! The types of the generated `recorded.rs`: the feature levels and record versions that each Kafka
+//! release's jars report.
 
 use crate::features::feature::Feature;
 
@@ -20,7 +21,7 @@ pub(super) struct FeatureLevels {
     pub(super) feature: Feature,
     /// The highest level that needs no `unstable.feature.versions.enable`.
     pub(super) stable: i16,
-    /// For each level from 1 on, the first metadata.version that has it by default.
+    /// For each level from 1 up, the first metadata.version level at which it is the default.
     default_since: &'static [i16],
 }
 
@@ -44,11 +45,11 @@ impl FeatureLevels {
     }
 }
 
-/// The highest version of each metadata record type, by its number. It is -1 for an unused number.
+/// The highest version of each metadata record type, indexed by `apiKey`. -1 marks an unused key.
 pub(super) struct RecordVersions(pub(super) &'static [i16]);
 
 impl RecordVersions {
-    pub(super) fn has(&self, api_key: i16, version: i16) -> bool {
+    pub(super) fn supports(&self, api_key: i16, version: i16) -> bool {
         let highest = usize::try_from(api_key)
             .ok()
             .and_then(|index| self.0.get(index));

@@ -1,7 +1,7 @@
 //! The releases of Apache Kafka that this program knows, and everything in which they differ.
 //!
-//! `table.rs` has one row for each release. A row joins the levels that are recorded from the
-//! release's jars with the behaviours that were found by comparing its tool and its nodes.
+//! `table.rs` has one row for each release. A row combines the levels recorded from the release's
+//! jars with the observed behaviour of its `kafka-storage` and its nodes.
 
 mod behavior;
 mod levels;
@@ -29,7 +29,7 @@ impl KafkaRelease {
     /// The oldest known release.
     pub const OLDEST: Self = Self(RELEASES.first().expect("the table has rows"));
 
-    /// The newest known release. Its rules stand in for those of a newer or an unnamed Kafka.
+    /// The newest known release. Its rules also apply if the Kafka version is newer or unknown.
     pub const LATEST: Self = Self(RELEASES.last().expect("the table has rows"));
 
     /// Lists the known releases, oldest first.
@@ -47,9 +47,9 @@ impl KafkaRelease {
         Self::all().find(|release| release.name() == name)
     }
 
-    /// Returns whether a text such as `4.5` or `5.0-IV1` names a release after the latest known one.
+    /// Returns whether a version such as `4.5` or `5.0-IV1` is newer than all known releases.
     pub fn is_later(text: &str) -> bool {
-        numbers_of(text) > Some(Self::LATEST.numbers())
+        parse_major_minor(text) > Some(Self::LATEST.numbers())
     }
 
     /// Returns the name, such as `4.1`.
@@ -57,19 +57,19 @@ impl KafkaRelease {
         self.0.levels.name
     }
 
-    /// Returns the major and the minor number. They date what is no difference between Kafka's own
-    /// releases, such as a change in a vendor's image.
+    /// Returns the major and minor number. Compare them only for differences outside Kafka itself,
+    /// such as a change in a vendor's image. Kafka's own differences belong in the table.
     pub fn numbers(self) -> (u16, u16) {
-        numbers_of(self.name()).unwrap_or_default()
+        parse_major_minor(self.name()).unwrap_or_default()
     }
 
-    /// Returns whether this is the known release with the name `first`, or a later one. It serves
-    /// data files, which name releases as text.
+    /// Returns whether this release is `first` or later, for data files that name releases as text.
+    /// Returns false if `first` is unknown.
     pub fn is_since(self, first: &str) -> bool {
         Self::named(first).is_some_and(|first| self >= first)
     }
 
-    /// Returns what the release's `kafka-storage` does.
+    /// Returns the behaviour of the release's `kafka-storage`.
     pub fn tool(self) -> &'static ToolBehavior {
         &self.0.tool
     }
@@ -79,7 +79,7 @@ impl KafkaRelease {
         &self.0.config
     }
 
-    /// Returns what the release's nodes do with their disks.
+    /// Returns the behaviour of the release's nodes.
     pub fn node(self) -> &'static NodeBehavior {
         &self.0.node
     }
@@ -101,7 +101,7 @@ impl KafkaRelease {
         })
     }
 
-    /// Returns the first of these feature levels on which a node of this release stops.
+    /// Returns the first feature whose level is too high for this release.
     pub fn unsupported_level(
         self,
         features: &FinalizedFeatures,
@@ -139,16 +139,16 @@ impl KafkaRelease {
     pub fn highest_level(self, feature: Feature) -> Option<i16> {
         match feature {
             Feature::MetadataVersion => Some(self.latest(true).feature_level()),
-            _ => self.levels_of(feature).map(FeatureLevels::highest),
+            _ => self.feature_levels(feature).map(FeatureLevels::highest),
         }
     }
 
-    /// Returns the highest level of a feature with which a node starts, unless it has
-    /// `unstable.feature.versions.enable` (`Feature.latestProduction`).
+    /// Returns the highest level of a feature that does not need `unstable.feature.versions.enable`
+    /// (`Feature.latestProduction`).
     pub(crate) fn stable_level(self, feature: Feature) -> Option<i16> {
         match feature {
             Feature::MetadataVersion => Some(self.latest(false).feature_level()),
-            _ => self.levels_of(feature).map(|levels| levels.stable),
+            _ => self.feature_levels(feature).map(|levels| levels.stable),
         }
     }
 
@@ -158,7 +158,10 @@ impl KafkaRelease {
         match feature {
             Feature::MetadataVersion => Some(version.min(self.latest(true)).feature_level()),
             Feature::KRaftVersion => self.has_dynamic_quorum().then_some(0),
-            _ => Some(self.levels_of(feature)?.default_at(version.feature_level())),
+            _ => Some(
+                self.feature_levels(feature)?
+                    .default_at(version.feature_level()),
+            ),
         }
     }
 
@@ -173,16 +176,16 @@ impl KafkaRelease {
 
     /// Returns whether the release reads this version of a metadata record type.
     pub(crate) fn reads_record(self, api_key: i16, version: i16) -> bool {
-        self.0.levels.records.has(api_key, version)
+        self.0.levels.records.supports(api_key, version)
     }
 
-    fn levels_of(self, feature: Feature) -> Option<&'static FeatureLevels> {
+    fn feature_levels(self, feature: Feature) -> Option<&'static FeatureLevels> {
         let mut features = self.0.levels.features.iter();
         features.find(|levels| levels.feature == feature)
     }
 }
 
-fn numbers_of(version: &str) -> Option<(u16, u16)> {
+fn parse_major_minor(version: &str) -> Option<(u16, u16)> {
     let mut numbers = version.split(['.', '-']).map(str::parse::<u16>);
     numbers.next()?.ok().zip(numbers.next()?.ok())
 }

@@ -1,9 +1,8 @@
-//! The resolution of the requested features to the levels that a cluster starts with.
+//! Resolves the requested features to the levels that a new cluster starts with.
 //!
-//! If there are several faults, the order of the checks decides which fault is reported:
-//! see [`resolve()`]. The order is that of Kafka's `StorageTool` and `Formatter`, with one
-//! exception. Here, the levels of all features except kraft.version are checked before the
-//! quorum mode and the dependencies.
+//! Only the first error is reported: see [`resolve()`] for the order. It follows Kafka's
+//! `StorageTool` and `Formatter`, except that the levels of all features but kraft.version are
+//! checked before the quorum mode and the dependencies.
 
 use alloc::borrow::ToOwned as _;
 use alloc::collections::{BTreeMap, BTreeSet};
@@ -28,21 +27,20 @@ pub struct FeatureSettings {
     pub features: Vec<(String, i16)>,
     /// True if versions that are not stable yet may be used.
     pub unstable: bool,
-    /// The Kafka whose levels count, in Kafka's layout. By default, those of the newest known
-    /// release count.
+    /// The Kafka release whose levels apply in Kafka's layout. Defaults to the newest known one.
     #[doc(hidden)]
     pub kafka: Option<KafkaRelease>,
-    /// The lowest krabka that the nodes run, in krabka's layout. From 1.1.6 on, release 4.4 is
-    /// stable, and the default.
+    /// The oldest krabka version that any node runs, for krabka's layout. Since 1.1.6,
+    /// metadata.version 4.4 is stable and the default.
     pub krabka: Option<KrabkaRelease>,
-    /// The default of the Kafka that `--kafka-version` names. Unlike a release, it is not compared
-    /// with formatted directories, since it changes with each upgrade.
+    /// The default metadata.version for `--kafka-version`. Unlike `release`, it is not compared
+    /// with formatted directories, because it changes with each upgrade.
     #[doc(hidden)]
     pub default_version: Option<MetadataVersion>,
 }
 
 impl FeatureSettings {
-    fn names_krabka_with_4_4(&self) -> bool {
+    fn krabka_supports_4_4(&self) -> bool {
         self.krabka >= Some(KrabkaRelease::FIRST_WITH_4_4)
     }
 
@@ -74,7 +72,7 @@ pub enum QuorumKind {
 ///
 /// # Errors
 ///
-/// The first fault in this order. Within one check, the features are sorted by name.
+/// The first error in this order. Within one check, the features are sorted by name.
 ///
 /// 1. The release is unknown.
 /// 2. metadata.version is set as a feature, but to an unknown or unstable level, or in addition to
@@ -90,12 +88,12 @@ pub fn resolve(
     quorum: QuorumKind,
 ) -> Result<FinalizedFeatures, FeatureError> {
     let mut latest = MetadataVersion::latest(settings.unstable);
-    if settings.names_krabka_with_4_4() {
+    if settings.krabka_supports_4_4() {
         latest = latest.max(MetadataVersion::STABLE_IN_KRABKA);
     }
     let limits = Limits {
         latest,
-        known: latest.end_of_known(),
+        known: latest.latest_in_messages(),
         kafka: None,
     };
     resolve_within(&limits, settings, quorum)
@@ -120,9 +118,9 @@ pub fn resolve_for_kafka(
 struct Limits {
     /// The highest metadata.version that the settings allow.
     latest: MetadataVersion,
-    /// The highest one that a message mentions.
+    /// The highest metadata.version that error messages list as valid.
     known: MetadataVersion,
-    /// The release whose defaults count. `None` for krabka.
+    /// The Kafka release whose defaults apply. `None` for krabka.
     kafka: Option<KafkaRelease>,
 }
 
@@ -132,22 +130,26 @@ fn resolve_within(
     quorum: QuorumKind,
 ) -> Result<FinalizedFeatures, FeatureError> {
     let metadata_version = metadata_version(settings, limits)?;
-    let given = by_name(&settings.features)?;
-    // If no broker is named, the metadata.version shows whether the nodes may be as old as 4.3.
-    let needs_later_nodes = metadata_version > MetadataVersion::LATEST_PRODUCTION;
-    let names_broker = settings.kafka.is_some() || settings.names_krabka_with_4_4();
-    let allows_all_levels = settings.unstable || needs_later_nodes || names_broker;
+    let given = look_up_sorted(&settings.features)?;
+    // If the nodes' version is unknown, assume that they may only support Kafka 4.3's levels,
+    // unless the metadata.version rules that out.
+    let requires_newer_than_4_3 = metadata_version > MetadataVersion::LATEST_PRODUCTION;
+    let is_node_version_known = settings.kafka.is_some() || settings.krabka_supports_4_4();
+    let allows_all_levels = settings.unstable || requires_newer_than_4_3 || is_node_version_known;
     // As in Kafka, the level of kraft.version is checked after the quorum mode. So a static quorum
     // refuses an unknown level with the same error as level 1.
-    for &(feature, level) in given.iter().filter(|one| one.0 != Feature::KRaftVersion) {
-        let of_kafka = limits.kafka.and_then(|kafka| kafka.highest_level(feature));
-        if !(allows_all_levels && level >= 0 && Some(level) <= of_kafka) {
+    for &(feature, level) in given
+        .iter()
+        .filter(|(feature, _)| *feature != Feature::KRaftVersion)
+    {
+        let kafka_max_level = limits.kafka.and_then(|kafka| kafka.highest_level(feature));
+        if !(allows_all_levels && level >= 0 && Some(level) <= kafka_max_level) {
             check_level(feature, level, allows_all_levels)?;
         }
     }
-    let mut levels = without_repeats(given)?;
+    let mut levels = reject_duplicates(given)?;
     if let Some(kafka) = limits.kafka {
-        hold_to(kafka, metadata_version, settings.unstable, &mut levels)?;
+        apply_kafka_release(kafka, metadata_version, settings.unstable, &mut levels)?;
     }
     let kraft_version = kraft_version(levels.get(&Feature::KRaftVersion).copied(), quorum)?;
     levels.insert(Feature::KRaftVersion, kraft_version);
@@ -156,8 +158,8 @@ fn resolve_within(
     Ok(finalized)
 }
 
-/// Refuses the levels that a release of Kafka does not know, and adds its defaults.
-fn hold_to(
+/// Refuses levels that a Kafka release does not support, and fills in its defaults.
+fn apply_kafka_release(
     kafka: KafkaRelease,
     version: MetadataVersion,
     unstable: bool,
@@ -166,7 +168,7 @@ fn hold_to(
     for feature in Feature::BY_NAME
         .iter()
         .copied()
-        .filter(|one| one.is_listed_by_kafka())
+        .filter(|feature| feature.is_listed_by_kafka())
     {
         let highest = if unstable {
             kafka.highest_level(feature)
@@ -214,13 +216,13 @@ fn metadata_version(
             if release.is_some() {
                 return Err(FeatureError::ReleaseAndMetadataVersion);
             }
-            version = metadata_version_of_level(*level, latest, limits.known)?;
+            version = check_metadata_level(*level, latest, limits.known)?;
         }
     }
     Ok(version)
 }
 
-fn metadata_version_of_level(
+fn check_metadata_level(
     level: i16,
     latest: MetadataVersion,
     known: MetadataVersion,
@@ -235,7 +237,7 @@ fn metadata_version_of_level(
 }
 
 /// Finds the features, and sorts them by name. Repeated features keep their order.
-fn by_name(features: &[(String, i16)]) -> Result<Vec<(Feature, i16)>, FeatureError> {
+fn look_up_sorted(features: &[(String, i16)]) -> Result<Vec<(Feature, i16)>, FeatureError> {
     let mut named: Vec<_> = features.iter().collect();
     named.sort_by_key(|(name, _)| name);
     named
@@ -257,7 +259,7 @@ fn check_level(feature: Feature, level: i16, unstable: bool) -> Result<(), Featu
 }
 
 /// Refuses a repeated feature. Kafka uses its last level instead.
-fn without_repeats(given: Vec<(Feature, i16)>) -> Result<BTreeMap<Feature, i16>, FeatureError> {
+fn reject_duplicates(given: Vec<(Feature, i16)>) -> Result<BTreeMap<Feature, i16>, FeatureError> {
     let mut levels = BTreeMap::new();
     for (feature, level) in given {
         if levels.insert(feature, level).is_some() {

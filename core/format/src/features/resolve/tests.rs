@@ -1,3 +1,5 @@
+//! Tests of feature resolution: defaults, error messages, and the order of the checks.
+
 use super::*;
 use QuorumKind::{Dynamic, Static};
 use alloc::borrow::ToOwned;
@@ -244,11 +246,10 @@ fn a_dependency_that_is_not_met_is_refused() {
     }
 }
 
-/// Each fault is reported if there is no other fault. If there are two faults, the fault
-/// that comes first in the list is reported.
+/// Tests each error alone and in every pair. The error that is listed first must win.
 #[test]
-fn the_first_fault_in_order_is_reported() {
-    let faults: [(&str, &str); 8] = [
+fn errors_are_reported_in_the_documented_order() {
+    let errors: [(&str, &str); 8] = [
         ("-r 9.9", "Unknown metadata.version '9.9'"),
         (
             "metadata.version=99",
@@ -273,11 +274,10 @@ fn the_first_fault_in_order_is_reported() {
             "eligible.leader.replicas.version could not be set to 1",
         ),
     ];
-    for (index, (first, message)) in faults.iter().enumerate() {
+    for (index, (first, message)) in errors.iter().enumerate() {
         assert!(refusal(first, Dynamic).starts_with(message), "{first}");
-        for (second, _) in &faults[index + 1..] {
-            // Both texts set kraft.version. Together, they repeat a feature, which is
-            // another fault.
+        for (second, _) in &errors[index + 1..] {
+            // Both texts set kraft.version, so together they would cause a duplicate error.
             if first.starts_with("kraft") && second.starts_with("kraft") {
                 continue;
             }

@@ -64,7 +64,7 @@ fn split_key(text: &str) -> Result<(&str, &str), ScramError> {
         .ok_or(ScramError::NoEqualsSignInComponent)
 }
 
-/// Splits a value from the text after its comma.
+/// Returns the first value, and the text after the comma that ends it.
 fn split_value(text: &str) -> Result<(Zeroizing<String>, &str), ScramError> {
     if let Some(quoted) = split_quoted(text) {
         return Ok(quoted);

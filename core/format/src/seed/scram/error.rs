@@ -51,8 +51,8 @@ pub enum ScramError {
     /// The iterations are fewer than Kafka's `ScramMechanism.minIterations`.
     #[error(
         "The 'iterations' value must be >= {} for add-scram using {}",
-        super::LEAST_ITERATIONS,
-        constant(*.mechanism)
+        super::MIN_ITERATIONS,
+        java_constant_name(*.mechanism)
     )]
     TooFewIterations {
         /// The mechanism.
@@ -61,8 +61,8 @@ pub enum ScramError {
     /// The iterations are more than Kafka's `ScramMechanism.maxIterations`.
     #[error(
         "The 'iterations' value must be <= {} for add-scram using {}",
-        super::MOST_ITERATIONS,
-        constant(*.mechanism)
+        super::MAX_ITERATIONS,
+        java_constant_name(*.mechanism)
     )]
     TooManyIterations {
         /// The mechanism.
@@ -99,7 +99,7 @@ pub enum ScramError {
 }
 
 /// Returns the name of the constant in Kafka's `ScramMechanism`.
-const fn constant(mechanism: ScramMechanism) -> &'static str {
+const fn java_constant_name(mechanism: ScramMechanism) -> &'static str {
     match mechanism {
         ScramMechanism::Sha256 => "SCRAM_SHA_256",
         ScramMechanism::Sha512 => "SCRAM_SHA_512",

@@ -1,4 +1,4 @@
-//! The keys of a SCRAM credential (RFC 5802, section 3).
+//! Derives the keys of a SCRAM credential (RFC 5802, section 3).
 
 use alloc::vec;
 use alloc::vec::Vec;
@@ -53,7 +53,7 @@ pub(super) fn derive_keys(mechanism: ScramMechanism, salted_password: &[u8]) -> 
 }
 
 fn derive_keys_with<D: EagerHash>(salted_password: &[u8]) -> Keys {
-    // The client key proves that a user knows the password, so it is overwritten.
+    // The client key is enough to log in, so it is zeroized.
     let mut client_key = hmac::<D>(salted_password, b"Client Key");
     let stored = D::digest(&client_key).to_vec();
     client_key.as_mut_slice().zeroize();

@@ -1,4 +1,4 @@
-//! Requested SCRAM credentials (`--add-scram`).
+//! Parses the value of `--add-scram`, and derives its SCRAM credential.
 
 mod components;
 mod error;
@@ -30,9 +30,9 @@ const KEYS: [&str; 5] = ["name", "password", "saltedpassword", "salt", "iteratio
 /// The number of iterations if none is given.
 const DEFAULT_ITERATIONS: u32 = 4096;
 /// `ScramMechanism.minIterations`, which is the same for both mechanisms.
-const LEAST_ITERATIONS: u32 = 4096;
+const MIN_ITERATIONS: u32 = 4096;
 /// `ScramMechanism.maxIterations`, which is the same for both mechanisms.
-const MOST_ITERATIONS: u32 = 16_384;
+const MAX_ITERATIONS: u32 = 16_384;
 
 /// A requested SCRAM credential: a user and a secret.
 ///
@@ -61,7 +61,7 @@ enum Secret {
 }
 
 impl ScramSpecification {
-    /// Returns the user, Kafka's code of the mechanism, and the iterations.
+    /// Returns the user, Kafka's numeric code for the mechanism, and the iteration count.
     #[doc(hidden)]
     pub fn described(&self) -> (&str, i8, u32) {
         (&self.user, self.mechanism.code(), self.iterations)
@@ -171,7 +171,8 @@ impl ScramSpecification {
         (&self.user, self.mechanism)
     }
 
-    /// Returns what pasting or templating has left in the password.
+    /// Returns an artifact of pasting or templating in the password, such as an unexpanded
+    /// variable.
     pub(crate) fn artifact_in_password(&self) -> Option<Artifact> {
         match &self.secret {
             Secret::Password(password, _) => pasted::find(password, Field::Password),
@@ -183,7 +184,7 @@ impl ScramSpecification {
     #[doc(hidden)]
     pub fn accepts_password(&self, password: &str) -> bool {
         match &self.secret {
-            Secret::Password(own, _) => **own == password,
+            Secret::Password(expected, _) => **expected == password,
             Secret::SaltedPassword(salted, salt) => {
                 *salted == keys::salt_password(self.mechanism, password, salt, self.iterations)
             }
@@ -198,9 +199,10 @@ impl ScramSpecification {
     /// Returns whether a credential was derived from this secret, with any salt. Returns
     /// false if the credential's iterations are outside the range that formatters write.
     pub(crate) fn made(&self, credential: &ScramCredential) -> bool {
-        let (salt, iterations) = (&credential.salt, credential.iterations);
+        let salt = &credential.salt;
+        let iterations = credential.iterations;
         if self.whose() != (&credential.user, credential.mechanism)
-            || !(LEAST_ITERATIONS..=MOST_ITERATIONS).contains(&iterations)
+            || !(MIN_ITERATIONS..=MAX_ITERATIONS).contains(&iterations)
         {
             return false;
         }
@@ -223,11 +225,11 @@ impl ScramSpecification {
 }
 
 impl ScramCredential {
-    /// Returns whether a client can log in with this password. Returns `None` if the iterations are
-    /// outside Kafka's range, since a damaged number could take hours.
+    /// Returns whether a client can log in with this password. Returns `None` if the iteration
+    /// count is outside Kafka's range, because hashing with a corrupt count could take hours.
     #[doc(hidden)]
     pub fn accepts_password(&self, password: &str) -> Option<bool> {
-        let is_in_range = (LEAST_ITERATIONS..=MOST_ITERATIONS).contains(&self.iterations);
+        let is_in_range = (MIN_ITERATIONS..=MAX_ITERATIONS).contains(&self.iterations);
         is_in_range.then(|| {
             let salted = keys::salt_password(self.mechanism, password, &self.salt, self.iterations);
             keys::derive_keys(self.mechanism, &salted).stored == self.stored_key
@@ -263,8 +265,8 @@ impl Secret {
 
 fn check_iterations(given: Option<i32>, mechanism: ScramMechanism) -> Result<u32, ScramError> {
     match given.map_or(Ok(DEFAULT_ITERATIONS), u32::try_from) {
-        Ok(iterations @ LEAST_ITERATIONS..=MOST_ITERATIONS) => Ok(iterations),
-        Ok(iterations) if iterations > MOST_ITERATIONS => {
+        Ok(iterations @ MIN_ITERATIONS..=MAX_ITERATIONS) => Ok(iterations),
+        Ok(iterations) if iterations > MAX_ITERATIONS => {
             Err(ScramError::TooManyIterations { mechanism })
         }
         Ok(_) | Err(_) => Err(ScramError::TooFewIterations { mechanism }),

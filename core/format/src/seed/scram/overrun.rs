@@ -1,7 +1,7 @@
-//! Finds an unquoted value that runs past its intended end.
+//! Detects an unquoted value that runs past its intended end, as in `password=p iterations=8192`.
 //!
-//! Only a comma or the last bracket of the text ends such a value. So anything that follows it
-//! without a comma would become a part of a name or a password.
+//! Only a comma or the final bracket ends an unquoted value. Without this check, a following key,
+//! comment or second credential would silently become part of a name or password.
 
 use super::KEYS;
 use super::error::ScramError;
@@ -38,7 +38,7 @@ fn has_mechanism(value: &str) -> bool {
     before_equals_signs(value).any(|text| names.iter().any(|name| text.ends_with(name)))
 }
 
-/// A comment needs a blank before it. Generated passwords may have `]#`, but no blanks.
+/// Requires whitespace before the `#`: a generated password may contain `]#`, but no spaces.
 fn is_comment(text: &str) -> bool {
     text.starts_with(char::is_whitespace) && text.trim_start().starts_with('#')
 }

@@ -348,7 +348,7 @@ const SECRET: &str = "hunter2";
 
 /// Checks that an error shows no secret: neither in its Display and Debug
 /// forms, nor in its sources.
-fn assert_discreet(error: ScramError, text: &str) {
+fn assert_no_secret(error: ScramError, text: &str) {
     use core::error::Error as _;
     let shown = format!("{error} {error:?} {error:#?}");
     assert!(!shown.contains(SECRET), "{shown} of {text}");
@@ -403,7 +403,7 @@ fn no_secret_is_shown() {
                             accepted += 1;
                         }
                         Err(error) => {
-                            assert_discreet(error, &text);
+                            assert_no_secret(error, &text);
                             refused += 1;
                         }
                     }
