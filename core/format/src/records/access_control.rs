@@ -1,4 +1,4 @@
-//! Entries of the access control list and the four enumerations in them.
+//! ACL entries and their enums, with the numbers that Kafka and krabka store for each variant.
 
 use alloc::string::String;
 
@@ -25,8 +25,8 @@ pub struct AccessControlEntry {
     pub permission: AclPermission,
 }
 
-/// Defines an enumeration. Each row has a variant, krabka's index for it, and Kafka's code.
-macro_rules! coded {
+/// Defines an enum with conversions. Each row is `Variant = (krabka's index, Kafka's code)`.
+macro_rules! wire_enum {
     (
         $(#[$enumeration:meta])*
         $name:ident { $($(#[$variant_doc:meta])* $variant:ident = ($index:literal, $code:literal),)+ }
@@ -52,8 +52,6 @@ macro_rules! coded {
                 match code { $($code => Some(Self::$variant),)+ _ => None }
             }
 
-
-
             /// Returns krabka's variant index.
             pub const fn index(self) -> u32 {
                 match self { $(Self::$variant => $index,)+ }
@@ -67,7 +65,7 @@ macro_rules! coded {
     };
 }
 
-coded! {
+wire_enum! {
     /// `org.apache.kafka.common.resource.ResourceType`.
     #[non_exhaustive]
     ResourceType {
@@ -86,7 +84,7 @@ coded! {
     }
 }
 
-coded! {
+wire_enum! {
     /// The pattern types of `org.apache.kafka.common.resource.PatternType` that
     /// an entry can have.
     PatternType {
@@ -97,7 +95,7 @@ coded! {
     }
 }
 
-coded! {
+wire_enum! {
     /// `org.apache.kafka.common.acl.AclOperation`.
     #[non_exhaustive]
     AclOperation {
@@ -132,7 +130,7 @@ coded! {
     }
 }
 
-coded! {
+wire_enum! {
     /// `org.apache.kafka.common.acl.AclPermissionType`.
     AclPermission {
         /// The operation is allowed.

@@ -1,5 +1,4 @@
-//! The control records of the model that [`records`](super) describes. KRaft itself writes them
-//! into a log or a snapshot, around the metadata records.
+//! Decoded control records, which KRaft writes around the metadata records of a log or snapshot.
 
 use alloc::string::String;
 use alloc::vec::Vec;

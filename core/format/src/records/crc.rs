@@ -8,16 +8,17 @@ pub fn crc32c(bytes: &[u8]) -> u32 {
     crc32c_append(0, bytes)
 }
 
-/// Returns the checksum of earlier bytes followed by `bytes`. Uses the processor's
-/// instructions for CRC-32C, if there are any. `checksum` is the checksum of the earlier
-/// bytes, 0 if there are none.
+/// Extends `checksum` with `bytes`. Pass 0 to start a new checksum.
+///
+/// Uses the processor's CRC-32C instructions if they are available.
 #[cfg(feature = "hardware-crc")]
 pub fn crc32c_append(checksum: u32, bytes: &[u8]) -> u32 {
     ::crc32c::crc32c_append(checksum, bytes)
 }
 
-/// Returns the checksum of earlier bytes followed by `bytes`. Uses a table. `checksum` is
-/// the checksum of the earlier bytes, 0 if there are none.
+/// Extends `checksum` with `bytes`. Pass 0 to start a new checksum.
+///
+/// Uses a lookup table.
 #[cfg(not(feature = "hardware-crc"))]
 pub fn crc32c_append(checksum: u32, bytes: &[u8]) -> u32 {
     table::crc32c_append(checksum, bytes)
@@ -29,8 +30,8 @@ mod table {
 
     static CRC_32C: Crc<u32, Table<16>> = Crc::<u32, Table<16>>::new(&CRC_32_ISCSI);
 
-    /// Continues the computation after the earlier bytes. The state of the computation is
-    /// `checksum` with all bits inverted and in reverse order.
+    /// Recovers the CRC register from a finished checksum, by inverting and reversing its bits, and
+    /// continues from there.
     pub(super) fn crc32c_append(checksum: u32, bytes: &[u8]) -> u32 {
         let state = (checksum ^ CRC_32_ISCSI.xorout).reverse_bits();
         let mut digest = CRC_32C.digest_with_initial(state);

@@ -1,4 +1,4 @@
-//! The metadata records of the model that [`records`](super) describes.
+//! Decoded metadata records, independent of Kafka's and krabka's encodings.
 
 use alloc::collections::BTreeMap;
 use alloc::format;
@@ -10,13 +10,14 @@ use super::client_quota::ClientQuota;
 use crate::ids::Uuid;
 use crate::shown::Shown;
 
-/// A metadata record that a formatter can seed.
+/// A metadata record that can be written as a bootstrap record.
 ///
-/// The model has the fields of both encodings. If only one encoding has a field, the field's
-/// description says so. The decoder of the other encoding sets such a field to zero, an empty
-/// string, [`Uuid::ZERO`], `None` or [`LeaderRecoveryState::Recovered`]. A run that seeds the
-/// records adds the name or the id of a partition's topic, and the number of a topic's partitions
-/// and replicas. It also adds the id of an access control entry.
+/// The structs have the fields of both encodings, and each field that exists in only one says so.
+/// The other encoding's decoder sets it to zero, an empty string, [`Uuid::ZERO`], `None` or
+/// [`LeaderRecoveryState::Recovered`].
+///
+/// Formatting fills in the missing values: a partition's topic name or id, a topic's partition
+/// count and replication factor, and an ACL's id.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum MetadataRecord {
@@ -30,9 +31,9 @@ pub enum MetadataRecord {
     Topic(Topic),
     /// A partition of a topic.
     Partition(Partition),
-    /// The configuration of a topic. A run seeds only the last configuration of each topic.
+    /// The configuration of a topic. Formatting keeps only the last one for each topic.
     TopicConfig(TopicConfig),
-    /// A quota of clients.
+    /// A client quota.
     ClientQuota(ClientQuota),
     /// The epoch of the finalized features, krabka's `V1FeaturesEpoch`. In Kafka's encoding, it is
     /// a `NoOpRecord` with a tagged field, which Apache Kafka ignores.
@@ -244,6 +245,7 @@ impl MetadataRecord {
         }
     }
 }
+
 #[cfg(test)]
 mod tests {
     use super::*;

@@ -1,16 +1,16 @@
-//! The records with which a formatter seeds a metadata log.
+//! The records of a metadata log, and their encodings.
 //!
-//! One model has two encodings:
+//! The same record types have two encodings:
 //!
 //! - [`kafka`]: flexible-version messages in record batches v2, big-endian, in
 //!   a `KRaft` snapshot (`…-0000000000.checkpoint`);
 //! - [`krabka`]: positional fields, little-endian, in `bootstrap.records.bin`
 //!   and, for operators, in `bootstrap.json`.
 //!
-//! The model consists of two enumerations. [`MetadataRecord`] has the contents of the log.
-//! [`ControlRecord`] has the records that KRaft itself writes around these contents. Both
-//! enumerations may get further variants. A struct without a function `new` gets no further
-//! fields, so users of this crate can create it with a struct expression.
+//! [`MetadataRecord`] covers the bootstrap records, which a new cluster starts with.
+//! [`ControlRecord`] covers the records that KRaft writes around them. Both enums may gain
+//! variants. A struct without a `new` function will not gain fields, so it can be built with a
+//! struct literal.
 
 mod access_control;
 mod client_quota;

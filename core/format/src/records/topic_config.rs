@@ -1,13 +1,15 @@
-//! The configuration of a topic. krabka has one record for all settings of a topic. Kafka has one
-//! record for each setting.
+//! Reconciles two forms of a topic's configuration: krabka has one record with all settings, and
+//! Kafka has one record per setting.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::vec::Vec;
 
 use super::metadata_record::MetadataRecord;
 
-/// Keeps only the last configuration of each topic, since it replaces the earlier ones. Removes
-/// that one too if it has no setting. The rest means the same in both encodings.
+/// Keeps only the last configuration of each topic, and drops that too if it is empty.
+///
+/// In krabka, a later record replaces an earlier one, while Kafka's records accumulate. What
+/// remains means the same in both encodings.
 #[doc(hidden)]
 pub fn keep_last_configs(records: &mut Vec<MetadataRecord>) {
     let mut seen = BTreeSet::new();
@@ -21,18 +23,20 @@ pub fn keep_last_configs(records: &mut Vec<MetadataRecord>) {
     records.reverse();
 }
 
-/// Joins the settings that were read from Kafka's records. Each topic gets one record, in the place
-/// of its first setting.
+/// Merges Kafka's per-setting records into one record per topic, at the position of its first
+/// setting.
 pub(super) fn join_settings(records: impl Iterator<Item = MetadataRecord>) -> Vec<MetadataRecord> {
     let mut joined = Vec::new();
-    let mut places = BTreeMap::new();
+    let mut index_by_topic = BTreeMap::new();
     for record in records {
         let MetadataRecord::TopicConfig(config) = record else {
             joined.push(record);
             continue;
         };
-        let place = *places.entry(config.topic.clone()).or_insert(joined.len());
-        match joined.get_mut(place) {
+        let index = *index_by_topic
+            .entry(config.topic.clone())
+            .or_insert(joined.len());
+        match joined.get_mut(index) {
             Some(MetadataRecord::TopicConfig(first)) => first.overrides.extend(config.overrides),
             _ => joined.push(MetadataRecord::TopicConfig(config)),
         }

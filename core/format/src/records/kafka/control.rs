@@ -1,6 +1,7 @@
-//! Control records (`ControlRecordType`, `ControlRecordUtils`). The key consists of a version and a
-//! type. The value is only a message. The first field of this message is its version. In a metadata
-//! record, a frame with the version comes before the message.
+//! Encodes and decodes control records (`ControlRecordType`, `ControlRecordUtils`).
+//!
+//! The key holds a version and a type. Unlike a metadata record, the value has no frame: it is a
+//! bare message whose first field is its version.
 
 use alloc::vec::Vec;
 
@@ -94,12 +95,12 @@ pub fn encode(record: &ControlRecord) -> Result<(Vec<u8>, Vec<u8>), EncodeError>
 ///
 /// # Errors
 ///
-/// Those of [`ControlError`], except `MarkerVersion`.
+/// Any [`ControlError`], except `MarkerVersion`.
 pub fn decode(key: Option<&[u8]>, value: Option<&[u8]>) -> Result<ControlRecord, ControlError> {
     let code = type_code(key)?;
     let control_type = ControlType::from_code(code).ok_or(ControlError::UnsupportedType(code))?;
     let message = decode_control(control_type, value.ok_or(ControlError::NoValue)?)?;
-    Ok(record(control_type, message.into_body())?)
+    Ok(read_record(control_type, message.into_body())?)
 }
 
 /// The types of the markers at the end of a transaction.
@@ -122,7 +123,7 @@ pub fn type_code(key: Option<&[u8]>) -> Result<i16, ControlError> {
     }
 }
 
-fn record(control_type: ControlType, mut fields: Struct) -> Result<ControlRecord, FieldError> {
+fn read_record(control_type: ControlType, mut fields: Struct) -> Result<ControlRecord, FieldError> {
     Ok(match control_type {
         ControlType::SnapshotHeader => ControlRecord::SnapshotHeader {
             last_contained_log_timestamp_ms: fields.int("lastContainedLogTimestamp")?,
@@ -132,12 +133,12 @@ fn record(control_type: ControlType, mut fields: Struct) -> Result<ControlRecord
             level: fields.int("kRaftVersion")?,
         },
         ControlType::KRaftVoters => ControlRecord::KRaftVoters {
-            voters: fields.each("voters", voter)?,
+            voters: fields.each("voters", read_voter)?,
         },
         ControlType::LeaderChange => ControlRecord::LeaderChange(LeaderChange {
             leader_id: fields.node_id("leaderId")?,
-            voters: fields.each("voters", voter_id)?,
-            granting_voters: fields.each("grantingVoters", voter_id)?,
+            voters: fields.each("voters", read_voter_id)?,
+            granting_voters: fields.each("grantingVoters", read_voter_id)?,
         }),
     })
 }
@@ -155,7 +156,7 @@ fn voter_value(voter: &VoterRecord) -> Result<Value, EncodeError> {
     Ok(fields.into())
 }
 
-fn voter(mut fields: Struct) -> Result<VoterRecord, FieldError> {
+fn read_voter(mut fields: Struct) -> Result<VoterRecord, FieldError> {
     let mut feature: Struct = fields.take("kRaftVersionFeature")?;
     Ok(VoterRecord {
         voter_id: fields.node_id("voterId")?,
@@ -174,6 +175,7 @@ fn endpoint_value(endpoint: &VoterEndpoint) -> Value {
     fields.into()
 }
 
+/// Reads the `name`, `host` and `port` fields of a struct.
 #[doc(hidden)]
 pub fn endpoint(mut fields: Struct) -> Result<VoterEndpoint, FieldError> {
     Ok(VoterEndpoint {
@@ -195,7 +197,7 @@ fn voter_ids_value(ids: &[i32]) -> Result<Value, EncodeError> {
     voters.map(Value::Array)
 }
 
-fn voter_id(mut fields: Struct) -> Result<i32, FieldError> {
+fn read_voter_id(mut fields: Struct) -> Result<i32, FieldError> {
     fields.node_id("voterId")
 }
 
@@ -236,7 +238,8 @@ mod tests {
             (Some("00000005"), Some("0000"), underflow),
             (Some("00000006"), Some("0000ffffffff07"), array),
         ] {
-            let (key, value) = (key.map(unhex), value.map(unhex));
+            let key = key.map(unhex);
+            let value = value.map(unhex);
             let result = decode(key.as_deref(), value.as_deref());
             assert_eq!(result, Err(error), "{key:?} {value:?}");
         }

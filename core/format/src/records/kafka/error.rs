@@ -47,7 +47,7 @@ pub enum EncodeError {
         /// The maximum size.
         maximum: usize,
     },
-    /// One value was requested for the configuration of a topic that has this many settings.
+    /// A topic configuration with this many settings was encoded as a single record.
     #[error(
         "a ConfigRecord holds one setting, but the configuration has {0}: encode each setting separately"
     )]

@@ -4,8 +4,8 @@
 //!
 //! - varints and the fields of a flexible-version message;
 //! - the messages of all records, which tables describe ([`schema`]);
-//! - the values of the model's metadata records ([`metadata`]) and control
-//!   records ([`control`]);
+//! - the conversions of `MetadataRecord` ([`metadata`]) and `ControlRecord` ([`control`]) to
+//!   record values;
 //! - the record batch around these values ([`batch`]) and its codecs ([`compression`]);
 //! - the log and the snapshot, which consist of batches ([`log`], [`snapshot`]).
 

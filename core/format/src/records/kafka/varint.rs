@@ -25,25 +25,25 @@ pub fn write_signed(out: &mut Vec<u8>, value: impl Into<i64>) {
 pub(crate) fn read_unsigned(input: &mut &[u8]) -> Result<u32, FieldError> {
     match *input {
         // Most varints have one byte.
-        [only @ ..MORE, rest @ ..] => {
+        [only @ ..CONTINUATION_BIT, rest @ ..] => {
             *input = rest;
             Ok(u32::from(*only))
         }
-        // A call that could change `input` would keep every reader out of the registers.
+        // Pass a copy: if the address of `input` escaped, callers could not keep it in registers.
         mut rest => {
-            let value = read_long(&mut rest);
+            let value = read_multi_byte(&mut rest);
             *input = rest;
             value
         }
     }
 }
 
-fn read_long(input: &mut &[u8]) -> Result<u32, FieldError> {
+fn read_multi_byte(input: &mut &[u8]) -> Result<u32, FieldError> {
     let mut value = 0_u32;
     for shift in (0..u32::BITS).step_by(7) {
-        let byte = next(input)?;
+        let byte = next_byte(input)?;
         value |= u32::from(byte & LOW_BITS).wrapping_shl(shift);
-        if byte & MORE == 0 {
+        if byte & CONTINUATION_BIT == 0 {
             return Ok(value);
         }
     }
@@ -63,9 +63,9 @@ pub(crate) fn read_signed(input: &mut &[u8]) -> Result<i32, FieldError> {
 pub(crate) fn read_signed_long(input: &mut &[u8]) -> Result<i64, FieldError> {
     let mut zigzag = 0_u64;
     for shift in (0..u64::BITS).step_by(7) {
-        let byte = next(input)?;
+        let byte = next_byte(input)?;
         zigzag |= u64::from(byte & LOW_BITS).wrapping_shl(shift);
-        if byte & MORE == 0 {
+        if byte & CONTINUATION_BIT == 0 {
             return Ok((zigzag >> 1).cast_signed() ^ (zigzag & 1).cast_signed().wrapping_neg());
         }
     }
@@ -73,7 +73,7 @@ pub(crate) fn read_signed_long(input: &mut &[u8]) -> Result<i64, FieldError> {
 }
 
 const LOW_BITS: u8 = 0x7f;
-const MORE: u8 = 0x80;
+const CONTINUATION_BIT: u8 = 0x80;
 
 fn write_bits(out: &mut Vec<u8>, mut value: u64) {
     loop {
@@ -83,11 +83,11 @@ fn write_bits(out: &mut Vec<u8>, mut value: u64) {
             out.push(low & LOW_BITS);
             return;
         }
-        out.push(low | MORE);
+        out.push(low | CONTINUATION_BIT);
     }
 }
 
-fn next(input: &mut &[u8]) -> Result<u8, FieldError> {
+fn next_byte(input: &mut &[u8]) -> Result<u8, FieldError> {
     let (first, rest) = input
         .split_first()
         .ok_or(FieldError::Underflow { needed: 1, left: 0 })?;
@@ -170,7 +170,7 @@ mod tests {
 
     /// `ByteUtils` of Kafka 4.3.1 gives the same answers.
     #[test]
-    fn odd_forms_are_read_as_kafka_reads_them() {
+    fn non_canonical_forms_are_read_as_in_kafka() {
         for (bytes, value) in [
             ("ffffffff7f", Ok(u32::MAX)),
             ("8080808010", Ok(0)),

@@ -51,7 +51,7 @@ pub enum DecodeError {
     /// The byte before an optional value is neither 0 nor 1.
     #[error("Invalid tag encoding: {0}")]
     InvalidTag(u8),
-    /// The model does not have this type of record.
+    /// [`MetadataRecord`](crate::records::MetadataRecord) has no variant for this record type.
     #[error("metadata record variant {0} is not a bootstrap record")]
     UnsupportedRecord(u32),
     /// A node id exceeds 2³¹ − 1.

@@ -31,7 +31,7 @@ struct Manifest<'a> {
 ///
 /// # Errors
 ///
-/// Those of [`EncodeError`].
+/// See [`EncodeError`].
 pub fn manifest(cluster_id: &str, records: &[MetadataRecord]) -> Result<Vec<u8>, EncodeError> {
     let payloads = records
         .iter()
@@ -81,14 +81,15 @@ impl ManifestFile {
     ///
     /// # Errors
     ///
-    /// Those of [`ManifestError`].
+    /// See [`ManifestError`].
     pub fn parse(bytes: &[u8]) -> Result<Self, ManifestError> {
         let file: Self = serde_json::from_slice(bytes)
             .map_err(|error| ManifestError::Json(without_value(&error.to_string())))?;
         if file.version != VERSION {
             return Err(ManifestError::UnknownVersion(file.version));
         }
-        let (stated, found) = (file.record_count, file.records_b64.len());
+        let stated = file.record_count;
+        let found = file.records_b64.len();
         if stated != found {
             return Err(ManifestError::Count { stated, found });
         }
@@ -104,7 +105,7 @@ impl ManifestFile {
     }
 }
 
-/// Removes the value that a message of serde repeats, because the value may be a key.
+/// Removes the quoted value from a serde error, because it may contain SCRAM keys.
 fn without_value(text: &str) -> String {
     let expected = text.rfind(", expected ").and_then(|at| text.get(at..));
     match expected.filter(|_| text.starts_with("invalid ")) {
@@ -116,11 +117,11 @@ fn without_value(text: &str) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::records::krabka::testing::{assert_streams, read};
+    use crate::records::krabka::testing::{for_each_golden_stream, read};
 
     #[test]
     fn reads_every_golden_manifest() {
-        assert_streams(|name, records| {
+        for_each_golden_stream(|name, records| {
             let file = ManifestFile::parse(&read(&(name.to_string() + ".json"))).unwrap();
             assert_eq!(file.cluster_id, "AQIDBAUGBwgJCgsMDQ4PEA");
             let decoded: Vec<MetadataRecord> = file
@@ -144,7 +145,7 @@ mod tests {
                 r#"{"version":1,"cluster_id":"","record_count":2,"records_b64":[""]}"#,
                 "record_count is 2, but the number of records is 1",
             ),
-            // The message does not repeat the value, which may be a key.
+            // The message does not repeat the value, which may contain SCRAM keys.
             (
                 r#"{"version":1,"records_b64":"c2VjcmV0"}"#,
                 "invalid value, expected a sequence at line 1 column 37",
@@ -157,7 +158,7 @@ mod tests {
 
     #[test]
     fn writes_every_manifest_like_krabka() {
-        assert_streams(|name, records| {
+        for_each_golden_stream(|name, records| {
             let written = manifest("AQIDBAUGBwgJCgsMDQ4PEA", records).unwrap();
             assert_eq!(written, read(&(name.to_string() + ".json")), "{name}");
         });

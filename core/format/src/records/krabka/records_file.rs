@@ -41,7 +41,7 @@ pub enum FileError {
 ///
 /// # Errors
 ///
-/// Those of [`EncodeError`], except `Manifest`.
+/// Any [`EncodeError`], except `Manifest`.
 pub fn records_file(records: &[MetadataRecord]) -> Result<Vec<u8>, EncodeError> {
     let mut out = VERSION.to_be_bytes().to_vec();
     for record in records {
@@ -58,7 +58,7 @@ pub fn records_file(records: &[MetadataRecord]) -> Result<Vec<u8>, EncodeError> 
 ///
 /// # Errors
 ///
-/// Those of [`FileError`].
+/// See [`FileError`].
 pub fn read_records_file(bytes: &[u8]) -> Result<Vec<MetadataRecord>, FileError> {
     read_payloads(bytes, record::decode)
 }
@@ -67,7 +67,7 @@ pub fn read_records_file(bytes: &[u8]) -> Result<Vec<MetadataRecord>, FileError>
 ///
 /// # Errors
 ///
-/// Those of [`FileError`].
+/// See [`FileError`].
 #[doc(hidden)]
 pub fn read_payloads<'a, T>(
     bytes: &'a [u8],
@@ -94,12 +94,12 @@ pub fn read_payloads<'a, T>(
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::records::krabka::testing::{assert_streams, read};
+    use crate::records::krabka::testing::{for_each_golden_stream, read};
     use alloc::string::ToString as _;
 
     #[test]
     fn every_stream_is_written_and_read() {
-        assert_streams(|name, records| {
+        for_each_golden_stream(|name, records| {
             let file = read(&(name.to_string() + ".records.bin"));
             assert_eq!(records_file(records).as_ref(), Ok(&file), "{name}");
             assert_eq!(read_records_file(&file).as_deref(), Ok(records), "{name}");

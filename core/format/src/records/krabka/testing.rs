@@ -138,7 +138,7 @@ pub(super) fn bare_partition() -> Partition {
 /// Passes the name and the records of each golden stream to `assert`. krabka wrote each
 /// stream to two files, `<name>.records.bin` and `<name>.json`. Checks that no such file is
 /// left out.
-pub(super) fn assert_streams(assert: impl Fn(&str, &[MetadataRecord])) {
+pub(super) fn for_each_golden_stream(assert: impl Fn(&str, &[MetadataRecord])) {
     let levels = |levels: &[(&str, i16)]| -> Vec<MetadataRecord> {
         levels
             .iter()

@@ -21,7 +21,7 @@ const MAX_SEQUENCE_BYTES: usize = 4 * 1024 * 1024;
 const NODE_ID_LENGTH: usize = 8;
 const UUID_LENGTH: usize = 16;
 
-/// The number that earlier releases of krabka-format wrote for a missing leader. It is only read.
+/// The "no leader" value of earlier krabka-format releases. It is read, but no longer written.
 const NO_NODE: u64 = u64::MAX;
 
 /// A writer of the fields of a payload.
@@ -156,15 +156,14 @@ impl<'a> Reader<'a> {
         self.chunk().map(u32::from_le_bytes)
     }
 
-    /// Reads the index of a variant of `enumeration`, and returns the result of `meaning`
-    /// for this index.
+    /// Reads a variant index of `enumeration`, and converts it with `from_index`.
     pub(crate) fn variant<T>(
         &mut self,
         enumeration: &'static str,
-        meaning: impl FnOnce(u32) -> Option<T>,
+        from_index: impl FnOnce(u32) -> Option<T>,
     ) -> Result<T, DecodeError> {
         let index = self.u32()?;
-        meaning(index).ok_or(DecodeError::UnknownVariant { enumeration, index })
+        from_index(index).ok_or(DecodeError::UnknownVariant { enumeration, index })
     }
 
     /// Reads an optional value. `read` reads the value itself.

@@ -84,7 +84,7 @@ impl BatchHeader {
     pub fn last_sequence(&self) -> i32 {
         match self.base_sequence {
             -1 => -1,
-            sequence => increment(sequence, self.last_offset_delta),
+            sequence => increment_sequence(sequence, self.last_offset_delta),
         }
     }
 
@@ -92,7 +92,7 @@ impl BatchHeader {
     /// records have no sequence numbers.
     pub(crate) fn sequence(&self, offset_delta: i32) -> i32 {
         match self.base_sequence {
-            sequence @ 0.. => increment(sequence, offset_delta),
+            sequence @ 0.. => increment_sequence(sequence, offset_delta),
             _ => -1,
         }
     }
@@ -100,9 +100,9 @@ impl BatchHeader {
 
 /// Adds a delta to a sequence number (`DefaultRecordBatch.incrementSequence`, in Java's
 /// arithmetic). After 2³¹ − 1, sequence numbers start over at 0.
-fn increment(sequence: i32, delta: i32) -> i32 {
-    let room = i32::MAX.wrapping_sub(delta);
-    if sequence > room {
+fn increment_sequence(sequence: i32, delta: i32) -> i32 {
+    let max_without_wrap = i32::MAX.wrapping_sub(delta);
+    if sequence > max_without_wrap {
         delta
             .wrapping_sub(i32::MAX.wrapping_sub(sequence))
             .wrapping_sub(1)

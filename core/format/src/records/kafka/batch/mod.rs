@@ -19,7 +19,7 @@ pub use header::MAGIC;
 pub(crate) use header::PREFIX_LENGTH;
 pub use header::{BatchHeader, HEADER_LENGTH, UNCHECKED_LENGTH};
 pub use record::{Record, int, write_part};
-// The deprecated batches of the crate `krabka-format` are made of the same parts.
+// Exported for the deprecated batch API of the `krabka-format` crate.
 pub use super::{message::Reader, varint::write_signed};
 
 /// The maximum size of a batch in a metadata log or a snapshot, including its header
@@ -36,11 +36,11 @@ pub struct Batch {
     pub partition_leader_epoch: i32,
     /// The attributes, such as the compression.
     pub attributes: Attributes,
-    /// The offset of the last record, less the base offset.
+    /// The offset of the last record, minus the base offset.
     pub last_offset_delta: i32,
-    /// The time stamp to which the records' time stamp deltas are added, in milliseconds.
+    /// The timestamp to which the records' timestamp deltas are added, in milliseconds.
     pub base_timestamp_ms: i64,
-    /// The highest time stamp of the records, in milliseconds.
+    /// The highest timestamp of the records, in milliseconds.
     pub max_timestamp_ms: i64,
     /// The id of the producer, or −1 if there is none.
     pub producer_id: i64,
@@ -58,7 +58,7 @@ pub struct Batch {
 pub struct Attributes(pub i16);
 
 impl Attributes {
-    /// An uncompressed batch of data, whose time stamps are creation times.
+    /// An uncompressed batch of data, whose timestamps are creation times.
     pub const DATA: Self = Self(0);
     /// A batch of control records.
     pub const CONTROL: Self = Self(0x20);
@@ -73,12 +73,12 @@ impl Attributes {
         self.0 & 0x10 != 0
     }
 
-    /// Returns whether the time stamps are append times, not creation times.
+    /// Returns whether the timestamps are append times, not creation times.
     pub const fn is_log_append_time(self) -> bool {
         self.0 & 0x8 != 0
     }
 
-    /// Returns whether the base time stamp is the time after which tombstones may be
+    /// Returns whether the base timestamp is the time after which tombstones may be
     /// deleted.
     pub const fn has_delete_horizon(self) -> bool {
         self.0 & 0x40 != 0
@@ -124,35 +124,35 @@ impl Batch {
         self.encode_with(&self.records, Record::encode_to)
     }
 
-    /// Encodes the batch with other records.
+    /// Encodes this batch's header with `records` in place of its own, using `encode` for each.
     #[doc(hidden)]
     pub fn encode_with<R>(
         &self,
         records: &[R],
         encode: fn(&R, &mut Vec<u8>) -> Result<(), EncodeError>,
     ) -> Result<Vec<u8>, EncodeError> {
-        let mut checked = Vec::new();
-        checked.extend_from_slice(&self.attributes.0.to_be_bytes());
-        checked.extend_from_slice(&self.last_offset_delta.to_be_bytes());
-        checked.extend_from_slice(&self.base_timestamp_ms.to_be_bytes());
-        checked.extend_from_slice(&self.max_timestamp_ms.to_be_bytes());
-        checked.extend_from_slice(&self.producer_id.to_be_bytes());
-        checked.extend_from_slice(&self.producer_epoch.to_be_bytes());
-        checked.extend_from_slice(&self.base_sequence.to_be_bytes());
-        checked.extend_from_slice(&int("records", records.len())?.to_be_bytes());
+        let mut checksummed = Vec::new();
+        checksummed.extend_from_slice(&self.attributes.0.to_be_bytes());
+        checksummed.extend_from_slice(&self.last_offset_delta.to_be_bytes());
+        checksummed.extend_from_slice(&self.base_timestamp_ms.to_be_bytes());
+        checksummed.extend_from_slice(&self.max_timestamp_ms.to_be_bytes());
+        checksummed.extend_from_slice(&self.producer_id.to_be_bytes());
+        checksummed.extend_from_slice(&self.producer_epoch.to_be_bytes());
+        checksummed.extend_from_slice(&self.base_sequence.to_be_bytes());
+        checksummed.extend_from_slice(&int("records", records.len())?.to_be_bytes());
         for record in records {
-            encode(record, &mut checked)?;
+            encode(record, &mut checksummed)?;
         }
 
-        let size = checked.len().saturating_add(UNCHECKED_LENGTH);
+        let size = checksummed.len().saturating_add(UNCHECKED_LENGTH);
         let length = int("batchLength", size.saturating_sub(PREFIX_LENGTH))?;
         let mut out = Vec::with_capacity(size);
         out.extend_from_slice(&self.base_offset.to_be_bytes());
         out.extend_from_slice(&length.to_be_bytes());
         out.extend_from_slice(&self.partition_leader_epoch.to_be_bytes());
         out.extend_from_slice(&MAGIC.to_be_bytes());
-        out.extend_from_slice(&crc32c(&checked).to_be_bytes());
-        out.append(&mut checked);
+        out.extend_from_slice(&crc32c(&checksummed).to_be_bytes());
+        out.append(&mut checksummed);
         Ok(out)
     }
 }

@@ -7,15 +7,15 @@ use alloc::vec::Vec;
 use crate::records::kafka::error::EncodeError;
 use crate::records::kafka::varint;
 
-/// The bytes that a record without a key has beside its value, rounded up.
+/// The typical size of a keyless record without its value, rounded up. Only a capacity hint.
 const USUAL_OVERHEAD_BYTES: usize = 16;
 
-/// A record of a batch. It has no headers, and its time stamp is that of the batch. Its
+/// A record of a batch. It has no headers, and its timestamp is that of the batch. Its
 /// `Debug` form shows only the lengths of key and value, because they may
 /// contain a credential.
 #[derive(Clone, PartialEq, Eq, Default, derive_more::Debug)]
 pub struct Record {
-    /// The offset, less the batch's base offset.
+    /// The offset, minus the batch's base offset.
     pub offset_delta: i32,
     /// The key.
     #[debug("{}", key.as_ref().map_or("None".into(), |v| format!("Some(<{} bytes>)", v.len())))]
@@ -34,7 +34,7 @@ impl Record {
     pub fn encode_to(&self, out: &mut Vec<u8>) -> Result<(), EncodeError> {
         let value_bytes = self.value.as_ref().map_or(0, Vec::len);
         let mut body = Vec::with_capacity(value_bytes.saturating_add(USUAL_OVERHEAD_BYTES));
-        // The attributes and the time stamp delta are 0.
+        // The attributes and the timestamp delta are 0.
         body.extend_from_slice(&[0, 0]);
         varint::write_signed(&mut body, self.offset_delta);
         write_part(&mut body, "key", self.key.as_deref())?;

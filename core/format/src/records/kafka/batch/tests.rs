@@ -1,3 +1,5 @@
+//! Compares the batch encoder with bytes that Kafka wrote.
+
 use alloc::vec;
 
 use super::*;

@@ -22,7 +22,7 @@ const HAS_EXTRA: u8 = 0x04;
 const HAS_NAME: u8 = 0x08;
 const HAS_COMMENT: u8 = 0x10;
 
-/// The size of a part, which is the size of DEFLATE's window.
+/// The output size of one decompression step, which is the size of DEFLATE's window.
 const PART_BYTES: usize = 32 << 10;
 
 /// The members of a batch.
@@ -41,7 +41,7 @@ pub(super) struct Member {
 impl<'a> Members<'a> {
     pub(super) fn new(bytes: &'a [u8]) -> Result<Self, DecompressError> {
         let mut rest = Reader::new(bytes);
-        let member = Some(Member::begin(&mut rest)?);
+        let member = Some(Member::read_header(&mut rest)?);
         Ok(Self { rest, member })
     }
 }
@@ -52,9 +52,9 @@ impl Decode for Members<'_> {
             return Ok(false);
         };
         if member.next_part(&mut self.rest, out)? {
-            member.end(&mut self.rest)?;
+            member.check_trailer(&mut self.rest)?;
             // Bytes after the last member are ignored.
-            self.member = Member::begin(&mut self.rest).ok();
+            self.member = Member::read_header(&mut self.rest).ok();
         }
         Ok(true)
     }
@@ -62,7 +62,7 @@ impl Decode for Members<'_> {
 
 impl Member {
     /// Reads the header of a member.
-    pub(super) fn begin(rest: &mut Reader<'_>) -> Result<Self, DecompressError> {
+    pub(super) fn read_header(rest: &mut Reader<'_>) -> Result<Self, DecompressError> {
         let header = rest.rest();
         if rest.chunk().map_err(truncated)? != MAGIC {
             return Err(DecompressError::GzipMagic);
@@ -71,11 +71,12 @@ impl Member {
         if method != DEFLATE {
             return Err(DecompressError::GzipMethod);
         }
-        rest.raw(6).map_err(truncated)?; // the time, the level and the system
+        rest.raw(6).map_err(truncated)?; // MTIME, XFL and OS
         if flags & HAS_EXTRA != 0 {
             let length = rest.chunk().map(u16::from_le_bytes).map_err(truncated)?;
             rest.raw(length.into()).map_err(truncated)?;
         }
+        // Skip the NUL-terminated file name and comment.
         for text in [HAS_NAME, HAS_COMMENT] {
             while flags & text != 0 && rest.chunk().map_err(truncated)? != [0] {}
         }
@@ -119,7 +120,7 @@ impl Member {
     }
 
     /// Reads the trailer of a member.
-    pub(super) fn end(&self, rest: &mut Reader<'_>) -> Result<(), DecompressError> {
+    pub(super) fn check_trailer(&self, rest: &mut Reader<'_>) -> Result<(), DecompressError> {
         let checksum = self.checksum.clone().finalize();
         for expected in [checksum, self.length] {
             if rest.chunk().map(u32::from_le_bytes).map_err(truncated)? != expected {

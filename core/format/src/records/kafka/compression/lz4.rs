@@ -19,10 +19,10 @@ const IS_INDEPENDENT: u8 = 0x20;
 const VERSION: u8 = 1;
 
 /// The bit in a block's size that marks an uncompressed block.
-const IS_PLAIN: u32 = 1 << 31;
+const IS_UNCOMPRESSED: u32 = 1 << 31;
 
 /// The maximum number of bytes that one byte of a block can decompress to.
-const MOST_PER_BYTE: usize = 255;
+const MAX_EXPANSION_RATIO: usize = 255;
 
 /// The frame of a batch. As in Kafka, bytes after the frame are not read.
 pub(super) struct Frame<'a> {
@@ -35,7 +35,7 @@ pub(super) struct Frame<'a> {
 impl<'a> Frame<'a> {
     pub(super) fn new(bytes: &'a [u8]) -> Result<Self, DecompressError> {
         let mut rest = Reader::new(bytes);
-        if number(&mut rest)? != MAGIC {
+        if read_u32_le(&mut rest)? != MAGIC {
             return Err(DecompressError::Lz4Magic);
         }
         let descriptor = rest.rest();
@@ -77,8 +77,8 @@ impl Decode for Frame<'_> {
         if self.is_at_end {
             return Ok(false);
         }
-        let field = number(&mut self.rest)?;
-        let size = usize::try_from(field & !IS_PLAIN).unwrap_or(usize::MAX);
+        let block_header = read_u32_le(&mut self.rest)?;
+        let size = usize::try_from(block_header & !IS_UNCOMPRESSED).unwrap_or(usize::MAX);
         if size == 0 {
             self.is_at_end = true;
             return Ok(false);
@@ -88,20 +88,20 @@ impl Decode for Frame<'_> {
             return Err(DecompressError::Lz4LongBlock { size, max });
         }
         let block = self.rest.raw(size).map_err(truncated)?;
-        if self.has_block_checksums && number(&mut self.rest)? != XxHash32::oneshot(0, block) {
+        if self.has_block_checksums && read_u32_le(&mut self.rest)? != XxHash32::oneshot(0, block) {
             return Err(DecompressError::Lz4Checksum);
         }
-        if field & IS_PLAIN != 0 {
+        if block_header & IS_UNCOMPRESSED != 0 {
             out.extend_from_slice(block);
             return Ok(true);
         }
-        let most = max.min(size.saturating_mul(MOST_PER_BYTE));
-        out.extend(lz4_flex::block::decompress(block, most).or(Err(DecompressError::Lz4))?);
+        let max_output = max.min(size.saturating_mul(MAX_EXPANSION_RATIO));
+        out.extend(lz4_flex::block::decompress(block, max_output).or(Err(DecompressError::Lz4))?);
         Ok(true)
     }
 }
 
-fn number(rest: &mut Reader<'_>) -> Result<u32, DecompressError> {
+fn read_u32_le(rest: &mut Reader<'_>) -> Result<u32, DecompressError> {
     rest.chunk().map(u32::from_le_bytes).map_err(truncated)
 }
 

@@ -1,9 +1,9 @@
-//! The records of a compressed batch, in the framing of Kafka's codecs: gzip
-//! members, the blocks of snappy-java, LZ4 frames and Zstandard frames.
+//! Decompresses the records of a batch, in the framing of Kafka's codecs: gzip members, snappy-java
+//! blocks, LZ4 frames and Zstandard frames.
 //!
-//! A [`Decompressor`] yields one part at a time, so its memory is bounded, however large
-//! the decompressed records are. Libraries read the blocks, except those of Snappy: its
-//! library needs `std`.
+//! A [`Decompressor`] yields its output one part at a time, so its memory is bounded, however large
+//! the records are. Libraries decode the blocks. Only Snappy is implemented here, because its crate
+//! needs `std`.
 
 use alloc::boxed::Box;
 use alloc::vec::Vec;

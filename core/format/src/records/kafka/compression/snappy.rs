@@ -13,7 +13,7 @@ const HEADER_LENGTH: usize = 16;
 
 /// The maximum number of bytes that one byte of a block can decompress to, rounded up. A
 /// copy of 64 bytes is encoded in 3 bytes.
-const MOST_PER_BYTE: usize = 22;
+const MAX_EXPANSION_RATIO: usize = 22;
 
 /// The blocks of a batch.
 pub(super) struct Blocks<'a> {
@@ -65,7 +65,7 @@ impl Decode for Blocks<'_> {
         let mut block = Reader::new(block);
         let length = block.unsigned_varint().or(Err(DecompressError::Snappy))?;
         let length = usize::try_from(length).unwrap_or(usize::MAX);
-        if length > block.rest().len().saturating_mul(MOST_PER_BYTE) {
+        if length > block.rest().len().saturating_mul(MAX_EXPANSION_RATIO) {
             return Err(DecompressError::Snappy);
         }
         if length > MAX_HELD_BYTES {
@@ -79,26 +79,29 @@ impl Decode for Blocks<'_> {
 /// Decompresses a block to `length` bytes. Each element begins with a tag, whose two lowest bits
 /// tell a literal from three kinds of copy.
 fn decompress(block: &mut Reader<'_>, length: usize, out: &mut Vec<u8>) -> Option<()> {
-    let (begin, end) = (out.len(), out.len().checked_add(length)?);
+    let begin = out.len();
+    let end = begin.checked_add(length)?;
     out.reserve(length);
-    while let Some(tag) = number(block, 1) {
+    while let Some(tag) = read_le(block, 1) {
         let upper = tag >> 2;
+        // A literal has no distance. Each arm gives the length minus 1. In a literal's tag, 60 to
+        // 63 mean that the length follows in 1 to 4 bytes.
         let (distance, length) = match (tag & 3, upper.checked_sub(59)) {
-            (0, Some(bytes @ 1..)) => (None, number(block, bytes)?),
+            (0, Some(bytes @ 1..)) => (None, read_le(block, bytes)?),
             (0, _) => (None, upper),
             (1, _) => (
-                Some((upper >> 3 << 8) | number(block, 1)?),
+                Some((upper >> 3 << 8) | read_le(block, 1)?),
                 (upper & 7).saturating_add(3),
             ),
-            (2, _) => (Some(number(block, 2)?), upper),
-            _ => (Some(number(block, 4)?), upper),
+            (2, _) => (Some(read_le(block, 2)?), upper),
+            _ => (Some(read_le(block, 4)?), upper),
         };
         let length = length
             .checked_add(1)
             .filter(|length| *length <= end.saturating_sub(out.len()))?;
         match distance {
             None => out.extend_from_slice(block.raw(length).ok()?),
-            Some(distance) => repeat(out, begin, distance, length)?,
+            Some(distance) => copy_back_reference(out, begin, distance, length)?,
         }
     }
     (out.len() == end).then_some(())
@@ -106,10 +109,15 @@ fn decompress(block: &mut Reader<'_>, length: usize, out: &mut Vec<u8>) -> Optio
 
 /// Copies `length` bytes to the end of `out`. The copied bytes begin `distance` bytes
 /// before the end. If `distance` is less than `length`, these bytes are repeated. Returns
-/// `None` if `distance` is 0 or reaches back beyond the position `block`.
-fn repeat(out: &mut Vec<u8>, block: usize, distance: usize, length: usize) -> Option<()> {
+/// `None` if `distance` is 0 or reaches back beyond the position `block_start`.
+fn copy_back_reference(
+    out: &mut Vec<u8>,
+    block_start: usize,
+    distance: usize,
+    length: usize,
+) -> Option<()> {
     let from = out.len().checked_sub(distance)?;
-    if distance == 0 || from < block {
+    if distance == 0 || from < block_start {
         return None;
     }
     let mut left = length;
@@ -122,7 +130,7 @@ fn repeat(out: &mut Vec<u8>, block: usize, distance: usize, length: usize) -> Op
 }
 
 /// Reads a little-endian number of four bytes at most.
-fn number(block: &mut Reader<'_>, bytes: usize) -> Option<usize> {
+fn read_le(block: &mut Reader<'_>, bytes: usize) -> Option<usize> {
     let bytes = block.raw(bytes).ok()?.iter().rev();
     Some(bytes.fold(0, |number, byte| (number << 8) | usize::from(*byte)))
 }

@@ -77,7 +77,7 @@ fn decompresses_lz4_blocks() {
 /// Each byte `ff` makes the match 255 bytes longer. The frame allows blocks of 64 KiB.
 #[test]
 fn refuses_an_lz4_block_that_exceeds_the_limit_of_its_frame() {
-    for (more, is_sound) in [(256, true), (257, false)] {
+    for (more, is_valid) in [(256, true), (257, false)] {
         let mut block = unhex("1f610100");
         block.extend(alloc::vec![0xff; more]);
         block.extend([0, 0]);
@@ -90,7 +90,7 @@ fn refuses_an_lz4_block_that_exceeds_the_limit_of_its_frame() {
         frame.extend(&block);
         frame.extend([0; 4]);
         let found = decompressed(Compression::Lz4, &frame);
-        assert_eq!(found.is_ok(), is_sound, "{more}");
+        assert_eq!(found.is_ok(), is_valid, "{more}");
     }
 }
 

@@ -9,7 +9,7 @@ use ruzstd::io::Read as _;
 use super::error::DecompressError;
 use super::{Decode, MAX_HELD_BYTES};
 
-/// The size of a part, which is the size of the largest block.
+/// The output size of one decompression step, which is the size of the largest block.
 const PART_BYTES: usize = 128 << 10;
 
 /// The largest window that a frame may declare, which is the window of zstd's highest compression
@@ -38,7 +38,7 @@ impl Decode for Frames<'_> {
         let frame = match &mut self.frame {
             Some(frame) => frame,
             None if self.rest.is_empty() => return Ok(false),
-            none => match begin(&mut self.rest)? {
+            none => match read_frame_header(&mut self.rest)? {
                 Some(frame) => none.insert(frame),
                 None => return Ok(true),
             },
@@ -61,7 +61,7 @@ impl Decode for Frames<'_> {
 }
 
 /// Reads the header of the next frame. Steps over a skippable frame, and returns `None`.
-fn begin(rest: &mut &[u8]) -> Result<Option<FrameDecoder>, DecompressError> {
+fn read_frame_header(rest: &mut &[u8]) -> Result<Option<FrameDecoder>, DecompressError> {
     let mut frame = FrameDecoder::new();
     frame.set_max_window_size(MAX_WINDOW_BYTES);
     let skipped = match frame.init(&mut *rest) {
@@ -81,23 +81,23 @@ fn begin(rest: &mut &[u8]) -> Result<Option<FrameDecoder>, DecompressError> {
     Ok(None)
 }
 
-/// Decompresses blocks until a part can be read. The decoder holds back as many
-/// bytes as the window has.
+/// Decodes blocks until output is available. The decoder retains a full window before it releases
+/// any.
 fn fill(frame: &mut FrameDecoder, rest: &mut &[u8]) -> Result<(), DecompressError> {
-    let mut held = 0_usize;
+    let mut buffered = 0_usize;
     while frame.can_collect() == 0 && !frame.is_finished() {
-        if held >= MAX_HELD_BYTES {
+        if buffered >= MAX_HELD_BYTES {
             return Err(DecompressError::TooMuchMemory);
         }
-        let most = BlockDecodingStrategy::UptoBytes(PART_BYTES);
-        if frame.decode_blocks(&mut *rest, most).is_err() {
+        let strategy = BlockDecodingStrategy::UptoBytes(PART_BYTES);
+        if frame.decode_blocks(&mut *rest, strategy).is_err() {
             return Err(if rest.is_empty() {
                 DecompressError::ZstdTruncated
             } else {
                 DecompressError::Zstd
             });
         }
-        held = held.saturating_add(PART_BYTES);
+        buffered = buffered.saturating_add(PART_BYTES);
     }
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! A batch as it is in a file, whether or not it is whole.
+//! The position and header of a batch in a file. The batch may be truncated or damaged.
 
 use super::window::to_u64;
 use crate::records::kafka::batch::{BatchHeader, PREFIX_LENGTH};
@@ -11,10 +11,9 @@ use crate::records::kafka::message::{FieldError, Reader};
 pub const LENGTH_TO_MAGIC: usize = 17;
 
 /// The minimum length of a batch of any magic (`LegacyRecord.RECORD_OVERHEAD_V0`).
-pub(crate) const LEAST_LENGTH: i32 = 14;
+pub(crate) const MIN_LENGTH: i32 = 14;
 
-/// The fields at the beginning of a batch header, without the leader epoch. They show the size and
-/// the format of the batch.
+/// The leading header fields that all magic versions share, which give a batch's size and format.
 #[derive(Debug, Clone, Copy)]
 #[doc(hidden)]
 pub struct Prefix {
@@ -40,11 +39,11 @@ impl Prefix {
     /// Returns the size of the whole batch, or `None` if its length is too small.
     pub fn size(&self) -> Option<u64> {
         let length = u64::try_from(self.length).ok()?;
-        (self.length >= LEAST_LENGTH).then(|| length.saturating_add(to_u64(PREFIX_LENGTH)))
+        (self.length >= MIN_LENGTH).then(|| length.saturating_add(to_u64(PREFIX_LENGTH)))
     }
 }
 
-/// A batch of a file.
+/// A batch that was found in a file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[doc(hidden)]
 pub struct Batch {

@@ -1,12 +1,11 @@
-//! The faults of the batches of a log, and the reasons not to read a batch.
+//! The kinds of damage in a log, and the reasons to skip the records of an undamaged batch.
 
 use alloc::string::String;
 
 use super::record::RecordError;
 use crate::Code;
 
-/// A fault in a log, without its position. If Kafka has a text for the fault, the error has
-/// the same text.
+/// Damage in a log, without its position. The message is Kafka's, if Kafka has one.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum LogDamage {
@@ -105,7 +104,7 @@ pub enum LogDamage {
 }
 
 impl LogDamage {
-    /// Returns whether the fault may keep records from being read.
+    /// Returns whether the damage may prevent records from being read.
     #[doc(hidden)]
     pub const fn hides_records(&self) -> bool {
         matches!(

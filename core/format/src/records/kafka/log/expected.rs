@@ -1,5 +1,5 @@
-//! The expected properties of the next batch of a log. They follow from the batches before
-//! it.
+//! The log reader's state between batches, and the checks that each batch continues the previous
+//! one.
 
 use super::Log;
 use super::batch::Batch;
@@ -9,15 +9,16 @@ use super::window::Window;
 use crate::records::kafka::batch::{BatchHeader, MAGIC, MAX_BATCH_BYTES};
 use crate::records::kafka::compression::MAX_HELD_BYTES;
 
-/// The maximum number of bytes that are read again because they looked like a batch, but had a
-/// fault. A file can be crafted so that a batch seems to begin at every position, and each of these
-/// batches can be megabytes long.
-const MOST_TRIED_BYTES: u64 = 256 << 20;
+/// The limit for bytes that are read again because they looked like a batch but were invalid.
+///
+/// Without it, a crafted file with a huge apparent batch at every position would take quadratic
+/// time.
+const MAX_RESCAN_BYTES: u64 = 256 << 20;
 
 /// The longest batch of a snapshot that is read: about four million partitions.
-const MOST_SNAPSHOT_BATCH_BYTES: usize = 512 << 20;
+const MAX_SNAPSHOT_BATCH_BYTES: usize = 512 << 20;
 
-/// The expected properties of the next batch.
+/// The offset, epoch and size limits that the next batch must satisfy.
 #[derive(Debug, Clone, Copy)]
 #[doc(hidden)]
 pub struct Expected {
@@ -28,11 +29,11 @@ pub struct Expected {
     pub offset: Option<i64>,
     /// The lowest offset that the next record can have. A batch raises this offset only if the
     /// batch is valid and continues the sequence.
-    pub least_offset: i64,
+    pub min_offset: i64,
     /// The leader epoch of the last valid batch.
     pub epoch: i32,
-    /// The rest of [`MOST_TRIED_BYTES`].
-    pub left_to_try: u64,
+    /// The unused part of `MAX_RESCAN_BYTES`.
+    pub rescan_budget: u64,
 }
 
 impl Expected {
@@ -42,21 +43,21 @@ impl Expected {
             log,
             is_snapshot: false,
             offset: first_offset,
-            least_offset: first_offset.unwrap_or(0),
+            min_offset: first_offset.unwrap_or(0),
             epoch: 0,
-            left_to_try: MOST_TRIED_BYTES,
+            rescan_budget: MAX_RESCAN_BYTES,
         }
     }
 
-    /// Returns whether a node limits the length of the batches. If so, a longer batch is damaged.
-    /// krabka writes all metadata records of a snapshot into one batch, which can have any length.
-    pub(crate) const fn limits_batches(&self) -> bool {
+    /// Returns whether an oversized batch counts as damage, which holds only for metadata segments.
+    /// krabka writes all metadata records of a snapshot into one batch, of any size.
+    pub(crate) const fn has_batch_size_limit(&self) -> bool {
         matches!(self.log, Log::Metadata) && !self.is_snapshot
     }
 
-    /// Returns the length of the longest batch that is always read, and that the search finds.
+    /// Returns the size up to which a batch is always buffered, and can be found after damage.
     pub(crate) const fn max_batch_bytes(&self) -> usize {
-        if self.limits_batches() {
+        if self.has_batch_size_limit() {
             // The longest batch that a node writes (`KafkaRaftClient.MAX_BATCH_SIZE_BYTES`).
             MAX_BATCH_BYTES
         } else {
@@ -65,14 +66,14 @@ impl Expected {
         }
     }
 
-    /// Returns whether a batch of this size is read into memory. In a snapshot, a longer batch than
-    /// usual is read if there is memory for it.
-    pub(super) fn may_hold(&self, size: usize, window: &mut Window<'_>) -> bool {
+    /// Returns whether a batch of this size can be read into memory. For an oversized snapshot
+    /// batch, tries to reserve that memory.
+    pub(super) fn can_buffer(&self, size: usize, window: &mut Window<'_>) -> bool {
         size <= self.max_batch_bytes()
-            || self.is_snapshot && size <= MOST_SNAPSHOT_BATCH_BYTES && window.reserve(size)
+            || self.is_snapshot && size <= MAX_SNAPSHOT_BATCH_BYTES && window.reserve(size)
     }
 
-    /// Returns the fault of a batch whose magic is not 2.
+    /// Returns the damage to report for a batch whose magic is not 2.
     pub(crate) const fn wrong_magic(&self, magic: i8) -> LogDamage {
         match self.log {
             Log::Metadata => LogDamage::Magic(magic),
@@ -80,21 +81,21 @@ impl Expected {
         }
     }
 
-    /// Returns whether the offset `found` is allowed if `due` is expected.
-    pub(crate) fn allows(&self, due: i64, found: i64) -> bool {
+    /// Returns whether `found` is a valid next offset. Only topic partitions may have gaps.
+    pub(crate) fn allows_offset(&self, expected_offset: i64, found: i64) -> bool {
         match self.log {
-            Log::Metadata => found == due,
-            Log::Partition => found >= due,
+            Log::Metadata => found == expected_offset,
+            Log::Partition => found >= expected_offset,
         }
     }
 
     /// Returns the offset to report if there is no batch header with an offset.
     pub(crate) fn next_offset(&self) -> i64 {
-        self.offset.unwrap_or(self.least_offset)
+        self.offset.unwrap_or(self.min_offset)
     }
 
-    /// Checks the magic, the checksum, the offset and the leader epoch of a batch, and
-    /// reports faults.
+    /// Reports a wrong magic, checksum, offset or leader epoch, and then advances past the batch.
+    /// `computed` is the checksum of its bytes.
     pub(super) fn check(&mut self, batch: &Batch, computed: u32, visitor: &mut impl Visitor) {
         let header = &batch.header;
         let mut damage = |damage| visitor.damage(batch.position, header.base_offset, damage);
@@ -108,14 +109,13 @@ impl Expected {
             });
         }
         let found = header.base_offset;
-        match self.offset {
-            Some(due) if !self.allows(due, found) => damage(LogDamage::Offset {
-                expected: due,
-                found,
-            }),
-            _ => {}
+        if let Some(expected) = self.offset
+            && !self.allows_offset(expected, found)
+        {
+            damage(LogDamage::Offset { expected, found });
         }
-        let (before, found) = (self.epoch, header.partition_leader_epoch);
+        let before = self.epoch;
+        let found = header.partition_leader_epoch;
         if found < before {
             damage(LogDamage::Epoch { before, found });
         }
@@ -125,18 +125,17 @@ impl Expected {
             // next batch looks wrong, not all later ones.
             self.epoch = found;
         }
-        self.follow(header, is_valid);
+        self.advance(header, is_valid);
     }
 
-    /// Updates the expected offset after a batch. After a damaged batch, the offset is
-    /// unknown. The checksum does not cover the base offset. So the lowest possible offset
-    /// rises only after a batch that continues the sequence.
-    fn follow(&mut self, header: &BatchHeader, is_valid: bool) {
+    /// Updates the expected offset, which is unknown after a damaged batch. The checksum does not
+    /// cover the base offset, so `min_offset` only rises after a contiguous batch.
+    fn advance(&mut self, header: &BatchHeader, is_valid: bool) {
         let next = header.last_offset().wrapping_add(1);
-        let follows = self.offset == Some(header.base_offset);
+        let is_contiguous = self.offset == Some(header.base_offset);
         self.offset = is_valid.then_some(next);
-        if is_valid && follows && header.base_offset >= self.least_offset {
-            self.least_offset = next;
+        if is_valid && is_contiguous && header.base_offset >= self.min_offset {
+            self.min_offset = next;
         }
     }
 
@@ -144,13 +143,17 @@ impl Expected {
     /// record. In a partition of a topic, the header may have a higher offset, because
     /// compaction removes records, but keeps the header's last offset. If the last offset
     /// is wrong, the next batch is expected at `next`.
-    pub(crate) fn follow_records(&mut self, header: &BatchHeader, next: i64) -> Option<LogDamage> {
-        let due = header.last_offset().wrapping_add(1);
-        if self.allows(next, due) {
+    pub(crate) fn check_last_offset(
+        &mut self,
+        header: &BatchHeader,
+        next: i64,
+    ) -> Option<LogDamage> {
+        let header_end = header.last_offset().wrapping_add(1);
+        if self.allows_offset(next, header_end) {
             return None;
         }
         self.offset = self.offset.map(|_| next);
-        self.least_offset = self.least_offset.min(next);
+        self.min_offset = self.min_offset.min(next);
         Some(LogDamage::LastOffset {
             expected: header.last_offset(),
             found: next.wrapping_sub(1),

@@ -1,9 +1,10 @@
-//! The only reader of the records in batches. It reads a log or a snapshot batch by batch, and
-//! reports faults. `walk` only steps over the batches, as a node does.
+//! Reads a log segment or a snapshot batch by batch, and reports damage.
 //!
-//! A file is read once, from beginning to end, with bounded memory, whatever its real or
-//! stated size. After damaged bytes, the reader searches for the next batch. It reports its
-//! findings to a visitor, which can stop the reader.
+//! `read` is the only reader of the records in batches. It makes one pass with bounded memory,
+//! whatever sizes the file has or claims. After damage, it searches for the next valid batch.
+//! Batches, records and damage go to a `Visitor`, which can stop the reader.
+//!
+//! `walk` instead steps over the batches as a Kafka node does, to find where the node would stop.
 
 mod batch;
 mod damage;

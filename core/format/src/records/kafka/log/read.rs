@@ -8,7 +8,7 @@ use super::damage::{LogDamage, Unread};
 use super::expected::Expected;
 use super::record::RecordError;
 use super::records::Records;
-use super::search::{self, Found};
+use super::search::{self, SearchResult};
 use super::unread;
 use super::visitor::Visitor;
 use super::window::{Window, to_u64};
@@ -47,17 +47,17 @@ pub fn read_until(
         // byte beyond the magic, and then the whole batch, before it checks how much is left.
         let prefix = Prefix::read(window.peek(LENGTH_TO_MAGIC.saturating_add(1))?).ok();
         let Some(prefix) = prefix.filter(|_| window.left() > to_u64(LENGTH_TO_MAGIC)) else {
-            end(window, offset, visitor);
+            report_trailing_bytes(window, offset, visitor);
             return Ok(false);
         };
         let size = prefix.size().and_then(|size| usize::try_from(size).ok());
-        let held = size.filter(|size| expected.may_hold(*size, window));
-        window.peek(held.unwrap_or(0))?;
+        let buffered = size.filter(|size| expected.can_buffer(*size, window));
+        window.peek(buffered.unwrap_or(0))?;
         let left = window.left();
-        let reads_on = match prefix.size() {
+        let should_continue = match prefix.size() {
             None => {
                 visitor.damage(position, offset, LogDamage::Length(prefix.length));
-                search_on(window, expected, visitor)?
+                resynchronize(window, expected, visitor)?
             }
             Some(size) if size > left => {
                 if window.has_shrunk() {
@@ -69,13 +69,13 @@ pub fn read_until(
                 }
                 // If another batch follows, this batch is not torn: its length is wrong.
                 let found = search::next_batch(window, expected, visitor)?;
-                if let Found::Nothing | Found::Zeros = found {
+                if let SearchResult::Nothing | SearchResult::Zeros = found {
                     visitor.damage(position, offset, LogDamage::Torn { size, left });
                 }
-                found == Found::Batch
+                found == SearchResult::Batch
             }
             Some(size) if prefix.magic < MAGIC => {
-                match unread::old_message(window, &prefix, expected, visitor)? {
+                match unread::check_legacy_message(window, &prefix, expected, visitor)? {
                     None => {
                         window.skip(size)?;
                         true
@@ -85,26 +85,29 @@ pub fn read_until(
                         visitor.hidden();
                         expected.offset = None;
                         let found = search::batch_within(window, size, expected, visitor)?;
-                        found != Found::TooMuch
+                        found != SearchResult::GaveUp
                     }
                 }
             }
-            Some(size) => read_batch(window, size, held, expected, visitor)?,
+            Some(size) => read_batch(window, size, buffered, expected, visitor)?,
         };
         // The next batch can begin inside a damaged one. Some bytes are then read again.
-        let read = held.map(to_u64).filter(|size| *size <= left).unwrap_or(0);
-        let again = position
-            .saturating_add(read)
+        let bytes_read = buffered
+            .map(to_u64)
+            .filter(|size| *size <= left)
+            .unwrap_or(0);
+        let rescanned = position
+            .saturating_add(bytes_read)
             .saturating_sub(window.position());
-        if !reads_on || !search::may_try(again, window, expected, visitor) {
+        if !should_continue || !search::charge_rescan(rescanned, window, expected, visitor) {
             return Ok(false);
         }
     }
     Ok(true)
 }
 
-/// If bytes are left at the end of the file, but too few for a batch, reports them.
-fn end(window: &Window<'_>, offset: i64, visitor: &mut impl Visitor) {
+/// Reports leftover bytes at the end of the file that are too few for a batch.
+fn report_trailing_bytes(window: &Window<'_>, offset: i64, visitor: &mut impl Visitor) {
     let left = window.left();
     if left == 0 || window.has_shrunk() {
         return;
@@ -117,7 +120,7 @@ fn end(window: &Window<'_>, offset: i64, visitor: &mut impl Visitor) {
 
 /// Searches for the next batch, and reports if no batch follows. Returns whether there is
 /// more to read.
-fn search_on(
+fn resynchronize(
     window: &mut Window<'_>,
     expected: &mut Expected,
     visitor: &mut impl Visitor,
@@ -126,10 +129,10 @@ fn search_on(
     let found = search::next_batch(window, expected, visitor)?;
     let left = window.end().saturating_sub(position);
     let damage = match found {
-        Found::Batch => return Ok(true),
-        Found::TooMuch => return Ok(false),
-        Found::Zeros => LogDamage::Zeros(left),
-        Found::Nothing => LogDamage::NoBatch(left),
+        SearchResult::Batch => return Ok(true),
+        SearchResult::GaveUp => return Ok(false),
+        SearchResult::Zeros => LogDamage::Zeros(left),
+        SearchResult::Nothing => LogDamage::NoBatch(left),
     };
     if !window.is_cut() {
         visitor.damage(position, expected.next_offset(), damage);
@@ -137,12 +140,12 @@ fn search_on(
     Ok(false)
 }
 
-/// Reads the batch at the current position. `size` is the size of the batch according to its
-/// header. `held` is the same, if the batch is in memory. Returns whether there is more to read.
+/// Reads the batch at the current position, and returns whether there is more to read. `size` comes
+/// from its header. `buffered` is the same size, or `None` if the batch is too large to buffer.
 fn read_batch(
     window: &mut Window<'_>,
     size: u64,
-    held: Option<usize>,
+    buffered: Option<usize>,
     expected: &mut Expected,
     visitor: &mut impl Visitor,
 ) -> Result<bool, Fault> {
@@ -154,7 +157,7 @@ fn read_batch(
         // The batch is at the end of the file, and shorter than a header.
         let offset = expected.next_offset();
         visitor.damage(position, offset, LogDamage::ShortBatch(size));
-        return search_on(window, expected, visitor);
+        return resynchronize(window, expected, visitor);
     };
     let mut batch = Batch {
         position,
@@ -165,17 +168,17 @@ fn read_batch(
     if header.size().is_none() {
         visitor.batch(&batch);
         visitor.damage(position, header.base_offset, LogDamage::ShortBatch(size));
-        return search_on(window, expected, visitor);
+        return resynchronize(window, expected, visitor);
     }
     let max = expected.max_batch_bytes();
-    let Some(length) = held else {
-        if !expected.limits_batches() {
-            unread::long_batch(window, &mut batch, size, expected, visitor)?;
+    let Some(length) = buffered else {
+        if !expected.has_batch_size_limit() {
+            unread::skip_oversized_batch(window, &mut batch, size, expected, visitor)?;
             return Ok(true);
         }
         let damage = LogDamage::LongBatch { size, max };
         visitor.damage(position, header.base_offset, damage);
-        return search_on(window, expected, visitor);
+        return resynchronize(window, expected, visitor);
     };
     let bytes = window.peek(length)?;
     let computed = crc32c(bytes.get(UNCHECKED_LENGTH..).unwrap_or_default());
@@ -189,20 +192,24 @@ fn read_batch(
     let records = bytes.get(HEADER_LENGTH..).unwrap_or_default();
     let is_read =
         !visitor.skips_records(&batch) && read_records(records, &batch, expected, visitor);
-    if !is_valid && !leads_on(window, length, expected)? {
-        return search_on(window, expected, visitor);
+    if !is_valid && !has_plausible_length(window, length, expected)? {
+        return resynchronize(window, expected, visitor);
     }
     if is_valid || is_read {
         window.skip(size)?;
         return Ok(true);
     }
     let found = search::batch_within(window, size, expected, visitor)?;
-    Ok(found != Found::TooMuch)
+    Ok(found != SearchResult::GaveUp)
 }
 
 /// Returns whether the length of a batch is plausible although its checksum is wrong. It is
 /// plausible if another batch follows, or if the rest of the file is shorter than a header.
-fn leads_on(window: &mut Window<'_>, length: usize, expected: &Expected) -> Result<bool, Fault> {
+fn has_plausible_length(
+    window: &mut Window<'_>,
+    length: usize,
+    expected: &Expected,
+) -> Result<bool, Fault> {
     let bytes = window.peek(length.saturating_add(HEADER_LENGTH))?;
     let next = bytes.get(length..).unwrap_or_default();
     Ok(next.len() < HEADER_LENGTH || search::looks_like_a_batch(next, expected).is_some())
@@ -225,7 +232,7 @@ fn read_records<V: Visitor>(
         while let Some(record) = records.next()? {
             visitor.record(batch, &record);
             let found = record.offset;
-            if !expected.allows(next, found) {
+            if !expected.allows_offset(next, found) {
                 let damage = LogDamage::RecordOffset {
                     expected: next,
                     found,
@@ -238,14 +245,14 @@ fn read_records<V: Visitor>(
     };
     let result: Result<(), RecordError> = read();
     if let Err(error) = result {
-        if error.is_of_memory() {
+        if error.is_memory_limit() {
             visitor.unread(batch.position, next, Unread::TooLarge(error.to_string()));
         } else {
             visitor.damage(batch.position, next, error.into());
         }
         return false;
     }
-    if let Some(damage) = expected.follow_records(&batch.header, next) {
+    if let Some(damage) = expected.check_last_offset(&batch.header, next) {
         visitor.damage(batch.position, next.wrapping_sub(1), damage);
     }
     true

@@ -68,9 +68,9 @@ pub enum RecordError {
 }
 
 impl RecordError {
-    /// Returns whether the record is left unread because it needs too much memory. That is
-    /// not damage.
-    pub(crate) const fn is_of_memory(&self) -> bool {
+    /// Returns whether the record was skipped because it needs too much memory, which is not
+    /// damage.
+    pub(crate) const fn is_memory_limit(&self) -> bool {
         matches!(
             self,
             Self::TooLong(_) | Self::Decompress(DecompressError::TooMuchMemory)
@@ -78,7 +78,7 @@ impl RecordError {
     }
 
     /// Converts the error of reading a record's length.
-    pub(crate) fn of_length(error: FieldError) -> Self {
+    pub(crate) fn from_length_error(error: FieldError) -> Self {
         match error {
             FieldError::Underflow { .. } => Self::Missing,
             other => Self::Length(other),
@@ -91,7 +91,7 @@ impl<'a> Record<'a> {
     /// Reads the next record of the batch with this header.
     #[inline(always)]
     pub(crate) fn read(reader: &mut Reader<'a>, batch: &BatchHeader) -> Result<Self, RecordError> {
-        let expected = reader.varint().map_err(RecordError::of_length)?;
+        let expected = reader.varint().map_err(RecordError::from_length_error)?;
         let left = reader.rest().len();
         if usize::try_from(expected).is_ok_and(|expected| expected > left) {
             return Err(RecordError::Size { expected, left });
@@ -106,20 +106,20 @@ impl<'a> Record<'a> {
 
     #[inline(always)]
     fn read_body(reader: &mut Reader<'a>, batch: &BatchHeader) -> Result<Self, RecordError> {
-        let structure = |_| RecordError::Structure;
-        reader.i8().map_err(structure)?; // the attributes, all of which are unused
-        // The records of a metadata batch have the time of the batch.
+        let invalid_structure = |_| RecordError::Structure;
+        reader.i8().map_err(invalid_structure)?; // the attributes, all of which are unused
+        // Fast path: in a metadata log, the timestamp delta is 0.
         let timestamp_delta = match reader.rest() {
             [0, rest @ ..] => {
                 *reader = Reader::new(rest);
                 0
             }
-            _ => reader.varlong().map_err(structure)?,
+            _ => reader.varlong().map_err(invalid_structure)?,
         };
-        let offset_delta = reader.varint().map_err(structure)?;
-        let key = part(reader).map_err(structure)?;
-        let value = part(reader).map_err(structure)?;
-        let header_count = reader.varint().map_err(structure)?;
+        let offset_delta = reader.varint().map_err(invalid_structure)?;
+        let key = read_nullable_bytes(reader).map_err(invalid_structure)?;
+        let value = read_nullable_bytes(reader).map_err(invalid_structure)?;
+        let header_count = reader.varint().map_err(invalid_structure)?;
         let headers = reader.rest();
         if header_count != 0 {
             skip_headers(reader, header_count)?;
@@ -144,8 +144,8 @@ impl<'a> Record<'a> {
     pub fn header_keys(&self) -> impl Iterator<Item = &'a [u8]> + use<'a> {
         let mut reader = Reader::new(self.headers);
         (0..self.header_count).map_while(move |_| {
-            let key = part(&mut reader).ok()?;
-            part(&mut reader).ok()?;
+            let key = read_nullable_bytes(&mut reader).ok()?;
+            read_nullable_bytes(&mut reader).ok()?;
             key
         })
     }
@@ -164,14 +164,14 @@ fn skip_headers(reader: &mut Reader<'_>, count: i32) -> Result<(), RecordError> 
         let size = reader.varint().map_err(|_| RecordError::Structure)?;
         let length = usize::try_from(size).map_err(|_| RecordError::HeaderKey(size))?;
         reader.raw(length).map_err(|_| RecordError::Structure)?;
-        part(reader).map_err(|_| RecordError::Structure)?;
+        read_nullable_bytes(reader).map_err(|_| RecordError::Structure)?;
     }
     Ok(())
 }
 
 /// Reads a length and that many bytes. Returns `None` if the length is negative.
 #[inline]
-fn part<'a>(reader: &mut Reader<'a>) -> Result<Option<&'a [u8]>, FieldError> {
+fn read_nullable_bytes<'a>(reader: &mut Reader<'a>) -> Result<Option<&'a [u8]>, FieldError> {
     match usize::try_from(reader.varint()?) {
         Ok(length) => reader.raw(length).map(Some),
         Err(_) => Ok(None),

@@ -1,4 +1,4 @@
-//! The records of a batch, read in turn from plain or compressed bytes.
+//! Iterates over the records of a batch, and decompresses them on demand.
 
 use alloc::vec::Vec;
 
@@ -18,12 +18,12 @@ const MAX_LENGTH_BYTES: usize = 5;
 pub struct Records<'a> {
     header: &'a BatchHeader,
     left: i32,
-    bytes: Bytes<'a>,
+    bytes: RecordSource<'a>,
 }
 
-enum Bytes<'a> {
+enum RecordSource<'a> {
     Plain(Reader<'a>),
-    Compressed(Decompressed<'a>),
+    Compressed(DecompressingReader<'a>),
 }
 
 impl<'a> Records<'a> {
@@ -35,8 +35,8 @@ impl<'a> Records<'a> {
         let is_empty = header.count == 0 && bytes.is_empty();
         match header.attributes.compression() {
             Some(codec) if header.count >= 0 && !is_empty => {
-                let bytes = Decompressed::new(Decompressor::new(codec, bytes)?);
-                Self::of(header, Bytes::Compressed(bytes))
+                let bytes = DecompressingReader::new(Decompressor::new(codec, bytes)?);
+                Self::from_source(header, RecordSource::Compressed(bytes))
             }
             _ => Self::plain(header, bytes),
         }
@@ -46,10 +46,10 @@ impl<'a> Records<'a> {
     #[doc(hidden)]
     #[inline]
     pub fn plain(header: &'a BatchHeader, bytes: &'a [u8]) -> Result<Self, RecordError> {
-        Self::of(header, Bytes::Plain(Reader::new(bytes)))
+        Self::from_source(header, RecordSource::Plain(Reader::new(bytes)))
     }
 
-    fn of(header: &'a BatchHeader, bytes: Bytes<'a>) -> Result<Self, RecordError> {
+    fn from_source(header: &'a BatchHeader, bytes: RecordSource<'a>) -> Result<Self, RecordError> {
         if header.count < 0 {
             return Err(RecordError::Count(header.count, header.magic));
         }
@@ -80,14 +80,14 @@ impl<'a> Records<'a> {
         self.left = self.left.saturating_sub(1);
         let is_last = self.left == 0;
         let record = match &mut self.bytes {
-            Bytes::Plain(reader) => {
+            RecordSource::Plain(reader) => {
                 let record = Record::read(reader, self.header)?;
                 if is_last && !reader.rest().is_empty() {
                     return Err(RecordError::Remaining);
                 }
                 record
             }
-            Bytes::Compressed(bytes) => {
+            RecordSource::Compressed(bytes) => {
                 Record::read(&mut Reader::new(bytes.next_record(is_last)?), self.header)?
             }
         };
@@ -96,22 +96,22 @@ impl<'a> Records<'a> {
 
     fn is_at_end(&mut self) -> Result<bool, RecordError> {
         Ok(match &mut self.bytes {
-            Bytes::Plain(reader) => reader.rest().is_empty(),
-            Bytes::Compressed(bytes) => bytes.peek(1)?.is_empty(),
+            RecordSource::Plain(reader) => reader.rest().is_empty(),
+            RecordSource::Compressed(bytes) => bytes.peek(1)?.is_empty(),
         })
     }
 }
 
 /// Records that are decompressed as they are read. The buffer holds at most one record and one part
 /// of the decompressor's output, however long the batch is.
-struct Decompressed<'a> {
+struct DecompressingReader<'a> {
     source: Decompressor<'a>,
     buffer: Vec<u8>,
     /// The start of the next record in the buffer.
     start: usize,
 }
 
-impl<'a> Decompressed<'a> {
+impl<'a> DecompressingReader<'a> {
     fn new(source: Decompressor<'a>) -> Self {
         Self {
             source,
@@ -123,19 +123,19 @@ impl<'a> Decompressed<'a> {
     /// Returns the bytes of the next record (`DefaultRecord.readFrom` of a stream).
     fn next_record(&mut self, is_last: bool) -> Result<&[u8], RecordError> {
         let mut reader = Reader::new(self.peek(MAX_LENGTH_BYTES)?);
-        let held = reader.rest().len();
-        let size = reader.varint().map_err(RecordError::of_length)?;
-        let read = held.saturating_sub(reader.rest().len());
+        let buffered = reader.rest().len();
+        let size = reader.varint().map_err(RecordError::from_length_error)?;
+        let prefix_length = buffered.saturating_sub(reader.rest().len());
         let length = usize::try_from(size).map_err(|_| RecordError::NegativeSize(size))?;
         if length > MAX_HELD_BYTES {
             return Err(RecordError::TooLong(length));
         }
-        let end = read.saturating_add(length);
-        let held = self.peek(end.saturating_add(is_last.into()))?.len();
-        if held < end {
+        let end = prefix_length.saturating_add(length);
+        let buffered = self.peek(end.saturating_add(is_last.into()))?.len();
+        if buffered < end {
             return Err(RecordError::EndOfPayload(size));
         }
-        if held > end {
+        if buffered > end {
             return Err(RecordError::Remaining);
         }
         let begin = self.start;
@@ -150,7 +150,7 @@ impl<'a> Decompressed<'a> {
             self.start = 0;
             while self.buffer.len() < length && self.source.next_part(&mut self.buffer)? {}
         }
-        let held = self.buffer.get(self.start..).unwrap_or_default();
-        Ok(held.get(..length).unwrap_or(held))
+        let buffered = self.buffer.get(self.start..).unwrap_or_default();
+        Ok(buffered.get(..length).unwrap_or(buffered))
     }
 }

@@ -1,5 +1,5 @@
-//! The limit for the bytes that are read again after damage. The suite `dump` tests the other
-//! properties of the reader.
+//! Tests the budget for rescanning bytes after damage. The `dump` suite tests the rest of the
+//! reader.
 
 use alloc::vec::Vec;
 
@@ -8,12 +8,12 @@ use crate::records::testing::golden;
 
 /// Counts the valid batches of a log.
 #[derive(Debug, Default)]
-struct Count {
+struct BatchCounter {
     valid: u64,
     gave_up: bool,
 }
 
-impl Visitor for Count {
+impl Visitor for BatchCounter {
     fn batch(&mut self, batch: &Batch) {
         self.valid += u64::from(batch.is_valid);
     }
@@ -36,12 +36,12 @@ impl Visitor for Count {
 }
 
 /// Reads the log of a topic. Returns the number of valid batches, and whether the search gave up.
-fn read_up_to(left_to_try: u64, mut log: &[u8]) -> (u64, bool) {
+fn read_with_budget(rescan_budget: u64, mut log: &[u8]) -> (u64, bool) {
     let expected = Expected {
-        left_to_try,
+        rescan_budget,
         ..Expected::new(None, Log::Partition)
     };
-    let mut count = Count::default();
+    let mut count = BatchCounter::default();
     read(&mut Window::new(&mut log, None), expected, &mut count).unwrap();
     (count.valid, count.gave_up)
 }
@@ -63,8 +63,8 @@ fn gives_up_if_damaged_batches_overlap() {
         header[16] = magic;
         let mut log = [header, batch()].concat().repeat(10);
         log.resize(log.len() + 1000, 0);
-        assert_eq!(read_up_to(10 * 939, &log), (10, false), "{magic}");
-        assert_eq!(read_up_to(5 * 939 - 1, &log), (4, true), "{magic}");
+        assert_eq!(read_with_budget(10 * 939, &log), (10, false), "{magic}");
+        assert_eq!(read_with_budget(5 * 939 - 1, &log), (4, true), "{magic}");
     }
 }
 
@@ -73,5 +73,5 @@ fn never_gives_up_if_only_whole_batches_are_damaged() {
     let mut damaged = batch();
     damaged[61] = 1; // the length of the record: -1 as a varint
     let log = [damaged, batch()].concat().repeat(10);
-    assert_eq!(read_up_to(0, &log), (10, false));
+    assert_eq!(read_with_budget(0, &log), (10, false));
 }

@@ -1,4 +1,5 @@
-//! Batches whose checksum is checked, but whose records are not read.
+//! Verifies the checksums of batches whose records are skipped: legacy messages (magic 0 or 1), and
+//! batches that are too large for memory.
 
 use super::Log;
 use super::batch::{Batch, Prefix};
@@ -14,10 +15,11 @@ use crate::records::kafka::batch::UNCHECKED_LENGTH;
 /// after it.
 const CHECKSUM: core::ops::Range<usize> = 12..16;
 
-/// Reads the message at the current position, whose magic is lower than 2, and returns its
-/// fault. In the log of a topic, a message of magic 0 or 1 with the right checksum has no
-/// fault. Kafka before 0.11 wrote such messages, and a topic can keep them forever.
-pub(crate) fn old_message(
+/// Checks the message at the current position, whose magic is below 2, and returns any damage.
+///
+/// In a topic partition, magic 0 and 1 are valid if the checksum matches. Kafka before 0.11 wrote
+/// such messages, and a topic can retain them forever.
+pub(crate) fn check_legacy_message(
     window: &mut Window<'_>,
     prefix: &Prefix,
     expected: &mut Expected,
@@ -49,8 +51,8 @@ pub(crate) fn old_message(
     Ok(None)
 }
 
-/// Checks a batch that is too long for memory, and skips it.
-pub(crate) fn long_batch(
+/// Verifies the checksum of a batch in chunks, and skips its records.
+pub(crate) fn skip_oversized_batch(
     window: &mut Window<'_>,
     batch: &mut Batch,
     size: u64,
@@ -62,9 +64,9 @@ pub(crate) fn long_batch(
     let mut left = size.saturating_sub(unchecked);
     let mut computed = 0;
     while left > 0 {
-        let part = window.peek_part(1)?;
-        let most = usize::try_from(left).unwrap_or(usize::MAX);
-        let part = part.get(..most).unwrap_or(part);
+        let part = window.peek_at_least(1)?;
+        let max_length = usize::try_from(left).unwrap_or(usize::MAX);
+        let part = part.get(..max_length).unwrap_or(part);
         let length = to_u64(part.len());
         if length == 0 {
             // The file has shrunk since it was opened, or its size was unknown.

@@ -1,21 +1,20 @@
-//! The interface for the findings in a log.
+//! The callbacks of the log reader.
 
 use super::batch::Batch;
 use super::damage::{LogDamage, Unread};
 use super::record::Record;
 
-/// An observer of the findings in a log.
+/// A receiver of the batches, records and damage in a log, in file order.
 #[doc(hidden)]
 pub trait Visitor {
-    /// True if the visitor stops at the first fault or compressed batch. Then the reader neither
-    /// searches nor decompresses.
+    /// True if the visitor stops at the first damage or compressed batch. The reader then neither
+    /// searches for later batches nor decompresses.
     const IS_STRICT: bool = false;
 
     /// Receives a batch, before its records.
     fn batch(&mut self, batch: &Batch);
 
-    /// Returns whether the records of `batch` are to be left unread. Its checksum is checked in any
-    /// case.
+    /// Returns whether to skip the records of `batch`. Its checksum is verified either way.
     fn skips_records(&mut self, _batch: &Batch) -> bool {
         false
     }
@@ -25,13 +24,13 @@ pub trait Visitor {
 
     /// Reports that the records of the batch at this position are not read, from this
     /// offset on. The records exceed a limit or have an old format, which is not damage.
-    fn unread(&mut self, position: u64, offset: i64, why: Unread);
+    fn unread(&mut self, position: u64, offset: i64, reason: Unread);
 
     /// Reports damage at this position, in the batch or the record with this
     /// offset.
     fn damage(&mut self, position: u64, offset: i64, damage: LogDamage);
 
-    /// Reports that bytes which are not read as a batch may contain records.
+    /// Reports that the reader skips bytes which may contain records.
     fn hidden(&mut self) {}
 
     /// Reports the number of bytes at the end of the file that are not a batch.

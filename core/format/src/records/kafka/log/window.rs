@@ -1,26 +1,26 @@
-//! A window on a file, which keeps only the bytes that are still needed.
+//! A sliding window over a file: a buffered reader that can peek ahead by any number of bytes.
 
 use alloc::vec::Vec;
 
 use crate::filesystem::{Fault, ReadFile};
 
 /// The size of one read, in bytes.
-const PART_BYTES: usize = 64 * 1024;
+const CHUNK_BYTES: usize = 64 * 1024;
 
 /// The memory that has to remain for other work after [`Window::reserve`].
 const SPARE_BYTES: usize = 16 << 20;
 
-/// A view of a file from a position on. It holds the requested bytes and one more part in
-/// memory, whatever the real or stated size of the file.
+/// A forward-only view of a file. It buffers only the requested bytes and at most one more chunk,
+/// whatever sizes the file has or claims.
 #[derive(Debug)]
 #[doc(hidden)]
 pub struct Window<'a> {
     file: &'a mut dyn ReadFile,
-    /// It never gets shorter, since each read would then have to fill its room with zeros first.
+    /// Never truncated, so that it need not be zeroed again before each read.
     buffer: Vec<u8>,
     /// The index of `position` in the buffer.
     start: usize,
-    /// The index behind the last byte that was read.
+    /// The index after the last byte that was read.
     filled: usize,
     position: u64,
     /// The position at which reading ends: the file's size, or less.
@@ -33,7 +33,7 @@ pub struct Window<'a> {
     has_shrunk: bool,
 }
 
-/// The end of a file that was read.
+/// The way in which reading a file ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[doc(hidden)]
 pub enum End {
@@ -49,10 +49,10 @@ pub enum End {
 }
 
 impl<'a> Window<'a> {
-    /// Creates a window at the beginning of `file`, which is read up to `most_bytes`.
-    pub fn new(file: &'a mut dyn ReadFile, most_bytes: Option<u64>) -> Self {
+    /// Creates a window at the beginning of `file`, which is read up to `max_bytes`.
+    pub fn new(file: &'a mut dyn ReadFile, max_bytes: Option<u64>) -> Self {
         let size = file.size();
-        let end = size.min(most_bytes.unwrap_or(u64::MAX));
+        let end = size.min(max_bytes.unwrap_or(u64::MAX));
         Self {
             file,
             is_cut: end < size,
@@ -91,17 +91,16 @@ impl<'a> Window<'a> {
     /// # Errors
     /// The file system's error.
     pub fn ended(&mut self) -> Result<End, Fault> {
-        let (position, end, size) = (self.position, self.end, self.size);
         Ok(if self.has_shrunk {
             End::Shrunk
         } else if self.is_cut {
             End::Cut {
-                position,
-                end,
-                size,
+                position: self.position,
+                end: self.end,
+                size: self.size,
             }
         } else if self.file.read(&mut [0])? > 0 {
-            End::Grown { size }
+            End::Grown { size: self.size }
         } else {
             End::Whole
         })
@@ -118,18 +117,19 @@ impl<'a> Window<'a> {
         self.end.saturating_sub(self.position)
     }
 
-    /// Makes room for the next `length` bytes. Returns false if the file does not have them, or if
-    /// memory is short.
+    /// Reserves memory for the next `length` bytes. Returns false if the file is shorter, or if
+    /// there is not enough memory.
     pub(super) fn reserve(&mut self, length: usize) -> bool {
-        // The last part may reach beyond these bytes, and beyond the header after them.
-        let needed = length.saturating_add(2 * PART_BYTES);
+        // The reader also peeks at the next header, and reads whole chunks.
+        let needed = length.saturating_add(2 * CHUNK_BYTES);
         if to_u64(length) > self.left() {
             return false;
         }
-        let more = needed
+        let additional = needed
             .saturating_add(SPARE_BYTES)
             .saturating_sub(self.buffer.len());
-        if self.buffer.capacity() < needed && self.buffer.try_reserve_exact(more).is_ok() {
+        // Over-allocate and shrink again, to prove that `SPARE_BYTES` remain available.
+        if self.buffer.capacity() < needed && self.buffer.try_reserve_exact(additional).is_ok() {
             self.buffer.shrink_to(needed);
         }
         self.buffer.capacity() >= needed
@@ -139,28 +139,28 @@ impl<'a> Window<'a> {
     #[inline]
     #[doc(hidden)]
     pub fn peek(&mut self, length: usize) -> Result<&[u8], Fault> {
-        if self.held().len() < length {
+        if self.buffered().len() < length {
             self.fill(length)?;
         }
-        let held = self.held();
-        Ok(held.get(..length).unwrap_or(held))
+        let buffered = self.buffered();
+        Ok(buffered.get(..length).unwrap_or(buffered))
     }
 
     #[cold]
     fn fill(&mut self, length: usize) -> Result<(), Fault> {
-        if to_u64(self.held().len()) < self.left() {
+        if to_u64(self.buffered().len()) < self.left() {
             self.buffer.copy_within(self.start..self.filled, 0);
-            (self.start, self.filled) = (0, self.held().len());
-            while self.filled < length && self.read_part()? {}
+            self.filled = self.buffered().len();
+            self.start = 0;
+            while self.filled < length && self.read_chunk()? {}
         }
         Ok(())
     }
 
-    /// Returns the held bytes from the position on: at least `length` bytes, or all that
-    /// the file has.
-    pub(crate) fn peek_part(&mut self, length: usize) -> Result<&[u8], Fault> {
+    /// Returns all buffered bytes: at least `length`, unless the file ends first.
+    pub(crate) fn peek_at_least(&mut self, length: usize) -> Result<&[u8], Fault> {
         self.peek(length)?;
-        Ok(self.held())
+        Ok(self.buffered())
     }
 
     /// Steps over `length` bytes.
@@ -169,8 +169,8 @@ impl<'a> Window<'a> {
     pub fn skip(&mut self, length: u64) -> Result<(), Fault> {
         let mut left = length.min(self.left());
         while left > 0 {
-            let part = self.peek_part(1)?.len();
-            let length = part.min(usize::try_from(left).unwrap_or(usize::MAX));
+            let chunk = self.peek_at_least(1)?.len();
+            let length = chunk.min(usize::try_from(left).unwrap_or(usize::MAX));
             if length == 0 {
                 break; // the file became shorter
             }
@@ -181,24 +181,25 @@ impl<'a> Window<'a> {
         Ok(())
     }
 
-    fn held(&self) -> &[u8] {
+    fn buffered(&self) -> &[u8] {
         self.buffer.get(self.start..self.filled).unwrap_or_default()
     }
 
-    /// Reads one more part. If the file ends early, the end of the window moves there.
-    fn read_part(&mut self) -> Result<bool, Fault> {
-        let held = self.filled;
-        let read_to = self.position.saturating_add(to_u64(held));
-        let most = usize::try_from(self.end.saturating_sub(read_to)).unwrap_or(usize::MAX);
-        let most = most.min(PART_BYTES);
-        if most == 0 {
+    /// Reads one more chunk, and returns false at the end. If the file ends early, so does the
+    /// window.
+    fn read_chunk(&mut self) -> Result<bool, Fault> {
+        let buffered = self.filled;
+        let read_to = self.position.saturating_add(to_u64(buffered));
+        let max_length = usize::try_from(self.end.saturating_sub(read_to)).unwrap_or(usize::MAX);
+        let max_length = max_length.min(CHUNK_BYTES);
+        if max_length == 0 {
             return Ok(false);
         }
-        let end_of_part = held.saturating_add(most);
-        self.buffer.resize(self.buffer.len().max(end_of_part), 0);
-        let part = self.buffer.get_mut(held..end_of_part).unwrap_or_default();
-        let length = self.file.read(part)?.min(most);
-        self.filled = held.saturating_add(length);
+        let chunk_end = buffered.saturating_add(max_length);
+        self.buffer.resize(self.buffer.len().max(chunk_end), 0);
+        let chunk = self.buffer.get_mut(buffered..chunk_end).unwrap_or_default();
+        let length = self.file.read(chunk)?.min(max_length);
+        self.filled = buffered.saturating_add(length);
         if length == 0 {
             self.end = read_to;
             self.has_shrunk = self.has_known_size();

@@ -2,15 +2,14 @@
 //! Strings, byte arrays and arrays begin with a varint, which is their length + 1, or 0 for null.
 //! The tables of [`schema`](super::schema) list the fields.
 //!
-//! The functions get the name of a field only for their error messages. The names are those
-//! of Kafka's schema.
+//! Errors name a field as Kafka's schema does.
 
 mod reader;
 
 pub use reader::Reader;
 
 /// The longest string of a message, in bytes of UTF-8.
-pub(crate) const MAX_STRING: usize = 0x7fff;
+pub(crate) const MAX_STRING_BYTES: usize = 0x7fff;
 
 /// The reason why a field cannot be decoded. If Kafka's generated readers have a text for
 /// the reason, the error has the same text.

@@ -1,4 +1,4 @@
-//! The reader of the fields of a message.
+//! Reads the big-endian primitives of Kafka's wire format from a byte slice.
 
 use super::FieldError;
 use crate::ids::Uuid;
@@ -39,11 +39,11 @@ impl<'a> Reader<'a> {
 
     /// Reads `N` bytes as they are.
     pub(crate) fn chunk<const N: usize>(&mut self) -> Result<[u8; N], FieldError> {
-        self.borrowed().copied()
+        self.chunk_ref().copied()
     }
 
     /// Reads `N` bytes in place.
-    pub(crate) fn borrowed<const N: usize>(&mut self) -> Result<&'a [u8; N], FieldError> {
+    pub(crate) fn chunk_ref<const N: usize>(&mut self) -> Result<&'a [u8; N], FieldError> {
         let (bytes, rest) = self.rest.split_first_chunk().ok_or(FieldError::Underflow {
             needed: N,
             left: self.rest.len(),

@@ -1,4 +1,5 @@
-//! The values of records that change the metadata of a cluster that has run.
+//! Encodes the metadata records that a restore appends to change an existing cluster. Each function
+//! returns the value of one record.
 
 use alloc::vec::Vec;
 
@@ -16,7 +17,7 @@ use crate::records::kafka::varint::write_unsigned;
 const ELIGIBLE_TAG: u8 = 1;
 const LAST_KNOWN_TAG: u8 = 2;
 
-/// The fields of a `PartitionRecord`. Its leader is not recovering.
+/// The borrowed fields of a `PartitionRecord`. Its leader recovery state is always `RECOVERED`.
 #[derive(Debug)]
 pub struct PartitionState<'a> {
     #[doc(hidden)]
@@ -37,22 +38,25 @@ pub struct PartitionState<'a> {
     pub leader_epoch: i32,
     #[doc(hidden)]
     pub partition_epoch: i32,
-    /// A `metadata.version` without directories leaves them out.
+    /// Not written if the `metadata.version` predates directory ids.
     #[doc(hidden)]
     pub directories: &'a [Uuid],
+    /// The eligible leader replicas (ELR, KIP-966).
     #[doc(hidden)]
     pub eligible: &'a [i32],
+    /// The last known ELR.
     #[doc(hidden)]
     pub last_known: &'a [i32],
 }
 
-/// The kind of thing that a setting belongs to (`ConfigResource.Type`).
+/// The resource type of a config (`ConfigResource.Type`).
 #[derive(Clone, Copy, Debug)]
 pub enum Resource {
     Topic,
     Broker,
 }
 
+/// Encodes a `ProducerIdsRecord`.
 pub fn producer_ids(broker: i32, epoch: i64, next: i64) -> Result<Vec<u8>, EncodeError> {
     let mut message = Message::new(&PRODUCER_IDS, 0)?;
     let fields = message.body_mut();
@@ -62,6 +66,7 @@ pub fn producer_ids(broker: i32, epoch: i64, next: i64) -> Result<Vec<u8>, Encod
     message.encode()
 }
 
+/// Encodes a `TopicRecord`.
 pub fn topic(name: &str, id: Uuid) -> Result<Vec<u8>, EncodeError> {
     let mut message = Message::new(&TOPIC, 0)?;
     message.body_mut().set("name", name);
@@ -69,12 +74,14 @@ pub fn topic(name: &str, id: Uuid) -> Result<Vec<u8>, EncodeError> {
     message.encode()
 }
 
+/// Encodes a `RemoveTopicRecord`.
 pub fn remove_topic(id: Uuid) -> Result<Vec<u8>, EncodeError> {
     let mut message = Message::new(&REMOVE_TOPIC, 0)?;
     message.body_mut().set("topicId", id);
     message.encode()
 }
 
+/// Encodes the `BrokerRegistrationChangeRecord` that fences a broker.
 pub fn fence_broker(id: i32, epoch: i64) -> Result<Vec<u8>, EncodeError> {
     let mut message = Message::new(&BROKER_REGISTRATION_CHANGE, 0)?;
     let fields = message.body_mut();
@@ -84,24 +91,29 @@ pub fn fence_broker(id: i32, epoch: i64) -> Result<Vec<u8>, EncodeError> {
     message.encode()
 }
 
+/// Encodes the `ConfigRecord` that sets a value.
 pub fn setting(
     resource: Resource,
-    owner: &str,
+    resource_name: &str,
     key: &str,
     value: &str,
 ) -> Result<Vec<u8>, EncodeError> {
-    config(resource, owner, key, value.into())
+    config(resource, resource_name, key, value.into())
 }
 
 /// Encodes the `ConfigRecord` that removes a setting.
 #[doc(hidden)]
-pub fn remove_setting(resource: Resource, owner: &str, key: &str) -> Result<Vec<u8>, EncodeError> {
-    config(resource, owner, key, Value::Null)
+pub fn remove_setting(
+    resource: Resource,
+    resource_name: &str,
+    key: &str,
+) -> Result<Vec<u8>, EncodeError> {
+    config(resource, resource_name, key, Value::Null)
 }
 
 fn config(
     resource: Resource,
-    owner: &str,
+    resource_name: &str,
     key: &str,
     value: Value,
 ) -> Result<Vec<u8>, EncodeError> {
@@ -112,18 +124,19 @@ fn config(
         Resource::Broker => 4,
     };
     fields.set("resourceType", code);
-    fields.set("resourceName", owner);
+    fields.set("resourceName", resource_name);
     fields.set("name", key);
     fields.set("value", value);
     message.encode()
 }
 
 impl PartitionState<'_> {
-    /// Encodes the record without a [`Message`], which is too slow for a million of them. The record
-    /// replaces the bytes of `out`.
+    /// Encodes the record directly, because a [`Message`] is too slow for a million partitions.
+    /// `out` is cleared and reused as the buffer.
     #[doc(hidden)]
     pub fn encode(&self, metadata_version: i16, mut out: Vec<u8>) -> Result<Vec<u8>, EncodeError> {
-        let (api_key, version) = (PARTITION.api_key, partition_version(metadata_version));
+        let api_key = PARTITION.api_key;
+        let version = partition_version(metadata_version);
         out.clear();
         Frame { api_key, version }.write(&mut out);
         out.extend(self.index.to_be_bytes());
@@ -181,12 +194,13 @@ mod tests {
     use crate::records::kafka::metadata::encode;
     use crate::records::{LeaderRecoveryState, MetadataRecord, Partition};
 
-    /// The encoder of the schemas is compared with Kafka's.
+    /// The schema-based encoder is the reference, because other tests compare it with Kafka.
     #[test]
     fn encodes_a_partition_as_its_schema_does() {
         for count in [0_u8, 1, 3, 31, 32, 126, 127, 200] {
             let ids: Vec<i32> = (0..count.into()).collect();
-            let (half, none) = (&ids[..ids.len() / 2], &[][..]);
+            let half = &ids[..ids.len() / 2];
+            let none = &[][..];
             let directories: Vec<Uuid> = (0..count).map(|n| Uuid::from_bytes([n; 16])).collect();
             for (level, eligible, last_known) in [
                 (7, none, none),

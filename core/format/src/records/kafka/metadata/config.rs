@@ -15,8 +15,8 @@ const TOPIC: i8 = 2;
 /// setting repeats the name, so the limit also keeps the output in proportion to the input.
 const MAX_TOPIC_NAME: usize = 249;
 
-/// Splits a record into parts that are each one record for Kafka: a configuration has a part for
-/// each setting, and any other record is its own only part.
+/// Splits a topic configuration into one record per setting, as Kafka stores it. Yields any other
+/// record unchanged.
 #[doc(hidden)]
 pub fn parts(record: &MetadataRecord) -> impl Iterator<Item = Cow<'_, MetadataRecord>> {
     let (whole, config) = match record {
@@ -48,8 +48,8 @@ pub(super) fn set(fields: &mut Struct, config: &TopicConfig) -> Result<(), Encod
     Ok(())
 }
 
-/// Reads a setting. The model has neither the settings of other resources, nor the null that
-/// removes a setting.
+/// Reads one topic setting. Refuses other resource types and deletions (a null value), which
+/// [`TopicConfig`] cannot represent.
 pub(super) fn read(mut fields: Struct) -> Result<MetadataRecord, FieldError> {
     fields.code("resourceType", |code| (code == TOPIC).then_some(()))?;
     let topic: String = fields.take("resourceName")?;

@@ -47,7 +47,7 @@ pub const fn version_for(record: &MetadataRecord, metadata_version: i16) -> i16 
     }
 }
 
-/// Returns the version of the record of a partition, and of its change.
+/// Returns the version of `PartitionRecord` and `PartitionChangeRecord`.
 const fn partition_version(metadata_version: i16) -> i16 {
     match metadata_version {
         ELR_SINCE.. => 2,
@@ -61,7 +61,7 @@ const fn partition_version(metadata_version: i16) -> i16 {
 ///
 /// # Errors
 ///
-/// Those of [`EncodeError`], except `BatchTooLarge`.
+/// Any [`EncodeError`], except `BatchTooLarge`.
 pub fn encode(record: &MetadataRecord, version: i16) -> Result<Vec<u8>, EncodeError> {
     let message = to_message(record, version)?;
     match record {
@@ -89,7 +89,7 @@ pub const fn schema(record: &MetadataRecord) -> &'static Schema {
 ///
 /// # Errors
 ///
-/// Those of [`encode`].
+/// See [`encode`].
 #[doc(hidden)]
 pub fn to_message(record: &MetadataRecord, version: i16) -> Result<Message, EncodeError> {
     let mut message = Message::new(schema(record), version)?;
@@ -102,35 +102,34 @@ pub fn to_message(record: &MetadataRecord, version: i16) -> Result<Message, Enco
         MetadataRecord::AccessControlEntry(entry) => set_acl(fields, entry),
         MetadataRecord::TopicConfig(setting) => config::set(fields, setting)?,
         MetadataRecord::ClientQuota(quota) => set_quota(fields, quota),
-        // A message has only the fields that Kafka knows.
+        // The epoch is in a tagged field that Kafka's schema lacks, so `encode` adds it.
         MetadataRecord::FeaturesEpoch(_) => {}
     }
     Ok(message)
 }
 
-/// A conversion from the fields of a message to a record of the model.
+/// A conversion from the fields of a message to a [`MetadataRecord`].
 type FromFields = fn(Struct) -> Result<MetadataRecord, FieldError>;
 
-static MODEL: [(&Schema, FromFields); 7] = [
-    (&TOPIC, topic),
-    (&PARTITION, partition),
-    (&USER_SCRAM_CREDENTIAL, scram),
-    (&FEATURE_LEVEL, feature),
-    (&ACCESS_CONTROL_ENTRY, acl),
+static READERS: [(&Schema, FromFields); 7] = [
+    (&TOPIC, read_topic),
+    (&PARTITION, read_partition),
+    (&USER_SCRAM_CREDENTIAL, read_scram),
+    (&FEATURE_LEVEL, read_feature),
+    (&ACCESS_CONTROL_ENTRY, read_acl),
     (&CONFIG, config::read),
-    (&CLIENT_QUOTA, quota),
+    (&CLIENT_QUOTA, read_quota),
 ];
 
-/// Converts a message to a record of the model. Returns `None` if the model does not have
-/// this type of record.
+/// Converts a message to a [`MetadataRecord`]. Returns `None` if its type has no variant there.
 ///
 /// # Errors
 ///
-/// [`FieldError`] for a value that the model cannot hold.
+/// [`FieldError`] for a value that the record cannot represent.
 pub fn from_message(message: Message) -> Result<Option<MetadataRecord>, FieldError> {
-    let from_fields = MODEL
+    let from_fields = READERS
         .into_iter()
-        .find_map(|(schema, from_fields)| message.has(schema).then_some(from_fields));
+        .find_map(|(schema, from_fields)| message.has_schema(schema).then_some(from_fields));
     from_fields
         .map(|from_fields| from_fields(message.into_body()))
         .transpose()
@@ -141,7 +140,7 @@ fn set_topic(fields: &mut Struct, topic: &Topic) {
     fields.set("topicId", topic.topic_id);
 }
 
-fn topic(mut fields: Struct) -> Result<MetadataRecord, FieldError> {
+fn read_topic(mut fields: Struct) -> Result<MetadataRecord, FieldError> {
     Ok(MetadataRecord::Topic(Topic {
         name: fields.take("name")?,
         topic_id: fields.take("topicId")?,
@@ -162,7 +161,7 @@ fn set_scram(fields: &mut Struct, credential: &ScramCredential) -> Result<(), En
     Ok(())
 }
 
-fn scram(mut fields: Struct) -> Result<MetadataRecord, FieldError> {
+fn read_scram(mut fields: Struct) -> Result<MetadataRecord, FieldError> {
     Ok(MetadataRecord::ScramCredential(ScramCredential {
         user: fields.take("name")?,
         mechanism: fields.code("mechanism", ScramMechanism::from_code)?,
@@ -178,7 +177,7 @@ fn set_feature(fields: &mut Struct, feature: &FeatureLevel) {
     fields.set("featureLevel", feature.level);
 }
 
-fn feature(mut fields: Struct) -> Result<MetadataRecord, FieldError> {
+fn read_feature(mut fields: Struct) -> Result<MetadataRecord, FieldError> {
     Ok(MetadataRecord::FeatureLevel(FeatureLevel {
         name: fields.take("name")?,
         level: fields.int("featureLevel")?,
@@ -196,7 +195,7 @@ fn set_acl(fields: &mut Struct, entry: &AccessControlEntry) {
     fields.set("permissionType", entry.permission.code());
 }
 
-fn acl(mut fields: Struct) -> Result<MetadataRecord, FieldError> {
+fn read_acl(mut fields: Struct) -> Result<MetadataRecord, FieldError> {
     Ok(MetadataRecord::AccessControlEntry(AccessControlEntry {
         id: fields.take("id")?,
         resource_type: fields.code("resourceType", ResourceType::from_code)?,
@@ -223,7 +222,7 @@ fn set_quota(fields: &mut Struct, quota: &ClientQuota) {
     fields.set("remove", Value::Bool(quota.value.is_none()));
 }
 
-fn quota(mut fields: Struct) -> Result<MetadataRecord, FieldError> {
+fn read_quota(mut fields: Struct) -> Result<MetadataRecord, FieldError> {
     Ok(MetadataRecord::ClientQuota(ClientQuota {
         entity: fields.each("entity", |mut part: Struct| {
             Ok(QuotaEntity {
@@ -276,9 +275,9 @@ fn set_partition(fields: &mut Struct, partition: &Partition) -> Result<(), Encod
     Ok(())
 }
 
-fn partition(mut fields: Struct) -> Result<MetadataRecord, FieldError> {
-    let (field, leader) = ("leader", fields.int("leader")?);
-    let leader = match leader {
+fn read_partition(mut fields: Struct) -> Result<MetadataRecord, FieldError> {
+    let field = "leader";
+    let leader = match fields.int(field)? {
         NO_LEADER => None,
         leader @ 0.. => Some(leader),
         value => return Err(FieldError::Negative { field, value }),

@@ -42,7 +42,7 @@ fn decode(value: &[u8]) -> (MetadataRecord, i16) {
     (from_message(message).unwrap().unwrap(), version)
 }
 
-fn assert_both_ways(record: &MetadataRecord, version: i16, hex: &str) {
+fn assert_round_trip(record: &MetadataRecord, version: i16, hex: &str) {
     assert_eq!(encode(record, version), Ok(unhex(hex)), "{record:?}");
     assert_eq!(decode(&unhex(hex)), (record.clone(), version), "{hex}");
 }
@@ -93,7 +93,7 @@ fn records_are_encoded_as_in_kafka() {
             "010200076f72646572730102030405060708090a0b0c0d0e0f1000",
         ),
     ] {
-        assert_both_ways(&record, 0, hex);
+        assert_round_trip(&record, 0, hex);
     }
 }
 
@@ -132,7 +132,7 @@ fn encodes_partitions_like_kafka_in_every_version() {
         (&with_elr, 2, directories + "0300010101050200000003020101"),
     ] {
         let hex = "01030".to_string() + &version.to_string() + PARTITION_FIELDS + &rest;
-        assert_both_ways(&MetadataRecord::Partition(record.clone()), version, &hex);
+        assert_round_trip(&MetadataRecord::Partition(record.clone()), version, &hex);
     }
     for (record, version, field) in [
         (&with_directories, 0, "directories"),
@@ -172,7 +172,7 @@ fn encodes_a_partition_without_leader_like_kafka() {
         removing_replicas: vec![],
         ..partition()
     };
-    assert_both_ways(
+    assert_round_trip(
         &MetadataRecord::Partition(record),
         2,
         "010302000000000102030405060708090a0b0c0d0e0f1001010101ffffffffffffffffffffffff0100",
@@ -203,7 +203,8 @@ fn refuses_values_that_kafka_cannot_encode() {
         "'name' field is too long to be serialized"
     );
 
-    let (api_key, version) = (12, 1);
+    let api_key = 12;
+    let version = 1;
     assert_eq!(
         encode(&feature("f", 1), 1),
         Err(EncodeError::UnsupportedVersion { api_key, version })
@@ -242,9 +243,9 @@ fn refuses_values_that_kafka_cannot_encode() {
     );
 }
 
-/// Kafka reads these records, but the model cannot represent them.
+/// Kafka reads these records, but `MetadataRecord` cannot represent them.
 #[test]
-fn refuses_records_outside_the_model() {
+fn refuses_unrepresentable_records() {
     let unknown = FieldError::UnknownCode {
         field: "mechanism",
         code: 11,
@@ -253,12 +254,12 @@ fn refuses_records_outside_the_model() {
         field: "iterations",
         value: i32::MIN,
     };
-    for (hex, answer) in [
+    for (hex, expected) in [
         ("011c00026100", Ok(None)),
         ("010b0002610b0101010000100000", Err(unknown)),
         ("010b000261010101018000000000", Err(negative)),
     ] {
         let message = decode_metadata(Some(&unhex(hex))).unwrap();
-        assert_eq!(from_message(message), answer, "{hex}");
+        assert_eq!(from_message(message), expected, "{hex}");
     }
 }

@@ -3,10 +3,10 @@
 //! `SnapshotHeaderRecord`, `SnapshotFooterRecord`, `KRaftVersionRecord`, `VotersRecord`.
 //! The first field of each value is its version.
 
-use super::table::{StructSchema, Schema, control, field, part};
+use super::table::{StructSchema, Schema, control, field, struct_schema};
 use super::table::Kind::{Array, Int16, Int32, Int64, String, Struct, Uint16, Uuid};
 
-pub(crate) static ELECTING_VOTER: StructSchema = part("Voter", &[
+pub(crate) static ELECTING_VOTER: StructSchema = struct_schema("Voter", &[
     field("voterId", Int32),
     field("voterDirectoryId", Uuid).since(1),
 ]);
@@ -32,18 +32,18 @@ pub(crate) static KRAFT_VERSION: Schema = control("KRAFT_VERSION", 0, &[
     field("kRaftVersion", Int16),
 ]);
 
-pub(crate) static ENDPOINT: StructSchema = part("Endpoint", &[
+pub(crate) static ENDPOINT: StructSchema = struct_schema("Endpoint", &[
     field("name", String),
     field("host", String),
     field("port", Uint16),
 ]);
 
-pub(crate) static KRAFT_VERSION_FEATURE: StructSchema = part("KRaftVersionFeature", &[
+pub(crate) static KRAFT_VERSION_FEATURE: StructSchema = struct_schema("KRaftVersionFeature", &[
     field("minSupportedVersion", Int16),
     field("maxSupportedVersion", Int16),
 ]);
 
-pub(crate) static VOTER: StructSchema = part("Voter", &[
+pub(crate) static VOTER: StructSchema = struct_schema("Voter", &[
     field("voterId", Int32),
     field("voterDirectoryId", Uuid),
     field("endpoints", Array(&Struct(&ENDPOINT))),

@@ -1,13 +1,13 @@
-//! Checks a metadata record, or prints it as JSON, without decoding it first. This saves time,
-//! because a long log has millions of records.
+//! Validates a metadata record, or prints it as JSON, directly from its bytes. Building a `Message`
+//! first would be slow, because a long log has millions of records.
 
 use alloc::string::String;
 
 use super::json::{write_bytes, write_float, write_string, write_uuid};
 use super::metadata_records::{PARTITION, PARTITION_FIELDS};
 use super::payload::{Frame, schema};
-use super::read::{FieldReader, Fields, Item};
-use super::table::{Default, Field, Kind, Schema, StructSchema};
+use super::read::{FieldCursor, FieldReader, Item};
+use super::table::{DefaultValue, Field, Kind, Schema, StructSchema};
 use crate::append;
 use crate::ids::Uuid;
 use crate::records::kafka::message::Reader;
@@ -23,9 +23,9 @@ pub struct EncodedMessage<'a> {
 
 impl<'a> EncodedMessage<'a> {
     /// Reads the frame of a record's value. Returns `None` if the frame is malformed, or if the
-    /// type or the version is unknown. The caller then uses
-    /// [`decode_metadata`](super::decode_metadata). That function reports the fault, or reads a
-    /// version above the known ones.
+    /// type or version is unknown. The caller then falls back to
+    /// [`decode_metadata`](super::decode_metadata), which reports the error or reads the newer
+    /// version.
     #[inline]
     pub fn read(value: &'a [u8]) -> Option<Self> {
         let mut reader = Reader::new(value);
@@ -51,68 +51,84 @@ impl<'a> EncodedMessage<'a> {
     /// Returns whether the record can be decoded.
     #[inline]
     pub fn is_sound(&self) -> bool {
-        let mut walk = FieldReader::new(self.fields, self.schema, self.version);
-        walk.skip(&self.schema.body).is_some() && walk.reader.rest().is_empty()
+        let mut decoder = FieldReader::new(self.fields, self.schema, self.version);
+        decoder.skip(&self.schema.body).is_some() && decoder.reader.rest().is_empty()
     }
 
-    /// Appends the JSON that [`Message::write_json`](super::Message::write_json) writes. Returns
-    /// `None` if the record has to be decoded: it is malformed, or a string is not UTF-8. The same
-    /// applies if tagged fields are repeated or not in the order of the schema. A part of
-    /// the JSON may be appended by then.
+    /// Appends the same JSON as [`Message::write_json`](super::Message::write_json).
+    ///
+    /// Returns `None` if the caller must decode the record instead: it is malformed, a string is
+    /// not UTF-8, or tagged fields are repeated or out of schema order. `out` may then hold partial
+    /// JSON.
     pub fn write_json(&self, out: &mut String) -> Option<()> {
-        let mut walk = FieldReader::new(self.fields, self.schema, self.version);
+        let mut decoder = FieldReader::new(self.fields, self.schema, self.version);
         if self.schema.api_key == PARTITION.api_key {
-            partition(&mut walk, out)?;
+            partition(&mut decoder, out)?;
         } else {
-            object(&mut walk, &self.schema.body, out)?;
+            write_object(&mut decoder, &self.schema.body, out)?;
         }
-        walk.reader.rest().is_empty().then_some(())
+        decoder.reader.rest().is_empty().then_some(())
     }
 }
 
-fn object(walk: &mut FieldReader<'_>, part: &'static StructSchema, out: &mut String) -> Option<()> {
+fn write_object(
+    decoder: &mut FieldReader<'_>,
+    schema: &'static StructSchema,
+    out: &mut String,
+) -> Option<()> {
     out.push('{');
-    members(walk, Fields::of(part), &mut Object::begun(out), out)
+    write_remaining_members(
+        decoder,
+        FieldCursor::new(schema),
+        &mut ObjectWriter::new(out),
+        out,
+    )
 }
 
-/// Does what [`object`] does, for the record that fills most of a long log. The loop over its first
-/// fields is written out, so that the compiler knows the name and the kind of each.
-fn partition(walk: &mut FieldReader<'_>, out: &mut String) -> Option<()> {
+/// A version of [`write_object`] for `PartitionRecord`, which makes up most of a long log. The loop
+/// over its leading fields is unrolled, so that each name and kind is a compile-time constant.
+fn partition(decoder: &mut FieldReader<'_>, out: &mut String) -> Option<()> {
     out.push('{');
-    let (object, mut count) = (&mut Object::begun(out), 0);
+    let object = &mut ObjectWriter::new(out);
+    let mut count = 0;
     macro_rules! fields {
         ($($index:literal)*) => {$(
             if let Some(field) = PARTITION_FIELDS.get($index)
-                && field.is_untagged_in(walk.version)
+                && field.is_untagged_in(decoder.version)
             {
-                object.member(walk, $index, field, out)?;
+                object.write_member(decoder, $index, field, out)?;
                 count = $index + 1;
             }
         )*};
     }
     fields!(0 1 2 3 4 5 6 7 8 9 10);
-    members(walk, Fields::of(&PARTITION.body).after(count), object, out)
+    write_remaining_members(
+        decoder,
+        FieldCursor::new(&PARTITION.body).skip_first(count),
+        object,
+        out,
+    )
 }
 
-/// Appends the fields that are left, and ends the object.
-fn members(
-    walk: &mut FieldReader<'_>,
-    mut left: Fields,
-    object: &mut Object,
+/// Appends the remaining fields and the closing brace.
+fn write_remaining_members(
+    decoder: &mut FieldReader<'_>,
+    mut cursor: FieldCursor,
+    object: &mut ObjectWriter,
     out: &mut String,
 ) -> Option<()> {
-    while let Some((index, field)) = walk.field(&mut left).ok()? {
-        object.member(walk, index, field, out)?;
+    while let Some((index, field)) = decoder.field(&mut cursor).ok()? {
+        object.write_member(decoder, index, field, out)?;
     }
     out.push('}');
     Some(())
 }
 
-/// An object that is being printed.
-struct Object {
-    /// The length of the text before its first member.
+/// The state of a JSON object that is being written.
+struct ObjectWriter {
+    /// The length of the output before the first member, to tell whether a comma is needed.
     begin: usize,
-    /// The index of the last field.
+    /// The schema index of the previous field, to detect repeated or reordered fields.
     last: Option<usize>,
 }
 
@@ -120,8 +136,8 @@ struct Object {
     clippy::inline_always,
     reason = "as for `FieldReader::item` and `partition`"
 )]
-impl Object {
-    const fn begun(out: &str) -> Self {
+impl ObjectWriter {
+    const fn new(out: &str) -> Self {
         Self {
             begin: out.len(),
             last: None,
@@ -129,9 +145,9 @@ impl Object {
     }
 
     #[inline(always)]
-    fn member(
+    fn write_member(
         &mut self,
-        walk: &mut FieldReader<'_>,
+        decoder: &mut FieldReader<'_>,
         index: usize,
         field: &Field,
         out: &mut String,
@@ -139,8 +155,8 @@ impl Object {
         if self.last.replace(index) >= Some(index) {
             return None;
         }
-        let item = walk.item(field, None).ok()?;
-        if field.tagged.contains(walk.version) && is_default(field, &item)? {
+        let item = decoder.item(field, None).ok()?;
+        if field.tagged.contains(decoder.version) && is_default(field, &item)? {
             return Some(());
         }
         if out.len() > self.begin {
@@ -151,22 +167,22 @@ impl Object {
         append::short(out, field.name);
         let Item::Array(element, length) = item else {
             out.push_str("\":");
-            return value(walk, &item, out);
+            return write_value(decoder, &item, out);
         };
         out.push_str("\":[");
-        // Nearly all elements of a long log are ids of nodes and of directories.
+        // Fast paths: nearly all array elements in a long log are node ids or directory ids.
         match element {
-            Kind::Int32 => list(out, walk.elements(length)?, |out, bytes| {
+            Kind::Int32 => write_list(out, decoder.elements(length)?, |out, bytes| {
                 append::number(out, i32::from_be_bytes(*bytes));
                 Some(())
             }),
-            Kind::Uuid => list(out, walk.elements(length)?, |out, bytes| {
+            Kind::Uuid => write_list(out, decoder.elements(length)?, |out, bytes| {
                 write_uuid(out, Uuid::from_bytes(*bytes));
                 Some(())
             }),
-            _ => list(out, 0..length, |out, _| {
-                let item = walk.item(field, Some(element)).ok()?;
-                value(walk, &item, out)
+            _ => write_list(out, 0..length, |out, _| {
+                let item = decoder.item(field, Some(element)).ok()?;
+                write_value(decoder, &item, out)
             }),
         }?;
         out.push(']');
@@ -176,7 +192,7 @@ impl Object {
 
 /// Appends elements, with commas between them.
 #[inline]
-fn list<T>(
+fn write_list<T>(
     out: &mut String,
     elements: impl IntoIterator<Item = T>,
     mut write: impl FnMut(&mut String, T) -> Option<()>,
@@ -190,21 +206,21 @@ fn list<T>(
     Some(())
 }
 
-/// Returns whether a field has its default, or `None` if only its decoded value shows this.
+/// Returns whether a field has its default value, or `None` if that requires decoding it.
 #[inline]
 fn is_default(field: &Field, item: &Item<'_>) -> Option<bool> {
     match (field.default, item) {
-        (Default::Null, item) => Some(matches!(item, Item::Null)),
-        (Default::Int(default), Item::Int(value)) => Some(*value == default),
-        (Default::Empty, Item::Int(value)) => Some(*value == 0),
-        (Default::Empty, Item::Array(_, length)) => Some(*length == 0),
+        (DefaultValue::Null, item) => Some(matches!(item, Item::Null)),
+        (DefaultValue::Int(default), Item::Int(value)) => Some(*value == default),
+        (DefaultValue::Empty, Item::Int(value)) => Some(*value == 0),
+        (DefaultValue::Empty, Item::Array(_, length)) => Some(*length == 0),
         _ => None,
     }
 }
 
 #[expect(clippy::inline_always, reason = "as for `FieldReader::item`")]
 #[inline(always)]
-fn value(walk: &mut FieldReader<'_>, item: &Item<'_>, out: &mut String) -> Option<()> {
+fn write_value(decoder: &mut FieldReader<'_>, item: &Item<'_>, out: &mut String) -> Option<()> {
     match *item {
         Item::Null => out.push_str("null"),
         Item::Bool(value) => append::flag(out, "", value),
@@ -213,7 +229,7 @@ fn value(walk: &mut FieldReader<'_>, item: &Item<'_>, out: &mut String) -> Optio
         Item::Uuid(bytes) => write_uuid(out, Uuid::from_bytes(*bytes)),
         Item::String(bytes) => write_string(out, str::from_utf8(bytes).ok()?),
         Item::Bytes(bytes) => write_bytes(out, bytes),
-        Item::Struct(part) => object(walk, part, out)?,
+        Item::Struct(schema) => write_object(decoder, schema, out)?,
         Item::Array(..) => return None, // Kafka has no arrays of arrays
     }
     Some(())

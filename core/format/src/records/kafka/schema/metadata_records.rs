@@ -1,8 +1,11 @@
-//! The metadata records of the newest known Kafka release, in all versions
+//! The schemas of all metadata records in the newest known Kafka release
 //! (`metadata/src/main/resources/common/metadata/*.json`).
+//!
+//! The notation is `record(api_key, name, max_version, fields)`, `.tagged(tag, since_version)` and
+//! `.nullable(since_version)`. `table.rs` defines it.
 
-use super::table::{Field, StructSchema, Schema, field, part, record};
-use super::table::Default::{Int, Null, True};
+use super::table::{Field, StructSchema, Schema, field, struct_schema, record};
+use super::table::DefaultValue::{Int, Null, True};
 use super::table::Kind::{Array, Bool, Bytes, Float64, Int16, Int32, Int64, Int8, String, Struct, Uint16, Uuid};
 
 /// All metadata records, in the order of their types.
@@ -15,14 +18,14 @@ pub(super) static ALL: [&Schema; 27] = [
     &REMOVE_DELEGATION_TOKEN, &REGISTER_CONTROLLER, &CLEAR_ELR, &UNREGISTER_CONTROLLER,
 ];
 
-static BROKER_ENDPOINT: StructSchema = part("BrokerEndpoint", &[
+static BROKER_ENDPOINT: StructSchema = struct_schema("BrokerEndpoint", &[
     field("name", String),
     field("host", String),
     field("port", Uint16),
     field("securityProtocol", Int16),
 ]);
 
-static BROKER_FEATURE: StructSchema = part("BrokerFeature", &[
+static BROKER_FEATURE: StructSchema = struct_schema("BrokerFeature", &[
     field("name", String),
     field("minSupportedVersion", Int16),
     field("maxSupportedVersion", Int16),
@@ -54,7 +57,8 @@ pub(crate) static TOPIC: Schema = record(2, "TOPIC_RECORD", 0, &[
 
 pub(crate) static PARTITION: Schema = record(3, "PARTITION_RECORD", 2, PARTITION_FIELDS);
 
-/// It is a constant, so that the compiler can make a printer of it.
+/// A `const`, so that the compiler can specialise the JSON printer in `encoded.rs` for these
+/// fields.
 pub(super) const PARTITION_FIELDS: &[Field] = &[
     field("partitionId", Int32).default(Int(-1)),
     field("topicId", Uuid),
@@ -130,7 +134,7 @@ pub(crate) static FEATURE_LEVEL: Schema = record(12, "FEATURE_LEVEL_RECORD", 0, 
     field("featureLevel", Int16),
 ]);
 
-pub(crate) static ENTITY_DATA: StructSchema = part("EntityData", &[
+pub(crate) static ENTITY_DATA: StructSchema = struct_schema("EntityData", &[
     field("entityType", String),
     field("entityName", String).nullable(0),
 ]);
@@ -197,9 +201,9 @@ static REMOVE_DELEGATION_TOKEN: Schema = record(26, "REMOVE_DELEGATION_TOKEN_REC
     field("tokenId", String),
 ]);
 
-static CONTROLLER_ENDPOINT: StructSchema = part("ControllerEndpoint", BROKER_ENDPOINT.fields);
+static CONTROLLER_ENDPOINT: StructSchema = struct_schema("ControllerEndpoint", BROKER_ENDPOINT.fields);
 
-static CONTROLLER_FEATURE: StructSchema = part("ControllerFeature", BROKER_FEATURE.fields);
+static CONTROLLER_FEATURE: StructSchema = struct_schema("ControllerFeature", BROKER_FEATURE.fields);
 
 static REGISTER_CONTROLLER: Schema = record(27, "REGISTER_CONTROLLER_RECORD", 0, &[
     field("controllerId", Int32),

@@ -17,7 +17,7 @@ mod json;
 #[rustfmt::skip]
 #[doc(hidden)]
 pub mod metadata_records;
-mod model;
+mod accessors;
 mod payload;
 mod read;
 mod table;
@@ -28,11 +28,11 @@ mod write;
 
 use super::error::EncodeError;
 
+pub(crate) use accessors::{node_id, node_ids};
 #[doc(hidden)]
 pub use encoded::EncodedMessage;
 #[doc(hidden)]
 pub use json::write_string;
-pub(crate) use model::{node_id, node_ids};
 #[doc(hidden)]
 pub use payload::{Frame, later_version};
 pub(crate) use table::Schema;
@@ -48,7 +48,7 @@ use crate::mask::is_harmless_key;
 pub const REDACTED: &str = "***";
 
 /// The value of a configuration is a secret if its name contains one of these words.
-const SECRETS: [&str; 6] = [
+const SECRET_WORDS: [&str; 6] = [
     "password",
     "passphrase",
     "secret",
@@ -57,7 +57,7 @@ const SECRETS: [&str; 6] = [
     "credential",
 ];
 
-/// `ConfigResource.Type.BROKER`. A broker stores any key, since a plugin may read it.
+/// `ConfigResource.Type.BROKER`. Broker configs can have arbitrary keys, for plugins.
 const BROKER: i64 = 4;
 
 /// A message: its schema, its version and the values of its fields.
@@ -87,7 +87,7 @@ impl Message {
     }
 
     /// Returns whether the message has this schema.
-    pub(crate) fn has(&self, schema: &Schema) -> bool {
+    pub(crate) fn has_schema(&self, schema: &Schema) -> bool {
         self.schema.body.name == schema.body.name
     }
 
@@ -103,16 +103,19 @@ impl Message {
         &mut self.body
     }
 
-    /// Replaces secrets with `***`. The secrets are the keys and the salt of a SCRAM
-    /// credential, and the value of a configuration whose name marks it as a secret. For a
-    /// broker, so is each value of a key that is not known to be harmless, as in Kafka's
-    /// `DescribeConfigs`. Null stays null, since it removes a configuration.
+    /// Replaces these secrets with `***`:
+    ///
+    /// - the keys and salt of a SCRAM credential
+    /// - a config value whose name suggests a secret
+    /// - a broker config value whose key is not known to be safe, as in Kafka's `DescribeConfigs`
+    ///
+    /// A null value is kept, because it means that the config is deleted.
     pub fn redact(&mut self) {
         let is_secret = |name: &str| {
-            let is_of_broker = self.field("resourceType") == Some(&Value::Int(BROKER));
+            let is_broker_config = self.field("resourceType") == Some(&Value::Int(BROKER));
             let lower = name.to_ascii_lowercase();
-            SECRETS.iter().any(|part| lower.contains(part))
-                || (is_of_broker && !is_harmless_key(name))
+            SECRET_WORDS.iter().any(|word| lower.contains(word))
+                || (is_broker_config && !is_harmless_key(name))
         };
         let secrets: &[&str] = match self.type_name() {
             "USER_SCRAM_CREDENTIAL_RECORD" => &["salt", "storedKey", "serverKey"],
@@ -147,7 +150,7 @@ impl Message {
 
     /// Returns whether the newest known Kafka has this version of the message.
     pub const fn has_known_version(&self) -> bool {
-        0 <= self.version && self.version <= self.schema.highest
+        0 <= self.version && self.version <= self.schema.max_version
     }
 
     /// Returns the value of a field, by its name in JSON, e.g. `topicId`. A field that the

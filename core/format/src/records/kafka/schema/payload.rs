@@ -58,7 +58,7 @@ pub enum PayloadError {
         /// The type of the record.
         api_key: i16,
     },
-    /// The record is none of the model's.
+    /// The record type is not a bootstrap record.
     #[error("metadata record type {0} is not a bootstrap record")]
     #[deprecated(note = "only the deprecated `metadata::decode` returns it")]
     UnsupportedType(i16),
@@ -95,7 +95,7 @@ pub const METADATA_TYPES: [&str; metadata_records::ALL.len()] = {
 ///
 /// # Errors
 ///
-/// Those of [`PayloadError`].
+/// See [`PayloadError`].
 pub fn decode_metadata(payload: Option<&[u8]>) -> Result<Message, PayloadError> {
     // A record without a value is read like a record with an empty value: the frame is
     // missing.
@@ -111,12 +111,12 @@ pub(super) fn schema(api_key: i16) -> Option<&'static Schema> {
     schemas.find(|schema| schema.api_key == api_key)
 }
 
-/// Returns the schema and the version of a metadata record whose version is above all known ones.
-/// Such a record may have fields that the known versions lack, so it need not decode.
+/// Returns the schema and version of a metadata record, if the version is newer than all known
+/// ones. Such a record may have unknown fields, so a failure to decode it is not damage.
 #[doc(hidden)]
 pub fn later_version(payload: &[u8]) -> Option<(&'static Schema, i16)> {
     let Frame { api_key, version } = Frame::read(&mut Reader::new(payload)).ok()?;
-    let schema = schema(api_key).filter(|schema| version > schema.highest)?;
+    let schema = schema(api_key).filter(|schema| version > schema.max_version)?;
     Some((schema, version))
 }
 
@@ -126,7 +126,7 @@ pub fn later_version(payload: &[u8]) -> Option<(&'static Schema, i16)> {
 ///
 /// # Errors
 ///
-/// Those of [`FieldError`].
+/// See [`FieldError`].
 pub fn decode_control(kind: ControlType, value: &[u8]) -> Result<Message, FieldError> {
     let schema = kind.schema();
     // The first field of every control record's value is its version.
@@ -164,7 +164,7 @@ impl Frame {
     pub fn read(reader: &mut Reader<'_>) -> Result<Self, PayloadError> {
         // In every frame that Kafka writes, each varint has one byte.
         let [1, api_key @ ..0x80, version @ ..0x80, message @ ..] = reader.rest() else {
-            return Self::read_unusual(reader);
+            return Self::read_slow(reader);
         };
         *reader = Reader::new(message);
         Ok(Self {
@@ -174,15 +174,15 @@ impl Frame {
     }
 
     #[cold]
-    fn read_unusual(reader: &mut Reader<'_>) -> Result<Self, PayloadError> {
-        match read_entity(reader, "frame version")? {
+    fn read_slow(reader: &mut Reader<'_>) -> Result<Self, PayloadError> {
+        match read_frame_field(reader, "frame version")? {
             FRAME_VERSION => {}
             0 => return Err(PayloadError::PreviewFrame),
             frame => return Err(PayloadError::UnknownFrame(frame)),
         }
         Ok(Self {
-            api_key: read_entity(reader, "type")?,
-            version: read_entity(reader, "version")?,
+            api_key: read_frame_field(reader, "type")?,
+            version: read_frame_field(reader, "version")?,
         })
     }
 
@@ -193,11 +193,11 @@ impl Frame {
         schema: &'static Schema,
     ) -> Result<Message, PayloadError> {
         let Self { api_key, version } = self;
-        let mut walk = FieldReader::new(reader.rest(), schema, version);
-        let body = walk
+        let mut decoder = FieldReader::new(reader.rest(), schema, version);
+        let body = decoder
             .decode(&schema.body)
             .map_err(|source| PayloadError::Field { api_key, source })?;
-        match walk.reader.rest().len() {
+        match decoder.reader.rest().len() {
             0 => Ok(Message {
                 schema,
                 version,
@@ -211,7 +211,7 @@ impl Frame {
 /// Reads a varint as Kafka's `unsignedIntToShort` does: a negative `int` is truncated to 16
 /// bits.
 #[inline]
-fn read_entity(reader: &mut Reader<'_>, entity: &'static str) -> Result<i16, PayloadError> {
+fn read_frame_field(reader: &mut Reader<'_>, entity: &'static str) -> Result<i16, PayloadError> {
     let value = reader
         .unsigned_varint()
         .map_err(|source| PayloadError::Unreadable { entity, source })?

@@ -9,14 +9,14 @@ use super::table::{Field, Kind, Schema, StructSchema};
 use super::value::{Struct, Value};
 use crate::ids::Uuid;
 use crate::java::text as java_text;
-use crate::records::kafka::message::{FieldError, MAX_STRING, Reader};
+use crate::records::kafka::message::{FieldError, MAX_STRING_BYTES, Reader};
 
 /// The maximum number of elements in an array, and in all arrays of a message together.
 const MAX_ELEMENTS: u32 = 1_000_000;
 /// The maximum number of tagged fields in a struct.
 const MAX_TAGGED_FIELDS: u32 = 10_000;
 
-/// The beginning of a value. The elements of an array and the fields of a struct are not read yet.
+/// A scalar value, or the start of an array or struct whose contents are still unread.
 pub(super) enum Item<'a> {
     Null,
     Bool(bool),
@@ -29,12 +29,12 @@ pub(super) enum Item<'a> {
     Struct(&'static StructSchema),
 }
 
-/// The only walk through an encoded message. Decoding, checking and printing all use it, so they
-/// find the same faults.
+/// The parser of an encoded message. Decoding, validation and printing all share it, so they detect
+/// the same errors.
 pub(super) struct FieldReader<'a> {
     pub(super) reader: Reader<'a>,
     pub(super) version: i16,
-    highest: i16,
+    max_version: i16,
     /// The number of elements in all arrays so far.
     elements: u32,
 }
@@ -48,7 +48,7 @@ impl<'a> FieldReader<'a> {
         Self {
             reader: Reader::new(bytes),
             version,
-            highest: schema.highest,
+            max_version: schema.max_version,
             elements: 0,
         }
     }
@@ -59,23 +59,23 @@ impl<'a> FieldReader<'a> {
     #[inline(always)]
     pub(super) fn field(
         &mut self,
-        left: &mut Fields,
+        cursor: &mut FieldCursor,
     ) -> Result<Option<(usize, &'static Field)>, FieldError> {
         let version = self.version;
-        for (index, field) in &mut left.untagged {
+        for (index, field) in &mut cursor.untagged {
             if field.is_untagged_in(version) {
                 return Ok(Some((index, field)));
             }
         }
-        let count = match left.tagged {
+        let count = match cursor.tagged {
             Some(count) => count,
             None => tagged_count(&mut self.reader)?,
         };
-        for after in (0..count).rev() {
-            left.tagged = Some(after);
+        for remaining in (0..count).rev() {
+            cursor.tagged = Some(remaining);
             let tag = self.reader.unsigned_varint()?;
             let size = self.reader.unsigned_varint()?;
-            let mut fields = left.all.iter().enumerate();
+            let mut fields = cursor.all.iter().enumerate();
             match fields.find(|(_, field)| field.tag == Some(tag)) {
                 found @ Some((_, field)) if field.tagged.contains(version) => return Ok(found),
                 Some(_) => return Err(FieldError::TagNotInVersion { tag, version }),
@@ -85,14 +85,15 @@ impl<'a> FieldReader<'a> {
         Ok(None)
     }
 
-    /// Begins the value of a field, or an `element` of its array.
+    /// Reads the next [`Item`]: the value of `field`, or one array element if `element` is given.
     #[inline(always)]
     pub(super) fn item(
         &mut self,
         field: &Field,
         element: Option<Kind>,
     ) -> Result<Item<'a>, FieldError> {
-        let (reader, version) = (&mut self.reader, self.version);
+        let reader = &mut self.reader;
+        let version = self.version;
         let is_nullable = || element.is_none() && field.nullable.contains(version);
         Ok(match element.unwrap_or(field.kind) {
             Kind::Bool => Item::Bool(reader.i8()? != 0),
@@ -102,16 +103,18 @@ impl<'a> FieldReader<'a> {
             Kind::Int32 => Item::Int(reader.i32()?.into()),
             Kind::Int64 => Item::Int(reader.i64()?),
             Kind::Float64 => Item::Float(reader.f64()?),
-            Kind::Uuid => Item::Uuid(reader.borrowed()?),
-            Kind::Struct(StructSchema { name, .. }) if version > self.highest => {
+            Kind::Uuid => Item::Uuid(reader.chunk_ref()?),
+            Kind::Struct(StructSchema { name, .. }) if version > self.max_version => {
                 return Err(FieldError::StructVersion { name, version });
             }
-            Kind::Struct(part) => Item::Struct(part),
+            Kind::Struct(schema) => Item::Struct(schema),
             kind @ (Kind::String | Kind::Bytes | Kind::Array(_)) => match (kind, length(reader)?) {
                 (_, None) if is_nullable() => Item::Null,
                 (_, None) => return Err(FieldError::Null(field.name)),
-                (Kind::Array(element), Some(length)) => Item::Array(*element, self.count(length)?),
-                (Kind::String, Some(length)) if to_usize(length) > MAX_STRING => {
+                (Kind::Array(element), Some(length)) => {
+                    Item::Array(*element, self.check_array_length(length)?)
+                }
+                (Kind::String, Some(length)) if to_usize(length) > MAX_STRING_BYTES => {
                     let field = field.name;
                     return Err(FieldError::StringLength { field, length });
                 }
@@ -123,7 +126,7 @@ impl<'a> FieldReader<'a> {
 
     /// Checks the length of an array. Each element is at least one byte long.
     #[inline]
-    fn count(&mut self, length: u32) -> Result<usize, FieldError> {
+    fn check_array_length(&mut self, length: u32) -> Result<usize, FieldError> {
         let left = self.reader.rest().len();
         if to_usize(length) > left {
             return Err(FieldError::ArrayLength { length, left });
@@ -139,23 +142,23 @@ impl<'a> FieldReader<'a> {
     }
 
     /// Steps over a struct. Returns `None` if it cannot be decoded.
-    pub(super) fn skip(&mut self, part: &'static StructSchema) -> Option<()> {
-        let mut left = Fields::of(part);
-        while let Some((_, field)) = self.field(&mut left).ok()? {
-            if let Some(width) = field.kind.width() {
-                self.reader.raw(width).ok()?;
+    pub(super) fn skip(&mut self, schema: &'static StructSchema) -> Option<()> {
+        let mut cursor = FieldCursor::new(schema);
+        while let Some((_, field)) = self.field(&mut cursor).ok()? {
+            if let Some(fixed_width) = field.kind.fixed_width() {
+                self.reader.raw(fixed_width).ok()?;
                 continue;
             }
             match self.item(field, None).ok()? {
-                Item::Struct(part) => self.skip(part)?,
-                Item::Array(element, length) if let Some(width) = element.width() => {
-                    self.reader.raw(length.checked_mul(width)?).ok()?;
+                Item::Struct(schema) => self.skip(schema)?,
+                Item::Array(element, length) if let Some(fixed_width) = element.fixed_width() => {
+                    self.reader.raw(length.checked_mul(fixed_width)?).ok()?;
                 }
                 // Kafka has no arrays of arrays.
                 Item::Array(element, length) => {
                     for _ in 0..length {
-                        if let Item::Struct(part) = self.item(field, Some(element)).ok()? {
-                            self.skip(part)?;
+                        if let Item::Struct(schema) = self.item(field, Some(element)).ok()? {
+                            self.skip(schema)?;
                         }
                     }
                 }
@@ -172,9 +175,10 @@ impl<'a> FieldReader<'a> {
     }
 
     /// Decodes a struct. If a tag is repeated, the last field counts.
-    pub(super) fn decode(&mut self, part: &'static StructSchema) -> Result<Struct, FieldError> {
-        let (mut fields, mut left) = (Struct::new(part), Fields::of(part));
-        while let Some((index, field)) = self.field(&mut left)? {
+    pub(super) fn decode(&mut self, schema: &'static StructSchema) -> Result<Struct, FieldError> {
+        let mut fields = Struct::new(schema);
+        let mut cursor = FieldCursor::new(schema);
+        while let Some((index, field)) = self.field(&mut cursor)? {
             if let Some((_, value)) = fields.fields_mut().nth(index) {
                 *value = self.value(field, None)?;
             }
@@ -191,7 +195,7 @@ impl<'a> FieldReader<'a> {
             Item::Uuid(bytes) => Value::Uuid(Uuid::from_bytes(*bytes)),
             Item::String(bytes) => Value::String(java_text::decode_utf8(bytes)),
             Item::Bytes(bytes) => Value::Bytes(bytes.to_vec()),
-            Item::Struct(part) => Value::Struct(self.decode(part)?),
+            Item::Struct(schema) => Value::Struct(self.decode(schema)?),
             Item::Array(element, length) => {
                 let mut elements = Vec::with_capacity(length);
                 for _ in 0..length {
@@ -204,27 +208,27 @@ impl<'a> FieldReader<'a> {
 }
 
 /// The fields of a struct that are still to be read.
-pub(super) struct Fields {
+pub(super) struct FieldCursor {
     all: &'static [Field],
     untagged: core::iter::Enumerate<core::slice::Iter<'static, Field>>,
-    /// The number of tagged fields that are left, once it is read.
+    /// The number of remaining tagged fields. `None` until their count has been read.
     tagged: Option<u32>,
 }
 
-impl Fields {
+impl FieldCursor {
     #[inline]
-    pub(super) fn of(part: &'static StructSchema) -> Self {
-        let front = part.fields.get(..part.tagged_from);
+    pub(super) fn new(schema: &'static StructSchema) -> Self {
+        let front = schema.fields.get(..schema.untagged_end);
         Self {
-            all: part.fields,
-            untagged: front.unwrap_or(part.fields).iter().enumerate(),
+            all: schema.fields,
+            untagged: front.unwrap_or(schema.fields).iter().enumerate(),
             tagged: None,
         }
     }
 
-    /// Leaves out the first fields, which the caller has read.
+    /// Skips the first `count` fields, which the caller has already read.
     #[inline]
-    pub(super) fn after(mut self, count: usize) -> Self {
+    pub(super) fn skip_first(mut self, count: usize) -> Self {
         if let Some(last) = count.checked_sub(1) {
             self.untagged.nth(last);
         }

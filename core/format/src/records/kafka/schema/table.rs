@@ -1,4 +1,4 @@
-//! The parts of a schema: a row for each field.
+//! The types and `const` builders in which message schemas are written, with one row per field.
 //!
 //! The rows repeat Kafka's message definitions (`versions`, `tag`, `taggedVersions`,
 //! `nullableVersions`, `default`), so a new release of Kafka only needs new rows. Some
@@ -13,7 +13,7 @@ pub struct Schema {
     /// a control record.
     pub(crate) api_key: i16,
     /// The highest version; the lowest version is 0.
-    pub(super) highest: i16,
+    pub(super) max_version: i16,
     /// The name of the type, e.g. `FEATURE_LEVEL_RECORD`, and the fields.
     pub(super) body: StructSchema,
 }
@@ -27,7 +27,7 @@ impl Schema {
 
     /// Returns whether the message has this version.
     pub const fn has_version(&self, version: i16) -> bool {
-        0 <= version && version <= self.highest
+        0 <= version && version <= self.max_version
     }
 }
 
@@ -38,8 +38,8 @@ pub(crate) struct StructSchema {
     pub(super) name: &'static str,
     /// The fields. The untagged fields are in the order in which they are encoded.
     pub(super) fields: &'static [Field],
-    /// The index from which on every field is tagged in all its versions.
-    pub(super) tagged_from: usize,
+    /// The index after the last field that is untagged in some version.
+    pub(super) untagged_end: usize,
 }
 
 /// One field.
@@ -58,7 +58,7 @@ pub(crate) struct Field {
     /// The versions in which the field is tagged.
     pub(super) tagged: Versions,
     /// The value if the field is left out.
-    pub(super) default: Default,
+    pub(super) default: DefaultValue,
 }
 
 /// The type of a value.
@@ -91,8 +91,8 @@ pub(crate) enum Kind {
 }
 
 impl Kind {
-    /// Returns the size of each value, if any bytes of that size are a value.
-    pub(super) const fn width(self) -> Option<usize> {
+    /// Returns the size of a fixed-width type. Such a value can be skipped without validation.
+    pub(super) const fn fixed_width(self) -> Option<usize> {
         match self {
             Self::Bool | Self::Int8 => Some(1),
             Self::Int16 | Self::Uint16 => Some(2),
@@ -106,7 +106,7 @@ impl Kind {
 
 /// The value of a field that is left out.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Default {
+pub(crate) enum DefaultValue {
     /// Java's default: 0, false, the zero id, or an empty value.
     Empty,
     /// Null.
@@ -147,23 +147,27 @@ impl Versions {
 pub(super) const fn record(
     api_key: i16,
     name: &'static str,
-    highest: i16,
+    max_version: i16,
     fields: &'static [Field],
 ) -> Schema {
     Schema {
         api_key,
-        highest,
-        body: part(name, fields),
+        max_version,
+        body: struct_schema(name, fields),
     }
 }
 
 /// Creates the schema of a control record's value.
-pub(super) const fn control(name: &'static str, highest: i16, fields: &'static [Field]) -> Schema {
-    record(-1, name, highest, fields)
+pub(super) const fn control(
+    name: &'static str,
+    max_version: i16,
+    fields: &'static [Field],
+) -> Schema {
+    record(-1, name, max_version, fields)
 }
 
 /// Creates the schema of a struct inside a message.
-pub(super) const fn part(name: &'static str, fields: &'static [Field]) -> StructSchema {
+pub(super) const fn struct_schema(name: &'static str, fields: &'static [Field]) -> StructSchema {
     let mut front = fields;
     while let [before @ .., last] = front
         && last.tag.is_some()
@@ -174,7 +178,7 @@ pub(super) const fn part(name: &'static str, fields: &'static [Field]) -> Struct
     StructSchema {
         name,
         fields,
-        tagged_from: front.len(),
+        untagged_end: front.len(),
     }
 }
 
@@ -187,12 +191,12 @@ pub(super) const fn field(name: &'static str, kind: Kind) -> Field {
         nullable: Versions::NONE,
         tag: None,
         tagged: Versions::NONE,
-        default: Default::Empty,
+        default: DefaultValue::Empty,
     }
 }
 
 impl Field {
-    /// Returns whether the field has a fixed place in this version.
+    /// Returns whether this version has the field, and encodes it by position instead of by tag.
     #[inline]
     pub(super) const fn is_untagged_in(&self, version: i16) -> bool {
         self.versions.contains(version) && !self.tagged.contains(version)
@@ -224,7 +228,7 @@ impl Field {
     }
 
     /// Sets the value of the field for messages that leave it out.
-    pub(super) const fn default(self, value: Default) -> Self {
+    pub(super) const fn default(self, value: DefaultValue) -> Self {
         Self {
             default: value,
             ..self

@@ -43,7 +43,7 @@ fn json(message: &Message) -> String {
 }
 
 /// Returns the result of decoding a value, in the form of the last columns of its row.
-fn answer(kind: &str, result: &Result<Message, Box<dyn Error>>) -> Vec<String> {
+fn result_columns(kind: &str, result: &Result<Message, Box<dyn Error>>) -> Vec<String> {
     match result {
         Ok(message) => vec![
             "OK".into(),
@@ -66,7 +66,7 @@ fn values_are_read_as_kafka_reads_them() {
         let [kind, _, hex, expected @ ..] = row.as_slice() else {
             panic!("{row:?}");
         };
-        let mut actual = answer(kind, &decode(kind, &unhex(hex)));
+        let mut actual = result_columns(kind, &decode(kind, &unhex(hex)));
         // Java's error has no text if the bytes end inside a number.
         let text = actual.last_mut().unwrap();
         if expected.last() == Some(&"-") && text.starts_with("Error reading byte array") {
@@ -141,7 +141,7 @@ fn encodes_kafkas_values_to_the_same_bytes() {
         written.insert((message.type_name(), message.version()));
     }
     for schema in metadata_records::ALL {
-        for version in 0..=schema.highest {
+        for version in 0..=schema.max_version {
             assert!(written.contains(&(schema.body.name, version)), "{schema:?}");
         }
     }
@@ -300,11 +300,11 @@ fn the_schemas_are_those_of_the_newest_release() {
     for api_key in 0..100 {
         let mut schemas = metadata_records::ALL.iter();
         let schema = schemas.find(|schema| schema.api_key == api_key);
-        let highest = schema.map_or(-1, |schema| schema.highest);
+        let max_version = schema.map_or(-1, |schema| schema.max_version);
         let reads = |version| crate::features::KafkaRelease::LATEST.reads_record(api_key, version);
-        assert!(highest < 0 || reads(highest), "type {api_key}");
+        assert!(max_version < 0 || reads(max_version), "type {api_key}");
         assert!(
-            !reads(highest + 1),
+            !reads(max_version + 1),
             "metadata_records.rs lacks a version of type {api_key}"
         );
     }

@@ -1,4 +1,4 @@
-//! The values of a message.
+//! The dynamically typed field values of a decoded message.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -6,7 +6,7 @@ use core::fmt;
 
 use derive_more::{From, TryInto};
 
-use super::table::{Default, Field, Kind, StructSchema};
+use super::table::{DefaultValue, Field, Kind, StructSchema};
 use crate::ids::Uuid;
 
 /// The value of a field. The `Debug` form of bytes shows only their number,
@@ -47,15 +47,15 @@ pub enum Value {
 /// is the default.
 #[derive(Clone)]
 pub struct Struct {
-    part: &'static StructSchema,
+    schema: &'static StructSchema,
     values: Vec<Value>,
 }
 
 impl Struct {
     /// Creates a struct whose fields have their default values.
-    pub(crate) fn new(part: &'static StructSchema) -> Self {
-        let values = part.fields.iter().map(Field::default_value).collect();
-        Self { part, values }
+    pub(crate) fn new(schema: &'static StructSchema) -> Self {
+        let values = schema.fields.iter().map(Field::default_value).collect();
+        Self { schema, values }
     }
 
     /// Returns the value of a field, by its name in JSON, e.g. `topicId`.
@@ -66,26 +66,26 @@ impl Struct {
 
     /// Returns the fields, in the order of the schema.
     pub(super) fn fields(&self) -> impl Iterator<Item = (&'static Field, &Value)> {
-        self.part.fields.iter().zip(&self.values)
+        self.schema.fields.iter().zip(&self.values)
     }
 
     /// Returns the fields mutably, in the order of the schema.
     pub(super) fn fields_mut(&mut self) -> impl Iterator<Item = (&'static Field, &mut Value)> {
-        self.part.fields.iter().zip(&mut self.values)
+        self.schema.fields.iter().zip(&mut self.values)
     }
 }
 
 /// Two structs are equal if they have the same schema and equal values.
 impl PartialEq for Struct {
     fn eq(&self, other: &Self) -> bool {
-        core::ptr::eq(self.part, other.part) && self.values == other.values
+        core::ptr::eq(self.schema, other.schema) && self.values == other.values
     }
 }
 
 impl fmt::Debug for Struct {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let mut shown = f.debug_struct(self.part.name);
-        for (field, value) in self.part.fields.iter().zip(&self.values) {
+        let mut shown = f.debug_struct(self.schema.name);
+        for (field, value) in self.schema.fields.iter().zip(&self.values) {
             shown.field(field.name, value);
         }
         shown.finish()
@@ -96,17 +96,17 @@ impl Field {
     /// Returns the value that the field has if it is left out.
     pub(super) fn default_value(&self) -> Value {
         match self.default {
-            Default::Empty => self.kind.empty(),
-            Default::Null => Value::Null,
-            Default::True => Value::Bool(true),
-            Default::Int(value) => Value::Int(value),
+            DefaultValue::Empty => self.kind.empty(),
+            DefaultValue::Null => Value::Null,
+            DefaultValue::True => Value::Bool(true),
+            DefaultValue::Int(value) => Value::Int(value),
         }
     }
 
     /// Returns whether `value` is the default of the field.
     pub(super) fn is_default(&self, value: &Value) -> bool {
         match (self.default, value) {
-            (Default::Empty, Value::Array(elements)) => elements.is_empty(),
+            (DefaultValue::Empty, Value::Array(elements)) => elements.is_empty(),
             _ => *value == self.default_value(),
         }
     }
@@ -122,7 +122,7 @@ impl Kind {
             Self::String => Value::String(String::new()),
             Self::Bytes => Value::Bytes(Vec::new()),
             Self::Array(_) => Value::Array(Vec::new()),
-            Self::Struct(part) => Value::Struct(Struct::new(part)),
+            Self::Struct(schema) => Value::Struct(Struct::new(schema)),
         }
     }
 }

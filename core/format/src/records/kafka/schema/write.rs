@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use super::table::{Field, Kind};
 use super::value::{Struct, Value};
 use crate::records::kafka::error::EncodeError;
-use crate::records::kafka::message::MAX_STRING;
+use crate::records::kafka::message::MAX_STRING_BYTES;
 use crate::records::kafka::varint::write_unsigned;
 
 /// Writes the untagged fields of a struct, followed by the tagged fields.
@@ -56,7 +56,7 @@ fn write_value(
         (Kind::Int64, Value::Int(value)) => out.extend(value.to_be_bytes()),
         (Kind::Float64, Value::Float(value)) => out.extend(value.to_be_bytes()),
         (Kind::Uuid, Value::Uuid(value)) => out.extend(value.as_bytes()),
-        (Kind::String, Value::String(value)) if value.len() > MAX_STRING => {
+        (Kind::String, Value::String(value)) if value.len() > MAX_STRING_BYTES => {
             return Err(EncodeError::FieldTooLong(field.name));
         }
         (Kind::String, Value::String(value)) => write_bytes(out, field, value.as_bytes())?,

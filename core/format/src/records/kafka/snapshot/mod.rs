@@ -21,7 +21,7 @@ mod tests;
 mod write;
 
 pub use super::batch::MAX_BATCH_BYTES;
-use read::{KeptRecords, read};
+use read::{RecordFilter, read};
 use write::data_record;
 #[doc(hidden)]
 pub use write::{FileWriter, control_record};
@@ -43,7 +43,7 @@ pub struct SnapshotBatch {
     /// The offset of the batch's first record, which is the number of records before the
     /// batch.
     pub base_offset: i64,
-    /// The time stamp of every record, in milliseconds since the epoch.
+    /// The timestamp of every record, in milliseconds since the epoch.
     pub timestamp_ms: i64,
     /// The records.
     pub records: SnapshotRecords,
@@ -54,8 +54,8 @@ pub struct SnapshotBatch {
 pub enum SnapshotRecords {
     /// Control records.
     Control(Vec<ControlRecord>),
-    /// Metadata records, each with the version of its schema. Each setting of a topic is a record
-    /// of its own here. [`Snapshot::into_metadata_records`] joins them, as a run needs them.
+    /// Metadata records, each with its schema version. Each topic setting is a separate record
+    /// here; [`Snapshot::into_metadata_records`] merges them.
     Metadata(Vec<(MetadataRecord, i16)>),
 }
 
@@ -68,7 +68,7 @@ pub enum SnapshotError {
     Log {
         /// The position in the file.
         position: u64,
-        /// The fault at this position.
+        /// The damage at this position.
         damage: LogDamage,
     },
     /// A batch is valid, but Kafka writes it differently in a snapshot.
@@ -90,7 +90,7 @@ pub enum SnapshotError {
         /// The cause.
         source: PayloadError,
     },
-    /// A formatter never seeds a record like the record at this offset.
+    /// The record at this offset is not a bootstrap record.
     #[error("the record at offset {0} is not a bootstrap record")]
     OtherRecord(i64),
     /// The first record is not the header.
@@ -105,7 +105,7 @@ pub enum SnapshotError {
 }
 
 impl SnapshotError {
-    /// Returns whether the snapshot may be sound, although no formatter writes it like that.
+    /// Returns whether the snapshot may be valid, and merely differs from what a formatter writes.
     pub(crate) const fn may_be_sound(&self) -> bool {
         matches!(
             self,
@@ -119,11 +119,11 @@ impl Snapshot {
     ///
     /// # Errors
     ///
-    /// Those of [`EncodeError`].
+    /// See [`EncodeError`].
     pub fn encode(&self) -> Result<Vec<u8>, EncodeError> {
         let mut file = FileWriter::new(self.epoch);
         for batch in &self.batches {
-            let (kind, records) = match &batch.records {
+            let (attributes, records) = match &batch.records {
                 SnapshotRecords::Control(records) => (
                     Attributes::CONTROL,
                     records
@@ -140,7 +140,7 @@ impl Snapshot {
                 ),
             };
             file.next_offset = batch.base_offset;
-            file.batch(kind, batch.timestamp_ms, records)?;
+            file.batch(attributes, batch.timestamp_ms, records)?;
         }
         Ok(file.out)
     }
@@ -149,7 +149,7 @@ impl Snapshot {
     ///
     /// # Errors
     ///
-    /// Those of [`SnapshotError`].
+    /// See [`SnapshotError`].
     ///
     /// ```
     /// use krabka_format_formatter::records::kafka::{
@@ -168,25 +168,28 @@ impl Snapshot {
     /// # Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
     pub fn decode(bytes: &[u8]) -> Result<Self, SnapshotError> {
-        let (snapshot, positions) = read(bytes, KeptRecords::All)?;
+        let (snapshot, positions) = read(bytes, RecordFilter::All)?;
         let encoded = snapshot.encode().unwrap_or_default();
         if encoded == bytes {
             return Ok(snapshot);
         }
-        let same = encoded.iter().zip(bytes).take_while(|(a, b)| a == b);
-        let at = to_u64(same.count());
-        let batch = positions.into_iter().rfind(|position| *position <= at);
+        let common_prefix = encoded.iter().zip(bytes).take_while(|(a, b)| a == b);
+        let first_difference = to_u64(common_prefix.count());
+        let batch = positions
+            .into_iter()
+            .rfind(|position| *position <= first_difference);
         Err(SnapshotError::UnusualBatch(batch.unwrap_or(0)))
     }
 
-    /// Decodes a snapshot, but leaves out the records that a formatter never seeds. krabka writes
-    /// all metadata records into one batch, which can be too large for [`encode`](Self::encode).
+    /// Like [`decode`](Self::decode), but skips records that are not bootstrap records. Also
+    /// accepts a batch that is too large for [`encode`](Self::encode), because krabka writes all
+    /// metadata records into one batch.
     pub(crate) fn decode_seeded(bytes: &[u8]) -> Result<Self, SnapshotError> {
         let error = match Self::decode(bytes) {
             Err(error @ (SnapshotError::OtherRecord(_) | SnapshotError::UnusualBatch(_))) => error,
             result => return result,
         };
-        let (snapshot, _) = read(bytes, KeptRecords::Seeded)?;
+        let (snapshot, _) = read(bytes, RecordFilter::Bootstrap)?;
         if let SnapshotError::UnusualBatch(_) = error
             && !matches!(snapshot.encode(), Err(EncodeError::BatchTooLarge { .. }))
         {
@@ -197,7 +200,7 @@ impl Snapshot {
 
     /// Decodes only the control records of a snapshot. The batches of metadata records are empty.
     pub(crate) fn decode_control(bytes: &[u8]) -> Result<Self, SnapshotError> {
-        Ok(read(bytes, KeptRecords::Control)?.0)
+        Ok(read(bytes, RecordFilter::Control)?.0)
     }
 
     /// Returns the metadata records, in their order. All settings of a topic become one record.
@@ -222,7 +225,7 @@ impl Snapshot {
 
     /// Checks that the snapshot begins with its header and ends with its footer. There must
     /// be exactly one header and one footer. The last batch must have only the footer.
-    fn check_ends(&self) -> Result<(), SnapshotError> {
+    fn check_header_and_footer(&self) -> Result<(), SnapshotError> {
         let [first, between @ .., last] = self.batches.as_slice() else {
             return Err(if self.batches.is_empty() {
                 SnapshotError::NoHeader
@@ -239,17 +242,20 @@ impl Snapshot {
         if last.records != SnapshotRecords::Control(vec![ControlRecord::SnapshotFooter]) {
             return Err(SnapshotError::NoFooter);
         }
-        check_middle(header, first.base_offset.saturating_add(1))?;
+        reject_header_or_footer(header, first.base_offset.saturating_add(1))?;
         for batch in between {
             if let SnapshotRecords::Control(records) = &batch.records {
-                check_middle(records, batch.base_offset)?;
+                reject_header_or_footer(records, batch.base_offset)?;
             }
         }
         Ok(())
     }
 }
 
-fn check_middle(records: &[ControlRecord], base_offset: i64) -> Result<(), SnapshotError> {
+fn reject_header_or_footer(
+    records: &[ControlRecord],
+    base_offset: i64,
+) -> Result<(), SnapshotError> {
     for (offset, record) in (base_offset..).zip(records) {
         if let ControlRecord::SnapshotHeader { .. } | ControlRecord::SnapshotFooter = record {
             return Err(SnapshotError::Misplaced(offset));

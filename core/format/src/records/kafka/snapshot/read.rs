@@ -1,5 +1,4 @@
-//! The decoder of snapshots. It reads a snapshot like a log, but stops at the
-//! first fault.
+//! Decodes a snapshot with the log reader, and stops at the first error.
 
 use alloc::vec::Vec;
 
@@ -12,21 +11,21 @@ use crate::records::kafka::schema::{decode_metadata, later_version};
 use crate::records::kafka::{control, metadata};
 use crate::records::metadata_record::MetadataRecord;
 
-/// The records that are kept. The others are left out.
+/// The records to decode.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum KeptRecords {
-    /// All records. A record that a formatter never seeds is an error.
+pub(super) enum RecordFilter {
+    /// All records. A metadata record that is not a bootstrap record is an error.
     All,
-    /// The records that a formatter may seed.
-    Seeded,
-    /// The control records.
+    /// Control records and bootstrap records.
+    Bootstrap,
+    /// Control records only.
     Control,
 }
 
 /// Reads the batches of a snapshot, and the position of each.
 pub(super) fn read(
     mut bytes: &[u8],
-    kept: KeptRecords,
+    filter: RecordFilter,
 ) -> Result<(Snapshot, Vec<u64>), SnapshotError> {
     let mut builder = SnapshotBuilder {
         snapshot: Snapshot {
@@ -34,7 +33,7 @@ pub(super) fn read(
             batches: Vec::new(),
         },
         positions: Vec::new(),
-        kept,
+        filter,
         error: None,
     };
     let mut window = Window::new(&mut bytes, None);
@@ -46,7 +45,7 @@ pub(super) fn read(
     let result = log::read(&mut window, expected, &mut builder);
     match builder.error {
         None if result.is_ok() => {
-            builder.snapshot.check_ends()?;
+            builder.snapshot.check_header_and_footer()?;
             Ok((builder.snapshot, builder.positions))
         }
         error => Err(error.unwrap_or(SnapshotError::NoFooter)),
@@ -56,8 +55,8 @@ pub(super) fn read(
 struct SnapshotBuilder {
     snapshot: Snapshot,
     positions: Vec<u64>,
-    kept: KeptRecords,
-    /// The first fault.
+    filter: RecordFilter,
+    /// The first error.
     error: Option<SnapshotError>,
 }
 
@@ -103,19 +102,19 @@ impl Visitor for SnapshotBuilder {
             SnapshotRecords::Control(records) => {
                 control_record(record).map(|record| records.push(record))
             }
-            SnapshotRecords::Metadata(_) if self.kept == KeptRecords::Control => return,
+            SnapshotRecords::Metadata(_) if self.filter == RecordFilter::Control => return,
             SnapshotRecords::Metadata(records) => {
                 metadata_record(record).map(|record| records.push(record))
             }
         };
         match result {
-            Err(SnapshotError::OtherRecord(_)) if self.kept == KeptRecords::Seeded => {}
+            Err(SnapshotError::OtherRecord(_)) if self.filter == RecordFilter::Bootstrap => {}
             Err(error) => self.fail(error),
             Ok(()) => {}
         }
     }
 
-    fn unread(&mut self, position: u64, _offset: i64, _why: Unread) {
+    fn unread(&mut self, position: u64, _offset: i64, _reason: Unread) {
         self.fail(SnapshotError::UnusualBatch(position));
     }
 

@@ -46,7 +46,7 @@ impl Timestamps {
 ///
 /// # Errors
 ///
-/// Those of [`EncodeError`]. `BatchTooLarge` means that a single record is too large for a
+/// See [`EncodeError`]. `BatchTooLarge` means that a single record is too large for a
 /// batch, or that all of `control` is too large for the first batch.
 pub fn zero_checkpoint(
     timestamps: Timestamps,
@@ -64,7 +64,7 @@ pub fn zero_checkpoint(
 
     let mut file = FileWriter::new(0);
     file.batch(Attributes::CONTROL, timestamps.header_batch_ms, first?)?;
-    for batch in split(records, metadata_version)? {
+    for batch in split_into_batches(records, metadata_version)? {
         file.batch(Attributes::DATA, timestamps.data_batch_ms, batch)?;
     }
     let last = vec![control_record(&ControlRecord::SnapshotFooter)?];
@@ -73,30 +73,32 @@ pub fn zero_checkpoint(
 }
 
 /// Encodes the records and splits them into batches.
-fn split(
+fn split_into_batches(
     records: &[MetadataRecord],
     metadata_version: i16,
 ) -> Result<Vec<Vec<Record>>, EncodeError> {
     let mut batches = Vec::new();
-    let mut open = Vec::new();
-    let (mut open_size, mut next_delta) = (HEADER_LENGTH, 0_i32);
+    let mut current = Vec::new();
+    let mut current_size = HEADER_LENGTH;
+    let mut next_delta = 0_i32;
     for record in records.iter().flat_map(metadata::parts) {
         let version = metadata::version_for(&record, metadata_version);
         let mut record = data_record(&record, version)?;
         record.offset_delta = next_delta;
         let mut size = encoded_length(&record)?;
-        if !open.is_empty() && open_size.saturating_add(size) > MAX_BATCH_BYTES {
-            batches.push(core::mem::take(&mut open));
-            (open_size, next_delta) = (HEADER_LENGTH, 0);
+        if !current.is_empty() && current_size.saturating_add(size) > MAX_BATCH_BYTES {
+            batches.push(core::mem::take(&mut current));
+            current_size = HEADER_LENGTH;
+            next_delta = 0;
             record.offset_delta = next_delta;
             size = encoded_length(&record)?;
         }
-        open.push(record);
-        open_size = open_size.saturating_add(size);
+        current.push(record);
+        current_size = current_size.saturating_add(size);
         next_delta = next_delta.saturating_add(1);
     }
-    if !open.is_empty() {
-        batches.push(open);
+    if !current.is_empty() {
+        batches.push(current);
     }
     Ok(batches)
 }
@@ -107,7 +109,7 @@ fn encoded_length(record: &Record) -> Result<usize, EncodeError> {
     Ok(out.len())
 }
 
-/// A writer of consecutive batches. It numbers the records in them.
+/// A writer of consecutive batches into memory, which assigns the offsets of their records.
 #[doc(hidden)]
 #[derive(derive_more::Debug)]
 #[debug("FileWriter {{ .. }}")]
@@ -122,6 +124,7 @@ impl FileWriter {
         Self::at(0, epoch)
     }
 
+    /// Creates a writer whose first batch begins at `next_offset`.
     pub const fn at(next_offset: i64, epoch: i32) -> Self {
         Self {
             epoch,
@@ -135,7 +138,7 @@ impl FileWriter {
     #[doc(hidden)]
     pub fn batch(
         &mut self,
-        kind: Attributes,
+        attributes: Attributes,
         timestamp_ms: i64,
         mut records: Vec<Record>,
     ) -> Result<Vec<Record>, EncodeError> {
@@ -148,7 +151,7 @@ impl FileWriter {
         let batch = Batch {
             base_offset: self.next_offset,
             partition_leader_epoch: self.epoch,
-            attributes: kind,
+            attributes,
             last_offset_delta,
             base_timestamp_ms: timestamp_ms,
             max_timestamp_ms: timestamp_ms,
@@ -173,6 +176,7 @@ impl FileWriter {
     }
 }
 
+/// Encodes a control record for a batch.
 #[doc(hidden)]
 pub fn control_record(record: &ControlRecord) -> Result<Record, EncodeError> {
     let (key, value) = control::encode(record)?;

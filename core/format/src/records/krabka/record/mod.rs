@@ -1,6 +1,7 @@
-//! The payload of one record: the index of its variant in krabka's `MetadataRecord`, and
-//! the variant's fields in their order. The indexes and the fields are the same in all
-//! releases 1.x of krabka.
+//! Encodes and decodes the payload of one krabka record.
+//!
+//! A payload is the index of a variant of krabka's `MetadataRecord`, followed by its fields in
+//! order. Indexes and fields are the same in all krabka 1.x releases.
 
 use alloc::vec::Vec;
 
@@ -25,7 +26,7 @@ const CLIENT_QUOTA: u32 = 10;
 const FEATURE_LEVEL: u32 = 17;
 const FEATURES_EPOCH: u32 = 19;
 /// The last record variant of krabka 1.x, `V1UnregisterController`.
-const LAST: u32 = 31;
+const LAST_VARIANT: u32 = 31;
 
 /// Encodes the payload of a record.
 ///
@@ -59,7 +60,7 @@ pub(in crate::records) fn encode_epoch(epoch: i64) -> Vec<u8> {
 ///
 /// # Errors
 ///
-/// Those of [`DecodeError`].
+/// See [`DecodeError`].
 pub fn decode(payload: &[u8]) -> Result<MetadataRecord, DecodeError> {
     let mut reader = Reader::new(payload);
     let record = match reader.u32()? {
@@ -77,12 +78,12 @@ pub fn decode(payload: &[u8]) -> Result<MetadataRecord, DecodeError> {
     Ok(record)
 }
 
-/// Decodes the payload of a record. Returns `None` if krabka has the variant, but the model does
-/// not.
+/// Like [`decode`], but returns `None` for a valid krabka record type that is not a bootstrap
+/// record.
 #[doc(hidden)]
 pub fn decode_if_seeded(payload: &[u8]) -> Result<Option<MetadataRecord>, DecodeError> {
     match decode(payload) {
-        Err(DecodeError::UnsupportedRecord(..=LAST)) => Ok(None),
+        Err(DecodeError::UnsupportedRecord(..=LAST_VARIANT)) => Ok(None),
         result => result.map(Some),
     }
 }
@@ -105,7 +106,7 @@ fn read_topic(reader: &mut Reader<'_>) -> Result<Topic, DecodeError> {
     })
 }
 
-/// The leader of a partition that has none. krabka converts it to Kafka's -1, and back.
+/// krabka's value for "no leader". krabka converts it to and from Kafka's -1.
 const NO_LEADER: i32 = 0;
 
 fn write_partition(writer: &mut Writer, partition: &Partition) -> Result<(), EncodeError> {

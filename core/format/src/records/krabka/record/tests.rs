@@ -31,15 +31,15 @@ fn with_resource(resource_type: ResourceType) -> MetadataRecord {
     })
 }
 
-fn assert_both_ways(name: &str, record: &MetadataRecord, payload: &[u8]) {
+fn assert_round_trip(name: &str, record: &MetadataRecord, payload: &[u8]) {
     assert_eq!(encode(record).as_deref(), Ok(payload), "{name}");
     assert_eq!(decode(payload).as_ref(), Ok(record), "{name}");
 }
 
 #[test]
 fn every_golden_record_is_written_and_read() {
-    /// Files with records that a formatter does not seed. Instead of these records, the
-    /// zero checkpoint has Kafka's control records.
+    /// Files that hold no bootstrap record. The zero checkpoint has Kafka's control records
+    /// instead.
     const LEFT_OUT: [&str; 2] = ["kraftversion-1.bin", "voters-one.bin"];
     let records = [
         ("acl-cluster-all.bin", cluster_all()),
@@ -71,11 +71,12 @@ fn every_golden_record_is_written_and_read() {
     for (name, record) in &records {
         let mut payload = read(&format!("records/{name}"));
         if *name == "partition-no-leader.bin" {
-            // The leader in this file is 2⁶⁴ − 1, which is read. krabka's log needs 0.
+            // This file has 2⁶⁴ − 1 for "no leader". That is still decoded, but krabka's log needs
+            // 0.
             assert_eq!(decode(&payload).as_ref(), Ok(record));
             payload[17..25].fill(0);
         }
-        assert_both_ways(name, record, &payload);
+        assert_round_trip(name, record, &payload);
     }
     let names: Vec<String> = golden_files("krabka-1.x/records")
         .iter()
@@ -116,7 +117,7 @@ fn every_operation_and_resource_has_krabkas_index() {
             .to_string()
             + index
             + "00000000000000";
-        assert_both_ways(index, &with_operation(operation), &unhex(&hex));
+        assert_round_trip(index, &with_operation(operation), &unhex(&hex));
     }
     for (resource, index) in [
         (ResourceType::Topic, "00"),
@@ -130,7 +131,7 @@ fn every_operation_and_resource_has_krabkas_index() {
             + index
             + "00000001000000000000006e000000000600000000000000557365723a75\
                01000000000000002a0000000001000000";
-        assert_both_ways(index, &with_resource(resource), &unhex(&hex));
+        assert_round_trip(index, &with_resource(resource), &unhex(&hex));
     }
 }
 
@@ -178,12 +179,12 @@ fn encodes_further_records_as_krabka_does() {
              10000000000000000000000000000000000000000000000000000000",
         ),
     ] {
-        assert_both_ways(name, &record, &unhex(hex));
+        assert_round_trip(name, &record, &unhex(hex));
     }
 }
 
 #[test]
-fn a_cut_payload_is_refused_at_every_length() {
+fn a_truncated_payload_is_refused_at_every_length() {
     for record in [
         topic(),
         partition(),
@@ -229,24 +230,24 @@ fn a_flipped_bit_is_refused_or_kept() {
 
 #[test]
 fn refuses_malformed_payloads() {
-    let feature_of = |length: u64, rest: &[u8]| {
+    let feature_error = |length: u64, rest: &[u8]| {
         let mut payload = FEATURE_LEVEL.to_le_bytes().to_vec();
         payload.extend_from_slice(&length.to_le_bytes());
         payload.extend_from_slice(rest);
         decode(&payload).unwrap_err().to_string()
     };
-    assert_eq!(feature_of(4, b"abc"), "Attempting to read 4 bytes");
+    assert_eq!(feature_error(4, b"abc"), "Attempting to read 4 bytes");
     assert_eq!(
-        feature_of(4_194_305, b"abc"),
+        feature_error(4_194_305, b"abc"),
         "Encoded sequence length exceeded preallocation limit of 4194304 bytes (needed 4194305 bytes)"
     );
     assert_eq!(
-        feature_of(4_194_304, b""),
+        feature_error(4_194_304, b""),
         "Attempting to read 4194304 bytes"
     );
-    assert!(feature_of(u64::MAX, b"").starts_with("Encoded sequence length exceeded"));
+    assert!(feature_error(u64::MAX, b"").starts_with("Encoded sequence length exceeded"));
     assert_eq!(
-        feature_of(1, b"\xff\x00\x00"),
+        feature_error(1, b"\xff\x00\x00"),
         "invalid utf-8 sequence of 1 bytes from index 0"
     );
     assert_eq!(
@@ -287,7 +288,7 @@ fn writes_and_reads_the_records_of_a_restore() {
         (MetadataRecord::FeaturesEpoch(7), "130000000700000000000000"),
     ] {
         let payload = unhex(hex);
-        assert_both_ways(hex, &record, &payload);
+        assert_round_trip(hex, &record, &payload);
         for length in 0..payload.len() {
             let error = decode(&payload[..length]);
             assert!(matches!(error, Err(DecodeError::Underflow(_))), "{length}");
@@ -313,7 +314,7 @@ fn distinguishes_other_krabka_records_from_damage() {
 }
 
 #[test]
-fn values_outside_of_the_model_are_refused() {
+fn out_of_range_values_are_refused() {
     let damaged = |record: &MetadataRecord, at: usize, byte: u8| {
         let mut payload = encode(record).unwrap();
         payload[at] = byte;

@@ -5,7 +5,7 @@ use super::*;
 use crate::records::kafka::batch::Batch;
 
 /// Returns the smallest real file, 249 bytes.
-fn small() -> Vec<u8> {
+fn smallest_file() -> Vec<u8> {
     hex_dump("mv21_3.9-IV0.hex.txt").1
 }
 
@@ -25,11 +25,11 @@ fn flips(file: &[u8]) -> impl Iterator<Item = (usize, Vec<u8>)> {
 }
 
 #[test]
-fn a_cut_file_is_refused_at_every_length() {
-    for file in [small(), trunk_file("initial/meta")] {
+fn a_truncated_file_is_refused_at_every_length() {
+    for file in [smallest_file(), trunk_file("initial/meta")] {
         for length in 0..file.len() {
             let error = Snapshot::decode(&file[..length]).unwrap_err();
-            let is_cut = matches!(
+            let is_truncated = matches!(
                 error,
                 SnapshotError::Log {
                     damage: LogDamage::Torn { .. } | LogDamage::Trailing(_),
@@ -37,7 +37,7 @@ fn a_cut_file_is_refused_at_every_length() {
                 } | SnapshotError::NoHeader
                     | SnapshotError::NoFooter
             );
-            assert!(is_cut, "{length}: {error}");
+            assert!(is_truncated, "{length}: {error}");
         }
     }
 }
@@ -48,7 +48,7 @@ fn a_cut_file_is_refused_at_every_length() {
 /// batch.
 #[test]
 fn a_flipped_bit_is_refused_everywhere() {
-    for file in [small(), trunk_file("initial/meta")] {
+    for file in [smallest_file(), trunk_file("initial/meta")] {
         for (at, flipped) in flips(&file) {
             assert_eq!(Snapshot::decode(&flipped).ok(), None, "{at}");
         }
@@ -56,7 +56,7 @@ fn a_flipped_bit_is_refused_everywhere() {
 }
 
 /// Corrects the checksums of the batches.
-fn reseal(file: &mut [u8]) {
+fn fix_checksums(file: &mut [u8]) {
     for range in BATCHES {
         let batch = &mut file[range];
         let crc = crate::records::crc32c(&batch[21..]);
@@ -64,14 +64,14 @@ fn reseal(file: &mut [u8]) {
     }
 }
 
-/// If the checksums are corrected, the decoder accepts some files, because any time stamp,
+/// If the checksums are corrected, the decoder accepts some files, because any timestamp,
 /// feature name and feature level is valid. Every accepted file must be encoded to the same
 /// bytes.
 #[test]
 fn a_flipped_bit_with_a_corrected_checksum_is_refused_or_kept() {
     let mut accepted = 0;
-    for (at, mut flipped) in flips(&small()) {
-        reseal(&mut flipped);
+    for (at, mut flipped) in flips(&smallest_file()) {
+        fix_checksums(&mut flipped);
         if let Ok(snapshot) = Snapshot::decode(&flipped) {
             assert_eq!(snapshot.encode(), Ok(flipped), "{at}");
             accepted += 1;
@@ -82,7 +82,7 @@ fn a_flipped_bit_with_a_corrected_checksum_is_refused_or_kept() {
 
 #[test]
 fn refuses_missing_and_misplaced_batches() {
-    let file = small();
+    let file = smallest_file();
     let [header, data, footer] = BATCHES.map(|range| file[range].to_vec());
     let at_offset = |batch: &[u8], offset: u8| {
         let mut moved = batch.to_vec();
@@ -139,7 +139,7 @@ fn refuses_missing_and_misplaced_batches() {
 
 /// Returns the batch of metadata records in the smallest real file.
 fn data_batch() -> Batch {
-    let snapshot = Snapshot::decode(&small()).unwrap();
+    let snapshot = Snapshot::decode(&smallest_file()).unwrap();
     let SnapshotRecords::Metadata(records) = &snapshot.batches[1].records else {
         panic!("{snapshot:?}");
     };
@@ -161,7 +161,7 @@ fn data_batch() -> Batch {
 /// Kafka could write these batches to a log, but not to a snapshot.
 #[test]
 fn refuses_batches_that_no_snapshot_has() {
-    let file = small();
+    let file = smallest_file();
     let with = |batch: &Batch| {
         let batch = batch.encode().unwrap();
         [&file[BATCHES[0].clone()], &batch, &file[BATCHES[2].clone()]].concat()
@@ -181,13 +181,13 @@ fn refuses_batches_that_no_snapshot_has() {
         change(&mut batch);
         let error = Snapshot::decode(&with(&batch)).unwrap_err();
         let position = if index == 0 { 174 } else { 83 };
-        let is_it = match error {
+        let is_at_position = match error {
             SnapshotError::UnusualBatch(at) | SnapshotError::Log { position: at, .. } => {
                 at == position
             }
             _ => false,
         };
-        assert!(is_it, "{index}: {error}");
+        assert!(is_at_position, "{index}: {error}");
     }
     let mut batch = data_batch();
     batch.records.push(batch.records[0].clone());
@@ -203,7 +203,7 @@ fn refuses_batches_that_no_snapshot_has() {
 /// with another error.
 #[test]
 fn refuses_a_compressed_batch_without_decompressing_it() {
-    let file = small();
+    let file = smallest_file();
     for codec in 1..=5 {
         let mut batch = data_batch();
         batch.attributes = Attributes(codec);
@@ -217,25 +217,25 @@ fn refuses_a_compressed_batch_without_decompressing_it() {
 
 /// `krabka-restore` writes more records into the zero checkpoint than a formatter does.
 #[test]
-fn leaves_out_records_that_a_formatter_never_seeds() {
-    let file = small();
+fn skips_records_that_are_not_bootstrap_records() {
+    let file = smallest_file();
     let mut batch = data_batch();
     let no_op = vec![1, 20, 0, 0];
     batch.records[0].value = Some(no_op);
     let batch = batch.encode().unwrap();
     let file = [&file[BATCHES[0].clone()], &batch, &file[BATCHES[2].clone()]].concat();
     assert_eq!(Snapshot::decode(&file), Err(SnapshotError::OtherRecord(1)));
-    let seeded = Snapshot::decode_seeded(&file).unwrap();
-    assert_eq!(seeded.batches.len(), 3);
-    assert_eq!(seeded.into_metadata_records().count(), 0);
+    let bootstrap = Snapshot::decode_seeded(&file).unwrap();
+    assert_eq!(bootstrap.batches.len(), 3);
+    assert_eq!(bootstrap.into_metadata_records().count(), 0);
     let cut = &file[..file.len() - 1];
     assert!(Snapshot::decode_seeded(cut).is_err());
 }
 
 /// krabka writes all metadata records of a snapshot into one batch, whatever its length is.
 #[test]
-fn reads_the_seeded_records_of_a_long_batch() {
-    let file = small();
+fn reads_the_bootstrap_records_of_an_oversized_batch() {
+    let file = smallest_file();
     let feature = MetadataRecord::FeatureLevel(FeatureLevel {
         name: "f".repeat(30_000),
         level: 1,
@@ -254,8 +254,8 @@ fn reads_the_seeded_records_of_a_long_batch() {
     let file = [&file[BATCHES[0].clone()], &batch, &footer].concat();
     let unusual = Err(SnapshotError::UnusualBatch(0));
     assert_eq!(Snapshot::decode(&file), unusual);
-    let seeded = Snapshot::decode_seeded(&file).unwrap();
-    assert!(seeded.into_metadata_records().eq(vec![feature; 300]));
+    let bootstrap = Snapshot::decode_seeded(&file).unwrap();
+    assert!(bootstrap.into_metadata_records().eq(vec![feature; 300]));
     let control = Snapshot::decode_control(&file).unwrap();
     assert_eq!(control.clone().into_metadata_records().count(), 0);
     assert_eq!(control.into_control_records().count(), 2);

@@ -1,8 +1,8 @@
-//! Access to the fields of a message by name, in the types of the model. The conversions
-//! between messages and records of the model use it.
+//! Typed access to a message's fields by name, for converting messages to and from `MetadataRecord`
+//! and `ControlRecord`.
 //!
-//! If the schema has no field with the given name, the value is null, and setting the value
-//! has no effect. The tests detect such a name, because they compare the encoded bytes.
+//! A misspelled field name reads as null, and setting it does nothing. The tests catch such a name,
+//! because they compare the encoded bytes.
 
 use alloc::vec::Vec;
 use core::mem;
@@ -25,13 +25,13 @@ impl Struct {
     /// Removes and returns a value. Null is an error.
     #[doc(hidden)]
     pub fn take<T: TryFrom<Value>>(&mut self, field: &'static str) -> Result<T, FieldError> {
-        typed(field, self.replace(field, Value::Null))
+        convert(field, self.replace(field, Value::Null))
     }
 
     /// Removes and returns an integer, which must fit `T`.
     #[doc(hidden)]
     pub fn int<T: TryFrom<i64>>(&mut self, field: &'static str) -> Result<T, FieldError> {
-        typed(field, self.take::<i64>(field)?)
+        convert(field, self.take::<i64>(field)?)
     }
 
     /// Removes and returns a 32-bit integer that is not negative.
@@ -40,15 +40,15 @@ impl Struct {
         u32::try_from(value).map_err(|_| FieldError::Negative { field, value })
     }
 
-    /// Removes an 8-bit code, and returns the result of `meaning` for this code.
+    /// Removes an 8-bit code, and converts it with `from_code`.
     #[doc(hidden)]
     pub fn code<T>(
         &mut self,
         field: &'static str,
-        meaning: impl FnOnce(i8) -> Option<T>,
+        from_code: impl FnOnce(i8) -> Option<T>,
     ) -> Result<T, FieldError> {
         let code = self.int(field)?;
-        meaning(code).ok_or(FieldError::UnknownCode { field, code })
+        from_code(code).ok_or(FieldError::UnknownCode { field, code })
     }
 
     /// Removes and returns a node id.
@@ -58,7 +58,7 @@ impl Struct {
 
     /// Removes and returns an array of node ids.
     pub(crate) fn node_ids(&mut self, field: &'static str) -> Result<Vec<i32>, FieldError> {
-        self.each(field, |id: i64| match typed(field, id)? {
+        self.each(field, |id: i64| match convert(field, id)? {
             id @ 0.. => Ok(id),
             value => Err(FieldError::Negative { field, value }),
         })
@@ -72,11 +72,11 @@ impl Struct {
         read: impl Fn(E) -> Result<T, FieldError>,
     ) -> Result<Vec<T>, FieldError> {
         let values = self.take::<Vec<Value>>(field)?.into_iter();
-        values.map(|value| read(typed(field, value)?)).collect()
+        values.map(|value| read(convert(field, value)?)).collect()
     }
 }
 
-fn typed<V, T: TryFrom<V>>(field: &'static str, value: V) -> Result<T, FieldError> {
+fn convert<V, T: TryFrom<V>>(field: &'static str, value: V) -> Result<T, FieldError> {
     T::try_from(value).or(Err(FieldError::Null(field)))
 }
 
