@@ -1,5 +1,5 @@
-//! Appends to a line without `core::fmt`, which is too slow for the millions of numbers in
-//! a dump.
+//! Appends text and numbers to a string without `core::fmt`, which is too slow for the millions of
+//! numbers in a dump.
 #![expect(
     clippy::inline_always,
     reason = "a text is copied without a call only if its length is known"
@@ -7,22 +7,22 @@
 
 use alloc::string::String;
 
-/// The minimum length of a text that [`short`] copies as a whole in WebAssembly, in bytes.
-const LONG_BYTES: usize = 64;
+/// In WebAssembly, a text of at least this many bytes is appended with a single copy.
+const MIN_SINGLE_COPY_BYTES: usize = 64;
 
 /// Appends a text that is usually short.
 #[inline]
 pub fn short(out: &mut String, text: &str) {
-    if cfg!(target_family = "wasm") && text.len() < LONG_BYTES {
-        in_pieces(out, text);
+    if cfg!(target_family = "wasm") && text.len() < MIN_SINGLE_COPY_BYTES {
+        push_fixed_size_pieces(out, text);
     } else {
         out.push_str(text);
     }
 }
 
-/// Appends a text in pieces of known length. If the compiler does not know the length of a copy,
-/// the program calls the runtime of WebAssembly. This call takes longer than a short copy.
-fn in_pieces(out: &mut String, text: &str) {
+/// Appends a text in pieces of constant length. A copy of variable length compiles to a call into
+/// the WebAssembly runtime, which costs more than a short copy itself.
+fn push_fixed_size_pieces(out: &mut String, text: &str) {
     let mut rest = text;
     while let Some((piece, after)) = rest.split_at_checked(8) {
         out.push_str(piece);
@@ -34,14 +34,14 @@ fn in_pieces(out: &mut String, text: &str) {
             rest = after;
         }
     }
-    // Something is left if a piece would end within a character.
+    // Text remains only if a piece would have split a multi-byte character.
     out.push_str(rest);
 }
 
-/// Appends a whole number in decimal.
+/// Appends an integer in decimal.
 #[inline(always)]
 pub fn number(out: &mut String, value: impl itoa::Integer + TryInto<i8>) {
-    // Most numbers are ids of brokers, epochs or -1. They need no copy of unknown length.
+    // Fast path: most numbers are broker ids, small epochs or -1.
     let digit = |value: i8| char::from(b'0' | value.cast_unsigned() & 0xf);
     match value.try_into() {
         Ok(-1) => out.push_str("-1"),
@@ -51,12 +51,12 @@ pub fn number(out: &mut String, value: impl itoa::Integer + TryInto<i8>) {
             }
             out.push(digit(small % 10));
         }
-        _ => long_number(out, value),
+        _ => push_long_number(out, value),
     }
 }
 
 #[inline(never)]
-fn long_number(out: &mut String, value: impl itoa::Integer) {
+fn push_long_number(out: &mut String, value: impl itoa::Integer) {
     short(out, itoa::Buffer::new().format(value));
 }
 
@@ -89,7 +89,7 @@ mod tests {
             for length in 0..text.chars().count() {
                 let part: String = text.chars().skip(skipped).take(length).collect();
                 let mut out = String::new();
-                in_pieces(&mut out, &part);
+                push_fixed_size_pieces(&mut out, &part);
                 assert_eq!(out, part);
             }
         }

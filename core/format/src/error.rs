@@ -1,5 +1,4 @@
-//! The error that many other errors of this crate convert into, for callers that do not distinguish
-//! them.
+//! The catch-all error, for callers that do not distinguish the errors of this crate.
 
 use alloc::boxed::Box;
 
@@ -14,7 +13,7 @@ use crate::meta_properties::{ReadError, StoreError};
 use crate::seed::{AclError, ScramError};
 use crate::voters::{ControllerListenerError, ListenerNameError, VoterError};
 
-/// An error of a run, a boot, a file or a value.
+/// An error from formatting, booting, accessing a file or parsing a value.
 #[derive(Debug, thiserror::Error)]
 #[non_exhaustive]
 #[allow(missing_docs, reason = "each variant is named after its error")]

@@ -13,9 +13,8 @@ pub enum ExitCode {
     NotFormatted,
     /// The command line, or a file that it names, is invalid.
     Usage,
-    /// Somebody has to look at the log directories, the dumped files or the checked command lines.
-    /// For example, one of them is formatted already, foreign, damaged, or inconsistent with the
-    /// others.
+    /// The log directories, the dumped files or the checked command lines need an operator's
+    /// attention: one of them is already formatted, foreign, damaged or inconsistent, for example.
     Directory,
     /// Reading or writing failed, the voter set is invalid, or another process uses a log
     /// directory. [`Retry`](crate::Retry) says whether a retry can help.

@@ -13,7 +13,7 @@ use crate::shown::is_harmful;
 /// Encodes a value as JSON, and escapes the same characters as [`Shown`](crate::shown::Shown).
 /// `serde_json` escapes only the control characters below U+0020.
 pub fn encoded<T: Serialize + ?Sized>(value: &T) -> String {
-    // Writing texts and numbers to memory doesn't fail.
+    // Serializing strings and numbers to memory cannot fail.
     let json = serde_json::to_string(value).unwrap_or_default();
     if !json.contains(is_harmful) {
         return json;
@@ -29,14 +29,14 @@ pub fn encoded<T: Serialize + ?Sized>(value: &T) -> String {
     escaped
 }
 
-/// Returns an object with these members, in their order. Each value is JSON already.
+/// Builds an object from names and already encoded values, in the given order.
 pub fn object(members: &[(&str, String)]) -> String {
     let member = |(name, value): &(&str, String)| format!("{}:{value}", encoded(name));
     let members: Vec<String> = members.iter().map(member).collect();
     format!("{{{}}}", members.join(","))
 }
 
-/// Appends the member `exitCode` to an encoded object that has other members.
+/// Appends the member `exitCode` to an encoded object, which must not be empty.
 pub fn with_exit_code(mut object: String, exit_code: ExitCode) -> String {
     object.pop();
     write!(object, ",\"exitCode\":{}}}", exit_code.number()).ok();
@@ -48,7 +48,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn escapes_what_can_do_harm_on_a_terminal() {
+    fn escapes_terminal_control_characters() {
         let text = "a\u{1b}\u{7f}\u{9b}\u{202e}b\u{2066}\u{2028}\u{61c}é";
         let json = encoded(text);
         assert_eq!(json, r#""a\u001b\u007f\u009b\u202eb\u2066\u2028\u061cé""#);

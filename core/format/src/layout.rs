@@ -1,10 +1,10 @@
-//! The parts of a formatted log directory: the names of its files, and the kinds of directory. All
-//! names of the formatter's files are defined here, except for those of `meta.properties` and its
-//! temporary file, which [`crate::meta_properties`] names.
+//! The names of the files in a log directory, the two layouts, and the kinds of directory.
+//!
+//! The name `meta.properties` is defined in [`crate::meta_properties`].
 
 use serde::{Deserialize, Serialize};
 
-/// The name of `meta.properties` until a rename publishes it.
+/// The name under which `meta.properties` is written, before it is renamed into place.
 #[doc(hidden)]
 pub const TEMPORARY_MARKER: &str = "meta.properties.tmp";
 
@@ -21,14 +21,13 @@ pub const OBSERVER: &str = "observer";
 /// The snapshot at offset 0 and epoch 0 (KIP-630's naming): the zero
 /// checkpoint.
 pub const ZERO_CHECKPOINT: &str = "00000000000000000000-0000000000.checkpoint";
-/// The beginning and the end of the temporary name that Kafka's formatter gives the zero
-/// checkpoint. Between them is a random number.
+/// The prefix and suffix of the temporary name that Kafka's formatter gives the zero checkpoint.
+/// Between them is a random number.
 const UNFINISHED_ZERO_CHECKPOINT: [&str; 2] =
     ["00000000000000000000-0000000000-", ".checkpoint.part"];
 /// The bootstrap records, in Kafka's encoding, as Kafka up to 4.3 writes them.
 pub const BOOTSTRAP_CHECKPOINT: &str = "bootstrap.checkpoint";
-/// The marker of a directory that krabka 0.x formatted. The formatter ignores it, and
-/// leaves it in place.
+/// The `meta.properties` of krabka 0.x. The formatter ignores the file, and leaves it in place.
 #[doc(hidden)]
 pub const OLD_MARKER: &str = "meta.properties.json";
 
@@ -37,7 +36,7 @@ pub const OLD_MARKER: &str = "meta.properties.json";
 #[doc(hidden)]
 pub const BROKER_LOCK: &str = ".lock";
 
-/// The file that a broker leaves after a clean shutdown. With it, the next start recovers no log.
+/// The file that a broker writes at a clean shutdown, so that the next start skips log recovery.
 #[doc(hidden)]
 pub const CLEAN_SHUTDOWN: &str = ".kafka_cleanshutdown";
 
@@ -64,24 +63,26 @@ pub const HIGH_WATERMARKS: &str = "replication-offset-checkpoint";
 /// The topic of the metadata log.
 #[doc(hidden)]
 pub const METADATA_TOPIC: &str = "__cluster_metadata";
-/// The directory into which a remedy moves what it takes away. It is inside the log directory, since
-/// only that is certain to be on the same volume. A broker stops on most names there, but leaves out
-/// each partition of this topic (`LogManager.loadLogs`).
+/// The *aside directory*, into which a repair moves files instead of deleting them.
+///
+/// It is inside the log directory, since no other place is certain to be on the same volume. It is
+/// named like a partition of the metadata topic: a broker skips those, but fails on a directory
+/// that is not named like a partition (`LogManager.loadLogs`).
 #[doc(hidden)]
 pub const ASIDE: &str = "__cluster_metadata-999";
-/// Its name in version 0.3.0, on which Kafka 3.5 stops.
+/// The name of the aside directory in version 0.3.0. Kafka 3.5 fails to start on this name.
 #[doc(hidden)]
 pub const OLD_ASIDE: &str = "__cluster_metadata-0.aside-stray";
-/// The record of a repair in that directory, until the repair is finished.
+/// The file in the aside directory that records a repair in progress.
 #[doc(hidden)]
 pub const REPAIR_BEGUN: &str = "begun.json";
-/// The partitions of that topic whose names a directory gets if it is set aside by a rename alone.
-const FURTHER_ASIDES: core::ops::Range<u16> = 1000..2000;
-/// The directory of tiered storage. A broker takes every other directory for a partition.
+/// The partition numbers for directories that are set aside by renaming them in place.
+const EXTRA_ASIDE_PARTITIONS: core::ops::Range<u16> = 1000..2000;
+/// The cache of tiered storage. A broker treats every other subdirectory as a partition.
 #[doc(hidden)]
 pub const REMOTE_INDEX_CACHE: &str = "remote-log-index-cache";
 
-/// The directory for files that a file system check recovers. It marks the root of a file system.
+/// The directory for files that fsck recovers. It marks the root of a file system.
 #[doc(hidden)]
 pub const LOST_AND_FOUND: &str = "lost+found";
 
@@ -107,38 +108,41 @@ pub const INCARNATION_ID: &str = "incarnation_id";
 /// run removes each by name, if its content begins as expected
 /// ([`can_be_left`](crate::log_directories::unfinished::can_be_left)). Nothing is ever
 /// removed recursively.
-const UNFINISHED_FILES: [&str; 3] = [BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, TEMPORARY_MARKER];
+const KRABKA_UNFINISHED_FILES: [&str; 3] =
+    [BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, TEMPORARY_MARKER];
 
 /// The files that interrupted runs in the two layouts leave. A run in Kafka's layout removes all of
 /// them.
-const UNFINISHED_FILES_OF_EITHER: [&str; 4] = [
+const ALL_UNFINISHED_FILES: [&str; 4] = [
     BOOTSTRAP_CHECKPOINT,
     BOOTSTRAP_MANIFEST,
     BOOTSTRAP_RECORDS,
     TEMPORARY_MARKER,
 ];
 
+/// Lists the names for directories that are set aside by renaming them in place.
 #[doc(hidden)]
 pub fn further_asides() -> impl Iterator<Item = alloc::string::String> {
-    FURTHER_ASIDES.map(|number| alloc::format!("{METADATA_TOPIC}-{number}"))
+    EXTRA_ASIDE_PARTITIONS.map(|number| alloc::format!("{METADATA_TOPIC}-{number}"))
 }
 
-/// Returns whether a directory with this name has what a repair has set aside.
+/// Returns whether this is the name of a directory that holds files which a repair has set aside.
 #[doc(hidden)]
 pub fn is_aside(name: &str) -> bool {
     let number = name
         .strip_prefix(METADATA_TOPIC)
         .and_then(|rest| rest.strip_prefix('-')?.parse().ok());
-    [ASIDE, OLD_ASIDE].contains(&name) || number.is_some_and(|it| FURTHER_ASIDES.contains(&it))
+    [ASIDE, OLD_ASIDE].contains(&name)
+        || number.is_some_and(|number| EXTRA_ASIDE_PARTITIONS.contains(&number))
 }
 
 /// Returns whether a killed run of Kafka's formatter can have left a file with this name in the
 /// directory of the metadata log. A node writes no such file: it never makes a snapshot at offset 0
 /// and epoch 0.
 pub(crate) fn is_unfinished_zero_checkpoint(name: &str) -> bool {
-    let [beginning, end] = UNFINISHED_ZERO_CHECKPOINT;
-    let rest = name.strip_prefix(beginning);
-    rest.is_some_and(|rest| rest.ends_with(end))
+    let [prefix, suffix] = UNFINISHED_ZERO_CHECKPOINT;
+    let rest = name.strip_prefix(prefix);
+    rest.is_some_and(|rest| rest.ends_with(suffix))
 }
 
 /// Returns whether a name is that of a snapshot or of a segment, as Kafka writes them.
@@ -153,7 +157,7 @@ pub fn is_snapshot_or_segment(name: &str) -> bool {
     }
 }
 
-/// The files that hold the records that seed the metadata log.
+/// The files that can hold bootstrap records.
 pub const SEEDED_FILES: [&str; 4] = [
     BOOTSTRAP_CHECKPOINT,
     BOOTSTRAP_MANIFEST,
@@ -161,8 +165,7 @@ pub const SEEDED_FILES: [&str; 4] = [
     ZERO_CHECKPOINT,
 ];
 
-/// The layout of a metadata log directory: the files that hold its first records. The layout
-/// depends on the program that reads these records.
+/// The set of files that hold the bootstrap records. It depends on the broker that reads them.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Layout {
@@ -179,8 +182,8 @@ impl Layout {
     /// Returns the files of an unfinished run that a run in this layout removes.
     pub const fn unfinished_files(self) -> &'static [&'static str] {
         match self {
-            Self::Krabka => &UNFINISHED_FILES,
-            Self::Kafka => &UNFINISHED_FILES_OF_EITHER,
+            Self::Krabka => &KRABKA_UNFINISHED_FILES,
+            Self::Kafka => &ALL_UNFINISHED_FILES,
         }
     }
 

@@ -23,11 +23,11 @@ pub struct PartitionName<'a> {
     pub topic: &'a str,
     /// The number of the partition.
     pub partition: i32,
-    /// The broker's use of the directory.
+    /// The state that the suffix indicates.
     pub state: PartitionState,
 }
 
-/// A broker's use of a partition's directory, as the suffix of its name shows.
+/// The state of a partition's directory, as the suffix of its name indicates.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum PartitionState {
     /// The broker serves the partition: `TOPIC-N`.
@@ -56,10 +56,9 @@ impl<'a> PartitionName<'a> {
             .iter()
             .find_map(|(suffix, state)| Some((name.strip_suffix(suffix)?, *state)));
         match suffixed {
-            None => Self::with_state(name, PartitionState::Live),
-            Some((renamed, state)) => {
-                Self::krabkas_future(name).or_else(|| Self::with_state(without_id(renamed)?, state))
-            }
+            None => Self::parse_topic_partition(name, PartitionState::Live),
+            Some((stem, state)) => Self::parse_krabka_future(name)
+                .or_else(|| Self::parse_topic_partition(strip_id(stem)?, state)),
         }
     }
 
@@ -67,7 +66,7 @@ impl<'a> PartitionName<'a> {
     #[doc(hidden)]
     pub fn parse_as_kafka(name: &'a str) -> Option<Self> {
         match name.strip_suffix("-future") {
-            Some(renamed) => Self::with_state(without_id(renamed)?, PartitionState::Future),
+            Some(stem) => Self::parse_topic_partition(strip_id(stem)?, PartitionState::Future),
             None => Self::parse(name),
         }
     }
@@ -76,11 +75,11 @@ impl<'a> PartitionName<'a> {
     /// an id without hyphens between the number and the suffix. But Kafka's own parser would read
     /// `v-1.orders-7-future` as partition 1 of the topic `v`, with the id `orders-7`. So
     /// [`parse`](Self::parse) tries krabka's form first.
-    fn krabkas_future(name: &'a str) -> Option<Self> {
-        Self::with_state(name.strip_suffix("-future")?, PartitionState::Future)
+    fn parse_krabka_future(name: &'a str) -> Option<Self> {
+        Self::parse_topic_partition(name.strip_suffix("-future")?, PartitionState::Future)
     }
 
-    fn with_state(name: &'a str, state: PartitionState) -> Option<Self> {
+    fn parse_topic_partition(name: &'a str, state: PartitionState) -> Option<Self> {
         let (topic, number) = name.rsplit_once('-')?;
         let partition = parse_i32(number)?;
         (!topic.is_empty()).then_some(Self {
@@ -91,10 +90,10 @@ impl<'a> PartitionName<'a> {
     }
 }
 
-/// Cuts off the id. Kafka refuses white space in a name with an id.
-fn without_id(renamed: &str) -> Option<&str> {
-    let (partition, id) = renamed.rsplit_once('.')?;
-    (!id.is_empty() && !renamed.contains(is_java_space)).then_some(partition)
+/// Strips `.ID` from `TOPIC-N.ID`. Kafka refuses white space in a name with an id.
+fn strip_id(stem: &str) -> Option<&str> {
+    let (partition, id) = stem.rsplit_once('.')?;
+    (!id.is_empty() && !stem.contains(is_java_space)).then_some(partition)
 }
 
 /// Returns whether `\s` in a Java regular expression matches the character.

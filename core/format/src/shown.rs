@@ -1,4 +1,4 @@
-//! Untrusted text, escaped for messages.
+//! Helpers for messages: escapes untrusted text, redacts likely secrets, and forms plurals.
 
 use alloc::format;
 use alloc::string::{String, ToString as _};
@@ -13,7 +13,7 @@ use crate::java::text::is_blank;
 pub struct Shown<'a>(pub &'a str);
 
 impl Shown<'_> {
-    /// Appends the same text that `Display` writes, in less time.
+    /// Appends the escaped text. This is a faster equivalent of `Display`.
     #[doc(hidden)]
     pub fn append_to(self, out: &mut String) {
         for character in self.0.chars() {
@@ -52,27 +52,31 @@ pub const NOT_SHOWN: &str = "(not shown, since it may be a secret)";
 #[display("{}", Shown(if looks_like_a_credential(_0) { NOT_SHOWN } else { _0 }))]
 pub struct Refused<'a>(pub &'a str);
 
-/// Returns whether text looks like a SCRAM credential, or like its password part. Blanks do not
-/// count, since a credential may have them around its keys.
+/// Returns whether text looks like a SCRAM credential, or like its password part. White space is
+/// ignored, since a credential may have some around its keys.
 pub fn looks_like_a_credential(text: &str) -> bool {
     let text = text.replace(is_blank, "").to_ascii_lowercase();
     text.contains("scram") || text.contains("password=")
 }
 
-/// Returns the singular or the plural, for this number of things.
+/// Returns `singular` if `count` is 1, and `plural` otherwise.
 #[doc(hidden)]
-pub fn noun<'a>(count: impl TryInto<u8>, one: &'a str, several: &'a str) -> &'a str {
+pub fn noun<'a>(count: impl TryInto<u8>, singular: &'a str, plural: &'a str) -> &'a str {
     if matches!(count.try_into(), Ok(1)) {
-        one
+        singular
     } else {
-        several
+        plural
     }
 }
 
-/// Returns a number with its noun.
+/// Formats a count with its noun: `1 topic`, or `2 topics`.
 #[doc(hidden)]
-pub fn counted(count: impl TryInto<u8> + Copy + fmt::Display, one: &str, several: &str) -> String {
-    format!("{count} {}", noun(count, one, several))
+pub fn counted(
+    count: impl TryInto<u8> + Copy + fmt::Display,
+    singular: &str,
+    plural: &str,
+) -> String {
+    format!("{count} {}", noun(count, singular, plural))
 }
 
 /// Puts a noun with a regular plural before a list of numbers: `node 1`, or `nodes 1, 2`.
@@ -85,7 +89,9 @@ pub fn with_noun(noun: &str, list: &str) -> String {
 /// Escapes texts, and separates them by commas.
 #[doc(hidden)]
 pub fn joined(texts: impl IntoIterator<Item: AsRef<str>>) -> String {
-    let shown = texts.into_iter().map(|one| Shown(one.as_ref()).to_string());
+    let shown = texts
+        .into_iter()
+        .map(|text| Shown(text.as_ref()).to_string());
     shown.collect::<Vec<_>>().join(", ")
 }
 

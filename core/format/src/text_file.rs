@@ -1,4 +1,4 @@
-//! Text files as editors and shells save them: their encodings and their line ends.
+//! Decodes text files as editors and shells save them: UTF-8 or UTF-16, with any line ending.
 
 use alloc::vec::Vec;
 use core::iter;
@@ -23,7 +23,7 @@ const BYTE_ORDER_MARK: &[u8] = "\u{feff}".as_bytes();
 #[debug("TextFile {{ .. }}")]
 pub struct TextFile(Zeroizing<Vec<u8>>);
 
-/// The reason why a file cannot be decoded, and the place.
+/// A decoding error and its line.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[error("line {line}: {fault}")]
 #[non_exhaustive]
@@ -57,8 +57,8 @@ impl EncodingFault {
 }
 
 impl TextFile {
-    /// Decodes UTF-16, which is known by its byte order mark or by the zero bytes of its first two
-    /// characters. Any other file is taken as it is.
+    /// Decodes a file. UTF-16 is detected by its byte order mark, or by the zero bytes in its first
+    /// two characters. Any other content is kept unchanged.
     ///
     /// # Errors
     ///
@@ -82,13 +82,13 @@ impl TextFile {
         }
     }
 
-    fn from_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> Result<Self, EncodingError> {
-        let (pairs, odd) = bytes.as_chunks();
-        // A pair becomes at most three bytes. A buffer that grows would leave copies behind.
+    fn from_utf16(bytes: &[u8], decode_unit: fn([u8; 2]) -> u16) -> Result<Self, EncodingError> {
+        let (pairs, odd_byte) = bytes.as_chunks();
+        // A pair becomes at most three bytes. Reallocation would leave copies of secrets in memory.
         let capacity = pairs.len().saturating_mul(3);
         let mut file = Self(Zeroizing::new(Vec::with_capacity(capacity)));
-        let characters = char::decode_utf16(pairs.iter().copied().map(unit)).map(Result::ok);
-        for character in characters.chain(odd.iter().map(|_| None)) {
+        let characters = char::decode_utf16(pairs.iter().copied().map(decode_unit)).map(Result::ok);
+        for character in characters.chain(odd_byte.iter().map(|_| None)) {
             let character = character.ok_or_else(|| EncodingError {
                 line: file.lines().count(),
                 fault: EncodingFault::MalformedUtf16,

@@ -8,7 +8,9 @@ use super::error::{BootError, UnusableDirectory};
 use super::findings::Findings;
 use crate::filesystem::{Durability, ErrorKind};
 use crate::ids::{ClusterId, DirectoryId, NodeId};
-use crate::log_directories::{Journal, Run, StepError, confirm_directory, overtaken};
+use crate::log_directories::{
+    Executor, Journal, StepError, classify_concurrent_change, sync_formatted_directory,
+};
 
 /// A node whose log directories are ready.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -37,11 +39,14 @@ pub struct LogDirectory {
     pub directory_id: DirectoryId,
 }
 
-/// Writes each missing `meta.properties`, and replaces each `meta.properties` without a
-/// `directory.id`. Syncs the others: the run that wrote them may have failed at its last sync. If a
-/// write or a sync fails in a data directory, the node starts without that directory. If the cause
-/// is outside of the directory, such as a lock or a change by another process, the boot fails
-/// instead. The journal receives each file before it is written.
+/// Makes the log directories ready for the broker.
+///
+/// Writes each missing `meta.properties`, and replaces each one that lacks a `directory.id`. The
+/// others are synced, since the run that wrote them may have failed at its last sync. `journal` is
+/// notified before each file is written.
+///
+/// If a write or a sync fails in a data directory, the node starts without that directory. If the
+/// disk is not the cause, as with a lock or a change by another process, the boot fails instead.
 ///
 /// Each directory that is written to is locked first. If it existed before, it stays locked until
 /// the findings are dropped.
@@ -54,7 +59,7 @@ pub fn apply(
     findings: &Findings,
     journal: &mut dyn Journal,
 ) -> Result<Node, BootError> {
-    let mut run = Run::new(&findings.survey, &boot.places);
+    let mut executor = Executor::new(&findings.survey, &boot.places);
     let mut node = Node {
         cluster_id: boot.cluster_id,
         node_id: boot.node_id,
@@ -63,10 +68,10 @@ pub fn apply(
         durability: Durability::Durable,
     };
     for directory in &boot.directories {
-        match make_ready(directory, findings, &mut run, journal) {
+        match make_ready(directory, findings, &mut executor, journal) {
             Ok(Durability::BestEffort) => node.durability = Durability::BestEffort,
             Ok(Durability::Durable) => {}
-            Err(StepError::File(error)) if error.fault.kind.is_outside_the_directory() => {
+            Err(StepError::File(error)) if error.fault.kind.is_process_level() => {
                 return Err(BootError::Unreachable(error));
             }
             // Another process has locked the directory, so nothing is wrong with its disk.
@@ -80,7 +85,8 @@ pub fn apply(
                 | StepError::Formatted { .. }),
             ) if directory.index > 0 => return Err(BootError::ConcurrentChange(error)),
             Err(error) => {
-                let (path, cause) = (directory.path.clone(), error.into());
+                let path = directory.path.clone();
+                let cause = error.into();
                 if directory.index == 0 {
                     return Err(BootError::MetadataLogDirectory { path, cause });
                 }
@@ -99,17 +105,19 @@ pub fn apply(
 fn make_ready<'a>(
     directory: &'a UsableDirectory,
     findings: &Findings,
-    run: &mut Run<'a>,
+    executor: &mut Executor<'a>,
     journal: &mut dyn Journal,
 ) -> Result<Durability, StepError> {
     if let Some(change) = &directory.change {
         for step in &change.steps {
-            run.take(step, journal).map_err(overtaken)?;
+            executor
+                .execute(step, journal)
+                .map_err(classify_concurrent_change)?;
         }
-        return Ok(run.durability());
+        return Ok(executor.durability());
     }
     match findings.survey.directories.get(directory.index) {
-        Some(surveyed) => confirm_directory(surveyed),
+        Some(surveyed) => sync_formatted_directory(surveyed),
         None => Ok(Durability::Durable),
     }
 }

@@ -148,25 +148,25 @@ pub fn check(
         });
     }
     require_formatted_metadata(findings)?;
-    let mut layout = Layout {
+    let mut planner = BootPlanner {
         cluster_id,
         node_id: settings.node_id,
         unix_seconds: now_ms.div_euclid(1000),
-        taken: findings.survey.directory_ids().collect(),
+        used_ids: findings.survey.directory_ids().collect(),
         entropy,
         steps: Steps::default(),
         directories: Vec::new(),
         unusable: Vec::new(),
     };
     for (index, directory) in findings.survey.directories.iter().enumerate() {
-        layout.add(index, directory)?;
+        planner.add_directory(index, directory)?;
     }
-    let (_, places) = layout.steps.into_parts();
+    let (_, places) = planner.steps.into_parts();
     Ok(Boot {
         cluster_id,
         node_id: settings.node_id,
-        directories: layout.directories,
-        unusable: layout.unusable,
+        directories: planner.directories,
+        unusable: planner.unusable,
         places,
     })
 }
@@ -194,20 +194,24 @@ fn require_formatted_metadata(findings: &Findings) -> Result<(), BootError> {
 }
 
 /// The state of [`check`] while it plans the files to write.
-struct Layout<'a> {
+struct BootPlanner<'a> {
     cluster_id: ClusterId,
     node_id: NodeId,
     unix_seconds: i64,
-    taken: BTreeSet<DirectoryId>,
+    used_ids: BTreeSet<DirectoryId>,
     entropy: &'a mut dyn Entropy,
     steps: Steps,
     directories: Vec<UsableDirectory>,
     unusable: Vec<UnusableDirectory>,
 }
 
-impl Layout<'_> {
+impl BootPlanner<'_> {
     /// Decides whether to use, complete, leave out or refuse a directory.
-    fn add(&mut self, index: usize, directory: &SurveyedDirectory) -> Result<(), BootError> {
+    fn add_directory(
+        &mut self,
+        index: usize,
+        directory: &SurveyedDirectory,
+    ) -> Result<(), BootError> {
         let path = directory.path.clone();
         let (directory_id, kind) = match &directory.state {
             State::Unreadable(cause) => {
@@ -218,17 +222,21 @@ impl Layout<'_> {
             State::Foreign { entries, more } => {
                 return Err(ForeignDirectory::new(&path, entries, *more, None).into());
             }
-            State::Absent | State::Empty | State::Interrupted(_) => {
-                (self.new_id()?, Some(ChangeKind::WriteMetaProperties))
-            }
+            State::Absent | State::Empty | State::Interrupted(_) => (
+                self.generate_directory_id()?,
+                Some(ChangeKind::WriteMetaProperties),
+            ),
             State::Formatted(properties) => match properties.directory_id() {
                 Some(id) => (id, None),
-                None => (self.new_id()?, Some(ChangeKind::AddDirectoryId)),
+                None => (
+                    self.generate_directory_id()?,
+                    Some(ChangeKind::AddDirectoryId),
+                ),
             },
         };
         let change = kind.map(|kind| Change {
             kind,
-            steps: self.publish(index, directory, directory_id, kind),
+            steps: self.meta_properties_steps(index, directory, directory_id, kind),
         });
         self.directories.push(UsableDirectory {
             path,
@@ -239,14 +247,14 @@ impl Layout<'_> {
         Ok(())
     }
 
-    fn new_id(&mut self) -> Result<DirectoryId, BootError> {
-        let id = DirectoryId::generate(self.entropy, &self.taken)?;
-        self.taken.insert(id);
+    fn generate_directory_id(&mut self) -> Result<DirectoryId, BootError> {
+        let id = DirectoryId::generate(self.entropy, &self.used_ids)?;
+        self.used_ids.insert(id);
         Ok(id)
     }
 
     /// Returns the steps that write the `meta.properties` of a directory.
-    fn publish(
+    fn meta_properties_steps(
         &mut self,
         index: usize,
         directory: &SurveyedDirectory,
@@ -263,17 +271,17 @@ impl Layout<'_> {
         });
         let place = match kind {
             ChangeKind::WriteMetaProperties => {
-                let mut way = self.steps.way(index, *identity, opened);
-                self.steps.create_missing(slice::from_mut(&mut way));
-                way.place
+                let mut route = self.steps.route_to(index, *identity, opened);
+                self.steps.create_missing(slice::from_mut(&mut route));
+                route.place
             }
-            ChangeKind::AddDirectoryId => self.steps.surveyed(index, opened),
+            ChangeKind::AddDirectoryId => self.steps.add_surveyed_place(index, opened),
         };
         if opened.missing.is_empty() {
             self.steps.lock(place);
         }
         if let State::Interrupted(leftovers) = &directory.state {
-            self.steps.clear(place, leftovers);
+            self.steps.remove_leftovers(place, leftovers);
         }
         if directory.has_leftover {
             self.steps.remove_file(place, TEMPORARY_FILE_NAME);
@@ -281,7 +289,7 @@ impl Layout<'_> {
         let bytes = MetaProperties::new(self.cluster_id, self.node_id, directory_id)
             .write(self.unix_seconds);
         self.steps.write_file(place, TEMPORARY_FILE_NAME, bytes);
-        self.steps.sync_touched();
+        self.steps.sync_dirty();
         match kind {
             ChangeKind::WriteMetaProperties => {
                 self.steps.publish(place, TEMPORARY_FILE_NAME, FILE_NAME);
@@ -290,6 +298,6 @@ impl Layout<'_> {
                 self.steps.replace(place, TEMPORARY_FILE_NAME, FILE_NAME);
             }
         }
-        self.steps.take()
+        self.steps.drain()
     }
 }

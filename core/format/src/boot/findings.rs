@@ -1,4 +1,4 @@
-//! The state of the log directories when a broker starts. This module changes nothing on disk.
+//! Reads the state of the log directories when a broker starts, without changing them.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -6,10 +6,10 @@ use alloc::vec::Vec;
 use crate::filesystem::{EntryKind, ErrorKind, Fault, Filesystem, FsError, Operation, join};
 use crate::ids::NodeId;
 use crate::layout::{LOST_AND_FOUND, Layout, METADATA_PARTITION};
-use crate::log_directories::unfinished::is_left;
+use crate::log_directories::unfinished::is_leftover;
 use crate::log_directories::{
-    Nesting, State, Survey, SurveyError, SurveyedDirectory, Unreadable, directory_set,
-    observe_paths, refuse_unreachable, unmarked_state,
+    Nesting, State, Survey, SurveyError, SurveyedDirectory, Unreadable, distinct_paths,
+    observe_paths, refuse_unreachable, state_from_entries,
 };
 use crate::meta_properties::TEMPORARY_FILE_NAME;
 
@@ -59,7 +59,7 @@ pub fn observe(
     filesystem: &dyn Filesystem,
     settings: &BootSettings,
 ) -> Result<Findings, SurveyError> {
-    let paths = directory_set(
+    let paths = distinct_paths(
         Some(settings.metadata_log_directory.clone()),
         settings.log_directories.clone(),
     );
@@ -76,33 +76,39 @@ pub fn observe(
     Ok(Findings { survey })
 }
 
-/// Reads the state of a directory again if `lost+found` is its only foreign entry. krabka's
-/// operator mounts an added disk at its root, and leaves it to the broker.
+/// Reclassifies a directory whose only foreign entry is `lost+found`. The krabka operator uses the
+/// root of an added disk as a log directory, and relies on the broker to format it.
 fn ignore_lost_and_found(directory: &mut SurveyedDirectory) {
     if let (State::Foreign { entries, .. }, Some((_, opened))) =
         (&directory.state, &directory.opened)
         && matches!(entries.as_slice(), [only] if only.name == LOST_AND_FOUND)
     {
-        let (path, handle) = (&directory.path, opened.directory.as_ref());
-        directory.state = unmarked_state(path, handle, Layout::Krabka, Some(LOST_AND_FOUND))
+        let path = &directory.path;
+        let handle = opened.directory.as_ref();
+        directory.state = state_from_entries(path, handle, Layout::Krabka, Some(LOST_AND_FOUND))
             .unwrap_or_else(State::Unreadable);
     }
 }
 
-/// Looks for a metadata log in a formatted directory, and for a leftover that is in the way of a
-/// new `meta.properties`.
+/// Records whether a formatted directory holds a metadata log. If its `meta.properties` must be
+/// rewritten, also looks for a leftover `meta.properties.tmp`, which would block the rewrite.
 fn inspect_formatted(directory: &mut SurveyedDirectory) -> Result<(), FsError> {
     let (State::Formatted(properties), Some((_, opened))) = (&directory.state, &directory.opened)
     else {
         return Ok(());
     };
-    let (path, handle) = (&directory.path, opened.directory.as_ref());
-    let lookup = |name| handle.lookup(name).map_err(|why| why.at(join(path, name)));
+    let path = &directory.path;
+    let handle = opened.directory.as_ref();
+    let lookup = |name| {
+        handle
+            .lookup(name)
+            .map_err(|fault| fault.at(join(path, name)))
+    };
     let holds_metadata_log = lookup(METADATA_PARTITION)?.is_some();
     if properties.directory_id().is_none() {
         directory.has_leftover = match lookup(TEMPORARY_FILE_NAME)? {
             None => false,
-            Some(EntryKind::File) if is_left(path, handle, TEMPORARY_FILE_NAME)? => true,
+            Some(EntryKind::File) if is_leftover(path, handle, TEMPORARY_FILE_NAME)? => true,
             // The formatter did not write this entry, so it must not be removed. It blocks the new
             // file.
             Some(_) => {

@@ -11,42 +11,44 @@ use serde::{Deserialize, Deserializer, Serialize, Serializer};
 use crate::exit_code::ExitCode;
 use crate::retry::Retry;
 
-/// The meaning of a code.
+/// The category of a code, which determines its exit code and its retry advice.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Meaning {
+enum Category {
     /// A note: the run continues.
     Note,
     /// The request is refused, with this exit code.
     Usage(ExitCode),
-    /// The log directories or the checked command lines are refused: somebody has to look at
-    /// them.
+    /// The log directories or the checked command lines are refused, and need an operator's
+    /// attention.
     Directory,
     /// The machine, or another process, stopped the run.
     Failure(Retry),
-    /// A fault that `dump` finds in a file, or the reason why it gives no verdict.
+    /// A problem that a diagnostic command such as `dump` finds, or the reason why it gives no
+    /// verdict.
     Finding,
 }
 
-use Meaning::{Directory, Finding, Note, Usage};
+use Category::{Directory, Finding, Note, Usage};
 
-const USAGE: Meaning = Usage(ExitCode::Usage);
-const FEATURE: Meaning = Usage(ExitCode::Feature);
+const USAGE: Category = Usage(ExitCode::Usage);
+const FEATURE: Category = Usage(ExitCode::Feature);
 /// A refused voter set, or another refused value that ends with the same exit code.
-const VOTERS: Meaning = Usage(ExitCode::Write);
+const VOTERS: Category = Usage(ExitCode::Write);
 
-const PATH: Meaning = never("until the path is corrected");
-const OTHER_PROCESS: Meaning = helps("when the other process has exited");
+const BAD_PATH: Category = no_retry("until the path is corrected");
+const OTHER_PROCESS: Category = retry_helps("when the other process has exited");
 
-const fn helps(when: &'static str) -> Meaning {
-    Meaning::Failure(Retry::Helps(when))
+const fn retry_helps(when: &'static str) -> Category {
+    Category::Failure(Retry::Helps(when))
 }
 
-const fn never(until: &'static str) -> Meaning {
-    Meaning::Failure(Retry::Never(until))
+const fn no_retry(until: &'static str) -> Category {
+    Category::Failure(Retry::Never(until))
 }
 
+/// Declares `Code`. Each row has a variant, its stable name and its category.
 macro_rules! codes {
-    ($($variant:ident $name:literal $meaning:expr;)+) => {
+    ($($variant:ident $name:literal $category:expr;)+) => {
         /// The stable code of a cause. Its text, such as `cluster-id-mismatch`, is part of
         /// the interface.
         #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, derive_more::Display)]
@@ -67,16 +69,17 @@ macro_rules! codes {
                 }
             }
 
-            const fn meaning(self) -> Meaning {
+            const fn category(self) -> Category {
                 match self {
-                    $(Self::$variant => $meaning,)+
+                    $(Self::$variant => $category,)+
                 }
             }
         }
     };
 }
 
-// A program may cast a code to its number, so a new one goes to the end.
+// Callers may cast a code to its number, so new codes go to the end. One subject can therefore have
+// several groups.
 codes! {
     // Notes
     ClusterIdRespelled "cluster-id-respelled" Note;
@@ -181,56 +184,56 @@ codes! {
     Locked "locked" OTHER_PROCESS;
     ConcurrentChange "concurrent-change" OTHER_PROCESS;
     ConcurrentFormat "concurrent-format" OTHER_PROCESS;
-    Vanished "vanished" helps("if another process removed the directory");
+    Vanished "vanished" retry_helps("if another process removed the directory");
 
     // The operating system
-    Interrupted "interrupted" helps("at once");
-    StaleHandle "stale-handle" helps("at once");
-    InputOutput "input-output" helps("if the device recovers: check the system log");
-    TimedOut "timed-out" helps("when the file system is reachable");
-    NotConnected "not-connected" helps("when the file system is reachable");
-    NoDevice "no-device" helps("when the file system is reachable");
-    NoSpace "no-space" helps("when there are free blocks (df) and free inodes (df -i)");
-    QuotaExceeded "quota-exceeded" helps("when the quota has room");
-    OutOfMemory "out-of-memory" helps("when there is free memory");
-    TooManyOpenFiles "too-many-open-files" helps("when more files can be opened (ulimit -n)");
-    Busy "busy" helps("when nothing else uses it");
-    MountPoint "mount-point" never("until nothing is mounted on it");
-    PermissionDenied "permission-denied" never("until this user may read and write it");
-    DirectoryNotWritable "directory-not-writable" never(
+    Interrupted "interrupted" retry_helps("at once");
+    StaleHandle "stale-handle" retry_helps("at once");
+    InputOutput "input-output" retry_helps("if the device recovers: check the system log");
+    TimedOut "timed-out" retry_helps("when the file system is reachable");
+    NotConnected "not-connected" retry_helps("when the file system is reachable");
+    NoDevice "no-device" retry_helps("when the file system is reachable");
+    NoSpace "no-space" retry_helps("when there are free blocks (df) and free inodes (df -i)");
+    QuotaExceeded "quota-exceeded" retry_helps("when the quota has room");
+    OutOfMemory "out-of-memory" retry_helps("when there is free memory");
+    TooManyOpenFiles "too-many-open-files" retry_helps("when more files can be opened (ulimit -n)");
+    Busy "busy" retry_helps("when nothing else uses it");
+    MountPoint "mount-point" no_retry("until nothing is mounted on it");
+    PermissionDenied "permission-denied" no_retry("until this user may read and write it");
+    DirectoryNotWritable "directory-not-writable" no_retry(
         "until the parent directory is writable: check its mode, owner and attributes (lsattr -d)",
     );
-    ReadOnly "read-only" never("until the file system is mounted read-write. In a systemd unit, \
+    ReadOnly "read-only" no_retry("until the file system is mounted read-write. In a systemd unit, \
                                 add it to ReadWritePaths=");
-    FileSystemDamaged "file-system-damaged" never("until the file system is repaired");
-    FileTooLarge "file-too-large" never("until larger files are allowed (ulimit -f)");
-    TooManyDirectories "too-many-directories" never("until the parent has fewer subdirectories");
-    Unsupported "unsupported" never("until another file system or platform is used");
-    NotPreopened "not-preopened" never("until the runtime preopens the directory");
-    NotFound "not-found" PATH;
-    AlreadyExists "already-exists" PATH;
-    DirectoryNotEmpty "directory-not-empty" PATH;
-    NotADirectory "not-a-directory" PATH;
-    IsADirectory "is-a-directory" PATH;
-    NotARegularFile "not-a-regular-file" PATH;
-    NameTooLong "name-too-long" PATH;
-    InvalidName "invalid-name" PATH;
-    TooManyLinks "too-many-links" PATH;
-    DanglingLink "dangling-link" PATH;
-    OtherFault "other-fault" helps("if the cause is temporary");
-    NoEntropy "no-entropy" never("until the system's random source works");
-    Injected "injected" never("until KRABKA_FORMAT_FAIL_AFTER is unset");
+    FileSystemDamaged "file-system-damaged" no_retry("until the file system is repaired");
+    FileTooLarge "file-too-large" no_retry("until larger files are allowed (ulimit -f)");
+    TooManyDirectories "too-many-directories" no_retry("until the parent has fewer subdirectories");
+    Unsupported "unsupported" no_retry("until another file system or platform is used");
+    NotPreopened "not-preopened" no_retry("until the runtime preopens the directory");
+    NotFound "not-found" BAD_PATH;
+    AlreadyExists "already-exists" BAD_PATH;
+    DirectoryNotEmpty "directory-not-empty" BAD_PATH;
+    NotADirectory "not-a-directory" BAD_PATH;
+    IsADirectory "is-a-directory" BAD_PATH;
+    NotARegularFile "not-a-regular-file" BAD_PATH;
+    NameTooLong "name-too-long" BAD_PATH;
+    InvalidName "invalid-name" BAD_PATH;
+    TooManyLinks "too-many-links" BAD_PATH;
+    DanglingLink "dangling-link" BAD_PATH;
+    OtherFault "other-fault" retry_helps("if the cause is temporary");
+    NoEntropy "no-entropy" no_retry("until the system's random source works");
+    Injected "injected" no_retry("until KRABKA_FORMAT_FAIL_AFTER is unset");
 
     // The sandbox
-    NoSandbox "no-sandbox" never("until you use another build or omit --sandbox");
+    NoSandbox "no-sandbox" no_retry("until you use another build or omit --sandbox");
     SandboxArguments "sandbox-arguments" VOTERS;
-    SandboxSetup "sandbox-setup" helps("if the cause is temporary");
-    SandboxTime "sandbox-time" helps("when the machine is less busy");
+    SandboxSetup "sandbox-setup" retry_helps("if the cause is temporary");
+    SandboxTime "sandbox-time" retry_helps("when the machine is less busy");
     SandboxLimit "sandbox-limit"
-        never("until you pass fewer paths or credentials, or omit --sandbox");
-    SandboxDefect "sandbox-defect" never("until this bug is fixed: please report it");
+        no_retry("until you pass fewer paths or credentials, or omit --sandbox");
+    SandboxDefect "sandbox-defect" no_retry("until this bug is fixed: please report it");
 
-    // What dump finds
+    // Findings of `dump`
     BatchLength "batch-length" Finding;
     TornBatch "torn-batch" Finding;
     TrailingBytes "trailing-bytes" Finding;
@@ -272,7 +275,7 @@ codes! {
     FilesNotRead "files-not-read" Finding;
     MoreFaults "more-faults" Finding;
 
-    // New codes go to the end: a caller may cast a code to its number.
+    // Notes on existing directories and cluster ids
     ClusterIdText "cluster-id-text" Note;
     VotersRecordMissing "voters-record-missing" Note;
     NotMigrated "not-migrated" Note;
@@ -286,8 +289,8 @@ codes! {
     TimeWithoutZone "time-without-zone" Note;
     TimeNotMilliseconds "time-not-milliseconds" Note;
     RecordConflict "record-conflict" Finding;
-    StateTooLarge "state-too-large" never("until you add --topic or more memory");
-    // What doctor finds
+    StateTooLarge "state-too-large" no_retry("until you add --topic or more memory");
+    // Findings of `doctor`
     StartNotChecked "start-not-checked" Note;
     NodeRunning "node-running" Note;
     ForeignName "foreign-name" Finding;
@@ -314,7 +317,7 @@ codes! {
     CutAtStart "cut-at-start" Finding;
     DamagedBatch "damaged-batch" Finding;
     WrongIndex "wrong-index" Finding;
-    // What quorum finds
+    // Findings of `quorum`
     FoundedSeparately "founded-separately" Finding;
     LogsConflict "logs-conflict" Finding;
     EmptyMajority "empty-majority" Finding;
@@ -327,28 +330,28 @@ codes! {
     TemporaryLogDirectory "temporary-log-directory" Note;
     ListenerNamesDiffer "listener-names-differ" Directory;
     LocalhostAmongHosts "localhost-among-hosts" Directory;
-    // What concerns other nodes
+    // Other nodes of the cluster
     BrokerWithoutDisk "broker-without-disk" Note;
     VotersChanged "voters-changed" Note;
     FoundingOver "founding-over" Note;
-    // What doctor finds on used disks
+    // Findings of `doctor` on used disks
     AbortedRecordsServed "aborted-records-served" Finding;
     CleanerDies "cleaner-dies" Finding;
     StrayDirectory "stray-directory" Note;
     ObserverLeftOut "observer-left-out" Note;
-    // What a WASI runtime cannot do
+    // Limits of WASI runtimes
     ModesNotSet "modes-not-set" Note;
-    // What depends on the release of Kafka
+    // Differences between Kafka versions
     NeedsLaterKafka "needs-later-kafka" Note;
     RefusalWaived "refusal-waived" Note;
-    // What the check of a configuration finds
+    // Findings of `check` in a configuration
     NotChecked "not-checked" Note;
     StartScript "start-script" USAGE;
     ComposeFile "compose-file" USAGE;
     UnknownKey "unknown-key" Note;
     RemovedKey "removed-key" Note;
     ValueRefused "value-refused" Note;
-    // What a release of Kafka refuses on a disk
+    // Stored data that a Kafka version refuses
     LevelNotSupported "level-not-supported" Finding;
     RecordNotSupported "record-not-supported" Finding;
     SettingRefused "setting-refused" Finding;
@@ -358,7 +361,7 @@ codes! {
     SourceBehind "source-behind" Directory;
     NodesUnaccounted "nodes-unaccounted" Directory;
     SurvivorsCanElect "survivors-can-elect" Directory;
-    RestoreUnsound "restore-unsound" helps("if the source does not change");
+    RestoreUnsound "restore-unsound" retry_helps("if the source does not change");
     ReplicasLost "replicas-lost" Note;
     UncleanElectionOff "unclean-election-off" Note;
     NotRestored "not-restored" Note;
@@ -386,7 +389,7 @@ codes! {
     VotersNotConfigured "voters-not-configured" Finding;
     VoterAddressesChanged "voter-addresses-changed" Finding;
     ReportUnusable "report-unusable" Finding;
-    // A restore with the survivors' answers
+    // A restore with the reports of the surviving nodes
     VotersBehind "voters-behind" Finding;
     RestoresDiffer "restores-differ" Finding;
     OtherPlan "other-plan" Directory;
@@ -394,7 +397,7 @@ codes! {
     ReplicasNotCompared "replicas-not-compared" Note;
     TopicKept "topic-kept" Note;
     TopicNotKept "topic-not-kept" Note;
-    // The broker that a directory is for
+    // The target broker: Kafka or krabka
     SeedLost "seed-lost" Finding;
     FormattedFor "formatted-for" Note;
     StableInLaterKrabka "stable-in-later-krabka" Note;
@@ -422,7 +425,7 @@ codes! {
     // The start script of an image
     StartScriptVaries "start-script-varies" Note;
     VariableNotRead "variable-not-read" Note;
-    // The keys of one node
+    // The configuration keys of one node
     ScramBetweenVoters "scram-between-voters" USAGE;
     SystemProperty "system-property" USAGE;
     SystemPropertyNotSeen "system-property-not-seen" Note;
@@ -432,9 +435,9 @@ codes! {
     NodeNotReplaced "node-not-replaced" Directory;
     // The `VOLUME` of an image
     VolumeHidden "volume-hidden" Directory;
-    // What a container is asked, and what formats it
+    // Container probes
     ProbeFails "probe-fails" Directory;
-    // What the search for records finds
+    // Misplaced records
     RecordsElsewhere "records-elsewhere" Finding;
     LogDirectoryBelow "log-directory-below" Finding;
     NotSearched "not-searched" Finding;
@@ -472,7 +475,7 @@ codes! {
     HeapAboveLimit "heap-above-limit" Note;
     PortTaken "port-taken" Directory;
     NeverHealthy "never-healthy" Note;
-    // What the log of a node shows
+    // Causes in a node's application log
     NoCauseInLog "no-cause-in-log" Finding;
     ControllerUnreachable "controller-unreachable" Finding;
     NoLeader "no-leader" Finding;
@@ -507,44 +510,44 @@ impl Code {
         Self::ALL.iter().copied().find(|code| code.name() == name)
     }
 
-    /// Returns the code that a format's `--ignore` names. A refusal cannot be ignored.
+    /// Parses a value of a format's `--ignore`. Only notes and findings can be ignored.
     #[doc(hidden)]
     pub fn of_format_note(name: &str) -> Option<Self> {
-        Self::from_name(name).filter(|code| matches!(code.meaning(), Note | Finding))
+        Self::from_name(name).filter(|code| matches!(code.category(), Note | Finding))
     }
 
     /// Returns the exit code of a run that ends for this cause: [`ExitCode::Success`]
     /// for a note, and [`ExitCode::Directory`] for a finding of `dump`.
     pub const fn exit_code(self) -> ExitCode {
-        match self.meaning() {
+        match self.category() {
             Note => ExitCode::Success,
             Usage(exit_code) => exit_code,
             Directory | Finding => ExitCode::Directory,
-            Meaning::Failure(_) => ExitCode::Write,
+            Category::Failure(_) => ExitCode::Write,
         }
     }
 
     /// Returns the advice on whether to run the same command again after this error. `None` for
     /// a note and for a finding of `dump`.
     pub const fn retry(self) -> Option<Retry> {
-        match self.meaning() {
+        match self.category() {
             Note | Finding => None,
             Usage(_) => Some(Retry::Never("until the command is corrected")),
             Directory => Some(Retry::Never(
                 "until the command or the log directories are changed",
             )),
-            Meaning::Failure(retry) => Some(retry),
+            Category::Failure(retry) => Some(retry),
         }
     }
 
     /// Returns whether this is the code of a note, after which the run continues.
     pub const fn is_note(self) -> bool {
-        matches!(self.meaning(), Note)
+        matches!(self.category(), Note)
     }
 
     /// Returns whether this is the code of a refusal. The run then ends before it changes anything.
     pub const fn is_refusal(self) -> bool {
-        matches!(self.meaning(), Usage(_) | Directory)
+        matches!(self.category(), Usage(_) | Directory)
     }
 }
 

@@ -9,14 +9,14 @@ use super::Code;
 use crate::filesystem::{ErrorKind, Fault, Operation};
 use crate::format::FormatError;
 use crate::ids::EntropyError;
-use crate::log_directories::{StepError, SurveyError, overtaken};
+use crate::log_directories::{StepError, SurveyError, classify_concurrent_change};
 
-fn retry_of(code: Code) -> String {
+fn retry_advice(code: Code) -> String {
     code.retry().expect("the error ends a run").to_string()
 }
 
 #[test]
-fn gives_each_code_a_name_of_its_own() {
+fn code_names_are_unique_and_round_trip() {
     let names: BTreeSet<&str> = Code::ALL.iter().map(|code| code.name()).collect();
     assert_eq!(names.len(), Code::ALL.len());
     for code in Code::ALL {
@@ -26,9 +26,9 @@ fn gives_each_code_a_name_of_its_own() {
 }
 
 /// Returns the lines that are printed for a failed step: the cause, then the advice on a retry.
-fn lines(operation: Operation, path: &str, kind: ErrorKind) -> String {
-    let error = overtaken(StepError::File(Fault::new(operation, kind).at(path)));
-    format!("{error}\n{}", retry_of(error.code()))
+fn printed_lines(operation: Operation, path: &str, kind: ErrorKind) -> String {
+    let error = classify_concurrent_change(StepError::File(Fault::new(operation, kind).at(path)));
+    format!("{error}\n{}", retry_advice(error.code()))
 }
 
 /// Some of the errors that can stop a step, each with its two lines.
@@ -124,7 +124,10 @@ const FAULTS: [(Operation, &str, ErrorKind, &str, &str); 12] = [
 #[test]
 fn each_fault_says_what_happened_and_what_to_do() {
     for (operation, path, kind, cause, retry) in FAULTS {
-        assert_eq!(lines(operation, path, kind), format!("{cause}\n{retry}"));
+        assert_eq!(
+            printed_lines(operation, path, kind),
+            format!("{cause}\n{retry}")
+        );
     }
 }
 
@@ -155,7 +158,7 @@ fn distinguishes_a_concurrent_change_from_a_fault() {
     ] {
         let cause = format!("cannot {operation} /a/d: {kind}");
         assert_eq!(
-            lines(operation, "/a/d", kind),
+            printed_lines(operation, "/a/d", kind),
             format!(
                 "{cause}. Another process changed the log directories during this run.\nA retry \
                  can help when the other process has exited."
@@ -198,6 +201,6 @@ fn gives_advice_on_causes_other_than_the_disk() {
             "A retry cannot help until the command is corrected.",
         ),
     ] {
-        assert_eq!(retry_of(error.code()), retry, "{error}");
+        assert_eq!(retry_advice(error.code()), retry, "{error}");
     }
 }

@@ -1,4 +1,4 @@
-//! Whether the bootstrap files of a directory are there, sound, and let the node vote.
+//! Checks that the bootstrap files of a directory exist, are valid, and let the node vote.
 
 use alloc::format;
 use alloc::string::String;
@@ -39,53 +39,56 @@ problems! {
         "{file} is missing, so the cluster would start with no users and default features";
 }
 
-/// Judges the files that were looked at, for a node whose roles are not known.
+/// Checks the bootstrap files that were read, for a node whose `process.roles` are unknown.
 pub fn judge(directory: &DirectoryFacts) -> Vec<Finding> {
     let mut findings = files(directory);
     findings.extend(voters_record(directory, Note));
     findings
 }
 
-/// Judges what does not depend on the roles.
+/// Runs the checks that do not depend on the node's roles.
 pub fn files(directory: &DirectoryFacts) -> Vec<Finding> {
-    let (path, files) = (&directory.path, &directory.bootstrap);
+    let path = &directory.path;
+    let files = &directory.bootstrap;
     let checkpoint = join(METADATA_PARTITION, ZERO_CHECKPOINT);
-    // No node needs the manifest, and the comparison has a note for one that is too large.
+    // No node needs the manifest. If it is too large, the comparison of the files reports that.
     let manifest = files.manifest.as_ref().err();
     let mut findings = Vec::new();
-    for (name, why) in [
+    for (name, reason) in [
         (METADATA_PARTITION, files.log.as_ref().err()),
         (&checkpoint, files.zero_checkpoint.as_ref().err()),
         (BOOTSTRAP_RECORDS, files.krabkas.as_ref().err()),
         (BOOTSTRAP_CHECKPOINT, files.kafkas.as_ref().err()),
         (
             BOOTSTRAP_MANIFEST,
-            manifest.filter(|why| **why != Unread::TooLarge),
+            manifest.filter(|reason| **reason != Unread::TooLarge),
         ),
     ] {
-        findings.extend(why.and_then(|why| unread(&join(path, name), why)));
+        findings.extend(reason.and_then(|reason| unread_file_finding(&join(path, name), reason)));
     }
-    let lacking = |problem| {
+    let missing_file_finding = |problem| {
         Degraded
             .within(path, problem)
             .with(replace_bootstrap_files())
     };
     if files.log == Ok(MetadataLog::Empty) && directory.broker_data.is_some() {
-        // New bootstrap files would found an empty cluster beside the partitions.
+        // Do not advise new bootstrap files: they would start an empty cluster beside the
+        // partitions.
         findings.push(
             Degraded
                 .within(path, log_emptied(METADATA_PARTITION))
                 .with(ask_doctor()),
         );
     } else {
-        findings.extend(missing(files).map(lacking));
+        findings.extend(missing(files).map(missing_file_finding));
     }
-    findings.extend(other_voter(directory).map(|problem| Degraded.within(path, problem)));
+    findings
+        .extend(check_voter_directory_id(directory).map(|problem| Degraded.within(path, problem)));
     findings
 }
 
-/// Judges the checkpoint that earlier releases wrote for `--no-initial-controllers`. What it means
-/// depends on whether the node is a controller.
+/// Reports a zero checkpoint without a `VotersRecord`, as earlier releases wrote for
+/// `--no-initial-controllers`. The caller passes the consequence, since only a controller fails.
 pub fn voters_record(directory: &DirectoryFacts, consequence: Consequence) -> Option<Finding> {
     let file = directory.bootstrap.zero_checkpoint.as_ref().ok()?;
     let is_incomplete = file.kraft_version.is_some() && file.voters.is_none();
@@ -97,8 +100,8 @@ pub fn voters_record(directory: &DirectoryFacts, consequence: Consequence) -> Op
     })
 }
 
-fn unread(path: &str, why: &Unread) -> Option<Finding> {
-    Some(match why {
+fn unread_file_finding(path: &str, reason: &Unread) -> Option<Finding> {
+    Some(match reason {
         Unread::NotLookedAt | Unread::Missing => return None,
         Unread::TooLarge => Note.at(path, bootstrap_too_large()),
         Unread::Unreadable(fault) => Finding::unread(&fault.clone().at(path)),
@@ -109,9 +112,9 @@ fn unread(path: &str, why: &Unread) -> Option<Finding> {
     })
 }
 
-/// Names a file that the first start needs, if another file shows that it was written.
+/// Reports a missing file that the first start needs, if the other files show that it was written.
 pub fn missing(files: &Bootstrap) -> Option<Problem> {
-    let has_manifest = files.lists_manifest || files.manifest.is_ok();
+    let has_manifest = files.has_unread_manifest || files.manifest.is_ok();
     Some(match (&files.log, &files.krabkas) {
         (Ok(MetadataLog::Written), _) => return None,
         (Ok(MetadataLog::Empty), _) => zero_checkpoint_missing(METADATA_PARTITION, ZERO_CHECKPOINT),
@@ -125,23 +128,24 @@ pub fn missing(files: &Bootstrap) -> Option<Problem> {
     })
 }
 
-/// Compares the directory id with that of this node among the first voters. After the first start
-/// of a node, the voters may have changed.
-fn other_voter(directory: &DirectoryFacts) -> Option<Problem> {
+/// Compares the directory id with this node's entry in the initial voters. The check applies only
+/// before the first start, since the voters may change afterwards.
+fn check_voter_directory_id(directory: &DirectoryFacts) -> Option<Problem> {
     let properties = directory.properties()?;
-    let (node_id, own) = (properties.node_id(), directory.directory_id());
+    let node_id = properties.node_id();
+    let stored = directory.directory_id();
     let mut voters = directory.bootstrap.first_voters()?.iter();
     let expected = voters.find(|voter| voter.node_id == node_id)?.directory_id;
-    (own != Some(expected))
-        .then(|| not_a_first_voter(&found(own), ZERO_CHECKPOINT, expected, node_id))
+    (stored != Some(expected))
+        .then(|| not_a_first_voter(&found(stored), ZERO_CHECKPOINT, expected, node_id))
 }
 
-/// Names the directory id that a `meta.properties` has.
+/// Describes the directory id of a `meta.properties` for a message.
 pub fn found(id: Option<Uuid>) -> String {
     id.map_or("no directory id".into(), |id| format!("directory id {id}"))
 }
 
-/// This is safe whether or not a node has run.
+/// Returns the advice to replace the bootstrap files, which is safe even if the node has run.
 pub fn replace_bootstrap_files() -> Remedy {
     Remedy::say(
         "To replace the bootstrap files, format a new directory with krabka-format, with the same \

@@ -1,5 +1,5 @@
-//! The files with which a metadata log begins. They have only the records that the formatter wrote,
-//! not the later changes.
+//! Reads the bootstrap files of a log directory. They show what the formatter wrote, but none of
+//! the cluster's later changes.
 
 use alloc::vec::Vec;
 
@@ -24,26 +24,27 @@ const MAX_ENTRIES: usize = 32;
 /// The maximum size of files that are compared. All of them are in memory at once.
 const MAX_COMPARED_BYTES: usize = 16 << 20;
 
-/// How much of a directory is read.
+/// The amount of a directory to read. Each level includes the previous ones.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Depth {
     /// The names of the entries, `meta.properties`, and the zero checkpoint.
     Names,
-    /// Also the first records that a node reads.
+    /// Also the bootstrap records that a node reads.
     Seed,
-    /// Also their copies, for a comparison.
+    /// Also the manifest and the raw bytes, so that the files can be compared with each other.
     Copies,
 }
 
 /// The reason why the content of a file is not known.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Unread {
+    /// No read was attempted, for example because the [`Depth`] excludes the file.
     NotLookedAt,
     Missing,
     TooLarge,
     Unreadable(Fault),
     Damaged,
-    /// The content may be sound, but no formatter wrote it.
+    /// The content may be valid, but no formatter wrote it.
     Unusual,
 }
 
@@ -67,7 +68,7 @@ impl From<SnapshotError> for Unread {
     }
 }
 
-/// The entries in the directory of the metadata log.
+/// The state of `__cluster_metadata-0`, as its file names show.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum MetadataLog {
     Empty,
@@ -77,14 +78,14 @@ pub enum MetadataLog {
     Written,
 }
 
-/// A file of first records. Records that a formatter never seeds are left out.
+/// The content of one bootstrap file. Record types that a formatter never writes are omitted.
 #[derive(Debug, Default)]
-pub struct FirstRecords {
+pub struct BootstrapFile {
     pub records: Vec<MetadataRecord>,
     pub kraft_version: Option<i16>,
     /// The voters in ascending order of their node ids, if they have a record.
     pub voters: Option<Vec<Voter>>,
-    /// The file itself, if it is to be compared, and small enough for that.
+    /// The raw bytes, if the files are to be compared and this one is small enough.
     pub bytes: Option<Vec<u8>>,
 }
 
@@ -92,99 +93,88 @@ pub struct FirstRecords {
 #[derive(Debug)]
 pub struct Bootstrap {
     pub log: Result<MetadataLog, Unread>,
-    pub zero_checkpoint: Result<FirstRecords, Unread>,
+    pub zero_checkpoint: Result<BootstrapFile, Unread>,
     /// `bootstrap.records.bin`.
-    pub krabkas: Result<FirstRecords, Unread>,
+    pub krabkas: Result<BootstrapFile, Unread>,
     /// `bootstrap.checkpoint`.
-    pub kafkas: Result<FirstRecords, Unread>,
+    pub kafkas: Result<BootstrapFile, Unread>,
     pub manifest: Result<ManifestFile, Unread>,
-    /// True if the directory lists the manifest, which was not looked at.
-    pub(crate) lists_manifest: bool,
-    /// True if the directory of the metadata log was listed whole, and has no snapshot.
+    /// True if the manifest exists, but was not read.
+    pub(crate) has_unread_manifest: bool,
+    /// True if the complete listing of `__cluster_metadata-0` has no snapshot.
     has_no_snapshot: bool,
     /// True if a node has started on the metadata log, but has never received a record.
     pub(crate) has_empty_log: bool,
 }
 
 impl Bootstrap {
-    pub(super) const NOT_LOOKED_AT: Self = Self {
+    pub(super) const NOT_READ: Self = Self {
         log: Err(Unread::NotLookedAt),
         zero_checkpoint: Err(Unread::NotLookedAt),
         krabkas: Err(Unread::NotLookedAt),
         kafkas: Err(Unread::NotLookedAt),
         manifest: Err(Unread::NotLookedAt),
-        lists_manifest: false,
+        has_unread_manifest: false,
         has_no_snapshot: false,
         has_empty_log: false,
     };
 
     pub(super) fn read(directory: &dyn Directory, depth: Depth) -> Self {
-        let read = |directory: &dyn Directory, name| {
-            let bytes = directory.read(name, MAX_BYTES)?;
-            let mut file = FirstRecords::default();
-            match name {
-                BOOTSTRAP_RECORDS => file.records = seeded_records(&bytes)?,
-                _ if depth == Depth::Names => file.add(Snapshot::decode_control(&bytes)?),
-                _ => file.add(Snapshot::decode_seeded(&bytes)?),
-            }
-            file.bytes =
-                (depth == Depth::Copies && bytes.len() <= MAX_COMPARED_BYTES).then_some(bytes);
-            Ok(file)
-        };
-        let mut found = Self::NOT_LOOKED_AT;
+        let mut bootstrap = Self::NOT_READ;
         let partition = directory.open_directory(METADATA_PARTITION);
         let entries = partition.and_then(|partition| {
-            found.zero_checkpoint = read(partition.as_ref(), ZERO_CHECKPOINT);
+            bootstrap.zero_checkpoint =
+                BootstrapFile::read(partition.as_ref(), ZERO_CHECKPOINT, depth);
             let entries = partition.list(MAX_ENTRIES)?;
-            found.has_empty_log = is_empty_log(partition.as_ref(), &entries);
+            bootstrap.has_empty_log = is_empty_log(partition.as_ref(), &entries);
             Ok(entries)
         });
-        found.has_no_snapshot = entries.as_ref().is_ok_and(|entries| {
+        bootstrap.has_no_snapshot = entries.as_ref().is_ok_and(|entries| {
             let is_snapshot = |entry: &Entry| entry.name.ends_with(".checkpoint");
             entries.len() < MAX_ENTRIES && !entries.iter().any(is_snapshot)
         });
-        found.log = entries.map(metadata_log).map_err(Unread::from);
+        bootstrap.log = entries.map(classify_metadata_log).map_err(Unread::from);
         if depth >= Depth::Seed {
-            found.krabkas = read(directory, BOOTSTRAP_RECORDS);
-            found.kafkas = read(directory, BOOTSTRAP_CHECKPOINT);
+            bootstrap.krabkas = BootstrapFile::read(directory, BOOTSTRAP_RECORDS, depth);
+            bootstrap.kafkas = BootstrapFile::read(directory, BOOTSTRAP_CHECKPOINT, depth);
         }
         if depth >= Depth::Copies {
             let bytes = directory.read(BOOTSTRAP_MANIFEST, MAX_COMPARED_BYTES);
-            found.manifest = bytes
+            bootstrap.manifest = bytes
                 .map_err(Unread::from)
                 .and_then(|bytes| ManifestFile::parse(&bytes).map_err(|_| Unread::Damaged));
         }
-        found
+        bootstrap
     }
 
     /// Frees the memory of the records, and keeps what [`Depth::Names`] has.
     pub fn forget_records(&mut self) {
-        let read = core::mem::replace(self, Self::NOT_LOOKED_AT);
+        let read = core::mem::replace(self, Self::NOT_READ);
         self.log = read.log;
         self.has_no_snapshot = read.has_no_snapshot;
         self.has_empty_log = read.has_empty_log;
-        self.zero_checkpoint = read.zero_checkpoint.map(|file| FirstRecords {
+        self.zero_checkpoint = read.zero_checkpoint.map(|file| BootstrapFile {
             records: Vec::new(),
             bytes: None,
             ..file
         });
     }
 
-    /// Returns the first records: those of the layout's own file, or else those of the zero
-    /// checkpoint, as Kafka 4.4 writes it.
+    /// Returns the bootstrap records from the layout's own file or, failing that, from the zero
+    /// checkpoint, where Kafka 4.4 writes them.
     pub fn records(&self) -> Result<&[MetadataRecord], &Unread> {
         for file in [&self.krabkas, &self.kafkas, &self.zero_checkpoint] {
             match file {
                 Ok(file) if !file.records.is_empty() => return Ok(&file.records),
                 Ok(_) | Err(Unread::Missing | Unread::NotLookedAt) => {}
-                Err(why) => return Err(why),
+                Err(reason) => return Err(reason),
             }
         }
         Err(&Unread::Missing)
     }
 
-    /// Returns whether the format is known to have recorded no voters, even if a node has run since.
-    /// Kafka deletes the zero checkpoint only once it has a later snapshot.
+    /// Returns whether the format is known to have recorded no voters, even if a node has run
+    /// since. Kafka deletes the zero checkpoint only once it has a later snapshot.
     pub fn lacks_voters(&self) -> bool {
         match (&self.log, &self.zero_checkpoint) {
             (_, Ok(file)) => file.voters.as_ref().is_none_or(Vec::is_empty),
@@ -193,7 +183,7 @@ impl Bootstrap {
         }
     }
 
-    /// Returns the first voters, if no node has written to the metadata log yet.
+    /// Returns the initial voters, or `None` if a node may have written to the metadata log.
     pub(crate) fn first_voters(&self) -> Option<&[Voter]> {
         match (&self.log, &self.zero_checkpoint) {
             (Err(Unread::Missing), _) => Some(&[]),
@@ -202,7 +192,7 @@ impl Bootstrap {
         }
     }
 
-    /// Returns the first voters, also if a node has started but never had a leader.
+    /// Returns the initial voters as long as the log has no record, even if the node has started.
     pub fn voters_before_first_record(&self) -> Option<&[Voter]> {
         match &self.zero_checkpoint {
             Ok(file) if self.has_empty_log => Some(file.voters.as_deref().unwrap_or(&[])),
@@ -214,19 +204,19 @@ impl Bootstrap {
 /// Returns whether a metadata log has only an empty first segment, and no later snapshot.
 fn is_empty_log(partition: &dyn Directory, entries: &[Entry]) -> bool {
     const FIRST_SEGMENT: &str = "00000000000000000000.log";
-    let mut with_records = entries
+    let mut log_files = entries
         .iter()
         .map(|entry| entry.name.as_str())
         .filter(|name| is_snapshot_or_segment(name) && *name != ZERO_CHECKPOINT);
     entries.len() < MAX_ENTRIES
-        && with_records.next() == Some(FIRST_SEGMENT)
-        && with_records.next().is_none()
+        && log_files.next() == Some(FIRST_SEGMENT)
+        && log_files.next().is_none()
         && partition
             .open_file(FIRST_SEGMENT)
             .is_ok_and(|file| file.size() == 0)
 }
 
-fn metadata_log(mut entries: Vec<Entry>) -> MetadataLog {
+fn classify_metadata_log(mut entries: Vec<Entry>) -> MetadataLog {
     entries.retain(|entry| !is_unfinished_zero_checkpoint(&entry.name));
     match entries.as_slice() {
         [] => MetadataLog::Empty,
@@ -237,7 +227,7 @@ fn metadata_log(mut entries: Vec<Entry>) -> MetadataLog {
 
 /// Decodes `bootstrap.records.bin`, but leaves out the records that a formatter never seeds. A
 /// formatter always writes the level of `metadata.version`.
-fn seeded_records(bytes: &[u8]) -> Result<Vec<MetadataRecord>, Unread> {
+fn decode_krabka_records(bytes: &[u8]) -> Result<Vec<MetadataRecord>, Unread> {
     let mut seeded = Vec::new();
     let payloads = read_payloads(bytes, |payload| {
         seeded.extend(record::decode_if_seeded(payload)?);
@@ -257,21 +247,37 @@ fn seeded_records(bytes: &[u8]) -> Result<Vec<MetadataRecord>, Unread> {
     }
 }
 
-impl FirstRecords {
-    fn add(&mut self, snapshot: Snapshot) {
+impl BootstrapFile {
+    fn read(directory: &dyn Directory, name: &str, depth: Depth) -> Result<Self, Unread> {
+        let bytes = directory.read(name, MAX_BYTES)?;
+        let mut file = Self::default();
+        match name {
+            BOOTSTRAP_RECORDS => file.records = decode_krabka_records(&bytes)?,
+            _ if depth == Depth::Names => file.add_snapshot(Snapshot::decode_control(&bytes)?),
+            _ => file.add_snapshot(Snapshot::decode_seeded(&bytes)?),
+        }
+        file.bytes = (depth == Depth::Copies && bytes.len() <= MAX_COMPARED_BYTES).then_some(bytes);
+        Ok(file)
+    }
+
+    fn add_snapshot(&mut self, snapshot: Snapshot) {
         for batch in &snapshot.batches {
-            if let SnapshotRecords::Control(all) = &batch.records {
-                all.iter().cloned().for_each(|one| self.control(one));
+            if let SnapshotRecords::Control(records) = &batch.records {
+                records
+                    .iter()
+                    .cloned()
+                    .for_each(|record| self.add_control_record(record));
             }
         }
         self.records = snapshot.into_metadata_records().collect();
     }
 
-    fn control(&mut self, record: ControlRecord) {
+    fn add_control_record(&mut self, record: ControlRecord) {
         match record {
             ControlRecord::KRaftVersion { level } => self.kraft_version = Some(level),
             ControlRecord::KRaftVoters { voters } => {
-                let mut voters: Vec<Voter> = voters.into_iter().filter_map(voter).collect();
+                let mut voters: Vec<Voter> =
+                    voters.into_iter().filter_map(voter_from_record).collect();
                 voters.sort_by_key(|voter| voter.node_id);
                 self.voters = Some(voters);
             }
@@ -281,7 +287,7 @@ impl FirstRecords {
 }
 
 /// Converts the record of a voter. A formatter records one endpoint for each voter.
-fn voter(record: VoterRecord) -> Option<Voter> {
+fn voter_from_record(record: VoterRecord) -> Option<Voter> {
     let endpoint = record.endpoints.into_iter().next()?;
     Some(Voter {
         node_id: record.voter_id,
@@ -309,7 +315,7 @@ mod tests {
             })
         };
         let read = |records: &[MetadataRecord], more: &[u8]| {
-            seeded_records(&[&records_file(records).unwrap(), more].concat())
+            decode_krabka_records(&[&records_file(records).unwrap(), more].concat())
         };
         let version = [level("metadata.version")];
         // krabka has the variant 15, but a formatter does not seed it.

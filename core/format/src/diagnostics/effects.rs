@@ -1,4 +1,5 @@
-//! The endings that several problems share. Each keeps the code of its cause.
+//! Adapts a [`Problem`] to its context: appends the effect on the node, or sets the line that Kafka
+//! logs for it. The problem's code never changes.
 
 use alloc::format;
 
@@ -6,45 +7,48 @@ use super::parser_exception::ParserException;
 use super::problem::Problem;
 use crate::shown::Shown;
 
-/// The line with which Kafka gives up a log directory.
-const STOPS_SERVING: &str = "Stopping serving replicas in dir";
+/// The line that Kafka logs when it takes a log directory offline.
+const OFFLINE_LOG_LINE: &str = "Stopping serving replicas in dir";
 
-/// What a node does without one of its log directories.
+/// The role of a log directory that goes offline, which decides whether the node keeps running.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Offline {
+    /// It holds the metadata log, so the node stops.
     MetadataLog,
+    /// No other directory can hold partitions, so the node stops.
     OnlyDirectory,
+    /// The node keeps running on its other directories.
     OneOfSeveral,
 }
 
 impl Problem {
-    fn followed_by(mut self, ending: &str) -> Self {
-        self.text.push_str(ending);
+    fn append(mut self, suffix: &str) -> Self {
+        self.text.push_str(suffix);
         self
     }
 
-    /// Begins the text with another path than that of the finding.
+    /// Prefixes the text with a path, if the finding itself is about a different path.
     #[must_use]
     pub fn of_path(mut self, path: &str) -> Self {
         self.text = format!("{} {}", Shown(path), self.text);
         self
     }
 
-    /// Takes the line with which Kafka's parser refuses the file.
+    /// Sets the log line to that of the exception with which Kafka refuses the file.
     #[must_use]
-    pub fn refused_with(mut self, refusal: ParserException) -> Self {
-        self.log_line = refusal.line.map(Into::into);
+    pub fn refused_with(mut self, exception: ParserException) -> Self {
+        self.log_line = exception.line.map(Into::into);
         self
     }
 
-    /// Takes the path for the line: Kafka names the file, but in words that depend on the call.
+    /// Uses the path as the log line. Kafka logs the path, but the words around it vary.
     #[must_use]
     pub fn logged_with_path(mut self, path: &str) -> Self {
         self.log_line = Some(format!("{}", Shown(path)));
         self
     }
 
-    /// Leaves the line out, since the node is not Kafka, or does not come as far.
+    /// Clears the log line, for a node that is not Kafka or that never reaches this problem.
     #[must_use]
     pub fn not_logged(mut self) -> Self {
         self.log_line = None;
@@ -60,31 +64,31 @@ impl Problem {
 
     #[must_use]
     pub fn stopping_the_node(self) -> Self {
-        self.followed_by(", so the node stops")
+        self.append(", so the node stops")
     }
 
     #[must_use]
     pub fn taking_offline(mut self, directory: &str, offline: Offline) -> Self {
-        let then = match offline {
+        let effect = match offline {
             Offline::MetadataLog => "and stops, since it has the metadata log",
             Offline::OnlyDirectory => "and stops, since no other can hold partitions",
             Offline::OneOfSeveral => "and serves none of its partitions",
         };
         let directory = Shown(directory);
-        self.log_line.get_or_insert_with(|| STOPS_SERVING.into());
-        self.followed_by(&format!(
-            ". Kafka takes the log directory {directory} offline, {then}"
+        self.log_line.get_or_insert_with(|| OFFLINE_LOG_LINE.into());
+        self.append(&format!(
+            ". Kafka takes the log directory {directory} offline, {effect}"
         ))
     }
 
     pub(crate) fn once_online(self) -> Self {
         self.not_logged()
-            .followed_by(". This applies once the directory is online again")
+            .append(". This applies once the directory is online again")
     }
 
     #[must_use]
     pub fn with_replicas_in_sync(self) -> Self {
-        self.followed_by(
+        self.append(
             ". The other replicas were not inspected. If this one becomes the leader, they drop \
              the records that it lacks",
         )
@@ -92,30 +96,28 @@ impl Problem {
 
     #[must_use]
     pub fn without_replicas_in_sync(self) -> Self {
-        self.followed_by(". No other replica is in sync")
+        self.append(". No other replica is in sync")
     }
 
     #[must_use]
     pub fn fetched_from_the_leader(self) -> Self {
-        self.followed_by(
-            ". The node fetches them again from the leader, if another controller has them",
-        )
+        self.append(". The node fetches them again from the leader, if another controller has them")
     }
 
     #[must_use]
     pub fn going_on_without_them(self) -> Self {
-        self.followed_by(". The node continues without them")
+        self.append(". The node continues without them")
     }
 
     #[must_use]
     pub fn unless_others_lead(self) -> Self {
-        self.followed_by(
+        self.append(
             ". It stops or never serves, unless other controllers have a leader or its configuration \
              has controller.quorum.voters",
         )
     }
 
-    /// Takes the line of a start that finds no `meta.properties`.
+    /// Sets the log line to that of a start that finds no `meta.properties`.
     #[must_use]
     pub fn found_unformatted(mut self) -> Self {
         self.log_line = Some("meta.properties".into());

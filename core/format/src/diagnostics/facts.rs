@@ -1,4 +1,5 @@
-//! What the names and bootstrap files in the log directories of a node show. No log is replayed.
+//! Collects the input of the diagnostic rules from the file names and the bootstrap files in a
+//! node's log directories. No log is replayed.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -9,7 +10,9 @@ use crate::ids::Uuid;
 use crate::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, Layout, METADATA_PARTITION,
 };
-use crate::log_directories::{BrokerData, MOST_ENTRIES, PathSource, State, Survey, state_of};
+use crate::log_directories::{
+    BrokerData, MAX_SURVEYED_ENTRIES, PathSource, State, Survey, read_state,
+};
 use crate::meta_properties::{FILE_NAME, MetaProperties};
 
 /// The log directories of one node.
@@ -19,7 +22,7 @@ pub struct NodeFacts {
     pub broker: Layout,
     /// The directories, the metadata log directory first.
     pub directories: Vec<DirectoryFacts>,
-    /// Where the user has named the directories.
+    /// The input that lists the directories: flags, or a configuration.
     pub path_source: PathSource,
 }
 
@@ -32,16 +35,16 @@ pub struct DirectoryFacts {
     pub(crate) in_use: Option<Holder>,
     /// The layout, if there is a file that only one layout has.
     pub layout: Option<Layout>,
-    /// What a broker has left besides the metadata log, if the directory is formatted or about to be.
+    /// A broker's files other than the metadata log, if the directory is formatted or about to be.
     pub broker_data: Option<BrokerData>,
-    /// True if the directory was seen to hold nothing but the files of a formatter.
+    /// True if the directory is known to hold nothing but the files of a formatter.
     is_unused: bool,
     pub bootstrap: Bootstrap,
 }
 
 impl NodeFacts {
-    /// Looks into the formatted directories of a survey. `depth` is for the metadata log directory:
-    /// no node reads the bootstrap files of another one.
+    /// Inspects the directories of a survey. `depth` applies to the metadata log directory only,
+    /// since no node reads the bootstrap files of the others.
     pub fn observe(survey: &Survey, depth: Depth) -> Self {
         let directories = survey
             .directories
@@ -69,24 +72,25 @@ impl NodeFacts {
         }
     }
 
-    /// Takes directories for those of krabka if one has krabka's files, and else for Kafka's.
+    /// Creates the facts of a node, and infers its broker from the files.
     pub fn of(directories: Vec<DirectoryFacts>) -> Self {
         Self::for_broker(directories, None)
     }
 
-    /// Returns the broker that [`of`](Self::of) takes directories for.
+    /// Infers the broker: krabka if any directory has krabka's files, and otherwise Kafka.
     pub fn broker_of(directories: &[DirectoryFacts]) -> Layout {
         let mut layouts = directories.iter().filter_map(|directory| directory.layout);
         let found = layouts.find(|layout| *layout == Layout::Krabka);
         found.unwrap_or(Layout::Kafka)
     }
 
-    /// Does what [`of`](Self::of) does, unless the user has named the broker.
+    /// Creates the facts of a node that runs the `named` broker. Without one, the broker is
+    /// inferred.
     pub fn for_broker(mut directories: Vec<DirectoryFacts>, named: Option<Layout>) -> Self {
         let broker = named.unwrap_or_else(|| Self::broker_of(&directories));
         if broker == Layout::Krabka {
             for directory in &mut directories {
-                directory.state.hold_to_krabka(&directory.path);
+                directory.state.validate_for_krabka(&directory.path);
             }
         }
         Self {
@@ -103,14 +107,14 @@ impl NodeFacts {
             .filter_map(|directory| Some((directory.path.as_str(), directory.properties()?)))
     }
 
-    /// Returns whether every directory was seen to hold nothing but the files of a formatter. Only
-    /// then may advice say to empty one.
+    /// Returns whether every directory is known to hold nothing but the files of a formatter. Only
+    /// then is it safe to advise emptying one.
     pub(crate) fn is_unused(&self) -> bool {
         self.directories.iter().all(|directory| directory.is_unused)
     }
 
     /// Returns whether the node has started, but has neither a metadata record nor a partition.
-    pub(crate) fn has_only_failed_to_start(&self) -> bool {
+    pub(crate) fn has_started_without_data(&self) -> bool {
         let metadata = self.directories.first();
         let lacks_partitions = |directory: &DirectoryFacts| {
             let data = directory.broker_data.as_ref();
@@ -123,10 +127,10 @@ impl NodeFacts {
 }
 
 fn list_broker_data(directory: &dyn Directory) -> Option<BrokerData> {
-    let mut entries = directory.list(MOST_ENTRIES).ok()?;
-    let is_truncated = entries.len() >= MOST_ENTRIES;
+    let mut entries = directory.list(MAX_SURVEYED_ENTRIES).ok()?;
+    let is_truncated = entries.len() >= MAX_SURVEYED_ENTRIES;
     entries.retain(|entry| entry.name != METADATA_PARTITION);
-    BrokerData::among(&entries, is_truncated)
+    BrokerData::from_entries(&entries, is_truncated)
 }
 
 impl DirectoryFacts {
@@ -135,12 +139,14 @@ impl DirectoryFacts {
         Self::new(path, State::Absent, None, Depth::Names)
     }
 
-    /// Looks into a directory that is not part of a survey.
+    /// Inspects a directory that is not part of a survey.
     pub fn observe(path: &str, handle: &dyn Directory, depth: Depth) -> Self {
-        let state = state_of(path, handle, Layout::Kafka).unwrap_or_else(State::Unreadable);
+        let state = read_state(path, handle, Layout::Kafka).unwrap_or_else(State::Unreadable);
         Self::new(path, state, Some(handle), depth)
     }
 
+    /// Creates the facts of a directory. Its files are read only if it is formatted and has a
+    /// handle.
     pub fn new(path: &str, state: State, handle: Option<&dyn Directory>, depth: Depth) -> Self {
         let mut facts = Self {
             path: path.into(),
@@ -149,18 +155,18 @@ impl DirectoryFacts {
             in_use: None,
             layout: None,
             broker_data: None,
-            bootstrap: Bootstrap::NOT_LOOKED_AT,
+            bootstrap: Bootstrap::NOT_READ,
         };
         let (Some(handle), Some(_)) = (handle, facts.properties()) else {
             return facts;
         };
         let has = |name| matches!(handle.lookup(name), Ok(Some(EntryKind::File)));
-        let krabkas = has(BOOTSTRAP_RECORDS).then_some(Layout::Krabka);
-        facts.layout = krabkas.or_else(|| has(BOOTSTRAP_CHECKPOINT).then_some(Layout::Kafka));
+        let krabka_layout = has(BOOTSTRAP_RECORDS).then_some(Layout::Krabka);
+        facts.layout = krabka_layout.or_else(|| has(BOOTSTRAP_CHECKPOINT).then_some(Layout::Kafka));
         facts.bootstrap = Bootstrap::read(handle, depth);
-        if let Ok(mut entries) = handle.list(MOST_ENTRIES) {
-            let more = entries.len() >= MOST_ENTRIES;
-            facts.bootstrap.lists_manifest = depth < Depth::Copies
+        if let Ok(mut entries) = handle.list(MAX_SURVEYED_ENTRIES) {
+            let more = entries.len() >= MAX_SURVEYED_ENTRIES;
+            facts.bootstrap.has_unread_manifest = depth < Depth::Copies
                 && entries.iter().any(|entry| entry.name == BOOTSTRAP_MANIFEST);
             entries.retain(|Entry { name, .. }| {
                 let names = [FILE_NAME, METADATA_PARTITION].iter();
@@ -168,7 +174,7 @@ impl DirectoryFacts {
                     .chain(Layout::Kafka.unfinished_files())
                     .any(|known| known == name)
             });
-            facts.broker_data = BrokerData::among(&entries, more);
+            facts.broker_data = BrokerData::from_entries(&entries, more);
             facts.is_unused = entries.is_empty() && facts.bootstrap.first_voters().is_some();
         }
         facts
@@ -194,13 +200,13 @@ impl DirectoryFacts {
         )
     }
 
-    /// Returns whether the files show a static quorum, which only krabka's do.
+    /// Returns whether the files show a static quorum. Only krabka's layout reveals this.
     pub fn is_static(&self) -> bool {
         self.layout == Some(Layout::Krabka) && !self.holds_metadata_log()
     }
 
-    /// Returns whether a formatted directory has neither first records nor a metadata log.
-    pub(crate) fn is_like_data(&self) -> bool {
+    /// Returns whether a formatted directory has neither bootstrap records nor a metadata log.
+    pub(crate) fn looks_like_data_directory(&self) -> bool {
         self.properties().is_some() && self.layout.is_none() && !self.holds_metadata_log()
     }
 }

@@ -1,4 +1,4 @@
-//! The result of a rule.
+//! The result of a diagnostic rule: a problem, its location, its consequence and its remedy.
 
 use alloc::boxed::Box;
 use alloc::format;
@@ -13,7 +13,7 @@ use crate::diagnostics::remedy::Remedy;
 use crate::filesystem::FsError;
 use crate::shown::Shown;
 
-/// Something that is wrong with the disks of a node, or may be. Its text ends with the remedy.
+/// An actual or possible problem on a node's disks. It displays as the message and then the remedy.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Finding {
     problem: Problem,
@@ -22,30 +22,31 @@ pub struct Finding {
     remedy: Option<Box<Remedy>>,
 }
 
-/// The file that a finding is about, and how its message names it.
+/// The path that a finding is about, and its position in the message.
 #[derive(Debug, Clone, PartialEq, Eq)]
 enum Subject {
-    /// The text is a whole sentence. It may be about this path.
-    Named(Option<String>),
-    /// The text goes on after this path.
+    /// The message is the problem's text alone. The path, if any, is not prepended.
+    Implicit(Option<String>),
+    /// The message is `PATH TEXT`.
     Path(String),
-    /// The text names files of this log directory.
+    /// The message is `LOG_DIRECTORY: TEXT`, and the text names files in that directory.
     Directory(String),
 }
 
-/// What a finding means for the node, the mildest first.
+/// The effect of a finding on the node, from mildest to worst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Consequence {
-    /// Nothing, or it depends on roles or on other nodes that the disks do not show.
+    /// There is no effect, or it depends on roles or other nodes, which the disks do not show.
     Note,
-    /// A run has to format the directory.
+    /// The directory has to be formatted.
     NeedsFormat,
-    /// Something that decides could not be seen.
+    /// The information that decides the effect could not be read.
     Unknown,
     /// The node starts, but loses or cannot serve data.
     Degraded,
-    /// A file is certainly wrong. Whether the node stops on it depends on more than was looked at.
+    /// A file is certainly wrong, but whether the node fails depends on facts that were not
+    /// inspected.
     MayNotStart,
     /// The node stops, or never serves.
     Fails,
@@ -61,24 +62,24 @@ impl Consequence {
         }
     }
 
-    /// Creates a finding whose text goes on after the path.
+    /// Creates a finding with the message `PATH TEXT`.
     pub fn at(self, path: &str, problem: Problem) -> Finding {
         self.finding(Subject::Path(path.into()), problem)
     }
 
-    /// Creates a finding whose text names files of a log directory.
+    /// Creates a finding about the files of a log directory, with the message `DIRECTORY: TEXT`.
     pub fn within(self, directory: &str, problem: Problem) -> Finding {
         self.finding(Subject::Directory(directory.into()), problem)
     }
 
-    /// Creates a finding about a path, whose text is a whole sentence.
+    /// Creates a finding about a path, with the problem's text as the whole message.
     pub fn about(self, path: &str, problem: Problem) -> Finding {
-        self.finding(Subject::Named(Some(path.into())), problem)
+        self.finding(Subject::Implicit(Some(path.into())), problem)
     }
 
-    /// Creates a finding about no single path.
+    /// Creates a finding without a path.
     pub fn of(self, problem: Problem) -> Finding {
-        self.finding(Subject::Named(None), problem)
+        self.finding(Subject::Implicit(None), problem)
     }
 }
 
@@ -95,6 +96,7 @@ impl Finding {
         Consequence::Unknown.about(&error.path, problem)
     }
 
+    /// Sets the remedy.
     #[doc(hidden)]
     #[must_use]
     pub fn with(mut self, remedy: impl Into<Option<Remedy>>) -> Self {
@@ -102,8 +104,7 @@ impl Finding {
         self
     }
 
-    /// Describes the same problem in a log directory that Kafka does not load at present. There, it
-    /// cannot stop the node.
+    /// Adapts the finding to an offline log directory, where the problem cannot stop the node.
     #[doc(hidden)]
     #[must_use]
     pub fn once_online(mut self) -> Self {
@@ -112,7 +113,7 @@ impl Finding {
         self
     }
 
-    /// Describes the same problem of a node that may never come to it, and so logs nothing.
+    /// Clears the log line, for a node that may never reach this problem.
     #[doc(hidden)]
     #[must_use]
     pub fn not_logged(mut self) -> Self {
@@ -138,7 +139,7 @@ impl Finding {
     #[doc(hidden)]
     pub fn path(&self) -> Option<&str> {
         match &self.subject {
-            Subject::Named(path) => path.as_deref(),
+            Subject::Implicit(path) => path.as_deref(),
             Subject::Path(path) | Subject::Directory(path) => Some(path),
         }
     }
@@ -154,7 +155,7 @@ impl Finding {
     pub fn message(&self) -> String {
         let text = self.problem.text();
         match &self.subject {
-            Subject::Named(_) => text.into(),
+            Subject::Implicit(_) => text.into(),
             Subject::Path(path) => format!("{} {text}", Shown(path)),
             Subject::Directory(path) => format!("{}: {text}", Shown(path)),
         }

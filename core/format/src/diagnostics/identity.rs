@@ -1,4 +1,4 @@
-//! Whether each directory is formatted, and all belong to one node of one cluster.
+//! Checks that each directory is formatted, and that all belong to one node of one cluster.
 
 use alloc::borrow::ToOwned as _;
 use alloc::collections::BTreeMap;
@@ -39,8 +39,8 @@ problems! {
     repeated_id(cause: Detail<'_>) => DuplicateDirectoryId, "{cause}", logs "Duplicate directory ID";
 }
 
-/// Judges a directory that is not formatted, in the words of `kafka-storage info` if it has any.
-/// Whether a node starts with it depends on the broker, and on the other directories.
+/// Reports a directory that is not formatted, with the message of `kafka-storage info` if there is
+/// one. Whether the node starts depends on the broker and on the other directories.
 pub fn state(directory: &DirectoryFacts) -> Option<Finding> {
     let path = &directory.path;
     Some(match &directory.state {
@@ -58,7 +58,7 @@ pub fn state(directory: &DirectoryFacts) -> Option<Finding> {
     })
 }
 
-/// Describes a directory that has other content, but no `meta.properties` that loads.
+/// Describes a non-empty directory whose `meta.properties` is missing or invalid.
 pub fn without_marker(directory: &DirectoryFacts) -> Option<Problem> {
     match &directory.state {
         State::Foreign { entries, more } => {
@@ -73,14 +73,14 @@ pub fn without_marker(directory: &DirectoryFacts) -> Option<Problem> {
     }
 }
 
-/// Judges a node whose restore was interrupted. The finding stands for all others, whose remedies
-/// would complete half a log, or replace it by an empty one.
+/// Reports an interrupted restore. This finding must replace all others: their remedies would put
+/// an incomplete metadata log into service, or replace it with an empty one.
 pub fn unfinished_restore(survey: &Survey) -> Option<Finding> {
     let finding = Fails.at(survey.unfinished_restore()?, restore_unfinished());
     Some(finding.with(restore_again()))
 }
 
-/// Judges directories that could not be surveyed. krabka starts with nested ones.
+/// Reports directories that could not be inspected. Nested directories stop Kafka, but not krabka.
 pub fn not_surveyed(error: &SurveyError, broker: Option<Layout>) -> Finding {
     let is_nested = matches!(error, SurveyError::Nested { .. });
     let consequence: Consequence = if is_nested && broker != Some(Layout::Krabka) {
@@ -103,16 +103,19 @@ pub(crate) fn verify(
 ) -> Result<Option<ClusterId>, EnsembleError> {
     let formatted = survey
         .formatted()
-        .map(|(directory, read)| (&*directory.path, read));
+        .map(|(directory, properties)| (&*directory.path, properties));
     let mut errors = errors(survey.layout, formatted.collect(), cluster_id, node_id).into_iter();
-    let found = survey.formatted().next().map(|(_, read)| read.cluster_id());
+    let found = survey
+        .formatted()
+        .next()
+        .map(|(_, properties)| properties.cluster_id());
     errors
         .next()
         .map_or(Ok(cluster_id.map(ClusterId::of_text).or(found)), Err)
 }
 
-/// Returns each kind of disagreement between the formatted directories once, in the words of
-/// `kafka-storage info` if it has any.
+/// Reports each kind of id conflict between the formatted directories once, with the message of
+/// `kafka-storage info` if there is one.
 pub fn ensemble(node: &NodeFacts) -> Vec<Finding> {
     let first = node.formatted().next();
     let errors = match first.map(|(_, first)| NodeId::new(first.node_id())) {
@@ -134,11 +137,11 @@ pub fn ensemble(node: &NodeFacts) -> Vec<Finding> {
     findings.into_values().collect()
 }
 
-/// Describes a disagreement on which a node stops. Kafka's advice to remove all data is left out.
+/// Describes an id conflict that stops a node, without Kafka's advice to remove all data.
 pub fn disagreement(error: &EnsembleError) -> Problem {
     let text = error.to_string();
-    let advised = text.rsplit_once(". If you moved");
-    let cause = &advised.map_or(&*text, |(cause, _)| cause);
+    let split_at_advice = text.rsplit_once(". If you moved");
+    let cause = &split_at_advice.map_or(&*text, |(cause, _)| cause);
     match error {
         EnsembleError::ClusterId { .. } => other_cluster(cause),
         EnsembleError::NodeId { .. } => other_node(cause),
@@ -147,7 +150,7 @@ pub fn disagreement(error: &EnsembleError) -> Problem {
     }
 }
 
-/// Lists the disagreements in the order of Kafka's `MetaPropertiesEnsemble.verify`: by path, and
+/// Lists the id conflicts in the order of Kafka's `MetaPropertiesEnsemble.verify`: by path, and
 /// then cluster id, node id, directory id.
 pub fn errors<'a>(
     broker: Layout,
@@ -183,8 +186,11 @@ pub fn errors<'a>(
             let path = path.to_owned();
             errors.push(EnsembleError::ReservedDirectoryId { path, id });
         } else if let Some(first) = seen.insert(id, path) {
-            let (first, second) = (first.to_owned(), path.to_owned());
-            errors.push(EnsembleError::DuplicateDirectoryId { id, first, second });
+            errors.push(EnsembleError::DuplicateDirectoryId {
+                id,
+                first: first.to_owned(),
+                second: path.to_owned(),
+            });
         }
     }
     errors

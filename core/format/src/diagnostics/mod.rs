@@ -1,11 +1,11 @@
 //! Findings about disks, and the rules that a format shares with `info` and `doctor`.
 //!
-//! A rule is a pure function from [`NodeFacts`] to a [`Finding`]: a [`Problem`], its [`Consequence`]
-//! for the node, and a [`Remedy`]. A command chooses how much it reads and which exit code a
-//! consequence gets. It never edits a finding.
+//! A rule is a pure function from [`NodeFacts`] to a [`Finding`]: a [`Problem`], its
+//! [`Consequence`] for the node, and a [`Remedy`]. A command chooses how much it reads and which
+//! exit code a consequence gets. It never edits a finding.
 //!
-//! The rules are `identity`, `placement`, `bootstrap` and `partitions`. They need only file names and
-//! bootstrap records. The rules that replay a log are in `krabka-format-disks`.
+//! The rules are `identity`, `placement`, `bootstrap` and `partitions`. They need only file names
+//! and bootstrap records. The rules that replay a log are in `krabka-format-disks`.
 
 pub mod bootstrap;
 mod bootstrap_files;

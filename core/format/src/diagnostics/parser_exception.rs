@@ -1,16 +1,18 @@
-//! The reasons why Kafka refuses a small file, each with a part of the line that it logs.
+//! The exceptions that Kafka throws for a malformed checkpoint file, `partition.metadata` or
+//! `quorum-state`.
 
-/// The exception with which one of Kafka's parsers ends.
+/// An exception from one of Kafka's file parsers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ParserException {
-    /// True for an `IOException`, which Kafka takes for a failed disk.
+    /// True for an `IOException`, which Kafka treats as a disk failure.
     pub is_io: bool,
     /// True if the file has a higher version than any known Kafka writes.
     pub is_newer: bool,
+    /// A fragment of the line that Kafka logs.
     pub(super) line: Option<&'static str>,
 }
 
-const fn io(line: &'static str) -> ParserException {
+const fn io_exception(line: &'static str) -> ParserException {
     let line = Some(line);
     ParserException {
         is_io: true,
@@ -19,7 +21,7 @@ const fn io(line: &'static str) -> ParserException {
     }
 }
 
-const fn other(line: &'static str) -> ParserException {
+const fn runtime_exception(line: &'static str) -> ParserException {
     let line = Some(line);
     ParserException {
         is_io: false,
@@ -29,37 +31,37 @@ const fn other(line: &'static str) -> ParserException {
 }
 
 impl ParserException {
-    pub const DIRECTORY: Self = io("Is a directory");
-    pub const DANGLING_LINK: Self = io("NoSuchFileException");
-    pub const NOT_UTF_8: Self = io("MalformedInputException");
-    pub const NOT_A_NUMBER: Self = other("NumberFormatException");
+    pub const DIRECTORY: Self = io_exception("Is a directory");
+    pub const DANGLING_LINK: Self = io_exception("NoSuchFileException");
+    pub const NOT_UTF_8: Self = io_exception("MalformedInputException");
+    pub const NOT_A_NUMBER: Self = runtime_exception("NumberFormatException");
 
     // `CheckpointFile`
-    pub const CHECKPOINT_LINE: Self = io("Malformed line in checkpoint file");
-    pub const CHECKPOINT_VERSION: Self = io("Unrecognised version");
-    pub const CHECKPOINT_COUNT: Self = io("entries in checkpoint file");
-    pub const NEGATIVE_COUNT: Self = other("Illegal Capacity");
-    pub const NEGATIVE_EPOCH: Self = other("invalid partition leader epoch entry");
+    pub const CHECKPOINT_LINE: Self = io_exception("Malformed line in checkpoint file");
+    pub const CHECKPOINT_VERSION: Self = io_exception("Unrecognised version");
+    pub const CHECKPOINT_COUNT: Self = io_exception("entries in checkpoint file");
+    pub const NEGATIVE_COUNT: Self = runtime_exception("Illegal Capacity");
+    pub const NEGATIVE_EPOCH: Self = runtime_exception("invalid partition leader epoch entry");
 
     // `PartitionMetadataReadBuffer`, `UnifiedLog`
-    pub const TOPIC_ID_LINE: Self = io("Malformed line in partition metadata file");
-    pub const TOPIC_ID_VERSION: Self = io("Unrecognized version of partition metadata");
-    pub const TOPIC_ID_ZERO: Self = io("Invalid topic ID in partition metadata file");
-    pub const TOPIC_ID_MISSING: Self = other("NullPointerException");
-    pub const TOPIC_ID_MALFORMED: Self = other("IllegalArgumentException");
-    pub const TOPIC_ID_OTHER: Self = other("InconsistentTopicIdException");
+    pub const TOPIC_ID_LINE: Self = io_exception("Malformed line in partition metadata file");
+    pub const TOPIC_ID_VERSION: Self = io_exception("Unrecognized version of partition metadata");
+    pub const TOPIC_ID_ZERO: Self = io_exception("Invalid topic ID in partition metadata file");
+    pub const TOPIC_ID_MISSING: Self = runtime_exception("NullPointerException");
+    pub const TOPIC_ID_MALFORMED: Self = runtime_exception("IllegalArgumentException");
+    pub const TOPIC_ID_OTHER: Self = runtime_exception("InconsistentTopicIdException");
 
     // `FileQuorumStateStore`
-    pub const NOT_JSON: Self = io("Error while reading the Quorum status from the file");
-    pub const NEGATIVE_LEADER: Self = other("Illegal leader Id");
-    /// The line depends on the field and on the release, or there is none.
+    pub const NOT_JSON: Self = io_exception("Error while reading the Quorum status from the file");
+    pub const NEGATIVE_LEADER: Self = runtime_exception("Illegal leader Id");
+    /// An invalid election state. The log line, if any, depends on the field and the Kafka version.
     pub const UNUSABLE_ELECTION: Self = Self {
         is_io: false,
         is_newer: false,
         line: None,
     };
 
-    /// Marks the exception as that for a file of a newer Kafka.
+    /// Records that a newer Kafka wrote the refused file.
     #[must_use]
     pub const fn of_newer_file(self) -> Self {
         Self {

@@ -1,4 +1,5 @@
-//! Whether the node keeps the partitions that are on its disks.
+//! Detects *orphans*: partitions on a node's disks that its metadata log does not list. Kafka may
+//! rename them to `-stray` when the node starts.
 
 use alloc::format;
 
@@ -26,20 +27,20 @@ problems! {
         "is {partitions}, but {metadata} has no metadata log that lists them";
 }
 
-/// The source from which a metadata log that no node has written to gets its topics.
+/// The source from which a new metadata log will learn the cluster's topics.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum NewLog {
-    /// There is none: the node is the only voter.
-    Founds,
+pub enum TopicSource {
+    /// There is none: the node is the only voter, so it starts an empty cluster.
+    EmptyCluster,
     /// Other controllers, if there are any that still have the log.
     MayFetch,
     /// The quorum that the node joins, or restored records.
     Supplied,
 }
 
-impl NewLog {
-    /// Takes the first records into account: those of a restore have the topics.
-    pub(crate) fn with(self, seed: &[MetadataRecord]) -> Self {
+impl TopicSource {
+    /// Returns `Supplied` if the bootstrap records contain topics, and otherwise `self`.
+    pub(crate) fn given_bootstrap_records(self, seed: &[MetadataRecord]) -> Self {
         let is_topic = |record| matches!(record, &MetadataRecord::Topic(_));
         if seed.iter().any(is_topic) {
             Self::Supplied
@@ -61,14 +62,18 @@ pub struct Orphans<'a> {
 /// The reason why no metadata log knows the partitions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Cause {
+    /// The node bootstraps an empty cluster.
     NewCluster,
+    /// The directory belongs to a `ZooKeeper` broker.
     NotMigrated,
+    /// The metadata log is missing or has no records, but other controllers may have it.
     LogMissing,
 }
 
 impl<'a> Orphans<'a> {
-    /// `planned` describes the log that a run begins, if it formats the metadata log directory.
-    pub fn of(node: &'a NodeFacts, planned: Option<NewLog>) -> Option<Self> {
+    /// Finds the orphans of a node. `planned` describes the new metadata log, if a run is about to
+    /// format the metadata log directory.
+    pub fn of(node: &'a NodeFacts, planned: Option<TopicSource>) -> Option<Self> {
         let (metadata, data) = node.directories.split_first()?;
         if data.iter().any(DirectoryFacts::holds_metadata_log) {
             return None;
@@ -80,13 +85,13 @@ impl<'a> Orphans<'a> {
         let path = Shown(&metadata.path);
         let lacks_log = !metadata.holds_metadata_log();
         let properties = holder.properties();
-        let (cause, problem) = match planned.or_else(|| on_disk(node.broker, metadata))? {
-            NewLog::Founds => (Cause::NewCluster, new_cluster(partitions, path)),
-            _ if lacks_log && properties.is_some_and(|it| it.version() == 0) => {
+        let (cause, problem) = match planned.or_else(|| new_log_on_disk(node.broker, metadata))? {
+            TopicSource::EmptyCluster => (Cause::NewCluster, new_cluster(partitions, path)),
+            _ if lacks_log && properties.is_some_and(|stored| stored.version() == 0) => {
                 (Cause::NotMigrated, not_migrated(partitions))
             }
-            NewLog::MayFetch => (Cause::LogMissing, log_missing(partitions, path)),
-            NewLog::Supplied => return None,
+            TopicSource::MayFetch => (Cause::LogMissing, log_missing(partitions, path)),
+            TopicSource::Supplied => return None,
         };
         Some(Self {
             cause,
@@ -104,47 +109,50 @@ impl<'a> Orphans<'a> {
     }
 }
 
-/// Judges partitions that no metadata log knows, for a node whose roles and voters are not known. It
-/// may have come to be a broker, or may be about to join a quorum.
-pub fn judge(node: &NodeFacts, planned: Option<NewLog>) -> Option<Finding> {
-    judge_with(node, planned, Note)
+/// Reports orphans on a node whose roles and voters are unknown. Most are only notes, since the
+/// node may have become a broker, or may be about to join a quorum.
+pub fn judge(node: &NodeFacts, planned: Option<TopicSource>) -> Option<Finding> {
+    check_orphans(node, planned, Note)
 }
 
-/// Judges them for a format that writes. Its node is about to start, and may then set them aside.
-pub(crate) fn judge_before_format(node: &NodeFacts, planned: Option<NewLog>) -> Option<Finding> {
-    judge_with(node, planned, Degraded)
-}
-
-fn judge_with(
+/// Reports orphans as warnings, since a node that is being formatted is about to start.
+pub(crate) fn check_before_format(
     node: &NodeFacts,
-    planned: Option<NewLog>,
-    without_log: Consequence,
+    planned: Option<TopicSource>,
+) -> Option<Finding> {
+    check_orphans(node, planned, Degraded)
+}
+
+fn check_orphans(
+    node: &NodeFacts,
+    planned: Option<TopicSource>,
+    consequence_without_log: Consequence,
 ) -> Option<Finding> {
     let orphans = Orphans::of(node, planned)?;
     let consequence = match orphans.cause {
         Cause::NotMigrated => Degraded,
-        Cause::NewCluster | Cause::LogMissing => without_log,
+        Cause::NewCluster | Cause::LogMissing => consequence_without_log,
     };
     let remedy = orphans.remedy(node, false);
     Some(consequence.at(orphans.holder, orphans.problem).with(remedy))
 }
 
 /// Describes the log of a formatted metadata log directory, if no node has written to it.
-fn on_disk(broker: Layout, metadata: &DirectoryFacts) -> Option<NewLog> {
+fn new_log_on_disk(broker: Layout, metadata: &DirectoryFacts) -> Option<TopicSource> {
     let log = match metadata.bootstrap.first_voters()? {
-        [only] if only.node_id == metadata.properties()?.node_id() => NewLog::Founds,
+        [only] if only.node_id == metadata.properties()?.node_id() => TopicSource::EmptyCluster,
         // A krabka node that is only a broker needs no metadata log on its disk.
-        [] if metadata.holds_metadata_log() || broker == Layout::Krabka => NewLog::Supplied,
-        _ => NewLog::MayFetch,
+        [] if metadata.holds_metadata_log() || broker == Layout::Krabka => TopicSource::Supplied,
+        _ => TopicSource::MayFetch,
     };
     match metadata.bootstrap.records() {
-        Ok(records) => Some(log.with(records)),
-        Err(why) => (*why == Unread::Missing).then_some(log),
+        Ok(records) => Some(log.given_bootstrap_records(records)),
+        Err(reason) => (*reason == Unread::Missing).then_some(log),
     }
 }
 
 /// Warns against removing the content of log directories that a node may have used.
-pub(crate) fn removal(node: &NodeFacts) -> Option<Finding> {
+pub(crate) fn warn_against_removal(node: &NodeFacts) -> Option<Finding> {
     (!node.is_unused()).then(|| Note.of(holds_data()).with(keep_the_directories()))
 }
 

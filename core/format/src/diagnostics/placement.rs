@@ -1,4 +1,6 @@
-//! Whether the metadata log and its first records are in the metadata log directory.
+//! Checks that the metadata log and the bootstrap records are in the metadata log directory.
+//!
+//! Also reports unusual directories that a run accepts: nested, symlinked or non-empty ones.
 
 use super::Consequence::{Degraded, Fails, Note};
 use super::Finding;
@@ -6,7 +8,7 @@ use crate::diagnostics::bootstrap_files::MetadataLog;
 use crate::diagnostics::facts::{DirectoryFacts, NodeFacts};
 use crate::diagnostics::problem::{Detail, problems};
 use crate::layout::Layout;
-use crate::log_directories::{Kept, LogRemedy, MisplacedLog, Survey};
+use crate::log_directories::{KeptContent, LogRemedy, MisplacedLog, Survey};
 use crate::shown::Shown;
 
 problems! {
@@ -33,14 +35,14 @@ pub fn misplaced_log(node: &NodeFacts) -> Option<MisplacedLog> {
     let misplaced = data
         .iter()
         .find(|directory| directory.holds_metadata_log())?;
-    let is_new = |directory: &DirectoryFacts| directory.bootstrap.first_voters().is_some();
+    let is_unused = |directory: &DirectoryFacts| directory.bootstrap.first_voters().is_some();
     let is_written =
         |directory: &DirectoryFacts| directory.bootstrap.log == Ok(MetadataLog::Written);
     let remedy = if !metadata.holds_metadata_log() {
         LogRemedy::NameIt
-    } else if is_new(misplaced) && (is_new(metadata) || is_written(metadata)) {
+    } else if is_unused(misplaced) && (is_unused(metadata) || is_written(metadata)) {
         LogRemedy::Remove(misplaced.path.clone())
-    } else if is_new(metadata) && is_written(misplaced) {
+    } else if is_unused(metadata) && is_written(misplaced) {
         LogRemedy::Remove(metadata.path.clone())
     } else {
         LogRemedy::KeepOne
@@ -53,9 +55,9 @@ pub fn misplaced_log(node: &NodeFacts) -> Option<MisplacedLog> {
     })
 }
 
-/// Judges the choice of the metadata log directory.
+/// Checks that the right directory was given as the metadata log directory.
 pub fn judge(node: &NodeFacts) -> Option<Finding> {
-    // No node starts with it (`KafkaRaftServer.initializeLogDirs`).
+    // A metadata log in a data directory stops every node (`KafkaRaftServer.initializeLogDirs`).
     if let Some(misplaced) = misplaced_log(node) {
         let problem = log_elsewhere(&misplaced);
         return Some(Fails.of(match node.broker {
@@ -66,14 +68,17 @@ pub fn judge(node: &NodeFacts) -> Option<Finding> {
     let metadata = node
         .directories
         .first()
-        .filter(|first| first.is_like_data())?;
-    let mut all = node.directories.iter();
-    Some(match all.find(|directory| directory.layout.is_some()) {
-        Some(seeded) => {
-            let advice = node.path_source.name_metadata_log_directory(&seeded.path);
+        .filter(|first| first.looks_like_data_directory())?;
+    let with_records = node
+        .directories
+        .iter()
+        .find(|directory| directory.layout.is_some());
+    Some(match with_records {
+        Some(with_records) => {
+            let advice = node.path_source.metadata_log_dir_advice(&with_records.path);
             Degraded.at(
                 &metadata.path,
-                records_elsewhere(Shown(&seeded.path), &advice),
+                records_elsewhere(Shown(&with_records.path), &advice),
             )
         }
         // Kafka 4.4 formats a broker like this.
@@ -81,26 +86,26 @@ pub fn judge(node: &NodeFacts) -> Option<Finding> {
     })
 }
 
-/// Names the directories that are formatted although they have foreign entries.
-pub(crate) fn kept(survey: &Survey) -> impl Iterator<Item = Finding> {
+/// Reports the directories that a run formats although they have foreign entries.
+pub(crate) fn check_kept_content(survey: &Survey) -> impl Iterator<Item = Finding> {
     survey.directories.iter().filter_map(|directory| {
         let problem = match directory.kept? {
-            Kept::Entries => entries_kept(),
-            Kept::MetadataLog => log_kept(),
+            KeptContent::Entries => entries_kept(),
+            KeptContent::MetadataLog => log_kept(),
         };
         Some(Note.at(&directory.path, problem))
     })
 }
 
-/// Names the directories that are left as they are, although their `meta.properties` is a symbolic
-/// link.
-pub(crate) fn linked(survey: &Survey) -> impl Iterator<Item = Finding> {
-    let all = survey.directories.iter();
-    let linked = all.filter(|directory| directory.has_linked_marker());
+/// Reports the directories that a run skips because their `meta.properties` is a symbolic link.
+pub(crate) fn check_symlinks(survey: &Survey) -> impl Iterator<Item = Finding> {
+    let directories = survey.directories.iter();
+    let linked = directories.filter(|directory| directory.has_symlinked_meta_properties());
     linked.map(|directory| Note.at(&directory.path, marker_not_read()))
 }
 
-/// Judges a formatted directory inside another one. Only the configuration shows whether Kafka starts.
+/// Reports a formatted directory inside another. This is a note, since only the configuration shows
+/// whether Kafka starts.
 pub fn nested(path: &str) -> Finding {
     Note.at(path, inside_log_directory())
 }

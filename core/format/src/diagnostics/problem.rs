@@ -1,5 +1,5 @@
-//! A [`Problem`] is a code, a text, and the line that Kafka logs. Each rule about a disk declares its
-//! problems beside its logic, with [`problems!`].
+//! A [`Problem`] is a code, a text, and the line that Kafka logs. Each rule about a disk declares
+//! its problems beside its logic, with [`problems!`].
 
 use alloc::string::{String, ToString as _};
 use core::fmt::{Arguments, Display};
@@ -9,10 +9,10 @@ use crate::diagnostics::rule::{Rule, Severity};
 use crate::mask::{Quoted, Quoting};
 use crate::shown::Shown;
 
-/// Declares the problems that a file finds on a disk. Most texts are printed after a path.
+/// Declares the problems that a module can report. Most texts are printed after a path.
 ///
-/// Each row becomes a function. `logs` gives a part of the line that Kafka logs. List the file's
-/// `LOGGED` in `core/disks/src/explain/causes/logged.rs`.
+/// Each row becomes a function. `logs` gives a fragment of the line that Kafka logs. List the
+/// module's `LOGGED` in `core/disks/src/explain/causes/logged.rs`.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! problems {
@@ -32,7 +32,7 @@ macro_rules! problems {
 
 pub use problems;
 
-/// A part of a text that a row does not word itself, such as the fault of a batch.
+/// A value to insert into a problem's text, such as the error of a batch.
 pub type Detail<'a> = &'a dyn Display;
 
 /// A declared problem, with its values filled in.
@@ -41,13 +41,14 @@ pub struct Problem {
     code: Code,
     pub(crate) text: String,
     pub(crate) log_line: Option<String>,
-    /// The text with its quoted parts marked, for a rule of `check`.
+    /// For a rule of `check`: the text with markers around quoted input, so that secrets can be
+    /// masked.
     quoting: Option<Quoting>,
     /// Only the rules of `check` have a name and a severity.
     rule: Option<&'static Rule>,
 }
 
-/// A part of a line that Kafka logs, and the code of its cause.
+/// A fragment of a line that Kafka logs, and the code of its cause.
 #[derive(Debug, Clone, Copy)]
 pub struct Logged {
     pub code: Code,
@@ -66,7 +67,7 @@ impl Problem {
         }
     }
 
-    /// Takes an error of the file system or of the write path, which has its own text.
+    /// Creates a problem from the message of an error.
     pub fn of_error(code: Code, error: Detail<'_>) -> Self {
         Self::new(code, format_args!("{error}"), None)
     }
@@ -83,7 +84,8 @@ impl Problem {
         }
     }
 
-    /// Returns the text with its quoted parts marked. An error's own text may quote anything.
+    /// Returns the text with markers around quoted input. Without a rule, the whole text counts as
+    /// quoted, since an error message may contain any input.
     pub fn quoting(&self) -> Quoting {
         let whole = || Quoting::new(Quoted(Shown(&self.text)).to_string());
         self.quoting.clone().unwrap_or_else(whole)
@@ -110,7 +112,7 @@ impl Problem {
         &self.text
     }
 
-    /// Returns a part of the line that Kafka logs, if real nodes have logged one.
+    /// Returns a fragment of the line that Kafka logs, if one was observed on real nodes.
     pub fn log_line(&self) -> Option<&str> {
         self.log_line.as_deref()
     }

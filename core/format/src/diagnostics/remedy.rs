@@ -1,4 +1,8 @@
-//! A remedy as a value: advice in words, and the actions with which `repair` carries it out.
+//! Remedies: advice for the operator, and the actions that implement it.
+//!
+//! No action deletes a file. An entry is *set aside* instead: moved or renamed to a place that
+//! Kafka ignores. Misplaced records are *returned* by moving or copying them to their live
+//! partition.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -7,23 +11,24 @@ use serde::{Deserialize, Serialize};
 
 use super::target::Target;
 
-/// What helps against a problem.
+/// The fix for a problem.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Remedy {
-    /// What to do, and what it costs.
+    /// The instructions for the operator, including any cost.
     pub advice: String,
     /// Empty if a person has to decide, or if safety depends on other nodes.
     pub actions: Vec<Action>,
     pub condition: Condition,
 }
 
-/// When the actions of a remedy keep INV-11 and INV-13.
+/// The condition under which a remedy's actions are safe: without consent, they must neither lose
+/// records (INV-11) nor serve deleted or foreign ones (INV-13).
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Condition {
     Always,
-    /// Always, and others may rely on them.
+    /// Always. The actions return records, and other remedies may depend on that.
     PutsBack,
-    /// In one run with those that put records back, and after them.
+    /// Only after the remedies that return records, and in the same run.
     AfterReturns,
     /// If the user accepts these losses.
     Accepted(Vec<String>),
@@ -31,11 +36,11 @@ pub enum Condition {
     OldRecordsAccepted,
 }
 
-/// A change of a disk.
+/// One step of a remedy: a change on disk, or a command to print for the operator.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Action {
     MoveAside(Target),
-    /// The entry is at the top of its log directory, and may be missing.
+    /// Sets a top-level entry of a log directory aside, if it exists.
     MoveAsideIfThere(Target),
     CopyAside(Target),
     /// Creates a file that does not exist.
@@ -43,50 +48,51 @@ pub enum Action {
         target: Target,
         lines: Vec<String>,
     },
-    /// Sets an entry aside by giving it a name that Kafka leaves alone.
+    /// Sets an entry aside by renaming it in place, to a name that Kafka ignores.
     Rename {
         target: Target,
         name: String,
     },
-    /// Gives a folder of things set aside another such name.
+    /// Renames a directory of set-aside files to another name that Kafka ignores.
     RenameAside {
         target: Target,
         name: String,
     },
-    /// Sets an entry aside that is in the way of records, or has handed them on.
+    /// Sets aside an entry that returned records replace, or from which they were copied.
     Replace(Target),
-    /// Brings a file or a directory into service, under a name that no entry has.
+    /// Returns a file or a directory to service. `to` must not exist.
     Return {
         from: Target,
         to: Target,
-        /// The bytes of a file's whole batches.
+        /// For a file, the size of its complete batches in bytes.
         size: u64,
         by: Transfer,
         /// The files that the copy of a directory leaves out.
         except: Vec<String>,
     },
-    /// Makes an empty or absent directory one of the node.
+    /// Formats an empty or absent directory as an additional log directory of the node.
     AddDirectory {
         directory: String,
-        /// True unless the metadata shows that the node lacks no disk. The directory may then be the
-        /// mount point of one.
+        /// True if the directory may be the mount point of a missing disk. False if the metadata
+        /// shows that no disk is missing.
         may_be_unmounted: bool,
     },
-    /// Formats `$DIR` with the metadata log at `$FROM`.
+    /// Restores the metadata log at `$FROM` into `$DIR`. The operator sets the shell variables.
     Restore {
         node_id: i32,
         /// True if the node keeps the log directories at `$KEPT`.
         keeps_partitions: bool,
-        /// True if the run reads the answers at `$REPORTS`.
+        /// True if the command reads the surviving nodes' reports at `$REPORTS`.
         needs_answers: bool,
         flags: Vec<String>,
     },
-    /// Makes a user the owner of a directory and all in it.
+    /// Changes the owner of a directory recursively.
     GiveTo {
         user: u32,
         path: String,
     },
-    /// Runs a tool of Kafka, the first word, against the cluster. It changes no disk by itself.
+    /// Runs a Kafka tool against the cluster: the program, then its arguments. It changes no disk
+    /// itself.
     AskCluster(Vec<String>),
     /// Prints the records of a log from an offset on. It changes nothing.
     Show {
@@ -95,18 +101,19 @@ pub enum Action {
     },
 }
 
-/// How records reach their place, the cheapest way first.
+/// The way in which records are returned, cheapest first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Transfer {
     Rename,
     /// From another log directory, or from a source that must stay intact.
     Copy,
-    /// From a file of `gzip`.
+    /// Decompresses a gzip file.
     Unpack,
 }
 
 impl Remedy {
+    /// Creates a remedy without actions.
     pub fn say(advice: impl Into<String>) -> Self {
         Self {
             advice: advice.into(),
@@ -115,12 +122,14 @@ impl Remedy {
         }
     }
 
+    /// Appends actions.
     #[must_use]
     pub fn by(mut self, actions: impl IntoIterator<Item = Action>) -> Self {
         self.actions.extend(actions);
         self
     }
 
+    /// Appends the action that sets `target` aside.
     #[must_use]
     pub fn by_moving(self, target: Target) -> Self {
         self.by([Action::MoveAside(target)])
@@ -139,13 +148,16 @@ impl Remedy {
         Self::say(&self.advice)
     }
 
+    /// Returns whether the actions return records, so that other remedies may depend on them.
     pub fn puts_back(&self) -> bool {
         self.condition == Condition::PutsBack
     }
 
+    /// Makes this remedy wait for those that return records, if it relies on them and is not one of
+    /// them.
     #[must_use]
-    pub fn after_returns(mut self, relies_on_them: bool) -> Self {
-        if relies_on_them && !self.puts_back() {
+    pub fn after_returns(mut self, relies_on_returns: bool) -> Self {
+        if relies_on_returns && !self.puts_back() {
             self.advice = "Once its records are back, move the rest aside.".into();
             self.condition = Condition::AfterReturns;
         }

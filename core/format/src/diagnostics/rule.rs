@@ -1,22 +1,22 @@
-//! The identity of a rule of `check`. A code stands for a group of rules.
+//! The name, code and severity of a rule of `krabka-format check`. Several rules can share a code.
 
 use crate::Code;
 
-/// What a rule's finding means for the result.
+/// The effect of a rule's finding on the result of a command.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Severity {
     /// The check fails.
     Error,
     /// An error for `check`, which assumes a new cluster. For `doctor`, the node's disks decide.
     ErrorAtFirstStart,
-    /// A note that fails `check --strict`, and a warning of a format: it predicts a failed start, lost
-    /// records or a failed login.
+    /// Predicts a failed start, lost records or a failed login. It fails `check --strict`, and is a
+    /// warning in a format.
     Warning,
-    /// A note that passes `check --strict`, but a warning of a format: a new node would get a value
-    /// that is plainly not the intended one. A node that has run with the value may have to keep it.
+    /// Flags a value that is plainly unintended. It is a warning in a format, but passes
+    /// `check --strict`, since a node that has already run may have to keep the value.
     FormatWarning,
-    /// A note that fails `check --strict`. The nodes may start, but something certainly does not work, or
-    /// data misses its volume.
+    /// The nodes may start, but something certainly does not work, or data is stored outside its
+    /// volume. It fails `check --strict`.
     StrictNote,
     /// The check passes. With the code `NotChecked`, the note marks its node as not fully checked,
     /// and `--strict` fails on such a node.
@@ -47,8 +47,8 @@ impl Rule {
     /// Creates a rule.
     ///
     /// # Panics
-    /// If only one of the code and the severity is a note's. They must agree, because the exit code
-    /// and readers of the JSON go by the code. Rules are constants, so the build fails.
+    /// If the code and the severity disagree on whether this is a note. The exit code and consumers
+    /// of the JSON rely on the code. Rules are constants, so the panic fails the build.
     pub const fn new(name: &'static str, code: Code, severity: Severity) -> Self {
         assert!(
             severity.is_note() == code.is_note(),

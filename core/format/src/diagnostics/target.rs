@@ -1,9 +1,10 @@
-//! An entry below a log directory.
+//! The path of a file or a directory, split into its log directory and the part below that.
 
 use alloc::string::String;
 
 use crate::filesystem::join;
 
+/// The entry that a finding or a remedy refers to.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Target {
     /// The log directory, as it was given.
@@ -20,7 +21,7 @@ impl Target {
         }
     }
 
-    /// Returns an entry of this directory.
+    /// Returns the child `name` of this entry, which may be a file or a directory.
     #[must_use]
     pub fn file(&self, name: &str) -> Self {
         if self.entry.is_empty() {
@@ -33,11 +34,12 @@ impl Target {
         join(&self.directory, &self.entry)
     }
 
+    /// Returns the last component of `entry`.
     pub fn name(&self) -> &str {
         self.entry.rsplit('/').next().unwrap_or_default()
     }
 
-    /// Returns the name of the entry of the log directory that it is, or is in.
+    /// Returns the first component of `entry`.
     pub fn top(&self) -> &str {
         self.entry.split('/').next().unwrap_or_default()
     }
@@ -48,13 +50,13 @@ impl Target {
         Self::new(&self.directory, parent)
     }
 
-    /// Lists the entry, and the directories around it below the log directory.
+    /// Lists this entry and its ancestors, up to but excluding the log directory.
     pub fn ancestors(&self) -> impl Iterator<Item = Self> + use<> {
         let all = core::iter::successors(Some(self.clone()), |inner| Some(inner.parent()));
         all.take_while(|target| !target.entry.is_empty())
     }
 
-    /// Returns whether it is that entry, or lies below it.
+    /// Returns whether this entry is `outer`, or lies below it.
     pub fn is_within(&self, outer: &Self) -> bool {
         let rest = self.entry.strip_prefix(&outer.entry);
         self.directory == outer.directory

@@ -1,20 +1,23 @@
-//! The permissions of an entry.
+//! Determines whether a node can read and write a file or a directory.
+//!
+//! An ordinary user's own access is checked. Root may access everything, so a process that runs as
+//! root evaluates the mode bits for the user that the node presumably runs as.
 
 use super::{Directory, Owner};
 
-/// What the user of this process may do with an entry.
+/// The access that the user of this process has to an entry.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Access {
-    /// True if the user may read it.
+    /// True if the user may read the entry.
     pub may_read: bool,
-    /// True if its permissions let the user write it, even if the file system is read-only.
+    /// True if the permissions allow writing, even if the file system is mounted read-only.
     pub may_write: bool,
     /// The id of the user, if the platform shows it.
     pub user: Option<u32>,
-    /// The id of its owner, if the user is root: root's own access says nothing about a node's.
+    /// The user id of the entry's owner. Only set if this process runs as root.
     pub owner: Option<u32>,
-    /// Its group and its mode, if the user is root.
+    /// The entry's group and mode. Only set if this process runs as root.
     permissions: Option<Permissions>,
 }
 
@@ -25,23 +28,25 @@ struct Permissions {
     is_directory: bool,
 }
 
-/// The user for whom root judges a node.
+/// The user that a node presumably runs as, inferred from the owner of its files.
 #[doc(hidden)]
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct NodeUser {
     pub owner: Owner,
-    /// The group of the log directory, as Kubernetes' `fsGroup` sets it. The user is taken to be in it.
-    further_group: u32,
+    /// The log directory's group, as Kubernetes' `fsGroup` sets it. The user is assumed to be a
+    /// member.
+    supplementary_group: u32,
 }
 
 impl NodeUser {
-    /// Returns the owner of an entry, or of the directory, unless that is root or is not shown.
+    /// Infers the user from the owner of the entry `name`, or of the directory itself. Returns
+    /// `None` if the owner is root or unknown.
     pub fn of(directory: &dyn Directory, name: Option<&str>) -> Option<Self> {
         let entry = directory.access(name)?;
         let user = entry.owner.filter(|user| *user != 0)?;
         Some(Self {
             owner: Owner::new(user, entry.permissions?.group),
-            further_group: directory.access(None)?.permissions?.group,
+            supplementary_group: directory.access(None)?.permissions?.group,
         })
     }
 }
@@ -62,24 +67,25 @@ impl Access {
         }
     }
 
-    /// Returns what the mode grants that user, if root judges for one. It does not see an ACL.
+    /// Converts root's access to the access that the mode bits grant `user`. POSIX ACLs are
+    /// ignored. Returns `self` if there is no user, or if this process does not run as root.
     #[doc(hidden)]
     #[must_use]
     pub fn of(self, user: Option<NodeUser>) -> Self {
         let Some((user, entry)) = user.zip(self.permissions) else {
             return self;
         };
-        let rights = if self.owner == Some(user.owner.user) {
+        let mode_bits = if self.owner == Some(user.owner.user) {
             entry.mode >> 6
-        } else if [user.owner.group, user.further_group].contains(&entry.group) {
+        } else if [user.owner.group, user.supplementary_group].contains(&entry.group) {
             entry.mode >> 3
         } else {
             entry.mode
         };
-        let may_enter = !entry.is_directory || rights & 1 != 0;
+        let may_enter = !entry.is_directory || mode_bits & 1 != 0;
         Self {
-            may_read: may_enter && rights & 4 != 0,
-            may_write: may_enter && rights & 2 != 0,
+            may_read: may_enter && mode_bits & 4 != 0,
+            may_write: may_enter && mode_bits & 2 != 0,
             ..self
         }
     }

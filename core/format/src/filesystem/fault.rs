@@ -7,8 +7,8 @@ use derive_more::Display;
 use crate::Code;
 use crate::shown::{Shown, joined};
 
-/// The reason why an operation failed. Except for [`Other`](Self::Other), the texts are the core's
-/// own: every form of the program prints them on every platform.
+/// The reason why an operation failed. The messages are the same on every platform, except that of
+/// [`Other`](Self::Other).
 #[derive(Debug, Clone, PartialEq, Eq, Display)]
 #[non_exhaustive]
 pub enum ErrorKind {
@@ -104,7 +104,7 @@ pub enum ErrorKind {
         /// The names of the preopened directories.
         preopened: alloc::vec::Vec<String>,
     },
-    /// Anything else, in the platform's words.
+    /// Any other error, with the platform's message.
     #[display("{}", Shown(_0))]
     Other(String),
 }
@@ -127,9 +127,9 @@ impl ErrorKind {
         )
     }
 
-    /// Returns whether the cause is neither the directory nor its disk, but the process or the
-    /// system around it. So the error does not show that a disk has failed.
-    pub(crate) const fn is_outside_the_directory(&self) -> bool {
+    /// Returns whether the process or its runtime caused the error, which is then no sign of a
+    /// failed disk.
+    pub(crate) const fn is_process_level(&self) -> bool {
         matches!(
             self,
             Self::NotPreopened { .. }

@@ -1,9 +1,8 @@
-//! The file system as the core sees it: the log directories that it opens, and the entries in them.
+//! The traits through which the `no_std` core accesses log directories.
 //!
-//! The crates around the core, called the shells, implement [`Filesystem`] and [`Directory`]. The
-//! core decides which methods to call. Every method documents its result, its errors by kind, and
-//! its guarantees after a crash. `docs/internals/durability.md` describes the fault model behind these
-//! guarantees.
+//! Each platform (native, WASI) implements [`Filesystem`] and [`Directory`]. Every method documents
+//! its result, its errors by kind, and its guarantees after a crash. `docs/internals/durability.md`
+//! describes the fault model behind these guarantees.
 //!
 //! Names given to [`Directory`] methods are single path components: never
 //! empty, `.` or `..`, and never with a `/`. No method follows a symbolic link
@@ -11,12 +10,12 @@
 
 mod access;
 mod fault;
-mod holder;
+mod free_space;
+mod lock_holder;
 mod nearest;
 mod path;
 mod read_file;
 mod repairable;
-mod room;
 mod volume_owner;
 
 use alloc::boxed::Box;
@@ -27,7 +26,8 @@ use serde::{Deserialize, Serialize};
 
 pub use access::{Access, NodeUser};
 pub use fault::{ErrorKind, Fault, FsError, Operation};
-pub use holder::Holder;
+pub use free_space::Room;
+pub use lock_holder::Holder;
 pub use nearest::{Nearest, nearest};
 pub use path::{clean, components, join, join_all};
 #[doc(hidden)]
@@ -38,7 +38,6 @@ pub use read_file::fill;
 #[doc(hidden)]
 pub use read_file::in_blocks;
 pub use repairable::{Owner, RenameLimits, Repairable};
-pub use room::Room;
 #[doc(hidden)]
 pub use volume_owner::VolumeOwner;
 
@@ -58,8 +57,8 @@ pub trait Filesystem {
     /// path.
     fn open(&self, path: &str) -> Result<Opened, Fault>;
 
-    /// Returns whether [`Directory::create_file`] limits a file to its [`Readers`]. If not, a run
-    /// that writes credentials says so in a note.
+    /// Returns whether [`Directory::create_file`] enforces [`Readers`] with a file mode. If not, a
+    /// run that writes credentials prints a note.
     fn sets_modes(&self) -> bool {
         true
     }
@@ -79,8 +78,8 @@ pub struct Opened {
     /// The identities of the directories above `directory`, nearest first, up to the last
     /// one that the program can access.
     pub above: Vec<Identity>,
-    /// The owner of `directory`, if that owner could not write the files of this process. `None`
-    /// also if the platform hides owners.
+    /// The owner of `directory`, if that owner could not write the files that this process creates.
+    /// Always `None` if the platform hides owners.
     #[doc(hidden)]
     pub other_owner: Option<VolumeOwner>,
 }
@@ -115,10 +114,10 @@ pub struct Identity {
 /// A handle on one directory. Apart from [`open_parent`](Self::open_parent) and
 /// [`sync_parent`](Self::sync_parent), its methods reach nothing outside of the directory.
 ///
-/// Only [`access`](Self::access), [`copy_file`](Self::copy_file) and [`repairable`](Self::repairable)
-/// have defaults: every implementation has to state what its platform can do. If a
-/// platform may lack an operation, the method has a result that says so, such as
-/// [`Lock::Unsupported`] or [`Durability::BestEffort`].
+/// Apart from deprecated methods, only [`access`](Self::access), [`copy_file`](Self::copy_file) and
+/// [`repairable`](Self::repairable) have defaults: every implementation has to state what its
+/// platform can do. If a platform may lack an operation, the method has a result that says so, such
+/// as [`Lock::Unsupported`] or [`Durability::BestEffort`].
 pub trait Directory: core::fmt::Debug {
     /// Identifies the directory that this handle is open on (`fstat`).
     ///
@@ -132,14 +131,14 @@ pub trait Directory: core::fmt::Debug {
     /// [`ErrorKind::PermissionDenied`], [`ErrorKind::InputOutput`].
     fn lookup(&self, name: &str) -> Result<Option<EntryKind>, Fault>;
 
-    /// Lists at most `most` entries, without `.` and `..`, in the file system's order (`getdents`).
-    /// If a name is not UTF-8, replacement characters stand for the invalid bytes. In some WASI
-    /// runtimes, the result is then a single entry of the kind [`EntryKind::Other`], whose name is
-    /// one replacement character. The formatter never creates such a name.
+    /// Lists at most `max_entries` entries, without `.` and `..`, in the file system's order
+    /// (`getdents`). If a name is not UTF-8, replacement characters stand for the invalid bytes. In
+    /// some WASI runtimes, the result is then a single entry of the kind [`EntryKind::Other`],
+    /// whose name is one replacement character. The formatter never creates such a name.
     ///
     /// # Errors
     /// [`ErrorKind::PermissionDenied`], [`ErrorKind::InputOutput`].
-    fn list(&self, most: usize) -> Result<Vec<Entry>, Fault>;
+    fn list(&self, max_entries: usize) -> Result<Vec<Entry>, Fault>;
 
     /// Opens the directory `name` (`openat` with `O_DIRECTORY`).
     ///
@@ -148,8 +147,8 @@ pub trait Directory: core::fmt::Debug {
     /// [`ErrorKind::PermissionDenied`].
     fn open_directory(&self, name: &str) -> Result<Box<dyn Directory>, Fault>;
 
-    /// Opens the parent directory for reading (`openat` of `..`), or returns `None` if this shell
-    /// can't reach the parent. The root is its own parent.
+    /// Opens the parent directory for reading (`openat` of `..`), or returns `None` if the platform
+    /// cannot reach the parent. The root is its own parent.
     fn open_parent(&self) -> Option<Box<dyn Directory>>;
 
     /// Opens the regular file `name` to read it in parts (`openat`). Never blocks, even if
@@ -166,8 +165,8 @@ pub trait Directory: core::fmt::Debug {
     ///
     /// # Errors
     /// The same as [`open_file`](Self::open_file), and [`ErrorKind::FileTooLarge`] if the file has
-    /// more than `most_bytes` bytes.
-    fn read(&self, name: &str, most_bytes: usize) -> Result<Vec<u8>, Fault>;
+    /// more than `max_bytes` bytes.
+    fn read(&self, name: &str, max_bytes: usize) -> Result<Vec<u8>, Fault>;
 
     /// Creates the directory `name` (`mkdirat`). If the platform has file permissions, the mode is
     /// 0755 less the umask.
@@ -195,8 +194,8 @@ pub trait Directory: core::fmt::Debug {
     /// the bytes, possibly followed by zeros.
     fn create_file(&self, name: &str, bytes: &[u8], readers: Readers) -> Result<(), Fault>;
 
-    /// Creates the file `name` as [`create_file`](Self::create_file) does, with the next `size` bytes
-    /// of `source`. The default holds them all in memory.
+    /// Creates the file `name` as [`create_file`](Self::create_file) does, with the next `size`
+    /// bytes of `source`. The default implementation buffers the whole file in memory.
     ///
     /// # Errors
     /// Those of `create_file`. A fault of `source` has [`Operation::Read`], and
@@ -335,32 +334,33 @@ pub trait Directory: core::fmt::Debug {
         None
     }
 
-    /// Calls [`rename_replacing`](Self::rename_replacing).
+    /// Deprecated since 0.1.0. Use [`rename_replacing`](Self::rename_replacing).
     ///
     /// # Errors
-    /// Those of that method.
+    /// The same as `rename_replacing`.
     #[deprecated(note = "use `rename_replacing`")]
     fn rename(&self, from: &str, to: &str) -> Result<(), Fault> {
         self.rename_replacing(from, to)
     }
 
-    /// Calls [`rename_exclusively`](Self::rename_exclusively).
+    /// Deprecated since 0.1.0. Use [`rename_exclusively`](Self::rename_exclusively).
     ///
     /// # Errors
-    /// Those of that method.
+    /// The same as `rename_exclusively`.
     #[deprecated(note = "use `rename_exclusively`")]
     fn publish(&self, from: &str, to: &str) -> Result<(), Fault> {
         self.rename_exclusively(from, to)
     }
 
-    /// Returns whether [`file_locked_by`](Self::file_locked_by) finds a process.
+    /// Deprecated since 0.1.0. Returns whether [`file_locked_by`](Self::file_locked_by) finds a
+    /// process.
     #[deprecated(note = "use `file_locked_by`")]
     fn is_locked(&self, name: &str) -> bool {
         self.file_locked_by(name).is_some()
     }
 }
 
-/// The readers of a file that is created.
+/// The users who may read a new file, which determine its mode.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Readers {
     /// Everybody, as far as the umask allows: mode 0644.

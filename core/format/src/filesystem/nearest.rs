@@ -52,8 +52,8 @@ pub fn nearest<'p, T>(
     let mut existing = Vec::new();
     let mut missing = Vec::new();
     for (index, &component) in path.iter().enumerate() {
-        let leads_up = component == "..";
-        if leads_up && missing.pop().is_some() {
+        let is_parent = component == "..";
+        if is_parent && missing.pop().is_some() {
             continue;
         }
         if missing.is_empty() {
@@ -64,7 +64,7 @@ pub fn nearest<'p, T>(
             }
             existing.pop();
         }
-        if leads_up {
+        if is_parent {
             return Err(Fault::new(Operation::Open, ErrorKind::NotFound));
         }
         missing.push((index, component));
@@ -83,7 +83,7 @@ mod tests {
 
     /// Returns the directory that a path reaches, the components that lead to it, and the missing
     /// ones. `a/b` is a directory, and `l` is a link to it.
-    fn reached(path: &str) -> (&'static str, String, String) {
+    fn resolve(path: &str) -> (&'static str, String, String) {
         let path: Vec<&str> = path.split('/').collect();
         let enter = |names: &[&str]| {
             Ok(match names.join("/").as_str() {
@@ -99,7 +99,7 @@ mod tests {
     }
 
     #[test]
-    fn a_parent_is_that_of_the_directory_and_not_of_the_link() {
+    fn dot_dot_after_a_symlink_leads_to_the_parent_of_its_target() {
         for (path, directory, found, missing) in [
             ("d", ".", "", "d"),
             ("a/b/d/e", "a/b", "a/b", "d/e"),
@@ -109,12 +109,12 @@ mod tests {
             ("l/../../d", ".", "l/../..", "d"),
         ] {
             let expected = (directory, found.to_owned(), missing.to_owned());
-            assert_eq!(reached(path), expected, "{path}");
+            assert_eq!(resolve(path), expected, "{path}");
         }
     }
 
     #[test]
-    fn a_parent_removes_a_missing_component() {
+    fn dot_dot_cancels_a_missing_component() {
         for (path, directory, found, missing) in [
             ("x/../a", "a", "x/../a", ""),
             ("x/..", ".", "x/..", ""),
@@ -124,7 +124,7 @@ mod tests {
             ("d/x/../e", ".", "", "d/e"),
         ] {
             let expected = (directory, found.to_owned(), missing.to_owned());
-            assert_eq!(reached(path), expected, "{path}");
+            assert_eq!(resolve(path), expected, "{path}");
         }
     }
 

@@ -57,7 +57,7 @@ pub fn is_absolute(path: &str) -> bool {
 pub fn components(path: &str) -> Vec<&str> {
     let rooted = path.starts_with('/');
     let mut kept: Vec<&str> = Vec::with_capacity(8);
-    // For names this short, a list of characters is searched faster than one character.
+    // With short components, a slice pattern is faster than a `char` pattern.
     for component in path.split(&['/']) {
         match component {
             "" | "." => {}
@@ -71,19 +71,20 @@ pub fn components(path: &str) -> Vec<&str> {
     kept
 }
 
-/// Returns whether a path is a directory or lies in it, by their [`components`].
+/// Returns whether `path` equals `directory` or lies below it. Only the [`components`] are
+/// compared, so a leading `/` is ignored.
 #[doc(hidden)]
 pub fn is_below(path: &str, directory: &str) -> bool {
-    // A check asks this for each path and each mount of a node, and few of them need cleaning.
-    let has_dots = |path| names_in(path).any(|name| matches!(name, b"." | b".."));
+    // `check` calls this for every pair of path and mount, so allocate only if there are dots.
+    let has_dots = |path| raw_components(path).any(|name| matches!(name, b"." | b".."));
     if has_dots(path) || has_dots(directory) {
         return components(path).starts_with(&components(directory));
     }
-    let mut names = names_in(path);
-    names_in(directory).all(|name| names.next() == Some(name))
+    let mut names = raw_components(path);
+    raw_components(directory).all(|name| names.next() == Some(name))
 }
 
-fn names_in(path: &str) -> impl Iterator<Item = &[u8]> {
+fn raw_components(path: &str) -> impl Iterator<Item = &[u8]> {
     let names = path.as_bytes().split(|byte| *byte == b'/');
     names.filter(|name| !name.is_empty())
 }

@@ -1,18 +1,18 @@
-//! A file that is read in parts, from its beginning to its end.
+//! Sequential reading of files that may be too large for memory.
 
 use super::fault::{ErrorKind, Fault, Operation};
 
 /// The size of one read of [`in_blocks`].
 const BLOCK_BYTES: usize = 256 << 10;
 
-/// An open regular file. It is read in order. If a dump follows a log, a read at the end of the
+/// A file that is open for sequential reading. If a dump follows a log, a read at the end of the
 /// file waits until the node writes more.
 pub trait ReadFile: core::fmt::Debug {
     /// Returns the size that the file had when it was opened, in bytes. Returns [`u64::MAX`] if the
     /// size is not known before the file ends.
     fn size(&self) -> u64;
 
-    /// Returns the identity of the file, if it is known to have several names.
+    /// Returns the identity of the file, if it is known to have several hard links.
     #[doc(hidden)]
     fn linked_identity(&self) -> Option<super::Identity> {
         None
@@ -26,31 +26,35 @@ pub trait ReadFile: core::fmt::Debug {
     /// platform.
     fn read(&mut self, buffer: &mut [u8]) -> Result<usize, Fault>;
 
-    /// Steps over the next `bytes` bytes, or over all that are left if there are fewer. A file of
-    /// the operating system should do this without reading them.
+    /// Skips the next `bytes` bytes, or the rest of the file if it is shorter. An implementation
+    /// should seek if it can.
     ///
     /// # Errors
     /// Those of [`read`](Self::read).
     fn skip(&mut self, bytes: u64) -> Result<(), Fault> {
-        let mut left = bytes;
-        let mut part = [0; 1024];
-        while left > 0 {
-            let most = usize::try_from(left).unwrap_or(usize::MAX).min(part.len());
-            match self.read(part.get_mut(..most).unwrap_or_default())? {
+        let mut remaining = bytes;
+        let mut scratch = [0; 1024];
+        while remaining > 0 {
+            let limit = usize::try_from(remaining)
+                .unwrap_or(usize::MAX)
+                .min(scratch.len());
+            match self.read(scratch.get_mut(..limit).unwrap_or_default())? {
                 0 => break,
-                length => left = left.saturating_sub(u64::try_from(length).unwrap_or(u64::MAX)),
+                length => {
+                    remaining = remaining.saturating_sub(u64::try_from(length).unwrap_or(u64::MAX));
+                }
             }
         }
         Ok(())
     }
 }
 
-/// Fills a buffer, and returns the number of bytes. There are fewer only if the file ends.
+/// Reads until `buffer` is full or the file ends, and returns the number of bytes read.
 #[doc(hidden)]
 pub fn fill(file: &mut dyn ReadFile, buffer: &mut [u8]) -> Result<usize, Fault> {
     let mut filled = 0;
-    while let Some(room @ [_, ..]) = buffer.get_mut(filled..) {
-        match file.read(room)? {
+    while let Some(unfilled @ [_, ..]) = buffer.get_mut(filled..) {
+        match file.read(unfilled)? {
             0 => break,
             length => filled = filled.saturating_add(length),
         }
@@ -58,24 +62,25 @@ pub fn fill(file: &mut dyn ReadFile, buffer: &mut [u8]) -> Result<usize, Fault> 
     Ok(filled)
 }
 
-/// Hands the next `size` bytes of a file to `take`, a block at a time.
+/// Passes the next `size` bytes of a file to `consume`, one block at a time.
 ///
 /// # Errors
-/// Those of reading and of `take`. [`ErrorKind::InputOutput`] if the file ends early.
+/// Those of reading and of `consume`. [`ErrorKind::InputOutput`] if the file ends early.
 pub fn in_blocks(
     file: &mut dyn ReadFile,
     size: u64,
-    take: &mut dyn FnMut(&[u8]) -> Result<(), Fault>,
+    consume: &mut dyn FnMut(&[u8]) -> Result<(), Fault>,
 ) -> Result<(), Fault> {
     let length = usize::try_from(size).map_or(BLOCK_BYTES, |size| size.min(BLOCK_BYTES));
-    let (mut block, mut left) = (alloc::vec![0; length], size);
-    while left > 0 {
-        block.truncate(usize::try_from(left).unwrap_or(usize::MAX));
+    let mut block = alloc::vec![0; length];
+    let mut remaining = size;
+    while remaining > 0 {
+        block.truncate(usize::try_from(remaining).unwrap_or(usize::MAX));
         if fill(file, &mut block)? < block.len() {
             return Err(Fault::new(Operation::Read, ErrorKind::InputOutput));
         }
-        take(&block)?;
-        left = left.saturating_sub(u64::try_from(block.len()).unwrap_or(u64::MAX));
+        consume(&block)?;
+        remaining = remaining.saturating_sub(u64::try_from(block.len()).unwrap_or(u64::MAX));
     }
     Ok(())
 }

@@ -1,4 +1,4 @@
-//! What only `repair` needs of a directory. No WASI form has it.
+//! The directory operations that only `repair` needs. They are not available under WASI.
 
 use super::{Fault, Readers};
 
@@ -25,7 +25,7 @@ impl Owner {
 #[non_exhaustive]
 pub struct RenameLimits {
     pub device: u64,
-    /// Tells two bind mounts of one device apart. Linux shows it since 5.8.
+    /// The mount id, which distinguishes bind mounts of one device. Available since Linux 5.8.
     pub mount_id: Option<u64>,
     pub is_mount_point: bool,
     /// True if the entry is immutable or append-only.
@@ -47,12 +47,12 @@ pub trait Repairable {
     /// Those of [`open_file`](super::Directory::open_file), also if the file may not be written.
     fn lock_file(&self, name: &str) -> Result<(), Fault>;
 
-    /// Moves an entry of any kind, unless `to` exists. Both are paths below this directory, by their
-    /// components. It is as exclusive as
+    /// Moves an entry of any kind, unless `to` exists. `from` and `to` are the components of paths
+    /// below this directory. The check for `to` is atomic on the same platforms as in
     /// [`rename_exclusively`](super::Directory::rename_exclusively).
     ///
     /// # Errors
-    /// Those of that method, and of [`open_directory`](super::Directory::open_directory).
+    /// The errors of `rename_exclusively` and [`open_directory`](super::Directory::open_directory).
     ///
     /// # After a crash
     /// Until both parents are synced, the entry has either the old path or the new path.
@@ -71,7 +71,8 @@ pub trait Repairable {
     /// [`InputOutput`](super::ErrorKind::InputOutput).
     fn owner(&self, name: Option<&str>) -> Result<Option<Owner>, Fault>;
 
-    /// Changes the owner of the entry `name`, or of this directory, without opening it (`fchownat`).
+    /// Changes the owner of the entry `name`, or of this directory, without opening it
+    /// (`fchownat`).
     ///
     /// # Errors
     /// [`PermissionDenied`](super::ErrorKind::PermissionDenied),
@@ -81,7 +82,7 @@ pub trait Repairable {
     /// The change may be lost until the entry itself is synced.
     fn set_owner(&self, name: Option<&str>, owner: Owner) -> Result<(), Fault>;
 
-    /// Gives the regular file `name` the mode of these readers, whatever the umask is (`fchmod`).
+    /// Sets the mode of the regular file `name` for `readers`, regardless of the umask (`fchmod`).
     ///
     /// # Errors
     /// Those of [`open_file`](super::Directory::open_file).
@@ -90,8 +91,8 @@ pub trait Repairable {
     /// The change may be lost until the file is synced.
     fn set_readers(&self, name: &str, readers: Readers) -> Result<(), Fault>;
 
-    /// Takes all rights on this directory from those who may not write it (`fchmod`). A directory that
-    /// this user may not change stays as it is.
+    /// Clears this directory's permission bits for the group and for others, each unless it has
+    /// write permission (`fchmod`). Does nothing if this user may not change the mode.
     ///
     /// # Errors
     /// [`ReadOnly`](super::ErrorKind::ReadOnly).
@@ -99,9 +100,11 @@ pub trait Repairable {
         Ok(())
     }
 
-    /// Adds the rights that the group and others have in this directory to the entry `name`. If the
-    /// group may write, the entry also gets that group. A node may write only through its group. An
-    /// entry that this user may not change stays as it is, and so does a lock on it.
+    /// Grants the group and others the same permissions on the entry `name` as on this directory.
+    ///
+    /// If the directory is group-writable, the entry also gets the directory's group, since that
+    /// group may be the node's only write access. Does nothing if this user may not change the
+    /// entry. A lock that this handle holds on the entry is preserved.
     ///
     /// # Errors
     /// Those of [`open_file`](super::Directory::open_file).

@@ -1,4 +1,5 @@
-//! The owner of a volume who could not write the files that this process creates there.
+//! Detects a format that runs as the wrong user, so that the volume's owner could not write the new
+//! files.
 
 use derive_more::Display;
 
@@ -34,7 +35,7 @@ impl VolumeOwner {
         if owner.user != ROOT {
             return (owner.user != process_user).then_some(Self::User(owner.user));
         }
-        // Any other user who can write here is a member of the group, and may be the node's user.
+        // A non-root user who can write here is in the group, and may be the node's own user.
         let is_for_group = owner.group != ROOT && mode & SHARED_WITH_GROUP == SHARED_WITH_GROUP;
         (is_for_group && process_user == ROOT).then_some(Self::Group(owner.group))
     }

@@ -1,9 +1,9 @@
 //! The rule for reruns: an invalid value that the run would not write is only a note.
 //!
-//! An init container repeats its command at every start, also after a password was rotated, a
-//! variable was removed or Kafka was upgraded. On a formatted node, only the identity counts: the
-//! directories, the node id and the cluster id. So the error of any other value waits for the plan,
-//! which knows what the run writes.
+//! An init container repeats its command at every start, even after a password was rotated, a
+//! variable was removed or Kafka was upgraded. On a formatted node, only the directories, the node
+//! id and the cluster id matter. So an error in any other value is *deferred* until planning, which
+//! knows what the run writes.
 
 use alloc::vec::Vec;
 
@@ -17,11 +17,11 @@ use crate::seed::ScramError;
 pub enum NeededFor {
     /// Runs that format the metadata log directory: feature levels, voters, credentials and ACLs.
     Bootstrap,
-    /// Runs that format any directory, such as the guards against a lost disk.
+    /// Runs that format any directory: the flags that guard against a lost disk, for example.
     AnyDirectory,
 }
 
-/// The error of an invalid value, for which the request has a default instead.
+/// The error of an invalid value, which the request has replaced with a default.
 #[derive(Debug, Clone)]
 pub(super) struct InvalidValue {
     pub(super) error: FormatError,
@@ -47,12 +47,12 @@ impl Deferred {
         }
     }
 
-    /// Keeps the error of a value for the plan.
+    /// Defers an error until planning.
     ///
     /// # Errors
-    /// The same error, if it refuses every run of this command line.
+    /// `error` itself, if it cannot be deferred.
     pub fn add(&mut self, error: FormatError, needed_for: NeededFor) -> Result<(), FormatError> {
-        if !self.may_be_rerun || self.layout == Layout::Krabka && is_in_specification(&error) {
+        if !self.may_be_rerun || self.layout == Layout::Krabka && is_fatal_in_krabka(&error) {
             return Err(error);
         }
         self.values.push(InvalidValue { error, needed_for });
@@ -76,7 +76,7 @@ impl Deferred {
     }
 
     /// Refuses a run that needs one of the invalid values.
-    pub(super) fn refuse(
+    pub(super) fn refuse_if_needed(
         &self,
         formats_metadata: bool,
         formats_any: bool,
@@ -89,8 +89,8 @@ impl Deferred {
     }
 }
 
-/// Returns whether krabka's specification names this refusal. It makes no exception for a rerun.
-const fn is_in_specification(error: &FormatError) -> bool {
+/// Returns whether krabka's specification requires this error, even on a rerun.
+const fn is_fatal_in_krabka(error: &FormatError) -> bool {
     matches!(
         error,
         FormatError::Feature(_)

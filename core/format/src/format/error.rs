@@ -172,7 +172,7 @@ pub enum FormatError {
         /// The directory, as it was given.
         path: String,
     },
-    /// A directory is empty after the time for founding, and the operator has not named the node.
+    /// A directory is empty after `--found-until`, and the node is not in `--replaced-nodes`.
     #[error(
         "Log directory {} is empty, --found-until has passed, and --replaced-nodes lacks node \
          {node_id}. If the node is new, or other running nodes lead all its partitions, add \
@@ -204,7 +204,7 @@ pub enum FormatError {
     /// A step failed.
     #[error(transparent)]
     Step(#[from] StepError),
-    /// The cluster id is a text that only Kafka's layout takes.
+    /// The cluster id is not a UUID. Only Kafka's layout accepts arbitrary text.
     #[error(transparent)]
     InvalidClusterId(InvalidClusterId),
     /// The feature levels among the caller's records are unknown or unstable, or do not fit each
@@ -222,7 +222,7 @@ pub enum FormatError {
         /// The name of the topic.
         topic: String,
     },
-    /// A restore is refused, or its result is not sound.
+    /// A restore is refused, or its result fails verification.
     #[error(transparent)]
     Restore(RestoreError),
     /// A strict run has warnings that the user has not accepted. The report has their messages.

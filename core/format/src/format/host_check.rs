@@ -1,8 +1,9 @@
-//! The checks that the host of the sandbox makes for its guest.
+//! The checks that the host process makes before it runs a format in the WASI sandbox (the
+//! *guest*).
 //!
 //! The guest's handles show neither the directories above and below a log directory, nor the
-//! processes that hold a lock. If one of these refuses the run, the host repeats the first steps of
-//! the run, so that the user gets the same lines as without the sandbox (INV-7).
+//! processes that hold a lock. If any of these is a reason to refuse the run, the host performs the
+//! first steps of the run itself, so that the output is the same as without the sandbox (INV-7).
 
 use alloc::boxed::Box;
 
@@ -31,9 +32,9 @@ pub fn check_outside(
     request: &Request,
     options: &RunOptions,
     platform: &mut dyn Platform,
-    tell: &mut dyn FnMut(Event<'_>),
+    emit: &mut dyn FnMut(Event<'_>),
 ) -> Result<(), Box<FailedRun>> {
-    check_outside_with(request, options, platform, tell, &mut |run, platform| {
+    check_outside_with(request, options, platform, emit, &mut |run, platform| {
         let survey = run.survey(platform)?;
         let plan = run.plan(&survey, platform)?;
         let notes = run.notes_on_plan(&plan, &survey, platform);
@@ -41,7 +42,7 @@ pub fn check_outside(
     })
 }
 
-/// Does what [`check_outside`] does, for a command with steps of its own.
+/// Runs [`check_outside`] with custom first steps, as a restore needs.
 #[doc(hidden)]
 pub fn check_outside_with(
     request: &Request,

@@ -1,12 +1,14 @@
-//! Formatting as data. A [`Request`] has the checked settings. A
-//! [`Survey`](crate::log_directories::Survey) has the state of the log directories. A [`Plan`] has
-//! the steps of the run.
+//! Formats the log directories of a node. Start with [`run()`].
+//!
+//! A [`Request`] has the checked settings, and a [`Survey`](crate::log_directories::Survey) has the
+//! state of the log directories. From both, a run computes a [`Plan`], which it then applies.
 //!
 //! | module | owns |
 //! |---|---|
 //! | `request` | the settings, checked against each other |
 //! | `deferred` | the invalid values that a rerun does not need |
-//! | `restored` | the records that a caller hands in |
+//! | `bootstrap_deadline` | `--found-until` and `--replaced-nodes` |
+//! | `caller_records` | the bootstrap records that a library caller supplies |
 //! | `plan` | the steps of a run, as a value |
 //! | `notes` | the notes and warnings that a run prints besides its result |
 //! | `strict` | the refusal of a run that has warnings |
@@ -16,9 +18,10 @@
 //! | `planned_file`, `remark`, `restore_report` | parts of a report |
 //! | `error` | the reasons why a run fails |
 
+mod bootstrap_deadline;
+mod caller_records;
 mod deferred;
 mod error;
-mod founding;
 mod host_check;
 mod notes;
 mod options;
@@ -29,7 +32,6 @@ mod remark;
 mod report;
 mod request;
 mod restore_report;
-mod restored;
 mod run;
 mod strict;
 

@@ -20,11 +20,12 @@ pub struct RunOptions {
     /// The notes on the input of the request, such as a file of credentials. These notes are
     /// reported first.
     pub notes: Vec<Note>,
-    /// The last time at which the run records first voters, in milliseconds since the epoch. Later,
-    /// it formats a node that joins, with a new directory id. The platform's clock decides.
+    /// The deadline for bootstrapping the cluster, in milliseconds since the epoch. After it, by
+    /// the platform's clock, the node is formatted to join an existing quorum, with a new directory
+    /// id.
     pub found_until_ms: Option<i64>,
-    /// If this is set, the only nodes whose empty directories are formatted after that time. At
-    /// any time, these nodes get no warning about a new directory.
+    /// If set, the only nodes whose empty directories are formatted after `found_until_ms`. These
+    /// nodes never get a warning about a new directory.
     pub replaced_nodes: Option<Vec<NodeId>>,
     /// True if a [warning](Note::is_warning) refuses the run before anything is written. A run that
     /// has nothing to format is never refused for a warning.

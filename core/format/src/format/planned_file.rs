@@ -1,4 +1,4 @@
-//! A file of a plan, as a report has it.
+//! The report's description of a file that a run writes.
 
 use alloc::string::String;
 use core::fmt::Write as _;

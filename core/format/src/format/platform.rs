@@ -1,4 +1,4 @@
-//! What a run needs from its caller, and the events that the run reports back.
+//! The services that a run needs from its caller, and the events that it reports back.
 
 use super::notes::Note;
 use crate::filesystem::Filesystem;
@@ -27,6 +27,6 @@ pub enum Event<'a> {
     Skipped(&'a str),
     /// A change of a log directory begins.
     Progress(&'a Progress),
-    /// The run derives the keys of this number of SCRAM credentials, which may take seconds.
+    /// The run is about to derive the keys of this many SCRAM credentials, which may take seconds.
     DerivingKeys(usize),
 }

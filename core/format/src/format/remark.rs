@@ -1,4 +1,4 @@
-//! A note, as a report has it.
+//! The serialisable form of a note or a warning, as it appears in a report.
 
 use alloc::string::String;
 

@@ -67,7 +67,7 @@ pub struct Report {
     pub features: BTreeMap<String, i16>,
     /// The voters that are written, in ascending order of their node ids.
     pub voters: Vec<Voter>,
-    /// The records that seed the metadata log.
+    /// A summary of the bootstrap records.
     pub seeded: Seeded,
     /// The log directories, the metadata log directory first. Empty if the run ended before
     /// it surveyed them.
@@ -116,7 +116,7 @@ pub enum QuorumMode {
     NoInitialControllers,
 }
 
-/// The records that seed a metadata log.
+/// A summary of the bootstrap records that a run writes.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
@@ -129,7 +129,7 @@ pub struct Seeded {
     pub access_control_entries: Vec<String>,
 }
 
-/// A SCRAM credential that is seeded, without its keys.
+/// A SCRAM credential among the bootstrap records, without its keys.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct SeededCredential {
@@ -287,7 +287,10 @@ impl Report {
             let features = request.features();
             let kraft_version = (Feature::KRaftVersion, features.kraft_version());
             // Only the zero checkpoint has the level of kraft.version.
-            let mut files = plan.directories.iter().flat_map(|one| &one.files);
+            let mut files = plan
+                .directories
+                .iter()
+                .flat_map(|directory| &directory.files);
             let has_checkpoint = files.any(|file| file.name.ends_with(ZERO_CHECKPOINT));
             let written = features
                 .krabka_order()
@@ -297,7 +300,7 @@ impl Report {
                 .collect();
         }
         self.voters = plan.voters.iter().flatten().cloned().collect();
-        self.seeded = Seeded::of(plan);
+        self.seeded = Seeded::from_plan(plan);
         // There may be thousands of directories, so they are looked up in a map.
         let directories = self.directories.iter_mut();
         let mut by_path: BTreeMap<String, &mut DirectoryReport> = directories
@@ -313,10 +316,11 @@ impl Report {
     }
 
     /// Adds the state of the log directories after a failed run.
-    pub(super) fn add_remains(&mut self, survey: &Survey) {
+    pub(super) fn add_state_after_failure(&mut self, survey: &Survey) {
         let found = survey.directories.iter();
-        let by_path: BTreeMap<&str, &State> =
-            found.map(|one| (one.path.as_str(), &one.state)).collect();
+        let by_path: BTreeMap<&str, &State> = found
+            .map(|directory| (directory.path.as_str(), &directory.state))
+            .collect();
         for directory in &mut self.directories {
             directory.after = match by_path.get(directory.path.as_str()) {
                 Some(state) => DirectoryState::of(state),
@@ -325,9 +329,9 @@ impl Report {
         }
     }
 
-    /// Marks directories as unreadable if a failed run may have changed them. They could not be
-    /// surveyed again.
-    pub(super) fn add_unknown_remains(&mut self) {
+    /// Marks the directories that a failed run may have changed as unreadable. This is the fallback
+    /// if they cannot be surveyed again.
+    pub(super) fn add_unknown_state_after_failure(&mut self) {
         if self.changed {
             let directories = self.directories.iter_mut();
             for directory in directories.filter(|directory| directory.is_planned()) {
@@ -341,7 +345,7 @@ impl Report {
         self.notes.push(note.remark());
     }
 
-    /// Adds notes from before this report began. They become the first notes.
+    /// Prepends notes that were emitted before this report was created.
     pub fn add_notes_before(&mut self, notes: &[Note]) {
         self.notes.splice(..0, notes.iter().map(Note::remark));
     }
@@ -353,7 +357,7 @@ impl Report {
     }
 
     /// Ends the report on a run that succeeded.
-    pub(super) fn succeeded(&mut self, result: RunResult) {
+    pub(super) fn mark_succeeded(&mut self, result: RunResult) {
         self.result = result;
         for directory in &mut self.directories {
             if directory.is_planned() {
@@ -363,7 +367,7 @@ impl Report {
     }
 
     /// Ends the report on a run that did not succeed.
-    pub(super) fn failed(mut self, error: FormatError) -> FailedRun {
+    pub(super) fn into_failed_run(mut self, error: FormatError) -> FailedRun {
         let failure = Failure::of(&error);
         self.result = if failure.code.is_refusal() {
             RunResult::Refused
@@ -380,7 +384,9 @@ impl Report {
     /// Returns the number of log directories that the run formats.
     pub fn planned(&self) -> usize {
         let directories = self.directories.iter();
-        directories.filter(|one| one.is_planned()).count()
+        directories
+            .filter(|directory| directory.is_planned())
+            .count()
     }
 
     /// Encodes the report and its `exitCode` as JSON, on one line and without control characters.
@@ -411,7 +417,7 @@ impl DirectoryReport {
 }
 
 impl Seeded {
-    fn of(plan: &Plan) -> Self {
+    fn from_plan(plan: &Plan) -> Self {
         let mut seeded = Self {
             records: plan.seed_records,
             ..Self::default()

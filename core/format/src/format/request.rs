@@ -1,19 +1,22 @@
-//! The request: the settings of one run, checked against each other.
+//! Validates the [`Settings`] of a format, and turns them into a [`Request`]. No I/O is involved.
+//!
+//! The *seed* is the bootstrap records other than feature levels: credentials, ACLs, and records
+//! that a library caller supplies.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
+use super::caller_records;
 use super::deferred::{Deferred, NeededFor};
 use super::error::FormatError;
-use super::restored;
 use crate::features::{
     self, Feature, FeatureError, FeatureSettings, FinalizedFeatures, KafkaRelease, MetadataVersion,
     QuorumKind,
 };
 use crate::ids::{DirectoryId, GivenClusterId, InvalidDirectoryId, NodeId};
 use crate::layout::{DirectoryKind, Layout};
-use crate::log_directories::{Nesting, Outer, directory_set};
+use crate::log_directories::{Nesting, Outer, distinct_paths};
 use crate::records::{FeatureLevel, MetadataRecord, ScramMechanism};
 use crate::seed::{AclSpecification, ScramSpecification};
 use crate::voters::{self, ControllerListener, Endpoint, ListenerName, Voter, VoterSet};
@@ -56,12 +59,12 @@ pub struct Settings {
     /// True if the node is known to be only a controller. Its log directories may then be nested.
     #[doc(hidden)]
     pub is_only_controller: bool,
-    /// True for the policy of `kafka-storage`: the cluster id is kept as typed, and a directory with
-    /// foreign entries is formatted too.
+    /// True for the policy of `kafka-storage`: the cluster id is kept as typed, and a directory
+    /// with foreign entries is formatted too.
     #[doc(hidden)]
     pub like_kafka_storage: bool,
-    /// True if the settings are those of a restore. A plain format refuses them: with their voters,
-    /// it would found an empty cluster.
+    /// True if the settings are those of a restore. A plain format refuses them, since it would
+    /// bootstrap an empty cluster with their voters.
     #[doc(hidden)]
     pub restores: bool,
     /// Whether the node is one of the cluster's initial controllers, if its configuration decides
@@ -147,16 +150,17 @@ impl Settings {
         self.controller_listener_name.clone().unwrap_or_default()
     }
 
-    /// Returns the nested log directories with which a node starts. krabka's boot accepts none.
+    /// Returns the nesting of log directories that the node can start with. krabka's boot accepts
+    /// none.
     fn nesting(&self) -> Nesting {
         if self.layout != Layout::Kafka {
             return Nesting::default();
         }
         let metadata = self.metadata_log_directory.as_ref();
-        let is_apart =
+        let is_dedicated =
             metadata.is_some_and(|path| !path.is_empty() && !self.log_directories.contains(path));
         Nesting {
-            outer: Outer::of_kafka(!self.is_only_controller, !is_apart),
+            outer: Outer::of_kafka(!self.is_only_controller, !is_dedicated),
             keeps_formatted: self.ignore_formatted,
         }
     }
@@ -200,17 +204,18 @@ impl Settings {
         })
     }
 
-    /// Checks the settings, in the order of docs/reference/format.md: the release and the features, the voter
-    /// set, the directory id. Then checks that there is a log directory.
+    /// Checks the settings, in the order of docs/reference/format.md: the release and the features,
+    /// the voter set, the directory id. Then checks that there is a log directory.
     ///
-    /// With `ignore_formatted` in Kafka's layout, the run may find its directories formatted, and then
-    /// needs neither feature levels nor voters. So errors in these values are returned by the run,
-    /// and only if it would write them.
+    /// With `ignore_formatted` in Kafka's layout, the run may find its directories formatted, and
+    /// then needs neither feature levels nor voters. So errors in these values are returned by the
+    /// run, and only if it would write them.
     ///
     /// # Errors
     /// The first [`FormatError::Feature`], [`FormatError::ReleaseRequired`],
-    /// [`FormatError::InvalidClusterId`], [`FormatError::Voters`], [`FormatError::InvalidDirectoryId`],
-    /// [`FormatError::VoterDirectoryId`] or [`FormatError::NoLogDirectory`].
+    /// [`FormatError::InvalidClusterId`], [`FormatError::Voters`],
+    /// [`FormatError::InvalidDirectoryId`], [`FormatError::VoterDirectoryId`] or
+    /// [`FormatError::NoLogDirectory`].
     pub fn check(mut self) -> Result<Request, FormatError> {
         if self.layout == Layout::Krabka
             && let Some(given) = &self.cluster_id
@@ -232,13 +237,13 @@ impl Settings {
             Quorum::Standalone(_) | Quorum::InitialControllers(_)
         );
         let mut request = Request {
-            log_directories: directory_set(self.metadata_log_directory, self.log_directories),
+            log_directories: distinct_paths(self.metadata_log_directory, self.log_directories),
             nesting,
             node_id: self.node_id,
             cluster_id: self.cluster_id,
             directory_id: self.directory_id,
             features,
-            asked_features: self.features.asked(),
+            requested_features: self.features.asked(),
             deferred,
             accepts_newer_kafka,
             is_kafka_newer: self.is_kafka_newer,
@@ -246,12 +251,12 @@ impl Settings {
             quorum_kind: self.quorum.kind(),
             quorum,
             unrecorded_endpoint,
-            names_listener: self.controller_listener_name.is_some(),
+            has_listener_name: self.controller_listener_name.is_some(),
             unrecorded_listener_name: self.controller_listener_name.filter(|_| !has_voters),
             ignore_formatted: self.ignore_formatted,
             layout: self.layout,
             like_kafka_storage: self.like_kafka_storage && self.layout == Layout::Kafka,
-            is_late_founder: false,
+            is_past_deadline: false,
             restores: self.restores,
             is_initial_controller: self.is_initial_controller,
             seed: Seed::default(),
@@ -264,7 +269,7 @@ impl Settings {
     }
 }
 
-/// Resolves the feature levels, and checks that the nodes of the layout have them.
+/// Resolves the feature levels, and checks that the layout's broker supports them.
 fn resolve_features(
     settings: &FeatureSettings,
     quorum: QuorumKind,
@@ -285,7 +290,7 @@ fn resolve_features(
 ///
 /// # Errors
 /// [`FormatError::OtherFeatureLevel`], [`FormatError::RestoredFeatures`].
-fn take_levels(
+fn extract_feature_levels(
     records: &mut Vec<MetadataRecord>,
     request: &mut Request,
 ) -> Result<(), FormatError> {
@@ -315,12 +320,12 @@ fn take_levels(
         FormatError::Feature(cause) => FormatError::RestoredFeatures(cause),
         other => other,
     })?;
-    request.asked_features = settings.asked();
+    request.requested_features = settings.asked();
     Ok(())
 }
 
-/// Checks what the layout of Apache Kafka needs: a given release, and only Kafka's
-/// features. A broker does not start with a release or a feature that it does not know.
+/// Checks that Kafka's layout has an explicit release and only Kafka's features. A broker does not
+/// start with a release or a feature that it does not know.
 fn check_for_kafka(
     features: &FinalizedFeatures,
     settings: &FeatureSettings,
@@ -335,8 +340,7 @@ fn check_for_kafka(
     Ok(())
 }
 
-/// The records that seed the metadata log besides the feature levels, in the order in which
-/// they are written.
+/// The bootstrap records other than feature levels, in the order in which they are written.
 ///
 /// ```
 /// use krabka_format_formatter::format::{Seed, Settings};
@@ -353,11 +357,12 @@ fn check_for_kafka(
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Seed {
-    /// Records that the caller hands in, such as restored topics and their partitions: each topic
-    /// before its partitions. The records may come from krabka's or Kafka's encoding, which leave
-    /// out different fields. [`Request::with_seed`] adds the missing fields that other records
-    /// show, such as the name of a partition's topic. It moves feature levels into the request,
-    /// where they replace the default levels.
+    /// Records that the caller supplies, such as restored topics, each before its partitions.
+    ///
+    /// They may come from krabka's or Kafka's encoding, which omit different fields.
+    /// [`Request::with_seed`] derives missing fields from other records, such as the name of a
+    /// partition's topic. It moves feature levels into the request, where they replace the
+    /// defaults.
     pub records: Vec<MetadataRecord>,
     /// The requested SCRAM credentials.
     pub credentials: Vec<ScramSpecification>,
@@ -376,12 +381,13 @@ impl Seed {
         !self.credentials.is_empty() || !self.acls.is_empty()
     }
 
-    /// Returns the credentials that count. If a user has several credentials for one mechanism,
-    /// only the last of them counts.
+    /// Returns the effective credentials: the last one for each user and mechanism.
     #[doc(hidden)]
     pub fn counting_credentials(&self) -> BTreeMap<(&str, ScramMechanism), &ScramSpecification> {
         let credentials = self.credentials.iter();
-        credentials.map(|one| (one.whose(), one)).collect()
+        credentials
+            .map(|credential| (credential.whose(), credential))
+            .collect()
     }
 
     /// Returns whether the seed has credentials, either as specifications or as records. If
@@ -405,7 +411,8 @@ pub struct Request {
     pub(super) directory_id: Option<DirectoryId>,
     pub(super) features: FinalizedFeatures,
     /// The features whose level was requested.
-    pub(super) asked_features: BTreeSet<Feature>,
+    pub(super) requested_features: BTreeSet<Feature>,
+    /// The errors of invalid values, which matter only if the run needs those values.
     #[doc(hidden)]
     pub deferred: Deferred,
     /// True if a `meta.properties` of a newer Kafka counts as formatted.
@@ -420,16 +427,16 @@ pub struct Request {
     /// `--controller-listener`, if the quorum mode does not record it.
     pub(super) unrecorded_endpoint: Option<Endpoint>,
     /// True if `--controller-listener-name` was given.
-    pub(super) names_listener: bool,
+    pub(super) has_listener_name: bool,
     /// `--controller-listener-name`, if the quorum mode does not record it.
     pub(super) unrecorded_listener_name: Option<ListenerName>,
     #[doc(hidden)]
     pub ignore_formatted: bool,
     pub(super) layout: Layout,
     pub(super) like_kafka_storage: bool,
-    /// True if the node joins only because the time for founding has passed.
-    pub(super) is_late_founder: bool,
-    /// True if a restored log takes the place of the first records.
+    /// True if the initial voters were dropped because `--found-until` has passed.
+    pub(super) is_past_deadline: bool,
+    /// True if a restored log takes the place of the bootstrap records.
     pub(super) restores: bool,
     /// See [`Settings::is_initial_controller`].
     pub(super) is_initial_controller: Option<bool>,
@@ -481,7 +488,7 @@ impl Request {
         self.unrecorded_endpoint.as_ref()
     }
 
-    /// Returns the records that seed the metadata log besides the feature levels.
+    /// Returns the bootstrap records other than feature levels.
     pub fn seed(&self) -> &Seed {
         &self.seed
     }
@@ -497,14 +504,13 @@ impl Request {
         self.is_initial_controller == Some(false)
     }
 
-    /// Returns whether the first records have more than the defaults.
+    /// Returns whether a seed or any explicit feature level was requested.
     #[doc(hidden)]
     pub fn has_chosen_records(&self) -> bool {
-        !self.seed.is_empty() || !self.asked_features.is_empty()
+        !self.seed.is_empty() || !self.requested_features.is_empty()
     }
 
-    /// Sets the records that seed the metadata log besides the feature levels. A second call
-    /// replaces the records of the first call.
+    /// Sets the bootstrap records other than feature levels. A second call replaces them.
     ///
     /// # Errors
     /// The same as [`check_scram`](Self::check_scram), if there are credentials.
@@ -515,17 +521,17 @@ impl Request {
     /// [`FormatError::PartitionWithoutTopic`], if the name or the id of a partition's topic is not
     /// known.
     pub fn with_seed(mut self, mut seed: Seed) -> Result<Self, FormatError> {
-        take_levels(&mut seed.records, &mut self)?;
+        extract_feature_levels(&mut seed.records, &mut self)?;
         if seed.holds_credentials() {
             self.check_scram()?;
         }
-        restored::check_configs_and_quotas(&mut seed.records)?;
-        restored::complete(&mut seed.records)?;
+        caller_records::check_configs_and_quotas(&mut seed.records)?;
+        caller_records::fill_missing_fields(&mut seed.records)?;
         self.seed = seed;
         Ok(self)
     }
 
-    /// Sets a seed without records.
+    /// Sets a seed that has only credentials and ACLs.
     ///
     /// # Errors
     /// The same as [`check_scram`](Self::check_scram), if there are credentials.
@@ -543,8 +549,9 @@ impl Request {
         })
     }
 
-    /// Refuses to bootstrap a cluster with other feature levels than the defaults of its Kafka. A node
-    /// that only joins never uses its bootstrap records.
+    /// Refuses to bootstrap a cluster whose Kafka is newer than this program, unless a
+    /// metadata.version is given. A node that only joins passes: its bootstrap records are never
+    /// used.
     ///
     /// # Errors
     /// [`FormatError::NewerKafka`].
@@ -561,12 +568,14 @@ impl Request {
         Ok(())
     }
 
+    /// Returns whether the feature levels are the defaults of an older Kafka than the node runs.
     pub(super) fn has_defaults_of_older_kafka(&self) -> bool {
-        self.is_kafka_newer && !self.asked_features.contains(&Feature::MetadataVersion)
+        self.is_kafka_newer && !self.requested_features.contains(&Feature::MetadataVersion)
     }
 
-    /// Returns the text with which a new node stores a cluster id. In krabka's layout, it has the
-    /// canonical spelling. In Kafka's layout, the flag form converts only a hyphenated UUID.
+    /// Returns the text with which a new node stores a cluster id. krabka's layout uses the
+    /// canonical spelling. Kafka's converts only a hyphenated UUID, and nothing for `kafka-storage`
+    /// or a restore.
     pub(super) fn new_cluster_id_text(&self, given: &GivenClusterId) -> String {
         match self.layout {
             Layout::Krabka => given.id.to_string(),
@@ -597,7 +606,7 @@ impl Request {
         }
     }
 
-    /// Takes the cluster id, as it is spelled, and the version of a restored log.
+    /// Adopts the exact cluster id text and the metadata.version of the log that is restored.
     #[doc(hidden)]
     pub fn take_from_source(
         &mut self,

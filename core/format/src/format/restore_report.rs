@@ -1,4 +1,6 @@
-//! The result of a restore, as values of a report.
+//! The part of a report that describes a restore.
+//!
+//! A restore copies a surviving metadata log, the *source*, and appends one new segment to it.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -26,31 +28,32 @@ impl RestoreError {
     }
 }
 
-/// What a restore has added to the log of its source.
+/// The changes that a restore has appended to the source log.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct Restored {
     /// The node whose log was the source.
     pub source_node_id: i32,
-    /// The end of the source, at which the new segment begins.
+    /// The end offset of the source, at which the new segment begins.
     pub offset: i64,
     /// The epoch of the new segment.
     pub epoch: i32,
     /// The leader epoch of all partitions. A report of version 0.2.0 lacks it.
     pub leader_epoch: Option<i32>,
-    /// The first producer id that the cluster gives out. A report of version 0.2.0 lacks it.
+    /// The first producer id that the restored cluster issues. A report of version 0.2.0 lacks it.
     pub next_producer_id: Option<i64>,
-    /// The number of partitions that have got another leader, or other replicas in sync.
+    /// The number of partitions whose leader or ISR has changed.
     pub changed_partitions: usize,
     /// The settings in which `unclean.leader.election.enable` is turned off.
     pub unclean_elections: Vec<UncleanElection>,
-    /// The partitions that have lost every whole replica in sync.
+    /// The partitions that have no intact in-sync replica left.
     pub losses: Vec<PartitionLoss>,
-    /// The partitions that only the disks had, and that the metadata now has.
+    /// The partitions that were on the disks but not in the source, and that the restore has added.
     #[serde(default)]
     pub kept_topics: Vec<KeptTopic>,
-    /// The topics that only the disks have, and that Kafka sets aside or removes.
+    /// The topics that are on the disks but not in the metadata. Kafka sets them aside or removes
+    /// them.
     #[serde(default)]
     pub stray_topics: Vec<StrayTopic>,
     /// The surviving brokers whose partitions were not all read.
@@ -99,9 +102,9 @@ impl KeptTopic {
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct StrayTopic {
-    /// The name in the names of the directories.
+    /// The topic name, from the names of its partition directories.
     pub topic: String,
-    /// The id in their `partition.metadata`.
+    /// The topic id, from `partition.metadata`.
     pub topic_id: Uuid,
 }
 
@@ -117,7 +120,7 @@ impl StrayTopic {
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub struct UncleanElection {
-    /// `topics` or `brokers`, as `kafka-configs` takes it.
+    /// `topics` or `brokers`: the `--entity-type` of `kafka-configs`.
     pub entity_type: String,
     /// The topic or the broker. It is empty for the default of all brokers.
     pub entity_name: String,
@@ -136,7 +139,7 @@ impl UncleanElection {
     }
 }
 
-/// Partitions of one topic that have lost the same.
+/// Partitions of one topic with the same kind of loss and the same remaining replicas.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct PartitionLoss {
@@ -144,10 +147,10 @@ pub struct PartitionLoss {
     pub topic: String,
     /// The partitions.
     pub partitions: Vec<i32>,
-    /// The replicas with records that may lead. If there is exactly one, it leads. If there are
+    /// The leader candidates that still have records. A single candidate becomes the leader. With
     /// several, the partitions have no leader.
     pub replicas: Vec<i32>,
-    /// What is lost. A report of version 0.2.0 lacks it.
+    /// The kind of loss. A report of version 0.2.0 lacks it.
     pub cause: Option<LossCause>,
 }
 
@@ -168,14 +171,14 @@ impl PartitionLoss {
     }
 }
 
-/// What a partition has lost.
+/// The reason why a partition may have lost records.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 #[non_exhaustive]
 pub enum LossCause {
-    /// Every replica is lost, and the partition begins again.
+    /// Every replica is lost, and the partition starts empty.
     NoReplica,
-    /// No whole replica is left that was in sync.
+    /// No intact replica of the ISR is left.
     OutOfSync,
     /// The latest replica is damaged, or has lost records.
     Damaged,

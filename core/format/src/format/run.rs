@@ -8,7 +8,7 @@ use alloc::vec::Vec;
 
 use super::error::FormatError;
 use super::notes::{
-    Note, note_on_other_ids, notes_on_newer_versions, notes_on_request, review_plan,
+    Note, note_on_id_mismatch, notes_on_newer_versions, notes_on_request, review_plan,
 };
 use super::options::RunOptions;
 use super::plan::{Plan, StageLog, plan, plan_with_log};
@@ -25,8 +25,9 @@ use crate::log_directories::{
 
 /// Carries out a request.
 ///
-/// Every check comes before the first change; `docs/reference/format.md` has the order of the checks. `tell` is
-/// called for each event when it happens. The report has the same information as the events.
+/// Every check comes before the first change; `docs/reference/format.md` has the order of the
+/// checks. `emit` is called for each event when it happens. The report has the same information as
+/// the events.
 ///
 /// # Errors
 /// [`FailedRun`], with the report up to the failure.
@@ -34,9 +35,9 @@ pub fn run(
     request: &Request,
     options: &RunOptions,
     platform: &mut dyn Platform,
-    tell: &mut dyn FnMut(Event<'_>),
+    emit: &mut dyn FnMut(Event<'_>),
 ) -> Result<Report, Box<FailedRun>> {
-    let mut run = Run::start(request, options, platform, tell);
+    let mut run = Run::start(request, options, platform, emit);
     let result = format(&mut run, platform);
     run.finish(result)
 }
@@ -49,7 +50,8 @@ fn format(run: &mut Run<'_>, platform: &mut dyn Platform) -> Result<(), FormatEr
     run.apply(&plan, &survey, platform)
 }
 
-/// A check of the staged directories, which runs before the first of them is published.
+/// A check that runs after all files are written, and before any `meta.properties` gets its final
+/// name.
 #[doc(hidden)]
 pub type StagedCheck<'a> = &'a mut dyn FnMut(&dyn Filesystem) -> Result<(), FormatError>;
 
@@ -63,7 +65,8 @@ pub struct Run<'a> {
     #[debug(skip)]
     emit: &'a mut dyn FnMut(Event<'_>),
     report: Report,
-    /// The lock that would stop the real run. A dry run shows its plan before it ends with this error.
+    /// The lock that would stop the real run. A dry run shows its plan before it ends with this
+    /// error.
     lock_conflict: Option<SurveyError>,
 }
 
@@ -88,7 +91,7 @@ impl<'a> Run<'a> {
         platform: &dyn Platform,
         emit: &'a mut dyn FnMut(Event<'_>),
     ) -> Self {
-        let joiner = request.after_founding(options, platform);
+        let joiner = request.after_deadline(options, platform);
         let request = joiner.map_or(Cow::Borrowed(request), Cow::Owned);
         let mut report = Report::new(&request, options.dry_run);
         report.add_notes_before(&options.notes);
@@ -106,13 +109,13 @@ impl<'a> Run<'a> {
     /// # Errors
     /// A directory cannot be observed or locked.
     pub fn survey(&mut self, platform: &dyn Platform) -> Result<Survey, FormatError> {
-        let (on_cluster_id, on_other_values): (Vec<Note>, Vec<Note>) =
+        let (cluster_id_notes, other_notes): (Vec<Note>, Vec<Note>) =
             notes_on_request(&self.request)
                 .into_iter()
                 .partition(|note| {
                     self.request.layout == Layout::Kafka && matches!(note, Note::ClusterId(_))
                 });
-        self.note_all(on_other_values);
+        self.emit_notes(other_notes);
 
         let mut survey = observe(&self.request, platform)?;
         let locked = lock(&mut survey, self.options);
@@ -123,16 +126,17 @@ impl<'a> Run<'a> {
             locked?;
         }
 
-        // Kafka keeps any text as the cluster id, so a stored text is right however odd it looks.
+        // Kafka accepts any text as a cluster id, so an odd id that is already stored needs no
+        // note.
         let given_id = self.request.cluster_id();
         if !given_id.is_some_and(|given| survey.has_cluster_id(&given.text)) {
-            self.note_all(on_cluster_id);
+            self.emit_notes(cluster_id_notes);
         }
         for (_, cause) in survey.unreadable() {
             self.report.add_unreadable(cause);
             (self.emit)(Event::Unreadable(cause));
         }
-        self.note_all(notes_on_newer_versions(&self.request, &survey));
+        self.emit_notes(notes_on_newer_versions(&self.request, &survey));
         Ok(survey)
     }
 
@@ -151,7 +155,8 @@ impl<'a> Run<'a> {
             (self.emit)(Event::DerivingKeys(credentials));
         }
         let now_ms = self.now_ms(platform);
-        plan(&self.request, survey, platform, now_ms).map_err(|error| self.refuse(error, survey))
+        plan(&self.request, survey, platform, now_ms)
+            .map_err(|error| self.handle_plan_error(error, survey))
     }
 
     /// Step 2 of a run whose caller supplies the metadata log.
@@ -166,10 +171,10 @@ impl<'a> Run<'a> {
     ) -> Result<Plan, FormatError> {
         let now_ms = self.now_ms(platform);
         plan_with_log(&self.request, survey, platform, now_ms, stage_log)
-            .map_err(|error| self.refuse(error, survey))
+            .map_err(|error| self.handle_plan_error(error, survey))
     }
 
-    /// Returns the notes and warnings for [`Self::review`], if the plan writes bootstrap records.
+    /// Returns the notes and warnings to pass to [`Self::review`], for a plan from [`Self::plan`].
     pub fn notes_on_plan(
         &self,
         plan: &Plan,
@@ -195,16 +200,17 @@ impl<'a> Run<'a> {
         notes: Vec<Note>,
         platform: &dyn Platform,
     ) -> Result<(), FormatError> {
-        self.request.require_named(plan, self.options, platform)?;
+        self.request
+            .require_replaced_node(plan, self.options, platform)?;
         let earlier = self.report.notes.iter().filter(|note| note.warning);
         let new = notes.iter().filter(|note| note.is_warning());
         let warnings = earlier.map(|note| note.code).chain(new.map(Note::code));
         let verdict = strict::enforce(self.options, plan, warnings);
         if self.options.dry_run || verdict.is_err() {
             // An id that is never written must not be given to other nodes.
-            self.note_all(notes.into_iter().map(Note::of_a_dry_run));
+            self.emit_notes(notes.into_iter().map(Note::of_a_dry_run));
         } else {
-            self.note_all(notes);
+            self.emit_notes(notes);
         }
         verdict?;
         self.report.add_plan(&self.request, plan);
@@ -236,23 +242,23 @@ impl<'a> Run<'a> {
         check: StagedCheck<'_>,
     ) -> Result<(), FormatError> {
         if self.options.dry_run {
-            return self.rehearse(plan, survey);
+            return self.dry_run(plan, survey);
         }
-        let of_formatted = confirm(survey)?;
+        let existing_durability = confirm(survey)?;
         for path in &plan.ignored {
             (self.emit)(Event::Ignored(path));
         }
         for path in &plan.skipped {
             (self.emit)(Event::Skipped(path));
         }
-        let of_new = self.take_steps(plan, survey, platform, check)?;
-        if of_formatted == Durability::Durable && of_new == Durability::Durable {
+        let new_durability = self.execute_steps(plan, survey, platform, check)?;
+        if existing_durability == Durability::Durable && new_durability == Durability::Durable {
             self.report.durability = Some(Durability::Durable);
         } else {
             self.report.durability = Some(Durability::BestEffort);
-            self.note_all([Note::DirectoriesNotSynced]);
+            self.emit_notes([Note::DirectoriesNotSynced]);
         }
-        self.report.succeeded(if plan.directories.is_empty() {
+        self.report.mark_succeeded(if plan.directories.is_empty() {
             RunResult::Unchanged
         } else {
             RunResult::Formatted
@@ -268,11 +274,11 @@ impl<'a> Run<'a> {
         let error = self.lock_conflict.map(FormatError::from).or(result.err());
         match error {
             None => Ok(self.report),
-            Some(error) => Err(Box::new(self.report.failed(error))),
+            Some(error) => Err(Box::new(self.report.into_failed_run(error))),
         }
     }
 
-    fn note_all(&mut self, notes: impl IntoIterator<Item = Note>) {
+    fn emit_notes(&mut self, notes: impl IntoIterator<Item = Note>) {
         for note in notes {
             self.report.add_note(&note);
             (self.emit)(Event::Note(&note));
@@ -284,10 +290,13 @@ impl<'a> Run<'a> {
         fixed.unwrap_or_else(|| platform.now_ms())
     }
 
-    /// Returns the error that ends a run without a plan.
-    fn refuse(&mut self, error: FormatError, survey: &Survey) -> FormatError {
+    /// Emits the notes and makes the syncs that a refusal needs. Returns the error that ends the
+    /// run.
+    fn handle_plan_error(&mut self, error: FormatError, survey: &Survey) -> FormatError {
         match &error {
-            FormatError::Ensemble(mismatch) => self.note_all(note_on_other_ids(mismatch, survey)),
+            FormatError::Ensemble(mismatch) => {
+                self.emit_notes(note_on_id_mismatch(mismatch, survey));
+            }
             // "Already formatted" has to remain true after a power failure.
             FormatError::AlreadyFormatted { .. } if !self.options.dry_run => {
                 if let Err(not_synced) = confirm(survey) {
@@ -299,17 +308,17 @@ impl<'a> Run<'a> {
         error
     }
 
-    fn rehearse(&mut self, plan: &Plan, survey: &Survey) -> Result<(), FormatError> {
+    fn dry_run(&mut self, plan: &Plan, survey: &Survey) -> Result<(), FormatError> {
         if let Some(conflict) = self.lock_conflict.take() {
             return Err(conflict.into());
         }
         self.report.foresight = Some(rehearse(&plan.steps, &plan.places, survey)?);
-        self.report.succeeded(RunResult::Planned);
+        self.report.mark_succeeded(RunResult::Planned);
         Ok(())
     }
 
-    /// Takes the steps of a plan. After a failed step, the report has the state that is left on disk.
-    fn take_steps(
+    /// Executes the steps of a plan. After a failure, records the state on disk in the report.
+    fn execute_steps(
         &mut self,
         plan: &Plan,
         survey: &Survey,
@@ -325,8 +334,8 @@ impl<'a> Run<'a> {
         self.report.changed = walk.has_changed();
         if result.is_err() {
             match observe(&self.request, platform) {
-                Ok(remains) => self.report.add_remains(&remains),
-                Err(_) => self.report.add_unknown_remains(),
+                Ok(after_failure) => self.report.add_state_after_failure(&after_failure),
+                Err(_) => self.report.add_unknown_state_after_failure(),
             }
         }
         result.map(|()| walk.durability())
@@ -348,7 +357,7 @@ fn observe(request: &Request, platform: &dyn Platform) -> Result<Survey, SurveyE
         survey.path_source = PathSource::Configuration;
         survey.adopt_foreign(Adoption::All);
     } else if request.nesting.outer != Outer::None {
-        survey.adopt_foreign(Adoption::AroundLogDirectories);
+        survey.adopt_foreign(Adoption::ParentsOfLogDirectories);
     }
     if request.restores {
         survey.accept_unfinished_restore();

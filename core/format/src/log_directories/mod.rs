@@ -1,11 +1,14 @@
-//! The log directories: their state, and the steps that change them. Formatting and the
-//! boot of a broker are both based on this module.
+//! Inspects and changes log directories. Formatting and the boot of a broker both use this module.
+//!
+//! A *survey* records the state of each directory. Changes are planned as [`Step`]s. A directory is
+//! first *staged*: its files are written, with `meta.properties` under a temporary name. It is then
+//! *published* by renaming that file, after which it counts as formatted.
 //!
 //! | module | owns |
 //! |---|---|
 //! | `survey` | the state of each log directory: one of six states |
 //! | `ensemble` | the reasons why formatted directories do not belong to one node |
-//! | `unfinished` | the check whether an unfinished run left a file |
+//! | `unfinished` | the recognition of files that an interrupted run left |
 //! | `steps`, `progress` | the changes and their progress, as values |
 //! | `apply` | the execution of the steps |
 
@@ -16,19 +19,19 @@ mod steps;
 mod survey;
 pub mod unfinished;
 
+pub(crate) use apply::{Executor, classify_concurrent_change, sync_formatted_directory};
 pub use apply::{Foresight, StepError, Walk, apply, confirm, rehearse};
-pub(crate) use apply::{Run, confirm_directory, overtaken};
 pub use ensemble::EnsembleError;
 pub use progress::{Journal, Progress};
+pub(crate) use steps::Route;
 #[doc(hidden)]
 pub use steps::Steps;
-pub(crate) use steps::Way;
 pub use steps::{Place, PlaceOrigin, Step};
 #[doc(hidden)]
 pub use survey::restoring;
 pub(crate) use survey::{
-    Adoption, Kept, MOST_ENTRIES, directory_set, observe_paths, observe_unmarked_nested,
-    refuse_unreachable, state_of, unmarked_state,
+    Adoption, KeptContent, MAX_SURVEYED_ENTRIES, distinct_paths, observe_paths,
+    observe_unmarked_nested, read_state, refuse_unreachable, state_from_entries,
 };
 pub use survey::{
     BrokerData, DirectoryState, EnclosingLogDirectory, ForeignDirectory, Leftovers, LogRemedy,

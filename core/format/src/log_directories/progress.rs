@@ -12,7 +12,7 @@ use crate::shown::Shown;
 #[derive(Debug, Clone, PartialEq, Eq, Display)]
 #[non_exhaustive]
 pub enum Progress {
-    /// The directory is formatted.
+    /// The directory is about to be formatted.
     #[display(
         "Formatting {} {} with metadata.version {metadata_version}.",
         kind.description(),
@@ -42,13 +42,14 @@ pub enum Progress {
 
 /// A listener for the progress of a run. Closures implement it.
 pub trait Journal {
-    /// Receives the change that begins.
+    /// Reports a change that is about to begin.
     fn begins(&mut self, progress: &Progress) {
         #[expect(deprecated, reason = "a journal may implement either method")]
         self.announce(&progress.to_string());
     }
 
-    /// Receives the text of the change, unless [`begins`](Self::begins) is implemented.
+    /// Deprecated since 0.1.0. Receives the text of the change, unless [`begins`](Self::begins) is
+    /// implemented.
     #[deprecated(note = "implement `begins`")]
     fn announce(&mut self, _line: &str) {}
 

@@ -1,4 +1,8 @@
-//! The steps of a plan, and the directories that they refer to.
+//! The file system operations of a plan, and the builder that orders them for crash safety.
+//!
+//! A step refers to a directory by a [`Place`], because the directory may not exist yet, and so has
+//! no handle. To *publish* a log directory is to rename its `meta.properties.tmp` into place.
+//! *Leftovers* are the files of an interrupted run.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
@@ -26,29 +30,29 @@ impl Place {
 pub struct PlaceOrigin {
     /// The path of the directory, as it is shown in messages.
     pub path: String,
-    pub(crate) handle: Handle,
+    pub(crate) handle: HandleSource,
     pub(crate) role: Role,
 }
 
 /// The purpose of a place.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Role {
-    /// The place is above a log directory that the run creates.
-    Above,
-    /// The place is a log directory.
+    /// An ancestor of a log directory that the run creates.
+    Ancestor,
+    /// A log directory.
     LogDirectory,
-    /// The place is the directory of the metadata log in this log directory.
+    /// The `__cluster_metadata-0` of the given log directory.
     MetadataLog(Place),
 }
 
 /// The source of a place's handle when the plan is carried out.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) enum Handle {
+pub(crate) enum HandleSource {
     /// The survey opened the handle, for the log directory with this index.
     Surveyed(usize),
     /// The place is the directory `name` in the place `parent`. It is opened when a step first uses
     /// it. By then, the directory exists.
-    Below { parent: Place, name: String },
+    Child { parent: Place, name: String },
 }
 
 /// One step of a plan. A crash can happen between any two steps. Each step changes or syncs the
@@ -85,10 +89,11 @@ pub enum Step {
         /// The new name of the file.
         to: String,
     },
-    /// Gives a file its final name, which no entry may have yet. Before that, the files that this
-    /// run wrote in the directory are checked. Another run may have removed them, because it took
-    /// them for the files of an interrupted run. The step also fails if another run has created a
-    /// metadata log in the directory.
+    /// Renames a file to its final name, which must not exist yet.
+    ///
+    /// The step first verifies the files that this run wrote in the directory, since a concurrent
+    /// run may have removed them as leftovers. It also fails if another run has created a metadata
+    /// log in the directory.
     Publish {
         /// The directory.
         directory: Place,
@@ -139,8 +144,8 @@ pub enum Step {
         /// The log directory.
         directory: Place,
     },
-    /// Creates a file as [`WriteFile`](Self::WriteFile) does, with the first bytes of the file of
-    /// this name in the source of a restore.
+    /// Creates a file as [`WriteFile`](Self::WriteFile) does, by copying the first `size` bytes of
+    /// the file with the same name in the source of a restore.
     #[non_exhaustive]
     CopyFile {
         /// The directory.
@@ -154,125 +159,139 @@ pub enum Step {
     },
 }
 
-/// The way to a log directory.
+/// The chain of directories from the nearest existing ancestor down to a log directory.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Way<'a> {
-    /// The deepest directory on the way that exists, or that one of the listed steps creates. After
+pub(crate) struct Route<'a> {
+    /// The deepest directory of the route that exists once the steps so far have run. After
     /// [`Steps::create_missing`], it is the log directory.
     pub(crate) place: Place,
+    /// The identity of the nearest existing directory.
     identity: Identity,
     opened: &'a Opened,
+}
+
+/// The same key for every spelling of a directory, which need not exist yet.
+#[derive(Debug, PartialEq, Eq, PartialOrd, Ord)]
+struct DirectoryKey {
+    nearest_existing: Identity,
+    missing_components: Vec<String>,
 }
 
 /// Collects the steps of a plan.
 #[derive(Debug, Default)]
 #[doc(hidden)]
 pub struct Steps {
-    listed: Vec<Step>,
+    planned: Vec<Step>,
     places: Vec<PlaceOrigin>,
-    /// The places on the ways to the log directories. The key is the nearest existing
-    /// directory and the names below it. Several log directories may share a place.
-    on_the_way: BTreeMap<(Identity, Vec<String>), Place>,
-    /// The existing directories that a listed step already syncs. They need no further
+    /// The places of the directories on all routes. Several routes may share an ancestor.
+    route_places: BTreeMap<DirectoryKey, Place>,
+    /// The existing directories that a planned step already syncs. They need no further
     /// [`Step::SyncParent`].
-    parents: BTreeSet<Identity>,
+    synced_parents: BTreeSet<Identity>,
     /// The changed directories that are still to be synced, in the order of their first
     /// change.
-    touched: Vec<Place>,
+    dirty: Vec<Place>,
 }
 
 impl Steps {
-    /// Begins the way to the log directory with this index, at its nearest existing
-    /// directory.
-    pub(crate) fn way<'a>(
+    /// Starts the route to the log directory with this survey index.
+    pub(crate) fn route_to<'a>(
         &mut self,
         index: usize,
         identity: Identity,
         opened: &'a Opened,
-    ) -> Way<'a> {
-        let place = self.once((identity, Vec::new()), |steps| {
-            steps.surveyed(index, opened)
-        });
-        // The way to a log directory inside this one may have begun here too.
+    ) -> Route<'a> {
+        let key = DirectoryKey {
+            nearest_existing: identity,
+            missing_components: Vec::new(),
+        };
+        let place = self.get_or_add_place(key, |steps| steps.add_surveyed_place(index, opened));
+        // The route to a nested log directory may already have added this place as an ancestor.
         if opened.missing.is_empty()
             && let Some(origin) = self.places.get_mut(place.0)
         {
-            (origin.role, origin.handle) = (Role::LogDirectory, Handle::Surveyed(index));
+            origin.role = Role::LogDirectory;
+            origin.handle = HandleSource::Surveyed(index);
         }
-        Way {
+        Route {
             place,
             identity,
             opened,
         }
     }
 
-    /// Creates the missing directories on the ways to log directories, level by level.
+    /// Creates the missing directories of all routes, level by level.
     ///
     /// The parent of a new directory is synced before anything is created in the new directory. So
-    /// after an interrupted run, all directories on a way are on stable storage, except perhaps the
-    /// last one. The next run finds the last one, and syncs its parent first.
-    pub(crate) fn create_missing(&mut self, ways: &mut [Way<'_>]) {
-        let is_extended = |way: &&Way<'_>| !way.opened.missing.is_empty();
+    /// after an interrupted run, only the deepest existing directory of a route may not be durable
+    /// yet. The next run starts from that directory, and syncs its parent first.
+    pub(crate) fn create_missing(&mut self, routes: &mut [Route<'_>]) {
+        let has_missing = |route: &&Route<'_>| !route.opened.missing.is_empty();
         // These existing directories get new entries, and are synced after that.
-        let extended = ways.iter().filter(is_extended).map(|way| way.identity);
-        self.parents.extend(extended);
-        for way in ways.iter() {
-            self.sync_parent(way);
+        let extended = routes
+            .iter()
+            .filter(has_missing)
+            .map(|route| route.identity);
+        self.synced_parents.extend(extended);
+        for route in routes.iter() {
+            self.sync_parent(route);
         }
-        let levels = ways.iter().map(|way| way.opened.missing.len());
+        let levels = routes.iter().map(|route| route.opened.missing.len());
         for level in 0..levels.max().unwrap_or(0) {
-            for way in ways.iter_mut() {
-                self.create_level(way, level);
+            for route in routes.iter_mut() {
+                self.create_level(route, level);
             }
-            self.sync_touched();
+            self.sync_dirty();
         }
     }
 
-    /// Creates one missing directory on a way: the outermost for level 0, the next one for level 1,
-    /// and so on. Does nothing if the way is shorter.
-    fn create_level(&mut self, way: &mut Way<'_>, level: usize) {
-        let missing = &way.opened.missing;
-        let (Some(name), Some(below)) = (missing.get(level), missing.get(..=level)) else {
+    /// Creates the missing directory at depth `level` of a route, where 0 is the outermost. Does
+    /// nothing if the route is shorter.
+    fn create_level(&mut self, route: &mut Route<'_>, level: usize) {
+        let missing = &route.opened.missing;
+        let (Some(name), Some(components)) = (missing.get(level), missing.get(..=level)) else {
             return;
         };
-        way.place = self.once((way.identity, below.to_vec()), |steps| {
-            steps.create_directory(way.place, name);
-            steps.below(way.place, name, Role::Above)
+        let key = DirectoryKey {
+            nearest_existing: route.identity,
+            missing_components: components.to_vec(),
+        };
+        route.place = self.get_or_add_place(key, |steps| {
+            steps.create_directory(route.place, name);
+            steps.add_child_place(route.place, name, Role::Ancestor)
         });
-        // The way to a log directory inside this one may have created the place.
-        if below == missing
-            && let Some(origin) = self.places.get_mut(way.place.0)
+        // Set the role here, since the route to a nested log directory may have added the place.
+        if components == missing
+            && let Some(origin) = self.places.get_mut(route.place.0)
         {
             origin.role = Role::LogDirectory;
-            self.lock(way.place);
+            self.lock(route.place);
         }
     }
 
-    /// Syncs the parent of the first directory on the way, if both are on the same file system.
-    /// Above a mount point, the formatter has nothing to sync.
-    fn sync_parent(&mut self, way: &Way<'_>) {
-        if let Some(parent) = way.opened.above.first()
-            && parent.device == way.identity.device
-            && self.parents.insert(*parent)
+    /// Syncs the parent of the route's first directory, if both are on the same file system. Above
+    /// a mount point, the formatter has nothing to sync.
+    fn sync_parent(&mut self, route: &Route<'_>) {
+        if let Some(parent) = route.opened.above.first()
+            && parent.device == route.identity.device
+            && self.synced_parents.insert(*parent)
         {
-            self.listed.push(Step::SyncParent {
-                directory: way.place,
+            self.planned.push(Step::SyncParent {
+                directory: route.place,
             });
         }
     }
 
-    /// Returns the place of a directory on the way. If the directory has no place yet, `make`
-    /// creates the place.
-    fn once(
+    fn get_or_add_place(
         &mut self,
-        directory: (Identity, Vec<String>),
-        make: impl FnOnce(&mut Self) -> Place,
+        key: DirectoryKey,
+        add: impl FnOnce(&mut Self) -> Place,
     ) -> Place {
-        if let Some(known) = self.on_the_way.get(&directory) {
+        if let Some(known) = self.route_places.get(&key) {
             return *known;
         }
-        let place = make(self);
-        self.on_the_way.insert(directory, place);
+        let place = add(self);
+        self.route_places.insert(key, place);
         place
     }
 
@@ -280,27 +299,26 @@ impl Steps {
     /// its place.
     pub fn create_metadata_log(&mut self, log_directory: Place) -> Place {
         self.create_directory(log_directory, METADATA_PARTITION);
-        self.metadata_log(log_directory)
+        self.add_metadata_log_place(log_directory)
     }
 
-    /// Returns the place of the directory of the metadata log.
-    fn metadata_log(&mut self, log_directory: Place) -> Place {
+    fn add_metadata_log_place(&mut self, log_directory: Place) -> Place {
         let role = Role::MetadataLog(log_directory);
-        self.below(log_directory, METADATA_PARTITION, role)
+        self.add_child_place(log_directory, METADATA_PARTITION, role)
     }
 
     fn create_directory(&mut self, parent: Place, name: &str) {
-        self.listed.push(Step::CreateDirectory {
+        self.planned.push(Step::CreateDirectory {
             parent,
             name: name.into(),
         });
-        self.touch(parent);
+        self.mark_dirty(parent);
     }
 
-    fn below(&mut self, parent: Place, name: &str, role: Role) -> Place {
-        self.place(PlaceOrigin {
+    fn add_child_place(&mut self, parent: Place, name: &str, role: Role) -> Place {
+        self.add_place(PlaceOrigin {
             path: join(parent.path(&self.places), name),
-            handle: Handle::Below {
+            handle: HandleSource::Child {
                 parent,
                 name: name.into(),
             },
@@ -310,11 +328,11 @@ impl Steps {
 
     /// Locks a log directory.
     pub(crate) fn lock(&mut self, directory: Place) {
-        self.listed.push(Step::Lock { directory });
+        self.planned.push(Step::Lock { directory });
     }
 
     pub(crate) fn announce(&mut self, progress: Progress) {
-        self.listed.push(Step::Announce(progress));
+        self.planned.push(Step::Announce(progress));
     }
 
     pub fn write_file(&mut self, directory: Place, name: &str, bytes: Vec<u8>) {
@@ -328,29 +346,28 @@ impl Steps {
         name: &str,
         bytes: Vec<u8>,
     ) {
-        self.listed.push(Step::WriteFile {
+        self.planned.push(Step::WriteFile {
             directory,
             name: name.into(),
             bytes,
             readers,
         });
-        self.touch(directory);
+        self.mark_dirty(directory);
     }
 
     pub fn copy_file(&mut self, readers: Readers, directory: Place, name: &str, size: u64) {
-        self.listed.push(Step::CopyFile {
+        self.planned.push(Step::CopyFile {
             directory,
             name: name.into(),
             size,
             readers,
         });
-        self.touch(directory);
+        self.mark_dirty(directory);
     }
 
-    /// Removes the files that an unfinished run left in the directory of the metadata log, and
-    /// returns its place.
+    /// Removes the leftovers in `__cluster_metadata-0`, and returns the place of that directory.
     pub fn empty_metadata_log(&mut self, directory: Place, leftovers: &Leftovers) -> Place {
-        let log = self.metadata_log(directory);
+        let log = self.add_metadata_log_place(directory);
         let checkpoint = (leftovers.metadata_partition == Some(true)).then_some(ZERO_CHECKPOINT);
         let others = leftovers.in_metadata_partition.iter().map(String::as_str);
         for name in checkpoint.into_iter().chain(others) {
@@ -360,27 +377,31 @@ impl Steps {
     }
 
     pub fn remove_file(&mut self, directory: Place, name: &str) {
-        self.listed.push(Step::RemoveFile {
+        self.planned.push(Step::RemoveFile {
             directory,
             name: name.into(),
         });
     }
 
     pub(crate) fn remove_directory(&mut self, parent: Place, name: &str) {
-        self.listed.push(Step::RemoveDirectory {
+        self.planned.push(Step::RemoveDirectory {
             parent,
             name: name.into(),
         });
     }
 
-    /// Removes each file that an unfinished run left. Each step names one entry.
-    pub(crate) fn clear(&mut self, directory: Place, leftovers: &Leftovers) {
-        self.clear_bootstrap_files(directory, leftovers);
-        self.clear_marker(directory, leftovers);
+    /// Removes all leftovers by name. Nothing is removed recursively.
+    pub(crate) fn remove_leftovers(&mut self, directory: Place, leftovers: &Leftovers) {
+        self.remove_leftover_bootstrap_files(directory, leftovers);
+        self.remove_leftover_temporary_file(directory, leftovers);
     }
 
-    /// Removes the files that an unfinished run left, except `meta.properties.tmp`.
-    pub(crate) fn clear_bootstrap_files(&mut self, directory: Place, leftovers: &Leftovers) {
+    /// Removes the leftovers other than `meta.properties.tmp`.
+    pub(crate) fn remove_leftover_bootstrap_files(
+        &mut self,
+        directory: Place,
+        leftovers: &Leftovers,
+    ) {
         for name in &leftovers.files {
             if name != meta_properties::TEMPORARY_FILE_NAME {
                 self.remove_file(directory, name);
@@ -392,19 +413,23 @@ impl Steps {
         }
     }
 
-    /// Removes the marker that an unfinished run left.
-    pub(crate) fn clear_marker(&mut self, directory: Place, leftovers: &Leftovers) {
-        if leftovers.has_marker() {
+    /// Removes a leftover `meta.properties.tmp`.
+    pub(crate) fn remove_leftover_temporary_file(
+        &mut self,
+        directory: Place,
+        leftovers: &Leftovers,
+    ) {
+        if leftovers.has_temporary_file() {
             self.remove_file(directory, meta_properties::TEMPORARY_FILE_NAME);
         }
     }
 
-    /// Removes the temporary markers that unfinished runs left in formatted directories.
-    pub(crate) fn clear_formatted(&mut self, survey: &Survey) {
+    /// Removes a leftover `meta.properties.tmp` from each formatted directory that has one.
+    pub(crate) fn remove_leftovers_from_formatted(&mut self, survey: &Survey) {
         for (index, directory) in survey.directories.iter().enumerate() {
             if let (true, Some((_, opened))) = (directory.has_leftover, &directory.opened) {
-                let directory = self.surveyed(index, opened);
-                self.listed.push(Step::RemoveLeftover {
+                let directory = self.add_surveyed_place(index, opened);
+                self.planned.push(Step::RemoveLeftover {
                     directory,
                     name: meta_properties::TEMPORARY_FILE_NAME.into(),
                 });
@@ -413,24 +438,24 @@ impl Steps {
     }
 
     /// Syncs the directories that are still to be synced, each once.
-    pub(crate) fn sync_touched(&mut self) {
-        for directory in core::mem::take(&mut self.touched) {
+    pub(crate) fn sync_dirty(&mut self) {
+        for directory in core::mem::take(&mut self.dirty) {
             self.sync(directory);
         }
     }
 
     /// Syncs a directory.
     pub fn sync(&mut self, directory: Place) {
-        self.touched.retain(|touched| *touched != directory);
-        self.listed.push(Step::SyncDirectory {
+        self.dirty.retain(|dirty| *dirty != directory);
+        self.planned.push(Step::SyncDirectory {
             directory,
             witness: None,
         });
     }
 
-    /// Gives a file its final name, which no entry may have yet.
+    /// Renames a file to its final name, which must not exist yet, and syncs the directory.
     pub(crate) fn publish(&mut self, directory: Place, from: &str, to: &str) {
-        self.listed.push(Step::Publish {
+        self.planned.push(Step::Publish {
             directory,
             from: from.into(),
             to: to.into(),
@@ -440,7 +465,7 @@ impl Steps {
 
     /// Renames a file. If another file has the new name, that file is replaced.
     pub(crate) fn replace(&mut self, directory: Place, from: &str, to: &str) {
-        self.listed.push(Step::Rename {
+        self.planned.push(Step::Rename {
             directory,
             from: from.into(),
             to: to.into(),
@@ -449,49 +474,50 @@ impl Steps {
     }
 
     fn sync_renamed(&mut self, directory: Place, to: &str) {
-        self.listed.push(Step::SyncDirectory {
+        self.planned.push(Step::SyncDirectory {
             directory,
             witness: Some(to.into()),
         });
     }
 
-    /// Returns the steps that were added since the last call. Places stay valid, and later steps do
-    /// not create a directory again. The caller may carry out later steps even if the returned
-    /// steps fail: they fail too if they need a directory that was not created or synced
-    /// ([`Run::take`](super::apply::Run::take)). They repeat the syncs of existing parents.
-    pub(crate) fn take(&mut self) -> Vec<Step> {
-        self.parents.clear();
-        core::mem::take(&mut self.listed)
+    /// Returns the steps added since the last call, as a batch that may fail on its own.
+    ///
+    /// Places stay valid. A later batch syncs existing parents again, but does not create a
+    /// directory again. If it needs a directory that an earlier batch failed to create or sync, it
+    /// fails too ([`Executor::execute`](super::apply::Executor::execute)).
+    pub(crate) fn drain(&mut self) -> Vec<Step> {
+        self.synced_parents.clear();
+        core::mem::take(&mut self.planned)
     }
 
     /// Returns the steps, and the directories that they refer to.
     pub(crate) fn into_parts(self) -> (Vec<Step>, Vec<PlaceOrigin>) {
-        (self.listed, self.places)
+        (self.planned, self.places)
     }
 
     /// Adds the directory that the survey opened for the log directory with this index, and
     /// returns its place.
-    pub(crate) fn surveyed(&mut self, index: usize, opened: &Opened) -> Place {
-        self.place(PlaceOrigin {
+    pub(crate) fn add_surveyed_place(&mut self, index: usize, opened: &Opened) -> Place {
+        self.add_place(PlaceOrigin {
             path: opened.path.clone(),
-            handle: Handle::Surveyed(index),
+            handle: HandleSource::Surveyed(index),
             role: if opened.missing.is_empty() {
                 Role::LogDirectory
             } else {
-                Role::Above
+                Role::Ancestor
             },
         })
     }
 
-    fn place(&mut self, origin: PlaceOrigin) -> Place {
+    fn add_place(&mut self, origin: PlaceOrigin) -> Place {
         let place = Place(self.places.len());
         self.places.push(origin);
         place
     }
 
-    fn touch(&mut self, directory: Place) {
-        if !self.touched.contains(&directory) {
-            self.touched.push(directory);
+    fn mark_dirty(&mut self, directory: Place) {
+        if !self.dirty.contains(&directory) {
+            self.dirty.push(directory);
         }
     }
 }

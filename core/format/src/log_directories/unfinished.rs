@@ -1,24 +1,27 @@
-//! The recognition of files that an unfinished run has left, by their first bytes.
+//! Recognises *leftovers*, the files of an interrupted run, by their first bytes.
 //!
 //! Another program may have written a file with one of the formatter's names, so the name is not
 //! enough. The file can't be parsed either, since it may be cut anywhere. After a crash, a file
 //! that wasn't synced is empty, or has a prefix of its content, zeros, or both
-//! (`docs/internals/durability.md`). So a file is recognised if its first bytes fit one of these cases.
+//! (`docs/internals/durability.md`). So a file is recognised if its first bytes fit one of these
+//! cases.
 
 use crate::filesystem::{Directory, ErrorKind, Fault, FsError, ReadFile, fill, join};
 use crate::layout::{BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, ZERO_CHECKPOINT};
 use crate::meta_properties::TEMPORARY_FILE_NAME;
 
-/// The number of bytes that identify a file of the formatter.
+/// The number of leading bytes that identify a file of the formatter.
 pub const TELLING_BYTES: usize = 35;
 
 /// The placeholder for a byte that differs from run to run.
-const ANY: u8 = b'?';
+const WILDCARD: u8 = b'?';
 
 /// The first bytes of each file that this formatter, krabka 1.x or krabka 0.x writes before
-/// `meta.properties`. A directory of krabka 0.x has the marker `meta.properties.json`, which the
-/// formatter ignores. So the directory counts as unfinished, and is formatted again.
-const BEGINNINGS: [(&str, &[u8]); 8] = [
+/// `meta.properties`.
+///
+/// krabka 0.x wrote `meta.properties.json` instead, which the formatter ignores. So its directories
+/// count as interrupted, and are formatted again.
+const SIGNATURES: [(&str, &[u8]); 8] = [
     // The empty comment and the date that Java writes.
     (TEMPORARY_FILE_NAME, b"#\n#??? ??? ?? ??:??:?? "),
     // A version, and then the first record: its length, its type, and the length
@@ -58,9 +61,8 @@ const BEGINNINGS: [(&str, &[u8]); 8] = [
     ),
 ];
 
-/// Returns whether an unfinished run can have left a file of this name that begins with these
-/// bytes. `beginning` has the first [`TELLING_BYTES`] bytes of the file, or the whole file if it is
-/// shorter.
+/// Returns whether a file can be a leftover of an interrupted run. `prefix` has the first
+/// [`TELLING_BYTES`] bytes of the file, or the whole file if it is shorter.
 ///
 /// ```
 /// use krabka_format_formatter::log_directories::unfinished::can_be_left;
@@ -70,31 +72,35 @@ const BEGINNINGS: [(&str, &[u8]); 8] = [
 /// assert!(!can_be_left("bootstrap.json", b"{\"servers\": [\"a:9092\"]}"));
 /// assert!(!can_be_left("orders.json", b""));
 /// ```
-pub fn can_be_left(name: &str, beginning: &[u8]) -> bool {
-    let written = trim_zeros(beginning);
-    BEGINNINGS
+pub fn can_be_left(name: &str, prefix: &[u8]) -> bool {
+    let written = trim_trailing_zeros(prefix);
+    SIGNATURES
         .iter()
-        .any(|(known, expected)| *known == name && matches(expected, written))
+        .any(|(known, expected)| *known == name && matches_signature(expected, written))
 }
 
-fn trim_zeros(mut bytes: &[u8]) -> &[u8] {
+fn trim_trailing_zeros(mut bytes: &[u8]) -> &[u8] {
     while let [rest @ .., 0] = bytes {
         bytes = rest;
     }
     bytes
 }
 
-fn matches(expected: &[u8], written: &[u8]) -> bool {
+fn matches_signature(expected: &[u8], written: &[u8]) -> bool {
     let mut pairs = expected.iter().zip(written);
-    pairs.all(|(expected, written)| *expected == ANY || expected == written)
+    pairs.all(|(expected, written)| *expected == WILDCARD || expected == written)
 }
 
-/// Checks whether an unfinished run can have left the regular file `name`.
+/// Returns whether the regular file `name` can be a leftover of an interrupted run.
 ///
 /// # Errors
 /// The file can't be read, so nothing is known about its origin.
-pub(crate) fn is_left(path: &str, directory: &dyn Directory, name: &str) -> Result<bool, FsError> {
-    let at = |fault| FsError {
+pub(crate) fn is_leftover(
+    path: &str,
+    directory: &dyn Directory,
+    name: &str,
+) -> Result<bool, FsError> {
+    let with_path = |fault| FsError {
         path: join(path, name),
         fault,
     };
@@ -104,21 +110,20 @@ pub(crate) fn is_left(path: &str, directory: &dyn Directory, name: &str) -> Resu
         // that.
         Err(fault) if fault.kind == ErrorKind::NotFound => return Ok(true),
         Err(fault) if fault.kind == ErrorKind::NotARegularFile => return Ok(false),
-        Err(fault) => return Err(at(fault)),
+        Err(fault) => return Err(with_path(fault)),
     };
-    reads_as_left(name, file.as_mut()).map_err(at)
+    reads_as_left(name, file.as_mut()).map_err(with_path)
 }
 
-/// Returns whether an unfinished run can have left this file under this name. Reads at most
-/// [`TELLING_BYTES`] bytes.
+/// Reads at most [`TELLING_BYTES`] bytes of an open file, and applies [`can_be_left`] to them.
 ///
 /// # Errors
 /// The same as [`ReadFile::read`].
 pub fn reads_as_left(name: &str, file: &mut dyn ReadFile) -> Result<bool, Fault> {
     // Missing bytes are zeros here, as after a crash.
-    let mut beginning = [0; TELLING_BYTES];
-    fill(file, &mut beginning)?;
-    Ok(can_be_left(name, &beginning))
+    let mut prefix = [0; TELLING_BYTES];
+    fill(file, &mut prefix)?;
+    Ok(can_be_left(name, &prefix))
 }
 
 #[cfg(test)]
@@ -126,8 +131,8 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_longest_beginning_is_read() {
-        let lengths = BEGINNINGS.iter().map(|(_, beginning)| beginning.len());
+    fn reads_as_many_bytes_as_the_longest_signature() {
+        let lengths = SIGNATURES.iter().map(|(_, prefix)| prefix.len());
         assert_eq!(lengths.max(), Some(TELLING_BYTES));
     }
 
@@ -191,7 +196,7 @@ mod tests {
 
     #[test]
     fn rejects_files_that_begin_differently() {
-        for (name, beginning) in [
+        for (name, prefix) in [
             (BOOTSTRAP_MANIFEST, "x"),
             (BOOTSTRAP_MANIFEST, "{}"),
             (BOOTSTRAP_MANIFEST, "{\n  \"servers\": [\"a:9092\"]\n}\n"),
@@ -207,8 +212,8 @@ mod tests {
             // No run of the formatter writes a file with this name.
             ("orders.json", ""),
         ] {
-            let is_left = can_be_left(name, beginning.as_bytes());
-            assert!(!is_left, "{name} {beginning:?}");
+            let is_leftover = can_be_left(name, prefix.as_bytes());
+            assert!(!is_leftover, "{name} {prefix:?}");
         }
     }
 }

@@ -1,4 +1,7 @@
-//! The warnings about values that a run stores although their author has not meant them.
+//! Warns about arguments that are valid but probably unintended, such as an unexpanded `$VARIABLE`.
+//!
+//! An *artifact* is a trace of copying or templating in a value: quotes, a placeholder, or an
+//! invisible character.
 
 use alloc::format;
 use alloc::vec::Vec;
@@ -49,7 +52,7 @@ declare_notes! {
 }
 
 /// Checks the cluster id. Kafka stores any text, and afterwards refuses the id that was meant.
-pub(super) fn cluster_id(request: &Request) -> Option<Note> {
+pub(super) fn check_cluster_id(request: &Request) -> Option<Note> {
     let text = &request.cluster_id()?.text;
     if text.trim().is_empty() {
         let problem = "is empty. Is its variable set?";
@@ -66,13 +69,13 @@ pub(super) fn cluster_id(request: &Request) -> Option<Note> {
 }
 
 /// Checks the path of a directory that the run formats.
-pub(super) fn path(path: &str) -> Option<Note> {
+pub(super) fn check_path(path: &str) -> Option<Note> {
     let artifact = pasted::find(path, Field::Path)?;
-    Some(warning("the path", path, artifact))
+    Some(artifact_warning("the path", path, artifact))
 }
 
 /// Checks the values that only a new metadata log directory stores.
-pub(super) fn bootstrap(
+pub(super) fn check_bootstrap_values(
     request: &Request,
     options: &RunOptions,
     has_scram_file: bool,
@@ -82,15 +85,15 @@ pub(super) fn bootstrap(
     if request.layout == Layout::Krabka && request.feature_settings.krabka.is_none() {
         warnings.push(Note::FormattedFor(Layout::Krabka));
     }
-    warnings.extend(listener_name(request));
-    warnings.extend(credentials(request));
-    warnings.extend(access_control_entries(request));
-    warnings.extend(seed::without_effect(request, options, has_scram_file));
+    warnings.extend(check_listener_name(request));
+    warnings.extend(check_credentials(request));
+    warnings.extend(check_acls(request));
+    warnings.extend(seed::check_ignored_users(request, options, has_scram_file));
     warnings
 }
 
 /// Checks `--replaced-nodes` in a run that formats the metadata log directory.
-pub(super) fn replaced_nodes(
+pub(super) fn check_replaced_nodes(
     request: &Request,
     options: &RunOptions,
     has_formatted_directory: bool,
@@ -108,27 +111,27 @@ pub(super) fn replaced_nodes(
     is_unguarded.then(replaced_nodes_without_deadline)
 }
 
-/// `voter-without-host` reports a host with pasted text.
-fn listener_name(request: &Request) -> Option<Note> {
+/// Checks the voters' listener name. Their hosts are covered by `voter-without-host`.
+fn check_listener_name(request: &Request) -> Option<Note> {
     let voters = request.voters(DirectoryId(Uuid::ZERO))?;
     // All voters have the same listener name.
     let voter = voters.iter().next()?;
-    name("the listener name", &voter.endpoint.listener)
+    check_name("the listener name", &voter.endpoint.listener)
 }
 
-fn credentials(request: &Request) -> Vec<Note> {
+fn check_credentials(request: &Request) -> Vec<Note> {
     let mut warnings = Vec::new();
     for credential in &request.seed.credentials {
         let (user, _) = credential.whose();
-        warnings.extend(name("the SCRAM user", user));
+        warnings.extend(check_name("the SCRAM user", user));
         if let Some(artifact) = credential.artifact_in_password() {
-            warnings.push(warning("the password of", user, artifact));
+            warnings.push(artifact_warning("the password of", user, artifact));
         }
     }
     warnings
 }
 
-fn access_control_entries(request: &Request) -> Vec<Note> {
+fn check_acls(request: &Request) -> Vec<Note> {
     let mut warnings = Vec::new();
     for specification in &request.seed.acls {
         let entry = specification.with_id(Uuid::ZERO);
@@ -143,21 +146,23 @@ fn access_control_entries(request: &Request) -> Vec<Note> {
             let artifact = pasted::find(value, Field::Name).or_else(in_part);
             // `list-as-one-value` reports the spaces around a name.
             let is_reported = specification.overrun_names().any(|name| name == value);
-            if let Some(artifact) = artifact.filter(|it| *it != Artifact::Space || !is_reported) {
-                warnings.push(warning("the --add-acl value", value, artifact));
+            if let Some(artifact) =
+                artifact.filter(|artifact| *artifact != Artifact::Space || !is_reported)
+            {
+                warnings.push(artifact_warning("the --add-acl value", value, artifact));
             }
         }
     }
     warnings
 }
 
-fn name(subject: &str, value: &str) -> Option<Note> {
+fn check_name(subject: &str, value: &str) -> Option<Note> {
     let artifact = pasted::find(value, Field::Name)?;
-    Some(warning(subject, value, artifact))
+    Some(artifact_warning(subject, value, artifact))
 }
 
-/// `shown` is the value, or the user whose password it is.
-fn warning(subject: &str, shown: &str, artifact: Artifact) -> Note {
+/// Creates the warning about an artifact. `shown` is the value or, for a password, the user's name.
+fn artifact_warning(subject: &str, shown: &str, artifact: Artifact) -> Note {
     match artifact {
         Artifact::Template => unexpanded(subject, Refused(shown)),
         other => pasted_text(subject, Refused(shown), other),

@@ -1,4 +1,4 @@
-//! The notes about the id of the cluster.
+//! Notes about a cluster id that is respelled, generated, copied from documentation, or not a UUID.
 
 use alloc::borrow::ToOwned as _;
 use alloc::format;
@@ -65,7 +65,7 @@ note_enum! {
         #[note(Warning, ClusterIdGenerated)]
         #[display(
             "without --cluster-id, {}: nodes of different clusters cannot form a quorum.",
-            others_need(*id)
+            generated_id_advice(*id)
         )]
         Generated {
             /// The id. `None` in a dry run.
@@ -81,7 +81,7 @@ note_enum! {
             /// The id.
             id: ClusterId,
         },
-        /// A new node gets a text that spells no id.
+        /// A new node gets a cluster id that is not a UUID.
         #[note(Note, ClusterIdText)]
         #[non_exhaustive]
         #[display(
@@ -89,7 +89,7 @@ note_enum! {
              UUID: {cause}."
         )]
         Text {
-            /// The reason why the text is no id.
+            /// The reason why the text is not a UUID.
             cause: NotAnId,
         },
     }
@@ -103,16 +103,17 @@ declare_notes! {
          cluster, generate one with krabka-format random-uuid.";
 }
 
-fn others_need(id: Option<ClusterId>) -> String {
-    let any = "each node gets a new cluster id. Format all nodes with the same --cluster-id";
-    id.map_or(any.into(), |id| {
+fn generated_id_advice(id: Option<ClusterId>) -> String {
+    let without_id = "each node gets a new cluster id. Format all nodes with the same --cluster-id";
+    id.map_or(without_id.into(), |id| {
         format!(
             "this node gets the new cluster id {id}. Format the other nodes with --cluster-id {id}"
         )
     })
 }
 
-pub(super) fn respelled(request: &Request) -> Option<Note> {
+/// Returns a note if the id is stored in another spelling than the given one.
+pub(super) fn check_respelling(request: &Request) -> Option<Note> {
     let given = request.cluster_id()?;
     let is_kept = request.layout() == Layout::Kafka && given.kafka_text() == given.text;
     if given.is_canonical() || is_kept || request.like_kafka_storage {
@@ -123,8 +124,8 @@ pub(super) fn respelled(request: &Request) -> Option<Note> {
     }))
 }
 
-/// Returns a note if the requested id is mere text, which may be a mistyped id.
-pub(super) fn mere_text(request: &Request) -> Option<Note> {
+/// Returns a note if the requested id is not a UUID, which may be a typing error.
+pub(super) fn check_is_uuid(request: &Request) -> Option<Note> {
     let cause = request
         .cluster_id()
         .filter(|_| !request.like_kafka_storage)?
@@ -135,7 +136,7 @@ pub(super) fn mere_text(request: &Request) -> Option<Note> {
 
 /// Returns a note if the run adds directories in which the id has another spelling than in the
 /// formatted ones.
-pub(super) fn spelled_twice(survey: &Survey, plan: &Plan) -> Option<Note> {
+pub(super) fn check_stored_spelling(survey: &Survey, plan: &Plan) -> Option<Note> {
     let (_, first) = survey.formatted().next()?;
     let found = first.cluster_id_text();
     let differs = !plan.directories.is_empty() && found != plan.cluster_id_text;
@@ -149,7 +150,7 @@ pub(super) fn spelled_twice(survey: &Survey, plan: &Plan) -> Option<Note> {
 
 /// Returns a note if the id is generated and other nodes need it. A kept id needs no note: the run
 /// that generated the id printed the note.
-pub(super) fn generated(request: &Request, plan: &Plan) -> Option<Note> {
+pub(super) fn check_generated(request: &Request, plan: &Plan) -> Option<Note> {
     let is_generated = plan.cluster_id_source == IdSource::Generated;
     (is_generated && has_other_nodes(request)).then_some(Note::ClusterId(
         ClusterIdNote::Generated {

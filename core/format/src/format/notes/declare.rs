@@ -1,19 +1,19 @@
-//! How a note is declared. The severity and the code stand directly above the message:
+//! The macros that declare notes. The severity and the code stand directly above the message:
 //!
 //! ```text
 //! /// What the note means. For a warning, this sentence is its row in the manual.
 //! #[note(Warning, VoterWithoutPort)]
 //! ```
 //!
-//! A note is a `Warning` if it predicts a failed start, lost records, a failed login, or an ACL that
-//! is wider or weaker than typed, or if a stored value is plainly not the intended one (INV-14).
-//! Otherwise it is a `Note`. A declaration without either does not compile.
+//! A note is a `Warning` if it predicts a failed start, lost records, a failed login, or an ACL
+//! that is wider or weaker than typed, or if a stored value is plainly not the intended one
+//! (INV-14). Otherwise it is a `Note`. A declaration without either does not compile.
 
 use crate::diagnostics::Consequence;
 use crate::format::remark::Remark;
 use crate::{Code, Finding};
 
-/// Whether `--strict` refuses a note.
+/// The severity of a note. `--strict` refuses only warnings.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Severity {
     Note,
@@ -28,8 +28,8 @@ pub(super) struct NoteKind {
 }
 
 impl NoteKind {
-    /// The rule of a finding states its consequence for the node.
-    pub(super) const fn of_finding(finding: &Finding) -> Self {
+    /// Derives the severity from the finding's consequence for the node.
+    pub(super) const fn from_finding(finding: &Finding) -> Self {
         let severity = match finding.consequence() {
             Consequence::Degraded | Consequence::MayNotStart | Consequence::Fails => {
                 Severity::Warning
@@ -40,7 +40,7 @@ impl NoteKind {
         Self { code, severity }
     }
 
-    pub(super) const fn of_remark(remark: &Remark) -> Self {
+    pub(super) const fn from_remark(remark: &Remark) -> Self {
         let severity = if remark.warning {
             Severity::Warning
         } else {
@@ -67,8 +67,8 @@ macro_rules! note_kind {
     };
 }
 
-/// Declares a public enum with one note for each variant. The variants after `wrapping` hold other
-/// notes, and say where their kind comes from.
+/// Declares a public enum with one note for each variant. Each variant after `wrapping` holds
+/// another note, and is followed by the match arm that yields its `NoteKind`.
 macro_rules! note_enum {
     (
         $(#[$attribute:meta])*
@@ -129,7 +129,7 @@ macro_rules! declare_notes {
             $(#[doc = $meaning])+
             $visibility fn $function($($parameter: $kind),*) -> $crate::format::notes::Note {
                 let kind = $crate::format::notes::declare::note_kind!($severity, $code);
-                $crate::format::notes::Note::of_kind(kind, format_args!($message))
+                $crate::format::notes::Note::from_kind(kind, format_args!($message))
             }
         )+
 

@@ -1,4 +1,4 @@
-//! The warnings that follow from the state of the log directories.
+//! Warns about log directories that suggest a wrong path, an unmounted disk or a wrong owner.
 
 use alloc::vec::Vec;
 
@@ -10,7 +10,7 @@ use crate::format::options::RunOptions;
 use crate::format::request::Request;
 use crate::ids::NodeId;
 use crate::layout::REMOTE_INDEX_CACHE;
-use crate::log_directories::{Kept, Outer, Survey, SurveyedDirectory};
+use crate::log_directories::{KeptContent, Outer, Survey, SurveyedDirectory};
 use crate::partition_name::PartitionName;
 use crate::shown::Shown;
 
@@ -40,8 +40,8 @@ declare_notes! {
         "the SCRAM credentials of this format have no effect, since {path} already has a metadata \
          log. Use kafka-configs once the cluster runs.";
 
-    /// The volume's owner is neither root nor the current user, or root formats a volume that has an
-    /// `fsGroup`.
+    /// The volume's owner is neither root nor the current user, or root formats a volume that has
+    /// an `fsGroup`.
     #[note(Warning, OwnerMismatch)]
     fn owner_mismatch(path: Shown<'_>, owner: VolumeOwner) =
         "the volume of {path} belongs to {owner}, who cannot write the files of this format. Run the \
@@ -61,23 +61,24 @@ pub(super) fn check(
     survey: &Survey,
     node: &NodeFacts,
 ) -> Vec<Note> {
-    let mut warnings = new_on_used_node(request, options, survey, node);
+    let mut warnings = check_new_disks_of_used_node(request, options, survey, node);
     for (index, directory) in survey.directories.iter().enumerate() {
         // Only `kafka-storage format` formats a directory that has other entries.
         let Some(kept) = directory.kept else {
             continue;
         };
-        if let Some(warning) = above_the_data(directory) {
+        if let Some(warning) = check_data_below(directory) {
             warnings.push(warning);
         } else if holds_partitions(request, index) {
-            warnings.extend(foreign_subdirectory(directory));
+            warnings.extend(check_subdirectory_names(directory));
         }
-        if kept == Kept::MetadataLog && request.seed.has_users() {
+        if kept == KeptContent::MetadataLog && request.seed.has_users() {
             warnings.push(credentials_beside_log(Shown(&directory.path)));
         }
     }
-    warnings.extend(other_owner(survey));
-    // Every run prints the cause, in the one line that the specification gives such a directory.
+    warnings.extend(check_owner(survey));
+    // The cause is always printed, and krabka's specification allows only that one line. So the
+    // warning is added only for `--strict`.
     if options.strict {
         let left_out = survey.unreadable();
         warnings.extend(left_out.map(|(directory, _)| unreadable(Shown(&directory.path))));
@@ -85,9 +86,9 @@ pub(super) fn check(
     warnings
 }
 
-/// The mount point of an unmounted disk looks like a new disk, so only the operator can tell them
-/// apart. File names show whether the node has run: the metadata log is not read.
-fn new_on_used_node(
+/// Warns about each new directory of a node that has already run, as file names show. The mount
+/// point of an unmounted disk looks like a new disk, so only the operator can tell them apart.
+fn check_new_disks_of_used_node(
     request: &Request,
     options: &RunOptions,
     survey: &Survey,
@@ -101,7 +102,7 @@ fn new_on_used_node(
     let mut formatted = node
         .directories
         .iter()
-        .filter(|it| it.properties().is_some());
+        .filter(|directory| directory.properties().is_some());
     let Some(used) = formatted.find(|directory| {
         directory.broker_data.is_some() || directory.bootstrap.log == Ok(MetadataLog::Written)
     }) else {
@@ -114,7 +115,7 @@ fn new_on_used_node(
         .collect()
 }
 
-fn above_the_data(directory: &SurveyedDirectory) -> Option<Note> {
+fn check_data_below(directory: &SurveyedDirectory) -> Option<Note> {
     let below = join(
         &directory.path,
         directory.subdirectories.log_directory.as_ref()?,
@@ -131,9 +132,9 @@ const fn holds_partitions(request: &Request, index: usize) -> bool {
     }
 }
 
-/// A broker stops on a subdirectory that is not a partition, such as `lost+found`
+/// Warns about a subdirectory that is not a partition, such as `lost+found`. A broker fails on it
 /// (`LogManager.loadLogs`).
-fn foreign_subdirectory(directory: &SurveyedDirectory) -> Option<Note> {
+fn check_subdirectory_names(directory: &SurveyedDirectory) -> Option<Note> {
     let mut names = directory.subdirectories.names.iter();
     let name = names.find(|name| {
         *name != REMOTE_INDEX_CACHE && PartitionName::parse_as_kafka(name).is_none()
@@ -145,9 +146,9 @@ fn foreign_subdirectory(directory: &SurveyedDirectory) -> Option<Note> {
     ))
 }
 
-/// Formatted directories count too: their owner is the node's user, even if an added disk still
-/// belongs to root.
-fn other_owner(survey: &Survey) -> Option<Note> {
+/// Warns if a volume's owner could not write the new files. Formatted directories count too: their
+/// owner is the node's user, even if an added disk still belongs to root.
+fn check_owner(survey: &Survey) -> Option<Note> {
     survey.directories.iter().find_map(|directory| {
         let (_, opened) = directory.opened.as_ref()?;
         Some(owner_mismatch(Shown(&directory.path), opened.other_owner?))

@@ -1,4 +1,5 @@
-//! The notes about valid values in which their author probably meant to list several things.
+//! Warns about a value that was probably meant as a list, such as `/d1;/d2`, but counts as one
+//! item.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -70,8 +71,8 @@ note_enum! {
     }
 }
 
-/// Returns the notes about such values of a request, in the order in which they are printed.
-pub(super) fn on_lists(request: &Request) -> Vec<Note> {
+/// Checks the paths, credentials and ACLs of a request. The notes are in print order.
+pub(super) fn check(request: &Request) -> Vec<Note> {
     let mut notes = Vec::new();
     for path in request.log_directories() {
         if looks_like_paths(path) {
@@ -97,9 +98,10 @@ pub(super) fn on_lists(request: &Request) -> Vec<Note> {
 
 /// Returns whether a path has a line end, or a separator before the beginning of another path.
 fn looks_like_paths(path: &str) -> bool {
-    let is_separator = |one| is_mistaken_for_comma(one) || one == ':' || one == ',';
+    let is_separator =
+        |character| is_mistaken_for_comma(character) || character == ':' || character == ',';
     let is_path = |part: &str| part.trim_start_matches(['.', '~']).starts_with('/');
-    // The colon of `C:/kafka` separates no list.
+    // The colon in `C:/kafka` is not a separator.
     let after_drive = split_drive(path).map_or(path, |(_, rest)| rest);
     let is_later_path = |part: &str| is_path(part) || part.starts_with('\\');
     path.contains(['\n', '\r']) || after_drive.split(is_separator).skip(1).any(is_later_path)

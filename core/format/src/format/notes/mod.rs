@@ -9,8 +9,10 @@
 //! | `on_survey` | the notes about the stored `meta.properties` |
 //! | `on_plan` | the notes that also need the survey and the plan |
 //! | `on_refusal` | the facts that Kafka's refusals leave out |
-//! | `arguments`, `cluster_id`, `voters`, `seed`, `lists`, `directories`, `differences` | the notes about these subjects, and their texts |
-//! | `listed` | names in a sentence |
+//! | `arguments`, `cluster_id`, `voters`, `seed`, `lists` | the checks of these values, and their texts |
+//! | `directories` | the warnings about paths, mounts and owners |
+//! | `differences` | the comparison of a request with a formatted directory |
+//! | `name_list` | a list of names in a message |
 
 use alloc::format;
 use alloc::string::{String, ToString as _};
@@ -31,8 +33,8 @@ mod cluster_id;
 mod declare;
 mod differences;
 mod directories;
-mod listed;
 mod lists;
+mod name_list;
 mod on_plan;
 mod on_refusal;
 mod on_request;
@@ -47,8 +49,8 @@ pub use cluster_id::ClusterIdNote;
 pub use cluster_id::note_on_sample_id;
 use declare::{NoteKind, Severity, note_enum};
 pub use differences::Difference;
-use listed::Listed;
 pub use lists::ListNote;
+use name_list::NameList;
 pub use on_plan::notes_on_plan;
 #[doc(hidden)]
 pub use on_plan::notes_on_supplied_log;
@@ -59,11 +61,11 @@ pub use on_refusal::{note_after_refusal, note_on_refused_text, note_on_syntax};
 #[doc(hidden)]
 pub use on_request::notes_on_first_format;
 pub use on_request::notes_on_request;
-pub(super) use on_survey::{note_on_other_ids, notes_on_newer_versions};
+pub(super) use on_survey::{note_on_id_mismatch, notes_on_newer_versions};
 pub use seed::SeedNote;
 pub use voters::VoterNote;
 
-const EMPTY_IT: &str = " If the node has never started, empty the directory to reformat it.";
+const REFORMAT_ADVICE: &str = " If the node has never started, empty the directory to reformat it.";
 
 note_enum! {
     /// A note, with one variant for each cause. Its text is one line, without "Note: ".
@@ -112,15 +114,15 @@ note_enum! {
         #[note(Note, NotLookedAt)]
         #[display(
             "{} cannot be read, so it is not known whether {} formatted.",
-            Listed(paths),
+            NameList(paths),
             noun(paths.len(), "it is", "they are")
         )]
         NotLookedAt {
             /// The directories that cannot be read.
             paths: Vec<String>,
         },
-        /// The request has records to seed, but the metadata log directory is formatted
-        /// already. Its first records are not known.
+        /// The request has credentials, ACLs or records, but the metadata log directory is already
+        /// formatted, and its bootstrap records are unknown.
         #[note(Note, SeedWithoutEffect)]
         #[display(
             "the metadata log directory is already formatted, so the given credentials, ACLs and \
@@ -141,8 +143,8 @@ note_enum! {
             /// The enclosing log directory.
             outer: EnclosingLogDirectory,
         },
-        /// A directory was not synced. Either the platform cannot sync directories, or this user may
-        /// not open the directory.
+        /// A directory was not synced. Either the platform cannot sync directories, or this user
+        /// may not open the directory.
         #[note(Note, DirectoriesNotSynced)]
         #[display(
             "directories cannot be synced here. The files are synced, but a power failure can undo \
@@ -159,7 +161,7 @@ note_enum! {
             /// The path, as it was given.
             path: String,
         },
-        /// The run formats a node that joins, since the time for founding has passed.
+        /// `--found-until` has passed, so the node is formatted to join an existing quorum.
         #[note(Note, FoundingOver)]
         #[display(
             "--found-until has passed, so this node joins the quorum with a new directory id and \
@@ -214,7 +216,7 @@ note_enum! {
         #[display(
             "{} was formatted {difference}{}",
             Shown(path),
-            if difference.needs_a_format() { EMPTY_IT } else { "" }
+            if difference.needs_reformat() { REFORMAT_ADVICE } else { "" }
         )]
         Difference {
             /// The directory.
@@ -230,10 +232,10 @@ note_enum! {
 
         /// A finding of the rules that a format shares with `info` and `doctor`.
         Finding(Finding),
-        Self::Finding(finding) => NoteKind::of_finding(finding);
+        Self::Finding(finding) => NoteKind::from_finding(finding);
 
-        /// A [`Difference`](Self::Difference) that only a new format would end, in log directories that
-        /// may hold data.
+        /// A [`Difference`](Self::Difference) that only reformatting would resolve, in log
+        /// directories that may hold data.
         #[non_exhaustive]
         #[display(
             "{} was formatted {difference} Keep it: the log directories may hold data.",
@@ -254,12 +256,12 @@ note_enum! {
         /// About a restore.
         #[display("{}", _0.message)]
         Restore(Remark),
-        Self::Restore(remark) => NoteKind::of_remark(remark);
+        Self::Restore(remark) => NoteKind::from_remark(remark);
 
         /// A note or a warning that has only a code and a message.
         #[display("{}", _0.message)]
         Other(Remark),
-        Self::Other(remark) => NoteKind::of_remark(remark);
+        Self::Other(remark) => NoteKind::from_remark(remark);
     }
 }
 
@@ -274,7 +276,7 @@ impl Note {
         matches!(self.kind().severity, Severity::Warning)
     }
 
-    /// Returns the note as a report has it.
+    /// Converts the note to its form in a report.
     #[doc(hidden)]
     pub fn remark(&self) -> Remark {
         Remark {
@@ -284,7 +286,7 @@ impl Note {
         }
     }
 
-    fn of_kind(kind: NoteKind, message: Arguments<'_>) -> Self {
+    fn from_kind(kind: NoteKind, message: Arguments<'_>) -> Self {
         Self::Other(Remark {
             code: kind.code,
             message: alloc::fmt::format(message),

@@ -1,4 +1,4 @@
-//! The notes that need the survey and the plan.
+//! Collects the notes and warnings about a plan, from the request and the state of the disks.
 
 use alloc::format;
 use alloc::string::{String, ToString as _};
@@ -8,7 +8,7 @@ use super::declare::declare_notes;
 use super::differences::Passwords;
 use super::{Note, arguments, cluster_id, differences, directories};
 use crate::Code;
-use crate::diagnostics::partitions::{self, NewLog};
+use crate::diagnostics::partitions::{self, TopicSource};
 use crate::diagnostics::{
     Consequence, Depth, Finding, MetadataLog, NodeFacts, bootstrap, placement,
 };
@@ -20,7 +20,7 @@ use crate::format::options::RunOptions;
 use crate::format::plan::Plan;
 use crate::format::request::{Quorum, Request};
 use crate::layout::Layout;
-use crate::log_directories::{Kept, Survey};
+use crate::log_directories::{KeptContent, Survey};
 use crate::seed::ScramFileError;
 use crate::shown::Shown;
 
@@ -49,7 +49,7 @@ declare_notes! {
 /// printed. Reads files of a formatted metadata log directory.
 pub fn notes_on_plan(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Note> {
     let node = NodeFacts::observe(survey, Depth::Seed);
-    on_result(request, survey, plan, &node, Passwords::Compare)
+    check_resulting_node(request, survey, plan, &node, Passwords::Compare)
 }
 
 /// Returns all notes of a run on its plan, in the order in which they are printed.
@@ -63,20 +63,23 @@ pub(crate) fn review_plan(
     let node = NodeFacts::observe(survey, Depth::Seed);
     // Once a node has run, its passwords are in the metadata log, where they may have changed.
     let metadata = node.directories.first();
-    let has_run = metadata.is_some_and(|it| it.bootstrap.log == Ok(MetadataLog::Written));
+    let has_run =
+        metadata.is_some_and(|directory| directory.bootstrap.log == Ok(MetadataLog::Written));
     let passwords = if has_run && !options.dry_run {
         Passwords::Skip
     } else {
         Passwords::Compare
     };
-    let mut notes = on_writes(request, options, survey, plan, &node);
-    notes.extend(on_result(request, survey, plan, &node, passwords));
-    notes.extend(note_on_modes(plan, filesystem));
+    let mut notes = check_writes(request, options, survey, plan, &node);
+    notes.extend(check_resulting_node(
+        request, survey, plan, &node, passwords,
+    ));
+    notes.extend(check_file_modes(plan, filesystem));
     notes
 }
 
 /// Checks only what the plan writes, so a restart costs nothing.
-fn on_writes(
+fn check_writes(
     request: &Request,
     options: &RunOptions,
     survey: &Survey,
@@ -88,48 +91,48 @@ fn on_writes(
         return notes;
     }
     let has_formatted_directory = survey.formatted().next().is_some();
-    // An added directory has to repeat the id of the others, however odd that is.
+    // An added directory must get the stored cluster id, even if that id looks malformed.
     if !has_formatted_directory {
-        notes.extend(arguments::cluster_id(request));
+        notes.extend(arguments::check_cluster_id(request));
     }
     if plan.formats_metadata() {
-        notes.extend(arguments::bootstrap(request, options, false));
-        notes.extend(arguments::replaced_nodes(
+        notes.extend(arguments::check_bootstrap_values(request, options, false));
+        notes.extend(arguments::check_replaced_nodes(
             request,
             options,
             has_formatted_directory,
         ));
     }
     for directory in &plan.directories {
-        notes.extend(arguments::path(&directory.path));
+        notes.extend(arguments::check_path(&directory.path));
     }
     notes.extend(directories::check(request, options, survey, node));
     notes
 }
 
 /// Checks the node as the run leaves it.
-fn on_result(
+fn check_resulting_node(
     request: &Request,
     survey: &Survey,
     plan: &Plan,
     node: &NodeFacts,
     passwords: Passwords,
 ) -> Vec<Note> {
-    let mut notes = on_values(request, survey, plan);
-    notes.extend(on_directories(request, survey, plan, node));
-    notes.extend(differences::on_differences(request, node, passwords));
+    let mut notes = check_values(request, survey, plan);
+    notes.extend(check_directories(request, survey, plan, node));
+    notes.extend(differences::compare_with_disk(request, node, passwords));
     let planned_log = planned_log(request, survey, plan);
     let orphans = if plan.directories.is_empty() {
         partitions::judge(node, planned_log)
     } else {
-        partitions::judge_before_format(node, planned_log)
+        partitions::check_before_format(node, planned_log)
     };
     add_findings(&mut notes, node, orphans);
     notes
 }
 
-/// Returns the notes on a plan whose caller supplies the metadata log. The log has the cluster's own
-/// values, so only the directories are reviewed.
+/// Returns the notes on a plan whose caller supplies the metadata log. The log has the cluster's
+/// own values, so only the directories are reviewed.
 #[doc(hidden)]
 pub fn notes_on_supplied_log(
     request: &Request,
@@ -138,14 +141,14 @@ pub fn notes_on_supplied_log(
     filesystem: &dyn Filesystem,
 ) -> Vec<Note> {
     let node = NodeFacts::observe(survey, Depth::Seed);
-    let mut notes = on_directories(request, survey, plan, &node);
-    let planned_log = plan.formats_metadata().then_some(NewLog::Supplied);
+    let mut notes = check_directories(request, survey, plan, &node);
+    let planned_log = plan.formats_metadata().then_some(TopicSource::Supplied);
     add_findings(&mut notes, &node, partitions::judge(&node, planned_log));
-    notes.extend(note_on_modes(plan, filesystem));
+    notes.extend(check_file_modes(plan, filesystem));
     notes
 }
 
-fn on_values(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Note> {
+fn check_values(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Note> {
     let mut notes = Vec::new();
     for value in &request.deferred.values {
         let reason = match value.needed_for {
@@ -159,25 +162,27 @@ fn on_values(request: &Request, survey: &Survey, plan: &Plan) -> Vec<Note> {
         let version = request.features.metadata_version();
         notes.push(joiner_of_newer_kafka(version.name()));
     }
-    if request.is_late_founder && plan.formats_metadata() {
+    if request.is_past_deadline && plan.formats_metadata() {
         notes.push(Note::FoundingOver);
     }
-    notes.extend(cluster_id::spelled_twice(survey, plan));
-    notes.extend(cluster_id::generated(request, plan));
+    notes.extend(cluster_id::check_stored_spelling(survey, plan));
+    notes.extend(cluster_id::check_generated(request, plan));
     if survey.formatted().next().is_none() {
         notes.extend(cluster_id::note_on_sample_id(request));
     }
-    // A named release has refused the levels that it does not know.
+    // With `--kafka-version`, unsupported levels have already been refused.
     let is_for_any_kafka =
         request.layout == Layout::Kafka && request.feature_settings.kafka.is_none();
     if plan.formats_metadata() && is_for_any_kafka {
-        notes.extend(later_level(request));
+        notes.extend(check_levels_supported(request));
     }
     notes
 }
 
-/// Names the flag of an invalid value, if Kafka's message does not. The guest of the sandbox sees
-/// neither the path of a credentials file nor why it cannot be read, and must print the same (INV-7).
+/// Words a deferred error, and adds its flag if Kafka's message lacks it.
+///
+/// The path and the I/O error of a credentials file are omitted: the sandboxed run sees neither,
+/// and its output must be identical (INV-7).
 fn error_text(error: &FormatError) -> String {
     match error {
         FormatError::ScramFile(_)
@@ -192,29 +197,34 @@ fn error_text(error: &FormatError) -> String {
     }
 }
 
-/// Looks for a level on which a node of the release of `metadata.version` would stop.
-fn later_level(request: &Request) -> Option<Note> {
+/// Warns about a feature level that the Kafka version matching `metadata.version` does not support.
+fn check_levels_supported(request: &Request) -> Option<Note> {
     let kafka = KafkaRelease::named(request.features.metadata_version().release())?;
     let (feature, level) = kafka.unsupported_level(&request.features, false)?;
     Some(needs_later_kafka(kafka.name(), feature, level))
 }
 
-fn on_directories(request: &Request, survey: &Survey, plan: &Plan, node: &NodeFacts) -> Vec<Note> {
+fn check_directories(
+    request: &Request,
+    survey: &Survey,
+    plan: &Plan,
+    node: &NodeFacts,
+) -> Vec<Note> {
     let mut notes = Vec::new();
     notes.extend(placement::misplaced_log(node).map(Note::MetadataLogElsewhere));
     if request.layout() == Layout::Kafka {
-        notes.extend(directories_spelled_twice(survey));
+        notes.extend(check_duplicate_paths(survey));
     }
-    notes.extend(inside_log_directories(survey, plan));
-    notes.extend(not_looked_at(plan));
-    notes.extend(placement::linked(survey).map(Note::Finding));
-    notes.extend(placement::kept(survey).map(Note::Finding));
+    notes.extend(check_enclosing_directories(survey, plan));
+    notes.extend(check_unreadable(plan));
+    notes.extend(placement::check_symlinks(survey).map(Note::Finding));
+    notes.extend(placement::check_kept_content(survey).map(Note::Finding));
     notes
 }
 
 /// Adds the findings of the rules that a format shares with `info` and `doctor`.
 fn add_findings(notes: &mut Vec<Note>, node: &NodeFacts, orphans: Option<Finding>) {
-    // The earlier notes have variants of their own for the placement, and know the request.
+    // An earlier note on the placement takes precedence, since it also considers the request.
     let placement = placement::judge(node).filter(|finding| {
         finding.consequence() != Consequence::Note
             && notes.iter().all(|note| note.code() != finding.code())
@@ -227,30 +237,31 @@ fn add_findings(notes: &mut Vec<Note>, node: &NodeFacts, orphans: Option<Finding
     notes.extend(findings.map(Note::Finding));
 }
 
-/// Returns a note if the plan has a file that only its owner may read, and the platform cannot see
-/// to that.
-fn note_on_modes(plan: &Plan, filesystem: &dyn Filesystem) -> Option<Note> {
+/// Returns a note if the plan has a file with credentials, but the platform cannot set file modes.
+fn check_file_modes(plan: &Plan, filesystem: &dyn Filesystem) -> Option<Note> {
     let mut files = plan.directories.iter().flat_map(|planned| &planned.files);
     let has_credentials = files.any(|file| file.readers == Readers::Owner);
     (has_credentials && !filesystem.sets_modes()).then_some(Note::ModesNotSet)
 }
 
-/// Returns where the new metadata log gets its topics, if the plan formats the metadata log directory.
-fn planned_log(request: &Request, survey: &Survey, plan: &Plan) -> Option<NewLog> {
+/// Returns where the new metadata log gets its topics, if the plan formats the metadata log
+/// directory.
+fn planned_log(request: &Request, survey: &Survey, plan: &Plan) -> Option<TopicSource> {
     let mut directories = survey.directories.iter();
-    let keeps_log = directories.any(|directory| directory.kept == Some(Kept::MetadataLog));
+    let keeps_log = directories.any(|directory| directory.kept == Some(KeptContent::MetadataLog));
     let log = match request.quorum() {
-        _ if keeps_log => NewLog::Supplied,
-        Quorum::NoInitialControllers => NewLog::Supplied,
-        Quorum::Static => NewLog::MayFetch,
-        _ if cluster_id::has_other_nodes(request) => NewLog::MayFetch,
-        Quorum::Standalone(_) | Quorum::InitialControllers(_) => NewLog::Founds,
+        _ if keeps_log => TopicSource::Supplied,
+        Quorum::NoInitialControllers => TopicSource::Supplied,
+        Quorum::Static => TopicSource::MayFetch,
+        _ if cluster_id::has_other_nodes(request) => TopicSource::MayFetch,
+        Quorum::Standalone(_) | Quorum::InitialControllers(_) => TopicSource::EmptyCluster,
     };
-    plan.formats_metadata().then(|| log.with(&plan.seed))
+    plan.formats_metadata()
+        .then(|| log.given_bootstrap_records(&plan.seed))
 }
 
 /// Returns a note for each log directory that contains a directory that the run formats.
-fn inside_log_directories(survey: &Survey, plan: &Plan) -> Vec<Note> {
+fn check_enclosing_directories(survey: &Survey, plan: &Plan) -> Vec<Note> {
     if plan.directories.is_empty() {
         return Vec::new();
     }
@@ -262,7 +273,7 @@ fn inside_log_directories(survey: &Survey, plan: &Plan) -> Vec<Note> {
 
 /// Returns a note for each log directory that was given in two spellings. krabka's broker treats
 /// them as one directory, but Kafka's broker does not.
-fn directories_spelled_twice(survey: &Survey) -> impl Iterator<Item = Note> {
+fn check_duplicate_paths(survey: &Survey) -> impl Iterator<Item = Note> {
     survey.directories.iter().filter_map(|directory| {
         Some(Note::LogDirectorySpelledTwice {
             first: directory.path.clone(),
@@ -274,7 +285,7 @@ fn directories_spelled_twice(survey: &Survey) -> impl Iterator<Item = Note> {
 /// Returns a note if the run has nothing to format, but some directories cannot be read. Without
 /// this note, the last line of the run would only say, as in Kafka, that all log directories are
 /// formatted.
-fn not_looked_at(plan: &Plan) -> Option<Note> {
+fn check_unreadable(plan: &Plan) -> Option<Note> {
     (plan.directories.is_empty() && !plan.ignored.is_empty()).then(|| Note::NotLookedAt {
         paths: plan.ignored.clone(),
     })

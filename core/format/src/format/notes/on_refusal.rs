@@ -1,5 +1,5 @@
-//! The facts that Kafka's refusals leave out: the flag with its value, and the flag that would
-//! allow this value.
+//! Adds what Kafka's error messages omit: the refused flag and value, and the flag that would allow
+//! the value.
 
 use alloc::borrow::ToOwned as _;
 use alloc::format;
@@ -106,8 +106,8 @@ pub fn note_on_refused_text(text: &str) -> Option<Note> {
 /// entries. Returns `None` for other errors: most of their texts name the flag.
 pub fn note_on_refusal(settings: &Settings, error: &FormatError) -> Option<Note> {
     let refused = match error {
-        FormatError::Feature(error) => on_feature(settings, error)?,
-        FormatError::Voters(_) => on_voters(settings)?,
+        FormatError::Feature(error) => refused_feature(settings, error)?,
+        FormatError::Voters(_) => refused_initial_controllers(settings)?,
         FormatError::ScramUnsupported => RefusedValue::NeedsRelease {
             what: "--add-scram".to_owned(),
             release: MetadataVersion::SCRAM,
@@ -171,56 +171,27 @@ pub fn note_after_refusal(settings: &Settings, error: &FormatError) -> Option<No
     resolved.is_ok().then_some(Note::StableInLaterKrabka)
 }
 
-fn on_feature(settings: &Settings, error: &FeatureError) -> Option<RefusedValue> {
-    let value = |name: &str, level: i16| ("--feature", format!("{name}={level}"));
-    let given = &settings.features.features;
-    let feature = |name: &str| {
-        let mut given = given.iter().rev();
-        let (_, level) = given.find(|(given, _)| given == name)?;
-        Some(value(name, *level))
-    };
-    // Levels are checked before repetitions, so the refused level need not be the last one.
-    let with_level = |name: &str, level: i16| {
-        let mut given = given.iter();
-        let is_given = given.any(|(given, one)| given == name && *one == level);
-        is_given.then(|| value(name, level))
-    };
-    let metadata_version = |level| with_level(Feature::MetadataVersion.name(), level);
-    let ((flag, value), is_unstable) = match error {
-        FeatureError::UnknownRelease { given, .. } => (
-            ("--release-version", given.clone()),
-            MetadataVersion::from_release(given, true).is_some(),
-        ),
-        FeatureError::UnknownMetadataVersion { level, .. } => (
-            metadata_version(*level)?,
-            MetadataVersion::from_feature_level(*level).is_some(),
-        ),
-        FeatureError::UnstableMetadataVersion { version } => {
-            (metadata_version(version.feature_level())?, true)
-        }
-        FeatureError::UnknownLevel {
-            feature: one,
-            level,
-        } => (
-            with_level(one.name(), *level)?,
-            one.levels(true).contains(level),
-        ),
-        FeatureError::UnsupportedFeature { name } => (feature(name)?, false),
-        FeatureError::Repeated { feature: one } => (feature(one.name())?, false),
-        FeatureError::UnmetDependency {
-            feature: one,
-            on: Feature::MetadataVersion,
-            minimum,
-            ..
-        } => {
-            let (flag, value) = feature(one.name())?;
-            return Some(RefusedValue::NeedsRelease {
-                what: format!("{flag} {value}"),
-                release: MetadataVersion::from_feature_level(*minimum)?,
-            });
-        }
-        _ => return None,
-    };
+/// A refused flag and its value.
+struct RefusedArgument {
+    flag: &'static str,
+    value: String,
+    /// True if the value exists when unstable versions are enabled.
+    is_unstable: bool,
+}
+
+/// Describes the argument behind a feature error, and what would make it acceptable.
+fn refused_feature(settings: &Settings, error: &FeatureError) -> Option<RefusedValue> {
+    let RefusedArgument {
+        flag,
+        value,
+        is_unstable,
+    } = find_refused_argument(&settings.features.features, error)?;
+    if let FeatureError::UnmetDependency { minimum, .. } = error {
+        return Some(RefusedValue::NeedsRelease {
+            what: format!("{flag} {value}"),
+            release: MetadataVersion::from_feature_level(*minimum)?,
+        });
+    }
     if let Some(kafka) = refusing_kafka(settings) {
         let release = kafka.name();
         return Some(RefusedValue::NotOfKafka {
@@ -236,19 +207,68 @@ fn on_feature(settings: &Settings, error: &FeatureError) -> Option<RefusedValue>
     })
 }
 
-/// Returns the named Kafka, if it lacks levels that another one has, even as unstable ones.
+/// Finds the argument that caused an error. `levels` has the values of `--feature`.
+fn find_refused_argument(
+    levels: &[(String, i16)],
+    error: &FeatureError,
+) -> Option<RefusedArgument> {
+    let argument = |name: &str, level: i16, is_unstable| RefusedArgument {
+        flag: "--feature",
+        value: format!("{name}={level}"),
+        is_unstable,
+    };
+    let last_with_name = |name: &str| {
+        let (_, level) = levels.iter().rfind(|(given, _)| given == name)?;
+        Some(argument(name, *level, false))
+    };
+    // Levels are checked before repetitions, so the refused level need not be the last one.
+    let with_level = |feature: Feature, level: i16, is_unstable| {
+        let is_given = levels
+            .iter()
+            .any(|(name, given)| name == feature.name() && *given == level);
+        is_given.then(|| argument(feature.name(), level, is_unstable))
+    };
+    match error {
+        FeatureError::UnknownRelease { given, .. } => Some(RefusedArgument {
+            flag: "--release-version",
+            value: given.clone(),
+            is_unstable: MetadataVersion::from_release(given, true).is_some(),
+        }),
+        FeatureError::UnknownMetadataVersion { level, .. } => {
+            let is_unstable = MetadataVersion::from_feature_level(*level).is_some();
+            with_level(Feature::MetadataVersion, *level, is_unstable)
+        }
+        FeatureError::UnstableMetadataVersion { version } => {
+            with_level(Feature::MetadataVersion, version.feature_level(), true)
+        }
+        FeatureError::UnknownLevel { feature, level } => {
+            with_level(*feature, *level, feature.levels(true).contains(level))
+        }
+        FeatureError::UnsupportedFeature { name } => last_with_name(name),
+        FeatureError::Repeated { feature }
+        | FeatureError::UnmetDependency {
+            feature,
+            on: Feature::MetadataVersion,
+            ..
+        } => last_with_name(feature.name()),
+        _ => None,
+    }
+}
+
+/// Returns the Kafka of `--kafka-version` if it causes the refusal: with unstable versions enabled,
+/// the features resolve without that flag, but not with it.
 fn refusing_kafka(settings: &Settings) -> Option<KafkaRelease> {
-    let mut wider = settings.features.clone();
-    wider.unstable = true;
-    features::resolve_for_kafka(&wider, settings.quorum.kind()).err()?;
-    let kafka = wider.default_version.take().and(wider.kafka.take());
-    features::resolve_for_kafka(&wider, settings.quorum.kind()).ok()?;
+    let mut relaxed = settings.features.clone();
+    relaxed.unstable = true;
+    features::resolve_for_kafka(&relaxed, settings.quorum.kind()).err()?;
+    let kafka = relaxed.default_version.take().and(relaxed.kafka.take());
+    features::resolve_for_kafka(&relaxed, settings.quorum.kind()).ok()?;
     kafka
 }
 
 /// Returns the voter that cannot be parsed, or the whole list if each voter can be parsed. A list
 /// that looks like a credential is not split, since credentials have commas too.
-fn on_voters(settings: &Settings) -> Option<RefusedValue> {
+fn refused_initial_controllers(settings: &Settings) -> Option<RefusedValue> {
     let QuorumSettings::InitialControllers(list) = &settings.quorum else {
         return None;
     };

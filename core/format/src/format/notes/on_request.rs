@@ -1,4 +1,4 @@
-//! The notes that need only the request.
+//! Collects the notes that follow from the arguments alone, without reading any disk.
 
 use alloc::vec::Vec;
 
@@ -9,12 +9,12 @@ use crate::format::request::Request;
 /// Returns the notes on a valid request, in the order in which they are printed.
 pub fn notes_on_request(request: &Request) -> Vec<Note> {
     let mut notes = Vec::new();
-    notes.extend(cluster_id::respelled(request));
-    notes.extend(cluster_id::mere_text(request));
-    notes.extend(voters::on_voters(request));
-    notes.extend(controller_listener_unused(request));
-    notes.extend(seed::on_seed(request));
-    notes.extend(lists::on_lists(request));
+    notes.extend(cluster_id::check_respelling(request));
+    notes.extend(cluster_id::check_is_uuid(request));
+    notes.extend(voters::check(request));
+    notes.extend(check_controller_listener(request));
+    notes.extend(seed::check(request));
+    notes.extend(lists::check(request));
     notes
 }
 
@@ -26,24 +26,28 @@ pub fn notes_on_first_format(
     options: &RunOptions,
     has_scram_file: bool,
 ) -> Vec<Note> {
-    let mut notes = Vec::from_iter(arguments::cluster_id(request));
+    let mut notes = Vec::from_iter(arguments::check_cluster_id(request));
     if request.cluster_id().is_none() && cluster_id::has_other_nodes(request) {
         notes.push(Note::ClusterId(ClusterIdNote::Generated { id: None }));
     }
-    notes.extend(arguments::bootstrap(request, options, has_scram_file));
+    notes.extend(arguments::check_bootstrap_values(
+        request,
+        options,
+        has_scram_file,
+    ));
     // With a deadline, the clock decides whether a replaced node becomes a voter.
     if options.found_until_ms.is_none() {
-        notes.extend(arguments::replaced_nodes(request, options, false));
+        notes.extend(arguments::check_replaced_nodes(request, options, false));
     }
     for path in request.log_directories() {
-        notes.extend(arguments::path(path));
+        notes.extend(arguments::check_path(path));
     }
     notes
 }
 
 /// Returns a note if the given address or name of the controller listener has no effect. An
 /// address that `--initial-controllers` also has for this node needs no note.
-fn controller_listener_unused(request: &Request) -> Option<Note> {
+fn check_controller_listener(request: &Request) -> Option<Note> {
     let Some(endpoint) = &request.unrecorded_endpoint else {
         let name = request.unrecorded_listener_name.clone()?;
         return Some(Note::ControllerListenerNameUnused { name });

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use super::Note;
 use super::declare::declare_notes;
-use crate::diagnostics::partitions::removal;
+use crate::diagnostics::partitions::warn_against_removal;
 use crate::diagnostics::{Depth, NodeFacts};
 use crate::format::request::Request;
 use crate::log_directories::{EnsembleError, State, Survey, SurveyedDirectory};
@@ -53,12 +53,12 @@ pub(crate) fn notes_on_newer_versions(request: &Request, survey: &Survey) -> Vec
 
 /// Returns the next step after a refusal of the stored ids. Kafka's message has none for a cluster
 /// id, and advises removing all data for a node id.
-pub(crate) fn note_on_other_ids(error: &EnsembleError, survey: &Survey) -> Option<Note> {
+pub(crate) fn note_on_id_mismatch(error: &EnsembleError, survey: &Survey) -> Option<Note> {
     match error {
         EnsembleError::ClusterId { .. } => Some(other_cluster_id()),
         EnsembleError::NodeId { .. } => {
-            let on_data = removal(&NodeFacts::observe(survey, Depth::Names));
-            Some(on_data.map_or_else(other_node_id, Note::Finding))
+            let data_warning = warn_against_removal(&NodeFacts::observe(survey, Depth::Names));
+            Some(data_warning.map_or_else(other_node_id, Note::Finding))
         }
         _ => None,
     }

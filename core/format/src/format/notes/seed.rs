@@ -1,5 +1,4 @@
-//! The notes about credentials and access control entries that are recorded, but do not have the
-//! effect that their author expects.
+//! Warns about SCRAM credentials and ACLs that are valid, but will not have the intended effect.
 
 use alloc::format;
 use alloc::string::String;
@@ -21,7 +20,7 @@ const CLUSTER: &str = "kafka-cluster";
 
 /// The feature level of 4.4-IV1, the first `metadata.version` whose brokers all support ranges of
 /// addresses.
-const FIRST_WITH_RANGES: i16 = 32;
+const MIN_LEVEL_FOR_CIDR: i16 = 32;
 
 const ANY_ADDRESS: &str = "a client's IP address, or * for all clients";
 
@@ -52,7 +51,7 @@ note_enum! {
         #[display(
             "the host '{}' of --add-acl number {number} matches no client. Use {}.",
             Shown(host),
-            spelled.as_ref().map_or(ANY_ADDRESS.into(), |one| format!("{one}, as Kafka spells it"))
+            spelled.as_ref().map_or(ANY_ADDRESS.into(), |ip| format!("{ip}, as Kafka spells it"))
         )]
         NoClientAddress {
             /// The position of the entry on the command line, from 1.
@@ -87,7 +86,8 @@ note_enum! {
         NoResource {
             /// The position of the entry on the command line, from 1.
             number: usize,
-            /// The pattern type. An empty prefix matches every name, and an empty literal matches none.
+            /// The pattern type. An empty prefix matches every name, and an empty literal matches
+            /// none.
             pattern_type: PatternType,
         },
         /// An ACL names a cluster other than `kafka-cluster`.
@@ -133,11 +133,15 @@ declare_notes! {
          kafka-acls once the cluster runs.";
 }
 
-/// Returns the notes about the seed of a request, in the order in which they are printed.
-pub(super) fn on_seed(request: &Request) -> Vec<Note> {
+/// Checks each credential and ACL of a request. The notes are in print order.
+pub(super) fn check(request: &Request) -> Vec<Note> {
     let mut notes = Vec::new();
     let seed = request.seed();
-    if seed.credentials.iter().any(|one| one.whose().0.is_empty()) {
+    if seed
+        .credentials
+        .iter()
+        .any(|credential| credential.whose().0.is_empty())
+    {
         notes.push(Note::Seed(SeedNote::NoUser));
     }
     for (number, specification) in (1..).zip(&seed.acls) {
@@ -145,9 +149,9 @@ pub(super) fn on_seed(request: &Request) -> Vec<Note> {
         let looks_like_list = specification
             .overrun_names()
             .any(|name| name == entry.resource_name);
-        notes.extend(on_principal(number, &entry.principal));
-        notes.extend(on_host(number, &entry.host, request).map(Note::Seed));
-        notes.extend(on_resource(number, &entry).map(Note::Seed));
+        notes.extend(check_principal(number, &entry.principal));
+        notes.extend(check_host(number, &entry.host, request).map(Note::Seed));
+        notes.extend(check_resource(number, &entry).map(Note::Seed));
         if !looks_like_list && matches_no_topic(&entry) {
             notes.push(no_topic(Refused(&entry.resource_name), number));
         }
@@ -155,9 +159,9 @@ pub(super) fn on_seed(request: &Request) -> Vec<Note> {
     notes
 }
 
-/// Returns the warnings about credentials and ACLs that never reach the cluster. `has_scram_file` is
-/// true if the arguments name a credentials file that was not read.
-pub(super) fn without_effect(
+/// Returns the warnings about credentials and ACLs that never reach the cluster. `has_scram_file`
+/// is true if the arguments name a credentials file that was not read.
+pub(super) fn check_ignored_users(
     request: &Request,
     options: &RunOptions,
     has_scram_file: bool,
@@ -188,12 +192,13 @@ fn may_bootstrap(request: &Request, options: &RunOptions) -> bool {
         Quorum::InitialControllers(_) => {
             request.listed_voter().is_some() || options.found_until_ms.is_some()
         }
-        Quorum::NoInitialControllers => request.is_late_founder,
+        Quorum::NoInitialControllers => request.is_past_deadline,
     }
 }
 
-/// The authorizer compares the type and the name of a principal as text (`KafkaPrincipal`).
-fn on_principal(number: usize, principal: &str) -> Option<Note> {
+/// Warns about a principal that matches no client. The authorizer compares its type and its name as
+/// text (`KafkaPrincipal`).
+fn check_principal(number: usize, principal: &str) -> Option<Note> {
     let Some((kind, name)) = principal.split_once(':') else {
         let principal = principal.into();
         return Some(Note::Seed(SeedNote::NoPrincipalType { number, principal }));
@@ -203,21 +208,21 @@ fn on_principal(number: usize, principal: &str) -> Option<Note> {
         .then(|| no_principal(Refused(principal), number))
 }
 
-fn on_host(number: usize, host: &str, request: &Request) -> Option<SeedNote> {
-    if !is_range(host) {
-        return no_client_address(number, host);
+fn check_host(number: usize, host: &str, request: &Request) -> Option<SeedNote> {
+    if !is_cidr_range(host) {
+        return check_client_address(number, host);
     }
     let level = request.features().metadata_version().feature_level();
     let named_kafka = request.feature_settings.kafka;
-    let has_ranges = level >= FIRST_WITH_RANGES
-        || named_kafka.is_some_and(|it| it.node().matches_address_ranges);
+    let has_ranges = level >= MIN_LEVEL_FOR_CIDR
+        || named_kafka.is_some_and(|kafka| kafka.node().matches_address_ranges);
     (!has_ranges).then(|| SeedNote::AddressRange {
         number,
         host: host.into(),
     })
 }
 
-fn on_resource(number: usize, entry: &AccessControlEntry) -> Option<SeedNote> {
+fn check_resource(number: usize, entry: &AccessControlEntry) -> Option<SeedNote> {
     if entry.resource_name.is_empty() {
         return Some(SeedNote::NoResource {
             number,
@@ -225,15 +230,15 @@ fn on_resource(number: usize, entry: &AccessControlEntry) -> Option<SeedNote> {
         });
     }
     let is_other_cluster =
-        entry.resource_type == ResourceType::Cluster && !is_of_the_cluster(entry);
+        entry.resource_type == ResourceType::Cluster && !matches_cluster_name(entry);
     is_other_cluster.then(|| SeedNote::OtherCluster {
         number,
         name: entry.resource_name.clone(),
     })
 }
 
-/// `*` is a wildcard only as a whole literal name (`StandardAuthorizerData`). Pasted text has a
-/// warning of its own.
+/// Returns whether a topic ACL has a character that no topic name can have. `*` is a wildcard only
+/// as a whole literal name (`StandardAuthorizerData`). Pasted text has a separate warning.
 fn matches_no_topic(entry: &AccessControlEntry) -> bool {
     let name = &entry.resource_name;
     let is_legal = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
@@ -246,20 +251,22 @@ fn matches_no_topic(entry: &AccessControlEntry) -> bool {
 
 /// Returns whether the host of an entry is a range of addresses, such as `10.0.0.0/8`
 /// (`org.apache.kafka.server.authorizer.internals.CidrUtils`).
-fn is_range(host: &str) -> bool {
+fn is_cidr_range(host: &str) -> bool {
     host.split_once('/').is_some_and(|(address, length)| {
-        let longest = match address.parse() {
+        let max_length = match address.parse() {
             Ok(IpAddr::V4(_)) => 32,
             Ok(IpAddr::V6(_)) => 128,
             Err(_) => return false,
         };
-        length.parse::<u8>().is_ok_and(|length| length <= longest)
+        length
+            .parse::<u8>()
+            .is_ok_and(|length| length <= max_length)
     })
 }
 
 /// Returns a note if the host of an entry matches no client. Kafka's authorizer compares
 /// addresses as text.
-fn no_client_address(number: usize, host: &str) -> Option<SeedNote> {
+fn check_client_address(number: usize, host: &str) -> Option<SeedNote> {
     let spelled = recorded_host(host);
     let is_address = match spelled.split_once('%') {
         None => spelled.parse::<IpAddr>().is_ok(),
@@ -274,7 +281,7 @@ fn no_client_address(number: usize, host: &str) -> Option<SeedNote> {
     })
 }
 
-fn is_of_the_cluster(entry: &AccessControlEntry) -> bool {
+fn matches_cluster_name(entry: &AccessControlEntry) -> bool {
     let name = entry.resource_name.as_str();
     match entry.pattern_type {
         PatternType::Literal => name == CLUSTER || name == "*",

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use super::Note;
 use super::declare::note_enum;
-use super::listed::Listed;
+use super::name_list::NameList;
 use crate::format::request::{Quorum, Request};
 use crate::ids::{DirectoryId, NodeId};
 use crate::log_directories::Outer;
@@ -27,7 +27,7 @@ note_enum! {
         #[display(
             "voters {} of --initial-controllers have the same directory id {directory_id}. Use each \
              voter's own id.",
-            Listed(voters)
+            NameList(voters)
         )]
         SameDirectoryId {
             /// The node ids of these voters.
@@ -40,7 +40,7 @@ note_enum! {
         #[display(
             "voters {} of --initial-controllers have the same address {endpoint}. Use each \
              controller's own address.",
-            Listed(voters)
+            NameList(voters)
         )]
         SameAddress {
             /// The node ids of these voters.
@@ -58,13 +58,13 @@ note_enum! {
             /// The id of this node.
             node_id: NodeId,
         },
-        /// A voter has an address by which each machine reaches only itself. This node is not the only
+        /// A voter has a local address such as `localhost`, although this node is not the only
         /// voter.
         #[note(Note, VotersOnOwnMachine)]
         #[display(
             "--initial-controllers has {}. Other machines cannot reach such an address. Unless all \
              nodes run on one machine, use hosts that every node can resolve.",
-            Listed(voters)
+            NameList(voters)
         )]
         OwnMachine {
             /// Each voter, and its host.
@@ -95,8 +95,8 @@ note_enum! {
             /// The node id of the voter.
             node_id: i32,
         },
-        /// Several voters have the same directory id, but this node does not register that directory
-        /// as a broker's.
+        /// Several voters have the same directory id, but this node does not register that
+        /// directory as a broker's.
         #[note(Note, VotersSameDirectoryId)]
         #[display("{_0}")]
         SameUnregisteredDirectoryId(Box<Self>),
@@ -104,7 +104,7 @@ note_enum! {
 }
 
 /// Returns the notes about the voters of a request, in the order in which they are printed.
-pub(super) fn on_voters(request: &Request) -> Vec<Note> {
+pub(super) fn check(request: &Request) -> Vec<Note> {
     let notes = match request.quorum() {
         Quorum::Static | Quorum::NoInitialControllers => Vec::new(),
         Quorum::Standalone(endpoint) => {
@@ -114,24 +114,25 @@ pub(super) fn on_voters(request: &Request) -> Vec<Note> {
             } else {
                 "--controller-listener"
             };
-            let note = no_host(source, node_id, endpoint);
+            let note = check_host(source, node_id, endpoint);
             note.into_iter().collect()
         }
-        Quorum::InitialControllers(voters) => on_initial_controllers(voters, request),
+        Quorum::InitialControllers(voters) => check_initial_controllers(voters, request),
     };
     notes.into_iter().map(Note::Voters).collect()
 }
 
-fn on_initial_controllers(voters: &VoterSet, request: &Request) -> Vec<VoterNote> {
+fn check_initial_controllers(voters: &VoterSet, request: &Request) -> Vec<VoterNote> {
     let node_id = request.node_id();
     let mut notes = Vec::new();
-    // Scripts pass one list to all nodes. A node that is known to be a broker does not belong in it.
+    // Scripts pass one list to all nodes. A node that is known to be a broker does not belong in
+    // it.
     if voters.get(node_id.get()).is_none() && !request.is_known_broker() {
         notes.push(VoterNote::NotAVoter { node_id });
     }
-    for (directory_id, same) in shared(voters, |voter| voter.directory_id) {
+    for (directory_id, duplicates) in duplicates_by(voters, |voter| voter.directory_id) {
         let note = VoterNote::SameDirectoryId {
-            voters: node_ids(&same),
+            voters: node_ids(&duplicates),
             directory_id: DirectoryId(directory_id),
         };
         // A broker registers the metadata log directory only if it also holds partitions.
@@ -140,17 +141,17 @@ fn on_initial_controllers(voters: &VoterSet, request: &Request) -> Vec<VoterNote
             Outer::Metadata | Outer::All => VoterNote::SameUnregisteredDirectoryId(note.into()),
         });
     }
-    for (_, same) in shared(voters, |voter| voter.endpoint.address()) {
-        if let Some(first) = same.first() {
+    for (_, duplicates) in duplicates_by(voters, |voter| voter.endpoint.address()) {
+        if let Some(first) = duplicates.first() {
             notes.push(VoterNote::SameAddress {
-                voters: node_ids(&same),
+                voters: node_ids(&duplicates),
                 endpoint: first.endpoint.clone(),
             });
         }
     }
-    notes.extend(own_machine(voters, node_id));
+    notes.extend(check_local_addresses(voters, node_id));
     for voter in voters {
-        notes.extend(no_host(
+        notes.extend(check_host(
             "--initial-controllers",
             voter.node_id,
             &voter.endpoint,
@@ -165,13 +166,15 @@ fn on_initial_controllers(voters: &VoterSet, request: &Request) -> Vec<VoterNote
 }
 
 /// Groups the voters by a key, and returns the groups of more than one voter.
-fn shared<K: Ord>(voters: &VoterSet, key: impl Fn(&Voter) -> K) -> Vec<(K, Vec<&Voter>)> {
+fn duplicates_by<K: Ord>(voters: &VoterSet, key: impl Fn(&Voter) -> K) -> Vec<(K, Vec<&Voter>)> {
     let mut by_key: BTreeMap<K, Vec<&Voter>> = BTreeMap::new();
     for voter in voters {
         by_key.entry(key(voter)).or_default().push(voter);
     }
     let groups = by_key.into_iter();
-    groups.filter(|(_, same)| same.len() > 1).collect()
+    groups
+        .filter(|(_, duplicates)| duplicates.len() > 1)
+        .collect()
 }
 
 fn node_ids(voters: &[&Voter]) -> Vec<String> {
@@ -181,18 +184,19 @@ fn node_ids(voters: &[&Voter]) -> Vec<String> {
 
 /// Returns a note if voters have an address such as `localhost`. A node that is the only voter may
 /// have such an address.
-fn own_machine(voters: &VoterSet, node_id: NodeId) -> Option<VoterNote> {
-    let named: Vec<String> = voters
+fn check_local_addresses(voters: &VoterSet, node_id: NodeId) -> Option<VoterNote> {
+    let local_voters: Vec<String> = voters
         .iter()
         .filter(|voter| is_own_machine(&voter.endpoint.host))
         .map(|voter| format!("voter {} at {}", voter.node_id, voter.endpoint.host))
         .collect();
     let mut others = voters.iter().filter(|voter| voter.node_id != node_id.get());
-    (others.next().is_some() && !named.is_empty())
-        .then_some(VoterNote::OwnMachine { voters: named })
+    (others.next().is_some() && !local_voters.is_empty()).then_some(VoterNote::OwnMachine {
+        voters: local_voters,
+    })
 }
 
-fn no_host(flag: &'static str, node_id: i32, endpoint: &Endpoint) -> Option<VoterNote> {
+fn check_host(flag: &'static str, node_id: i32, endpoint: &Endpoint) -> Option<VoterNote> {
     (!is_host(&endpoint.host)).then(|| VoterNote::NoHost {
         flag,
         node_id,

@@ -1,5 +1,8 @@
-//! The planned files of each directory, their bytes, and the
-//! steps that write them.
+//! Encodes the files of each log directory, and plans the steps that write them.
+//!
+//! A directory is first *staged*: its files are written, with `meta.properties` under a temporary
+//! name. It is then *published* by renaming that file. *Leftovers* are the files of an interrupted
+//! run.
 
 use alloc::borrow::ToOwned as _;
 use alloc::string::{String, ToString as _};
@@ -8,7 +11,7 @@ use alloc::vec::Vec;
 use alloc::{format, vec};
 use sha2::{Digest as _, Sha256};
 
-use super::ids::{Chosen, Ids, requested_cluster_id};
+use super::ids::{AssignedId, Ids, requested_cluster_id};
 use super::planned::{Plan, PlannedDirectory};
 use crate::features::Feature;
 use crate::filesystem::Readers;
@@ -20,7 +23,9 @@ use crate::layout::{
     BOOTSTRAP_CHECKPOINT, BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, DirectoryKind, Layout,
     METADATA_PARTITION, ZERO_CHECKPOINT,
 };
-use crate::log_directories::{Leftovers, Place, Progress, State, Steps, Survey, Way};
+use crate::log_directories::{
+    KeptContent, Leftovers, Place, Progress, Route, State, Steps, Survey,
+};
 use crate::meta_properties::{self, MetaProperties};
 use crate::records::kafka::snapshot::Timestamps;
 use crate::records::kafka::{self, EncodeError};
@@ -29,14 +34,14 @@ use crate::records::{
 };
 use crate::voters::{Voter, VoterSet};
 
-/// Adds the steps that stage a metadata log directory with this `meta.properties` and a log of the
-/// caller's. Returns the files of the directory.
+/// A callback that stages the metadata log directory with the caller's own log, as a restore does.
+/// It receives the bytes of `meta.properties`, and returns the files of the directory.
 #[doc(hidden)]
 pub type StageLog<'a> =
     &'a mut dyn FnMut(&mut Steps, Place, &[u8]) -> Result<Vec<PlannedFile>, FormatError>;
 
 /// Creates the plan of a run that has passed all checks.
-pub(super) fn lay_out(
+pub(super) fn build_plan(
     request: &Request,
     survey: &Survey,
     ids: &Ids,
@@ -47,53 +52,56 @@ pub(super) fn lay_out(
     let mut plan = Plan::new(request, survey, ids, seed);
     let mut steps = Steps::default();
     let mut directories = Vec::new();
-    let mut ways = Vec::new();
-    for chosen in &ids.directories {
-        if let Some(directory) = survey.directories.get(chosen.index)
+    let mut routes = Vec::new();
+    for assigned in &ids.directories {
+        if let Some(directory) = survey.directories.get(assigned.index)
             && let Some((identity, opened)) = &directory.opened
         {
-            directories.push((chosen, directory));
-            ways.push(steps.way(chosen.index, *identity, opened));
+            directories.push((assigned, directory));
+            routes.push(steps.route_to(assigned.index, *identity, opened));
         }
     }
-    steps.create_missing(&mut ways);
+    steps.create_missing(&mut routes);
     let mut staged = Vec::new();
-    for ((chosen, directory), Way { place, .. }) in directories.into_iter().zip(ways) {
-        let kind = request.kind(chosen.index);
+    for ((assigned, directory), Route { place, .. }) in directories.into_iter().zip(routes) {
+        let kind = request.kind(assigned.index);
         steps.announce(Progress::Formatting {
             kind,
             path: directory.path.clone(),
             metadata_version: request.features.metadata_version(),
         });
-        let properties = MetaProperties::spelled(&plan.cluster_id_text, request.node_id, chosen.id);
-        let marker = properties.write_spelled(now_ms.div_euclid(1000), &plan.cluster_id_text);
-        let files = if let Some(stage_log) = stage_log.as_mut().filter(|_| chosen.index == 0) {
-            plan.voters = request.voters(chosen.id);
-            stage_log(&mut steps, place, &marker)?
+        let properties =
+            MetaProperties::spelled(&plan.cluster_id_text, request.node_id, assigned.id);
+        let meta_properties =
+            properties.write_spelled(now_ms.div_euclid(1000), &plan.cluster_id_text);
+        let files = if let Some(stage_log) = stage_log.as_mut().filter(|_| assigned.index == 0) {
+            plan.voters = request.voters(assigned.id);
+            stage_log(&mut steps, place, &meta_properties)?
         } else {
-            // A log that a node has written to has its first records already.
-            let has_log = directory.kept == Some(crate::log_directories::Kept::MetadataLog);
+            // An existing metadata log needs no bootstrap records, so write only `meta.properties`.
+            let has_log = directory.kept == Some(KeptContent::MetadataLog);
             if has_log {
                 plan.seed.clear();
             }
-            let written = if has_log { DirectoryKind::Data } else { kind };
-            let mut contents = Contents::of(written, request, &properties, &plan.seed, now_ms)?;
-            contents.marker = marker;
+            let content_kind = if has_log { DirectoryKind::Data } else { kind };
+            let mut contents =
+                Contents::new(content_kind, request, &properties, &plan.seed, now_ms)?;
+            contents.meta_properties = meta_properties;
             if kind != DirectoryKind::Data {
                 plan.voters.clone_from(&contents.voters);
                 plan.seed_records = contents.seed_records;
             }
-            let published = survey
+            let interrupted_publish = survey
                 .unfinished_publication()
-                .filter(|_| chosen.index == 0);
-            contents.stage_over(&mut steps, place, &directory.state, published);
+                .filter(|_| assigned.index == 0);
+            contents.clean_and_stage(&mut steps, place, &directory.state, interrupted_publish);
             contents.files()
         };
-        plan.add(&directory.path, kind, chosen, files);
+        plan.add_directory(&directory.path, kind, assigned, files);
         staged.push((kind, place));
     }
-    steps.clear_formatted(survey);
-    steps.sync_touched();
+    steps.remove_leftovers_from_formatted(survey);
+    steps.sync_dirty();
     publish(&mut steps, staged);
     (plan.steps, plan.places) = steps.into_parts();
     Ok(plan)
@@ -124,11 +132,10 @@ fn publish(steps: &mut Steps, mut staged: Vec<(DirectoryKind, Place)>) {
 impl Plan {
     /// Begins a plan that has no directories yet.
     fn new(request: &Request, survey: &Survey, ids: &Ids, seed: Vec<MetadataRecord>) -> Self {
-        let (cluster_id, cluster_id_source) = ids.cluster_id;
         Self {
-            cluster_id,
-            cluster_id_text: cluster_id_text(cluster_id, request, survey),
-            cluster_id_source,
+            cluster_id: ids.cluster_id,
+            cluster_id_text: cluster_id_text(ids.cluster_id, request, survey),
+            cluster_id_source: ids.cluster_id_source,
             node_id: request.node_id,
             voters: None,
             seed_records: 0,
@@ -147,12 +154,18 @@ impl Plan {
         }
     }
 
-    fn add(&mut self, path: &str, kind: DirectoryKind, chosen: &Chosen, files: Vec<PlannedFile>) {
+    fn add_directory(
+        &mut self,
+        path: &str,
+        kind: DirectoryKind,
+        assigned: &AssignedId,
+        files: Vec<PlannedFile>,
+    ) {
         self.directories.push(PlannedDirectory {
             path: path.to_owned(),
             kind,
-            directory_id: chosen.id,
-            id_source: chosen.source,
+            directory_id: assigned.id,
+            id_source: assigned.source,
             files,
         });
     }
@@ -161,10 +174,10 @@ impl Plan {
 /// The files of one log directory.
 #[derive(Debug)]
 struct Contents {
-    /// The files that hold the first records, in the order in which they are written.
+    /// The files that hold the bootstrap records, in the order in which they are written.
     bootstrap: Vec<BootstrapFile>,
-    marker: Vec<u8>,
-    /// The readers of all files except the marker.
+    meta_properties: Vec<u8>,
+    /// The readers of the bootstrap files. Everybody may read `meta.properties`.
     readers: Readers,
     voters: Option<VoterSet>,
     seed_records: usize,
@@ -179,7 +192,7 @@ struct BootstrapFile {
 }
 
 impl Contents {
-    fn of(
+    fn new(
         kind: DirectoryKind,
         request: &Request,
         properties: &MetaProperties,
@@ -188,7 +201,7 @@ impl Contents {
     ) -> Result<Self, FormatError> {
         let mut contents = Self {
             bootstrap: Vec::new(),
-            marker: Vec::new(),
+            meta_properties: Vec::new(),
             readers: if request.seed.holds_credentials() {
                 Readers::Owner
             } else {
@@ -204,14 +217,14 @@ impl Contents {
             .directory_id()
             .and_then(|directory_id| request.voters(directory_id));
         match request.layout {
-            Layout::Krabka => contents.add_krabkas(request, properties, seed, now_ms)?,
-            Layout::Kafka => contents.add_kafkas(request, seed, now_ms)?,
+            Layout::Krabka => contents.add_krabka_files(request, properties, seed, now_ms)?,
+            Layout::Kafka => contents.add_kafka_files(request, seed, now_ms)?,
         }
         Ok(contents)
     }
 
     /// Adds the files of [`Layout::Krabka`].
-    fn add_krabkas(
+    fn add_krabka_files(
         &mut self,
         request: &Request,
         properties: &MetaProperties,
@@ -221,7 +234,7 @@ impl Contents {
         if request.quorum != Quorum::Static {
             let records = with_feature_levels(request.features.kafka_order(), seed);
             let control = quorum_records(request, self.voters.as_ref());
-            let bytes = snapshot(request, Timestamps::all(now_ms), &control, &records)?;
+            let bytes = encode_snapshot(request, Timestamps::all(now_ms), &control, &records)?;
             self.add(ZERO_CHECKPOINT, bytes);
         }
         let records = with_feature_levels(request.features.krabka_order(), seed);
@@ -236,7 +249,7 @@ impl Contents {
     /// Adds the files of [`Layout::Kafka`]. The zero checkpoint has no metadata records: Kafka
     /// before 4.4 would load them only on this node, and the other nodes would never get them.
     /// `bootstrap.checkpoint` has no voters, since Kafka ignores them there.
-    fn add_kafkas(
+    fn add_kafka_files(
         &mut self,
         request: &Request,
         seed: &[MetadataRecord],
@@ -244,7 +257,7 @@ impl Contents {
     ) -> Result<(), FormatError> {
         if self.voters.is_some() {
             let control = quorum_records(request, self.voters.as_ref());
-            let bytes = snapshot(request, Timestamps::all(now_ms), &control, &[])?;
+            let bytes = encode_snapshot(request, Timestamps::all(now_ms), &control, &[])?;
             self.add(ZERO_CHECKPOINT, bytes);
         }
         let records = with_feature_levels(request.features.kafka_order(), seed);
@@ -253,7 +266,7 @@ impl Contents {
             last_contained_log_ms: 0,
             ..Timestamps::all(now_ms)
         };
-        let bytes = snapshot(request, timestamps, &[], &records)?;
+        let bytes = encode_snapshot(request, timestamps, &[], &records)?;
         self.add(BOOTSTRAP_CHECKPOINT, bytes);
         Ok(())
     }
@@ -274,27 +287,27 @@ impl Contents {
             };
             planned(name, self.readers, &file.bytes)
         });
-        let marker = planned(
+        let meta_properties = planned(
             meta_properties::FILE_NAME.to_owned(),
             Readers::Everybody,
-            &self.marker,
+            &self.meta_properties,
         );
-        bootstrap.chain([marker]).collect()
+        bootstrap.chain([meta_properties]).collect()
     }
 
-    /// Adds the steps for a directory in this state. `published` has its files if it is the metadata
-    /// log directory of a run that was interrupted while it was publishing.
-    fn stage_over(
+    /// Adds the steps that remove any leftovers and stage the directory. `interrupted_publish` is
+    /// set for the metadata log directory of a run that has already published other directories.
+    fn clean_and_stage(
         &self,
         steps: &mut Steps,
         place: Place,
         state: &State,
-        published: Option<&Leftovers>,
+        interrupted_publish: Option<&Leftovers>,
     ) {
-        match (state, published) {
-            (_, Some(leftovers)) => self.stage_anew(steps, place, leftovers),
+        match (state, interrupted_publish) {
+            (_, Some(leftovers)) => self.replace_leftovers(steps, place, leftovers),
             (State::Interrupted(leftovers), _) => {
-                steps.clear(place, leftovers);
+                steps.remove_leftovers(place, leftovers);
                 self.stage(steps, place);
             }
             _ => self.stage(steps, place),
@@ -305,24 +318,25 @@ impl Contents {
     /// name.
     fn stage(&self, steps: &mut Steps, place: Place) {
         self.stage_bootstrap(steps, place);
-        self.stage_marker(steps, place);
+        self.stage_meta_properties(steps, place);
     }
 
-    /// Replaces the files that an interrupted run left in the metadata log directory while it was
-    /// publishing. These files show the next run that it has to finish the job, so some of them are
-    /// on stable storage at any time. While the marker is replaced, the other files are there.
-    /// While the other files are replaced, the marker is there.
-    fn stage_anew(&self, steps: &mut Steps, place: Place, leftovers: &Leftovers) {
-        if leftovers.has_marker() {
-            steps.clear_bootstrap_files(place, leftovers);
+    /// Replaces the leftovers in the metadata log directory of a partly published run.
+    ///
+    /// Only these files show the next run that it must finish the job, so at least one of them must
+    /// be durable at all times. `meta.properties.tmp` and the bootstrap files are therefore
+    /// replaced in turn, with a sync between them.
+    fn replace_leftovers(&self, steps: &mut Steps, place: Place, leftovers: &Leftovers) {
+        if leftovers.has_temporary_file() {
+            steps.remove_leftover_bootstrap_files(place, leftovers);
             self.stage_bootstrap(steps, place);
             steps.sync(place);
-            steps.clear_marker(place, leftovers);
-            self.stage_marker(steps, place);
+            steps.remove_leftover_temporary_file(place, leftovers);
+            self.stage_meta_properties(steps, place);
         } else {
-            self.stage_marker(steps, place);
+            self.stage_meta_properties(steps, place);
             steps.sync(place);
-            steps.clear_bootstrap_files(place, leftovers);
+            steps.remove_leftover_bootstrap_files(place, leftovers);
             self.stage_bootstrap(steps, place);
         }
     }
@@ -337,14 +351,14 @@ impl Contents {
         }
     }
 
-    fn stage_marker(&self, steps: &mut Steps, place: Place) {
+    fn stage_meta_properties(&self, steps: &mut Steps, place: Place) {
         let name = meta_properties::TEMPORARY_FILE_NAME;
-        steps.write_file(place, name, self.marker.clone());
+        steps.write_file(place, name, self.meta_properties.clone());
     }
 }
 
-/// Returns the control records of a dynamic quorum. If the voters are not known, their record is
-/// empty: a krabka controller does not start from a snapshot that has only the first record.
+/// Returns the control records of a dynamic quorum. Unknown voters get an empty `VotersRecord`,
+/// because a krabka controller does not start from a snapshot without that record.
 fn quorum_records(request: &Request, voters: Option<&VoterSet>) -> [ControlRecord; 2] {
     let level = request.features.kraft_version();
     let voters = voters.into_iter().flatten().map(voter_record).collect();
@@ -355,7 +369,7 @@ fn quorum_records(request: &Request, voters: Option<&VoterSet>) -> [ControlRecor
 }
 
 /// Encodes a snapshot as Kafka's formatter does for the same features, voters and clock.
-fn snapshot(
+fn encode_snapshot(
     request: &Request,
     timestamps: Timestamps,
     control: &[ControlRecord],

@@ -1,4 +1,4 @@
-//! The choice of the cluster id and of the directory ids.
+//! Chooses the cluster id and the directory ids of a run: given, kept from disk, or generated.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -16,22 +16,23 @@ use crate::meta_properties::FILE_NAME;
 /// The ids of one run.
 #[derive(Debug)]
 pub(super) struct Ids {
-    pub(super) cluster_id: (ClusterId, IdSource),
+    pub(super) cluster_id: ClusterId,
+    pub(super) cluster_id_source: IdSource,
     /// The ids of the directories that the run formats.
-    pub(super) directories: Vec<Chosen>,
+    pub(super) directories: Vec<AssignedId>,
 }
 
 /// The id of one directory.
 #[derive(Debug)]
-pub(super) struct Chosen {
+pub(super) struct AssignedId {
     /// The index of the directory in the survey.
     pub(super) index: usize,
     pub(super) id: DirectoryId,
     pub(super) source: IdSource,
 }
 
-/// Returns the text of the requested cluster id. Kafka compares ids as text, so a text that a formatted
-/// directory has is never converted.
+/// Returns the text of the requested cluster id. Kafka compares ids as text, so in its layout a
+/// spelling that is already on disk is never normalised.
 pub(super) fn requested_cluster_id(request: &Request, survey: &Survey) -> Option<String> {
     let given = request.cluster_id.as_ref()?;
     if request.layout == Layout::Kafka && survey.has_cluster_id(&given.text) {
@@ -68,18 +69,18 @@ pub(super) fn check_metadata_directory_id(
 pub(super) fn choose(
     request: &Request,
     survey: &Survey,
-    kept: Option<ClusterId>,
+    stored_cluster_id: Option<ClusterId>,
     entropy: &mut dyn Entropy,
 ) -> Result<Ids, FormatError> {
-    let cluster_id = match (&request.cluster_id, kept) {
+    let (cluster_id, cluster_id_source) = match (&request.cluster_id, stored_cluster_id) {
         (Some(given), _) => (given.id, IdSource::Given),
-        (None, Some(kept)) => (kept, IdSource::Kept),
+        (None, Some(stored)) => (stored, IdSource::Kept),
         (None, None) => {
             let id = Uuid::generate(entropy, &|_| false)?;
             (ClusterId(id), IdSource::Generated)
         }
     };
-    let mut taken = taken(request, survey);
+    let mut used_ids = used_directory_ids(request, survey);
     let mut directories = Vec::new();
     for (index, directory) in survey.directories.iter().enumerate() {
         if !directory.is_new() {
@@ -92,13 +93,17 @@ pub(super) fn choose(
         };
         let (id, source) = match given {
             Some(id) => (id, IdSource::Given),
-            None => (DirectoryId::generate(entropy, &taken)?, IdSource::Generated),
+            None => (
+                DirectoryId::generate(entropy, &used_ids)?,
+                IdSource::Generated,
+            ),
         };
-        taken.insert(id);
-        directories.push(Chosen { index, id, source });
+        used_ids.insert(id);
+        directories.push(AssignedId { index, id, source });
     }
     Ok(Ids {
         cluster_id,
+        cluster_id_source,
         directories,
     })
 }
@@ -124,10 +129,10 @@ fn metadata_directory_id(
 }
 
 /// Returns the directory ids that a generated id must not repeat.
-fn taken(request: &Request, survey: &Survey) -> BTreeSet<DirectoryId> {
-    let mut taken: BTreeSet<_> = survey.directory_ids().chain(request.directory_id).collect();
+fn used_directory_ids(request: &Request, survey: &Survey) -> BTreeSet<DirectoryId> {
+    let mut used_ids: BTreeSet<_> = survey.directory_ids().chain(request.directory_id).collect();
     if let Quorum::InitialControllers(voters) = &request.quorum {
-        taken.extend(voters.iter().map(|voter| DirectoryId(voter.directory_id)));
+        used_ids.extend(voters.iter().map(|voter| DirectoryId(voter.directory_id)));
     }
-    taken
+    used_ids
 }

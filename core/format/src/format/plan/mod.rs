@@ -12,10 +12,9 @@
 //! 4. every directory is published, the metadata log directory last:
 //!    `meta.properties` gets its final name, and the directory is synced again.
 //!
-//! So if a run that formats the metadata log directory is interrupted, it has published no
-//! directory, all directories, or some of them. In the last case, the metadata log directory has
-//! unfinished files on stable storage. By these files, the next run knows that it has to finish the
-//! job (INV-1, INV-2).
+//! If a run that formats the metadata log directory is interrupted after it has published only some
+//! directories, the metadata log directory therefore has staged files on stable storage. They show
+//! the next run that it has to finish the job (INV-1, INV-2).
 
 mod contents;
 mod ids;
@@ -41,10 +40,10 @@ pub use planned::{IdSource, Plan, PlannedDirectory};
 
 /// Creates the plan of a run.
 ///
-/// The checks are in the order of docs/reference/format.md: foreign directories, an unreadable metadata log
-/// directory, formatted directories that disagree, already formatted directories, a metadata log in
-/// a data directory. The last check refuses a requested directory id that another log directory
-/// has.
+/// The checks are in the order of docs/reference/format.md: foreign directories, an unreadable
+/// metadata log directory, formatted directories that disagree, already formatted directories, a
+/// metadata log in a data directory. The last check refuses a requested directory id that another
+/// log directory has.
 ///
 /// # Errors
 /// If a check fails, a [`FormatError`] with the exit code
@@ -65,12 +64,12 @@ pub fn plan(
     }
     let stored_cluster_id = check_directories(request, survey)?;
     let ids = ids::choose(request, survey, stored_cluster_id, entropy)?;
-    let seed = if ids.directories.iter().any(|chosen| chosen.index == 0) {
+    let seed = if ids.directories.iter().any(|assigned| assigned.index == 0) {
         seed_records(request.seed(), entropy)?
     } else {
         Vec::new()
     };
-    contents::lay_out(request, survey, &ids, seed, now_ms, None)
+    contents::build_plan(request, survey, &ids, seed, now_ms, None)
 }
 
 /// Creates the plan of a run whose caller supplies the metadata log.
@@ -83,7 +82,7 @@ pub(super) fn plan_with_log(
 ) -> Result<Plan, FormatError> {
     let stored_cluster_id = check_directories(request, survey)?;
     let ids = ids::choose(request, survey, stored_cluster_id, entropy)?;
-    contents::lay_out(request, survey, &ids, Vec::new(), now_ms, Some(stage_log))
+    contents::build_plan(request, survey, &ids, Vec::new(), now_ms, Some(stage_log))
 }
 
 /// Refuses directories that the run must not format. Returns the cluster id of the formatted ones.
@@ -96,16 +95,17 @@ fn check_directories(request: &Request, survey: &Survey) -> Result<Option<Cluste
     let stored_cluster_id = identity::verify(survey, requested.as_deref(), request.node_id)?;
     ids::check_metadata_directory_id(request, survey)?;
     refuse_formatted(request, survey)?;
-    // Strimzi moves a metadata log with Kafka's tool: it formats first, and then deletes the old log.
+    // Strimzi moves a metadata log with `kafka-storage`: it formats the new directory first, and
+    // then deletes the old log.
     if !request.like_kafka_storage {
         refuse_second_metadata_log(survey)?;
     }
-    refuse_needed_values(request, survey)?;
+    refuse_deferred_errors(request, survey)?;
     Ok(stored_cluster_id)
 }
 
-/// Returns the records that are not feature levels: the caller's records, then a record for each
-/// credential and for each entry of the access control list. Equal entries get one record.
+/// Returns the bootstrap records other than feature levels: the caller's records, the credentials,
+/// and then the ACLs without duplicates.
 fn seed_records(
     seed: &Seed,
     entropy: &mut dyn Entropy,
@@ -119,7 +119,7 @@ fn seed_records(
         let entry = specification.entry(entropy)?;
         records.push(MetadataRecord::AccessControlEntry(entry));
     }
-    keep_equal_entries_once(&mut records);
+    deduplicate_acls(&mut records);
     for record in &mut records {
         // krabka's encoding leaves out the id.
         if let MetadataRecord::AccessControlEntry(entry) = record
@@ -131,9 +131,9 @@ fn seed_records(
     Ok(records)
 }
 
-/// Removes the entries of the access control list that equal an earlier entry, apart from the id.
-/// Kafka's authorizer fails on equal entries, and then starts without any entry.
-fn keep_equal_entries_once(records: &mut Vec<MetadataRecord>) {
+/// Removes ACLs that equal an earlier one, apart from the id. Kafka's authorizer fails on
+/// duplicates, and then starts without any ACL.
+fn deduplicate_acls(records: &mut Vec<MetadataRecord>) {
     let mut known = BTreeSet::new();
     records.retain(|record| match record {
         MetadataRecord::AccessControlEntry(entry) => known.insert(AccessControlEntry {
@@ -144,20 +144,24 @@ fn keep_equal_entries_once(records: &mut Vec<MetadataRecord>) {
     });
 }
 
-/// Refuses the values that only a rerun can do without, if the run would need them.
-fn refuse_needed_values(request: &Request, survey: &Survey) -> Result<(), FormatError> {
+/// Raises the errors of invalid values that a rerun may ignore, if this run needs those values.
+fn refuse_deferred_errors(request: &Request, survey: &Survey) -> Result<(), FormatError> {
     let directories = &survey.directories;
     let formats_metadata = directories.first().is_some_and(SurveyedDirectory::is_new);
     let formats_any = directories.iter().any(SurveyedDirectory::is_new);
-    request.deferred.refuse(formats_metadata, formats_any)?;
+    request
+        .deferred
+        .refuse_if_needed(formats_metadata, formats_any)?;
     if formats_metadata {
         request.check_newer_kafka()?;
     }
     Ok(())
 }
 
-/// Refuses a foreign directory. Kafka reads a `meta.properties` through a symbolic link, so its
-/// node may be running. A run that has nothing to format leaves such a directory as it is.
+/// Refuses a directory with foreign entries, or with a symbolic link as its `meta.properties`.
+///
+/// Kafka follows such a link, so the node may be in service. A restart that has nothing to format
+/// therefore accepts it.
 fn refuse_foreign(request: &Request, survey: &Survey) -> Result<(), FormatError> {
     let knows_cluster = request.cluster_id.is_some() || survey.formatted().next().is_some();
     let is_restart = request.layout == Layout::Kafka && request.ignore_formatted && knows_cluster;
@@ -202,9 +206,9 @@ mod tests {
     use crate::ids::{DirectoryId, Entropy};
     use crate::seed::AclSpecification;
 
-    struct Counting(u8);
+    struct CountingEntropy(u8);
 
-    impl Entropy for Counting {
+    impl Entropy for CountingEntropy {
         fn draw(&mut self) -> Result<[u8; 16], EntropyError> {
             self.0 += 1;
             Ok([self.0; 16])
@@ -230,14 +234,14 @@ mod tests {
             acls: given.map(specification).into(),
             ..Seed::default()
         };
-        let records = seed_records(&seed, &mut Counting(0)).unwrap();
+        let records = seed_records(&seed, &mut CountingEntropy(0)).unwrap();
         let entries = records.iter().map(|record| match record {
             MetadataRecord::AccessControlEntry(entry) => entry,
             other => panic!("{other:?}"),
         });
-        let names: Vec<&str> = entries.clone().map(|one| &*one.resource_name).collect();
+        let names: Vec<&str> = entries.clone().map(|entry| &*entry.resource_name).collect();
         assert_eq!(names, ["t", "u", "v", "t"]);
-        let ids: BTreeSet<Uuid> = entries.map(|one| one.id).collect();
+        let ids: BTreeSet<Uuid> = entries.map(|entry| entry.id).collect();
         assert_eq!(ids.len(), 4);
         assert!(ids.into_iter().all(|id| !DirectoryId(id).is_reserved()));
     }

@@ -1,4 +1,4 @@
-//! The plan as a value.
+//! The result of planning: everything that a run will write.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -16,7 +16,7 @@ use crate::voters::VoterSet;
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Plan {
-    /// The id of the cluster. If its text spells no id, this is a digest of the text.
+    /// The id of the cluster. If its text is not a UUID, this is a digest of the text.
     pub cluster_id: ClusterId,
     /// The text of the cluster id, as the run writes it into `meta.properties`.
     pub cluster_id_text: String,
@@ -26,10 +26,9 @@ pub struct Plan {
     pub node_id: NodeId,
     /// The voters that are written, if there are any.
     pub voters: Option<VoterSet>,
-    /// The number of records that seed the metadata log. 0 if the run does not format the metadata
-    /// log directory.
+    /// The number of bootstrap records. 0 if the run does not format the metadata log directory.
     pub seed_records: usize,
-    /// The seed records that are not feature levels.
+    /// The bootstrap records other than feature levels.
     pub seed: Vec<MetadataRecord>,
     /// The directories that the run formats, the metadata log directory first.
     pub directories: Vec<PlannedDirectory>,

@@ -1,20 +1,20 @@
-//! The syncs of directories that are formatted already.
+//! Syncs log directories that are already formatted, so that reporting them as formatted stays true
+//! after a crash.
 
-use super::error::{StepError, file, overtaken};
+use super::error::{StepError, classify_concurrent_change, file_error};
 use crate::filesystem::{Durability, ErrorKind, Fault, join};
 use crate::log_directories::survey::{Survey, SurveyedDirectory};
 use crate::meta_properties::FILE_NAME;
 
-/// Syncs the directories that are formatted already. The run that published them may have failed at
-/// its last sync, but this run reports them as formatted. This report has to be true after a crash
-/// too.
+/// Syncs the directories that are already formatted. The run that formatted them may have failed at
+/// its last sync.
 ///
 /// # Errors
 /// [`StepError::File`], [`StepError::Overtaken`].
 pub fn confirm(survey: &Survey) -> Result<Durability, StepError> {
     let mut durability = Durability::Durable;
     for (directory, _) in survey.formatted() {
-        if confirm_directory(directory)? == Durability::BestEffort {
+        if sync_formatted_directory(directory)? == Durability::BestEffort {
             durability = Durability::BestEffort;
         }
     }
@@ -22,14 +22,17 @@ pub fn confirm(survey: &Survey) -> Result<Durability, StepError> {
 }
 
 /// Syncs one formatted directory, as [`confirm`] does.
-pub(crate) fn confirm_directory(directory: &SurveyedDirectory) -> Result<Durability, StepError> {
+pub(crate) fn sync_formatted_directory(
+    directory: &SurveyedDirectory,
+) -> Result<Durability, StepError> {
     let Some((_, opened)) = &directory.opened else {
         return Ok(Durability::Durable);
     };
     let handle = opened.directory.as_ref();
-    let marker = join(&directory.path, FILE_NAME);
-    settled(handle.sync_file(FILE_NAME)).map_err(|fault| overtaken(file(fault, marker)))?;
-    match settled(handle.sync()) {
+    let path = join(&directory.path, FILE_NAME);
+    ignore_read_only(handle.sync_file(FILE_NAME))
+        .map_err(|fault| classify_concurrent_change(file_error(fault, path)))?;
+    match ignore_read_only(handle.sync()) {
         Ok(synced) => Ok(synced.unwrap_or(Durability::Durable)),
         // A user who may not open a directory cannot sync it either. The directory counts as
         // formatted nevertheless (INV-5).
@@ -37,12 +40,12 @@ pub(crate) fn confirm_directory(directory: &SurveyedDirectory) -> Result<Durabil
             kind: ErrorKind::PermissionDenied,
             ..
         }) => Ok(Durability::BestEffort),
-        Err(fault) => Err(file(fault, directory.path.clone())),
+        Err(fault) => Err(file_error(fault, directory.path.clone())),
     }
 }
 
 /// Ignores the error of a read-only file system: it has no changes that a sync could write.
-pub(super) fn settled<T>(synced: Result<T, Fault>) -> Result<Option<T>, Fault> {
+pub(super) fn ignore_read_only<T>(synced: Result<T, Fault>) -> Result<Option<T>, Fault> {
     match synced {
         Err(Fault {
             kind: ErrorKind::ReadOnly,

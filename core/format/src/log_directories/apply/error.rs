@@ -1,4 +1,4 @@
-//! The errors of steps.
+//! The reasons why a step of a plan fails: an I/O error, or a change by a concurrent process.
 
 use alloc::string::String;
 
@@ -16,7 +16,7 @@ pub enum StepError {
     /// An operation on the file system failed.
     #[error(transparent)]
     File(FsError),
-    /// An operation failed because the disk is no longer as it was when the run began.
+    /// An operation failed because another process has changed or locked the directory.
     #[error("{0}. {ANOTHER_PROCESS}")]
     Overtaken(FsError),
     /// An entry cannot be created, since its directory does not exist. Below `/proc`, the
@@ -49,11 +49,12 @@ pub enum StepError {
     },
 }
 
-/// Recognises the errors that show a change by another process since the survey. For example, an
-/// entry that the plan creates exists already, or an entry that the plan removes is gone. If an
-/// entry is busy when it is removed or renamed, it is a mount point, and no other process has
-/// changed it.
-pub(crate) fn overtaken(error: StepError) -> StepError {
+/// Reclassifies an I/O error that shows a change by another process since the survey.
+///
+/// For example, an entry that the plan creates already exists, or one that it removes is gone.
+/// `Busy` from a removal or a rename is not such an error: it means that the entry is a mount
+/// point.
+pub(crate) fn classify_concurrent_change(error: StepError) -> StepError {
     let StepError::File(error) = error else {
         return error;
     };
@@ -71,13 +72,13 @@ pub(crate) fn overtaken(error: StepError) -> StepError {
 }
 
 /// Creates the error of an operation that failed on a path.
-pub(super) fn file(fault: Fault, path: String) -> StepError {
+pub(super) fn file_error(fault: Fault, path: String) -> StepError {
     StepError::File(FsError { path, fault })
 }
 
-/// Creates the error for a plan that was made for another survey.
-pub(super) fn closed(path: String) -> StepError {
-    file(Fault::new(Operation::Open, ErrorKind::NotFound), path)
+/// Creates the error for a directory without a handle, as when a plan was made for another survey.
+pub(super) fn missing_handle_error(path: String) -> StepError {
+    file_error(Fault::new(Operation::Open, ErrorKind::NotFound), path)
 }
 
 impl StepError {

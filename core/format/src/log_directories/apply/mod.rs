@@ -1,11 +1,11 @@
-//! The execution of steps.
+//! Executes the steps of a plan on the log directories.
 //!
 //! | module | owns |
 //! |---|---|
-//! | `run` | the execution of each step |
-//! | `alone` | the checks for another process in the same directories |
+//! | `executor` | the execution of each step |
+//! | `concurrent_changes` | the checks for another process in the same directories |
 //! | `confirm` | the syncs of directories that are formatted already |
-//! | `rehearse` | the check of the steps in a dry run |
+//! | `dry_run` | the check of the steps in a dry run |
 //! | `error` | the reasons why a step fails |
 
 use core::slice;
@@ -15,18 +15,18 @@ use super::steps::{PlaceOrigin, Step};
 use super::survey::Survey;
 use crate::filesystem::Durability;
 
-mod alone;
+mod concurrent_changes;
 mod confirm;
+mod dry_run;
 mod error;
-mod rehearse;
-mod run;
+mod executor;
 
 pub use confirm::confirm;
-pub(crate) use confirm::confirm_directory;
+pub(crate) use confirm::sync_formatted_directory;
+pub use dry_run::{Foresight, rehearse};
 pub use error::StepError;
-pub(crate) use error::overtaken;
-pub use rehearse::{Foresight, rehearse};
-pub(crate) use run::Run;
+pub(crate) use error::classify_concurrent_change;
+pub(crate) use executor::Executor;
 
 /// Carries out the steps on the directories that the survey opened. `places` are the directories
 /// that the steps refer to. The first error ends the execution. The files that were written by then
@@ -46,11 +46,11 @@ pub fn apply(
     Ok(walk.durability())
 }
 
-/// The execution of steps, one at a time, for a caller that acts between two steps.
-/// [`apply()`] carries out all steps at once.
+/// An execution of a plan that advances one step at a time, so that the caller can act between
+/// steps. [`apply()`] executes all steps at once.
 #[derive(Debug)]
 pub struct Walk<'a> {
-    run: Run<'a>,
+    executor: Executor<'a>,
     steps: slice::Iter<'a, Step>,
 }
 
@@ -58,19 +58,19 @@ impl<'a> Walk<'a> {
     /// Creates a walk that begins at the first step.
     pub fn new(steps: &'a [Step], places: &'a [PlaceOrigin], survey: &'a Survey) -> Self {
         Self {
-            run: Run::new(survey, places),
+            executor: Executor::new(survey, places),
             steps: steps.iter(),
         }
     }
 
     /// Returns whether any step so far has changed anything on disk.
     pub fn has_changed(&self) -> bool {
-        self.run.has_changed
+        self.executor.has_changed
     }
 
     /// Returns the durability of the directories that were synced so far.
     pub fn durability(&self) -> Durability {
-        self.run.durability()
+        self.executor.durability()
     }
 
     /// Returns whether the next step publishes a directory.
@@ -86,7 +86,9 @@ impl<'a> Walk<'a> {
         let Some(step) = self.steps.next() else {
             return Ok(false);
         };
-        self.run.take(step, journal).map_err(overtaken)?;
+        self.executor
+            .execute(step, journal)
+            .map_err(classify_concurrent_change)?;
         Ok(true)
     }
 }

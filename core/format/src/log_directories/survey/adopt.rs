@@ -1,5 +1,8 @@
-//! The directories that are formatted although they have foreign entries. No foreign entry is
-//! changed.
+//! Lets a run format a *foreign* directory: one without `meta.properties` that has entries which no
+//! interrupted run left.
+//!
+//! To *adopt* such a directory is to reclassify it as empty or interrupted. Its foreign entries are
+//! never changed.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -13,68 +16,77 @@ use crate::log_directories::unfinished::reads_as_left;
 use crate::meta_properties::{FILE_NAME, TEMPORARY_FILE_NAME};
 
 /// The maximum number of entries that are read from the directory of a metadata log.
-const MOST_ENTRIES: usize = 100_000;
+const MAX_METADATA_LOG_ENTRIES: usize = 100_000;
 
-/// What a run leaves as it is in a directory that it formats.
+/// The existing content that a run preserves in a directory that it adopts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Kept {
+pub(crate) enum KeptContent {
+    /// Foreign entries, without a metadata log.
     Entries,
-    /// Also a metadata log to which a node has written. It needs no first records.
+    /// A metadata log with segments, and any other entries. It needs no bootstrap records.
     MetadataLog,
 }
 
-/// The foreign directories that a run formats too.
+/// The policy that selects the foreign directories to adopt.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Adoption {
     /// All, as `kafka-storage` does.
     All,
     /// Those whose foreign entries only lead to other log directories of the node. An interrupted
     /// run may have created these entries (INV-2).
-    AroundLogDirectories,
+    ParentsOfLogDirectories,
 }
 
 impl Survey {
-    /// Lets the run format foreign directories, as far as it can without changing their entries.
+    /// Adopts the foreign directories that the policy selects, unless a broker is using them or
+    /// their entries conflict with the new files.
     pub(crate) fn adopt_foreign(&mut self, adoption: Adoption) {
         self.adoption = Some(adoption);
         let directories = self.directories.iter();
-        let around: Vec<bool> = directories.map(|outer| self.is_around(outer)).collect();
-        for (index, (directory, is_around)) in self.directories.iter_mut().zip(around).enumerate() {
-            if is_around || adoption == Adoption::All {
-                directory.adopt(index == 0, is_around);
+        let parent_flags: Vec<bool> = directories
+            .map(|outer| self.holds_only_log_directories(outer))
+            .collect();
+        for (index, (directory, is_parent)) in
+            self.directories.iter_mut().zip(parent_flags).enumerate()
+        {
+            if is_parent || adoption == Adoption::All {
+                directory.adopt(index == 0, is_parent);
             }
         }
     }
 
     /// Returns whether a directory is foreign only because other log directories are inside it.
-    fn is_around(&self, outer: &SurveyedDirectory) -> bool {
+    fn holds_only_log_directories(&self, outer: &SurveyedDirectory) -> bool {
         let State::Foreign { entries, more } = &outer.state else {
             return false;
         };
-        let leads_on = |entry| self.leads_to_log_directory(outer, entry);
-        !more && entries.iter().all(leads_on)
+        let is_expected = |entry| self.leads_to_log_directory(outer, entry);
+        !more && entries.iter().all(is_expected)
     }
 
+    /// Returns whether `entry` of `outer` is another log directory of this run, or an ancestor of
+    /// one.
     pub(super) fn leads_to_log_directory(&self, outer: &SurveyedDirectory, entry: &Entry) -> bool {
-        let mut way = components(&outer.path);
-        way.push(&entry.name);
+        let mut entry_path = components(&outer.path);
+        entry_path.push(&entry.name);
         let mut paths = self.directories.iter().map(|inner| &inner.path);
         entry.kind == EntryKind::Directory
             && paths.any(|path| {
                 path.starts_with('/') == outer.path.starts_with('/')
-                    && components(path).starts_with(&way)
+                    && components(path).starts_with(&entry_path)
             })
     }
 }
 
 impl SurveyedDirectory {
-    fn adopt(&mut self, is_metadata: bool, is_around: bool) {
+    fn adopt(&mut self, is_metadata: bool, is_parent: bool) {
         if let (State::Foreign { .. }, None, Some((_, opened))) =
             (&self.state, &self.in_use, &self.opened)
-            && let Ok(Some((kept, leftovers))) = room(opened.directory.as_ref(), is_metadata)
+            && let Ok(Some(AdoptableContent { kept, leftovers })) =
+                inspect_for_adoption(opened.directory.as_ref(), is_metadata)
         {
             self.kept = match kept {
-                Kept::Entries if is_around => None,
+                KeptContent::Entries if is_parent => None,
                 kept => Some(kept),
             };
             self.state = if leftovers == Leftovers::default() {
@@ -86,25 +98,33 @@ impl SurveyedDirectory {
     }
 }
 
-/// Returns what unfinished runs left in the places that this run writes to. Returns `None` if
-/// something else is in such a place, or if a data directory has a metadata log.
-fn room(directory: &dyn Directory, is_metadata: bool) -> Result<Option<(Kept, Leftovers)>, Fault> {
-    let (mut kept, mut leftovers) = (Kept::Entries, Leftovers::default());
+/// The content of a directory that can be adopted.
+struct AdoptableContent {
+    kept: KeptContent,
+    /// The files of an interrupted run, which this run replaces.
+    leftovers: Leftovers,
+}
+
+/// Inspects the names that a format writes. Returns `None` if a foreign entry has one of them, or
+/// if a data directory has a metadata log.
+fn inspect_for_adoption(
+    directory: &dyn Directory,
+    is_metadata: bool,
+) -> Result<Option<AdoptableContent>, Fault> {
+    let mut kept = KeptContent::Entries;
+    let mut leftovers = Leftovers::default();
     match directory.lookup(METADATA_PARTITION)? {
         None => {}
         Some(EntryKind::Directory) if is_metadata => {
             let log = directory.open_directory(METADATA_PARTITION)?;
-            let entries = log.list(MOST_ENTRIES)?.into_iter();
+            let entries = log.list(MAX_METADATA_LOG_ENTRIES)?.into_iter();
             let names: Vec<String> = entries.map(|entry| entry.name).collect();
             if names.iter().any(|name| name.ends_with("log")) {
-                kept = Kept::MetadataLog;
+                kept = KeptContent::MetadataLog;
             } else {
                 leftovers.metadata_partition = Some(false);
                 for name in names {
-                    let is_named = name == ZERO_CHECKPOINT || is_unfinished_zero_checkpoint(&name);
-                    // The zero checkpoint of Kafka 4.4's static quorum begins like the second file.
-                    let likes = [ZERO_CHECKPOINT, BOOTSTRAP_CHECKPOINT];
-                    if !is_named || !likes.iter().any(|like| is_left(log.as_ref(), &name, like)) {
+                    if !is_leftover_checkpoint(log.as_ref(), &name) {
                         return Ok(None);
                     }
                     leftovers.in_metadata_partition.push(name);
@@ -113,22 +133,32 @@ fn room(directory: &dyn Directory, is_metadata: bool) -> Result<Option<(Kept, Le
         }
         Some(_) => return Ok(None),
     }
-    let seeds = (is_metadata && kept == Kept::Entries).then_some(BOOTSTRAP_CHECKPOINT);
-    for name in seeds.into_iter().chain([TEMPORARY_FILE_NAME]) {
+    let bootstrap_file =
+        (is_metadata && kept == KeptContent::Entries).then_some(BOOTSTRAP_CHECKPOINT);
+    for name in bootstrap_file.into_iter().chain([TEMPORARY_FILE_NAME]) {
         match directory.lookup(name)? {
             None => {}
-            Some(_) if is_left(directory, name, name) => leftovers.files.push(name.into()),
+            Some(_) if has_signature(directory, name, name) => leftovers.files.push(name.into()),
             Some(_) => return Ok(None),
         }
     }
     Ok(directory
         .lookup(FILE_NAME)?
         .is_none()
-        .then_some((kept, leftovers)))
+        .then_some(AdoptableContent { kept, leftovers }))
 }
 
-/// Returns whether a file begins as a formatter begins the file `like`.
-fn is_left(directory: &dyn Directory, name: &str, like: &str) -> bool {
+/// Returns whether a file in `__cluster_metadata-0` is the zero checkpoint of an interrupted run.
+fn is_leftover_checkpoint(log: &dyn Directory, name: &str) -> bool {
+    let has_checkpoint_name = name == ZERO_CHECKPOINT || is_unfinished_zero_checkpoint(name);
+    // For a static quorum, Kafka 4.4's zero checkpoint begins like `bootstrap.checkpoint`.
+    has_checkpoint_name
+        && (has_signature(log, name, ZERO_CHECKPOINT)
+            || has_signature(log, name, BOOTSTRAP_CHECKPOINT))
+}
+
+/// Returns whether the file `name` begins like a formatter's file named `signature_name`.
+fn has_signature(directory: &dyn Directory, name: &str, signature_name: &str) -> bool {
     let file = directory.open_file(name);
-    file.and_then(|mut file| reads_as_left(like, file.as_mut())) == Ok(true)
+    file.and_then(|mut file| reads_as_left(signature_name, file.as_mut())) == Ok(true)
 }

@@ -1,5 +1,5 @@
-//! The signs that a directory without `meta.properties` belongs to a broker: a disk that
-//! lost the file still has the partitions.
+//! Recognises a broker's data by file names, as on a disk that has lost its `meta.properties` but
+//! still has its partitions.
 
 use alloc::collections::BTreeSet;
 use alloc::string::String;
@@ -15,7 +15,7 @@ use crate::partition_name::PartitionName;
 use crate::shown::{counted, joined};
 
 /// The maximum number of topics in a message.
-const MOST_TOPICS: usize = 5;
+const MAX_LISTED_TOPICS: usize = 5;
 
 /// The width of the offset with which a segment, an index or a snapshot is named.
 const OFFSET_WIDTH: usize = 20;
@@ -35,8 +35,9 @@ pub struct BrokerData {
 }
 
 impl BrokerData {
-    /// Looks for a broker's files and partitions among foreign entries.
-    pub(crate) fn among(entries: &[Entry], more: bool) -> Option<Self> {
+    /// Returns the broker's data among `entries`, if any. `more` is true if the listing may be
+    /// truncated.
+    pub(crate) fn from_entries(entries: &[Entry], more: bool) -> Option<Self> {
         let is_broker_file = |entry: &Entry| {
             entry.kind == EntryKind::File && BROKER_FILES.contains(&entry.name.as_str())
         };
@@ -47,10 +48,10 @@ impl BrokerData {
             .filter_map(|entry| PartitionName::parse(&entry.name))
             .collect();
         let topics: BTreeSet<&str> = partitions.iter().map(|name| name.topic).collect();
-        let metadata_log = entries.iter().any(is_of_metadata_log);
-        let is_brokers =
+        let metadata_log = entries.iter().any(is_metadata_log_file);
+        let has_broker_data =
             metadata_log || !partitions.is_empty() || entries.iter().any(is_broker_file);
-        is_brokers.then(|| Self {
+        has_broker_data.then(|| Self {
             topics: topics.into_iter().map(Into::into).collect(),
             partitions: partitions.len(),
             more,
@@ -62,14 +63,14 @@ impl BrokerData {
 /// Returns whether a node has written this entry into the directory of the metadata log. Any file
 /// of the log is enough, because the list of entries is limited, and may have only snapshots. The
 /// zero checkpoint does not count, finished or not, because a formatter writes it too.
-fn is_of_metadata_log(entry: &Entry) -> bool {
+fn is_metadata_log_file(entry: &Entry) -> bool {
     let name = entry.name.strip_prefix(METADATA_PARTITION);
     let Some(name) = name.and_then(|name| name.strip_prefix('/')) else {
         return false;
     };
-    let is_formatters = name == ZERO_CHECKPOINT || is_unfinished_zero_checkpoint(name);
-    let offset = name.bytes().take_while(u8::is_ascii_digit).count();
-    PARTITION_FILES.contains(&name) || offset == OFFSET_WIDTH && !is_formatters
+    let is_zero_checkpoint = name == ZERO_CHECKPOINT || is_unfinished_zero_checkpoint(name);
+    let leading_digits = name.bytes().take_while(u8::is_ascii_digit).count();
+    PARTITION_FILES.contains(&name) || leading_digits == OFFSET_WIDTH && !is_zero_checkpoint
 }
 
 impl fmt::Display for BrokerData {
@@ -86,9 +87,9 @@ impl fmt::Display for BrokerData {
             f.write_str("at least ")?;
         }
         let count = counted(self.partitions, "partition", "partitions");
-        let topics = joined(self.topics.iter().take(MOST_TOPICS));
+        let topics = joined(self.topics.iter().take(MAX_LISTED_TOPICS));
         write!(f, "{count} of {topics}")?;
-        if self.more || self.topics.len() > MOST_TOPICS {
+        if self.more || self.topics.len() > MAX_LISTED_TOPICS {
             f.write_str(" and more")?;
         }
         Ok(())
@@ -106,11 +107,11 @@ mod tests {
             name: crate::filesystem::join(METADATA_PARTITION, name),
             kind: EntryKind::File,
         };
-        BrokerData::among(&[entry], false).is_some_and(|found| found.metadata_log)
+        BrokerData::from_entries(&[entry], false).is_some_and(|found| found.metadata_log)
     }
 
     #[test]
-    fn each_file_of_a_node_shows_a_metadata_log() {
+    fn any_file_written_by_a_node_indicates_a_metadata_log() {
         for name in [
             "00000000000000000000.log",
             "00000000000000000000.timeindex",
@@ -126,7 +127,7 @@ mod tests {
     }
 
     #[test]
-    fn a_formatter_or_a_user_leaves_no_metadata_log() {
+    fn zero_checkpoints_and_unrelated_files_indicate_no_metadata_log() {
         for name in [
             "00000000000000000000-0000000000.checkpoint",
             "00000000000000000000-0000000000-12445978214572263019.checkpoint.part",

@@ -23,6 +23,7 @@ pub enum DirectoryState {
 }
 
 impl DirectoryState {
+    /// Drops the details of a state.
     #[doc(hidden)]
     pub fn of(state: &State) -> Self {
         match state {

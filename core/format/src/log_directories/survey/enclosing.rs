@@ -1,5 +1,5 @@
-//! Log directories that contain a directory that is to be formatted. A Kafka broker does not start
-//! if a subdirectory of its log directory is not named like a partition.
+//! Finds existing log directories above the directories to be formatted. A Kafka broker does not
+//! start if a subdirectory of its log directory is not named like a partition.
 
 use alloc::boxed::Box;
 use alloc::collections::BTreeSet;
@@ -38,7 +38,7 @@ impl Survey {
                 Some((identity, opened)),
             ) = (&directory.state, &directory.opened)
             {
-                climb(*identity, opened, &mut seen, &mut found);
+                search_ancestors(*identity, opened, &mut seen, &mut found);
             }
         }
         found
@@ -47,7 +47,7 @@ impl Survey {
 
 /// Checks the directories above a log directory, up to the first one that was checked
 /// already.
-fn climb(
+fn search_ancestors(
     identity: Identity,
     opened: &Opened,
     seen: &mut BTreeSet<Identity>,
@@ -59,24 +59,24 @@ fn climb(
         if !seen.insert(identity) {
             return;
         }
-        found.extend(log_directory(&path, opened.directory.as_ref()));
+        found.extend(as_log_directory(&path, opened.directory.as_ref()));
     }
-    let mut reached: Option<Box<dyn Directory>> = None;
+    let mut current: Option<Box<dyn Directory>> = None;
     for identity in &opened.above {
-        let below = reached.as_deref().unwrap_or(opened.directory.as_ref());
+        let child = current.as_deref().unwrap_or(opened.directory.as_ref());
         if !seen.insert(*identity) {
             return;
         }
-        let Some(above) = below.open_parent() else {
+        let Some(parent) = child.open_parent() else {
             return;
         };
         path = join(&path, "..");
-        found.extend(log_directory(&path, above.as_ref()));
-        reached = Some(above);
+        found.extend(as_log_directory(&path, parent.as_ref()));
+        current = Some(parent);
     }
 }
 
-fn log_directory(path: &str, directory: &dyn Directory) -> Option<EnclosingLogDirectory> {
+fn as_log_directory(path: &str, directory: &dyn Directory) -> Option<EnclosingLogDirectory> {
     let kind = directory.lookup(FILE_NAME).ok()??;
     // Kafka also reads a `meta.properties` that is a symbolic link.
     if !matches!(kind, EntryKind::File | EntryKind::SymbolicLink) {

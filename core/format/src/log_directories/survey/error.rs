@@ -1,4 +1,5 @@
-//! The errors of a survey, and the refusal of a foreign directory.
+//! The errors from inspecting log directories, and the refusal to format a *foreign* directory: one
+//! with entries that no interrupted run left.
 
 use alloc::borrow::ToOwned;
 use alloc::string::String;
@@ -13,15 +14,15 @@ use crate::meta_properties::{FILE_NAME, TEMPORARY_FILE_NAME};
 use crate::shown::{Shown, joined};
 
 /// The maximum number of foreign entries that a refusal names.
-const MOST_NAMED: usize = 5;
+const MAX_LISTED_ENTRIES: usize = 5;
 
 /// The advice for the directory of a broker. Such a directory must not be emptied, since its data
 /// would be lost.
-const RESTORE: &str = "Check the path. If only meta.properties was lost, restore it and keep the \
-                       rest: copy it from another log directory of the same node, and set \
-                       directory.id to this directory's old id. krabka-format dump of the \
-                       metadata log directory shows that id in the broker's registration or the \
-                       voter set.";
+const BROKER_ADVICE: &str = "Check the path. If only meta.properties was lost, restore it and \
+    keep the rest: copy it from another log directory of the same node, and set \
+    directory.id to this directory's old id. krabka-format dump of the \
+    metadata log directory shows that id in the broker's registration or the \
+    voter set.";
 
 /// The reason why a set of log directories cannot be surveyed.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -95,8 +96,8 @@ pub struct ForeignDirectory {
     pub in_use: Option<Holder>,
     /// The files of a broker among the foreign entries, if there are any.
     pub broker_data: Option<BrokerData>,
-    /// True if the entries have the names of an unfinished restore. Its half of a log must not get a
-    /// `meta.properties`.
+    /// True if the entries look like an interrupted restore. The metadata log may then be
+    /// incomplete, so the message must not advise adding a `meta.properties`.
     may_be_restore: bool,
     /// The index in `entries` of a subdirectory that is itself a log directory. A path here would
     /// enlarge every `Result` of a format.
@@ -107,22 +108,22 @@ impl ForeignDirectory {
     /// Creates the refusal of a directory with these foreign entries.
     pub(crate) fn new(path: &str, entries: &[Entry], more: bool, in_use: Option<Holder>) -> Self {
         let names = entries.iter().map(|entry| &entry.name);
-        let is_copy = |name: &String| {
+        let is_log_file = |name: &String| {
             name.starts_with(METADATA_PARTITION)
                 && (name.ends_with("log") || name.ends_with(".checkpoint"))
         };
-        let may_be_restore = matches!(entries, [copies @ .., marker]
-            if marker.name == TEMPORARY_FILE_NAME
-                && !copies.is_empty()
-                && copies.iter().all(|copy| is_copy(&copy.name)));
+        let may_be_restore = matches!(entries, [log_files @ .., last]
+            if last.name == TEMPORARY_FILE_NAME
+                && !log_files.is_empty()
+                && log_files.iter().all(|entry| is_log_file(&entry.name)));
         Self {
             path: path.to_owned(),
-            entries: names.clone().take(MOST_NAMED).cloned().collect(),
-            more: more || entries.len() > MOST_NAMED,
+            entries: names.clone().take(MAX_LISTED_ENTRIES).cloned().collect(),
+            more: more || entries.len() > MAX_LISTED_ENTRIES,
             may_be_unfinished: false,
             mounted_volume: names.into_iter().any(|name| name == LOST_AND_FOUND),
             in_use,
-            broker_data: BrokerData::among(entries, more).filter(|_| !may_be_restore),
+            broker_data: BrokerData::from_entries(entries, more).filter(|_| !may_be_restore),
             may_be_restore,
             log_directory_below: None,
         }
@@ -145,7 +146,7 @@ impl ForeignDirectory {
 
     /// Returns the stable code of the cause.
     pub fn code(&self) -> Code {
-        if self.has_linked_marker() {
+        if self.has_symlinked_meta_properties() {
             Code::MetaPropertiesLinked
         } else if self.broker_data.is_some() {
             Code::BrokerDirectory
@@ -156,7 +157,7 @@ impl ForeignDirectory {
 
     /// Returns whether its `meta.properties` is a symbolic link. No other kind of entry
     /// with this name is foreign.
-    fn has_linked_marker(&self) -> bool {
+    fn has_symlinked_meta_properties(&self) -> bool {
         self.entries.iter().any(|name| name == FILE_NAME)
     }
 }
@@ -165,7 +166,7 @@ impl core::error::Error for ForeignDirectory {}
 
 impl fmt::Display for ForeignDirectory {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if self.has_linked_marker() {
+        if self.has_symlinked_meta_properties() {
             return write!(
                 f,
                 "Log directory {} has a meta.properties that is a symlink, which is not \
@@ -173,7 +174,8 @@ impl fmt::Display for ForeignDirectory {
                 Shown(&self.path)
             );
         }
-        let (path, names) = (Shown(&self.path), joined(&self.entries));
+        let path = Shown(&self.path);
+        let names = joined(&self.entries);
         write!(
             f,
             "Log directory {path} is not empty, and has no meta.properties: it holds {names}"
@@ -206,9 +208,9 @@ impl fmt::Display for ForeignDirectory {
         }
         f.write_str(", which krabka-format did not write. ")?;
         match &self.broker_data {
-            // A node's data may be anywhere below these entries, so no advice moves them.
+            // A node's data may be anywhere below these entries, so never advise moving them.
             None => f.write_str("Check the path. A new node needs an empty directory.")?,
-            Some(broker_data) => write!(f, "It looks like {broker_data}. {RESTORE}")?,
+            Some(broker_data) => write!(f, "It looks like {broker_data}. {BROKER_ADVICE}")?,
         }
         if let Some(holder) = &self.in_use {
             let lock = join(&self.path, BROKER_LOCK);

@@ -1,4 +1,4 @@
-//! A metadata log outside of the metadata log directory.
+//! Detects a metadata log in a data directory, and words the remedy.
 
 use alloc::format;
 use alloc::string::String;
@@ -18,15 +18,17 @@ pub struct MisplacedLog {
     pub path: String,
     /// The metadata log directory, as it was given.
     pub metadata: String,
-    /// The change after which a node starts.
+    /// The change that lets the node start.
     pub remedy: LogRemedy,
     pub(crate) path_source: PathSource,
 }
 
-/// Where the user has named the log directories. Advice must name what that command reads.
+/// The input that lists the log directories. Advice names a flag or a configuration key
+/// accordingly.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 #[doc(hidden)]
 pub enum PathSource {
+    /// The command line.
     #[default]
     Flags,
     /// The keys of a `server.properties`.
@@ -35,7 +37,7 @@ pub enum PathSource {
 
 impl PathSource {
     /// Returns the advice to make a directory the metadata log directory.
-    pub(crate) fn name_metadata_log_directory(self, path: &str) -> String {
+    pub(crate) fn metadata_log_dir_advice(self, path: &str) -> String {
         match self {
             Self::Flags => format!("pass --metadata-log-dir {}", Shown(path)),
             Self::Configuration => format!("set metadata.log.dir={}", Shown(path)),
@@ -60,8 +62,8 @@ pub enum LogRemedy {
 }
 
 impl Survey {
-    /// Returns the first data directory that holds a metadata log. The remedy is that for a
-    /// metadata log directory without one.
+    /// Returns the first data directory that holds a metadata log. The remedy assumes that the
+    /// metadata log directory has none.
     pub(crate) fn misplaced_log(&self) -> Option<MisplacedLog> {
         let (metadata, data) = self.directories.split_first()?;
         let misplaced = data.iter().find(|directory| directory.holds_metadata_log)?;
@@ -76,7 +78,7 @@ impl Survey {
 
 impl SurveyedDirectory {
     /// Checks whether a formatted directory holds a metadata log.
-    pub(super) fn look_for_a_metadata_log(&mut self) {
+    pub(super) fn detect_metadata_log(&mut self) {
         if let (State::Formatted(_), Some((_, opened))) = (&self.state, &self.opened) {
             let found = opened.directory.lookup(METADATA_PARTITION);
             self.holds_metadata_log = matches!(found, Ok(Some(_)));
@@ -88,7 +90,8 @@ impl core::error::Error for MisplacedLog {}
 
 impl fmt::Display for MisplacedLog {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let (path, metadata) = (Shown(&self.path), Shown(&self.metadata));
+        let path = Shown(&self.path);
+        let metadata = Shown(&self.metadata);
         if self.remedy == LogRemedy::NameIt {
             write!(
                 f,
@@ -98,12 +101,12 @@ impl fmt::Display for MisplacedLog {
             write!(f, "{metadata} and {path} both hold a metadata log")?;
         }
         f.write_str(". No node starts with these directories: ")?;
-        let name_it = self.path_source.name_metadata_log_directory(&self.path);
+        let advice = self.path_source.metadata_log_dir_advice(&self.path);
         match &self.remedy {
-            LogRemedy::NameIt => write!(f, "{name_it}."),
+            LogRemedy::NameIt => write!(f, "{advice}."),
             LogRemedy::Remove(unused) => {
                 if *unused == self.metadata {
-                    write!(f, "{name_it}, and ")?;
+                    write!(f, "{advice}, and ")?;
                 }
                 let log = join(unused, METADATA_PARTITION);
                 write!(f, "remove {}, to which no node has written.", Shown(&log))

@@ -1,5 +1,9 @@
-//! The survey: it finds out which of six states each log directory is in. It changes
-//! nothing on disk.
+//! Opens the log directories and classifies each into a [`State`]. The result is a *survey*.
+//! Nothing is changed on disk.
+//!
+//! *Leftovers* are the files of an interrupted run, which the next run may remove. Any other entry
+//! in a directory without `meta.properties` is *foreign*. A directory is *marked* if it has an
+//! entry named `meta.properties`.
 
 use alloc::borrow::ToOwned;
 use alloc::boxed::Box;
@@ -26,12 +30,12 @@ mod enclosing;
 mod error;
 mod misplaced;
 mod nesting;
-mod newer;
+mod newer_versions;
 pub mod restoring;
 mod subdirectories;
 mod unmarked;
 
-pub(crate) use adopt::{Adoption, Kept};
+pub(crate) use adopt::{Adoption, KeptContent};
 pub use broker_data::BrokerData;
 pub use directory_state::DirectoryState;
 pub use enclosing::EnclosingLogDirectory;
@@ -44,7 +48,7 @@ pub(crate) use unmarked::observe_unmarked_nested;
 
 /// The maximum number of entries that are read from a directory. An unfinished run leaves only a
 /// few entries, so a directory with this many entries is foreign in any case.
-pub(crate) const MOST_ENTRIES: usize = 128;
+pub(crate) const MAX_SURVEYED_ENTRIES: usize = 128;
 
 /// The log directories and their states.
 #[derive(Debug)]
@@ -52,11 +56,11 @@ pub(crate) const MOST_ENTRIES: usize = 128;
 pub struct Survey {
     /// The log directories, each once, the metadata log directory first.
     pub directories: Vec<SurveyedDirectory>,
-    /// The layout of the run. It decides which unfinished files the run removes, and whether
-    /// `meta.properties` is judged as krabka or as Kafka judges it.
+    /// The layout of the run. It decides which leftovers the run removes, and whether
+    /// `meta.properties` is validated by krabka's rules or by Kafka's.
     pub(crate) layout: Layout,
     pub(crate) path_source: PathSource,
-    /// The foreign directories that the run formats too.
+    /// The policy for formatting foreign directories. `None` if all of them are refused.
     adoption: Option<Adoption>,
     /// True if the files of an unfinished restore count as those of an interrupted run.
     accepts_unfinished_restore: bool,
@@ -64,7 +68,7 @@ pub struct Survey {
     pub source: Option<Source>,
 }
 
-/// The directory from which a plan copies files.
+/// The metadata log from which a restore copies files.
 #[derive(Debug)]
 #[doc(hidden)]
 pub struct Source {
@@ -72,6 +76,7 @@ pub struct Source {
     pub directory: Box<dyn Directory>,
     /// The name of the segment that the restore adds, which is copied like the others.
     pub new_name: String,
+    /// The content of that segment.
     pub new_file: Box<dyn MadeFile>,
 }
 
@@ -100,8 +105,8 @@ pub struct SurveyedDirectory {
     pub(crate) has_leftover: bool,
     /// True if the directory is formatted, and has an entry named `__cluster_metadata-0`.
     pub(crate) holds_metadata_log: bool,
-    /// What stays in a foreign directory that counts as empty or interrupted.
-    pub(crate) kept: Option<Kept>,
+    /// The content to preserve, if this is a foreign directory that the run formats anyway.
+    pub(crate) kept: Option<KeptContent>,
     /// The subdirectories among the foreign entries.
     pub(crate) subdirectories: Subdirectories,
     /// The opened directory, or its nearest existing ancestor. `None` if neither could be opened.
@@ -134,8 +139,9 @@ pub enum State {
 }
 
 impl State {
-    /// Judges the `meta.properties` that was read for Kafka as krabka does.
-    pub(crate) fn hold_to_krabka(&mut self, path: &str) {
+    /// Applies krabka's stricter rules to a `meta.properties` that was parsed by Kafka's rules. If
+    /// it fails them, the state becomes unreadable.
+    pub(crate) fn validate_for_krabka(&mut self, path: &str) {
         if let Self::Formatted(properties) = self
             && let Err(cause) = properties.check_for_krabka()
         {
@@ -154,13 +160,13 @@ pub struct Leftovers {
     /// `None` if the directory of the metadata log does not exist. Otherwise, true if the
     /// zero checkpoint is in it.
     pub metadata_partition: Option<bool>,
-    /// The other files in that directory, which Kafka's formatter left.
+    /// The other leftovers in that directory, from Kafka's formatter or from a restore.
     pub(crate) in_metadata_partition: Vec<String>,
 }
 
 impl Leftovers {
-    /// Returns whether `meta.properties` is among the files, under its temporary name.
-    pub(crate) fn has_marker(&self) -> bool {
+    /// Returns whether `meta.properties.tmp` is among the files.
+    pub(crate) fn has_temporary_file(&self) -> bool {
         self.files
             .iter()
             .any(|name| name == meta_properties::TEMPORARY_FILE_NAME)
@@ -185,9 +191,9 @@ pub enum Unreadable {
 }
 
 impl Survey {
-    fn of(found: impl Iterator<Item = Found>, layout: Layout) -> Self {
+    fn new(paths: impl Iterator<Item = OpenedPath>, layout: Layout) -> Self {
         let mut survey = Self {
-            directories: found.map(|found| classify(found, layout)).collect(),
+            directories: paths.map(|path| classify(path, layout)).collect(),
             layout,
             path_source: PathSource::Flags,
             adoption: None,
@@ -219,7 +225,8 @@ impl Survey {
 
     /// Lists the directory ids in use, which must not be generated again.
     pub(crate) fn directory_ids(&self) -> impl Iterator<Item = crate::ids::DirectoryId> {
-        self.formatted().filter_map(|(_, one)| one.directory_id())
+        self.formatted()
+            .filter_map(|(_, properties)| properties.directory_id())
     }
 
     /// Returns whether the cluster id of a formatted directory has exactly this text.
@@ -252,7 +259,7 @@ impl Survey {
         let layout = self.layout;
         self.directories
             .iter_mut()
-            .try_for_each(|directory| directory.claim(layout))?;
+            .try_for_each(|directory| directory.lock_and_refresh(layout))?;
         refuse_unreachable(self)?;
         self.list_subdirectories();
         if let Some(adoption) = self.adoption {
@@ -261,7 +268,7 @@ impl Survey {
         if self.accepts_unfinished_restore {
             self.accept_unfinished_restore();
         }
-        self.look_for_leftovers();
+        self.detect_temporary_files();
         Ok(())
     }
 
@@ -271,26 +278,26 @@ impl Survey {
     /// # Errors
     /// [`SurveyError::InUse`].
     pub fn require_unlocked(&mut self) -> Result<(), SurveyError> {
-        self.look_for_leftovers();
-        let mut taken = self.directories.iter().filter_map(|directory| {
-            let holder = directory.to_be_taken()?.directory.locked_by()?;
+        self.detect_temporary_files();
+        let mut conflicts = self.directories.iter().filter_map(|directory| {
+            let holder = directory.lockable_handle()?.directory.locked_by()?;
             let path = directory.path.clone();
             Some(SurveyError::InUse { path, holder })
         });
-        taken.next().map_or(Ok(()), Err)
+        conflicts.next().map_or(Ok(()), Err)
     }
 
-    fn look_for_leftovers(&mut self) {
+    fn detect_temporary_files(&mut self) {
         if self.unfinished_publication().is_some() {
             self.directories
                 .iter_mut()
-                .for_each(SurveyedDirectory::look_for_a_leftover);
+                .for_each(SurveyedDirectory::detect_temporary_file);
         }
     }
 
-    /// Returns the files that an interrupted run left in the metadata log directory, if another log
-    /// directory is formatted. The interrupted run may have published that directory, because a run
-    /// publishes the metadata log directory last.
+    /// Returns the leftovers in the metadata log directory, if another log directory is formatted.
+    /// This is the state after a crash between the final renames of `meta.properties.tmp`, since
+    /// the metadata log directory is renamed last.
     pub(crate) fn unfinished_publication(&self) -> Option<&Leftovers> {
         self.formatted().next()?;
         match &self.directories.first()?.state {
@@ -339,34 +346,34 @@ impl SurveyedDirectory {
     /// Returns whether the directory is formatted, or has a link in place of `meta.properties`.
     #[doc(hidden)]
     pub fn is_marked(&self) -> bool {
-        matches!(self.state, State::Formatted(_)) || self.has_linked_marker()
+        matches!(self.state, State::Formatted(_)) || self.has_symlinked_meta_properties()
     }
 
     /// Returns whether `meta.properties` is a symbolic link. No other entry with this name is
     /// foreign.
-    pub(crate) fn has_linked_marker(&self) -> bool {
-        let is_marker = |entry: &Entry| entry.name == meta_properties::FILE_NAME;
-        matches!(&self.state, State::Foreign { entries, .. } if entries.iter().any(is_marker))
+    pub(crate) fn has_symlinked_meta_properties(&self) -> bool {
+        let is_link = |entry: &Entry| entry.name == meta_properties::FILE_NAME;
+        matches!(&self.state, State::Foreign { entries, .. } if entries.iter().any(is_link))
     }
 
     /// Returns the handle of a directory that exists and that the run may change.
-    fn to_be_taken(&self) -> Option<&Opened> {
+    fn lockable_handle(&self) -> Option<&Opened> {
         match (&self.state, &self.opened) {
             (State::Empty | State::Interrupted(_), Some((_, opened))) => Some(opened),
             _ => None,
         }
     }
 
-    fn claim(&mut self, layout: Layout) -> Result<(), SurveyError> {
-        let Some(opened) = self.to_be_taken() else {
+    fn lock_and_refresh(&mut self, layout: Layout) -> Result<(), SurveyError> {
+        let Some(opened) = self.lockable_handle() else {
             return Ok(());
         };
         match opened.directory.lock() {
             Ok(Lock::Held) => {
-                self.state = state_of(&self.path, opened.directory.as_ref(), layout)
+                self.state = read_state(&self.path, opened.directory.as_ref(), layout)
                     .unwrap_or_else(State::Unreadable);
                 self.kept = None;
-                self.look_closer();
+                self.detect_metadata_log_and_broker();
                 Ok(())
             }
             Ok(Lock::Unsupported) => Ok(()),
@@ -380,26 +387,27 @@ impl SurveyedDirectory {
 
     /// Checks whether a formatted directory has a `meta.properties.tmp` of an unfinished
     /// run. A file that can't be read is left there: it does no harm.
-    fn look_for_a_leftover(&mut self) {
+    fn detect_temporary_file(&mut self) {
         if let (State::Formatted(_), Some((_, opened))) = (&self.state, &self.opened) {
             let directory = opened.directory.as_ref();
             let name = meta_properties::TEMPORARY_FILE_NAME;
             self.has_leftover = matches!(directory.lookup(name), Ok(Some(EntryKind::File)))
-                && unfinished::is_left(&self.path, directory, name).unwrap_or(false);
+                && unfinished::is_leftover(&self.path, directory, name).unwrap_or(false);
         }
     }
 
-    /// Looks for the metadata log of a formatted directory, and for the broker of a foreign one.
-    /// The state does not show them, so each survey of the state needs this check. Only the boot of
-    /// a broker must leave it out: the check would release the broker's own lock.
-    fn look_closer(&mut self) {
-        self.look_for_a_metadata_log();
-        self.look_for_a_broker();
+    /// Updates the two facts that [`State`] lacks, and must follow each change of the state.
+    ///
+    /// The boot of a broker must not call this: probing `.lock` closes a descriptor of the file,
+    /// which would release the broker's own lock.
+    fn detect_metadata_log_and_broker(&mut self) {
+        self.detect_metadata_log();
+        self.detect_running_broker();
     }
 
     /// Checks whether a broker has locked the `.lock` of a foreign directory. This file may not be
     /// among the entries that were listed.
-    fn look_for_a_broker(&mut self) {
+    fn detect_running_broker(&mut self) {
         if let (State::Foreign { .. }, Some((_, opened))) = (&self.state, &self.opened) {
             self.in_use = opened.directory.file_locked_by(BROKER_LOCK);
         }
@@ -408,7 +416,10 @@ impl SurveyedDirectory {
 
 /// Lists the metadata log directory first, then the log directories in their order.
 /// Empty and repeated paths are left out.
-pub(crate) fn directory_set(metadata: Option<String>, log_directories: Vec<String>) -> Vec<String> {
+pub(crate) fn distinct_paths(
+    metadata: Option<String>,
+    log_directories: Vec<String>,
+) -> Vec<String> {
     let mut known = BTreeSet::new();
     let paths = metadata.into_iter().chain(log_directories);
     paths
@@ -443,7 +454,7 @@ pub fn observe_nested(
     survey
         .directories
         .iter_mut()
-        .for_each(SurveyedDirectory::look_closer);
+        .for_each(SurveyedDirectory::detect_metadata_log_and_broker);
     Ok(survey)
 }
 
@@ -458,9 +469,9 @@ pub(crate) fn observe_paths(
     layout: Layout,
     nesting: Nesting,
 ) -> Result<Survey, SurveyError> {
-    let found = open_each_once(filesystem, paths);
-    nesting::check(&found, nesting)?;
-    let survey = Survey::of(found.into_iter(), layout);
+    let opened_paths = open_distinct(filesystem, paths);
+    nesting::check(&opened_paths, nesting)?;
+    let survey = Survey::new(opened_paths.into_iter(), layout);
     refuse_unreachable(&survey)?;
     Ok(survey)
 }
@@ -472,23 +483,34 @@ pub(crate) fn refuse_unreachable(survey: &Survey) -> Result<(), SurveyError> {
         let Unreadable::File(error) = cause else {
             continue;
         };
-        if error.fault.kind.is_outside_the_directory() {
+        if error.fault.kind.is_process_level() {
             return Err(SurveyError::Unreachable(error.clone()));
         }
     }
     Ok(())
 }
 
+/// The same key for all paths to one directory.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+enum PathKey {
+    Opened {
+        nearest_existing: Identity,
+        missing_components: Vec<String>,
+    },
+    /// The cleaned text of a path that cannot be opened.
+    Inaccessible(String),
+}
+
 /// A path as it was given, and the result of opening it.
 #[derive(Debug)]
-pub(super) struct Found {
+pub(super) struct OpenedPath {
     pub(super) path: String,
     /// The second spelling that was given, if there is one.
     second_spelling: Option<String>,
     pub(super) opened: Result<(Identity, Opened), Fault>,
 }
 
-impl Found {
+impl OpenedPath {
     fn open(filesystem: &dyn Filesystem, path: &str) -> Self {
         let opened = filesystem
             .open(path)
@@ -503,48 +525,50 @@ impl Found {
     /// Returns whether the directory has an entry `meta.properties`.
     fn is_marked(&self) -> bool {
         self.opened.as_ref().is_ok_and(|(_, opened)| {
-            let marker = opened.directory.lookup(meta_properties::FILE_NAME);
-            opened.missing.is_empty() && matches!(marker, Ok(Some(_)))
+            let entry = opened.directory.lookup(meta_properties::FILE_NAME);
+            opened.missing.is_empty() && matches!(entry, Ok(Some(_)))
         })
     }
 
-    /// Returns a key that is the same for all paths to one directory. The key has the identity of
-    /// the nearest existing directory, and the missing components below it. If the path cannot be
-    /// opened, the key is the cleaned path.
-    fn which(&self) -> Result<(Identity, Vec<String>), String> {
+    fn key(&self) -> PathKey {
         match &self.opened {
-            Ok((identity, opened)) => Ok((*identity, opened.missing.clone())),
-            Err(_) => Err(filesystem::clean(&self.path)),
+            Ok((identity, opened)) => PathKey::Opened {
+                nearest_existing: *identity,
+                missing_components: opened.missing.clone(),
+            },
+            Err(_) => PathKey::Inaccessible(filesystem::clean(&self.path)),
         }
     }
 }
 
 /// Opens the directories, and keeps each only once, even if it was given in several
 /// spellings. The first spelling is kept as the path.
-fn open_each_once(filesystem: &dyn Filesystem, paths: &[String]) -> Vec<Found> {
-    let mut known = BTreeMap::new();
-    let mut each: Vec<Found> = Vec::new();
+fn open_distinct(filesystem: &dyn Filesystem, paths: &[String]) -> Vec<OpenedPath> {
+    let mut index_by_key = BTreeMap::new();
+    let mut distinct: Vec<OpenedPath> = Vec::new();
     for path in paths {
-        let found = Found::open(filesystem, path);
-        let number = *known.entry(found.which()).or_insert(each.len());
-        match each.get_mut(number) {
-            None => each.push(found),
-            Some(first) => drop(first.second_spelling.get_or_insert(found.path)),
+        let opened_path = OpenedPath::open(filesystem, path);
+        let index = *index_by_key
+            .entry(opened_path.key())
+            .or_insert(distinct.len());
+        match distinct.get_mut(index) {
+            None => distinct.push(opened_path),
+            Some(first) => drop(first.second_spelling.get_or_insert(opened_path.path)),
         }
     }
-    each
+    distinct
 }
 
-fn classify(found: Found, layout: Layout) -> SurveyedDirectory {
-    let Found {
+fn classify(opened_path: OpenedPath, layout: Layout) -> SurveyedDirectory {
+    let OpenedPath {
         path,
         second_spelling,
         opened,
-    } = found;
+    } = opened_path;
     let state = match &opened {
         Err(fault) => State::Unreadable(Unreadable::File(fault.clone().at(path.as_str()))),
         Ok((_, opened)) if opened.missing.is_empty() => {
-            state_of(&path, opened.directory.as_ref(), layout).unwrap_or_else(State::Unreadable)
+            read_state(&path, opened.directory.as_ref(), layout).unwrap_or_else(State::Unreadable)
         }
         Ok(_) => State::Absent,
     };
@@ -562,23 +586,23 @@ fn classify(found: Found, layout: Layout) -> SurveyedDirectory {
 }
 
 /// Returns the state of a directory that exists.
-pub(crate) fn state_of(
+pub(crate) fn read_state(
     path: &str,
     directory: &dyn Directory,
     layout: Layout,
 ) -> Result<State, Unreadable> {
-    let marker = filesystem::join(path, meta_properties::FILE_NAME);
+    let file_path = filesystem::join(path, meta_properties::FILE_NAME);
     let found = directory
         .lookup(meta_properties::FILE_NAME)
-        .map_err(|fault| Unreadable::File(fault.at(marker)))?;
+        .map_err(|fault| Unreadable::File(fault.at(file_path)))?;
     match found {
-        None => unmarked_state(path, directory, layout, None),
-        Some(kind) => marked_state(path, directory, kind, layout),
+        None => state_from_entries(path, directory, layout, None),
+        Some(kind) => state_from_meta_properties(path, directory, kind, layout),
     }
 }
 
 /// Returns the state of a directory that has an entry `meta.properties`.
-fn marked_state(
+fn state_from_meta_properties(
     path: &str,
     directory: &dyn Directory,
     kind: EntryKind,
@@ -591,13 +615,13 @@ fn marked_state(
             more: false,
         });
     }
-    let marker = filesystem::join(path, meta_properties::FILE_NAME);
+    let file_path = filesystem::join(path, meta_properties::FILE_NAME);
     MetaProperties::read_for(layout, directory)
         .map(State::Formatted)
         .map_err(|error| match error {
-            ReadError::File(fault) => Unreadable::File(fault.at(marker)),
+            ReadError::File(fault) => Unreadable::File(fault.at(file_path)),
             ReadError::Content(cause) => Unreadable::MetaProperties {
-                path: marker,
+                path: file_path,
                 cause,
             },
         })
@@ -605,20 +629,20 @@ fn marked_state(
 
 /// Returns the state of a directory that had no `meta.properties` when it was looked up. A
 /// sub-directory with the name `ignored` does not count.
-pub(crate) fn unmarked_state(
+pub(crate) fn state_from_entries(
     path: &str,
     directory: &dyn Directory,
     layout: Layout,
     ignored: Option<&str>,
 ) -> Result<State, Unreadable> {
-    let at = |fault: Fault| Unreadable::File(fault.at(path));
-    let entries = directory.list(MOST_ENTRIES).map_err(at)?;
-    // Another run may have published the directory meanwhile.
+    let unreadable = |fault: Fault| Unreadable::File(fault.at(path));
+    let entries = directory.list(MAX_SURVEYED_ENTRIES).map_err(unreadable)?;
+    // Another run may have finished formatting the directory meanwhile.
     let mut names = entries.iter();
-    if let Some(marker) = names.find(|entry| entry.name == meta_properties::FILE_NAME) {
-        return marked_state(path, directory, marker.kind, layout);
+    if let Some(entry) = names.find(|entry| entry.name == meta_properties::FILE_NAME) {
+        return state_from_meta_properties(path, directory, entry.kind, layout);
     }
-    let more = entries.len() >= MOST_ENTRIES;
+    let more = entries.len() >= MAX_SURVEYED_ENTRIES;
     let mut leftovers = Leftovers::default();
     let mut foreign = Vec::new();
     for entry in entries {
@@ -626,14 +650,15 @@ pub(crate) fn unmarked_state(
             (OLD_MARKER, EntryKind::File) => {}
             (name, EntryKind::Directory) if Some(name) == ignored => {}
             (METADATA_PARTITION, EntryKind::Directory) => {
-                if let Some((has_checkpoint, others)) = look_into_partition(path, directory)? {
-                    leftovers.metadata_partition = Some(has_checkpoint);
-                    foreign.extend(others);
+                if let Some(partition) = inspect_metadata_partition(path, directory)? {
+                    leftovers.metadata_partition = Some(partition.has_checkpoint);
+                    foreign.extend(partition.foreign_entries);
                 }
             }
             (known, EntryKind::File)
                 if layout.unfinished_files().contains(&known)
-                    && unfinished::is_left(path, directory, known).map_err(Unreadable::File)? =>
+                    && unfinished::is_leftover(path, directory, known)
+                        .map_err(Unreadable::File)? =>
             {
                 leftovers.files.push(entry.name);
             }
@@ -654,34 +679,43 @@ pub(crate) fn unmarked_state(
     })
 }
 
-/// Looks into the directory of the metadata log. Returns whether an unfinished run left the zero
-/// checkpoint there, together with a list of the other entries. Returns `None` if another run has
-/// removed the directory meanwhile.
-fn look_into_partition(
+/// The content of `__cluster_metadata-0` in a directory that is not formatted.
+struct MetadataPartition {
+    /// True if an interrupted run left the zero checkpoint.
+    has_checkpoint: bool,
+    /// All other entries, with paths relative to the log directory.
+    foreign_entries: Vec<Entry>,
+}
+
+/// Lists `__cluster_metadata-0`. Returns `None` if another run has removed it meanwhile.
+fn inspect_metadata_partition(
     path: &str,
     directory: &dyn Directory,
-) -> Result<Option<(bool, Vec<Entry>)>, Unreadable> {
+) -> Result<Option<MetadataPartition>, Unreadable> {
     let path = filesystem::join(path, METADATA_PARTITION);
-    let at = |fault: Fault| Unreadable::File(fault.at(path.clone()));
+    let unreadable = |fault: Fault| Unreadable::File(fault.at(path.clone()));
     let partition: Box<dyn Directory> = match directory.open_directory(METADATA_PARTITION) {
         Err(fault) if fault.kind == ErrorKind::NotFound => return Ok(None),
-        opened => opened.map_err(at)?,
+        opened => opened.map_err(unreadable)?,
     };
     let mut has_checkpoint = false;
-    let mut others = Vec::new();
-    for entry in partition.list(MOST_ENTRIES).map_err(at)? {
+    let mut foreign_entries = Vec::new();
+    for entry in partition.list(MAX_SURVEYED_ENTRIES).map_err(unreadable)? {
         let is_checkpoint = entry.name == ZERO_CHECKPOINT
             && entry.kind == EntryKind::File
-            && unfinished::is_left(&path, partition.as_ref(), ZERO_CHECKPOINT)
+            && unfinished::is_leftover(&path, partition.as_ref(), ZERO_CHECKPOINT)
                 .map_err(Unreadable::File)?;
         if is_checkpoint {
             has_checkpoint = true;
         } else {
-            others.push(Entry {
+            foreign_entries.push(Entry {
                 name: filesystem::join(METADATA_PARTITION, &entry.name),
                 ..entry
             });
         }
     }
-    Ok(Some((has_checkpoint, others)))
+    Ok(Some(MetadataPartition {
+        has_checkpoint,
+        foreign_entries,
+    }))
 }

@@ -1,4 +1,7 @@
-//! The check that no log directory is inside another, unless the node starts so.
+//! Refuses a log directory inside another, unless the node can start with that nesting.
+//!
+//! Nesting is detected both by device and inode, which sees through symbolic links, and by the text
+//! of the paths, which also works for directories that were not opened.
 //!
 //! There may be thousands of directories, so they are not compared in pairs. Instead, the ancestors
 //! of each directory are looked up among the other log directories.
@@ -7,15 +10,15 @@ use alloc::collections::BTreeMap;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::Found;
+use super::OpenedPath;
 use super::error::SurveyError;
 use crate::filesystem::{Identity, Opened, components, is_absolute};
 
 /// The position of a log directory in the list of all given log directories.
-type Number = usize;
+type Position = usize;
 
-/// The log directories that may contain other log directories. Kafka's `LogManager` takes each
-/// subdirectory of `log.dirs` for a partition, and stops if its name is not that of one.
+/// The log directories that may contain other log directories. Kafka's `LogManager` loads each
+/// subdirectory of `log.dirs` as a partition, and fails if it is not named like one.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub enum Outer {
     /// None, since each may hold partitions.
@@ -42,13 +45,14 @@ impl Outer {
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 #[doc(hidden)]
 pub struct Nesting {
+    /// The directories that may contain others.
     pub outer: Outer,
     /// True if a formatted directory may be inside any other. Its node may be running.
     pub keeps_formatted: bool,
 }
 
 /// A log directory to be checked.
-struct Given<'a> {
+struct Candidate<'a> {
     path: &'a str,
     /// The directory or its nearest existing ancestor, if it was opened.
     opened: Option<&'a (Identity, Opened)>,
@@ -60,19 +64,19 @@ struct Given<'a> {
 ///
 /// # Errors
 /// [`SurveyError::Nested`], for the first log directory that contains another log directory.
-pub(super) fn check(found: &[Found], nesting: Nesting) -> Result<(), SurveyError> {
-    let given = found.iter().map(|found| Given {
-        path: &found.path,
-        opened: found.opened.as_ref().ok(),
-        is_exempt: nesting.keeps_formatted && found.is_marked(),
+pub(super) fn check(paths: &[OpenedPath], nesting: Nesting) -> Result<(), SurveyError> {
+    let candidates = paths.iter().map(|path| Candidate {
+        path: &path.path,
+        opened: path.opened.as_ref().ok(),
+        is_exempt: nesting.keeps_formatted && path.is_marked(),
     });
-    // The second spelling of the metadata log directory is among `log.dirs`.
-    let is_listed = found
+    // A second spelling means that the metadata log directory is in `log.dirs` after all.
+    let is_in_log_dirs = paths
         .first()
         .is_some_and(|metadata| metadata.second_spelling.is_some());
     match nesting.outer {
-        Outer::Metadata if is_listed => check_except(Outer::None, given.collect()),
-        outer => check_except(outer, given.collect()),
+        Outer::Metadata if is_in_log_dirs => check_except(Outer::None, candidates.collect()),
+        outer => check_except(outer, candidates.collect()),
     }
 }
 
@@ -83,45 +87,50 @@ pub(super) fn check(found: &[Found], nesting: Nesting) -> Result<(), SurveyError
 /// The same as [`check`].
 #[doc(hidden)]
 pub fn refuse_nested_paths(paths: &[String], outer: Outer) -> Result<(), SurveyError> {
-    let given = paths.iter().map(|path| Given {
+    let candidates = paths.iter().map(|path| Candidate {
         path,
         opened: None,
         is_exempt: false,
     });
-    check_except(outer, given.collect())
+    check_except(outer, candidates.collect())
 }
 
-fn check_except(outer: Outer, mut given: Vec<Given<'_>>) -> Result<(), SurveyError> {
+fn check_except(outer: Outer, mut candidates: Vec<Candidate<'_>>) -> Result<(), SurveyError> {
     match outer {
         Outer::All => return Ok(()),
         Outer::None => {}
-        // The data directories are compared with each other. Then only the place of the metadata
-        // log directory is left to check.
+        // Compare the data directories with each other. It then remains to check that the metadata
+        // log directory is not inside one of them.
         Outer::Metadata => {
-            check_all(given.get(1..).unwrap_or_default())?;
-            for data in given.iter_mut().skip(1) {
+            check_all(candidates.get(1..).unwrap_or_default())?;
+            for data in candidates.iter_mut().skip(1) {
                 data.is_exempt = true;
             }
         }
     }
-    check_all(&given)
+    check_all(&candidates)
 }
 
-fn check_all(given: &[Given<'_>]) -> Result<(), SurveyError> {
-    let names: Vec<Option<Name>> = given.iter().map(|given| Name::of(given.path)).collect();
-    let by_identity = by_identity(given);
-    let by_name = above_by_name(&names);
-    let first = given
+/// Refuses the nested pair with the lowest positions, ordered by the outer directory first.
+fn check_all(candidates: &[Candidate<'_>]) -> Result<(), SurveyError> {
+    let lexical_paths: Vec<Option<LexicalPath>> = candidates
+        .iter()
+        .map(|candidate| LexicalPath::parse(candidate.path))
+        .collect();
+    let by_identity = index_by_identity(candidates);
+    let by_path = outer_by_path(&lexical_paths);
+    let first = candidates
         .iter()
         .zip(0..)
         .filter(|(inner, _)| !inner.is_exempt)
-        .filter_map(|(inner, number)| {
-            let above = above_by_identity(inner, &by_identity);
-            let above = above.into_iter().chain(by_name.get(&number).copied());
-            above.min().zip(Some(number))
+        .filter_map(|(inner, position)| {
+            let enclosing = outer_by_identity(inner, &by_identity);
+            let enclosing = enclosing.into_iter().chain(by_path.get(&position).copied());
+            enclosing.min().zip(Some(position))
         })
         .min();
-    let pair = first.and_then(|(outer, inner)| Some((given.get(outer)?, given.get(inner)?)));
+    let pair =
+        first.and_then(|(outer, inner)| Some((candidates.get(outer)?, candidates.get(inner)?)));
     match pair {
         None => Ok(()),
         Some((outer, inner)) => Err(SurveyError::Nested {
@@ -133,62 +142,66 @@ fn check_all(given: &[Given<'_>]) -> Result<(), SurveyError> {
 
 /// The accessible log directories. The key is the nearest existing directory, and the missing names
 /// below it.
-type ByIdentity<'a> = BTreeMap<(Identity, &'a [String]), Number>;
+type IdentityIndex<'a> = BTreeMap<(Identity, &'a [String]), Position>;
 
-fn by_identity<'a>(given: &[Given<'a>]) -> ByIdentity<'a> {
+fn index_by_identity<'a>(candidates: &[Candidate<'a>]) -> IdentityIndex<'a> {
     let mut by_identity = BTreeMap::new();
-    for (given, number) in given.iter().zip(0..) {
-        if let Some((identity, opened)) = given.opened {
+    for (candidate, position) in candidates.iter().zip(0..) {
+        if let Some((identity, opened)) = candidate.opened {
             let key = (*identity, opened.missing.as_slice());
-            by_identity.entry(key).or_insert(number);
+            by_identity.entry(key).or_insert(position);
         }
     }
     by_identity
 }
 
 /// Returns the first log directory that contains `inner`.
-fn above_by_identity(inner: &Given<'_>, by_identity: &ByIdentity<'_>) -> Option<Number> {
+fn outer_by_identity(inner: &Candidate<'_>, by_identity: &IdentityIndex<'_>) -> Option<Position> {
     let (identity, opened) = inner.opened?;
-    let exist = opened.above.iter().map(|above| (*above, [].as_slice()));
-    let missing = shorter(&opened.missing).map(|missing| (*identity, missing));
-    let above = exist.chain(missing);
-    above.filter_map(|key| by_identity.get(&key)).min().copied()
+    let existing = opened.above.iter().map(|above| (*above, [].as_slice()));
+    let missing = proper_prefixes(&opened.missing).map(|missing| (*identity, missing));
+    let ancestors = existing.chain(missing);
+    ancestors
+        .filter_map(|key| by_identity.get(&key))
+        .min()
+        .copied()
 }
 
-/// Returns each log directory whose path begins with the path of another one, with the first of
-/// these others.
-fn above_by_name(names: &[Option<Name<'_>>]) -> BTreeMap<Number, Number> {
+/// Maps each nested log directory to the first log directory whose path is a prefix of its path.
+fn outer_by_path(lexical_paths: &[Option<LexicalPath<'_>>]) -> BTreeMap<Position, Position> {
     struct Prefix<'a> {
-        name: &'a Name<'a>,
-        number: Number,
-        above: Option<Number>,
+        path: &'a LexicalPath<'a>,
+        position: Position,
+        /// The first log directory that contains this prefix.
+        first_outer: Option<Position>,
     }
-    let numbered = names.iter().zip(0..);
-    let mut numbered: Vec<(&Name, Number)> = numbered
-        .filter_map(|(name, number)| Some((name.as_ref()?, number)))
+    let mut sorted: Vec<(&LexicalPath, Position)> = lexical_paths
+        .iter()
+        .zip(0..)
+        .filter_map(|(path, position)| Some((path.as_ref()?, position)))
         .collect();
-    numbered.sort();
+    sorted.sort();
     let mut found = BTreeMap::new();
     // The paths with which the current path begins, the shortest first.
-    let mut outers: Vec<Prefix> = Vec::new();
-    for (name, number) in numbered {
-        while outers
-            .pop_if(|outer| !name.begins_with(outer.name))
+    let mut stack: Vec<Prefix> = Vec::new();
+    for (path, position) in sorted {
+        while stack
+            .pop_if(|outer| !path.starts_with(outer.path))
             .is_some()
         {}
-        let last = outers.last();
-        let is_repeated = last.is_some_and(|outer| outer.name == name);
-        let above = last.and_then(|outer| match outer.above {
-            above if is_repeated => above,
-            Some(above) => Some(above.min(outer.number)),
-            None => Some(outer.number),
+        let last = stack.last();
+        let is_repeated = last.is_some_and(|outer| outer.path == path);
+        let first_outer = last.and_then(|outer| match outer.first_outer {
+            first_outer if is_repeated => first_outer,
+            Some(first_outer) => Some(first_outer.min(outer.position)),
+            None => Some(outer.position),
         });
-        found.extend(above.map(|above| (number, above)));
+        found.extend(first_outer.map(|first_outer| (position, first_outer)));
         if !is_repeated {
-            outers.push(Prefix {
-                name,
-                number,
-                above,
+            stack.push(Prefix {
+                path,
+                position,
+                first_outer,
             });
         }
     }
@@ -196,29 +209,28 @@ fn above_by_name(names: &[Option<Name<'_>>]) -> BTreeMap<Number, Number> {
 }
 
 /// Lists every prefix of a path, except the whole path.
-fn shorter<T>(path: &[T]) -> impl Iterator<Item = &[T]> {
+fn proper_prefixes<T>(path: &[T]) -> impl Iterator<Item = &[T]> {
     (0..path.len()).filter_map(|length| path.get(..length))
 }
 
-/// The text of a path that has no `..`. With `..`, the text may not show where the path leads:
-/// after a symbolic link, `..` means the parent of the link's target. A path sorts before the paths
-/// that it contains.
+/// A path that can be compared as text, because it has no `..`. After a symbolic link, `..` would
+/// mean the parent of the link's target. A path sorts before the paths that it contains.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct Name<'a> {
+struct LexicalPath<'a> {
     rooted: bool,
     components: Vec<&'a str>,
 }
 
-impl<'a> Name<'a> {
-    fn of(path: &'a str) -> Option<Self> {
-        let plain = path.split('/').all(|component| component != "..");
-        plain.then(|| Self {
+impl<'a> LexicalPath<'a> {
+    fn parse(path: &'a str) -> Option<Self> {
+        let is_lexical = path.split('/').all(|component| component != "..");
+        is_lexical.then(|| Self {
             rooted: is_absolute(path),
             components: components(path),
         })
     }
 
-    fn begins_with(&self, outer: &Self) -> bool {
+    fn starts_with(&self, outer: &Self) -> bool {
         self.rooted == outer.rooted && self.components.starts_with(&outer.components)
     }
 }

@@ -1,4 +1,5 @@
-//! The subdirectories of a directory that is not formatted.
+//! Lists the subdirectories of each *foreign* directory, which is neither formatted nor empty. They
+//! reveal a path that is one level too high, and names on which a broker fails.
 
 use alloc::string::String;
 use alloc::vec::Vec;
@@ -11,8 +12,8 @@ use crate::meta_properties::FILE_NAME;
 /// The maximum number of entries that are listed.
 const MAX_ENTRIES: usize = 100_000;
 
-/// The subdirectories of a foreign directory, except those that lead to another log directory of the
-/// run.
+/// The subdirectories of a foreign directory, except those that lead to another log directory of
+/// the run.
 #[derive(Debug, Default)]
 pub(crate) struct Subdirectories {
     /// The names, sorted.

@@ -1,12 +1,13 @@
-//! The survey that the host of the sandbox makes for the guest. It leaves out directories with a
-//! `meta.properties`: the guest reads this file itself.
+//! Surveys only the *unmarked* log directories: those without a `meta.properties`.
+//!
+//! The host of the sandbox uses this, so that parsing that file is left to the sandboxed guest.
 
 use crate::filesystem::Filesystem;
 use crate::layout::Layout;
 use alloc::string::String;
 
 use super::error::SurveyError;
-use super::{Nesting, Survey, SurveyedDirectory, nesting, open_each_once, refuse_unreachable};
+use super::{Nesting, Survey, SurveyedDirectory, nesting, open_distinct, refuse_unreachable};
 
 /// Surveys log directories as [`observe`](super::observe) does, but leaves out the directories that
 /// have a `meta.properties`. So no such file is parsed, unless it appears during the survey.
@@ -31,14 +32,14 @@ pub(crate) fn observe_unmarked_nested(
     layout: Layout,
     nesting: Nesting,
 ) -> Result<Survey, SurveyError> {
-    let found = open_each_once(filesystem, paths);
-    nesting::check(&found, nesting)?;
-    let unmarked = found.into_iter().filter(|found| !found.is_marked());
-    let mut survey = Survey::of(unmarked, layout);
+    let opened = open_distinct(filesystem, paths);
+    nesting::check(&opened, nesting)?;
+    let unmarked = opened.into_iter().filter(|path| !path.is_marked());
+    let mut survey = Survey::new(unmarked, layout);
     refuse_unreachable(&survey)?;
     survey
         .directories
         .iter_mut()
-        .for_each(SurveyedDirectory::look_for_a_broker);
+        .for_each(SurveyedDirectory::detect_running_broker);
     Ok(survey)
 }

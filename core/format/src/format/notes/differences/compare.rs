@@ -1,4 +1,4 @@
-//! The comparison of a request with the content of a formatted metadata log directory.
+//! Compares a request with the content of a metadata log directory that is already formatted.
 
 use alloc::collections::BTreeSet;
 use alloc::string::ToString;
@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::Difference;
 pub(in crate::format::notes) use super::seed::Passwords;
-use super::seed::other_seed;
+use super::seed::compare_seed;
 use crate::diagnostics::{DirectoryFacts, NodeFacts};
 use crate::features::Feature;
 use crate::format::notes::Note;
@@ -29,7 +29,7 @@ declare_notes! {
 
 /// Returns the notes on a metadata log directory that is formatted already, in the order in
 /// which they are printed.
-pub(in crate::format::notes) fn on_differences(
+pub(in crate::format::notes) fn compare_with_disk(
     request: &Request,
     node: &NodeFacts,
     passwords: Passwords,
@@ -39,36 +39,38 @@ pub(in crate::format::notes) fn on_differences(
         return Vec::new();
     };
     let directory_id = properties.directory_id();
-    let mut differences: Vec<Difference> = other_directory_id(request, directory_id)
+    let mut differences: Vec<Difference> = compare_directory_id(request, directory_id)
         .into_iter()
         .collect();
-    let asked = Asked::of(request, directory_id);
-    differences.extend(other_layout(request.layout(), metadata.layout));
+    let requested = RequestedValues::new(request, directory_id);
+    differences.extend(compare_layout(request.layout(), metadata.layout));
     let mut is_seed_unknown = false;
-    if !metadata.is_like_data() {
-        differences.extend(other_content(request, &asked, metadata, passwords));
-        is_seed_unknown = metadata.bootstrap.records().is_err() && !asked.seed.is_empty();
-    } else if !asked.is_nothing() {
+    if !metadata.looks_like_data_directory() {
+        differences.extend(compare_bootstrap_files(
+            request, &requested, metadata, passwords,
+        ));
+        is_seed_unknown = metadata.bootstrap.records().is_err() && !requested.seed.is_empty();
+    } else if !requested.is_empty() {
         differences.push(Difference::DataDirectory);
     }
-    let told = |difference: Difference| {
+    let to_note = |difference: Difference| {
         let path = metadata.path.clone();
-        if matches!(difference, Difference::Voters { .. }) && node.has_only_failed_to_start() {
+        if matches!(difference, Difference::Voters { .. }) && node.has_started_without_data() {
             voters_after_failed_start(Shown(&path), &difference)
-        } else if difference.needs_a_format() && !node.is_unused() {
+        } else if difference.needs_reformat() && !node.is_unused() {
             Note::DifferenceBesideData { path, difference }
         } else {
             Note::Difference { path, difference }
         }
     };
-    let notes = differences.into_iter().map(told);
+    let notes = differences.into_iter().map(to_note);
     notes
         .chain(is_seed_unknown.then_some(Note::SeedWithoutEffect))
         .collect()
 }
 
 /// The requested values that are compared with the files of a metadata log directory.
-struct Asked<'a> {
+struct RequestedValues<'a> {
     /// The requested voters. The entry of this node has the directory id from the disk, since a
     /// different requested id is reported separately.
     voters: Option<Vec<Voter>>,
@@ -78,17 +80,24 @@ struct Asked<'a> {
     seed: &'a Seed,
 }
 
-impl<'a> Asked<'a> {
-    fn of(request: &'a Request, directory_id: Option<DirectoryId>) -> Self {
-        let features = request.asked_features.iter().copied();
+impl<'a> RequestedValues<'a> {
+    fn new(request: &'a Request, directory_id: Option<DirectoryId>) -> Self {
+        let features = request.requested_features.iter().copied();
         let voters = directory_id.and_then(|id| {
-            let own = |mut voter: Voter| {
+            let with_stored_id = |mut voter: Voter| {
                 if voter.node_id == request.node_id().get() {
                     voter.directory_id = id.0;
                 }
                 voter
             };
-            Some(request.voters(id)?.iter().cloned().map(own).collect())
+            Some(
+                request
+                    .voters(id)?
+                    .iter()
+                    .cloned()
+                    .map(with_stored_id)
+                    .collect(),
+            )
         });
         Self {
             voters,
@@ -101,7 +110,7 @@ impl<'a> Asked<'a> {
         }
     }
 
-    fn is_nothing(&self) -> bool {
+    fn is_empty(&self) -> bool {
         self.voters.is_none()
             && !self.joins_later
             && self.features.is_empty()
@@ -109,7 +118,7 @@ impl<'a> Asked<'a> {
     }
 }
 
-fn other_directory_id(request: &Request, found: Option<DirectoryId>) -> Option<Difference> {
+fn compare_directory_id(request: &Request, found: Option<DirectoryId>) -> Option<Difference> {
     let asked = request.listed_directory_id()?;
     (found != Some(asked)).then(|| Difference::DirectoryId {
         node_id: request.node_id(),
@@ -118,66 +127,75 @@ fn other_directory_id(request: &Request, found: Option<DirectoryId>) -> Option<D
     })
 }
 
-fn other_layout(asked: Layout, found: Option<Layout>) -> Option<Difference> {
+fn compare_layout(asked: Layout, found: Option<Layout>) -> Option<Difference> {
     let found = found.filter(|found| *found != asked)?;
     Some(Difference::Layout { found, asked })
 }
 
-fn other_content(
+fn compare_bootstrap_files(
     request: &Request,
-    asked: &Asked<'_>,
-    found: &DirectoryFacts,
+    requested: &RequestedValues<'_>,
+    directory: &DirectoryFacts,
     passwords: Passwords,
 ) -> Vec<Difference> {
     let mut differences = Vec::new();
-    // Where a broker has run, a missing log does not show what was formatted.
-    let may_be_lost = found.broker_data.is_some() && !found.holds_metadata_log();
-    if asked.joins_later && found.is_static() && !may_be_lost {
+    // If a broker has run here, the metadata log may have been lost, so its absence proves nothing.
+    let may_be_lost = directory.broker_data.is_some() && !directory.holds_metadata_log();
+    if requested.joins_later && directory.is_static() && !may_be_lost {
         differences.push(Difference::StaticQuorum);
     }
-    if let Some(voters) = found
+    if let Some(voters) = directory
         .bootstrap
         .voters_before_first_record()
         .filter(|_| !may_be_lost)
     {
-        let difference = other_voters(asked.voters.as_deref(), voters);
+        let difference = compare_voters(requested.voters.as_deref(), voters);
         let is_default = |difference: &Difference| {
-            matches!(difference, Difference::ListenerName { .. }) && !request.names_listener
+            matches!(difference, Difference::ListenerName { .. }) && !request.has_listener_name
         };
         differences.extend(difference.filter(|difference| !is_default(difference)));
-        if let Ok(records) = found.bootstrap.records() {
-            differences.extend(other_levels(request, &asked.features, records));
+        if let Ok(records) = directory.bootstrap.records() {
+            differences.extend(compare_feature_levels(
+                request,
+                &requested.features,
+                records,
+            ));
         }
-    } else if found.bootstrap.lacks_voters()
+    } else if directory.bootstrap.lacks_voters()
         && matches!(request.quorum(), Quorum::Standalone(_))
-        && found.holds_metadata_log()
+        && directory.holds_metadata_log()
     {
-        // A node may have joined the voters of `--initial-controllers` since, but no node that was
-        // formatted without voters can start alone.
-        differences.extend(other_voters(asked.voters.as_deref(), &[]));
+        // A node formatted without voters may since have joined those of `--initial-controllers`,
+        // but it can never start standalone.
+        differences.extend(compare_voters(requested.voters.as_deref(), &[]));
     }
-    if let Ok(records) = found.bootstrap.records() {
-        differences.extend(other_seed(asked.seed, records, passwords));
+    if let Ok(records) = directory.bootstrap.records() {
+        differences.extend(compare_seed(requested.seed, records, passwords));
     }
     differences
 }
 
-fn other_voters(asked: Option<&[Voter]>, found: &[Voter]) -> Option<Difference> {
+fn compare_voters(asked: Option<&[Voter]>, found: &[Voter]) -> Option<Difference> {
     let asked = asked?;
     let key = |voter: &Voter| (voter.node_id, voter.directory_id, voter.endpoint.address());
     let found_keys: BTreeSet<_> = found.iter().map(key).collect();
     let asked_keys: BTreeSet<_> = asked.iter().map(key).collect();
     if found_keys == asked_keys {
         let name = |voters: &[Voter]| voters.first().map(|voter| voter.endpoint.listener.clone());
-        let (found, asked) = (name(found)?, name(asked)?);
+        let found = name(found)?;
+        let asked = name(asked)?;
         return (found != asked).then_some(Difference::ListenerName { found, asked });
     }
     // The note shows only the first voters of a long list, so those that differ come first.
     let texts = |voters: &[Voter], others: &BTreeSet<_>| {
-        let (shared, own): (Vec<_>, Vec<_>) = voters
+        let (shared, differing): (Vec<_>, Vec<_>) = voters
             .iter()
             .partition(|voter| others.contains(&key(voter)));
-        own.iter().chain(&shared).map(ToString::to_string).collect()
+        differing
+            .iter()
+            .chain(&shared)
+            .map(ToString::to_string)
+            .collect()
     };
     Some(Difference::Voters {
         found: texts(found, &asked_keys),
@@ -187,32 +205,30 @@ fn other_voters(asked: Option<&[Voter]>, found: &[Voter]) -> Option<Difference> 
 
 /// Compares the requested feature levels with the recorded ones. A level of 0 has no
 /// record.
-fn other_levels(
+fn compare_feature_levels(
     request: &Request,
     asked: &[Feature],
     records: &[MetadataRecord],
 ) -> Vec<Difference> {
-    let found = |feature: Feature| {
+    let stored_level = |feature: Feature| {
         let mut levels = records.iter().filter_map(|record| match record {
-            MetadataRecord::FeatureLevel(one) if one.name == feature.name() => Some(one.level),
+            MetadataRecord::FeatureLevel(stored) if stored.name == feature.name() => {
+                Some(stored.level)
+            }
             _ => None,
         });
         levels.next_back().unwrap_or(0)
     };
     asked
         .iter()
-        .map(|feature| {
-            (
-                *feature,
-                found(*feature),
-                request.features().level(*feature),
-            )
-        })
-        .filter(|(_, found, asked)| found != asked)
-        .map(|(feature, found, asked)| Difference::FeatureLevel {
-            feature,
-            found,
-            asked,
+        .filter_map(|&feature| {
+            let found = stored_level(feature);
+            let asked = request.features().level(feature);
+            (found != asked).then_some(Difference::FeatureLevel {
+                feature,
+                found,
+                asked,
+            })
         })
         .collect()
 }

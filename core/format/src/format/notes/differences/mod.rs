@@ -5,15 +5,15 @@
 //! defaults. Levels and voters can change while a cluster runs, so they are compared only while the
 //! metadata log has no record.
 //!
-//! No difference is a warning: the run does not write these values, and the cluster may have changed
-//! them since, so a difference must not refuse a disk that is added later.
+//! Differences are notes, never warnings. The run does not write these values, and the cluster may
+//! have changed them since, so they must not make `--strict` refuse a disk that is added later.
 
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::declare::note_enum;
-use super::listed::Listed;
+use super::name_list::NameList;
 use crate::features::Feature;
 use crate::ids::{DirectoryId, NodeId};
 use crate::layout::Layout;
@@ -22,7 +22,7 @@ use crate::shown::{Shown, noun};
 mod compare;
 mod seed;
 
-pub(super) use compare::{DECLARED, Passwords, on_differences};
+pub(super) use compare::{DECLARED, Passwords, compare_with_disk};
 
 note_enum! {
     /// A difference between a formatted metadata log directory and the request. Its text fits after
@@ -32,7 +32,7 @@ note_enum! {
     pub enum Difference {
         /// The layout differs.
         #[note(Note, LayoutDiffers)]
-        #[display("{}", other_layout(*found))]
+        #[display("{}", layout_advice(*found))]
         Layout {
             /// The layout that the directory has.
             found: Layout,
@@ -54,21 +54,21 @@ note_enum! {
             /// The id that `--initial-controllers` has for this node.
             asked: DirectoryId,
         },
-        /// The directory has neither a file with bootstrap records nor a metadata log. A directory that
-        /// was formatted as a data directory looks like this.
+        /// The directory has neither a file with bootstrap records nor a metadata log. A directory
+        /// that was formatted as a data directory looks like this.
         #[note(Note, DataDirectory)]
         #[display(
             "as a data directory, without feature levels, voters or credentials. If the metadata log \
-             is elsewhere, make that directory the metadata log directory. {KEEPS}"
+             is elsewhere, make that directory the metadata log directory. {NOT_CHANGED}"
         )]
         DataDirectory,
         /// The voters differ. The metadata log has no record yet.
         #[note(Note, VotersDiffer)]
         #[display(
-            "with {}{}, but {} {} requested. {KEEPS}",
+            "with {}{}, but {} {} requested. {NOT_CHANGED}",
             if found.is_empty() { "no voters" } else { "the voters " },
-            Listed(found),
-            Listed(asked),
+            NameList(found),
+            NameList(asked),
             noun(asked.len(), "is", "are")
         )]
         Voters {
@@ -81,12 +81,14 @@ note_enum! {
         /// The quorum is static, but a dynamic quorum without initial controllers was requested. No
         /// node has started on the directory yet.
         #[note(Note, QuorumDiffers)]
-        #[display("for a static quorum, but --no-initial-controllers is for a dynamic one. {KEEPS}")]
+        #[display(
+            "for a static quorum, but --no-initial-controllers is for a dynamic one. {NOT_CHANGED}"
+        )]
         StaticQuorum,
         /// The voters are the same, but the name of the controller listener differs.
         #[note(Note, ListenerNameDiffers)]
         #[display(
-            "with the controller listener name {}, but {} is requested. {KEEPS}",
+            "with the controller listener name {}, but {} is requested. {NOT_CHANGED}",
             Shown(found),
             Shown(asked)
         )]
@@ -117,19 +119,19 @@ note_enum! {
         #[display(
             "without the requested credentials of {}. They are not added: use kafka-configs once the \
              cluster runs.",
-            Listed(users)
+            NameList(users)
         )]
         NoCredentials {
             /// The users and their mechanisms.
             users: Vec<String>,
         },
-        /// Users have credentials in the directory, but with other passwords. If a salted password was
-        /// requested, perhaps only the salt differs.
+        /// Users have credentials in the directory, but with other passwords. If a salted password
+        /// was requested, perhaps only the salt differs.
         #[note(Note, CredentialsDiffer)]
         #[display(
             "with other passwords or salts for {}. They are not changed: use kafka-configs once the \
              cluster runs.",
-            Listed(users)
+            NameList(users)
         )]
         OtherCredentials {
             /// The users and their mechanisms.
@@ -140,7 +142,7 @@ note_enum! {
         #[display(
             "without the requested ACLs of {}. They are not added: use kafka-acls once the cluster \
              runs.",
-            Listed(principals)
+            NameList(principals)
         )]
         NoAccessControlEntries {
             /// The principals of the entries.
@@ -157,8 +159,8 @@ note_enum! {
 }
 
 impl Difference {
-    /// Returns whether only formatting the directory again ends the difference.
-    pub(super) const fn needs_a_format(&self) -> bool {
+    /// Returns whether only reformatting the directory resolves the difference.
+    pub(super) const fn needs_reformat(&self) -> bool {
         matches!(
             self,
             Self::DataDirectory
@@ -169,9 +171,9 @@ impl Difference {
     }
 }
 
-const KEEPS: &str = "The directory is not changed.";
+const NOT_CHANGED: &str = "The directory is not changed.";
 
-const fn other_layout(found: Layout) -> &'static str {
+const fn layout_advice(found: Layout) -> &'static str {
     match found {
         Layout::Kafka => "for Apache Kafka, but this run is for krabka: pass --kafka-version.",
         Layout::Krabka => {

@@ -1,5 +1,4 @@
-//! The comparison of the requested seed with the records of a formatted metadata log
-//! directory.
+//! Compares the requested credentials, ACLs and records with the bootstrap records on disk.
 
 use alloc::collections::BTreeSet;
 use alloc::format;
@@ -7,14 +6,14 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::Difference;
+use crate::format::caller_records;
 use crate::format::request::Seed;
-use crate::format::restored;
 use crate::ids::Uuid;
 use crate::records::{MetadataRecord, ScramCredential, krabka};
 use crate::seed::ScramSpecification;
 
-/// Whether a run compares the requested passwords with the stored keys. Each comparison derives a key,
-/// which takes seconds in a WASI interpreter.
+/// The choice whether to compare the requested passwords with the stored keys. Each comparison
+/// derives a key, which takes seconds in a WASI interpreter.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(in crate::format::notes) enum Passwords {
     Compare,
@@ -22,26 +21,25 @@ pub(in crate::format::notes) enum Passwords {
 }
 
 /// Finds the requested records that the directory does not have.
-pub(super) fn other_seed(
-    asked: &Seed,
-    found: &[MetadataRecord],
+pub(super) fn compare_seed(
+    requested: &Seed,
+    stored: &[MetadataRecord],
     passwords: Passwords,
 ) -> Vec<Difference> {
-    let mut differences = other_credentials(asked, found, passwords);
-    if asked.acls.is_empty() && asked.records.is_empty() {
+    let mut differences = compare_credentials(requested, stored, passwords);
+    if requested.acls.is_empty() && requested.records.is_empty() {
         return differences;
     }
-    // Records are compared in krabka's encoding, which leaves out the generated ids of access
-    // control entries. Kafka's encoding leaves out some fields of krabka's encoding. So these
-    // fields are added first.
-    let mut found = found.to_vec();
-    restored::complete(&mut found).ok();
-    let found: BTreeSet<Vec<u8>> = found.iter().filter_map(encoded).collect();
-    let is_missing = |record: &MetadataRecord| match encoded(record) {
-        Some(bytes) => !found.contains(&bytes),
+    // Compare in krabka's encoding, which omits the generated ids of ACLs. Records read from
+    // Kafka's encoding lack some of krabka's fields, so derive those first.
+    let mut stored = stored.to_vec();
+    caller_records::fill_missing_fields(&mut stored).ok();
+    let stored: BTreeSet<Vec<u8>> = stored.iter().filter_map(encode).collect();
+    let is_missing = |record: &MetadataRecord| match encode(record) {
+        Some(bytes) => !stored.contains(&bytes),
         None => true,
     };
-    let principals: Vec<String> = asked
+    let principals: Vec<String> = requested
         .acls
         .iter()
         .map(|specification| specification.with_id(Uuid::ZERO))
@@ -51,7 +49,7 @@ pub(super) fn other_seed(
     if !principals.is_empty() {
         differences.push(Difference::NoAccessControlEntries { principals });
     }
-    let records = asked.records.iter();
+    let records = requested.records.iter();
     let count = records.filter(|record| is_missing(record)).count();
     if count > 0 {
         differences.push(Difference::NoRecords { count });
@@ -59,38 +57,40 @@ pub(super) fn other_seed(
     differences
 }
 
-fn encoded(record: &MetadataRecord) -> Option<Vec<u8>> {
+fn encode(record: &MetadataRecord) -> Option<Vec<u8>> {
     krabka::record::encode(record).ok()
 }
 
 /// Compares the credentials. If a user has several credentials for one mechanism, only the last one
 /// counts. This applies to the request and to the directory.
-fn other_credentials(
-    asked: &Seed,
-    found: &[MetadataRecord],
+fn compare_credentials(
+    requested: &Seed,
+    stored: &[MetadataRecord],
     passwords: Passwords,
 ) -> Vec<Difference> {
-    let credential = |specification: &ScramSpecification| -> Option<&ScramCredential> {
-        let credentials = found.iter().rev().filter_map(|record| match record {
+    let find_stored = |specification: &ScramSpecification| -> Option<&ScramCredential> {
+        let credentials = stored.iter().rev().filter_map(|record| match record {
             MetadataRecord::ScramCredential(credential) => Some(credential),
             _ => None,
         });
-        let whose = specification.whose();
+        let key = specification.whose();
         let mut matching = credentials
-            .filter(|credential| whose == (credential.user.as_str(), credential.mechanism));
+            .filter(|credential| key == (credential.user.as_str(), credential.mechanism));
         matching.next()
     };
-    let (mut missing, mut other) = (Vec::new(), Vec::new());
-    for ((user, mechanism), specification) in asked.counting_credentials() {
+    let mut missing = Vec::new();
+    let mut differing = Vec::new();
+    for ((user, mechanism), specification) in requested.counting_credentials() {
         let user = format!("{user} ({})", mechanism.name());
-        match credential(specification) {
+        match find_stored(specification) {
             None => missing.push(user),
             Some(_) if passwords == Passwords::Skip => {}
-            Some(credential) if !specification.made(credential) => other.push(user),
+            Some(credential) if !specification.made(credential) => differing.push(user),
             Some(_) => {}
         }
     }
     let missing = (!missing.is_empty()).then_some(Difference::NoCredentials { users: missing });
-    let other = (!other.is_empty()).then_some(Difference::OtherCredentials { users: other });
-    missing.into_iter().chain(other).collect()
+    let differing =
+        (!differing.is_empty()).then_some(Difference::OtherCredentials { users: differing });
+    missing.into_iter().chain(differing).collect()
 }

@@ -1,4 +1,4 @@
-//! Names in a sentence.
+//! Formats a list of names for a message.
 
 use alloc::string::String;
 use core::fmt;
@@ -8,12 +8,11 @@ use crate::shown::{Shown, joined};
 /// The maximum number of names in a sentence.
 const MAX_NAMED: usize = 5;
 
-/// Names, listed as in a sentence: `a, b and c`. If there are many names, the last of them are only
-/// counted.
+/// A list that displays as `a, b and c`. Names beyond `MAX_NAMED` are only counted.
 #[derive(Debug, Clone, Copy)]
-pub(super) struct Listed<'a>(pub(super) &'a [String]);
+pub(super) struct NameList<'a>(pub(super) &'a [String]);
 
-impl fmt::Display for Listed<'_> {
+impl fmt::Display for NameList<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match (self.0.split_at_checked(MAX_NAMED), self.0) {
             (Some((named, more @ [_, ..])), _) => {
@@ -44,7 +43,7 @@ mod tests {
             ("a b c d e f g", "a, b, c, d, e and 2 more"),
         ] {
             let names: Vec<String> = names.split(' ').map(str::to_owned).collect();
-            assert_eq!(Listed(&names).to_string(), text);
+            assert_eq!(NameList(&names).to_string(), text);
         }
     }
 }

@@ -1,48 +1,55 @@
-//! The execution of single steps.
+//! Executes the steps of a plan one by one, and opens each directory ([`Place`]) at its first use.
 
 use alloc::boxed::Box;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::confirm::settled;
-use super::error::{StepError, closed, file};
+use super::confirm::ignore_read_only;
+use super::error::{StepError, file_error, missing_handle_error};
 use crate::filesystem::{
     Directory, Durability, ErrorKind, Fault, FsError, Operation, Readers, join,
 };
 use crate::log_directories::progress::Journal;
-use crate::log_directories::steps::{Handle, Place, PlaceOrigin, Role, Step};
-use crate::log_directories::survey::{State, Survey};
+use crate::log_directories::steps::{HandleSource, Place, PlaceOrigin, Role, Step};
+use crate::log_directories::survey::{KeptContent, State, Survey};
 use crate::meta_properties::MetaProperties;
+
+/// A file that this run wrote. It is read back before its log directory is published.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct WrittenFile<'a> {
+    pub(super) directory: Place,
+    pub(super) name: &'a str,
+    pub(super) bytes: &'a [u8],
+}
 
 /// The execution of steps on the directories that a survey opened.
 #[derive(Debug)]
-pub(crate) struct Run<'a> {
+pub(crate) struct Executor<'a> {
     survey: &'a Survey,
     pub(super) places: &'a [PlaceOrigin],
     /// The handles that were opened during the execution, by place.
     opened: Vec<Option<Box<dyn Directory>>>,
-    /// The directories that later steps must not use, each with the error of the failed step. This
-    /// step should have created the directory, or synced it or its parent.
-    lost: Vec<(Place, StepError)>,
-    /// The files that were written, by directory and name.
-    pub(super) written: Vec<(Place, &'a str, &'a [u8])>,
-    /// The directories into which it has copied a file.
-    pub(super) copied: Vec<Place>,
+    /// The directories that could not be created or made durable, each with the error. Later steps
+    /// must not use them.
+    failed: Vec<(Place, StepError)>,
+    pub(super) written: Vec<WrittenFile<'a>>,
+    /// The directories into which this run has copied a file.
+    pub(super) copy_destinations: Vec<Place>,
     durability: Durability,
     /// True if any step so far has changed anything on disk.
     pub(super) has_changed: bool,
 }
 
-impl<'a> Run<'a> {
+impl<'a> Executor<'a> {
     /// Begins the execution of steps that refer to these places.
     pub(crate) fn new(survey: &'a Survey, places: &'a [PlaceOrigin]) -> Self {
         Self {
             survey,
             places,
             opened: places.iter().map(|_| None).collect(),
-            lost: Vec::new(),
+            failed: Vec::new(),
             written: Vec::new(),
-            copied: Vec::new(),
+            copy_destinations: Vec::new(),
             durability: Durability::Durable,
             has_changed: false,
         }
@@ -53,32 +60,32 @@ impl<'a> Run<'a> {
         self.durability
     }
 
-    /// Carries out one step. After an error, the caller may carry out the steps of another log
-    /// directory. If one of them needs a directory that is lost, it fails with the same error.
+    /// Executes one step. After an error, the caller may continue with the steps of another log
+    /// directory. A step that needs a failed directory returns that directory's error.
     ///
     /// # Errors
     /// [`StepError`].
-    pub(crate) fn take(
+    pub(crate) fn execute(
         &mut self,
         step: &'a Step,
         journal: &mut dyn Journal,
     ) -> Result<(), StepError> {
-        let taken = self.act(step, journal);
-        self.has_changed |= changes(step, taken.as_ref().err());
-        if let Err(error) = &taken
-            && let Some(place) = self.settled_by(step)
+        let result = self.dispatch(step, journal);
+        self.has_changed |= has_changed_disk(step, result.as_ref().err());
+        if let Err(error) = &result
+            && let Some(place) = self.created_or_synced_place(step)
         {
-            self.lost.push((place, error.clone()));
+            self.failed.push((place, error.clone()));
         }
-        taken
+        result
     }
 
     /// Returns the directory that a step creates or syncs. For [`Step::SyncParent`], returns the
     /// directory whose parent is synced.
-    fn settled_by(&self, step: &Step) -> Option<Place> {
+    fn created_or_synced_place(&self, step: &Step) -> Option<Place> {
         match step {
             Step::CreateDirectory { parent, name } => {
-                let created = Handle::Below {
+                let created = HandleSource::Child {
                     parent: *parent,
                     name: name.clone(),
                 };
@@ -92,29 +99,29 @@ impl<'a> Run<'a> {
         }
     }
 
-    fn act(&mut self, step: &'a Step, journal: &mut dyn Journal) -> Result<(), StepError> {
+    fn dispatch(&mut self, step: &'a Step, journal: &mut dyn Journal) -> Result<(), StepError> {
         match step {
             Step::Announce(progress) => {
                 journal.begins(progress);
                 Ok(())
             }
-            Step::CreateDirectory { parent, name } => {
-                self.require_same_marker(*parent)?;
-                let is_shared = self.settled_by(step).is_some_and(|new| self.is_above(new));
-                self.on(*parent, name, |it| create_directory(it, name, is_shared))
-            }
+            Step::CreateDirectory { parent, name } => self.create_directory(step, *parent, name),
             Step::WriteFile {
                 directory,
                 name,
                 bytes,
                 readers,
             } => {
-                self.require_same_marker(*directory)?;
-                self.on(*directory, name, |handle| {
+                self.require_unchanged_meta_properties(*directory)?;
+                self.with_handle(*directory, name, |handle| {
                     handle.create_file(name, bytes, *readers)
                 })?;
-                self.written.push((*directory, name, bytes));
-                self.seam(*directory, name, journal)
+                self.written.push(WrittenFile {
+                    directory: *directory,
+                    name,
+                    bytes,
+                });
+                self.inject_failure(*directory, name, journal)
             }
             Step::CopyFile {
                 directory,
@@ -123,65 +130,87 @@ impl<'a> Run<'a> {
                 readers,
             } => {
                 self.copy(*directory, name, *size, *readers)?;
-                self.copied.push(*directory);
-                self.seam(*directory, name, journal)
+                self.copy_destinations.push(*directory);
+                self.inject_failure(*directory, name, journal)
             }
             Step::Rename {
                 directory,
                 from,
                 to,
             } => {
-                self.verify(*directory)?;
-                self.require_same_marker(*directory)?;
-                self.on(*directory, from, |handle| handle.rename_replacing(from, to))?;
-                self.seam(*directory, to, journal)
+                self.verify_written_files(*directory)?;
+                self.require_unchanged_meta_properties(*directory)?;
+                self.with_handle(*directory, from, |handle| handle.rename_replacing(from, to))?;
+                self.inject_failure(*directory, to, journal)
             }
             Step::Publish {
                 directory,
                 from,
                 to,
             } => {
-                self.verify(*directory)?;
+                self.verify_written_files(*directory)?;
                 self.publish(*directory, from, to)?;
-                self.seam(*directory, to, journal)
+                self.inject_failure(*directory, to, journal)
             }
             Step::RemoveFile { directory, name } => {
-                self.require_same_marker(*directory)?;
-                self.on(*directory, name, |handle| handle.remove_file(name))
+                self.require_unchanged_meta_properties(*directory)?;
+                self.with_handle(*directory, name, |handle| handle.remove_file(name))
             }
             Step::RemoveLeftover { directory, name } => self.remove_leftover(*directory, name),
             Step::RemoveDirectory { parent, name } => {
-                self.require_same_marker(*parent)?;
+                self.require_unchanged_meta_properties(*parent)?;
                 self.close(*parent, name);
-                self.on(*parent, name, |directory| directory.remove_directory(name))
+                self.with_handle(*parent, name, |directory| directory.remove_directory(name))
             }
             Step::SyncDirectory { directory, witness } => self.sync(*directory, witness.as_deref()),
             Step::SyncParent { directory } => self.sync_parent(*directory),
-            Step::Lock { directory } => {
-                let path = self.path(*directory);
-                let locked = self.handle(*directory)?.lock();
-                locked.map(drop).map_err(|fault| file(fault, path))
-            }
+            Step::Lock { directory } => self.lock(*directory),
         }
+    }
+
+    /// Creates the directory of a [`Step::CreateDirectory`].
+    ///
+    /// An ancestor of a log directory may already exist: nodes on one machine may be formatted
+    /// concurrently below a shared parent. The next step opens it without following a link.
+    fn create_directory(
+        &mut self,
+        step: &Step,
+        parent: Place,
+        name: &str,
+    ) -> Result<(), StepError> {
+        self.require_unchanged_meta_properties(parent)?;
+        let may_exist = self
+            .created_or_synced_place(step)
+            .is_some_and(|new| self.is_ancestor(new));
+        self.with_handle(parent, name, |handle| match handle.create_directory(name) {
+            Err(fault) if may_exist && fault.kind == ErrorKind::AlreadyExists => Ok(()),
+            result => result,
+        })
+    }
+
+    fn lock(&mut self, place: Place) -> Result<(), StepError> {
+        let path = self.path(place);
+        let locked = self.handle(place)?.lock();
+        locked.map(drop).map_err(|fault| file_error(fault, path))
     }
 
     /// Returns the log directory that a place belongs to: the place itself, or the directory that
     /// contains the place. Returns `None` for a place above a log directory.
     pub(super) fn log_directory(&self, place: Place) -> Option<Place> {
         match self.places.get(place.0)?.role {
-            Role::Above => None,
+            Role::Ancestor => None,
             Role::LogDirectory => Some(place),
             Role::MetadataLog(log_directory) => Some(log_directory),
         }
     }
 
-    fn is_above(&self, place: Place) -> bool {
-        matches!(self.places.get(place.0), Some(origin) if origin.role == Role::Above)
+    fn is_ancestor(&self, place: Place) -> bool {
+        matches!(self.places.get(place.0), Some(origin) if origin.role == Role::Ancestor)
     }
 
     /// Returns the `meta.properties` that a log directory had at the time of the survey.
-    pub(super) fn surveyed_marker(&self, place: Place) -> Option<&'a MetaProperties> {
-        let Handle::Surveyed(index) = &self.places.get(place.0)?.handle else {
+    pub(super) fn surveyed_meta_properties(&self, place: Place) -> Option<&'a MetaProperties> {
+        let HandleSource::Surveyed(index) = &self.places.get(place.0)?.handle else {
             return None;
         };
         match &self.survey.directories.get(*index)?.state {
@@ -196,12 +225,13 @@ impl<'a> Run<'a> {
             .places
             .get(place.0)
             .and_then(|origin| match origin.handle {
-                Handle::Surveyed(index) => self.survey.directories.get(index),
-                Handle::Below { .. } => None,
+                HandleSource::Surveyed(index) => self.survey.directories.get(index),
+                HandleSource::Child { .. } => None,
             });
-        surveyed.is_some_and(|one| one.kept == Some(crate::log_directories::Kept::MetadataLog))
+        surveyed.is_some_and(|directory| directory.kept == Some(KeptContent::MetadataLog))
     }
 
+    /// Copies a file from the source of a restore. A read error names the source's path.
     fn copy(
         &mut self,
         to: Place,
@@ -209,27 +239,27 @@ impl<'a> Run<'a> {
         size: u64,
         readers: Readers,
     ) -> Result<(), StepError> {
-        self.require_same_marker(to)?;
+        self.require_unchanged_meta_properties(to)?;
         let source = self.survey.source.as_ref();
-        let source = source.ok_or_else(|| closed(self.path(to)))?;
-        let unread = |fault| file(fault, join(&source.path, name));
+        let source = source.ok_or_else(|| missing_handle_error(self.path(to)))?;
+        let read_error = |fault| file_error(fault, join(&source.path, name));
         let mut from = if name == source.new_name {
             source.new_file.open()
         } else {
-            source.directory.open_file(name).map_err(unread)?
+            source.directory.open_file(name).map_err(read_error)?
         };
         let copy = |handle: &dyn Directory| handle.copy_file(name, from.as_mut(), size, readers);
-        match self.on(to, name, copy) {
+        match self.with_handle(to, name, copy) {
             Err(StepError::File(error)) if error.fault.operation == Operation::Read => {
-                Err(unread(error.fault))
+                Err(read_error(error.fault))
             }
             copied => copied,
         }
     }
 
-    /// Removes a file that does no harm, if this user may change its directory.
+    /// Removes a harmless file of an interrupted run, if this user may change its directory.
     fn remove_leftover(&mut self, place: Place, name: &str) -> Result<(), StepError> {
-        let removed = self.on(place, name, |handle| handle.remove_file(name));
+        let removed = self.with_handle(place, name, |handle| handle.remove_file(name));
         match removed.and_then(|()| self.sync(place, None)) {
             Err(StepError::File(FsError { fault, .. }))
                 if matches!(
@@ -239,7 +269,7 @@ impl<'a> Run<'a> {
             {
                 Ok(())
             }
-            ended => ended,
+            result => result,
         }
     }
 
@@ -248,48 +278,55 @@ impl<'a> Run<'a> {
     /// entry in it.
     fn sync_parent(&mut self, place: Place) -> Result<(), StepError> {
         let path = join(&self.path(place), "..");
-        match settled(self.handle(place)?.sync_parent()) {
+        match ignore_read_only(self.handle(place)?.sync_parent()) {
             Ok(Some(Durability::BestEffort)) => self.durability = Durability::BestEffort,
             Ok(Some(Durability::Durable) | None)
             | Err(Fault {
                 kind: ErrorKind::PermissionDenied,
                 ..
             }) => {}
-            Err(fault) => return Err(file(fault, path)),
+            Err(fault) => return Err(file_error(fault, path)),
         }
         Ok(())
     }
 
+    /// Syncs a directory or, if the platform cannot, the file `witness` in it.
     fn sync(&mut self, place: Place, witness: Option<&str>) -> Result<(), StepError> {
         let durability = match self.handle(place)?.sync() {
             // A user may create entries in a directory that they may not open. An error would not
             // help: the next run would find the new entry and continue.
-            Err(fault) if fault.kind == ErrorKind::PermissionDenied && self.is_above(place) => {
+            Err(fault) if fault.kind == ErrorKind::PermissionDenied && self.is_ancestor(place) => {
                 Durability::BestEffort
             }
-            synced => synced.map_err(|fault| file(fault, self.path(place)))?,
+            synced => synced.map_err(|fault| file_error(fault, self.path(place)))?,
         };
         if durability == Durability::BestEffort {
             self.durability = durability;
             if let Some(name) = witness {
-                self.on(place, name, |handle| handle.sync_file(name))?;
+                self.with_handle(place, name, |handle| handle.sync_file(name))?;
             }
         }
         Ok(())
     }
 
     /// Carries out an operation on an entry of a place, and adds the path to its error.
-    fn on(
+    fn with_handle(
         &mut self,
         place: Place,
         name: &str,
-        act: impl FnOnce(&dyn Directory) -> Result<(), Fault>,
+        operation: impl FnOnce(&dyn Directory) -> Result<(), Fault>,
     ) -> Result<(), StepError> {
         let path = join(&self.path(place), name);
-        act(self.handle(place)?).map_err(|fault| file(fault, path))
+        operation(self.handle(place)?).map_err(|fault| file_error(fault, path))
     }
 
-    fn seam(&self, place: Place, name: &str, journal: &dyn Journal) -> Result<(), StepError> {
+    /// Fails if a test has asked for a failure after this file (`KRABKA_FORMAT_FAIL_AFTER`).
+    fn inject_failure(
+        &self,
+        place: Place,
+        name: &str,
+        journal: &dyn Journal,
+    ) -> Result<(), StepError> {
         if journal.fails_after(name) {
             return Err(StepError::Injected {
                 path: join(&self.path(place), name),
@@ -301,7 +338,7 @@ impl<'a> Run<'a> {
     /// Closes the directory `name` before it is removed. As long as a removed directory is open,
     /// its inode is not free, and the run may need the inode.
     fn close(&mut self, parent: Place, name: &str) {
-        let removed = Handle::Below {
+        let removed = HandleSource::Child {
             parent,
             name: name.into(),
         };
@@ -314,18 +351,18 @@ impl<'a> Run<'a> {
 
     /// Returns the handle of a place, which is opened at its first use.
     pub(super) fn handle(&mut self, place: Place) -> Result<&dyn Directory, StepError> {
-        if let Some((_, error)) = self.lost.iter().find(|(lost, _)| *lost == place) {
+        if let Some((_, error)) = self.failed.iter().find(|(failed, _)| *failed == place) {
             return Err(error.clone());
         }
         self.open(place)?;
         match self.places.get(place.0).map(|origin| &origin.handle) {
-            Some(Handle::Surveyed(index)) => self.surveyed(*index),
+            Some(HandleSource::Surveyed(index)) => self.surveyed_handle(*index),
             _ => self.opened.get(place.0).and_then(Option::as_deref),
         }
-        .ok_or_else(|| closed(self.path(place)))
+        .ok_or_else(|| missing_handle_error(self.path(place)))
     }
 
-    fn surveyed(&self, index: usize) -> Option<&dyn Directory> {
+    fn surveyed_handle(&self, index: usize) -> Option<&dyn Directory> {
         let (_, opened) = self.survey.directories.get(index)?.opened.as_ref()?;
         Some(opened.directory.as_ref())
     }
@@ -333,7 +370,7 @@ impl<'a> Run<'a> {
     fn open(&mut self, place: Place) -> Result<(), StepError> {
         let Some(PlaceOrigin {
             path,
-            handle: Handle::Below { parent, name },
+            handle: HandleSource::Child { parent, name },
             ..
         }) = self.places.get(place.0)
         else {
@@ -345,7 +382,7 @@ impl<'a> Run<'a> {
         let directory = self
             .handle(*parent)?
             .open_directory(name)
-            .map_err(|fault| file(fault, path.clone()))?;
+            .map_err(|fault| file_error(fault, path.clone()))?;
         if let Some(slot) = self.opened.get_mut(place.0) {
             *slot = Some(directory);
         }
@@ -359,7 +396,7 @@ impl<'a> Run<'a> {
 
 /// Returns whether a step changed anything on disk. `error` is the error that the step
 /// ended with, if any. A file that was created but not fully written counts as a change.
-fn changes(step: &Step, error: Option<&StepError>) -> bool {
+fn has_changed_disk(step: &Step, error: Option<&StepError>) -> bool {
     match (step, error) {
         (
             Step::Announce(_)
@@ -370,21 +407,12 @@ fn changes(step: &Step, error: Option<&StepError>) -> bool {
         ) => false,
         (_, None | Some(StepError::Injected { .. })) => true,
         (Step::WriteFile { .. } | Step::CopyFile { .. }, Some(StepError::File(error))) => {
-            // The source is read when the copy exists.
+            // A read error counts too: the source is read only after the copy was created.
             matches!(
                 error.fault.operation,
                 Operation::Read | Operation::Write | Operation::Sync
             )
         }
         _ => false,
-    }
-}
-
-/// Nodes on one machine may be formatted at once, below a shared parent that each of their runs
-/// creates. The next step opens that parent, and follows no link.
-fn create_directory(parent: &dyn Directory, name: &str, is_shared: bool) -> Result<(), Fault> {
-    match parent.create_directory(name) {
-        Err(fault) if is_shared && fault.kind == ErrorKind::AlreadyExists => Ok(()),
-        created => created,
     }
 }

@@ -34,7 +34,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_holder_is_named_as_far_as_it_is_known() {
+    fn displays_the_known_details_of_the_holder() {
         let process = |name: Option<&str>| Holder::Process {
             id: 123,
             name: name.map(Box::from),

@@ -16,8 +16,8 @@ impl State {
 }
 
 impl Survey {
-    /// Treats such directories as formatted, if their ids can still be read. Every known Kafka
-    /// refuses them, so this is only for a node that may run a newer version.
+    /// Treats directories with a newer `meta.properties` as formatted, if their ids can be read.
+    /// Every known Kafka refuses them, so call this only if the node may run a newer version.
     #[doc(hidden)]
     pub fn accept_newer_versions(&mut self) {
         for directory in &mut self.directories {
@@ -27,7 +27,7 @@ impl Survey {
                 && let Some(properties) = MetaProperties::parse_newer(&bytes)
             {
                 directory.state = State::Formatted(properties);
-                directory.look_for_a_metadata_log();
+                directory.detect_metadata_log();
             }
         }
     }

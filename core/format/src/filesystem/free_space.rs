@@ -1,12 +1,12 @@
-//! The free space of a file system, as a run can estimate it before it writes.
+//! Tracks the free space of a file system, so that a dry run can predict whether its files fit.
 
 use super::fault::ErrorKind;
 
 /// The size of a block on nearly every file system.
 const BLOCK_BYTES: u64 = 4096;
 
-/// The free space for new entries and their bytes. An estimate may be too large, but never
-/// too small: a run that would succeed is never refused.
+/// The free blocks and inodes of a file system. The estimate may be too large, but never too small:
+/// a run that would succeed is never refused.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Room {
     /// The number of blocks of 4 KiB that this user may still write.
@@ -27,21 +27,21 @@ impl Room {
         bytes.div_ceil(BLOCK_BYTES)
     }
 
-    /// Subtracts the space of a new entry.
+    /// Subtracts the inode of a new entry.
     ///
     /// # Errors
     /// [`ErrorKind::NoSpace`].
     pub fn take_entry(&mut self) -> Result<(), ErrorKind> {
-        self.entries = less(self.entries, 1)?;
+        self.entries = subtract(self.entries, 1)?;
         Ok(())
     }
 
-    /// Subtracts the space of a file's bytes.
+    /// Subtracts the blocks of a file of this size.
     ///
     /// # Errors
     /// [`ErrorKind::NoSpace`].
     pub fn take_bytes(&mut self, bytes: u64) -> Result<(), ErrorKind> {
-        self.blocks = less(self.blocks, Self::blocks_of(bytes))?;
+        self.blocks = subtract(self.blocks, Self::blocks_of(bytes))?;
         Ok(())
     }
 
@@ -52,12 +52,12 @@ impl Room {
     }
 }
 
-/// Subtracts `taken` from `left`, unless the space is unlimited.
-fn less(left: u64, taken: u64) -> Result<u64, ErrorKind> {
-    if left == u64::MAX {
-        return Ok(left);
+/// Subtracts `needed` from `free`, unless the space is unlimited.
+fn subtract(free: u64, needed: u64) -> Result<u64, ErrorKind> {
+    if free == u64::MAX {
+        return Ok(free);
     }
-    left.checked_sub(taken).ok_or(ErrorKind::NoSpace)
+    free.checked_sub(needed).ok_or(ErrorKind::NoSpace)
 }
 
 #[cfg(test)]

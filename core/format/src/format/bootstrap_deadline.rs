@@ -1,9 +1,9 @@
-//! The end of the time in which a run founds a cluster.
+//! `--found-until`: the deadline for bootstrapping a cluster.
 //!
-//! An init container gives the same flags at every start. An empty volume that becomes a first voter
-//! again has a vote, but none of the log. Two of three such voters elect each other, and the third
-//! node then drops its metadata and its topics. No disk shows that it replaces a lost one, so only
-//! the time can tell the first start from a later one.
+//! An init container passes the same flags at every start. If a replaced, empty volume is formatted
+//! as an initial controller again, it has a vote but no log. In a quorum of three, two such voters
+//! can elect a leader, and the third node then drops its metadata and its topics. A replacement
+//! disk looks like a new one, so only the clock can distinguish the first start from a later one.
 
 use super::error::FormatError;
 use super::options::RunOptions;
@@ -12,33 +12,36 @@ use super::platform::Platform;
 use super::request::{Quorum, Request};
 
 impl Request {
-    /// Returns the request of a joiner in place of that of a founder, if the time has passed.
+    /// Returns the request to use instead of this one, if it has initial voters and the deadline
+    /// has passed.
     ///
-    /// A joiner records no voters, and gets a new directory id. So it neither votes nor stands.
-    pub(super) fn after_founding(
+    /// The new request records no voters and gets a new directory id, so the node starts as an
+    /// observer.
+    pub(super) fn after_deadline(
         &self,
         options: &RunOptions,
         platform: &dyn Platform,
     ) -> Option<Self> {
         let until_ms = options.found_until_ms?;
-        let founds = matches!(
+        let has_initial_voters = matches!(
             self.quorum,
             Quorum::Standalone(_) | Quorum::InitialControllers(_)
         );
-        (founds && platform.now_ms() > until_ms).then(|| Self {
+        (has_initial_voters && platform.now_ms() > until_ms).then(|| Self {
             quorum: Quorum::NoInitialControllers,
             directory_id: None,
             unrecorded_endpoint: None,
-            is_late_founder: true,
+            is_past_deadline: true,
             ..self.clone()
         })
     }
 
-    /// Refuses to format an empty directory after that time, unless the operator has named the node.
+    /// Refuses to format a directory after the deadline, if `--replaced-nodes` is given and lacks
+    /// this node.
     ///
-    /// If all nodes were down, the controller still takes the empty node for in sync. It may then lead
-    /// its partitions, and the other replicas cut their logs to its length.
-    pub(super) fn require_named(
+    /// If all nodes were down, the controller still has the empty node in the ISR. The node may
+    /// then become a leader, and the other replicas truncate their logs to match it.
+    pub(super) fn require_replaced_node(
         &self,
         plan: &Plan,
         options: &RunOptions,

@@ -1,6 +1,7 @@
-//! The records that a caller hands in, such as those of a backup. Each encoding leaves out some
-//! fields. So records that were read from one encoding are completed, and can then be written in
-//! both.
+//! Validates and completes the bootstrap records that a library caller supplies, as from a backup.
+//!
+//! Kafka's and krabka's encodings each omit some fields. These are derived from the other records,
+//! so that records read in one encoding can be written in both.
 
 use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::{String, ToString as _};
@@ -11,8 +12,8 @@ use crate::ids::Uuid;
 use crate::records::kafka::metadata;
 use crate::records::{MetadataRecord, Partition, keep_last_configs};
 
-/// Keeps the configurations that count, and checks that a controller can write them and the quotas
-/// into its log. The log has Kafka's encoding, even if the run writes only krabka's.
+/// Drops superseded topic configurations, and checks that a controller can write the others and the
+/// quotas to its log. That log has Kafka's encoding, even if the run writes only krabka's.
 ///
 /// # Errors
 /// [`FormatError::ConfigWithoutTopic`], [`FormatError::ZeroCheckpoint`].
@@ -41,16 +42,21 @@ pub(super) fn check_configs_and_quotas(
     Ok(())
 }
 
-/// Adds the fields that one of the encodings leaves out, if other records show them. A partition
-/// gets the name or the id of its topic. A topic gets the number of its partitions, and its
-/// replication factor.
+#[derive(Default)]
+struct TopicSize {
+    partitions: i32,
+    replication_factor: i16,
+}
+
+/// Derives the fields that one of the encodings omits. A partition gets the name or the id of its
+/// topic. A topic gets its partition count and its replication factor.
 ///
 /// # Errors
 /// [`FormatError::PartitionWithoutTopic`].
-pub(super) fn complete(records: &mut [MetadataRecord]) -> Result<(), FormatError> {
+pub(super) fn fill_missing_fields(records: &mut [MetadataRecord]) -> Result<(), FormatError> {
     let mut ids = BTreeMap::new();
     let mut names = BTreeMap::new();
-    let mut sizes: BTreeMap<String, (i32, i16)> = BTreeMap::new();
+    let mut sizes: BTreeMap<String, TopicSize> = BTreeMap::new();
     for record in records.iter_mut() {
         match record {
             MetadataRecord::Topic(topic) => {
@@ -58,10 +64,12 @@ pub(super) fn complete(records: &mut [MetadataRecord]) -> Result<(), FormatError
                 names.insert(topic.topic_id, topic.name.clone());
             }
             MetadataRecord::Partition(partition) => {
-                name_topic(partition, &ids, &names).ok_or_else(|| without_topic(partition))?;
-                let (partitions, replicas) = sizes.entry(partition.topic.clone()).or_default();
-                *partitions = partitions.saturating_add(1);
-                *replicas = i16::try_from(partition.replicas.len()).unwrap_or(i16::MAX);
+                resolve_topic(partition, &ids, &names)
+                    .ok_or_else(|| missing_topic_error(partition))?;
+                let size = sizes.entry(partition.topic.clone()).or_default();
+                size.partitions = size.partitions.saturating_add(1);
+                size.replication_factor =
+                    i16::try_from(partition.replicas.len()).unwrap_or(i16::MAX);
             }
             _ => {}
         }
@@ -71,7 +79,8 @@ pub(super) fn complete(records: &mut [MetadataRecord]) -> Result<(), FormatError
             && topic.partitions == 0
             && let Some(size) = sizes.get(&topic.name)
         {
-            (topic.partitions, topic.replication_factor) = *size;
+            topic.partitions = size.partitions;
+            topic.replication_factor = size.replication_factor;
         }
     }
     Ok(())
@@ -79,7 +88,7 @@ pub(super) fn complete(records: &mut [MetadataRecord]) -> Result<(), FormatError
 
 /// Adds the name or the id of its topic to a partition that has only one of them. Returns `None` if
 /// the missing one is not known. Does not check a partition that has both.
-fn name_topic(
+fn resolve_topic(
     partition: &mut Partition,
     ids: &BTreeMap<String, Uuid>,
     names: &BTreeMap<Uuid, String>,
@@ -93,7 +102,7 @@ fn name_topic(
     Some(())
 }
 
-fn without_topic(partition: &Partition) -> FormatError {
+fn missing_topic_error(partition: &Partition) -> FormatError {
     let topic = if partition.topic.is_empty() {
         partition.topic_id.to_string()
     } else {
@@ -173,10 +182,12 @@ mod tests {
             topic("invoices", 2, 1),
             partition("invoices", 2, 0),
         ];
-        let krabkas = read_records_file(&records_file(&whole).unwrap()).unwrap();
-        let kafkas = zero_checkpoint(Timestamps::all(0), &[], &whole, 30).unwrap();
-        let kafkas = Snapshot::decode(&kafkas).unwrap().into_metadata_records();
-        for read in [krabkas, kafkas.collect()] {
+        let from_krabka = read_records_file(&records_file(&whole).unwrap()).unwrap();
+        let from_kafka = zero_checkpoint(Timestamps::all(0), &[], &whole, 30).unwrap();
+        let from_kafka = Snapshot::decode(&from_kafka)
+            .unwrap()
+            .into_metadata_records();
+        for read in [from_krabka, from_kafka.collect()] {
             assert_ne!(read, whole);
             assert_eq!(seeded(read).as_ref(), Ok(&whole));
         }

@@ -1,17 +1,18 @@
-//! The checks for another process that changes the same log directories. They are needed if
-//! the directories cannot be locked.
+//! Detects changes by a concurrent process. These checks protect log directories on platforms that
+//! cannot lock them.
 
-use super::error::{StepError, file};
-use super::run::Run;
+use super::error::{StepError, file_error};
+use super::executor::{Executor, WrittenFile};
 use crate::filesystem::{Directory, ErrorKind, Fault, Operation, in_blocks, join};
 use crate::layout::Layout;
 use crate::layout::METADATA_PARTITION;
 use crate::log_directories::steps::Place;
 use crate::meta_properties::{FILE_NAME, MetaProperties, ReadError};
 
-const MOST_BYTES_AT_ONCE: usize = 1 << 20;
+/// Larger files are compared block by block, so that they are not in memory twice.
+const MAX_SINGLE_READ_BYTES: usize = 1 << 20;
 
-impl Run<'_> {
+impl Executor<'_> {
     /// Renames a file to its final name. If an entry with that name exists already, the error has
     /// the path of that entry.
     pub(super) fn publish(&mut self, place: Place, from: &str, to: &str) -> Result<(), StepError> {
@@ -20,9 +21,9 @@ impl Run<'_> {
         let published = self.handle(place)?.rename_exclusively(from, to);
         published.map_err(|fault| match fault.kind {
             ErrorKind::AlreadyExists => {
-                file(Fault::new(Operation::Create, fault.kind), join(&path, to))
+                file_error(Fault::new(Operation::Create, fault.kind), join(&path, to))
             }
-            _ => file(fault, join(&path, from)),
+            _ => file_error(fault, join(&path, from)),
         })
     }
 
@@ -30,31 +31,35 @@ impl Run<'_> {
     /// use the log directory as its metadata log directory. No node starts with a metadata log in
     /// a data directory.
     fn refuse_another_metadata_log(&mut self, place: Place) -> Result<(), StepError> {
-        let written = self.written.iter().map(|(written, ..)| *written);
-        let written = written.chain(self.copied.iter().copied());
-        let mut below = written.filter(|written| *written != place);
-        if self.keeps_metadata_log(place)
-            || below.any(|written| self.log_directory(written) == Some(place))
-        {
+        let directories = self.written.iter().map(|file| file.directory);
+        let has_written_log = directories
+            .chain(self.copy_destinations.iter().copied())
+            .any(|directory| directory != place && self.log_directory(directory) == Some(place));
+        if self.keeps_metadata_log(place) || has_written_log {
             return Ok(());
         }
         let path = self.path(place);
         match self.handle(place)?.lookup(METADATA_PARTITION) {
             Ok(None) => Ok(()),
             Ok(Some(_)) => Err(StepError::Formatted { path }),
-            Err(fault) => Err(file(fault, join(&path, METADATA_PARTITION))),
+            Err(fault) => Err(file_error(fault, join(&path, METADATA_PARTITION))),
         }
     }
 
     /// Checks that the files that this run wrote in a log directory still have the same
     /// content.
-    pub(super) fn verify(&mut self, place: Place) -> Result<(), StepError> {
-        for (directory, name, bytes) in self.written.clone() {
+    pub(super) fn verify_written_files(&mut self, place: Place) -> Result<(), StepError> {
+        for WrittenFile {
+            directory,
+            name,
+            bytes,
+        } in self.written.clone()
+        {
             if self.log_directory(directory) != Some(place) {
                 continue;
             }
             let path = join(&self.path(directory), name);
-            match has_bytes(self.handle(directory)?, name, bytes) {
+            match has_content(self.handle(directory)?, name, bytes) {
                 Ok(false)
                 | Err(Fault {
                     kind: ErrorKind::FileTooLarge | ErrorKind::NotARegularFile,
@@ -66,7 +71,7 @@ impl Run<'_> {
                     kind: ErrorKind::PermissionDenied,
                     ..
                 }) => {}
-                Err(fault) => return Err(file(fault, path)),
+                Err(fault) => return Err(file_error(fault, path)),
             }
         }
         Ok(())
@@ -75,16 +80,19 @@ impl Run<'_> {
     /// Checks, before a change in a log directory, that its `meta.properties` is as it was at the
     /// survey. Since then, another run may have published the directory, or a broker may have added
     /// a directory id at its start.
-    pub(super) fn require_same_marker(&mut self, place: Place) -> Result<(), StepError> {
+    pub(super) fn require_unchanged_meta_properties(
+        &mut self,
+        place: Place,
+    ) -> Result<(), StepError> {
         let Some(place) = self.log_directory(place) else {
             return Ok(());
         };
         let path = self.path(place);
-        let surveyed = self.surveyed_marker(place);
+        let surveyed = self.surveyed_meta_properties(place);
         let handle = self.handle(place)?;
         let is_same = match surveyed {
             None => handle.lookup(FILE_NAME).map(|found| found.is_none()),
-            // Kafka reads every file that krabka reads.
+            // Kafka's rules accept every file that krabka's do, so they serve both layouts.
             Some(surveyed) => match MetaProperties::read_for(Layout::Kafka, handle) {
                 Ok(found) => Ok(found == *surveyed),
                 Err(ReadError::Content(_)) => Ok(false),
@@ -95,18 +103,19 @@ impl Run<'_> {
         match is_same {
             Ok(true) => Ok(()),
             Ok(false) => Err(StepError::Formatted { path }),
-            Err(fault) => Err(file(fault, join(&path, FILE_NAME))),
+            Err(fault) => Err(file_error(fault, join(&path, FILE_NAME))),
         }
     }
 }
 
-/// Compares a file with its bytes. One with many seeded records is too large to be held twice.
-fn has_bytes(directory: &dyn Directory, name: &str, bytes: &[u8]) -> Result<bool, Fault> {
-    if bytes.len() <= MOST_BYTES_AT_ONCE {
+/// Returns whether the file `name` contains exactly `bytes`.
+fn has_content(directory: &dyn Directory, name: &str, bytes: &[u8]) -> Result<bool, Fault> {
+    if bytes.len() <= MAX_SINGLE_READ_BYTES {
         return Ok(directory.read(name, bytes.len())? == bytes);
     }
     let mut file = directory.open_file(name)?;
-    let (size, mut rest) = (file.size(), Some(bytes));
+    let size = file.size();
+    let mut rest = Some(bytes);
     in_blocks(file.as_mut(), size, &mut |block| {
         rest = rest.and_then(|rest| rest.strip_prefix(block));
         Ok(())
