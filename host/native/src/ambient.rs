@@ -20,8 +20,8 @@ use krabka_format_os::{fault, read_bounded};
 use rustix::event::{PollFd, PollFlags, Timespec, poll};
 use rustix::fs::{OFlags, StatVfsMountFlags, fcntl_setfl, statvfs};
 
-/// The time that a program has to open a named pipe that `check` reads.
-const WRITER_SECONDS: i64 = 2;
+/// The time that `check` waits for a writer to open a named pipe.
+const PIPE_WRITER_TIMEOUT_SECONDS: i64 = 2;
 
 const OTHERS_MAY_READ: u32 = 0o004;
 const OTHERS_MAY_ENTER: u32 = 0o001;
@@ -48,7 +48,7 @@ pub struct Found {
 /// The errors of [`Filesystem::open`](krabka_format_formatter::filesystem::Filesystem::open).
 pub fn open(path: &str) -> Result<Found, Fault> {
     match open_directory(path) {
-        Ok(directory) => found(directory, path.to_owned(), Vec::new()),
+        Ok(directory) => with_ancestors(directory, path.to_owned(), Vec::new()),
         Err(error) if is_not_found(&error) => open_nearest(path),
         Err(error) => Err(fault(Operation::Open, &error)),
     }
@@ -67,10 +67,10 @@ pub fn open_parent(directory: &Dir) -> io::Result<Dir> {
 ///
 /// # Errors
 /// [`ErrorKind::FileTooLarge`], or the platform's error.
-pub fn read_input_file(path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> {
+pub fn read_input_file(path: &str, max_bytes: usize) -> Result<Vec<u8>, Fault> {
     let file = File::open(path);
     let file = file.map_err(|error| fault(Operation::Read, &error))?;
-    read_bounded(file, most_bytes)
+    read_bounded(file, max_bytes)
 }
 
 /// Opens a file or a pipe that the command line names.
@@ -81,28 +81,28 @@ pub(crate) fn open_stream(path: &str) -> Result<File, Fault> {
     File::open(path).map_err(|error| fault(Operation::Open, &error))
 }
 
-/// Does what [`read_input_file`] does, but waits for the writer of a named pipe only for two seconds. Once there is
-/// one, it may take any time.
+/// Reads a file like [`read_input_file`], but waits at most two seconds for a writer to open a
+/// named pipe. Once there is a writer, the read has no time limit.
 ///
 /// # Errors
-/// The same, and [`ErrorKind::TimedOut`].
-pub fn read_checked_file(path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> {
-    if !fs::metadata(path).is_ok_and(|seen| seen.file_type().is_fifo()) {
-        return read_input_file(path, most_bytes);
+/// The same as [`read_input_file`], and [`ErrorKind::TimedOut`].
+pub fn read_checked_file(path: &str, max_bytes: usize) -> Result<Vec<u8>, Fault> {
+    if !fs::metadata(path).is_ok_and(|metadata| metadata.file_type().is_fifo()) {
+        return read_input_file(path, max_bytes);
     }
     let cannot_read = |error: io::Error| fault(Operation::Read, &error);
     let flags = OFlags::NONBLOCK.bits().cast_signed();
     let pipe = File::options().read(true).custom_flags(flags).open(path);
     let pipe = pipe.map_err(cannot_read)?;
-    let patience = Timespec {
-        tv_sec: WRITER_SECONDS,
+    let timeout = Timespec {
+        tv_sec: PIPE_WRITER_TIMEOUT_SECONDS,
         tv_nsec: 0,
     };
-    let events = poll(&mut [PollFd::new(&pipe, PollFlags::IN)], Some(&patience));
+    let events = poll(&mut [PollFd::new(&pipe, PollFlags::IN)], Some(&timeout));
     let events = events.map_err(|errno| cannot_read(errno.into()))?;
-    // Without a writer, a read ends at once. With one, it now waits.
+    // Switch to blocking reads. They wait for data if there is a writer, and otherwise return EOF.
     fcntl_setfl(&pipe, OFlags::empty()).map_err(|errno| cannot_read(errno.into()))?;
-    let bytes = read_bounded(pipe, most_bytes)?;
+    let bytes = read_bounded(pipe, max_bytes)?;
     if events == 0 && bytes.is_empty() {
         return Err(Fault::new(Operation::Read, ErrorKind::TimedOut));
     }
@@ -118,12 +118,12 @@ pub fn read_checked_file(path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault
 pub fn is_exposed(path: &str) -> io::Result<bool> {
     let path = fs::canonicalize(path)?;
     let metadata = fs::metadata(&path)?;
-    let lets_others = |metadata: &Metadata, bit: u32| metadata.permissions().mode() & bit != 0;
-    if !metadata.is_file() || !lets_others(&metadata, OTHERS_MAY_READ) {
+    let has_mode_bit = |metadata: &Metadata, bit: u32| metadata.permissions().mode() & bit != 0;
+    if !metadata.is_file() || !has_mode_bit(&metadata, OTHERS_MAY_READ) {
         return Ok(false);
     }
     for above in path.ancestors().skip(1) {
-        if !lets_others(&fs::metadata(above)?, OTHERS_MAY_ENTER) {
+        if !has_mode_bit(&fs::metadata(above)?, OTHERS_MAY_ENTER) {
             return Ok(false);
         }
     }
@@ -163,8 +163,8 @@ pub fn process_name(id: u32) -> Option<String> {
 /// [`ErrorKind::NotARegularFile`], or the platform's error.
 pub fn open_input_file(path: &str) -> Result<File, Fault> {
     let cannot_open = |error| fault(Operation::Open, &error);
-    let seen = fs::metadata(path).map_err(cannot_open)?;
-    if !seen.is_file() && !seen.is_dir() {
+    let metadata = fs::metadata(path).map_err(cannot_open)?;
+    if !metadata.is_file() && !metadata.is_dir() {
         return Err(Fault::new(Operation::Open, ErrorKind::NotARegularFile));
     }
     let flags = OFlags::NONBLOCK | OFlags::NOCTTY;
@@ -181,16 +181,18 @@ pub fn open_input_file(path: &str) -> Result<File, Fault> {
 /// # Errors
 /// The directories above cannot be identified.
 pub fn opened(directory: File, path: &str) -> Result<Found, Fault> {
-    found(Dir::from_std_file(directory), path.to_owned(), Vec::new())
+    with_ancestors(Dir::from_std_file(directory), path.to_owned(), Vec::new())
 }
 
 /// Opens the deepest existing directory on `path`.
 fn open_nearest(path: &str) -> Result<Found, Fault> {
     let root = if path.starts_with('/') { "/" } else { "." };
-    let components = path.split('/').filter(|one| !matches!(*one, "" | "."));
+    let components = path.split('/').filter(|name| !matches!(*name, "" | "."));
     let components: Vec<&str> = components.collect();
     let start = open_directory(root).map_err(|error| fault(Operation::Open, &error))?;
-    let reached = nearest(&components, start, |names| enter(&join_all(root, names)))?;
+    let reached = nearest(&components, start, |names| {
+        open_if_exists(&join_all(root, names))
+    })?;
     // Refuses names that could not be created, before anything is created.
     for name in &reached.missing {
         match reached.directory.symlink_metadata(name) {
@@ -199,11 +201,11 @@ fn open_nearest(path: &str) -> Result<Found, Fault> {
         }
     }
     let path = join_all(root, reached.found);
-    found(reached.directory, path, reached.missing)
+    with_ancestors(reached.directory, path, reached.missing)
 }
 
 /// Opens a directory, or returns `None` if it does not exist.
-fn enter(path: &str) -> Result<Option<Dir>, Fault> {
+fn open_if_exists(path: &str) -> Result<Option<Dir>, Fault> {
     match open_directory(path) {
         Ok(directory) => Ok(Some(directory)),
         Err(error) if !is_not_found(&error) => Err(fault(Operation::Open, &error)),
@@ -214,8 +216,8 @@ fn enter(path: &str) -> Result<Option<Dir>, Fault> {
     }
 }
 
-fn found(directory: Dir, path: String, missing: Vec<String>) -> Result<Found, Fault> {
-    let above = above(&directory).map_err(|error| fault(Operation::Open, &error))?;
+fn with_ancestors(directory: Dir, path: String, missing: Vec<String>) -> Result<Found, Fault> {
+    let above = ancestor_identities(&directory).map_err(|error| fault(Operation::Open, &error))?;
     Ok(Found {
         directory,
         path,
@@ -230,7 +232,7 @@ fn found(directory: Dir, path: String, missing: Vec<String>) -> Result<Found, Fa
 /// # Errors
 /// The platform's error, unless it is a lack of permission. If other errors were ignored
 /// too, a log directory inside another could go unnoticed.
-fn above(directory: &Dir) -> io::Result<Vec<Identity>> {
+fn ancestor_identities(directory: &Dir) -> io::Result<Vec<Identity>> {
     let mut identities = Vec::new();
     let mut child = identity(directory)?;
     let mut parent = open_parent(directory);
@@ -239,13 +241,13 @@ fn above(directory: &Dir) -> io::Result<Vec<Identity>> {
             Err(error) if error.kind() == io::ErrorKind::PermissionDenied => break,
             opened => opened?,
         };
-        let this = identity(&current)?;
+        let current_identity = identity(&current)?;
         // The root is its own parent.
-        if this == child {
+        if current_identity == child {
             break;
         }
-        identities.push(this);
-        child = this;
+        identities.push(current_identity);
+        child = current_identity;
         parent = open_parent(&current);
     }
     Ok(identities)
@@ -282,7 +284,7 @@ mod tests {
     use tempfile::TempDir;
 
     use super::*;
-    use crate::testing::pass_as_nobody;
+    use crate::testing::rerun_as_nobody;
 
     /// Creates a temporary directory, and returns it with its path. The path contains no
     /// symbolic link.
@@ -293,7 +295,7 @@ mod tests {
         (directory, path)
     }
 
-    fn kind(path: &str) -> ErrorKind {
+    fn open_error_kind(path: &str) -> ErrorKind {
         let fault = open(path).expect_err(path);
         assert_eq!(fault.operation, Operation::Open, "{path}");
         fault.kind
@@ -310,7 +312,7 @@ mod tests {
 
     #[test]
     fn the_path_of_an_existing_directory_stays_as_given() {
-        let (_kept, root) = scratch();
+        let (_guard, root) = scratch();
         fs::create_dir(format!("{root}/d")).expect("d");
         symlink("d", format!("{root}/link")).expect("link");
         for spelling in ["d", "d/", "d//.", "d/../d", "link", "link/"] {
@@ -327,7 +329,7 @@ mod tests {
 
     #[test]
     fn opens_the_nearest_ancestor_of_a_missing_directory() {
-        let (_kept, root) = scratch();
+        let (_guard, root) = scratch();
         fs::create_dir(format!("{root}/d")).expect("d");
         symlink("d", format!("{root}/link")).expect("link");
         for (spelling, ancestor, missing) in [
@@ -346,8 +348,8 @@ mod tests {
     }
 
     #[test]
-    fn a_parent_removes_a_missing_component_and_follows_a_link() {
-        let (_kept, root) = scratch();
+    fn dot_dot_cancels_a_missing_component_and_resolves_symlinks() {
+        let (_guard, root) = scratch();
         fs::create_dir_all(format!("{root}/a/b")).expect("a/b");
         symlink("a/b", format!("{root}/link")).expect("link");
         for (spelling, directory, missing) in [
@@ -369,7 +371,7 @@ mod tests {
 
     #[test]
     fn an_opened_directory_is_not_opened_again() {
-        let (_kept, root) = scratch();
+        let (_guard, root) = scratch();
         let path = format!("{root}/d");
         fs::create_dir(&path).expect("d");
         let file = open_input_file(&path).expect("it opens");
@@ -394,7 +396,7 @@ mod tests {
 
     #[test]
     fn refuses_a_path_that_is_not_a_directory() {
-        let (_kept, root) = scratch();
+        let (_guard, root) = scratch();
         fs::write(format!("{root}/file"), "").expect("file");
         symlink("nowhere", format!("{root}/dangling")).expect("dangling");
         symlink("file", format!("{root}/to-file")).expect("to-file");
@@ -411,29 +413,36 @@ mod tests {
             (&long, ErrorKind::NameTooLong),
             (&format!("x/{long}"), ErrorKind::NameTooLong),
         ] {
-            assert_eq!(kind(&format!("{root}/{spelling}")), expected, "{spelling}");
+            assert_eq!(
+                open_error_kind(&format!("{root}/{spelling}")),
+                expected,
+                "{spelling}"
+            );
         }
     }
 
     #[test]
     fn a_directory_that_may_not_be_entered_is_refused() {
         use std::os::unix::fs::{MetadataExt, PermissionsExt};
-        let (_kept, root) = scratch();
+        let (_guard, root) = scratch();
         if fs::metadata(&root).expect(&root).uid() == 0 {
-            return pass_as_nobody(
+            return rerun_as_nobody(
                 "ambient::tests::a_directory_that_may_not_be_entered_is_refused",
             );
         }
         let locked = format!("{root}/locked");
         fs::create_dir(&locked).expect("locked");
         fs::set_permissions(&locked, PermissionsExt::from_mode(0o600)).expect("chmod");
-        assert_eq!(kind(&locked), ErrorKind::PermissionDenied);
-        assert_eq!(kind(&format!("{locked}/x")), ErrorKind::PermissionDenied);
+        assert_eq!(open_error_kind(&locked), ErrorKind::PermissionDenied);
+        assert_eq!(
+            open_error_kind(&format!("{locked}/x")),
+            ErrorKind::PermissionDenied
+        );
     }
 
     #[test]
     fn lists_the_directories_above_from_the_nearest_to_the_root() {
-        let (_kept, root) = scratch();
+        let (_guard, root) = scratch();
         fs::create_dir_all(format!("{root}/a/b")).expect("a/b");
         symlink("a/b", format!("{root}/link")).expect("link");
         let mut expected = vec![

@@ -1,4 +1,4 @@
-//! The file system of a native run: the operating system's own.
+//! Implements [`Filesystem`] and [`InputFiles`] on the operating system's file system.
 
 use cap_std::fs::MetadataExt as _;
 use krabka_format_formatter::filesystem::{
@@ -30,12 +30,12 @@ impl Filesystem for NativeFilesystem {
 }
 
 impl InputFiles for NativeFilesystem {
-    fn read_input_file(&self, path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> {
-        ambient::read_input_file(path, most_bytes)
+    fn read_input_file(&self, path: &str, max_bytes: usize) -> Result<Vec<u8>, Fault> {
+        ambient::read_input_file(path, max_bytes)
     }
 
-    fn read_checked_file(&self, path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> {
-        ambient::read_checked_file(path, most_bytes)
+    fn read_checked_file(&self, path: &str, max_bytes: usize) -> Result<Vec<u8>, Fault> {
+        ambient::read_checked_file(path, max_bytes)
     }
 
     fn is_input_file_exposed(&self, path: &str) -> bool {

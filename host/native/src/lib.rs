@@ -2,9 +2,9 @@
 //! directories.
 //!
 //! A broker needs only [`NativeFilesystem`], [`ThisProcess`] and [`SystemEntropy`], together with
-//! `krabka-format-formatter`: see `examples/broker.rs`. The other modules are for the program `krabka-format`
-//! and its sandbox. The sandbox opens and locks log directories with the same functions. These
-//! modules are not covered by semantic versioning.
+//! `krabka-format-formatter`: see `examples/broker.rs`. The other modules are for the program
+//! `krabka-format` and its sandbox. The sandbox opens and locks log directories with the same
+//! functions. These modules are not covered by semantic versioning.
 #![warn(
     clippy::arithmetic_side_effects,
     clippy::as_conversions,

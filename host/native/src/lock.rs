@@ -17,14 +17,14 @@ use crate::ambient;
 #[derive(Debug)]
 pub struct DirectoryLock {
     /// The locked directory.
-    open: File,
+    file: File,
 }
 
 impl Drop for DirectoryLock {
     /// Unlocks the directory. Closing it is not enough: a program that this process has just
     /// started may have it open too.
     fn drop(&mut self) {
-        retry_on_intr(|| flock(&self.open, FlockOperation::Unlock)).ok();
+        retry_on_intr(|| flock(&self.file, FlockOperation::Unlock)).ok();
     }
 }
 
@@ -37,9 +37,9 @@ impl DirectoryLock {
     /// cannot be opened.
     pub fn take(directory: &Dir) -> io::Result<Option<Self>> {
         // The handle itself may have been opened with O_PATH: such a handle cannot be locked.
-        let open = directory.open(".")?;
-        match retry_on_intr(|| flock(&open, FlockOperation::NonBlockingLockExclusive)) {
-            Ok(()) => Ok(Some(Self { open })),
+        let file = directory.open(".")?;
+        match retry_on_intr(|| flock(&file, FlockOperation::NonBlockingLockExclusive)) {
+            Ok(()) => Ok(Some(Self { file })),
             Err(Errno::WOULDBLOCK) => Err(Errno::BUSY.into()),
             // NFS turns a `flock` into a record lock, which a directory cannot have.
             Err(_) => Ok(None),
@@ -61,8 +61,10 @@ fn identity_of(metadata: &Metadata) -> Identity {
     }
 }
 
-/// The lock that a node takes on its `.lock`. It belongs to the process, which loses it by closing
-/// any descriptor of the file. So nothing may open a file for which [`is_locked_here`] is true.
+/// The POSIX record lock that a node takes on its `.lock`.
+///
+/// A process loses such a lock when it closes any descriptor of the file. So no code may open a
+/// file for which [`is_locked_by_this_process`] is true.
 #[derive(Debug)]
 pub(crate) struct RecordLock {
     pub(crate) file: File,
@@ -77,13 +79,14 @@ impl Drop for RecordLock {
 
 impl RecordLock {
     /// Prepares the lock of a file that is open for writing.
-    pub(crate) fn on(file: File) -> io::Result<Self> {
+    pub(crate) fn new(file: File) -> io::Result<Self> {
         let identity = identity_of(&file.metadata()?);
         Ok(Self { file, identity })
     }
 
-    /// Locks the file without waiting. Fails with EBUSY if another process has the lock, or if the
-    /// file no longer has its name: a node removes it when it stops, and the next creates a new one.
+    /// Locks the file without waiting. Fails with EBUSY if another process holds the lock, or if
+    /// `name` no longer refers to this file: a node removes `.lock` at shutdown, and recreates it
+    /// at startup.
     pub(crate) fn take(&self, directory: &Dir, name: &str) -> io::Result<()> {
         match retry_on_intr(|| fcntl_lock(&self.file, FlockOperation::NonBlockingLockExclusive)) {
             Err(Errno::AGAIN | Errno::ACCESS) => return Err(Errno::BUSY.into()),
@@ -103,10 +106,11 @@ impl RecordLock {
 }
 
 /// Returns whether this process has a [`RecordLock`] on an entry.
-pub(crate) fn is_locked_here(directory: &Dir, name: &str) -> bool {
+pub(crate) fn is_locked_by_this_process(directory: &Dir, name: &str) -> bool {
     let locked = locked_files();
     !locked.is_empty()
-        && (directory.symlink_metadata(name)).is_ok_and(|it| locked.contains(&identity_of(&it)))
+        && (directory.symlink_metadata(name))
+            .is_ok_and(|metadata| locked.contains(&identity_of(&metadata)))
 }
 
 /// Finds the process that holds the `flock` of a directory. Only Linux lists the holders of locks.
@@ -114,8 +118,10 @@ pub(crate) fn is_locked_here(directory: &Dir, name: &str) -> bool {
 /// because the list and `stat` have different device numbers.
 pub fn directory_lock_holder(directory: Identity) -> Option<Holder> {
     let locks = ambient::held_locks()?;
-    let id = locks.lines().find_map(|line| holder_of(line, directory))?;
-    Some(holder(id))
+    let id = locks
+        .lines()
+        .find_map(|line| parse_flock_pid(line, directory))?;
+    Some(describe_process(id))
 }
 
 /// Returns the id of the process in a line of `/proc/locks`, if the line shows a held
@@ -123,7 +129,7 @@ pub fn directory_lock_holder(directory: Identity) -> Option<Holder> {
 /// `1: FLOCK  ADVISORY  WRITE 4711 fe:00:131073 0 EOF`.
 ///
 /// If a process waits for the lock, its line has an arrow before the word `FLOCK`.
-fn holder_of(line: &str, directory: Identity) -> Option<i32> {
+fn parse_flock_pid(line: &str, directory: Identity) -> Option<i32> {
     let mut words = line.split_whitespace().skip(1);
     if words.next() != Some("FLOCK") {
         return None;
@@ -150,14 +156,16 @@ fn holder_of(line: &str, directory: Identity) -> Option<i32> {
 /// Do not call this for a file that this process has locked: a process that
 /// closes a file loses its own record locks on it.
 pub fn record_lock_holder(file: &File) -> Option<Holder> {
-    let whole = Flock::from(FlockType::WriteLock);
-    let held = fcntl_getlk(file, &whole).ok()??;
-    Some(holder(held.pid.map_or(0, |id| id.as_raw_nonzero().get())))
+    let whole_file = Flock::from(FlockType::WriteLock);
+    let held = fcntl_getlk(file, &whole_file).ok()??;
+    Some(describe_process(
+        held.pid.map_or(0, |id| id.as_raw_nonzero().get()),
+    ))
 }
 
 /// Describes the process with this id. The id is 0 or less if the process is in
 /// another container or on another machine.
-fn holder(id: i32) -> Holder {
+fn describe_process(id: i32) -> Holder {
     match u32::try_from(id) {
         Ok(id) if id > 0 => Holder::Process {
             id,
@@ -174,7 +182,7 @@ mod tests {
     /// The lines have the form of Linux's `/proc/locks`.
     #[test]
     #[cfg(target_os = "linux")]
-    fn a_line_names_the_holder_of_one_directory() {
+    fn parses_the_holder_from_proc_locks() {
         let directory = Identity {
             device: makedev(0xfe, 0),
             inode: 10_289_976,
@@ -199,20 +207,20 @@ mod tests {
             ("1: FLOCK  ADVISORY  WRITE 18509 <none>:0 0 EOF", None),
             ("", None),
         ] {
-            assert_eq!(holder_of(line, directory), id, "{line}");
+            assert_eq!(parse_flock_pid(line, directory), id, "{line}");
         }
     }
 
     /// A program that this process has just started can have a copy of the open file. Here,
     /// `try_clone` creates such a copy.
     #[test]
-    fn a_dropped_lock_has_ended_although_a_copy_of_its_file_is_open() {
+    fn drop_unlocks_even_if_a_duplicate_descriptor_is_open() {
         let folder = tempfile::tempdir().expect("a temporary directory");
         let path = folder.path().to_str().expect("UTF-8");
         let directory = ambient::open(path).expect("it exists").directory;
         let take = || DirectoryLock::take(&directory).map(Option::unwrap);
         let lock = take().expect("it is free");
-        let _copy = lock.open.try_clone().expect("a copy");
+        let _copy = lock.file.try_clone().expect("a copy");
         drop(lock);
         take().expect("it is free again");
     }
@@ -220,7 +228,7 @@ mod tests {
     #[test]
     fn a_process_on_another_machine_is_unknown() {
         for id in [0, -1] {
-            assert_eq!(holder(id), Holder::Unknown);
+            assert_eq!(describe_process(id), Holder::Unknown);
         }
     }
 }

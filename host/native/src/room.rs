@@ -1,4 +1,4 @@
-//! Checks whether a directory could be changed, without changing it.
+//! Checks the permissions and the free space of a directory, without changing it.
 
 use std::sync::LazyLock;
 
@@ -18,31 +18,33 @@ use rustix::process::geteuid;
 /// # Errors
 /// The fault that the creation of an entry would cause.
 pub fn room(directory: &Dir) -> Result<Room, Fault> {
-    let fails = |operation| move |errno: Errno| fault(operation, &errno.into());
-    let found = fstatvfs(directory).ok();
-    let is_read_only = |found: &StatVfs| found.f_flag.contains(StatVfsMountFlags::RDONLY);
-    if found.as_ref().is_some_and(is_read_only) {
-        return Err(fails(Operation::Create)(Errno::ROFS));
+    let cannot_create = |errno: Errno| fault(Operation::Create, &errno.into());
+    let stats = fstatvfs(directory).ok();
+    let is_read_only = |stats: &StatVfs| stats.f_flag.contains(StatVfsMountFlags::RDONLY);
+    if stats.as_ref().is_some_and(is_read_only) {
+        return Err(cannot_create(Errno::ROFS));
     }
     let is_removed = directory
         .dir_metadata()
-        .is_ok_and(|found| found.nlink() == 0);
+        .is_ok_and(|metadata| metadata.nlink() == 0);
     if is_removed {
-        return Err(fails(Operation::Create)(Errno::NOENT));
+        return Err(cannot_create(Errno::NOENT));
     }
-    refuse_kernel_tree(directory).map_err(fails(Operation::Create))?;
-    access(directory, ".", Access::WRITE_OK | Access::EXEC_OK).map_err(fails(Operation::Create))?;
-    Ok(found.map_or(Room::UNLIMITED, |found| left(&found, geteuid().is_root())))
+    refuse_procfs_and_sysfs(directory).map_err(cannot_create)?;
+    check_access(directory, ".", Access::WRITE_OK | Access::EXEC_OK).map_err(cannot_create)?;
+    Ok(stats.map_or(Room::UNLIMITED, |stats| {
+        free_space(&stats, geteuid().is_root())
+    }))
 }
 
 /// Returns what this user may do with an entry, or with the directory itself.
 pub fn access_to(directory: &Dir, name: Option<&str>) -> Option<filesystem::Access> {
-    // A node has very many files, and the program never changes its user.
+    // Cached: this runs for every file of a node, and the program never changes its user.
     static USER: LazyLock<u32> = LazyLock::new(|| geteuid().as_raw());
     let enter = name.map_or(Access::EXEC_OK, |_| Access::empty());
     let name = name.unwrap_or(".");
-    let mut found = filesystem::Access::new(true, true);
-    found.user = Some(*USER);
+    let mut granted = filesystem::Access::new(true, true);
+    granted.user = Some(*USER);
     if *USER == 0 {
         let status = statat(directory, name, AtFlags::empty()).ok()?;
         let owner = filesystem::Owner::new(status.st_uid, status.st_gid);
@@ -57,23 +59,23 @@ pub fn access_to(directory: &Dir, name: Option<&str>) -> Option<filesystem::Acce
             is_directory,
         ));
     }
-    match access(directory, name, Access::READ_OK | Access::WRITE_OK | enter) {
-        Ok(()) => return Some(found),
-        // The node may have the disk mounted for writing.
+    match check_access(directory, name, Access::READ_OK | Access::WRITE_OK | enter) {
+        Ok(()) => return Some(granted),
+        // A read-only mount says nothing about the node, which may mount the disk read-write.
         Err(Errno::ROFS) => {}
-        Err(Errno::ACCESS | Errno::PERM) => found.may_write = false,
+        Err(Errno::ACCESS | Errno::PERM) => granted.may_write = false,
         Err(_) => return None,
     }
-    found.may_read = access(directory, name, Access::READ_OK | enter).is_ok();
-    Some(found)
+    granted.may_read = check_access(directory, name, Access::READ_OK | enter).is_ok();
+    Some(granted)
 }
 
 /// Refuses the directories of procfs and sysfs, with the errors that the kernel returns for
 /// new entries there. The permissions of these directories may allow new entries all the same.
 #[cfg(target_os = "linux")]
-fn refuse_kernel_tree(directory: &Dir) -> Result<(), Errno> {
+fn refuse_procfs_and_sysfs(directory: &Dir) -> Result<(), Errno> {
     const SYSFS_MAGIC: FsWord = 0x6265_6572;
-    match fstatfs(directory).map(|found| found.f_type) {
+    match fstatfs(directory).map(|stats| stats.f_type) {
         Ok(PROC_SUPER_MAGIC) => Err(Errno::NOENT),
         Ok(SYSFS_MAGIC) => Err(Errno::PERM),
         _ => Ok(()),
@@ -81,44 +83,44 @@ fn refuse_kernel_tree(directory: &Dir) -> Result<(), Errno> {
 }
 
 #[cfg(not(target_os = "linux"))]
-fn refuse_kernel_tree(_: &Dir) -> Result<(), Errno> {
+fn refuse_procfs_and_sysfs(_: &Dir) -> Result<(), Errno> {
     Ok(())
 }
 
 /// Checks the access of the process's effective user. If the system refuses this check with EPERM,
 /// checks the access of the real user instead.
-fn access(directory: &Dir, name: &str, access: Access) -> Result<(), Errno> {
+fn check_access(directory: &Dir, name: &str, access: Access) -> Result<(), Errno> {
     match accessat(directory, name, access, AtFlags::EACCESS) {
-        // Some containers answer EPERM to each system call that they do not know. The
-        // system call with flags is newer than the system call without flags.
+        // Some container runtimes return EPERM for system calls that they do not know, such as
+        // `faccessat2`. Without flags, the older `faccessat` is used.
         Err(Errno::PERM) => accessat(directory, name, access, AtFlags::empty()),
-        answered => answered,
+        result => result,
     }
 }
 
 /// Returns the free space that a file system reports. If the file system does not count its
 /// blocks or its entries, their number is unlimited.
-fn left(found: &StatVfs, is_root: bool) -> Room {
+fn free_space(stats: &StatVfs, is_root: bool) -> Room {
     // Some blocks are reserved for root.
     let blocks = if is_root {
-        found.f_bfree
+        stats.f_bfree
     } else {
-        found.f_bavail
+        stats.f_bavail
     };
     let entries = if is_root {
-        found.f_ffree
+        stats.f_ffree
     } else {
-        found.f_favail
+        stats.f_favail
     };
-    let bytes = blocks.saturating_mul(found.f_frsize);
+    let bytes = blocks.saturating_mul(stats.f_frsize);
     Room {
         // `Room` counts blocks of 4 KiB. A smaller block counts as one too, since it can hold a
         // small file.
-        blocks: match found.f_blocks {
+        blocks: match stats.f_blocks {
             0 => u64::MAX,
             _ => blocks.max(Room::blocks_of(bytes)),
         },
-        entries: match found.f_files {
+        entries: match stats.f_files {
             0 => u64::MAX,
             _ => entries,
         },
@@ -130,14 +132,14 @@ mod tests {
     use super::*;
 
     /// Returns the status of a file system with blocks of `block` bytes. Root can use `free`
-    /// blocks, and other users can use `for_all` blocks.
-    fn file_system(block: u64, free: u64, for_all: u64) -> StatVfs {
+    /// blocks, and other users can use `available` blocks.
+    fn file_system(block: u64, free: u64, available: u64) -> StatVfs {
         StatVfs {
             f_bsize: block,
             f_frsize: block,
             f_blocks: 100,
             f_bfree: free,
-            f_bavail: for_all,
+            f_bavail: available,
             f_files: 10,
             f_ffree: 3,
             f_favail: 2,
@@ -149,25 +151,25 @@ mod tests {
 
     #[test]
     fn free_space_is_never_underestimated() {
-        for (block, free, for_all, is_root, blocks, entries) in [
+        for (block, free, available, is_root, blocks, entries) in [
             (4096, 7, 5, true, 7, 3),
             (4096, 7, 5, false, 5, 2),
             (1024, 3, 3, false, 3, 2),
             (65536, 1, 1, false, 16, 2),
             (4096, 0, 0, false, 0, 2),
         ] {
-            let found = left(&file_system(block, free, for_all), is_root);
-            assert_eq!(found, Room { blocks, entries }, "{block} {free}");
+            let space = free_space(&file_system(block, free, available), is_root);
+            assert_eq!(space, Room { blocks, entries }, "{block} {free}");
         }
     }
 
     #[test]
     fn uncounted_space_is_unlimited() {
-        let found = StatVfs {
+        let stats = StatVfs {
             f_blocks: 0,
             f_files: 0,
             ..file_system(4096, 0, 0)
         };
-        assert_eq!(left(&found, false), Room::UNLIMITED);
+        assert_eq!(free_space(&stats, false), Room::UNLIMITED);
     }
 }

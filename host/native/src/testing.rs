@@ -1,13 +1,14 @@
 //! Support for the unit tests.
 
-/// Runs a test of this program again, as a user whom permissions bind.
-pub(crate) fn pass_as_nobody(test: &str) {
+/// Reruns one test as the user `nobody`, and asserts that it passes. Root bypasses permission
+/// checks.
+pub(crate) fn rerun_as_nobody(test: &str) {
     use std::os::unix::process::CommandExt as _;
     const NOBODY: u32 = 65534;
-    // That user may have no way to the program's path.
-    let mut again = std::process::Command::new("/proc/self/exe");
-    again.args(["--exact", test]).env_remove("TMPDIR");
-    let ended = again.uid(NOBODY).gid(NOBODY).output().expect("it starts");
-    let printed = String::from_utf8_lossy(&ended.stdout);
-    assert!(printed.contains("test result: ok. 1 passed"), "{printed}");
+    // `nobody` may not be allowed to enter the directories above the test binary.
+    let mut command = std::process::Command::new("/proc/self/exe");
+    command.args(["--exact", test]).env_remove("TMPDIR");
+    let output = command.uid(NOBODY).gid(NOBODY).output().expect("it starts");
+    let stdout = String::from_utf8_lossy(&output.stdout);
+    assert!(stdout.contains("test result: ok. 1 passed"), "{stdout}");
 }

@@ -1,5 +1,5 @@
-//! One table from error numbers to the core's kinds, for every platform. The numbers differ
-//! between platforms, but the names of the numbers do not.
+//! Maps `errno` values to the formatter's [`ErrorKind`]. The table uses symbolic names, so it
+//! serves every platform.
 
 use std::io;
 

@@ -4,23 +4,24 @@ use std::ffi::OsString;
 
 use krabka_format_formatter::filesystem::{Fault, ReadFile};
 
-/// The access to files that the command line names. They are separate from the log
-/// directories, because a form may grant different access to them.
+/// Access to the files that the command line names. It is separate from the access to log
+/// directories, because a sandbox may grant different rights for each.
 pub trait InputFiles {
     /// Reads a whole file, following symbolic links, or standard input for `-`.
     ///
     /// # Errors
     /// [`ErrorKind::FileTooLarge`](krabka_format_formatter::filesystem::ErrorKind::FileTooLarge)
-    /// if it has more than `most_bytes`, and the errors of the platform.
-    fn read_input_file(&self, path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault>;
+    /// if it has more than `max_bytes`, and the errors of the platform.
+    fn read_input_file(&self, path: &str, max_bytes: usize) -> Result<Vec<u8>, Fault>;
 
-    /// Does the same for `check`, which has to end in a pipeline that nobody watches.
+    /// Reads a whole file for `check`, which runs unattended and must not hang on a named pipe.
     ///
     /// # Errors
-    /// The same, and `TimedOut` for a named pipe that no program writes to, if the platform shows it.
+    /// The same as [`read_input_file`](Self::read_input_file), and `TimedOut` for a named pipe
+    /// without a writer, if the platform can detect that.
     #[doc(hidden)]
-    fn read_checked_file(&self, path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> {
-        self.read_input_file(path, most_bytes)
+    fn read_checked_file(&self, path: &str, max_bytes: usize) -> Result<Vec<u8>, Fault> {
+        self.read_input_file(path, max_bytes)
     }
 
     /// Returns whether every user of the machine can read a file. Returns false if the
@@ -36,10 +37,10 @@ pub trait InputFiles {
     /// and the errors of the platform.
     fn open_input_file(&self, path: &str) -> Result<Box<dyn ReadFile>, Fault>;
 
-    /// Does the same, but also for standard input as `-`, and for a pipe if the platform can.
+    /// Opens a regular file, standard input for `-`, or a pipe if the platform supports pipes.
     ///
     /// # Errors
-    /// The same.
+    /// The same as [`open_input_file`](Self::open_input_file).
     #[doc(hidden)]
     fn open_stream(&self, path: &str) -> Result<Box<dyn ReadFile>, Fault> {
         self.open_input_file(path)

@@ -1,8 +1,8 @@
 //! Adapters from the standard library to the formatter's traits: errors, open files, the clock and
 //! entropy. They work natively and under WASI, and open no path.
 //!
-//! The command line and the native file system both depend on this crate, so that neither depends on
-//! the other. Programs use the re-exports of those two crates.
+//! The command line and the native file system both depend on this crate, so that neither depends
+//! on the other. Programs use the re-exports of those two crates.
 
 mod errno;
 mod input_files;

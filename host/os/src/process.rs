@@ -1,5 +1,5 @@
-//! The process of the native binary or the guest: environment variables, the
-//! clock, entropy and standard input.
+//! Access to the environment variables, the clock, entropy and standard input of this process,
+//! natively or under WASI.
 
 use std::ffi::OsString;
 use std::io::{self, Read};
@@ -14,10 +14,10 @@ use crate::errno::fault;
 use crate::input_files::InputFiles;
 use crate::read_file::OpenStream;
 
-/// The size of the first buffer for a file. Each further one is twice as large.
+/// The size of the first read buffer. The buffer doubles whenever it is full.
 const FIRST_READ_BYTES: usize = 8 << 10;
 
-/// A form that uses the given file system, and the clock, the entropy and the standard input of
+/// A [`Platform`] with the given file system, and the clock, the entropy and the standard input of
 /// this process.
 #[derive(Debug, Clone, Copy, Default)]
 pub struct ThisProcess<F> {
@@ -25,7 +25,7 @@ pub struct ThisProcess<F> {
 }
 
 impl<F> ThisProcess<F> {
-    /// Creates the form with this file system.
+    /// Creates the platform with this file system.
     pub const fn new(filesystem: F) -> Self {
         Self { filesystem }
     }
@@ -57,17 +57,17 @@ impl<F> Entropy for ThisProcess<F> {
 }
 
 impl<F: InputFiles> InputFiles for ThisProcess<F> {
-    fn read_input_file(&self, path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> {
+    fn read_input_file(&self, path: &str, max_bytes: usize) -> Result<Vec<u8>, Fault> {
         match path {
-            "-" => read_bounded(StandardInput, most_bytes),
-            path => self.filesystem.read_input_file(path, most_bytes),
+            "-" => read_bounded(StandardInput, max_bytes),
+            path => self.filesystem.read_input_file(path, max_bytes),
         }
     }
 
-    fn read_checked_file(&self, path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> {
+    fn read_checked_file(&self, path: &str, max_bytes: usize) -> Result<Vec<u8>, Fault> {
         match path {
-            "-" => read_bounded(StandardInput, most_bytes),
-            path => self.filesystem.read_checked_file(path, most_bytes),
+            "-" => read_bounded(StandardInput, max_bytes),
+            path => self.filesystem.read_checked_file(path, max_bytes),
         }
     }
 
@@ -111,8 +111,7 @@ impl Entropy for SystemEntropy {
     }
 }
 
-/// Standard input without a buffer. The input may be a secret, and std never overwrites its
-/// buffer.
+/// Unbuffered standard input. The input may be a secret, and std never zeroes its buffer.
 struct StandardInput;
 
 impl Read for StandardInput {
@@ -121,29 +120,29 @@ impl Read for StandardInput {
     }
 }
 
-/// Reads to the end, unless there are more than `most_bytes`.
+/// Reads to the end, unless there are more than `max_bytes`.
 ///
 /// # Errors
-/// [`ErrorKind::FileTooLarge`] if there are more than `most_bytes`, and the errors of the
+/// [`ErrorKind::FileTooLarge`] if there are more than `max_bytes`, and the errors of the
 /// platform.
-pub fn read_bounded(mut stream: impl Read, most_bytes: usize) -> Result<Vec<u8>, Fault> {
+pub fn read_bounded(mut stream: impl Read, max_bytes: usize) -> Result<Vec<u8>, Fault> {
     let mut bytes = Zeroizing::new(Vec::new());
     loop {
-        let left = most_bytes.checked_sub(bytes.len());
-        let left = left.ok_or(Fault::new(Operation::Read, ErrorKind::FileTooLarge))?;
+        let remaining = max_bytes.checked_sub(bytes.len());
+        let remaining = remaining.ok_or(Fault::new(Operation::Read, ErrorKind::FileTooLarge))?;
         // Reading one byte more shows whether the file is too large.
-        let room = bytes
+        let chunk_size = bytes
             .len()
             .max(FIRST_READ_BYTES)
-            .min(left.saturating_add(1));
-        // The input may be a secret, and a buffer that grows by itself leaves copies behind.
-        let mut larger = Vec::with_capacity(bytes.len() + room);
+            .min(remaining.saturating_add(1));
+        // Grow the buffer manually: reallocation would leave copies of a secret in memory.
+        let mut larger = Vec::with_capacity(bytes.len() + chunk_size);
         larger.extend_from_slice(&bytes);
         bytes = Zeroizing::new(larger);
-        let mut part = stream.by_ref().take(room as u64);
-        let read = part.read_to_end(&mut bytes);
-        if read.map_err(|error| fault(Operation::Read, &error))? < room {
-            // `check` keeps thousands of small files, each of which would hold a whole buffer.
+        let mut chunk = stream.by_ref().take(chunk_size as u64);
+        let read = chunk.read_to_end(&mut bytes);
+        if read.map_err(|error| fault(Operation::Read, &error))? < chunk_size {
+            // Drop the spare capacity, since `check` keeps thousands of small files in memory.
             if bytes.len() < FIRST_READ_BYTES {
                 return Ok(bytes.to_vec());
             }

@@ -1,4 +1,4 @@
-//! An open file, as the core reads it.
+//! Implements the formatter's [`ReadFile`] for regular files and for streams.
 
 use std::fs::File;
 use std::io::{self, Read};
@@ -49,24 +49,23 @@ impl ReadFile for OpenFile {
             device: status.st_dev.try_into().ok()?,
             inode: status.st_ino.into(),
         };
-        // Some WASI runtimes number no file.
+        // Some WASI runtimes report inode 0 for every file.
         (status.st_nlink > 1 && identity.inode != 0).then_some(identity)
     }
 
     fn read(&mut self, buffer: &mut [u8]) -> Result<usize, Fault> {
-        read(&mut self.file, buffer)
+        read_retrying(&mut self.file, buffer)
     }
 
     fn skip(&mut self, bytes: u64) -> Result<(), Fault> {
-        let bytes = io::SeekFrom::Current(i64::try_from(bytes).unwrap_or(i64::MAX));
-        let sought = io::Seek::seek(&mut self.file, bytes);
-        sought
+        let offset = io::SeekFrom::Current(i64::try_from(bytes).unwrap_or(i64::MAX));
+        io::Seek::seek(&mut self.file, offset)
             .map(drop)
             .map_err(|error| fault(Operation::Read, &error))
     }
 }
 
-/// Bytes whose number is not known before they end, such as those of a pipe.
+/// A stream of unknown length, such as a pipe.
 #[doc(hidden)]
 #[derive(derive_more::Debug)]
 #[debug("OpenStream {{ .. }}")]
@@ -85,11 +84,12 @@ impl<R: Read> ReadFile for OpenStream<R> {
     }
 
     fn read(&mut self, buffer: &mut [u8]) -> Result<usize, Fault> {
-        read(&mut self.0, buffer)
+        read_retrying(&mut self.0, buffer)
     }
 }
 
-fn read(stream: &mut impl Read, buffer: &mut [u8]) -> Result<usize, Fault> {
+/// Reads once, and retries if a signal interrupts the call.
+fn read_retrying(stream: &mut impl Read, buffer: &mut [u8]) -> Result<usize, Fault> {
     loop {
         match stream.read(buffer) {
             Err(error) if error.kind() == io::ErrorKind::Interrupted => {}

@@ -20,7 +20,7 @@ use rustix::io::Errno;
 
 use crate::ambient;
 use crate::lock::{
-    DirectoryLock, RecordLock, directory_lock_holder, is_locked_here, record_lock_holder,
+    DirectoryLock, RecordLock, directory_lock_holder, is_locked_by_this_process, record_lock_holder,
 };
 use crate::room::{access_to, room};
 
@@ -58,7 +58,7 @@ impl NativeDirectory {
 
 impl Directory for NativeDirectory {
     fn identity(&self) -> Result<Identity, Fault> {
-        ambient::identity(&self.directory).map_err(failed(Operation::Inspect))
+        ambient::identity(&self.directory).map_err(to_fault(Operation::Inspect))
     }
 
     fn lookup(&self, name: &str) -> Result<Option<EntryKind>, Fault> {
@@ -69,13 +69,16 @@ impl Directory for NativeDirectory {
         }
     }
 
-    fn list(&self, most: usize) -> Result<Vec<Entry>, Fault> {
-        let entries = self.directory.entries().map_err(failed(Operation::List))?;
+    fn list(&self, max_entries: usize) -> Result<Vec<Entry>, Fault> {
+        let entries = self
+            .directory
+            .entries()
+            .map_err(to_fault(Operation::List))?;
         entries
             .filter_map(|entry| entry.and_then(|entry| describe(&entry)).transpose())
-            .take(most)
+            .take(max_entries)
             .collect::<io::Result<_>>()
-            .map_err(failed(Operation::List))
+            .map_err(to_fault(Operation::List))
     }
 
     fn open_directory(&self, name: &str) -> Result<Box<dyn Directory>, Fault> {
@@ -92,10 +95,10 @@ impl Directory for NativeDirectory {
         Ok(Box::new(Self::new(directory)))
     }
 
-    fn read(&self, name: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> {
+    fn read(&self, name: &str, max_bytes: usize) -> Result<Vec<u8>, Fault> {
         read_bounded(
             open_regular(&self.directory, name, Operation::Read)?,
-            most_bytes,
+            max_bytes,
         )
     }
 
@@ -105,14 +108,14 @@ impl Directory for NativeDirectory {
     }
 
     fn create_directory(&self, name: &str) -> Result<(), Fault> {
-        create_directory(&self.directory, name).map_err(failed(Operation::Create))
+        create_directory(&self.directory, name).map_err(to_fault(Operation::Create))
     }
 
     fn create_file(&self, name: &str, bytes: &[u8], readers: Readers) -> Result<(), Fault> {
         let created = create_file(&self.directory, name, readers);
-        let mut file = created.map_err(failed(Operation::Create))?;
-        file.write_all(bytes).map_err(failed(Operation::Write))?;
-        sync_to_disk(&file).map_err(failed(Operation::Sync))
+        let mut file = created.map_err(to_fault(Operation::Create))?;
+        file.write_all(bytes).map_err(to_fault(Operation::Write))?;
+        sync_to_disk(&file).map_err(to_fault(Operation::Sync))
     }
 
     fn copy_file(
@@ -123,46 +126,46 @@ impl Directory for NativeDirectory {
         readers: Readers,
     ) -> Result<(), Fault> {
         let created = create_file(&self.directory, name, readers);
-        let mut file = created.map_err(failed(Operation::Create))?;
+        let mut file = created.map_err(to_fault(Operation::Create))?;
         in_blocks(source, size, &mut |block| {
-            file.write_all(block).map_err(failed(Operation::Write))
+            file.write_all(block).map_err(to_fault(Operation::Write))
         })?;
-        sync_to_disk(&file).map_err(failed(Operation::Sync))
+        sync_to_disk(&file).map_err(to_fault(Operation::Sync))
     }
 
     fn rename_replacing(&self, from: &str, to: &str) -> Result<(), Fault> {
         let renamed = self.directory.rename(from, &self.directory, to);
-        renamed.map_err(failed(Operation::Rename))
+        renamed.map_err(to_fault(Operation::Rename))
     }
 
     fn rename_exclusively(&self, from: &str, to: &str) -> Result<(), Fault> {
-        rename_exclusively(&self.directory, from, to).map_err(failed(Operation::Rename))
+        rename_exclusively(&self.directory, from, to).map_err(to_fault(Operation::Rename))
     }
 
     fn remove_file(&self, name: &str) -> Result<(), Fault> {
         self.directory
             .remove_file(name)
-            .map_err(failed(Operation::Remove))
+            .map_err(to_fault(Operation::Remove))
     }
 
     fn remove_directory(&self, name: &str) -> Result<(), Fault> {
         self.directory
             .remove_dir(name)
-            .map_err(failed(Operation::Remove))
+            .map_err(to_fault(Operation::Remove))
     }
 
     fn sync_file(&self, name: &str) -> Result<(), Fault> {
         let file = open_regular(&self.directory, name, Operation::Sync)?;
-        sync_to_disk(&file).map_err(failed(Operation::Sync))
+        sync_to_disk(&file).map_err(to_fault(Operation::Sync))
     }
 
     fn sync(&self) -> Result<Durability, Fault> {
-        sync_opened(open_for_sync(&self.directory))
+        sync_directory(open_for_sync(&self.directory))
     }
 
     fn sync_parent(&self) -> Result<Durability, Fault> {
         let parent = ambient::open_parent(&self.directory);
-        sync_opened(parent.and_then(|parent| open_for_sync(&parent)))
+        sync_directory(parent.and_then(|parent| open_for_sync(&parent)))
     }
 
     fn open_parent(&self) -> Option<Box<dyn Directory>> {
@@ -193,7 +196,7 @@ impl Directory for NativeDirectory {
     }
 
     fn file_locked_by(&self, name: &str) -> Option<Holder> {
-        if is_locked_here(&self.directory, name) {
+        if is_locked_by_this_process(&self.directory, name) {
             return None;
         }
         let file = open_regular(&self.directory, name, Operation::Inspect);
@@ -228,8 +231,8 @@ pub fn sync_to_disk(file: &File) -> io::Result<()> {
     }
 }
 
-fn sync_opened(opened: io::Result<File>) -> Result<Durability, Fault> {
-    match sync_to_disk(&opened.map_err(failed(Operation::Sync))?) {
+fn sync_directory(opened: io::Result<File>) -> Result<Durability, Fault> {
+    match sync_to_disk(&opened.map_err(to_fault(Operation::Sync))?) {
         Ok(()) => Ok(Durability::Durable),
         Err(error) => match fault(Operation::Sync, &error) {
             // EINVAL, ENOSYS, ENOTSUP: this file system cannot sync a directory.
@@ -263,7 +266,7 @@ pub fn rename_exclusively(directory: &Dir, from: &str, to: &str) -> io::Result<(
     move_exclusively(directory, from, directory, to)
 }
 
-/// Does what [`rename_exclusively`] does, from one directory into another.
+/// Moves an entry between two directories, and fails if `to` exists. See [`rename_exclusively`].
 fn move_exclusively(directory: &Dir, from: &str, target: &Dir, to: &str) -> io::Result<()> {
     #[cfg(any(target_os = "linux", target_os = "android", target_vendor = "apple"))]
     match rustix::fs::renameat_with(
@@ -303,18 +306,18 @@ pub fn open_for_sync(directory: &Dir) -> io::Result<File> {
 pub fn open_regular(directory: &Dir, name: &str, operation: Operation) -> Result<File, Fault> {
     let not_regular = || Fault::new(operation, ErrorKind::NotARegularFile);
     let metadata = directory.symlink_metadata(name);
-    if !metadata.map_err(failed(operation))?.is_file() {
+    if !metadata.map_err(to_fault(operation))?.is_file() {
         return Err(not_regular());
     }
-    let file = open_for_reading(directory, name).map_err(failed(operation))?;
-    if file.metadata().map_err(failed(operation))?.is_file() {
+    let file = open_for_reading(directory, name).map_err(to_fault(operation))?;
+    if file.metadata().map_err(to_fault(operation))?.is_file() {
         Ok(file)
     } else {
         Err(not_regular())
     }
 }
 
-/// Describes a listed entry. Returns `None` if [`file_type`] does.
+/// Converts a listed entry. Returns `None` if the entry turns out to have been removed.
 fn describe(entry: &DirEntry) -> io::Result<Option<Entry>> {
     Ok(file_type(entry)?.map(|file_type| Entry {
         name: entry.file_name().to_string_lossy().into_owned(),
@@ -327,13 +330,13 @@ fn describe(entry: &DirEntry) -> io::Result<Option<Entry>> {
 pub fn file_type(entry: &DirEntry) -> io::Result<Option<FileType>> {
     let listed = entry.file_type()?;
     if listed == FileType::unknown() {
-        looked_up(entry)
+        stat_file_type(entry)
     } else {
         Ok(Some(listed))
     }
 }
 
-fn looked_up(entry: &DirEntry) -> io::Result<Option<FileType>> {
+fn stat_file_type(entry: &DirEntry) -> io::Result<Option<FileType>> {
     match entry.metadata() {
         Ok(metadata) => Ok(Some(metadata.file_type())),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
@@ -353,7 +356,7 @@ fn entry_kind(file_type: FileType) -> EntryKind {
     }
 }
 
-fn failed(operation: Operation) -> impl Fn(io::Error) -> Fault {
+fn to_fault(operation: Operation) -> impl Fn(io::Error) -> Fault {
     move |error| fault(operation, &error)
 }
 

@@ -1,4 +1,4 @@
-//! The operations that only `repair` uses.
+//! Implements [`Repairable`]: the locks, moves and permission changes that only `repair` uses.
 
 use std::collections::btree_map::Entry;
 use std::io;
@@ -12,7 +12,7 @@ use krabka_format_os::fault;
 use rustix::fs::{AtFlags, Gid, Mode, Uid, chownat, fchmod, fchown};
 use rustix::process::geteuid;
 
-use super::{NativeDirectory, failed, move_exclusively, open_for_reading, open_regular};
+use super::{NativeDirectory, move_exclusively, open_for_reading, open_regular, to_fault};
 use crate::lock::RecordLock;
 
 impl Repairable for NativeDirectory {
@@ -21,22 +21,25 @@ impl Repairable for NativeDirectory {
         let lock = match locks.entry(name.to_owned()) {
             Entry::Occupied(held) => held.into_mut(),
             Entry::Vacant(free) => {
-                let lock = RecordLock::on(open_to_lock(&self.directory, name)?);
-                free.insert(lock.map_err(failed(Operation::Lock))?)
+                let lock = RecordLock::new(open_to_lock(&self.directory, name)?);
+                free.insert(lock.map_err(to_fault(Operation::Lock))?)
             }
         };
-        let taken = lock.take(&self.directory, name);
-        taken.map_err(failed(Operation::Lock))
+        lock.take(&self.directory, name)
+            .map_err(to_fault(Operation::Lock))
     }
 
     fn move_exclusively(&self, from: &[&str], to: &[&str]) -> Result<(), Fault> {
-        let (Some((from, above_from)), Some((to, above_to))) = (from.split_last(), to.split_last())
+        let (Some((from, source_parents)), Some((to, target_parents))) =
+            (from.split_last(), to.split_last())
         else {
             return Err(Fault::new(Operation::Rename, ErrorKind::InvalidName));
         };
-        let source = descend(&self.directory, above_from).map_err(failed(Operation::Open))?;
-        let target = descend(&self.directory, above_to).map_err(failed(Operation::Open))?;
-        move_exclusively(&source, from, &target, to).map_err(failed(Operation::Rename))
+        let source =
+            open_descendant(&self.directory, source_parents).map_err(to_fault(Operation::Open))?;
+        let target =
+            open_descendant(&self.directory, target_parents).map_err(to_fault(Operation::Open))?;
+        move_exclusively(&source, from, &target, to).map_err(to_fault(Operation::Rename))
     }
 
     fn rename_limits(&self, name: Option<&str>) -> Option<RenameLimits> {
@@ -55,8 +58,10 @@ impl Repairable for NativeDirectory {
     }
 
     fn set_owner(&self, name: Option<&str>, owner: Owner) -> Result<(), Fault> {
-        let (user, group) = (Uid::from_raw(owner.user), Gid::from_raw(owner.group));
-        let (name, flags) = (name.unwrap_or("."), AtFlags::SYMLINK_NOFOLLOW);
+        let user = Uid::from_raw(owner.user);
+        let group = Gid::from_raw(owner.group);
+        let name = name.unwrap_or(".");
+        let flags = AtFlags::SYMLINK_NOFOLLOW;
         chownat(&self.directory, name, Some(user), Some(group), flags)
             .map_err(|errno| fault(Operation::Write, &errno.into()))
     }
@@ -73,24 +78,26 @@ impl Repairable for NativeDirectory {
     fn make_private(&self) -> Result<(), Fault> {
         match make_private(&self.directory) {
             Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Ok(()),
-            changed => changed.map_err(failed(Operation::Write)),
+            changed => changed.map_err(to_fault(Operation::Write)),
         }
     }
 
     fn share(&self, name: &str) -> Result<(), Fault> {
-        let shared = if let Some(lock) = self.file_locks.borrow().get(name) {
+        let result = if let Some(lock) = self.file_locks.borrow().get(name) {
             // Closing another descriptor of the file would end the lock.
-            share(&self.directory, &lock.file)
+            inherit_permissions(&self.directory, &lock.file)
         } else {
-            open_for_reading(&self.directory, name).and_then(|it| share(&self.directory, &it))
+            open_for_reading(&self.directory, name)
+                .and_then(|file| inherit_permissions(&self.directory, &file))
         };
-        match shared {
+        match result {
             Err(error) if error.kind() == io::ErrorKind::PermissionDenied => Ok(()),
-            shared => shared.map_err(failed(Operation::Write)),
+            result => result.map_err(to_fault(Operation::Write)),
         }
     }
 }
 
+/// Clears the permission bits of the group and of others, each unless it has write permission.
 fn make_private(directory: &Dir) -> io::Result<()> {
     const WRITE: u32 = 0o222;
     let mut mode = directory.dir_metadata()?.mode();
@@ -104,21 +111,26 @@ fn make_private(directory: &Dir) -> io::Result<()> {
         .set_permissions(Permissions::from_mode(mode))
 }
 
-fn share(directory: &Dir, entry: &File) -> io::Result<()> {
+/// Adds the directory's permission bits for the group and for others to `entry`. If the directory
+/// is group-writable, the entry also gets its group.
+fn inherit_permissions(directory: &Dir, entry: &File) -> io::Result<()> {
     const GROUP_WRITES: u32 = 0o020;
     const STICKY: u32 = 0o1000;
-    let (around, own) = (directory.dir_metadata()?, entry.metadata()?);
-    // In a sticky directory, those who may write it may still not replace each other's files.
-    let offered = if around.mode() & STICKY == 0 {
-        around.mode()
+    let parent = directory.dir_metadata()?;
+    let child = entry.metadata()?;
+    // A sticky directory protects users' files from each other, so write permission is not
+    // inherited.
+    let inherited_mode = if parent.mode() & STICKY == 0 {
+        parent.mode()
     } else {
-        around.mode() & !0o022
+        parent.mode() & !0o022
     };
-    if offered & GROUP_WRITES != 0 && own.gid() != around.gid() {
-        fchown(entry, None, Some(Gid::from_raw(around.gid())))?;
+    if inherited_mode & GROUP_WRITES != 0 && child.gid() != parent.gid() {
+        fchown(entry, None, Some(Gid::from_raw(parent.gid())))?;
     }
-    let mode = own.mode() | offered & if own.is_dir() { 0o077 } else { 0o066 };
-    if mode != own.mode() {
+    let mask = if child.is_dir() { 0o077 } else { 0o066 };
+    let mode = child.mode() | (inherited_mode & mask);
+    if mode != child.mode() {
         entry.set_permissions(Permissions::from_mode(mode))?;
     }
     Ok(())
@@ -127,18 +139,18 @@ fn share(directory: &Dir, entry: &File) -> io::Result<()> {
 /// Opens a regular file for writing, which an exclusive record lock needs. Nothing is written.
 fn open_to_lock(directory: &Dir, name: &str) -> Result<File, Fault> {
     let metadata = directory.symlink_metadata(name);
-    if !metadata.map_err(failed(Operation::Lock))?.is_file() {
+    if !metadata.map_err(to_fault(Operation::Lock))?.is_file() {
         return Err(Fault::new(Operation::Lock, ErrorKind::NotARegularFile));
     }
     let mut options = OpenOptions::new();
     options.write(true).nonblock(true);
     options.follow(FollowSymlinks::No);
     let opened = directory.open_with(name, &options);
-    opened.map_err(failed(Operation::Lock))
+    opened.map_err(to_fault(Operation::Lock))
 }
 
 /// Opens the directory at a path below another, without following a link.
-fn descend(directory: &Dir, names: &[&str]) -> io::Result<Dir> {
+fn open_descendant(directory: &Dir, names: &[&str]) -> io::Result<Dir> {
     let mut reached = directory.try_clone()?;
     for name in names {
         reached = reached.open_dir_nofollow(name)?;

@@ -1,3 +1,4 @@
+//! Tests `NativeDirectory` against the contract of `Directory`, on a real temporary directory.
 #![expect(
     clippy::disallowed_methods,
     reason = "a test makes the files that it then opens"
@@ -13,7 +14,7 @@ use rustix::fs::{CWD, Mode, mkfifoat};
 use tempfile::TempDir;
 
 use super::*;
-use crate::testing::pass_as_nobody;
+use crate::testing::rerun_as_nobody;
 
 /// A directory with one entry of each kind, and a handle on it.
 struct Scratch {
@@ -46,7 +47,7 @@ impl Scratch {
         self.folder.path().join(name)
     }
 
-    /// Returns whether root runs the tests. Permissions do not bind root.
+    /// Returns whether the tests run as root, who bypasses permission checks.
     fn user_is_root(&self) -> bool {
         fs::metadata(self.folder.path()).expect("it exists").uid() == 0
     }
@@ -58,7 +59,7 @@ fn fault_of<T: std::fmt::Debug>(result: Result<T, Fault>) -> (Operation, ErrorKi
     (fault.operation, fault.kind)
 }
 
-const LONG: &str = match str::from_utf8(&[b'x'; 256]) {
+const TOO_LONG_NAME: &str = match str::from_utf8(&[b'x'; 256]) {
     Ok(name) => name,
     Err(_) => panic!(),
 };
@@ -88,7 +89,7 @@ fn lookup_finds_each_kind_without_following_links() {
     ] {
         assert_eq!(scratch.handle.lookup(name), Ok(kind), "{name}");
     }
-    let too_long = fault_of(scratch.handle.lookup(LONG));
+    let too_long = fault_of(scratch.handle.lookup(TOO_LONG_NAME));
     assert_eq!(too_long, (Operation::Inspect, ErrorKind::NameTooLong));
 }
 
@@ -126,7 +127,7 @@ fn the_type_of_a_removed_entry_is_not_an_error() {
     let entries: Vec<DirEntry> = entries.collect::<io::Result<_>>().expect("entries");
     fs::remove_file(scratch.at("file")).expect("remove");
     for entry in entries {
-        let found = looked_up(&entry).expect("no error").is_some();
+        let found = stat_file_type(&entry).expect("no error").is_some();
         assert_eq!(found, entry.file_name() != "file", "{entry:?}");
     }
 }
@@ -150,7 +151,7 @@ fn list_shows_a_name_that_is_not_utf8() {
 fn opens_a_directory_that_may_not_be_listed() {
     let scratch = Scratch::new();
     if scratch.user_is_root() {
-        return pass_as_nobody("directory::tests::opens_a_directory_that_may_not_be_listed");
+        return rerun_as_nobody("directory::tests::opens_a_directory_that_may_not_be_listed");
     }
     let set = |mode| fs::set_permissions(scratch.at("directory"), PermissionsExt::from_mode(mode));
     set(0o311).expect("chmod");
@@ -201,11 +202,14 @@ fn read_and_sync_file_accept_only_regular_files() {
 #[test]
 fn read_is_bounded() {
     let scratch = Scratch::new();
-    for most in [5, 6, usize::MAX] {
-        assert_eq!(scratch.handle.read("file", most), Ok(b"bytes".to_vec()));
+    for max_bytes in [5, 6, usize::MAX] {
+        assert_eq!(
+            scratch.handle.read("file", max_bytes),
+            Ok(b"bytes".to_vec())
+        );
     }
-    for most in [0, 4] {
-        let fault = fault_of(scratch.handle.read("file", most));
+    for max_bytes in [0, 4] {
+        let fault = fault_of(scratch.handle.read("file", max_bytes));
         assert_eq!(fault, (Operation::Read, ErrorKind::FileTooLarge));
     }
 }
@@ -233,7 +237,11 @@ fn creation_is_exclusive() {
     }
     assert_eq!(fs::read(scratch.at("file")).expect("read"), b"bytes");
     assert!(!scratch.at("nowhere").exists());
-    let too_long = fault_of(scratch.handle.create_file(LONG, b"", Readers::Everybody));
+    let too_long = fault_of(
+        scratch
+            .handle
+            .create_file(TOO_LONG_NAME, b"", Readers::Everybody),
+    );
     assert_eq!(too_long, (Operation::Create, ErrorKind::NameTooLong));
 }
 
@@ -325,7 +333,8 @@ fn one_handle_at_a_time_locks_a_directory() {
         let directory = Dir::open_ambient_dir(scratch.folder.path(), ambient_authority());
         NativeDirectory::new(directory.expect("open"))
     };
-    let (one, other) = (open(), open());
+    let one = open();
+    let other = open();
     assert_eq!(one.lock(), Ok(Lock::Held));
     assert_eq!(
         one.lock(),
