@@ -1,15 +1,16 @@
 //! The stable interface of the `no_std` core, which has no I/O, clock or entropy of its own.
 //!
-//! This crate only re-exports the released items of `krabka-format-formatter`, `krabka-format-disks`
-//! and `krabka-format-check`. Items are listed by name, so that none becomes stable by accident. The
-//! hidden ones remain for programs that were written against commit e6c78285.
+//! This crate only re-exports the released items of `krabka-format-formatter`,
+//! `krabka-format-disks` and `krabka-format-check`. Items are listed by name, so that none becomes
+//! stable by accident. The hidden ones remain for compatibility with version 0.2.0.
 #![no_std]
 
 #[doc(hidden)]
 pub use krabka_format_disks::explain::troubleshooting;
 pub use krabka_format_formatter::{Code, Error, ExitCode, Finding, NoExitCode, Retry};
 
-// The module has no internal item, and its documentation is the guide for brokers.
+// Re-exported whole: the module has no internal item, and its documentation is the guide for
+// brokers.
 #[doc(inline)]
 pub use krabka_format_formatter::boot;
 
@@ -45,8 +46,8 @@ pub mod definitions {
     pub use krabka_format_formatter::definitions::{Definition, Definitions, InvalidValue, Scope};
 }
 
-/// Whether a node will start, what it will lose, and what helps: the answer of
-/// `krabka-format doctor`. The command changes nothing, and locks nothing.
+/// `krabka-format doctor`: predicts whether a node will start and what it will lose, and proposes
+/// remedies. The command changes nothing, and locks nothing.
 pub mod doctor {
     pub use krabka_format_disks::doctor::{
         Assumed, Effect, Entry, Examination, OpenLinked, Question, Verdict, examine,
@@ -81,7 +82,7 @@ pub mod features {
     pub use krabka_format_formatter::features::{KafkaRelease, KafkaVersion};
 }
 
-/// The file system as the core sees it: the log directories that it opens, and the entries in them.
+/// The traits through which the core accesses log directories.
 pub mod filesystem {
     #[doc(hidden)]
     pub use krabka_format_formatter::filesystem::in_blocks;
@@ -92,9 +93,11 @@ pub mod filesystem {
     };
 }
 
-/// Formatting as data. A [`Request`](crate::format::Request) has the checked settings. A
-/// [`Survey`](crate::log_directories::Survey) has the state of the log directories. A [`Plan`](crate::format::Plan) has
-/// the steps of the run.
+/// Formats the log directories of a node.
+///
+/// A [`Request`](crate::format::Request) has the checked settings, and a
+/// [`Survey`](crate::log_directories::Survey) has the state of the log directories. From both, a
+/// run computes a [`Plan`](crate::format::Plan), which it then applies.
 pub mod format {
     pub use krabka_format_formatter::format::{
         ClusterIdNote, Difference, DirectoryReport, DirectoryState, Event, FailedRun, Failure,
@@ -114,12 +117,12 @@ pub mod ids {
     };
 }
 
-/// The state of log directories: the answer of `krabka-format info`.
+/// `krabka-format info`: reports the state of log directories.
 pub mod info {
     pub use krabka_format_disks::info::{DirectoryInfo, Info, InfoResult, MetadataInfo, Problem};
 }
 
-/// Java's text rules, as far as Kafka's files and messages follow them.
+/// The Java text formats that Kafka's files and messages use.
 pub mod java {
 
     /// Java's base64 decoder, `java.util.Base64.Decoder`, as Kafka uses it.
@@ -143,9 +146,9 @@ pub mod java {
     }
 }
 
-/// The parts of a formatted log directory: the names of its files, and the kinds of directory. All
-/// names of the formatter's files are defined here, except for those of `meta.properties` and its
-/// temporary file, which [`crate::meta_properties`] names.
+/// The names of the files in a log directory, the two layouts, and the kinds of directory.
+///
+/// The names of `meta.properties` and its temporary file are in [`crate::meta_properties`].
 pub mod layout {
     #[doc(hidden)]
     pub use krabka_format_formatter::layout::is_snapshot_or_segment;
@@ -155,8 +158,7 @@ pub mod layout {
     };
 }
 
-/// The log directories: their state, and the steps that change them. Formatting and the
-/// boot of a broker are both based on this module.
+/// Inspects and changes log directories. Formatting and the boot of a broker both use this module.
 pub mod log_directories {
     pub use krabka_format_formatter::log_directories::{
         BrokerData, DirectoryState, EnclosingLogDirectory, EnsembleError, ForeignDirectory,
@@ -165,7 +167,7 @@ pub mod log_directories {
         confirm, observe, observe_unmarked, rehearse,
     };
 
-    /// The recognition of files that an unfinished run has left, by their first bytes.
+    /// Recognises the files of an interrupted run by their first bytes.
     pub mod unfinished {
         pub use krabka_format_formatter::log_directories::unfinished::{
             TELLING_BYTES, can_be_left, reads_as_left,
@@ -188,8 +190,8 @@ pub mod partition_name {
     pub use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
 }
 
-/// Describes a quorum from the disks of its nodes: the answer of `krabka-format quorum`. The command
-/// changes nothing, and locks nothing.
+/// `krabka-format quorum`: describes a quorum from the disks of its nodes. The command changes
+/// nothing, and locks nothing.
 pub mod quorum {
     pub use krabka_format_disks::quorum::{
         Broker, Changed, Circumstances, Description, Recovery, Risk, RiskCause, Row, Step, Voter,
@@ -197,7 +199,7 @@ pub mod quorum {
     };
 }
 
-/// The records with which a formatter seeds a metadata log.
+/// The bootstrap records of a metadata log, and their two encodings.
 pub mod records {
     pub use krabka_format_formatter::records::{
         AccessControlEntry, AclOperation, AclPermission, ClientQuota, ControlRecord, FeatureLevel,
@@ -234,17 +236,17 @@ pub mod records {
             };
         }
 
-        /// Control records (`ControlRecordType`, `ControlRecordUtils`). The key consists of a version and a
-        /// type. The value is only a message. The first field of this message is its version. In a metadata
-        /// record, a frame with the version comes before the message.
+        /// Control records (`ControlRecordType`, `ControlRecordUtils`).
+        ///
+        /// The key consists of a version and a type. The value is a bare message, whose first field
+        /// is its version. Unlike a metadata record, it has no frame before the message.
         pub mod control {
             pub use krabka_format_formatter::records::kafka::control::{
                 ControlError, decode, encode,
             };
         }
 
-        /// The only reader of the records in batches. It reads a log or a snapshot batch by batch, and
-        /// reports faults. `walk` only steps over the batches, as a node does.
+        /// Reads the records of a log or a snapshot batch by batch, and reports any damage.
         pub mod log {
             pub use krabka_format_formatter::records::kafka::log::{
                 Log, LogDamage, RecordError, Unread,
@@ -307,8 +309,8 @@ pub mod restore {
     pub use krabka_format_formatter::log_directories::restoring::{Unfinished, files_to_replace};
 }
 
-/// The records that flags can seed besides the feature levels: SCRAM credentials (`--add-scram`,
-/// `--add-scram-file`) and entries of the access control list (`--add-acl`).
+/// The bootstrap records that flags can add to the feature levels: SCRAM credentials
+/// (`--add-scram`, `--add-scram-file`) and ACLs (`--add-acl`).
 pub mod seed {
     pub use krabka_format_formatter::seed::{
         AclError, AclSpecification, ScramError, ScramFileError, ScramFileFault, ScramSpecification,
@@ -323,7 +325,7 @@ pub mod shown {
     pub use krabka_format_formatter::shown::{counted, noun};
 }
 
-/// Text files as editors and shells save them: their encodings and their line ends.
+/// Decodes text files as editors and shells save them: UTF-8 or UTF-16, with any line ending.
 pub mod text_file {
     pub use krabka_format_formatter::text_file::{EncodingError, EncodingFault, TextFile};
 }
