@@ -1,4 +1,4 @@
-//! Standard output of a component of WASI 0.2.
+//! Standard output of a WASI 0.2 component, which preserves the cause of a failed write.
 //!
 //! The C library reports every failure of a stream as an input/output error. So a full disk would
 //! look like a broken one.
@@ -9,15 +9,15 @@ use rustix::io::Errno;
 use wasip2::filesystem::types::{ErrorCode, filesystem_error_code};
 use wasip2::io::streams::StreamError;
 
-/// The most that WASI accepts in one blocking write.
-const MOST_BYTES: usize = 4096;
+/// The largest blocking write that WASI accepts.
+const MAX_WRITE_BYTES: usize = 4096;
 
 /// Standard output, without a buffer.
 pub(crate) struct ComponentStdout;
 
 impl Write for ComponentStdout {
     fn write(&mut self, bytes: &[u8]) -> io::Result<usize> {
-        let part = bytes.get(..MOST_BYTES).unwrap_or(bytes);
+        let part = bytes.get(..MAX_WRITE_BYTES).unwrap_or(bytes);
         let written = wasip2::cli::stdout::get_stdout().blocking_write_and_flush(part);
         written.map_err(|error| errno(&error))?;
         Ok(part.len())

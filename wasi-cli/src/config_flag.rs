@@ -1,74 +1,80 @@
-//! `-c FILE` for the commands that take paths. It is replaced before the command line is parsed, so the
-//! sandbox grants only what those paths would get.
+//! Expands `-c FILE` for `check`, `dump` and `quorum`, which take paths.
+//!
+//! The flag is replaced with paths before clap parses the command line, so the sandbox grants the
+//! same access as if the user had typed those paths.
 
 use std::ffi::OsString;
 
 use krabka_format_check::properties::Storage;
 use krabka_format_formatter::ExitCode;
 
-use crate::commands::configuration::{Call, NodeOptions};
+use crate::commands::configuration::{CommandContext, NodeOptions};
 use crate::commands::configured::storage;
 use crate::console::Console;
 use crate::form::{Form, Inputs};
 use crate::invocation::command;
 use crate::operands::as_operand;
 
-/// A command line without its `-c`.
-struct Split {
+/// A command line, split into its `-c` values and the remaining words.
+struct ConfigFlags {
     words: Vec<OsString>,
-    /// The place of the first `-c`.
-    place: usize,
+    /// The index in `words` at which the first `-c` stood.
+    index: usize,
     files: Vec<String>,
 }
 
-impl Split {
+impl ConfigFlags {
     /// Returns `None` if there is no `-c` with a value.
-    fn of(inputs: &Inputs) -> Option<Self> {
-        let (mut words, mut place, mut files) = (Vec::new(), None, Vec::new());
-        let mut given = inputs.arguments.iter();
-        while let Some(word) = given.next() {
+    fn extract(inputs: &Inputs) -> Option<Self> {
+        let mut words = Vec::new();
+        let mut index = None;
+        let mut files = Vec::new();
+        let mut arguments = inputs.arguments.iter();
+        while let Some(word) = arguments.next() {
             let text = word.to_str().unwrap_or_default();
             let joined = ["--config=", "-c="].map(|flag| text.strip_prefix(flag));
             let file = match joined {
-                _ if text == "-c" || text == "--config" => given.next()?.to_str()?,
+                _ if text == "-c" || text == "--config" => arguments.next()?.to_str()?,
                 [Some(file), _] | [_, Some(file)] => file,
                 _ => {
                     words.push(word.clone());
                     if text == "--" {
-                        words.extend(given.by_ref().cloned());
+                        words.extend(arguments.by_ref().cloned());
                     }
                     continue;
                 }
             };
-            place.get_or_insert(words.len());
+            index.get_or_insert(words.len());
             files.push(file.to_owned());
         }
         Some(Self {
             words,
-            place: place?,
+            index: index?,
             files,
         })
     }
 
-    fn with(&self, paths: impl Iterator<Item = String>) -> Vec<OsString> {
+    /// Returns the command line with `paths` in place of the first `-c`.
+    fn with_paths(&self, paths: impl Iterator<Item = String>) -> Vec<OsString> {
         let mut words = self.words.clone();
-        words.splice(self.place..self.place, paths.map(Into::into));
+        words.splice(self.index..self.index, paths.map(Into::into));
         words
     }
 }
 
-/// Returns the words that stand for a command line with `-c`, or `None` if it needs no others.
+/// Returns the command line with paths in place of `-c`, or `None` if there is nothing to expand.
 ///
 /// # Errors
 /// The exit code, if a configuration names no log directories. The reason was printed.
-pub(crate) fn replaced(
+pub(crate) fn expand(
     inputs: &Inputs,
     form: &mut dyn Form,
     console: &mut dyn Console,
 ) -> Result<Option<Vec<OsString>>, ExitCode> {
-    let (Some(name @ ("check" | "dump" | "quorum")), Some(split)) =
-        (inputs.command(), Split::of(inputs))
-    else {
+    let Some(name @ ("check" | "dump" | "quorum")) = inputs.command() else {
+        return Ok(None);
+    };
+    let Some(flags) = ConfigFlags::extract(inputs) else {
         return Ok(None);
     };
     if name == "check" {
@@ -79,13 +85,13 @@ pub(crate) fn replaced(
                 as_operand(file)
             }
         };
-        return Ok(Some(split.with(split.files.iter().map(operand))));
+        return Ok(Some(flags.with_paths(flags.files.iter().map(operand))));
     }
     let mut paths = Vec::new();
-    for file in &split.files {
-        // A dump has no object for a refusal.
+    for file in &flags.files {
+        // `dump --json` does not print errors as JSON.
         let is_json = name == "quorum" && inputs.has("--json");
-        let storage = read(inputs, file, is_json, form, console)?;
+        let storage = read_log_directories(inputs, file, is_json, form, console)?;
         if name == "quorum" || inputs.has("--verify") {
             paths.extend(storage.paths());
         } else {
@@ -93,17 +99,20 @@ pub(crate) fn replaced(
             paths.extend(storage.paths().into_iter().next());
         }
     }
-    // A configuration has all directories of its node, which `--log-dir` says too.
-    if name == "quorum" && split.files.len() == 1 {
-        let words = split.with(paths.iter().map(|path| format!("--log-dir={path}")));
+    // A configuration lists all directories of its node, and `--log-dir` tells `quorum` so. That
+    // flag conflicts with other operands, hence the trial parse.
+    if name == "quorum" && flags.files.len() == 1 {
+        let words = flags.with_paths(paths.iter().map(|path| format!("--log-dir={path}")));
         if command().try_get_matches_from(&words).is_ok() {
             return Ok(Some(words));
         }
     }
-    Ok(Some(split.with(paths.iter().map(|path| as_operand(path)))))
+    Ok(Some(
+        flags.with_paths(paths.iter().map(|path| as_operand(path))),
+    ))
 }
 
-fn read(
+fn read_log_directories(
     inputs: &Inputs,
     file: &str,
     is_json: bool,
@@ -115,9 +124,10 @@ fn read(
         ..NodeOptions::default()
     };
     let mut found = None;
-    let exit_code = Call::of_krabka_format(inputs, node, is_json, form, console, |call| {
-        found = Some(storage(call)?);
-        Ok(ExitCode::Success)
-    });
+    let exit_code =
+        CommandContext::run_krabka_format(inputs, node, is_json, form, console, |context| {
+            found = Some(storage(context)?);
+            Ok(ExitCode::Success)
+        });
     found.ok_or(exit_code)
 }

@@ -1,4 +1,4 @@
-//! The output of all lines that the program prints.
+//! Writes rendered lines to the process's streams, or collects them for a library caller.
 
 use std::io::{self, IsTerminal, Write};
 
@@ -7,14 +7,14 @@ use krabka_format_formatter::filesystem::{ErrorKind, Operation};
 use crate::fault;
 use crate::render::{self, Line, Stream};
 
-/// The variable by which the sandbox's host says that it tells a terminal from a pipe.
+/// The variable that the sandbox host sets if the guest can trust `isatty`.
 const HOST_KNOWS_TERMINALS: &str = "KRABKA_FORMAT_HOST_KNOWS_TERMINALS";
 
 /// The variable by which the sandbox's host passes the width of its terminal, which WASI lacks.
 #[doc(hidden)]
 pub const HOST_COLUMNS: &str = "KRABKA_FORMAT_HOST_COLUMNS";
 
-/// The output of the lines of a run.
+/// The destination of the lines that a command prints.
 pub trait Console {
     /// Prints a line at once. Ignores errors of standard error, because there is nowhere to
     /// report them.
@@ -38,12 +38,13 @@ pub trait Console {
         false
     }
 
-    /// Returns whether a terminal shows standard error.
+    /// Returns whether standard error is a terminal.
     fn is_terminal(&self) -> bool {
         false
     }
 
-    /// Describes the terminal, if one shows both streams. Findings are then laid out for it.
+    /// Returns the terminal's properties, if both streams are terminals. Findings are then laid out
+    /// for that terminal.
     fn screen(&self) -> Option<Screen> {
         None
     }
@@ -56,7 +57,7 @@ pub trait Console {
     fn show_progress(&mut self, text: &str) -> bool;
 }
 
-/// A terminal that a person reads.
+/// The width and the colour support of a terminal.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct Screen {
@@ -80,8 +81,8 @@ impl Screen {
         }
     }
 
-    /// Describes the terminal that shows a stream, if there is one.
-    fn of(stream: &impl IsTerminal) -> Option<Self> {
+    /// Returns `None` if the stream is not a terminal.
+    fn detect(stream: &impl IsTerminal) -> Option<Self> {
         if !is_known_terminal(stream) {
             return None;
         }
@@ -139,7 +140,7 @@ impl Console for ProcessStreams {
         #[cfg(not(all(target_os = "wasi", target_env = "p2")))]
         let stdout = io::stdout().lock();
         if let Err(error) = write(stdout, text) {
-            self.note(&error);
+            self.record_stdout_error(&error);
         }
     }
 
@@ -159,7 +160,7 @@ impl Console for ProcessStreams {
         match &self.terminals {
             Some(terminals) => terminals.stderr.and(terminals.stdout),
             None if cfg!(target_os = "wasi") => None,
-            None => Screen::of(&io::stderr()).and(Screen::of(&io::stdout())),
+            None => Screen::detect(&io::stderr()).and(Screen::detect(&io::stdout())),
         }
     }
 
@@ -168,24 +169,24 @@ impl Console for ProcessStreams {
     /// not control a terminal.
     fn show_progress(&mut self, text: &str) -> bool {
         let mut stderr = io::stderr().lock();
-        let is_watched = !cfg!(target_os = "wasi") && stderr.is_terminal();
-        if is_watched {
+        let is_terminal = !cfg!(target_os = "wasi") && stderr.is_terminal();
+        if is_terminal {
             let shown = stderr.write_all(format!("\r{text}\x1b[K").as_bytes());
             shown.and_then(|()| stderr.flush()).ok();
         }
-        is_watched
+        is_terminal
     }
 }
 
 impl ProcessStreams {
-    /// Creates streams that lay out their lines for a terminal, if one shows them.
+    /// Creates streams that wrap and colour their lines when they are terminals.
     #[doc(hidden)]
     pub fn wrapping() -> Self {
         Self {
             stdout: Stdout::Open,
             terminals: Some(Terminals {
-                stdout: Screen::of(&io::stdout()),
-                stderr: Screen::of(&io::stderr()),
+                stdout: Screen::detect(&io::stdout()),
+                stderr: Screen::detect(&io::stderr()),
                 print: Self::print_wrapped,
             }),
         }
@@ -194,9 +195,9 @@ impl ProcessStreams {
     fn print_plain(&mut self, line: &Line) {
         match line.stream() {
             Stream::Stderr => {
-                write_error(line).ok();
+                write_stderr(line).ok();
             }
-            Stream::Stdout => self.print_dumped(&line.with_end()),
+            Stream::Stdout => self.print_dumped(&line.with_newline()),
         }
     }
 
@@ -218,8 +219,8 @@ impl ProcessStreams {
         }
     }
 
-    /// Records an error of standard output.
-    fn note(&mut self, error: &io::Error) {
+    /// Keeps the first failure. A broken pipe only means that the reader has left.
+    fn record_stdout_error(&mut self, error: &io::Error) {
         if error.kind() != io::ErrorKind::BrokenPipe {
             if !matches!(self.stdout, Stdout::Failed(_)) {
                 self.stdout = Stdout::Failed(fault(Operation::Write, error).kind);
@@ -235,8 +236,10 @@ fn write(mut stream: impl Write, text: &str) -> io::Result<()> {
     stream.flush()
 }
 
-/// Returns whether a terminal shows the stream. Bun, Deno and other WASI runtimes call a pipe a
-/// terminal, and a script has to get the plain layout. So a guest believes only the sandbox's host.
+/// Returns whether the stream is known to be a terminal.
+///
+/// Bun, Deno and other WASI runtimes report a pipe as a terminal, but scripts need the plain
+/// layout. So a guest trusts only the sandbox host.
 pub(crate) fn is_known_terminal(stream: &impl IsTerminal) -> bool {
     if cfg!(target_os = "wasi") && std::env::var_os(HOST_KNOWS_TERMINALS).is_none() {
         return false;
@@ -258,33 +261,33 @@ pub fn terminal_columns() -> Option<u16> {
 
 /// Fits the help texts of a command to the terminal, if one shows standard output.
 pub(crate) fn fitted_to_terminal(command: clap::Command) -> clap::Command {
-    match Screen::of(&io::stdout()) {
+    match Screen::detect(&io::stdout()) {
         Some(screen) => render::with_narrow_help(command, screen.width),
         None => command,
     }
 }
 
-/// A guest may not control a terminal.
+/// Honours `NO_COLOR`. A guest never uses colours, because it may not send escape sequences.
 fn are_colours_wanted() -> bool {
-    let is_refused = std::env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());
-    !cfg!(target_os = "wasi") && !is_refused
+    let is_disabled = std::env::var_os("NO_COLOR").is_some_and(|value| !value.is_empty());
+    !cfg!(target_os = "wasi") && !is_disabled
 }
 
 /// Writes a line to standard error, with colours on a terminal.
-fn write_error(line: &Line) -> io::Result<()> {
+fn write_stderr(line: &Line) -> io::Result<()> {
     let mut stderr = io::stderr().lock();
     if stderr.is_terminal() && are_colours_wanted() {
         stderr.write_all(line.coloured().as_bytes())?;
         stderr.flush()
     } else {
-        write(stderr, &line.with_end())
+        write(stderr, &line.with_newline())
     }
 }
 
 /// Keeps the lines, for a caller that prints them itself.
 impl Console for Vec<Line> {
     fn print(&mut self, line: &Line) {
-        self.push(line.kept());
+        self.push(line.copy_for_caller());
     }
 
     fn stdout(&self) -> Stdout {

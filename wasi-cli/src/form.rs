@@ -1,4 +1,7 @@
-//! The interface between a form of the program and the command line.
+//! The inputs of a run, and the platform on which it runs.
+//!
+//! A *form* is one way to run the program: as the native binary, as a `.wasm` in a WASI runtime, or
+//! with `--sandbox`.
 
 use std::ffi::OsString;
 
@@ -6,9 +9,9 @@ use krabka_format_formatter::format::Platform;
 use krabka_format_os::InputFiles;
 use zeroize::Zeroize as _;
 
-/// The maximum size of a file of credentials, of arguments or of the keys of a node. This is enough for
-/// thousands of them.
-pub(crate) const MOST_INPUT_BYTES: usize = 1 << 20;
+/// The maximum size of a credentials file, an argument file or a `server.properties`. It is enough
+/// for thousands of entries.
+pub(crate) const MAX_INPUT_BYTES: usize = 1 << 20;
 
 /// The arguments and the environment variables of a run.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -22,8 +25,8 @@ pub struct Inputs {
     pub fail_after: Option<OsString>,
 }
 
-/// Everything that a run of the program can access: the core's platform, and the files that
-/// the command line names.
+/// The platform of a run: its file system, clock and entropy, and the files that the command line
+/// names.
 pub trait Form: Platform + InputFiles {}
 
 impl<T: Platform + InputFiles> Form for T {}
@@ -44,17 +47,16 @@ impl Inputs {
         self.arguments.iter().any(|argument| argument == word)
     }
 
-    /// Returns the place of the word that may name a command: only the flags that all commands have
-    /// come before it.
-    pub(crate) fn place_of_command(&self) -> Option<usize> {
+    /// Returns the index of the first argument after the global flags, where a subcommand belongs.
+    pub(crate) fn command_index(&self) -> Option<usize> {
         let mut words = self.arguments.iter().enumerate().skip(1);
         let (at, _) = words.find(|(_, word)| *word != "--sandbox" && *word != "--codes")?;
         Some(at)
     }
 
-    /// Returns that word.
+    /// Returns the argument at [`Self::command_index`]. For a format, this may be a flag.
     pub(crate) fn command(&self) -> Option<&str> {
-        self.arguments.get(self.place_of_command()?)?.to_str()
+        self.arguments.get(self.command_index()?)?.to_str()
     }
 
     /// Returns these inputs with no argument but the name of the program.
@@ -66,7 +68,7 @@ impl Inputs {
         }
     }
 
-    /// Overwrites the arguments.
+    /// Zeroes the arguments, which may contain passwords.
     pub fn wipe(self) {
         for argument in self.arguments {
             argument.into_encoded_bytes().zeroize();

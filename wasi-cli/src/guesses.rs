@@ -1,5 +1,8 @@
-//! Paths that a user gives in place of log directories. A verdict on them would be alarming and
-//! useless, so the message has the command that was meant.
+//! Detects paths that a user has mistaken for log directories, such as a partition or a
+//! `server.properties`.
+//!
+//! A verdict on such a path would be alarming and useless, so the usage error suggests the
+//! corrected command instead.
 
 use std::borrow::Cow;
 
@@ -12,30 +15,32 @@ use krabka_format_formatter::meta_properties::{FILE_NAME, KafkaMetaProperties, M
 use krabka_format_formatter::partition_name::PartitionName;
 use krabka_format_formatter::shown::Shown;
 
-use crate::commands::logs::{is_file_of_log, is_log};
+use crate::commands::server_log::{has_log_content, is_log_operand};
 use crate::config_flag;
 use crate::console::Console;
-use crate::ending::print_usage;
-use crate::form::MOST_INPUT_BYTES;
+use crate::exit::print_usage;
+use crate::form::MAX_INPUT_BYTES;
 use crate::form::{Form, Inputs};
-use crate::habits::command_line;
+use crate::habits::shell_quoted;
 use crate::invocation::command;
-use crate::operands::{open, open_folders_of_reports, replace, split_lists};
+use crate::operands::{expand_report_folders, open_existing_directory, replace_last, split_lists};
 use crate::usage::Usage;
 
 /// The commands whose operands are log directories.
 const COMMANDS: [&str; 4] = ["doctor", "info", "quorum", "repair"];
 
-/// The number of entries among which log directories are looked for.
-const MOST_ENTRIES: usize = 100;
+/// The maximum number of entries that are searched for nested log directories.
+const MAX_ENTRIES: usize = 100;
 
 /// The application log in Kafka's default logging configuration.
 const SERVER_LOG: &str = "server.log";
 
-/// What a path is, and the words that belong in its place.
-struct Guess {
-    what: &'static str,
-    meant: Vec<String>,
+/// A path that is not a log directory.
+struct Mistake {
+    /// The end of the sentence "PATH is …".
+    description: &'static str,
+    /// The arguments to pass instead of the path.
+    replacement: Vec<String>,
 }
 
 /// Returns the command line with plain paths in place of a list, a folder of reports, or a `-c` that
@@ -49,7 +54,7 @@ pub fn understood<'a>(
     console: &mut dyn Console,
 ) -> Result<Cow<'a, Inputs>, ExitCode> {
     let mut inputs = Cow::Borrowed(inputs);
-    if let Some(words) = config_flag::replaced(&inputs, form, console)? {
+    if let Some(words) = config_flag::expand(&inputs, form, console)? {
         inputs.to_mut().arguments = words;
     }
     with_plain_paths(inputs, form).map_err(|usage| print_usage(&usage, console))
@@ -73,17 +78,18 @@ fn with_plain_paths<'a>(
     let mut words = inputs.arguments.clone();
     let paths = split_lists(&mut words, matches, form);
     if name == "quorum" {
-        open_folders_of_reports(&mut words, &paths, form);
+        expand_report_folders(&mut words, &paths, form);
     }
     if words != inputs.arguments {
         inputs.to_mut().arguments = words;
     }
     let configuration = matches.try_get_one::<String>("config").ok().flatten();
-    if let Some(path) = configuration.filter(|path| is_file_of_log(path, form)) {
-        let right = command_line([&path.into()].into_iter());
+    if let Some(path) = configuration.filter(|path| has_log_content(path, form)) {
+        let right = shell_quoted([&path.into()].into_iter());
         let fault = format!("{} is a log, not a configuration", Shown(path));
         return Err(
-            Usage::new(format!("{fault}\n\n  tip: krabka-format doctor {right}")).styled(&inputs),
+            Usage::new(format!("{fault}\n\n  tip: krabka-format doctor {right}"))
+                .with_output_flags(&inputs),
         );
     }
     // `doctor` prints each path as an operand, also one that it has judged because a flag named it.
@@ -92,25 +98,30 @@ fn with_plain_paths<'a>(
     }
     if let Some(log) = paths
         .iter()
-        .find(|path| name == "doctor" && is_log(path, form))
+        .find(|path| name == "doctor" && is_log_operand(path, form))
     {
-        let Some(directory) = paths.iter().find(|path| open(path, form).is_some()) else {
+        let Some(directory) = paths
+            .iter()
+            .find(|path| open_existing_directory(path, form).is_some())
+        else {
             return Ok(inputs);
         };
         let (log, directory) = (Shown(log), Shown(directory));
         let fault =
             format!("{log} is a log, and {directory} a directory. Run doctor on each separately");
-        return Err(Usage::new(fault).styled(&inputs));
+        return Err(Usage::new(fault).with_output_flags(&inputs));
     }
     let (mut meant, mut first_fault) = (inputs.arguments.clone(), None);
     // Beside a log directory, a path is meant as one too, and `doctor` says what is below it.
-    let is_formatted =
-        |path: &String| open(path, form).is_some_and(|it| has(it.as_ref(), FILE_NAME));
-    let looks_below = name == "quorum" || name == "doctor" && !paths.iter().any(is_formatted);
+    let is_formatted = |path: &String| {
+        open_existing_directory(path, form).is_some_and(|it| has_entry(it.as_ref(), FILE_NAME))
+    };
+    let searches_subdirectories =
+        name == "quorum" || name == "doctor" && !paths.iter().any(is_formatted);
     for path in &paths {
-        if let Some(guess) = guess(name, path, looks_below, form) {
-            replace(&mut meant, path, &guess.meant);
-            first_fault.get_or_insert(format!("{} is {}", Shown(path), guess.what));
+        if let Some(mistake) = detect(name, path, searches_subdirectories, form) {
+            replace_last(&mut meant, path, &mistake.replacement);
+            first_fault.get_or_insert(format!("{} is {}", Shown(path), mistake.description));
         }
     }
     let Some(fault) = first_fault else {
@@ -121,106 +132,124 @@ fn with_plain_paths<'a>(
     if meant.iter().any(|word| word == "-c") {
         meant.retain(|word| word != "--");
     }
-    let right = command_line(meant.iter().skip(1));
-    Err(Usage::new(format!("{fault}\n\n  tip: krabka-format {right}")).styled(&inputs))
+    let right = shell_quoted(meant.iter().skip(1));
+    Err(Usage::new(format!("{fault}\n\n  tip: krabka-format {right}")).with_output_flags(&inputs))
 }
 
-fn has(directory: &dyn Directory, name: &str) -> bool {
+fn has_entry(directory: &dyn Directory, name: &str) -> bool {
     matches!(directory.lookup(name), Ok(Some(_)))
 }
 
-fn guess(command: &str, path: &str, looks_below: bool, form: &dyn Form) -> Option<Guess> {
+fn detect(
+    command: &str,
+    path: &str,
+    searches_subdirectories: bool,
+    form: &dyn Form,
+) -> Option<Mistake> {
     let (parent, name) = match path.trim_end_matches('/').rsplit_once('/') {
         Some(("", name)) => ("/", name),
         Some((parent, name)) => (parent, name),
         None => (".", path.trim_end_matches('/')),
     };
-    let in_parent = |what| {
-        let meant = vec![parent.into()];
-        Some(Guess { what, meant })
+    let use_parent = |description| {
+        let replacement = vec![parent.into()];
+        Some(Mistake {
+            description,
+            replacement,
+        })
     };
-    let Some(directory) = open(path, form) else {
-        // This opens no pipe.
+    let Some(directory) = open_existing_directory(path, form) else {
+        // Skip anything but a regular file: reading a pipe could block.
         form.open_input_file(path).ok()?;
         if name == FILE_NAME {
-            return in_parent("a file inside a log directory");
+            return use_parent("a file inside a log directory");
         }
-        return configuration(command, path, form);
+        return detect_configuration(command, path, form);
     };
     let directory = directory.as_ref();
-    if has(directory, FILE_NAME) || has(directory, METADATA_PARTITION) || has(directory, ".lock") {
+    if has_entry(directory, FILE_NAME)
+        || has_entry(directory, METADATA_PARTITION)
+        || has_entry(directory, ".lock")
+    {
         return None;
     }
     let is_partition = PartitionName::parse(name).is_some()
-        && (has(directory, "partition.metadata") || has(directory, "leader-epoch-checkpoint"));
+        && (has_entry(directory, "partition.metadata")
+            || has_entry(directory, "leader-epoch-checkpoint"));
     if name == METADATA_PARTITION {
-        in_parent("the metadata log, not the log directory that contains it")
+        use_parent("the metadata log, not the log directory that contains it")
     } else if is_partition {
-        in_parent("a partition, not the log directory that contains it")
-    } else if looks_below {
+        use_parent("a partition, not the log directory that contains it")
+    } else if searches_subdirectories {
         let is_doctor = command == "doctor";
-        log_directories_in(path, directory, is_doctor, form).or_else(|| {
-            (is_doctor && has(directory, SERVER_LOG)).then(|| Guess {
-                what: "the directory of Kafka's application logs, not one of log.dirs",
-                meant: vec![join(path, SERVER_LOG)],
+        detect_nested_log_directories(path, directory, is_doctor, form).or_else(|| {
+            (is_doctor && has_entry(directory, SERVER_LOG)).then(|| Mistake {
+                description: "the directory of Kafka's application logs, not one of log.dirs",
+                replacement: vec![join(path, SERVER_LOG)],
             })
         })
     } else {
-        // A script asks `info` whether it may format a directory.
+        // Scripts run `info` to learn whether they may format a directory, so they need its
+        // verdict.
         None
     }
 }
 
-fn configuration(command: &str, path: &str, form: &dyn Form) -> Option<Guess> {
-    // The files of `quorum` are its own reports.
+fn detect_configuration(command: &str, path: &str, form: &dyn Form) -> Option<Mistake> {
+    // `quorum` accepts files as operands: its own JSON reports.
     if command == "quorum" {
         return None;
     }
-    let bytes = zeroize::Zeroizing::new(form.read_input_file(path, MOST_INPUT_BYTES).ok()?);
+    let bytes = zeroize::Zeroizing::new(form.read_input_file(path, MAX_INPUT_BYTES).ok()?);
     let folder = if path.starts_with('-') { "./" } else { "" };
-    (FileKind::of(path, &bytes) == Some(FileKind::Properties)).then(|| Guess {
-        what: "a configuration, not a log directory",
-        meant: vec!["-c".into(), format!("{folder}{path}")],
+    (FileKind::of(path, &bytes) == Some(FileKind::Properties)).then(|| Mistake {
+        description: "a configuration, not a log directory",
+        replacement: vec!["-c".into(), format!("{folder}{path}")],
     })
 }
 
-/// A log directory below the given path.
+/// A log directory below the given path. The order of the fields is the sort order.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-struct Inner {
+struct NestedLogDirectory {
     node_id: Option<i32>,
     /// The metadata log directory of a node has to come first.
-    lacks_log: bool,
+    lacks_metadata_log: bool,
     path: String,
 }
 
-fn log_directories_in(
+fn detect_nested_log_directories(
     path: &str,
     directory: &dyn Directory,
     is_for_one_node: bool,
     form: &dyn Form,
-) -> Option<Guess> {
-    let entries = directory.list(MOST_ENTRIES).ok()?.into_iter();
+) -> Option<Mistake> {
+    let entries = directory.list(MAX_ENTRIES).ok()?.into_iter();
     let folders = entries.filter(|entry| entry.kind == EntryKind::Directory);
-    let inner = folders.filter_map(|entry| {
-        let inner = directory.open_directory(&entry.name).ok()?;
-        let marker = KafkaMetaProperties::parse(&inner.read(FILE_NAME, MOST_BYTES).ok()?).ok()?;
+    let nested = folders.filter_map(|entry| {
+        let nested = directory.open_directory(&entry.name).ok()?;
+        let properties =
+            KafkaMetaProperties::parse(&nested.read(FILE_NAME, MOST_BYTES).ok()?).ok()?;
         let path = join(path, &entry.name);
-        Some(Inner {
-            node_id: marker.node_id(),
-            lacks_log: open(&join(&path, METADATA_PARTITION), form).is_none(),
+        Some(NestedLogDirectory {
+            node_id: properties.node_id(),
+            lacks_metadata_log: open_existing_directory(&join(&path, METADATA_PARTITION), form)
+                .is_none(),
             path,
         })
     });
-    let mut inner: Vec<Inner> = inner.collect();
-    inner.sort();
-    let first_node = inner.first()?.node_id;
-    let mut what = "not a log directory, but contains some. A node uses them only if they are in its \
+    let mut nested: Vec<NestedLogDirectory> = nested.collect();
+    nested.sort();
+    let first_node = nested.first()?.node_id;
+    let mut description = "not a log directory, but contains some. A node uses them only if they are in its \
          log.dirs";
-    if is_for_one_node && inner.iter().any(|inner| inner.node_id != first_node) {
-        inner.retain(|inner| inner.node_id == first_node);
-        what = "not a log directory, but contains those of several nodes. Run doctor once per \
+    if is_for_one_node && nested.iter().any(|nested| nested.node_id != first_node) {
+        nested.retain(|nested| nested.node_id == first_node);
+        description = "not a log directory, but contains those of several nodes. Run doctor once per \
                 node";
     }
-    let meant = inner.into_iter().map(|inner| inner.path).collect();
-    Some(Guess { what, meant })
+    let replacement = nested.into_iter().map(|nested| nested.path).collect();
+    Some(Mistake {
+        description,
+        replacement,
+    })
 }

@@ -1,5 +1,4 @@
-//! Advice for users of Kafka's tools: the arguments that they know, and their
-//! counterparts here.
+//! Tips for arguments that clap rejects, mostly flags that users know from Kafka's tools.
 
 use std::ffi::OsString;
 
@@ -12,7 +11,7 @@ use crate::form::Inputs;
 pub(crate) const FORMAT: &str = "format";
 
 /// Flags that krabka-format does not have, and what to type instead.
-const HABITS: [(&str, &str); 17] = [
+const FLAG_TIPS: [(&str, &str); 17] = [
     ("--config", CONFIG),
     ("-c", CONFIG),
     (
@@ -40,7 +39,7 @@ const HABITS: [(&str, &str); 17] = [
 ];
 
 /// Commands that krabka-format does not have, and what to type instead.
-const COMMANDS: [(&str, &str); 9] = [
+const COMMAND_TIPS: [(&str, &str); 9] = [
     ("topics", TOPICS),
     ("list", TOPICS),
     (
@@ -64,8 +63,9 @@ const RESTORE: &str = "krabka-format restore recovers a stopped cluster";
 
 const CHECK: &str = "krabka-format check FILE... checks configurations";
 
-/// The flags of a format that Kafka's tool lacks, since it has keys for them.
-const INSTEAD_OF_KEYS: [&str; 9] = [
+/// The format flags that `kafka-storage` lacks. It reads most of these settings from
+/// `server.properties`.
+const FLAGS_FOR_CONFIG_KEYS: [&str; 9] = [
     "--log-dir",
     "--metadata-log-dir",
     "--node-id",
@@ -94,7 +94,7 @@ const VOTERS: &str = "pass --initial-controllers ID@HOST:PORT:DIRECTORY_ID,… f
 const WHICH_KAFKA: &str = "for Apache Kafka, pass --kafka-version with the version that the \
                            nodes run; --release-version and --feature choose other levels";
 
-const RELEASE_TOO: &str =
+const LAYOUT_NEEDS_VERSION: &str =
     "replace --kafka-layout with --kafka-version and the lowest version that the nodes run";
 
 const FLAG_AS_VALUE: &str = "the next flag was read as the value: is a shell variable empty?";
@@ -103,55 +103,63 @@ const VERB_FIRST: &str = "write 'format' before the flags, or leave it out";
 
 const AFTER_DOUBLE_DASH: &str = "leave out '--': no flag is read after it";
 
-/// Finds the advice on a refused argument.
-pub(crate) fn advice(error: &clap::Error, inputs: &Inputs) -> Option<String> {
-    let fixed = fixed_advice(error, &inputs.arguments).or_else(|| on_missing(error, inputs))?;
-    let formats = (inputs.command()).is_some_and(|word| word == FORMAT || word.starts_with('-'));
-    if fixed == CONFIG && formats {
-        let command = drop_in(inputs);
+/// Returns the tip that replaces clap's own suggestions, if there is one.
+pub(crate) fn for_error(error: &clap::Error, inputs: &Inputs) -> Option<String> {
+    let tip = for_invalid_argument(error, &inputs.arguments)
+        .or_else(|| for_missing_argument(error, inputs))?;
+    let is_format = (inputs.command()).is_some_and(|word| word == FORMAT || word.starts_with('-'));
+    if tip == CONFIG && is_format {
+        let command = kafka_storage_command(inputs);
         return Some(format!(
-            "{fixed}\n\n  To format from that file, run:\n    {command}"
+            "{tip}\n\n  To format from that file, run:\n    {command}"
         ));
     }
-    Some(fixed.into())
+    Some(tip.into())
 }
 
-/// Names the flag that would be refused next, after those that clap misses.
-fn on_missing(error: &clap::Error, inputs: &Inputs) -> Option<&'static str> {
-    let names_release = [
+/// If required flags are missing, also says that `--kafka-layout` needs a version. Otherwise, the
+/// next attempt would fail on that.
+fn for_missing_argument(error: &clap::Error, inputs: &Inputs) -> Option<&'static str> {
+    let version_flags = [
         "-r",
         "--release-version",
         "--kafka-version",
         "-f",
         "--feature",
     ];
-    let lacks_release = inputs.has("--kafka-layout")
-        && !names_release.into_iter().any(|flag| inputs.has_flag(flag));
-    (error.kind() == ErrorKind::MissingRequiredArgument && lacks_release).then_some(RELEASE_TOO)
+    let lacks_version = inputs.has("--kafka-layout")
+        && !version_flags.into_iter().any(|flag| inputs.has_flag(flag));
+    (error.kind() == ErrorKind::MissingRequiredArgument && lacks_version)
+        .then_some(LAYOUT_NEEDS_VERSION)
 }
 
-/// Returns the command line that formats with a configuration. It repeats no secret.
-fn drop_in(inputs: &Inputs) -> String {
-    let begins = |word: &OsString, text: &str| word.as_encoded_bytes().starts_with(text.as_bytes());
+/// Returns the equivalent `kafka-storage format` command. Uses placeholders if the arguments may
+/// contain a secret, or have a flag that `kafka-storage` lacks.
+fn kafka_storage_command(inputs: &Inputs) -> String {
+    let starts_with =
+        |word: &OsString, text: &str| word.as_encoded_bytes().starts_with(text.as_bytes());
     let words = inputs.arguments.iter().skip(1);
     let flags = words.filter(|word| {
-        *word != FORMAT && *word != "--sandbox" && !begins(word, "--krabka-version")
+        *word != FORMAT && *word != "--sandbox" && !starts_with(word, "--krabka-version")
     });
-    let has = |flag: &str| flags.clone().any(|word| begins(word, flag));
-    // Any `KEY=VALUE` may be a secret, also behind a flag that no program has.
+    let has = |flag: &str| flags.clone().any(|word| starts_with(word, flag));
+    // Any `KEY=VALUE` may be a secret, even after an unknown flag.
     let sets_a_key = (flags.clone()).any(|word| word.as_encoded_bytes().contains(&b'='));
-    let typed = if inputs.show_secrets() || sets_a_key || INSTEAD_OF_KEYS.into_iter().any(has) {
+    let typed = if inputs.may_contain_secret()
+        || sets_a_key
+        || FLAGS_FOR_CONFIG_KEYS.into_iter().any(has)
+    {
         "-c FILE -t CLUSTER_ID".into()
     } else if has("-t") || has("--cluster-id") {
-        command_line(flags)
+        shell_quoted(flags)
     } else {
-        command_line(flags) + " -t CLUSTER_ID"
+        shell_quoted(flags) + " -t CLUSTER_ID"
     };
     format!("krabka-format kafka-storage format {typed}")
 }
 
 /// Quotes words for a shell. A character that could harm a terminal is escaped.
-pub(crate) fn command_line<'a>(words: impl Iterator<Item = &'a OsString>) -> String {
+pub(crate) fn shell_quoted<'a>(words: impl Iterator<Item = &'a OsString>) -> String {
     let quoted = words.map(|word| {
         let word = Shown(&word.to_string_lossy()).to_string();
         shlex::try_quote(&word)
@@ -161,16 +169,20 @@ pub(crate) fn command_line<'a>(words: impl Iterator<Item = &'a OsString>) -> Str
     quoted.collect::<Vec<String>>().join(" ")
 }
 
-fn fixed_advice(error: &clap::Error, arguments: &[OsString]) -> Option<&'static str> {
+fn for_invalid_argument(error: &clap::Error, arguments: &[OsString]) -> Option<&'static str> {
     match error.kind() {
-        ErrorKind::UnknownArgument if misleads_to_krabka(error) => Some(WHICH_KAFKA),
-        ErrorKind::UnknownArgument => on_unknown(typed(error, ContextKind::InvalidArg)?, arguments),
-        ErrorKind::InvalidSubcommand => match typed(error, ContextKind::InvalidSubcommand)? {
-            FORMAT => Some(VERB_FIRST),
-            unknown => on_unknown(unknown, arguments),
-        },
+        ErrorKind::UnknownArgument if wrongly_suggests_krabka(error) => Some(WHICH_KAFKA),
+        ErrorKind::UnknownArgument => {
+            for_unknown_word(context_text(error, ContextKind::InvalidArg)?, arguments)
+        }
+        ErrorKind::InvalidSubcommand => {
+            match context_text(error, ContextKind::InvalidSubcommand)? {
+                FORMAT => Some(VERB_FIRST),
+                unknown => for_unknown_word(unknown, arguments),
+            }
+        }
         ErrorKind::ValueValidation => {
-            let value = typed(error, ContextKind::InvalidValue)?;
+            let value = context_text(error, ContextKind::InvalidValue)?;
             value.starts_with("--").then_some(FLAG_AS_VALUE)
         }
         _ => None,
@@ -179,25 +191,25 @@ fn fixed_advice(error: &clap::Error, arguments: &[OsString]) -> Option<&'static 
 
 /// Returns whether clap suggests krabka's flag to a user who has not named krabka. Many names
 /// resemble that flag, and Kafka cannot use the files that it writes.
-fn misleads_to_krabka(error: &clap::Error) -> bool {
-    typed(error, ContextKind::SuggestedArg) == Some("--krabka-version")
-        && typed(error, ContextKind::InvalidArg).is_some_and(|flag| !flag.starts_with("--krab"))
+fn wrongly_suggests_krabka(error: &clap::Error) -> bool {
+    context_text(error, ContextKind::SuggestedArg) == Some("--krabka-version")
+        && context_text(error, ContextKind::InvalidArg)
+            .is_some_and(|flag| !flag.starts_with("--krab"))
 }
 
-fn typed(error: &clap::Error, kind: ContextKind) -> Option<&str> {
+fn context_text(error: &clap::Error, kind: ContextKind) -> Option<&str> {
     match error.get(kind) {
         Some(ContextValue::String(typed)) => Some(typed),
         _ => None,
     }
 }
 
-fn on_unknown(unknown: &str, arguments: &[OsString]) -> Option<&'static str> {
+fn for_unknown_word(unknown: &str, arguments: &[OsString]) -> Option<&'static str> {
     let mut after = arguments.iter().skip_while(|argument| *argument != "--");
     if unknown.starts_with('-') && after.any(|argument| argument == unknown) {
         return Some(AFTER_DOUBLE_DASH);
     }
-    let mut habits = HABITS.iter().chain(&COMMANDS);
-    habits
-        .find(|(habit, _)| *habit == unknown)
+    let mut tips = FLAG_TIPS.iter().chain(&COMMAND_TIPS);
+    tips.find(|(word, _)| *word == unknown)
         .map(|(_, advice)| *advice)
 }

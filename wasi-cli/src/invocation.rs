@@ -1,4 +1,4 @@
-//! The whole command line, and the choice of a command.
+//! Parses the command line into an [`Invocation`]: one command with its options.
 
 use clap::error::ErrorKind;
 use clap::parser::ValueSource;
@@ -21,7 +21,7 @@ use crate::commands::query::{JsonQuery, Query};
 use crate::commands::quorum::QuorumInvocation;
 use crate::commands::random_uuid::RandomUuidArguments;
 use crate::commands::repair::{RepairArguments, RepairInvocation};
-use crate::commands::restore::{KitArguments, KitInvocation};
+use crate::commands::restore::{RestoreArguments, RestoreInvocation};
 use crate::commands::restore_from;
 use crate::console::fitted_to_terminal;
 use crate::form::Inputs;
@@ -31,12 +31,12 @@ use crate::usage::Usage;
 
 // The commands other than `format`, in the order of the help. clap would print a doc comment.
 #[derive(Subcommand)]
-enum Other {
+enum OtherCommand {
     Info(InfoArguments),
     Doctor(DoctorArguments),
     Repair(RepairArguments),
     Quorum(QuorumInvocation),
-    Restore(KitArguments),
+    Restore(RestoreArguments),
     Check(CheckInvocation),
     Explain(ExplainArguments),
     Dump(DumpArguments),
@@ -46,8 +46,8 @@ enum Other {
     FeatureDependencies(FeatureDependenciesArguments),
 }
 
-/// The commands that are recognised before clap gets the words. They are only here for the help.
-fn listed_commands() -> [Command; 2] {
+/// Returns the commands that are handled before clap runs. clap only lists them in the help.
+fn help_only_commands() -> [Command; 2] {
     [
         Command::new(kafka_storage::NAME).about("Run the drop-in replacement for kafka-storage.sh"),
         Command::new(overview::HELP).about("Print a summary, or the help of a command"),
@@ -57,8 +57,8 @@ fn listed_commands() -> [Command; 2] {
 /// Builds the whole command line: the flags of `format` at the top level, and the
 /// subcommands. With a subcommand, no flag of `format` is required.
 pub fn command() -> Command {
-    Other::augment_subcommands(restore_from::with_flags(format::command()))
-        .subcommands(listed_commands())
+    OtherCommand::augment_subcommands(restore_from::with_flags(format::command()))
+        .subcommands(help_only_commands())
 }
 
 /// One invocation of the program.
@@ -83,15 +83,15 @@ pub enum Invocation {
     Quorum(QuorumInvocation),
     /// Carry out a remedy.
     Repair(RepairInvocation),
-    /// Do what `kafka-storage` does.
+    /// Run `kafka-storage`.
     #[doc(hidden)]
     Delegated(Delegated),
-    /// Answer about the node of a configuration, or change it.
+    /// Run `info`, `doctor`, `repair` or `restore` on the node that a configuration describes.
     #[doc(hidden)]
     Configured(Box<ConfiguredInvocation>),
     /// Do a step of a restore.
     #[doc(hidden)]
-    Restore(KitInvocation),
+    Restore(RestoreInvocation),
     /// Explain a code.
     Explain(Code),
     /// Explain a rule of `check`.
@@ -124,7 +124,7 @@ impl Invocation {
         Typed::parse(inputs).map(|typed| typed.invocation)
     }
 
-    /// Returns whether a refusal is also printed as JSON. A dump never prints such an object.
+    /// Returns whether errors are also printed as JSON. `dump --json` never does that.
     pub fn refuses_in_json(&self) -> bool {
         match self {
             Self::Format(invocation) => invocation.json,
@@ -153,14 +153,14 @@ impl Typed {
     /// # Errors
     /// [`Usage`].
     pub fn parse(inputs: &Inputs) -> Result<Self, Usage> {
-        let styled = |usage: Usage| usage.styled(inputs);
-        if let Some(usage) = overview::answer(inputs) {
+        let styled = |usage: Usage| usage.with_output_flags(inputs);
+        if let Some(usage) = overview::if_requested(inputs) {
             return Err(styled(usage));
         }
         if let Some(inputs) = overview::with_help_as_flag(inputs) {
             return Self::parse(&inputs);
         }
-        if let Some(delegated) = Delegated::of_drop_in(inputs) {
+        if let Some(delegated) = Delegated::from_inputs(inputs) {
             return Ok(Self {
                 invocation: Invocation::Delegated(delegated),
                 sandbox: inputs.has("--sandbox"),
@@ -183,13 +183,14 @@ impl Typed {
     }
 }
 
-/// Matches the arguments. Each start of a pod formats, and building the flags of the other commands
-/// would be a third of its work. So a correct format does without them. A help or an error may
-/// name them.
+/// Runs clap, first without the subcommands.
+///
+/// Every pod start runs a format, and building the subcommands would be a third of its work. If
+/// that first attempt fails, the full parser runs, because help and errors may name subcommands.
 fn matches(inputs: &Inputs) -> Result<ArgMatches, Usage> {
-    let against = |command| format::matches(command, restore_from::with_flags, inputs);
+    let parse_with = |command| format::matches(command, restore_from::with_flags, inputs);
     if !format::may_name_another_command(inputs)
-        && let Ok(matches) = against(restore_from::with_flags(format::command()))
+        && let Ok(matches) = parse_with(restore_from::with_flags(format::command()))
     {
         return Ok(matches);
     }
@@ -200,65 +201,74 @@ fn matches(inputs: &Inputs) -> Result<ArgMatches, Usage> {
 fn invocation(matches: &ArgMatches, inputs: &Inputs) -> Result<Invocation, Usage> {
     let Some(name) = matches.subcommand_name() else {
         let mut invocation = FormatInvocation::new(matches, inputs)?;
-        restore_from::read(&mut invocation, matches, inputs)?;
+        restore_from::apply_flags(&mut invocation, matches, inputs)?;
         return Ok(Invocation::Format(Box::new(invocation)));
     };
-    let usage = |error| Usage::of_clap(error, inputs);
+    let usage = |error| Usage::from_clap(error, inputs);
     if let Some(text) = misplaced_flag(matches, name) {
         return Err(usage(command().error(ErrorKind::ArgumentConflict, text)));
     }
-    if listed_commands().iter().any(|all| all.get_name() == name) {
+    if help_only_commands()
+        .iter()
+        .any(|all| all.get_name() == name)
+    {
         let text = format!("write '{name}' first");
         return Err(usage(command().error(ErrorKind::ArgumentConflict, text)));
     }
     let configured = |node, task, json| {
         Invocation::Configured(ConfiguredInvocation::new(inputs, node, task, json).into())
     };
-    Ok(match Other::from_arg_matches(matches).map_err(usage)? {
-        Other::Dump(arguments) => match arguments.contradiction() {
-            Some(text) => return Err(usage(command().error(ErrorKind::ValueValidation, text))),
-            None => Invocation::Dump(DumpInvocation::new(arguments)),
-        },
-        Other::Info(arguments) => match arguments.configured() {
-            Some(node) => configured(node, Task::Info, arguments.json),
-            None => Invocation::Info(InfoInvocation::new(&arguments)?),
-        },
-        Other::Doctor(arguments) => match arguments.configured() {
-            Some(node) => configured(node, Task::Doctor, arguments.json),
-            None => Invocation::Doctor(DoctorInvocation::new(arguments)?),
-        },
-        Other::Repair(arguments) => {
-            let node = arguments.configured();
-            let repair = RepairInvocation::new(arguments, matches.get_flag("sandbox"))?;
-            let json = repair.json;
-            match node {
-                Some(node) => configured(node, Task::Repair(repair.into()), json),
-                None => Invocation::Repair(repair),
+    Ok(
+        match OtherCommand::from_arg_matches(matches).map_err(usage)? {
+            OtherCommand::Dump(arguments) => match arguments.conflict() {
+                Some(text) => return Err(usage(command().error(ErrorKind::ValueValidation, text))),
+                None => Invocation::Dump(DumpInvocation::new(arguments)),
+            },
+            OtherCommand::Info(arguments) => match arguments.node_options() {
+                Some(node) => configured(node, Task::Info, arguments.json),
+                None => Invocation::Info(InfoInvocation::new(&arguments)?),
+            },
+            OtherCommand::Doctor(arguments) => match arguments.node_options() {
+                Some(node) => configured(node, Task::Doctor, arguments.json),
+                None => Invocation::Doctor(DoctorInvocation::new(arguments)?),
+            },
+            OtherCommand::Repair(arguments) => {
+                let node = arguments.node_options();
+                let repair = RepairInvocation::new(arguments, matches.get_flag("sandbox"))?;
+                let json = repair.json;
+                match node {
+                    Some(node) => configured(node, Task::Repair(repair.into()), json),
+                    None => Invocation::Repair(repair),
+                }
             }
-        }
-        Other::Restore(arguments) => {
-            let node = arguments.configured();
-            let step = KitInvocation::new(arguments, matches.get_flag("sandbox"))?;
-            let json = step.json;
-            match node {
-                Some(node) => configured(node, Task::Restore(step.into()), json),
-                None => Invocation::Restore(step),
+            OtherCommand::Restore(arguments) => {
+                let node = arguments.node_options();
+                let step = RestoreInvocation::new(arguments, matches.get_flag("sandbox"))?;
+                let json = step.json;
+                match node {
+                    Some(node) => configured(node, Task::Restore(step.into()), json),
+                    None => Invocation::Restore(step),
+                }
             }
-        }
-        Other::Quorum(quorum) => Invocation::Quorum(quorum.checked()?),
-        Other::Check(check) => Invocation::Check(check.typed_to(inputs)),
-        Other::Explain(arguments) => query(Query::Explain(arguments.subject), arguments.json),
-        Other::RandomUuid(arguments) => query(Query::RandomUuid(arguments.count), arguments.json),
-        Other::InitialControllers(arguments) => {
-            Invocation::InitialControllers(arguments.typed_to(inputs))
-        }
-        Other::VersionMapping(arguments) => {
-            query(Query::Features(arguments.question()), arguments.json)
-        }
-        Other::FeatureDependencies(arguments) => {
-            query(Query::Features(arguments.question()), arguments.json)
-        }
-    })
+            OtherCommand::Quorum(quorum) => Invocation::Quorum(quorum.validate()?),
+            OtherCommand::Check(check) => Invocation::Check(check.with_program_name(inputs)),
+            OtherCommand::Explain(arguments) => {
+                query(Query::Explain(arguments.subject), arguments.json)
+            }
+            OtherCommand::RandomUuid(arguments) => {
+                query(Query::RandomUuid(arguments.count), arguments.json)
+            }
+            OtherCommand::InitialControllers(arguments) => {
+                Invocation::InitialControllers(arguments.with_program_name(inputs))
+            }
+            OtherCommand::VersionMapping(arguments) => {
+                query(Query::Features(arguments.question()), arguments.json)
+            }
+            OtherCommand::FeatureDependencies(arguments) => {
+                query(Query::Features(arguments.question()), arguments.json)
+            }
+        },
+    )
 }
 
 fn query(query: Query, is_json: bool) -> Invocation {
@@ -278,7 +288,7 @@ fn misplaced_flag(matches: &ArgMatches, name: &str) -> Option<String> {
     let command = command();
     let flags = command.get_arguments().filter(|flag| !flag.is_global_set());
     let typed = flags.filter(|flag| is_typed(flag.get_id().as_str()));
-    // That flag may come from the environment.
+    // Blame `--krabka-version` last, because it may come from `KRABKA_VERSION`.
     let flag = typed.min_by_key(|flag| flag.get_id() == "krabka_version")?;
     let flag = flag.get_long()?;
     let mut others = command.find_subcommand(name)?.get_arguments();

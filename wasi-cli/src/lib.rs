@@ -1,17 +1,17 @@
-//! The command line of `krabka-format`, for every form of the program. It
-//! converts the arguments to a request, and the result to lines and an exit
-//! code.
+//! The command line of `krabka-format`: converts arguments to a request, and the result to lines
+//! and an exit code.
 //!
-//! Every form executes its commands with [`execute`]. Each form passes its own [`Form`] to this
-//! function. With `--sandbox`, the guest calls it, after the host has called
-//! [`prepare_for_sandbox`] for a run that formats.
+//! A *form* is one way to run the program: as the native binary, as a `.wasm` (the *guest*) in a
+//! WASI runtime, or with `--sandbox`, where the native binary is the guest's *host*. Each form
+//! calls [`execute`] with its own [`Form`]. Before a sandboxed format, the host calls
+//! [`prepare_for_sandbox`].
 
 mod commands;
 #[cfg(all(target_os = "wasi", target_env = "p2"))]
 mod component_stdout;
 mod config_flag;
 mod console;
-mod ending;
+mod exit;
 mod form;
 mod guesses;
 mod habits;
@@ -29,7 +29,7 @@ pub use commands::check::verdict;
 pub use commands::check::{CheckInvocation, read as read_nodes};
 pub use commands::doctor::DoctorInvocation;
 #[doc(hidden)]
-pub use commands::doctor::ask as examination;
+pub use commands::doctor::examination;
 pub use commands::dump::DumpInvocation;
 pub use commands::features::FeatureQuestion;
 pub use commands::format::{FormatInvocation, Prepared, prepare, prepare_for_sandbox, succeed};
@@ -37,11 +37,11 @@ pub use commands::info::InfoInvocation;
 pub use commands::quorum::QuorumInvocation;
 pub use commands::repair::RepairInvocation;
 #[doc(hidden)]
-pub use commands::shared::Shared;
+pub use commands::sandbox_inputs::Shared;
 pub use console::{Console, ProcessStreams, Screen, Stdout, Styled};
 #[doc(hidden)]
 pub use console::{HOST_COLUMNS, terminal_columns};
-pub use ending::{Ended, print_usage};
+pub use exit::{Ended, print_usage};
 pub use form::{Form, Inputs};
 #[doc(hidden)]
 pub use guesses::understood;

@@ -1,4 +1,4 @@
-//! The paths among the words of a command line, which may be lists as `log.dirs` has them.
+//! Expands path operands: comma-separated lists as in `log.dirs`, and folders of `quorum` reports.
 
 use std::ffi::OsString;
 
@@ -7,11 +7,12 @@ use krabka_format_formatter::filesystem::{Directory, EntryKind, join};
 
 use crate::form::Form;
 
-/// The maximum number of files in a folder of reports. `quorum` refuses far fewer.
-const MOST_REPORTS: usize = 1000;
+/// The maximum number of files that are listed in a folder. `quorum` has a much lower limit.
+const MAX_REPORTS: usize = 1000;
 
-/// Splits the lists among the paths that no flag names, and returns those paths. A script that says
-/// `--log-dir` gets a verdict on that path.
+/// Splits each comma-separated operand in `words`, and returns all resulting operands.
+///
+/// Values of `--log-dir` are not returned, so a script that uses that flag always gets a verdict.
 pub(crate) fn split_lists(
     words: &mut Vec<OsString>,
     matches: &ArgMatches,
@@ -20,21 +21,18 @@ pub(crate) fn split_lists(
     let operands = matches.try_get_many::<String>("directories").ok().flatten();
     let mut paths = Vec::new();
     for operand in operands.into_iter().flatten() {
-        let listed = list_in(operand, form);
-        replace(words, operand, &listed);
+        let listed = split_list(operand, form);
+        replace_last(words, operand, &listed);
         paths.extend(listed);
     }
     paths
 }
 
 /// Replaces each folder that has nothing but reports by its files.
-pub(crate) fn open_folders_of_reports(
-    words: &mut Vec<OsString>,
-    paths: &[String],
-    form: &dyn Form,
-) {
+pub(crate) fn expand_report_folders(words: &mut Vec<OsString>, paths: &[String], form: &dyn Form) {
     for path in paths {
-        let entries = open(path, form).and_then(|folder| folder.list(MOST_REPORTS).ok());
+        let entries =
+            open_existing_directory(path, form).and_then(|folder| folder.list(MAX_REPORTS).ok());
         let mut entries = entries.unwrap_or_default();
         entries.sort_by(|left, right| left.name.cmp(&right.name));
         // An interrupted format for krabka may have left only its `bootstrap.json`.
@@ -47,19 +45,21 @@ pub(crate) fn open_folders_of_reports(
             && all.all(|entry| entry.kind != EntryKind::Directory && is_report(&entry.name))
         {
             let files: Vec<String> = entries.iter().map(|it| join(path, &it.name)).collect();
-            replace(words, path, &files);
+            replace_last(words, path, &files);
         }
     }
 }
 
-/// Splits a value that is spelled as `log.dirs` is, unless something has that name.
-fn list_in(operand: &str, form: &dyn Form) -> Vec<String> {
+/// Splits an operand at commas, unless a file or directory has that exact name.
+fn split_list(operand: &str, form: &dyn Form) -> Vec<String> {
     let entries = operand.split(',').map(str::trim_ascii);
     let entries: Vec<String> = entries
         .filter(|entry| !entry.is_empty())
         .map(as_operand)
         .collect();
-    let exists = || open(operand, form).is_some() || form.open_input_file(operand).is_ok();
+    let exists = || {
+        open_existing_directory(operand, form).is_some() || form.open_input_file(operand).is_ok()
+    };
     if operand.contains(',') && !entries.is_empty() && !exists() {
         entries
     } else {
@@ -67,6 +67,7 @@ fn list_in(operand: &str, form: &dyn Form) -> Vec<String> {
     }
 }
 
+/// Prefixes `./` to a path that would be parsed as a flag.
 pub(crate) fn as_operand(path: &str) -> String {
     if path.starts_with('-') {
         format!("./{path}")
@@ -75,14 +76,15 @@ pub(crate) fn as_operand(path: &str) -> String {
     }
 }
 
-/// Replaces the last such word: the command or the value of a flag may be equal to it.
-pub(crate) fn replace(words: &mut Vec<OsString>, old: &str, new: &[String]) {
+/// Replaces the last occurrence of `old`. An earlier one may be the command or a flag's value.
+pub(crate) fn replace_last(words: &mut Vec<OsString>, old: &str, new: &[String]) {
     if let Some(at) = words.iter().rposition(|word| word == old) {
         words.splice(at..=at, new.iter().map(Into::into));
     }
 }
 
-pub(crate) fn open(path: &str, form: &dyn Form) -> Option<Box<dyn Directory>> {
+/// Opens `path` if it is an existing directory.
+pub(crate) fn open_existing_directory(path: &str, form: &dyn Form) -> Option<Box<dyn Directory>> {
     let opened = form.filesystem().open(path).ok()?;
     opened.missing.is_empty().then_some(opened.directory)
 }

@@ -1,4 +1,4 @@
-//! The first screen, and the command `help`.
+//! The one-screen summary for `-h`, and the `help` command.
 
 use krabka_format_formatter::ExitCode;
 
@@ -7,7 +7,7 @@ use crate::usage::Usage;
 
 pub(crate) const HELP: &str = "help";
 
-/// It fits a terminal of 80 by 24, with the prompts before and after it.
+/// The summary. It fits an 80 by 24 terminal, including the prompts before and after it.
 pub(crate) const OVERVIEW: &str = "\
 Format a node, here the only controller of a new Kafka cluster:
   krabka-format --kafka-version 4.3.1 --log-dir /data/node --node-id 1 \\
@@ -32,9 +32,9 @@ Commands: check, doctor, repair, quorum, restore, info, dump, explain,
           feature-dependencies, kafka-storage
 Run krabka-format --help for all flags, or krabka-format help COMMAND.";
 
-/// Returns the first screen, if it is asked for. A run without arguments is still an error.
-pub(crate) fn answer(inputs: &Inputs) -> Option<Usage> {
-    let words = match inputs.place_of_command() {
+/// Returns the summary for a lone `-h` or `help`. Without arguments, returns it as a usage error.
+pub(crate) fn if_requested(inputs: &Inputs) -> Option<Usage> {
+    let words = match inputs.command_index() {
         Some(at) => inputs.arguments.get(at..)?,
         None => &[],
     };
@@ -56,10 +56,10 @@ pub(crate) fn with_help_as_flag(inputs: &Inputs) -> Option<Inputs> {
     if inputs.command() != Some(HELP) {
         return None;
     }
-    let mut asked = inputs.without_arguments();
-    let words = inputs.arguments.iter().skip(inputs.place_of_command()?);
-    let about = words.filter(|word| *word != HELP);
-    asked.arguments.extend(about.cloned());
-    asked.arguments.push("--help".into());
-    Some(asked)
+    let mut rewritten = inputs.without_arguments();
+    let words = inputs.arguments.iter().skip(inputs.command_index()?);
+    let topic = words.filter(|word| *word != HELP);
+    rewritten.arguments.extend(topic.cloned());
+    rewritten.arguments.push("--help".into());
+    Some(rewritten)
 }

@@ -1,4 +1,4 @@
-//! One run, from the command line to the exit code.
+//! The entry points: parse a command line, execute its command, and return the exit code.
 
 use std::ffi::OsString;
 
@@ -10,7 +10,7 @@ use crate::commands::{
     restore_from,
 };
 use crate::console::{Console, Styled};
-use crate::ending::{Ended, print_usage};
+use crate::exit::{Ended, print_usage};
 use crate::form::{Form, Inputs};
 use crate::guesses::understood;
 use crate::invocation::Invocation;
@@ -45,7 +45,7 @@ pub fn run_init(inputs: &Inputs, form: &mut dyn Form, console: &mut dyn Console)
              without -init in its name",
         ),
     };
-    print_usage(&usage.styled(inputs), console)
+    print_usage(&usage.with_output_flags(inputs), console)
 }
 
 /// Executes an invocation. A run that formats also writes `records`, such as restored topics

@@ -1,4 +1,4 @@
-//! The guest that stands in for Apache Kafka's `kafka-storage`.
+//! The guest that replaces Apache Kafka's `kafka-storage`.
 
 mod guest;
 

@@ -14,8 +14,7 @@ use crate::habits;
 /// The flag whose value is the path of a file of credentials.
 const SCRAM_FILE: &str = "--add-scram-file";
 
-/// The reason why nothing is done: help or the version was requested, or the command line
-/// is invalid.
+/// Help, the version or a usage error: text that is printed instead of running a command.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Usage {
     /// The text to print, without the last line end, and without the word `error`.
@@ -32,7 +31,7 @@ pub struct Usage {
 impl Inputs {
     /// Returns whether the arguments name this command. Only flags without a value may
     /// precede the command.
-    fn are_for(&self, command: &str) -> bool {
+    fn is_command(&self, command: &str) -> bool {
         const FLAGS: [&str; 5] = ["--codes", "--json", "--quiet", "-q", "--sandbox"];
         let mut words = self.arguments.iter().skip(1);
         words
@@ -42,8 +41,8 @@ impl Inputs {
 
     /// Returns whether the arguments contain a text that is or may be a credential. The path
     /// of a file with credentials does not count.
-    pub(crate) fn show_secrets(&self) -> bool {
-        let mut arguments = self.arguments.iter().map(|one| one.to_string_lossy());
+    pub(crate) fn may_contain_secret(&self) -> bool {
+        let mut arguments = self.arguments.iter().map(|word| word.to_string_lossy());
         while let Some(argument) = arguments.next() {
             let path = if argument == SCRAM_FILE {
                 arguments.next()
@@ -64,28 +63,29 @@ impl Inputs {
 }
 
 impl Usage {
-    /// Applies `--json` and `--codes`, which count although the command line does not parse.
-    pub(crate) fn styled(self, inputs: &Inputs) -> Self {
+    /// Applies `--json` and `--codes`, which take effect even if the command line does not parse.
+    pub(crate) fn with_output_flags(self, inputs: &Inputs) -> Self {
         Self {
-            json: inputs.has("--json") && !inputs.are_for("dump"),
+            json: inputs.has("--json") && !inputs.is_command("dump"),
             codes: inputs.has("--codes"),
             ..self
         }
     }
 
-    pub(crate) fn of_clap(mut error: clap::Error, inputs: &Inputs) -> Self {
+    /// Converts clap's error: redacts possible secrets, escapes user input, and adds a tip.
+    pub(crate) fn from_clap(mut error: clap::Error, inputs: &Inputs) -> Self {
         let exit_code = match error.kind() {
             ErrorKind::DisplayHelp | ErrorKind::DisplayVersion => ExitCode::Success,
             _ => ExitCode::Usage,
         };
-        let advice = habits::advice(&error, inputs);
+        let advice = habits::for_error(&error, inputs);
         let invisible = invisible_character(&error);
-        if inputs.show_secrets() && exit_code == ExitCode::Usage {
-            error = without_what_was_typed(&error);
+        if inputs.may_contain_secret() && exit_code == ExitCode::Usage {
+            error = redact_user_input(&error);
         }
-        show_what_was_typed(&mut error);
+        escape_user_input(&mut error);
         if let Some(advice) = advice {
-            error = with_advice(&error, advice);
+            error = with_tip(&error, advice);
         }
         let mut text = error.to_string();
         if let Some(character) = invisible {
@@ -106,7 +106,7 @@ impl Usage {
 
     /// Creates the usage error for a value that clap accepted, but a later check refuses. The
     /// message has the words of clap's own error for an invalid value.
-    pub(crate) fn value(value: &str, flag: &str, cause: impl Display) -> Self {
+    pub(crate) fn invalid_value(value: &str, flag: &str, cause: impl Display) -> Self {
         Self::new(format!(
             "invalid value '{}' for '{flag}': {cause}",
             Shown(value)
@@ -139,7 +139,7 @@ impl Usage {
     }
 }
 
-/// Returns a character of the refused word that the message would not show, or only as an escape.
+/// Finds an invisible character in the rejected argument, so that the message can name it.
 fn invisible_character(error: &clap::Error) -> Option<NamedCharacter> {
     let kinds = [
         ContextKind::InvalidValue,
@@ -160,14 +160,14 @@ fn is_scram_flag(argument: &str) -> bool {
 
 /// Removes the typed text from a usage message, because this text may be a secret. The cause
 /// of an invalid value is removed too, because Kafka's texts repeat the value.
-fn without_what_was_typed(error: &clap::Error) -> clap::Error {
+fn redact_user_input(error: &clap::Error) -> clap::Error {
     without_suggestions(error, |kind, value| {
-        let is_typed = match kind {
+        let is_user_input = match kind {
             ContextKind::InvalidArg => error.kind() == ErrorKind::UnknownArgument,
             ContextKind::InvalidValue | ContextKind::InvalidSubcommand => true,
             _ => false,
         };
-        if is_typed {
+        if is_user_input {
             ContextValue::String(NOT_SHOWN.to_owned())
         } else {
             value.clone()
@@ -176,36 +176,36 @@ fn without_what_was_typed(error: &clap::Error) -> clap::Error {
 }
 
 /// Replaces clap's advice, which only compares the spelling, with our own.
-fn with_advice(error: &clap::Error, advice: String) -> clap::Error {
+fn with_tip(error: &clap::Error, advice: String) -> clap::Error {
     let mut advised = without_suggestions(error, |_, value| value.clone());
     let advice = ContextValue::StyledStrs(vec![advice.into()]);
     advised.insert(ContextKind::Suggested, advice);
     advised
 }
 
-/// Copies the error without clap's suggestions. `shown` converts each part.
+/// Copies the error without clap's suggestions, and applies `convert` to each other part.
 fn without_suggestions(
     error: &clap::Error,
-    shown: impl Fn(ContextKind, &ContextValue) -> ContextValue,
+    convert: impl Fn(ContextKind, &ContextValue) -> ContextValue,
 ) -> clap::Error {
-    let mut anew = clap::Error::new(error.kind()).with_cmd(&Command::new("krabka-format"));
+    let mut copy = clap::Error::new(error.kind()).with_cmd(&Command::new("krabka-format"));
     for (kind, value) in error.context() {
         if !matches!(
             kind,
             ContextKind::Suggested | ContextKind::SuggestedArg | ContextKind::SuggestedSubcommand
         ) {
-            anew.insert(kind, shown(kind, value));
+            copy.insert(kind, convert(kind, value));
         }
     }
-    anew
+    copy
 }
 
 /// Escapes the typed text in a usage message. This text must neither break the lines of the
 /// message nor control a terminal.
-fn show_what_was_typed(error: &mut clap::Error) {
+fn escape_user_input(error: &mut clap::Error) {
     let typed: Vec<(ContextKind, ContextValue)> = error
         .context()
-        .filter_map(|(kind, value)| Some((kind, shown(value)?)))
+        .filter_map(|(kind, value)| Some((kind, escape_value(value)?)))
         .collect();
     for (kind, value) in typed {
         error.insert(kind, value);
@@ -214,7 +214,7 @@ fn show_what_was_typed(error: &mut clap::Error) {
 
 /// Escapes a part of a usage message that may repeat typed text. Returns `None` for other
 /// parts. One of them is the usage itself, whose lines must stay.
-fn shown(value: &ContextValue) -> Option<ContextValue> {
+fn escape_value(value: &ContextValue) -> Option<ContextValue> {
     match value {
         ContextValue::String(text) => Some(ContextValue::String(Shown(text).to_string())),
         ContextValue::StyledStrs(texts) => {

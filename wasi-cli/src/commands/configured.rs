@@ -1,34 +1,35 @@
-//! `info`, `doctor`, `repair` and `restore`, for the node of a configuration.
+//! Runs `info`, `doctor`, `repair` and `restore` with `--config` or `--from-environment`, where the
+//! node's configuration supplies the log directories.
 
 use krabka_format_check::properties::{Refusal, Sources as _, Storage};
 use krabka_format_disks::doctor::Question;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::Fault;
 
-use super::configuration::{Call, NodeOptions, environment, keys, release};
+use super::configuration::{CommandContext, NodeOptions, environment, kafka_version, load};
 use super::doctor::{self, DoctorInvocation};
 use super::info::{self, InfoInvocation};
 use super::repair::{self, RepairInvocation};
-use super::restore::{self, KitInvocation};
-use super::shared::Shared;
+use super::restore::{self, RestoreInvocation};
+use super::sandbox_inputs::Shared;
 use crate::console::Console;
 use crate::form::{Form, Inputs};
 use crate::render::{self, SourceFiles};
 
-/// What to do with the node.
+/// The command to run on the node.
 #[derive(Clone)]
 pub(crate) enum Task {
     Info,
     Doctor,
     Repair(Box<RepairInvocation>),
-    Restore(Box<KitInvocation>),
+    Restore(Box<RestoreInvocation>),
 }
 
 /// A command of `krabka-format` whose node a configuration describes.
 #[derive(Clone, derive_more::Debug)]
 #[debug("ConfiguredInvocation {{ .. }}")]
 pub struct ConfiguredInvocation {
-    /// The name of the program. Kafka's jars may lie beside it.
+    /// The program's path, which is used to find Kafka's jars.
     inputs: Inputs,
     node: NodeOptions,
     task: Task,
@@ -45,8 +46,8 @@ impl ConfiguredInvocation {
         }
     }
 
-    /// Reads what the guest of the sandbox gets. Returns `None` if the command would change a node,
-    /// or needs all variables.
+    /// Collects the inputs for the sandbox guest. Returns `None` if the sandbox cannot run the
+    /// command, because it changes a node or needs the whole environment.
     pub fn shared(&self, form: &dyn Form) -> Option<Result<Shared, Fault>> {
         let examines = match self.task {
             Task::Info => false,
@@ -59,65 +60,75 @@ impl ConfiguredInvocation {
 
     pub(crate) fn run(&self, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {
         let node = self.node.clone();
-        Call::of_krabka_format(&self.inputs, node, self.json, form, console, |call| {
-            run(&self.task, call)
+        CommandContext::run_krabka_format(&self.inputs, node, self.json, form, console, |context| {
+            run(&self.task, context)
         })
     }
 }
 
-pub(crate) fn run(task: &Task, call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
-    let json = call.is_json;
+pub(crate) fn run(task: &Task, context: &mut CommandContext<'_>) -> Result<ExitCode, Refusal> {
+    let json = context.is_json;
     Ok(match task {
         Task::Info => {
-            let paths = storage(call)?.paths();
-            info::run(&InfoInvocation { paths, json }, call.form, call.console)
+            let paths = storage(context)?.paths();
+            info::run(
+                &InfoInvocation { paths, json },
+                context.form,
+                context.console,
+            )
         }
         Task::Doctor => {
-            let question = question(call)?;
-            let (invocation, sources) = (DoctorInvocation::of_disks(question, json), sources(call));
-            doctor::run_with(&invocation, &sources, call.form, call.console)
+            let question = question(context)?;
+            let invocation = DoctorInvocation::for_directories(question, json);
+            let sources = sources(context);
+            doctor::run_on_directories(&invocation, &sources, context.form, context.console)
         }
-        Task::Repair(repair) => {
-            repair::run(&repair.of_node(question(call)?), call.form, call.console)
-        }
-        Task::Restore(step) => {
-            restore::run(&step.of_node(question(call)?), call.form, call.console)
-        }
+        Task::Repair(repair) => repair::run(
+            &repair.for_node(question(context)?),
+            context.form,
+            context.console,
+        ),
+        Task::Restore(step) => restore::run(
+            &step.for_node(question(context)?),
+            context.form,
+            context.console,
+        ),
     })
 }
 
 /// Returns the directories of the configuration, unless Kafka's tool is known to refuse it.
-pub(crate) fn storage(call: &mut Call<'_>) -> Result<Storage, Refusal> {
-    let dialect = release::find(call)?.dialect;
-    let directories = keys::config(call, dialect)?.into_directories()?;
+pub(crate) fn storage(context: &mut CommandContext<'_>) -> Result<Storage, Refusal> {
+    let dialect = kafka_version::detect(context)?.dialect;
+    let directories = load::parsed_config(context, dialect)?.into_directories()?;
     if let Some(note) = &directories.waived {
-        call.console.print(&render::remark(note));
+        context.console.print(&render::remark(note));
     }
     Ok(directories.storage)
 }
 
-fn question(call: &mut Call<'_>) -> Result<Question, Refusal> {
-    let kafka = release::find(call)?;
+/// Builds the input of `doctor` from the node's configuration.
+fn question(context: &mut CommandContext<'_>) -> Result<Question, Refusal> {
+    let kafka = kafka_version::detect(context)?;
     let dialect = kafka.dialect;
-    let (config, review) = keys::reviewed(call, dialect)?;
+    let (config, review) = load::reviewed_config(context, dialect)?;
     let mut question = config.question_with(review);
     config.name_kafka(&kafka, &mut question);
-    let cluster_id = environment::cluster_id(call, dialect)?.filter(|id| !id.is_default);
+    let cluster_id = environment::cluster_id(context, dialect)?.filter(|id| !id.is_default);
     question.cluster_id = cluster_id.map(|id| id.text);
-    question.is_deep = call.node.is_deep;
-    question.ignored.clone_from(&call.node.ignored);
-    question.program = Some(call.program.clone());
+    question.is_deep = context.node.is_deep;
+    question.ignored.clone_from(&context.node.ignored);
+    question.program = Some(context.program.clone());
     Ok(question)
 }
 
-/// Reads the configuration again for a terminal, unless it came from a pipe.
-fn sources(call: &Call<'_>) -> SourceFiles {
+/// Rereads the configuration for excerpts on a terminal, unless it came from a pipe.
+fn sources(context: &CommandContext<'_>) -> SourceFiles {
     let mut sources = SourceFiles::default();
-    if let Some(path) = &call.node.config
-        && call.console.screen().is_some()
-        && call.form.open_input_file(path).is_ok()
+    if let Some(path) = &context.node.config
+        && context.console.screen().is_some()
+        && context.form.open_input_file(path).is_ok()
     {
-        sources.add_missing(path, || call.file(path).ok());
+        sources.add_missing(path, || context.file(path).ok());
     }
     sources
 }

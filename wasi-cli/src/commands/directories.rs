@@ -4,7 +4,7 @@ use clap::{ArgAction, Args};
 
 use crate::usage::Usage;
 
-// The log directories of one node, for the commands that only read. clap would print a doc comment.
+// The log directories of one node. Not a doc comment, because clap would print it in the help.
 #[derive(Debug, Clone, Args)]
 pub(crate) struct DirectoryArguments {
     /// A log directory; the first is the metadata log directory
@@ -20,16 +20,23 @@ pub(crate) struct DirectoryArguments {
     metadata_log_dir: Option<String>,
 }
 
+/// The log directories that the flags name.
+pub(crate) struct LogDirectories {
+    /// The paths without duplicates, with the metadata log directory first.
+    pub(crate) paths: Vec<String>,
+    /// True if the metadata log directory is among `log.dirs`, or `None` if no flag says.
+    pub(crate) metadata_holds_partitions: Option<bool>,
+}
+
 impl DirectoryArguments {
     pub(crate) const fn names_metadata_dir(&self) -> bool {
         self.metadata_log_dir.is_some()
     }
 
-    /// Returns the paths, the metadata log directory first, and whether the flags put that one
-    /// among `log.dirs`. A value of `--log-dir` may list several paths, as in a run that formats.
-    pub(crate) fn paths(&self) -> Result<(Vec<String>, Option<bool>), Usage> {
+    /// Combines the flags and operands. As in a format, a `--log-dir` may list several paths.
+    pub(crate) fn resolve(&self) -> Result<LogDirectories, Usage> {
         if self.directories.iter().any(String::is_empty) {
-            return Err(Usage::value("", "<DIR>", NO_DIRECTORY));
+            return Err(Usage::invalid_value("", "<DIR>", NO_DIRECTORY));
         }
         let mut listed = if self.log_dir.is_empty() {
             Vec::new()
@@ -38,7 +45,7 @@ impl DirectoryArguments {
         };
         listed.extend_from_slice(&self.directories);
         let metadata = metadata_log_directory(self.metadata_log_dir.clone())?;
-        let is_listed = match &metadata {
+        let metadata_holds_partitions = match &metadata {
             Some(metadata) => Some(listed.contains(metadata)),
             None => (!self.log_dir.is_empty()).then_some(true),
         };
@@ -48,13 +55,16 @@ impl DirectoryArguments {
                 paths.push(path);
             }
         }
-        Ok((paths, is_listed))
+        Ok(LogDirectories {
+            paths,
+            metadata_holds_partitions,
+        })
     }
 }
 
-/// The white space of Java's regular expressions (`\s`), which Kafka trims from the items
-/// of a list. A blank beyond ASCII is part of a name.
-const BLANKS: [char; 6] = [' ', '\t', '\n', '\x0b', '\x0c', '\r'];
+/// The whitespace of Java's regular expressions (`\s`), which Kafka trims from list items.
+/// Non-ASCII whitespace is part of a name.
+const JAVA_WHITESPACE: [char; 6] = [' ', '\t', '\n', '\x0b', '\x0c', '\r'];
 
 /// The reason for refusing a value that has only blanks and commas.
 pub(crate) const NO_DIRECTORY: &str = "it names no directory";
@@ -64,13 +74,17 @@ pub(crate) const NO_DIRECTORY: &str = "it names no directory";
 pub(crate) fn log_directories(given: &[String]) -> Result<Vec<String>, Usage> {
     let entries = given.iter().flat_map(|value| value.split(','));
     let directories: Vec<String> = entries
-        .map(|entry| entry.trim_matches(BLANKS))
+        .map(|entry| entry.trim_matches(JAVA_WHITESPACE))
         .filter(|entry| !entry.is_empty())
         .map(str::to_owned)
         .collect();
     if directories.is_empty() {
         let given = given.join(",");
-        return Err(Usage::value(&given, "--log-dir <DIR>", NO_DIRECTORY));
+        return Err(Usage::invalid_value(
+            &given,
+            "--log-dir <DIR>",
+            NO_DIRECTORY,
+        ));
     }
     Ok(directories)
 }
@@ -79,9 +93,9 @@ pub(crate) fn metadata_log_directory(given: Option<String>) -> Result<Option<Str
     let Some(given) = given else {
         return Ok(None);
     };
-    let path = given.trim_matches(BLANKS);
+    let path = given.trim_matches(JAVA_WHITESPACE);
     if path.is_empty() {
-        return Err(Usage::value(
+        return Err(Usage::invalid_value(
             &given,
             "--metadata-log-dir <DIR>",
             NO_DIRECTORY,

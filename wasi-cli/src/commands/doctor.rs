@@ -1,4 +1,4 @@
-//! `krabka-format doctor`: whether a node will start.
+//! `krabka-format doctor`: predicts whether a node will start, or finds out why it did not.
 
 use clap::builder::{PossibleValuesParser, TypedValueParser as _};
 use clap::{Parser, value_parser};
@@ -7,12 +7,12 @@ use krabka_format_formatter::format::{Plan, Remark};
 use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::{Code, ExitCode};
 
-use super::configuration::{ConfigurationArguments, NodeOptions, release};
+use super::configuration::{ConfigurationArguments, NodeOptions, kafka_version};
 use super::directories::DirectoryArguments;
 use super::dump::Printer;
-use super::logs;
+use super::server_log;
 use crate::console::Console;
-use crate::ending::{close, print_usage};
+use crate::exit::{finish, print_usage};
 use crate::form::Form;
 use crate::render::{self, SourceFiles};
 use crate::usage::Usage;
@@ -25,7 +25,7 @@ use crate::usage::Usage;
     override_usage = "krabka-format doctor [OPTIONS] <DIR>...\n       krabka-format doctor [OPTIONS] -c <FILE>\n       krabka-format doctor [--json] <LOG>...",
     about = "Diagnose a node from its disks or its server log",
     long_about = None,
-    after_long_help = LONG_END,
+    after_long_help = AFTER_LONG_HELP,
     disable_version_flag = true,
 )]
 pub(crate) struct DoctorArguments {
@@ -63,7 +63,7 @@ pub(crate) struct DoctorArguments {
 
     /// Accept findings with this code: they affect the exit code only if the node fails to start;
     /// repeatable or comma-separated
-    #[arg(long, value_name = "CODE", value_delimiter = ',', value_parser = ignored_code)]
+    #[arg(long, value_name = "CODE", value_delimiter = ',', value_parser = parse_ignored_code)]
     ignore: Vec<Code>,
 
     /// Print one JSON object
@@ -72,8 +72,8 @@ pub(crate) struct DoctorArguments {
 }
 
 impl DoctorArguments {
-    /// Returns the node, if a configuration describes the node.
-    pub(crate) fn configured(&self) -> Option<NodeOptions> {
+    /// Returns the node's options, if `--config` or `--from-environment` was passed.
+    pub(crate) fn node_options(&self) -> Option<NodeOptions> {
         Some(NodeOptions {
             is_deep: self.deep,
             kafka_version: self.kafka_version.clone(),
@@ -85,11 +85,11 @@ impl DoctorArguments {
 }
 
 /// Parses a value of `--ignore`.
-pub(crate) fn ignored_code(name: &str) -> Result<Code, &'static str> {
+pub(crate) fn parse_ignored_code(name: &str) -> Result<Code, &'static str> {
     Code::from_name(name).ok_or("there is no such code: --json shows the code of each finding")
 }
 
-const LONG_END: &str = "\
+const AFTER_LONG_HELP: &str = "\
 Reports whether a node will start, what data it would lose, and how to fix it.
 Pass all log directories of one node, or its configuration, and run as the
 node's user. Given Kafka's server log, or - for standard input, it finds the
@@ -107,47 +107,50 @@ Exit codes:
   3  fails, or degraded: the node comes up, but loses or cannot serve data
   4  unknown: something could not be inspected, or the log shows no cause";
 
-/// The question to `doctor`, and the form of its answer.
+/// One invocation of `doctor`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct DoctorInvocation {
-    /// The node.
+    /// The node to diagnose.
     pub question: Question,
     /// True if the answer is JSON.
     pub json: bool,
     /// True if no flag names a path as a log directory.
-    may_be_logs: bool,
+    may_be_server_logs: bool,
 }
 
 impl DoctorInvocation {
-    pub(crate) const fn of_disks(question: Question, json: bool) -> Self {
+    pub(crate) const fn for_directories(question: Question, json: bool) -> Self {
         Self {
             question,
             json,
-            may_be_logs: false,
+            may_be_server_logs: false,
         }
     }
 
-    /// Returns whether the paths are logs, and not log directories.
+    /// Returns whether the paths are Kafka's server logs instead of log directories.
     #[doc(hidden)]
     pub fn reads_logs(&self, form: &dyn Form) -> bool {
-        self.may_be_logs
+        self.may_be_server_logs
             && self
                 .question
                 .paths
                 .iter()
-                .any(|path| logs::is_log(path, form))
+                .any(|path| server_log::is_log_operand(path, form))
     }
 
     pub(crate) fn new(arguments: DoctorArguments) -> Result<Self, Usage> {
-        let has = |role: &str| arguments.roles.iter().any(|given| given == role);
+        let has_role = |role: &str| arguments.roles.iter().any(|given| given == role);
         let mut question = Question::default();
-        (question.paths, question.metadata_holds_partitions) = arguments.directories.paths()?;
-        question.roles = (!arguments.roles.is_empty()).then(|| (has("broker"), has("controller")));
+        let directories = arguments.directories.resolve()?;
+        question.paths = directories.paths;
+        question.metadata_holds_partitions = directories.metadata_holds_partitions;
+        question.roles =
+            (!arguments.roles.is_empty()).then(|| (has_role("broker"), has_role("controller")));
         question.broker = arguments.broker;
         if let Some(text) = &arguments.kafka_version {
-            let refused = |why| Usage::value(text, "--kafka-version <VERSION>", why);
-            let kafka = release::parse_flag(text).map_err(refused)?;
+            let refused = |why| Usage::invalid_value(text, "--kafka-version <VERSION>", why);
+            let kafka = kafka_version::parse_flag(text).map_err(refused)?;
             if arguments.broker == Some(Layout::Krabka) {
                 return Err(Usage::new(
                     "--kafka-version cannot be used with --broker krabka",
@@ -161,11 +164,11 @@ impl DoctorInvocation {
         question.is_deep = arguments.deep;
         question.ignored = arguments.ignore;
         let json = arguments.json;
-        let may_be_logs = question.metadata_holds_partitions.is_none();
+        let may_be_server_logs = question.metadata_holds_partitions.is_none();
         Ok(Self {
             question,
             json,
-            may_be_logs,
+            may_be_server_logs,
         })
     }
 }
@@ -177,45 +180,50 @@ pub(crate) fn run(
     console: &mut dyn Console,
 ) -> ExitCode {
     if !invocation.reads_logs(form) {
-        return run_with(invocation, &SourceFiles::default(), form, console);
+        return run_on_directories(invocation, &SourceFiles::default(), form, console);
     }
-    let (paths, json) = (&invocation.question.paths, invocation.json);
-    let mut allowed = Question::default();
-    allowed.paths.clone_from(paths);
-    // The patterns cover every Kafka version, so the version does not change the answer.
-    allowed.kafka = invocation.question.kafka;
-    allowed
-        .unknown_release
-        .clone_from(&invocation.question.unknown_release);
-    let names_kafka = allowed.kafka.is_some() || allowed.unknown_release.is_some();
-    allowed.broker = names_kafka.then_some(Layout::Kafka);
-    if invocation.question != allowed {
+    let json = invocation.json;
+    if has_disk_options(&invocation.question) {
         let usage = Usage::new("with a server log, doctor accepts only --json and --kafka-version");
         return print_usage(&Usage { json, ..usage }, console);
     }
-    logs::run(paths, json, form, console)
+    server_log::run(&invocation.question.paths, json, form, console)
 }
 
-/// Does the same for a node whose findings may name lines of these files.
-pub(crate) fn run_with(
+/// Returns whether the question sets an option that does not apply to a server log.
+fn has_disk_options(question: &Question) -> bool {
+    let mut allowed = Question::default();
+    allowed.paths.clone_from(&question.paths);
+    // The version is accepted but has no effect: the log patterns cover every Kafka version.
+    allowed.kafka = question.kafka;
+    allowed
+        .unknown_release
+        .clone_from(&question.unknown_release);
+    let names_kafka = allowed.kafka.is_some() || allowed.unknown_release.is_some();
+    allowed.broker = names_kafka.then_some(Layout::Kafka);
+    *question != allowed
+}
+
+/// Diagnoses log directories and prints the result. Findings may quote lines of `files`.
+pub(crate) fn run_on_directories(
     invocation: &DoctorInvocation,
     files: &SourceFiles,
     form: &dyn Form,
     console: &mut dyn Console,
 ) -> ExitCode {
-    let answer = ask(&invocation.question, form, console);
+    let answer = examination(&invocation.question, form, console);
     if invocation.json {
-        console.print(&render::answer(answer.to_json()));
+        console.print(&render::data(answer.to_json()));
     } else if let Some(screen) = console.screen() {
         console.print_all(&render::examination_on_screen(&answer, files, screen));
     } else {
         console.print_all(&render::examination(&answer));
     }
-    close(answer.exit_code, console)
+    finish(answer.exit_code, console)
 }
 
-/// Reads and judges a node, with progress on a terminal.
-pub fn ask(question: &Question, form: &dyn Form, console: &mut dyn Console) -> Examination {
+/// Diagnoses a node's log directories, and shows the progress on a terminal.
+pub fn examination(question: &Question, form: &dyn Form, console: &mut dyn Console) -> Examination {
     let open = |path: &str| form.open_input_file(path);
     examine(
         question,

@@ -1,4 +1,4 @@
-//! `krabka-format explain`: what a code or a rule means, and what helps.
+//! `krabka-format explain`: prints the meaning of a code or a rule, and how to fix it.
 
 use clap::Parser;
 use krabka_format_check::registry::{RuleExplanation, code_named, rule_explanation};
@@ -9,7 +9,7 @@ use krabka_format_formatter::{Code, ExitCode};
 
 use super::json_result::JsonResult;
 use crate::console::Console;
-use crate::ending::close;
+use crate::exit::finish;
 use crate::render;
 
 /// The arguments of `explain`.
@@ -40,7 +40,7 @@ pub(crate) enum Subject {
 }
 
 fn subject(typed: &str) -> Result<Subject, String> {
-    // A code is copied with its brackets.
+    // Users copy a code from a message together with its brackets.
     let name = typed
         .trim_matches(['[', ']', ' '])
         .to_ascii_lowercase()
@@ -60,18 +60,18 @@ fn subject(typed: &str) -> Result<Subject, String> {
 
 /// Prints the explanation of a rule, and returns the exit code.
 pub(crate) fn run_rule(explanation: &RuleExplanation, console: &mut dyn Console) -> ExitCode {
-    let lines = render::explained_rule(explanation, console.screen());
+    let lines = render::rule_explanation(explanation, console.screen());
     console.print_all(&lines);
-    close(ExitCode::Success, console)
+    finish(ExitCode::Success, console)
 }
 
 /// Prints the explanation of a code, and returns the exit code.
 pub(crate) fn run(code: Code, console: &mut dyn Console) -> ExitCode {
     if let Some(explanation) = explanation(code) {
-        let lines = render::explained(code, &explanation, console.screen());
+        let lines = render::code_explanation(code, &explanation, console.screen());
         console.print_all(&lines);
     }
-    close(ExitCode::Success, console)
+    finish(ExitCode::Success, console)
 }
 
 /// Returns the explanation for `--json`.

@@ -10,10 +10,10 @@ use krabka_format_formatter::json::{encoded, object};
 use krabka_format_formatter::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
 
-use super::configuration::release;
+use super::configuration::kafka_version;
 use super::json_result::JsonResult;
 use crate::console::Console;
-use crate::ending::{close, end_with};
+use crate::exit::{finish, finish_with_error};
 use crate::render;
 
 /// The arguments of `version-mapping`.
@@ -33,7 +33,7 @@ pub(crate) struct VersionMappingArguments {
 
     /// The Kafka version, such as 4.3.1. Sets the default metadata.version, and omits features that
     /// this version lacks
-    #[arg(long, value_name = "VERSION", value_parser = release::parse_flag)]
+    #[arg(long, value_name = "VERSION", value_parser = kafka_version::parse_flag)]
     pub(crate) kafka_version: Option<Kafka>,
 
     /// Print one JSON object
@@ -58,7 +58,7 @@ pub(crate) struct FeatureDependenciesArguments {
     pub(crate) feature: Vec<String>,
 
     /// The Kafka version, such as 4.3.1. Rejects features and levels that this version lacks
-    #[arg(long, value_name = "VERSION", value_parser = release::parse_flag)]
+    #[arg(long, value_name = "VERSION", value_parser = kafka_version::parse_flag)]
     pub(crate) kafka_version: Option<Kafka>,
 
     /// Print one JSON object
@@ -66,7 +66,7 @@ pub(crate) struct FeatureDependenciesArguments {
     pub(crate) json: bool,
 }
 
-/// A question about features.
+/// One invocation of `version-mapping` or `feature-dependencies`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub enum FeatureQuestion {
@@ -90,7 +90,7 @@ pub enum FeatureQuestion {
         /// The levels, each as `NAME=LEVEL`.
         features: Vec<String>,
     },
-    /// The default levels of a Kafka that is newer than the known ones.
+    /// The error for a request for the default levels of a Kafka that is newer than the known ones.
     #[doc(hidden)]
     Refused(Refusal),
 }
@@ -128,7 +128,7 @@ impl FeatureDependenciesArguments {
 /// Prints the answer or the error as text, and returns the exit code.
 pub(crate) fn run(question: &FeatureQuestion, console: &mut dyn Console) -> ExitCode {
     print(question, false, console)
-        .unwrap_or_else(|refusal| end_with(refusal.code, &refusal.text, console))
+        .unwrap_or_else(|refusal| finish_with_error(refusal.code, &refusal.text, console))
 }
 
 pub(super) fn print(
@@ -195,16 +195,15 @@ pub(crate) fn print_levels(
         return Ok(JsonResult(members).print(console));
     }
     let name = Shown(release.unwrap_or(version.name()));
-    console.print(&render::answer(format!(
-        "metadata.version={level} ({name})"
-    )));
+    console.print(&render::data(format!("metadata.version={level} ({name})")));
     for (feature, level) in levels {
-        console.print(&render::answer(format!("{feature}={level}")));
+        console.print(&render::data(format!("{feature}={level}")));
     }
-    Ok(close(ExitCode::Success, console))
+    Ok(finish(ExitCode::Success, console))
 }
 
-/// Prints the dependencies. Like Kafka's tool, the text has the features before an invalid one.
+/// Prints the dependencies. Like Kafka's tool, prints the text for each feature until one is
+/// invalid.
 pub(crate) fn print_dependencies<'a>(
     kafka: Option<KafkaRelease>,
     features: impl Iterator<Item = &'a str>,
@@ -228,7 +227,7 @@ pub(crate) fn print_dependencies<'a>(
     Ok(if is_json {
         JsonResult(vec![("dependencies", format!("[{}]", objects.join(",")))]).print(console)
     } else {
-        close(ExitCode::Success, console)
+        finish(ExitCode::Success, console)
     })
 }
 

@@ -7,7 +7,7 @@ use krabka_format_formatter::ExitCode;
 use super::configuration::{ConfigurationArguments, NodeOptions};
 use super::directories::DirectoryArguments;
 use crate::console::Console;
-use crate::ending::close;
+use crate::exit::finish;
 use crate::form::Form;
 use crate::render;
 use crate::usage::Usage;
@@ -20,7 +20,7 @@ use crate::usage::Usage;
     override_usage = "krabka-format info [OPTIONS] <DIR>...\n       krabka-format info [OPTIONS] -c <FILE>",
     about = "Show whether and how log directories are formatted",
     long_about = None,
-    after_long_help = LONG_END,
+    after_long_help = AFTER_LONG_HELP,
     disable_version_flag = true,
 )]
 pub(crate) struct InfoArguments {
@@ -40,8 +40,8 @@ pub(crate) struct InfoArguments {
 }
 
 impl InfoArguments {
-    /// Returns the node, if a configuration names the log directories.
-    pub(crate) fn configured(&self) -> Option<NodeOptions> {
+    /// Returns the node's options, if `--config` or `--from-environment` was passed.
+    pub(crate) fn node_options(&self) -> Option<NodeOptions> {
         Some(NodeOptions {
             kafka_version: self.kafka_version.clone(),
             ..self.configuration.node()?
@@ -49,7 +49,7 @@ impl InfoArguments {
     }
 }
 
-const LONG_END: &str = "\
+const AFTER_LONG_HELP: &str = "\
 Shows the ids and the settings that the node was formatted with, and changes
 nothing. Use dump --state for the current features, voters, users and ACLs, and
 doctor to find out whether the node will start.
@@ -65,7 +65,7 @@ Exit codes:
   3  corrupt files, mismatched ids, or an unformatted directory with other files
   4  something cannot be read";
 
-/// The log directories that `info` reads, and the form of its answer.
+/// One invocation of `info`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct InfoInvocation {
@@ -77,7 +77,8 @@ pub struct InfoInvocation {
 
 impl InfoInvocation {
     pub(crate) fn new(arguments: &InfoArguments) -> Result<Self, Usage> {
-        let ((paths, _), json) = (arguments.directories.paths()?, arguments.json);
+        let paths = arguments.directories.resolve()?.paths;
+        let json = arguments.json;
         Ok(Self { paths, json })
     }
 }
@@ -93,9 +94,9 @@ pub(crate) fn run(
         console.print(&render::remark(note));
     }
     if invocation.json {
-        console.print(&render::answer(info.to_json()));
+        console.print(&render::data(info.to_json()));
     } else {
         console.print_all(&render::info(&info));
     }
-    close(info.exit_code, console)
+    finish(info.exit_code, console)
 }

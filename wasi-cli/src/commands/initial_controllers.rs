@@ -8,15 +8,15 @@ use krabka_format_formatter::filesystem::Fault;
 use krabka_format_formatter::json::{encoded, object};
 use krabka_format_formatter::voters::Voter;
 
-use super::configuration::{Call, NodeOptions, keys, release};
+use super::configuration::{CommandContext, NodeOptions, kafka_version, load};
 use super::json_result::JsonResult;
-use super::shared::Shared;
+use super::sandbox_inputs::Shared;
 use crate::console::Console;
-use crate::ending::close;
+use crate::exit::finish;
 use crate::form::{Form, Inputs};
 use crate::render;
 
-const LONG_END: &str = "\
+const AFTER_LONG_HELP: &str = "\
 Each run generates new directory ids. Run it once, keep the value, and pass the
 same value to the format of every controller.
 
@@ -38,7 +38,7 @@ Exit codes:
     bin_name = "krabka-format initial-controllers",
     override_usage = "krabka-format initial-controllers [OPTIONS] <CONTROLLER>...",
     about = "Generate the value of --initial-controllers",
-    after_long_help = LONG_END,
+    after_long_help = AFTER_LONG_HELP,
     disable_version_flag = true
 )]
 pub struct InitialControllersInvocation {
@@ -54,18 +54,18 @@ pub struct InitialControllersInvocation {
     #[arg(long)]
     pub(crate) json: bool,
 
-    /// The name of the program, beside which Kafka's jars may lie.
+    /// The program's path, which is used to find Kafka's jars.
     #[arg(skip)]
     program: Inputs,
 }
 
 impl InitialControllersInvocation {
-    pub(crate) fn typed_to(self, inputs: &Inputs) -> Self {
+    pub(crate) fn with_program_name(self, inputs: &Inputs) -> Self {
         let program = inputs.without_arguments();
         Self { program, ..self }
     }
 
-    /// Reads what the guest of the sandbox gets. Fails if standard input cannot be read.
+    /// Collects the inputs for the sandbox guest. Fails if standard input cannot be read.
     pub fn shared(&self, form: &dyn Form) -> Result<Shared, Fault> {
         let operands = self.controllers.iter();
         let paths = operands.filter(|operand| !InitialControllers::is_value(operand));
@@ -77,36 +77,43 @@ impl InitialControllersInvocation {
             kafka_version: self.kafka_version.clone(),
             ..NodeOptions::default()
         };
-        Call::of_krabka_format(&self.program, node, self.json, form, console, |call| {
-            let list = self.voter_list(call)?;
-            Ok(print(&list, call))
-        })
+        CommandContext::run_krabka_format(
+            &self.program,
+            node,
+            self.json,
+            form,
+            console,
+            |context| {
+                let list = self.voter_list(context)?;
+                Ok(print(&list, context))
+            },
+        )
     }
 
-    fn voter_list(&self, call: &mut Call<'_>) -> Result<VoterList, Refusal> {
-        let dialect = release::find(call)?.dialect;
+    fn voter_list(&self, context: &mut CommandContext<'_>) -> Result<VoterList, Refusal> {
+        let dialect = kafka_version::detect(context)?.dialect;
         let mut controllers = InitialControllers::default();
         for operand in &self.controllers {
             if InitialControllers::is_value(operand) {
                 controllers.add_values(operand)?;
             } else {
-                call.node.config = Some(operand.clone());
-                controllers.add_file(operand, &keys::given(call, dialect)?.file)?;
+                context.node.config = Some(operand.clone());
+                controllers.add_file(operand, &load::properties(context, dialect)?.file)?;
             }
         }
-        controllers.finish(call.form)
+        controllers.finish(context.form)
     }
 }
 
-fn print(list: &VoterList, call: &mut Call<'_>) -> ExitCode {
+fn print(list: &VoterList, context: &mut CommandContext<'_>) -> ExitCode {
     for note in &list.notes {
-        call.console.print(&render::remark(note));
+        context.console.print(&render::remark(note));
     }
     let entries: Vec<String> = list.voters.iter().map(Voter::to_string).collect();
     let value = entries.join(",");
-    if !call.is_json {
-        call.say(value);
-        return close(ExitCode::Success, call.console);
+    if !context.is_json {
+        context.print_data(value);
+        return finish(ExitCode::Success, context.console);
     }
     let voters: Vec<String> = list.voters.iter().map(voter_json).collect();
     let members = vec![
@@ -114,7 +121,7 @@ fn print(list: &VoterList, call: &mut Call<'_>) -> ExitCode {
         ("voters", format!("[{}]", voters.join(","))),
         ("notes", encoded(&list.notes)),
     ];
-    JsonResult(members).print(call.console)
+    JsonResult(members).print(context.console)
 }
 
 fn voter_json(voter: &Voter) -> String {

@@ -1,10 +1,10 @@
-//! The JSON result of a successful command that reads no files.
+//! Builds the JSON object of a successful command that has no report type.
 
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::json::{object, with_exit_code};
 
 use crate::console::Console;
-use crate::ending::close;
+use crate::exit::finish;
 use crate::render;
 
 /// The members other than `schema` and `exitCode`. Each value is JSON already.
@@ -15,7 +15,7 @@ impl JsonResult {
     pub(crate) fn print(mut self, console: &mut dyn Console) -> ExitCode {
         self.0.insert(0, ("schema", "1".into()));
         let json = with_exit_code(object(&self.0), ExitCode::Success);
-        console.print(&render::answer(json));
-        close(ExitCode::Success, console)
+        console.print(&render::data(json));
+        finish(ExitCode::Success, console)
     }
 }

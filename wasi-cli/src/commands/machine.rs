@@ -1,4 +1,4 @@
-//! The system on which `repair` and `restore` work.
+//! Builds the platform services that `repair` and `restore` need.
 
 use krabka_format_disks::repair::Machine;
 
@@ -7,8 +7,8 @@ use crate::SystemEntropy;
 use crate::console::Console;
 use crate::form::Form;
 
-/// Runs `work` with the files and the clock of the form. The console shows its progress.
-pub(super) fn lend<T>(
+/// Calls `work` with the form's file system and clock. Progress goes to the console.
+pub(super) fn with_machine<T>(
     form: &dyn Form,
     console: &mut dyn Console,
     work: impl FnOnce(&mut Machine<'_>) -> T,

@@ -1,5 +1,6 @@
-//! `--json` for the commands that read no files. Their released variants of `Invocation` have no
-//! room for the flag.
+//! `--json` for the commands that read no files.
+//!
+//! Their variants of `Invocation` are released API, so a `json` field cannot be added to them.
 
 use krabka_format_formatter::ExitCode;
 
@@ -7,7 +8,7 @@ use super::explain::{self, Subject};
 use super::features::{self, FeatureQuestion};
 use super::random_uuid;
 use crate::console::Console;
-use crate::ending::end_with;
+use crate::exit::finish_with_error;
 use crate::form::Form;
 use crate::render;
 
@@ -34,7 +35,7 @@ impl JsonQuery {
         };
         printed.unwrap_or_else(|refusal| {
             console.print(&render::refused_json(refusal.code, refusal.text.clone()));
-            end_with(refusal.code, &refusal.text, console)
+            finish_with_error(refusal.code, &refusal.text, console)
         })
     }
 }

@@ -1,4 +1,5 @@
-//! `krabka-format quorum`: a quorum, as its disks show it.
+//! `krabka-format quorum`: compares the disks of several nodes, and reports whether they can elect
+//! a leader.
 
 use clap::builder::NonEmptyStringValueParser;
 use clap::{Parser, value_parser};
@@ -9,7 +10,7 @@ use krabka_format_formatter::voters::{Addresses, ListenerName};
 use super::configuration::config_as_paths;
 use super::directories::log_directories;
 use crate::console::Console;
-use crate::ending::close;
+use crate::exit::finish;
 use crate::form::Form;
 use crate::render;
 use crate::usage::Usage;
@@ -21,7 +22,7 @@ use crate::usage::Usage;
     bin_name = "krabka-format quorum",
     about = "Compare the disks of several nodes, and report whether they can elect a leader",
     long_about = None,
-    after_long_help = LONG_END,
+    after_long_help = AFTER_LONG_HELP,
     disable_version_flag = true,
     arg = config_as_paths("Read the log directories of this server.properties"),
 )]
@@ -62,7 +63,7 @@ pub struct QuorumInvocation {
     pub json: bool,
 }
 
-const LONG_END: &str = "\
+const AFTER_LONG_HELP: &str = "\
 Compares metadata logs and replicas, and reports whether the cluster needs a
 restore. Pass the directories of all surviving controllers and brokers. It
 changes nothing, and opens no network connection.
@@ -82,16 +83,17 @@ Exit codes:
   4  something could not be read";
 
 /// The maximum number of directories. Each has a buffer and two open handles.
-const MOST_DIRECTORIES: usize = 100;
+const MAX_DIRECTORIES: usize = 100;
 
 impl QuorumInvocation {
-    pub(crate) fn checked(mut self) -> Result<Self, Usage> {
+    /// Moves the values of `--log-dir` into `directories`, and enforces the limit on their number.
+    pub(crate) fn validate(mut self) -> Result<Self, Usage> {
         if !self.log_dir.is_empty() {
             self.directories = log_directories(&self.log_dir)?;
         }
         let why = "there are more than 100 directories. Leave out some brokers";
-        match self.directories.get(MOST_DIRECTORIES) {
-            Some(extra) => Err(Usage::value(extra, "<DIR>", why)),
+        match self.directories.get(MAX_DIRECTORIES) {
+            Some(extra) => Err(Usage::invalid_value(extra, "<DIR>", why)),
             None => Ok(self),
         }
     }
@@ -117,9 +119,9 @@ pub(crate) fn run(
     let paths = &invocation.directories;
     let answer = describe_in(&circumstances, paths, form.filesystem(), &open);
     if invocation.json {
-        console.print(&render::answer(answer.to_json()));
+        console.print(&render::data(answer.to_json()));
     } else {
-        console.print_all(&render::description(&answer, console.screen()));
+        console.print_all(&render::quorum_result(&answer, console.screen()));
     }
-    close(answer.exit_code, console)
+    finish(answer.exit_code, console)
 }

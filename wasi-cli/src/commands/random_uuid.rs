@@ -9,7 +9,7 @@ use krabka_format_formatter::json::encoded;
 
 use super::json_result::JsonResult;
 use crate::console::Console;
-use crate::ending::{close, refuse};
+use crate::exit::{finish, finish_with_format_error};
 use crate::form::Form;
 use crate::render;
 
@@ -37,11 +37,11 @@ pub(crate) struct RandomUuidArguments {
 pub(crate) fn run(count: u16, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {
     for _ in 0..count {
         match Uuid::generate(form, &|_| false) {
-            Ok(id) => console.print(&render::answer(id.to_string())),
-            Err(error) => return refuse(&error.into(), console),
+            Ok(id) => console.print(&render::data(id.to_string())),
+            Err(error) => return finish_with_format_error(&error.into(), console),
         }
     }
-    close(ExitCode::Success, console)
+    finish(ExitCode::Success, console)
 }
 
 /// Generates `count` ids for `--json`.

@@ -7,12 +7,12 @@ use krabka_format_disks::repair::{self, FindingId, Request};
 use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::{Code, ExitCode};
 
-use super::configuration::{ConfigurationArguments, NodeOptions, release};
+use super::configuration::{ConfigurationArguments, NodeOptions, kafka_version};
 use super::directories::DirectoryArguments;
-use super::doctor::ignored_code;
+use super::doctor::parse_ignored_code;
 use super::machine;
 use crate::console::Console;
-use crate::ending::{close, end_with, print_usage};
+use crate::exit::{finish, finish_with_error, print_usage};
 use crate::form::Form;
 use crate::render;
 use crate::usage::Usage;
@@ -27,7 +27,7 @@ const AS_DOCTOR: &str = "Same as for doctor";
     override_usage = "krabka-format repair --finding <ID> [OPTIONS] <DIR>...\n       krabka-format repair --finding <ID> [OPTIONS] -c <FILE>",
     about = "Apply a fix that doctor suggested to a stopped node",
     long_about = None,
-    after_long_help = LONG_END,
+    after_long_help = AFTER_LONG_HELP,
     disable_version_flag = true,
     group = ArgGroup::new("id").required(true),
     mut_arg("metadata_log_dir", |flag| flag.short('m')),
@@ -84,7 +84,7 @@ pub(crate) struct RepairArguments {
     broker: Option<Layout>,
 
     /// The Kafka version that the node will run
-    #[arg(short = 'k', long, value_name = "VERSION", value_parser = |text: &str| release::parse_flag(text).map(|_| String::from(text)), help_heading = AS_DOCTOR)]
+    #[arg(short = 'k', long, value_name = "VERSION", value_parser = |text: &str| kafka_version::parse_flag(text).map(|_| String::from(text)), help_heading = AS_DOCTOR)]
     kafka_version: Option<String>,
 
     /// The roles of the node
@@ -105,11 +105,11 @@ pub(crate) struct RepairArguments {
     voters: Vec<i32>,
 
     /// Accept findings with this code
-    #[arg(short = 'i', long, value_name = "CODE", value_delimiter = ',', value_parser = ignored_code, help_heading = AS_DOCTOR)]
+    #[arg(short = 'i', long, value_name = "CODE", value_delimiter = ',', value_parser = parse_ignored_code, help_heading = AS_DOCTOR)]
     ignore: Vec<Code>,
 }
 
-const LONG_END: &str = "\
+const AFTER_LONG_HELP: &str = "\
 Copy this command from the output of doctor. It locks the node, inspects the
 disks again, and acts only if the finding still applies. It renames or creates
 files, and never deletes or overwrites. After a crash, run it again.
@@ -128,7 +128,7 @@ const NATIVE_ONLY: &str = "repair works only in the native program, without --sa
                            cannot see the node's lock, and the sandbox may not change a broker's \
                            files";
 
-/// The request to `repair`, and the form of its answer.
+/// One invocation of `repair`.
 #[derive(Debug, Clone, PartialEq, Eq)]
 #[non_exhaustive]
 pub struct RepairInvocation {
@@ -138,8 +138,8 @@ pub struct RepairInvocation {
 }
 
 impl RepairArguments {
-    /// Returns the node, if a configuration describes it.
-    pub(crate) fn configured(&self) -> Option<NodeOptions> {
+    /// Returns the node's options, if `--config` or `--from-environment` was passed.
+    pub(crate) fn node_options(&self) -> Option<NodeOptions> {
         Some(NodeOptions {
             is_deep: self.deep,
             kafka_version: self.kafka_version.clone(),
@@ -151,8 +151,8 @@ impl RepairArguments {
 }
 
 impl RepairInvocation {
-    /// Returns the same repair of the node that a configuration describes.
-    pub(crate) fn of_node(&self, question: Question) -> Self {
+    /// Returns a copy that repairs the node in `question`, which comes from a configuration.
+    pub(crate) fn for_node(&self, question: Question) -> Self {
         let mut invocation = self.clone();
         invocation.request.question = question;
         invocation
@@ -172,15 +172,17 @@ impl RepairInvocation {
                 "repair needs --finding: doctor prints the command",
             ));
         };
-        let has = |role: &str| arguments.roles.iter().any(|given| given == role);
+        let has_role = |role: &str| arguments.roles.iter().any(|given| given == role);
         let mut question = Question::default();
-        (question.paths, question.metadata_holds_partitions) = arguments.directories.paths()?;
+        let directories = arguments.directories.resolve()?;
+        question.paths = directories.paths;
+        question.metadata_holds_partitions = directories.metadata_holds_partitions;
         if !arguments.roles.is_empty() {
-            question.roles = Some((has("broker"), has("controller")));
+            question.roles = Some((has_role("broker"), has_role("controller")));
         }
         question.broker = arguments.broker;
         if let Some(version) = &arguments.kafka_version {
-            release::parse_flag(version)
+            kafka_version::parse_flag(version)
                 .map_err(Usage::new)?
                 .name_in(&mut question);
             question.broker.get_or_insert(Layout::Kafka);
@@ -212,16 +214,20 @@ pub(crate) fn run(
     if cfg!(target_family = "wasm") {
         return print_usage(&Usage::new(NATIVE_ONLY), console);
     }
-    let report = machine::lend(form, console, |machine| {
+    let report = machine::with_machine(form, console, |machine| {
         repair::run(&invocation.request, machine)
     });
     if invocation.json {
-        console.print(&render::answer(report.to_json()));
+        console.print(&render::data(report.to_json()));
     } else {
-        console.print_all(&render::repaired(&report));
+        console.print_all(&render::repair_result(&report));
     }
     match &report.error {
-        Some(failure) => end_with(failure.code, &render::unrepaired(&report, failure), console),
-        None => close(report.exit_code, console),
+        Some(failure) => finish_with_error(
+            failure.code,
+            &render::repair_error(&report, failure),
+            console,
+        ),
+        None => finish(report.exit_code, console),
     }
 }

@@ -1,4 +1,7 @@
-//! `krabka-format restore`: the four commands that bring back a stopped cluster.
+//! `krabka-format restore`: the four steps that recover a stopped cluster.
+//!
+//! The steps share their state through the *kit*, a directory that the operator copies between
+//! machines.
 
 use clap::builder::NonEmptyStringValueParser;
 use clap::{Args, Parser, Subcommand, value_parser};
@@ -11,7 +14,7 @@ use super::configuration::{ConfigurationArguments, NodeOptions};
 use super::directories::{DirectoryArguments, log_directories};
 use super::machine;
 use crate::console::Console;
-use crate::ending::{close, end_with, print_usage};
+use crate::exit::{finish, finish_with_error, print_usage};
 use crate::form::Form;
 use crate::render;
 use crate::usage::Usage;
@@ -23,11 +26,11 @@ use crate::usage::Usage;
     bin_name = "krabka-format restore",
     about = "Restore a stopped Kafka cluster from its surviving disks",
     long_about = None,
-    after_help = END,
+    after_help = AFTER_HELP,
     disable_version_flag = true,
     disable_help_subcommand = true,
 )]
-pub(crate) struct KitArguments {
+pub(crate) struct RestoreArguments {
     #[command(subcommand)]
     step: StepArguments,
 
@@ -36,7 +39,7 @@ pub(crate) struct KitArguments {
     json: bool,
 }
 
-const END: &str = "\
+const AFTER_HELP: &str = "\
 Stop all nodes first. KIT is a private directory that you copy between the
 machines. Each command prints the next step.
 
@@ -156,15 +159,15 @@ struct PlanArguments {
 
 /// One command of `restore`.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct KitInvocation {
+pub struct RestoreInvocation {
     kit: String,
     step: Step,
     pub(crate) json: bool,
 }
 
-impl KitArguments {
-    /// Returns the question to `doctor`, if a configuration describes the node.
-    pub(crate) fn configured(&self) -> Option<NodeOptions> {
+impl RestoreArguments {
+    /// Returns the node's options, if `--config` or `--from-environment` was passed.
+    pub(crate) fn node_options(&self) -> Option<NodeOptions> {
         let (StepArguments::Collect { node, .. } | StepArguments::Apply { node, .. }) = &self.step
         else {
             return None;
@@ -177,9 +180,10 @@ impl KitArguments {
 }
 
 impl NodeArguments {
-    /// No log directory of Kafka has a comma, and a list must not become the name of a new one.
+    /// Returns the node. Always splits paths at commas: Kafka's log directories cannot contain one,
+    /// and `apply` must not create a directory that is named after a whole list.
     fn node(&self) -> Result<Node, Usage> {
-        let (mut paths, _) = self.directories.paths()?;
+        let mut paths = self.directories.resolve()?.paths;
         if !paths.is_empty() {
             paths = log_directories(&paths)?;
         }
@@ -206,8 +210,8 @@ impl PlanArguments {
     }
 }
 
-impl KitInvocation {
-    pub(crate) fn new(arguments: KitArguments, is_sandboxed: bool) -> Result<Self, Usage> {
+impl RestoreInvocation {
+    pub(crate) fn new(arguments: RestoreArguments, is_sandboxed: bool) -> Result<Self, Usage> {
         if is_sandboxed || cfg!(target_family = "wasm") {
             return Err(Usage::new(NATIVE_ONLY));
         }
@@ -242,7 +246,7 @@ impl KitInvocation {
     }
 
     /// Returns the same command for the node that a configuration describes.
-    pub(crate) fn of_node(&self, question: Question) -> Self {
+    pub(crate) fn for_node(&self, question: Question) -> Self {
         let mut invocation = self.clone();
         if let Step::Collect { node, .. } | Step::Apply { node, .. } = &mut invocation.step {
             node.id = question.node_id;
@@ -255,28 +259,28 @@ impl KitInvocation {
 
 /// Runs the command, prints its result and the next step, and returns the exit code.
 pub(crate) fn run(
-    invocation: &KitInvocation,
+    invocation: &RestoreInvocation,
     form: &dyn Form,
     console: &mut dyn Console,
 ) -> ExitCode {
-    // This keeps the code of a kit out of every .wasm.
+    // This keeps the code of `restore` out of every .wasm.
     if cfg!(target_family = "wasm") {
         return print_usage(&Usage::new(NATIVE_ONLY), console);
     }
-    let answer = machine::lend(form, console, |machine| {
+    let answer = machine::with_machine(form, console, |machine| {
         restore::run(&invocation.kit, &invocation.step, machine)
     });
     if invocation.json {
-        console.print(&render::answer(answer.to_json()));
+        console.print(&render::data(answer.to_json()));
     } else {
-        console.print_all(&render::kit_answer(&answer, console.screen()));
+        console.print_all(&render::restore_result(&answer, console.screen()));
     }
     match &answer.error {
-        Some(failure) => end_with(
+        Some(failure) => finish_with_error(
             failure.code,
-            &render::kit_refusal(failure, console.screen()),
+            &render::restore_error(failure, console.screen()),
             console,
         ),
-        None => close(answer.exit_code, console),
+        None => finish(answer.exit_code, console),
     }
 }

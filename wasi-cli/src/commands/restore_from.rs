@@ -1,4 +1,5 @@
-//! `krabka-format --restore-from`: a format that writes a survivor's metadata log.
+//! `krabka-format --restore-from`: a format that copies a surviving node's metadata log instead of
+//! writing bootstrap records.
 
 use std::cell::{Cell, RefCell};
 
@@ -13,15 +14,15 @@ use krabka_format_formatter::shown::Shown;
 
 use super::format::{self, FormatInvocation};
 use crate::console::{Console, Styled};
-use crate::ending::Ended;
+use crate::exit::Ended;
 use crate::form::{Form, Inputs};
 use crate::usage::Usage;
 
 /// A smaller file is read too quickly to show its progress.
-const LEAST_SHOWN_BYTES: u64 = 8 << 20;
+const MIN_PROGRESS_BYTES: u64 = 8 << 20;
 
-/// The flags that do not go with a restore: the source has the features and the first records, and
-/// all nodes need the same voters.
+/// The flags that conflict with `--restore-from`. The source log supplies the features and the
+/// bootstrap records, and all nodes need the same voters.
 const CONFLICTS: [&str; 11] = [
     "kafka_version",
     "release_version",
@@ -36,9 +37,9 @@ const CONFLICTS: [&str; 11] = [
     "add_acl",
 ];
 
-// The flags of a restore. clap would print a doc comment.
+// Not a doc comment, because clap would print it in the help.
 #[derive(Debug, Args)]
-struct RestoreArguments {
+struct RestoreFromArguments {
     /// Write the metadata log of this surviving log directory, or of a copy, instead of bootstrap
     /// records. Needs --kafka-layout, not --kafka-version. --initial-controllers sets the new
     /// voters of a dynamic quorum
@@ -64,7 +65,7 @@ struct RestoreArguments {
     reports: Option<String>,
 
     /// The plan id. The run refuses to write a log that differs from that plan
-    #[arg(long, hide = true, value_name = "ID", value_parser = plan_id, requires = "restore_from")]
+    #[arg(long, hide = true, value_name = "ID", value_parser = parse_plan_id, requires = "restore_from")]
     plan: Option<String>,
 
     /// The number of earlier restores that left no trace on the surviving disks
@@ -72,7 +73,7 @@ struct RestoreArguments {
     earlier_restores: Option<u8>,
 }
 
-fn plan_id(text: &str) -> Result<String, &'static str> {
+fn parse_plan_id(text: &str) -> Result<String, &'static str> {
     if text.len() == 16 && text.bytes().all(|byte| byte.is_ascii_hexdigit()) {
         Ok(text.to_ascii_lowercase())
     } else {
@@ -85,22 +86,26 @@ fn plan_id(text: &str) -> Result<String, &'static str> {
 
 /// Adds the flags of a restore to those of a format.
 pub(crate) fn with_flags(command: Command) -> Command {
-    RestoreArguments::augment_args(command)
+    RestoreFromArguments::augment_args(command)
 }
 
 /// Parses the command line of a format, which may restore. Returns `None` for another command.
 pub(crate) fn parse(inputs: &Inputs) -> Result<Option<FormatInvocation>, Usage> {
-    let matches = format::matches(with_flags(format::command_alone()), with_flags, inputs)?;
+    let matches = format::matches(
+        with_flags(format::format_only_command()),
+        with_flags,
+        inputs,
+    )?;
     if matches.subcommand().is_some() {
         return Ok(None);
     }
     let mut invocation = FormatInvocation::new(&matches, inputs)?;
-    read(&mut invocation, &matches, inputs)?;
+    apply_flags(&mut invocation, &matches, inputs)?;
     Ok(Some(invocation))
 }
 
 /// Adds the restore to an invocation, if the command line has one.
-pub(crate) fn read(
+pub(crate) fn apply_flags(
     invocation: &mut FormatInvocation,
     matches: &ArgMatches,
     inputs: &Inputs,
@@ -109,8 +114,8 @@ pub(crate) fn read(
     let Some(source) = matches.get_one::<String>("restore_from").cloned() else {
         return Ok(());
     };
-    let arguments = RestoreArguments::from_arg_matches(matches);
-    let arguments = arguments.map_err(|error| Usage::of_clap(error, inputs))?;
+    let arguments = RestoreFromArguments::from_arg_matches(matches);
+    let arguments = arguments.map_err(|error| Usage::from_clap(error, inputs))?;
     if !matches.get_flag("kafka_layout") {
         return Err(Usage::new(
             "--restore-from needs --kafka-layout: restoring a krabka cluster is not supported",
@@ -126,7 +131,8 @@ pub(crate) fn read(
     restore.earlier_restores = arguments.earlier_restores.unwrap_or(0);
     invocation.restore = Some(restore);
     invocation.settings.restores = true;
-    // Kafka's layout needs a release. The run replaces it by that of the source.
+    // Kafka's layout requires a metadata.version. The run replaces this placeholder with the
+    // source's.
     invocation.settings.features.release = Some(MetadataVersion::LATEST_PRODUCTION.name().into());
     Ok(())
 }
@@ -139,16 +145,16 @@ pub(crate) fn run(
 ) -> Ended {
     let prepared = match format::prepare(invocation, Vec::new(), form) {
         Ok(prepared) => prepared,
-        Err(error) => return format::refuse_invocation(invocation, &error, console).into(),
+        Err(error) => return format::report_invalid_invocation(invocation, &error, console).into(),
     };
     let restore = &mut restore.clone();
     read_only_survivor(restore, form.filesystem(), &|path| {
         form.open_input_file(path)
     });
     let console = RefCell::new(Styled::quiet(console, invocation.is_quiet()));
-    let shown = Cell::new(None);
-    let clear = || {
-        if shown.take().is_some() {
+    let shown_percent = Cell::new(None);
+    let clear_progress = || {
+        if shown_percent.take().is_some() {
             console.borrow_mut().show_progress("");
         }
     };
@@ -157,20 +163,21 @@ pub(crate) fn run(
             .position
             .saturating_mul(100)
             .checked_div(reading.size);
-        if let Some(percent) = percent.filter(|_| reading.size >= LEAST_SHOWN_BYTES)
-            && shown.replace(Some(percent)) != Some(percent)
+        if let Some(percent) = percent.filter(|_| reading.size >= MIN_PROGRESS_BYTES)
+            && shown_percent.replace(Some(percent)) != Some(percent)
         {
             let text = format!("{percent}% of {}", Shown(reading.path));
             console.borrow_mut().show_progress(&text);
         }
     };
-    let tell = &mut |event: Event<'_>| {
-        clear();
-        format::tell(&event, invocation.json, &mut *console.borrow_mut());
+    let on_event = &mut |event: Event<'_>| {
+        clear_progress();
+        format::print_event(&event, invocation.json, &mut *console.borrow_mut());
     };
-    let (request, options) = (&prepared.request, &prepared.options);
-    let ended = legacy::run(request, restore, options, form, tell, &progress);
-    clear();
+    let request = &prepared.request;
+    let options = &prepared.options;
+    let ended = legacy::run(request, restore, options, form, on_event, &progress);
+    clear_progress();
     let console = &mut console.into_inner();
     match ended {
         Ok(report) => format::succeed(report, invocation.json, console),

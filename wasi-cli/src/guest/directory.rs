@@ -31,14 +31,16 @@ const CANNOT_SYNC: [Errno; 6] = [
     Errno::NOTCAPABLE,
 ];
 
-/// The error that means that entries could be created in a directory. In a dry run, the sandbox's
-/// host returns it when the guest opens the directory for writing. No other runtime returns this
-/// error.
-const COULD_BE_CHANGED: Errno = Errno::INPROGRESS;
+/// The sandbox host's reply that an entry is writable.
+///
+/// WASI cannot query permissions or locks. So the guest tries to open a directory for writing, and
+/// the host encodes its reply as an error number that no file system or other runtime returns.
+const HOST_WRITABLE: Errno = Errno::INPROGRESS;
 
-/// The other answers of the sandbox's host about an entry. No file system gives them.
-const ONLY_READABLE: Errno = Errno::ALREADY;
-const NOT_READABLE: Errno = Errno::CANCELED;
+/// The host's reply that an entry is readable but not writable.
+const HOST_READ_ONLY: Errno = Errno::ALREADY;
+/// The host's reply that an entry is not readable.
+const HOST_UNREADABLE: Errno = Errno::CANCELED;
 
 /// An open directory.
 #[derive(Debug)]
@@ -47,18 +49,18 @@ pub(crate) struct GuestDirectory {
     /// The preopened directory, and the path below it at which this directory was opened.
     /// `None` if this directory was opened from another handle: its parents cannot be reached
     /// then.
-    found: Option<(BorrowedFd<'static>, String)>,
+    location: Option<(BorrowedFd<'static>, String)>,
 }
 
 impl GuestDirectory {
     pub(crate) fn new(handle: OwnedFd) -> Self {
-        let found = None;
-        Self { handle, found }
+        let location = None;
+        Self { handle, location }
     }
 
     /// Adds the preopened directory and the path below it.
-    pub(crate) fn found(mut self, preopened: BorrowedFd<'static>, below: &str) -> Self {
-        self.found = Some((preopened, below.to_owned()));
+    pub(crate) fn with_location(mut self, preopened: BorrowedFd<'static>, below: &str) -> Self {
+        self.location = Some((preopened, below.to_owned()));
         self
     }
 
@@ -66,9 +68,9 @@ impl GuestDirectory {
         openat(&self.handle, name, flags | OFlags::NOFOLLOW, Mode::empty())
     }
 
-    /// Asks the sandbox's host about an entry, by opening `NAME/.` for writing. That fails in every
-    /// runtime, since it is a directory or nothing.
-    fn ask_host(&self, name: &str) -> Option<Errno> {
+    /// Asks the sandbox host about an entry, by opening `NAME/.` for writing. This fails harmlessly
+    /// in every runtime, because that path is a directory or does not exist.
+    fn probe_host(&self, name: &str) -> Option<Errno> {
         self.open(&format!("{name}/."), OFlags::WRONLY).err()
     }
 
@@ -88,15 +90,15 @@ impl GuestDirectory {
     /// for the other end of a pipe in spite of `NONBLOCK`. Checks the type again afterwards,
     /// because the file may have been replaced.
     fn open_regular_file(&self, name: &str, operation: Operation) -> Result<File, Fault> {
-        let cannot = failed(operation);
-        let seen = self.stat(name).map_err(&cannot)?;
+        let to_fault = failed(operation);
+        let seen = self.stat(name).map_err(&to_fault)?;
         require_regular_file(&seen, operation)?;
         let file = self
             .open(name, OFlags::RDONLY | OFlags::NONBLOCK)
-            .map_err(&cannot)?;
-        let opened = fstat(&file).map_err(&cannot)?;
+            .map_err(&to_fault)?;
+        let opened = fstat(&file).map_err(&to_fault)?;
         require_regular_file(&opened, operation)?;
-        wait_for_reads(&file);
+        set_blocking(&file);
         Ok(File::from(file))
     }
 
@@ -121,7 +123,7 @@ impl Directory for GuestDirectory {
         self.kind(name).map_err(failed(Operation::Inspect))
     }
 
-    fn list(&self, most: usize) -> Result<Vec<Entry>, Fault> {
+    fn list(&self, max_entries: usize) -> Result<Vec<Entry>, Fault> {
         // `Dir::read_from` would open the directory again, with flags guessed from the
         // rights that the runtime reports.
         let listing = self
@@ -131,32 +133,32 @@ impl Directory for GuestDirectory {
             listing
                 .filter(|listed| !listed.as_ref().is_ok_and(is_dot))
                 .filter_map(|listed| listed.and_then(|listed| self.entry(&listed)).transpose())
-                .take(most)
+                .take(max_entries)
                 .collect()
         });
         match entries {
             // wasmtime fails to list a directory if any name in it is not UTF-8. A module gets the
             // error at once, and a component when it comes to that name.
-            Err(Errno::ILSEQ) => Ok(vec![nameless()]),
+            Err(Errno::ILSEQ) => Ok(vec![non_utf8_entry()]),
             entries => entries.map_err(failed(Operation::List)),
         }
     }
 
     fn open_directory(&self, name: &str) -> Result<Box<dyn Directory>, Fault> {
-        let cannot = failed(Operation::Open);
-        let seen = self.stat(name).map_err(&cannot)?;
+        let to_fault = failed(Operation::Open);
+        let seen = self.stat(name).map_err(&to_fault)?;
         // If the entry is a pipe, wasmtime waits for its other end, even if a directory is
         // requested.
         if file_type(&seen) != FileType::Directory {
-            return Err(cannot(Errno::NOTDIR));
+            return Err(to_fault(Errno::NOTDIR));
         }
         let opened = self.open(name, OFlags::RDONLY | OFlags::DIRECTORY);
-        Ok(Box::new(Self::new(opened.map_err(cannot)?)))
+        Ok(Box::new(Self::new(opened.map_err(to_fault)?)))
     }
 
-    fn read(&self, name: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> {
+    fn read(&self, name: &str, max_bytes: usize) -> Result<Vec<u8>, Fault> {
         let file = self.open_regular_file(name, Operation::Read)?;
-        read_bounded(file, most_bytes)
+        read_bounded(file, max_bytes)
     }
 
     fn open_file(&self, name: &str) -> Result<Box<dyn ReadFile>, Fault> {
@@ -184,7 +186,8 @@ impl Directory for GuestDirectory {
     ) -> Result<(), Fault> {
         let flags = OFlags::WRONLY | OFlags::CREATE | OFlags::EXCL;
         let created = self.open(name, flags).map_err(failed(Operation::Create))?;
-        let (file, mut position) = (File::from(created), 0);
+        let file = File::from(created);
+        let mut position = 0;
         in_blocks(source, size, &mut |block| {
             write_all(&file, block, position).map_err(|error| fault(Operation::Write, &error))?;
             position += block.len() as u64;
@@ -226,7 +229,7 @@ impl Directory for GuestDirectory {
     }
 
     fn sync_parent(&self) -> Result<Durability, Fault> {
-        let Some((preopened, below)) = &self.found else {
+        let Some((preopened, below)) = &self.location else {
             return Ok(Durability::BestEffort);
         };
         let parent = join(below, "..");
@@ -234,11 +237,13 @@ impl Directory for GuestDirectory {
     }
 
     fn open_parent(&self) -> Option<Box<dyn Directory>> {
-        let (preopened, below) = self.found.as_ref()?;
+        let (preopened, below) = self.location.as_ref()?;
         let above = join(below, "..");
         let flags = OFlags::RDONLY | OFlags::DIRECTORY;
         let opened = openat(preopened, &above, flags, Mode::empty()).ok()?;
-        Some(Box::new(Self::new(opened).found(*preopened, &above)))
+        Some(Box::new(
+            Self::new(opened).with_location(*preopened, &above),
+        ))
     }
 
     /// Asks the sandbox's host whether another run has locked the directory. The host has already
@@ -256,25 +261,24 @@ impl Directory for GuestDirectory {
     }
 
     fn file_locked_by(&self, name: &str) -> Option<Holder> {
-        (self.ask_host(name)? == Errno::BUSY).then_some(Holder::Unknown)
+        (self.probe_host(name)? == Errno::BUSY).then_some(Holder::Unknown)
     }
 
     fn access(&self, name: Option<&str>) -> Option<Access> {
-        match self.ask_host(name.unwrap_or("."))? {
-            COULD_BE_CHANGED | Errno::BUSY => Some(Access::new(true, true)),
-            ONLY_READABLE => Some(Access::new(true, false)),
-            NOT_READABLE => Some(Access::new(false, false)),
+        match self.probe_host(name.unwrap_or("."))? {
+            HOST_WRITABLE | Errno::BUSY => Some(Access::new(true, true)),
+            HOST_READ_ONLY => Some(Access::new(true, false)),
+            HOST_UNREADABLE => Some(Access::new(false, false)),
             _ => None,
         }
     }
 
-    /// Asks the sandbox's host whether entries can be created. The guest asks by opening the
-    /// directory for writing. If the host answers `COULD_BE_CHANGED`, `fstat` returns the number of
-    /// free blocks as the size, and the number of entries that can still be created as the link
-    /// count. Other runtimes do not show whether entries can be created.
+    /// Asks the sandbox host for the free space, by opening the directory for writing. After the
+    /// reply `HOST_WRITABLE`, `fstat` returns the free blocks as the size, and the free inodes as
+    /// the link count. Other runtimes do not report free space.
     fn room(&self) -> Result<Option<Room>, Fault> {
         match self.open(".", OFlags::WRONLY) {
-            Err(COULD_BE_CHANGED) => {
+            Err(HOST_WRITABLE) => {
                 let status = fstat(&self.handle).map_err(failed(Operation::Inspect))?;
                 Ok(Some(Room {
                     blocks: status.st_size.cast_unsigned(),
@@ -319,7 +323,7 @@ fn sync_opened(opened: Result<OwnedFd, Errno>) -> Result<Durability, Fault> {
 /// Makes reads of a regular file wait for the disk, although it was opened with `NONBLOCK`. The
 /// adapter of a WASI 0.2 component answers them with `EAGAIN` otherwise. In other runtimes, the
 /// flag has no effect on a regular file, and some of them refuse to change it.
-pub(crate) fn wait_for_reads(file: &OwnedFd) {
+pub(crate) fn set_blocking(file: &OwnedFd) {
     fcntl_setfl(file, OFlags::empty()).ok();
 }
 
@@ -352,7 +356,7 @@ fn entry_kind(file_type: FileType) -> EntryKind {
 }
 
 /// Returns the placeholder for an entry whose name is not UTF-8.
-fn nameless() -> Entry {
+fn non_utf8_entry() -> Entry {
     Entry {
         name: char::REPLACEMENT_CHARACTER.to_string(),
         kind: EntryKind::Other,

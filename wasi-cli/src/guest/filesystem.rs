@@ -1,4 +1,4 @@
-//! Log directories, found under the preopened directories.
+//! Implements the core's `Filesystem` on the directories that the WASI runtime has preopened.
 
 use std::fs::File;
 use std::os::fd::OwnedFd;
@@ -11,15 +11,14 @@ use krabka_format_formatter::filesystem::{
 use rustix::fs::{AtFlags, FileType, Mode, OFlags, fstat, openat, statat};
 use rustix::io::Errno;
 
-use super::directory::{GuestDirectory, file_type, identity_of, wait_for_reads};
-use super::place::{Place, Places};
+use super::directory::{GuestDirectory, file_type, identity_of, set_blocking};
+use super::preopen_index::{PreopenIndex, PreopenPath};
 use super::preopens::Preopen;
 use super::windows_path;
 
-/// The maximum number of directories above a log directory that are identified.
-/// Real paths have far fewer. The limit ends the search if a runtime finds
-/// another directory above each directory, without end.
-const MOST_ABOVE: usize = 256;
+/// The maximum number of ancestors of a log directory that are identified. Real paths have far
+/// fewer, but a runtime may never report a root.
+const MAX_ANCESTORS: usize = 256;
 
 /// The variable by which the sandbox's host says that it sets the modes of new files.
 const HOST_SETS_MODES: &str = "KRABKA_FORMAT_HOST_SETS_MODES";
@@ -36,15 +35,15 @@ const HOST_WINDOWS_PATHS: &str = "KRABKA_FORMAT_HOST_WINDOWS_PATHS";
 #[derive(Debug)]
 pub(crate) struct PreopenedFilesystem {
     preopens: Vec<Preopen>,
-    places: Places,
+    index: PreopenIndex,
 }
 
 impl PreopenedFilesystem {
     /// Asks the runtime which directories it preopened.
     pub(crate) fn new() -> Self {
         let preopens = Preopen::all();
-        let places = Places::new(preopens.iter().map(|preopen| preopen.name.as_str()));
-        Self { preopens, places }
+        let index = PreopenIndex::new(preopens.iter().map(|preopen| preopen.name.as_str()));
+        Self { preopens, index }
     }
 
     /// Returns a user's path in the spelling of WASI.
@@ -59,10 +58,10 @@ impl PreopenedFilesystem {
 
     /// Opens `path` as it is spelled, or returns `None` if it is not found.
     fn open_as_spelled(&self, path: &str) -> Result<Option<Opened>, Fault> {
-        let Some((preopen, place)) = self.place(path) else {
+        let Some((preopen, location)) = self.locate(path) else {
             return Ok(None);
         };
-        let below = join_all(".", &place.below);
+        let below = join_all(".", &location.below);
         match open_below(preopen, &below) {
             Ok(directory) => Ok(Some(opened(preopen, &below, directory, path.to_owned()))),
             Err(Errno::NOENT) => Ok(None),
@@ -78,36 +77,38 @@ impl PreopenedFilesystem {
     /// Each step is opened from the preopened directory, not from the previous
     /// step. A symbolic link may lead out of the previous step, but not out of
     /// the preopened directory.
-    fn open_as_far_as_found(&self, path: &str) -> Result<Opened, Fault> {
+    fn open_nearest_existing(&self, path: &str) -> Result<Opened, Fault> {
         let cleaned = clean(path);
-        let (preopen, place) = self
-            .place(path)
-            .or_else(|| self.place(&cleaned))
+        let (preopen, location) = self
+            .locate(path)
+            .or_else(|| self.locate(&cleaned))
             .ok_or_else(|| self.not_preopened(Operation::Open))?;
         let itself = ".".to_owned();
         let start = open_below(preopen, &itself).map_err(cannot_open)?;
-        let reached = nearest(&place.below, (start, itself), |names| enter(preopen, names))?;
+        let reached = nearest(&location.below, (start, itself), |names| {
+            enter(preopen, names)
+        })?;
         let (directory, below) = reached.directory;
         for name in &reached.missing {
             refuse_impossible_name(&directory, name)?;
         }
         let root = if path.starts_with('/') { "/" } else { "." };
-        let found = join_all(&join_all(root, &place.matched), reached.found);
+        let found = join_all(&join_all(root, &location.matched), reached.found);
         let mut opened = opened(preopen, &below, directory, found);
         opened.missing = reached.missing;
         Ok(opened)
     }
 
-    fn place<'a>(&self, path: &'a str) -> Option<(&Preopen, Place<'a>)> {
-        let (number, place) = self.places.choose(path)?;
-        Some((self.preopens.get(number)?, place))
+    fn locate<'a>(&self, path: &'a str) -> Option<(&Preopen, PreopenPath<'a>)> {
+        let (number, location) = self.index.choose(path)?;
+        Some((self.preopens.get(number)?, location))
     }
 
     /// Returns the preopened directory of a file, and the path below it.
     fn file(&self, path: &str, operation: Operation) -> Result<(&Preopen, String), Fault> {
         let path = &self.wasi_path(path, operation)?;
-        let (preopen, place) = self.place(path).ok_or(self.not_preopened(operation))?;
-        Ok((preopen, join_all(".", &place.below)))
+        let (preopen, location) = self.locate(path).ok_or(self.not_preopened(operation))?;
+        Ok((preopen, join_all(".", &location.below)))
     }
 
     fn not_preopened(&self, operation: Operation) -> Fault {
@@ -122,7 +123,7 @@ impl Filesystem for PreopenedFilesystem {
         let path = &self.wasi_path(path, Operation::Open)?;
         let mut opened = match self.open_as_spelled(path)? {
             Some(opened) => opened,
-            None => self.open_as_far_as_found(path)?,
+            None => self.open_nearest_existing(path)?,
         };
         opened.other_owner = other_owner(path);
         Ok(opened)
@@ -133,6 +134,7 @@ impl Filesystem for PreopenedFilesystem {
     }
 }
 
+/// Returns the owner that the sandbox host lists for `path` in [`HOST_OWNERS`].
 fn other_owner(path: &str) -> Option<VolumeOwner> {
     let owners = std::env::var(HOST_OWNERS).ok()?;
     let mut entries = owners.split('\n').filter_map(|line| line.split_once(':'));
@@ -141,7 +143,7 @@ fn other_owner(path: &str) -> Option<VolumeOwner> {
 }
 
 impl InputFiles for PreopenedFilesystem {
-    fn read_input_file(&self, path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> {
+    fn read_input_file(&self, path: &str, max_bytes: usize) -> Result<Vec<u8>, Fault> {
         let (preopen, below) = self.file(path, Operation::Read)?;
         let cannot_read = |errno: Errno| fault(Operation::Read, &errno.into());
         // Different runtimes return different errors for reading a directory.
@@ -150,7 +152,7 @@ impl InputFiles for PreopenedFilesystem {
             return Err(cannot_read(Errno::ISDIR));
         }
         let file = openat(preopen.handle, below, OFlags::RDONLY, Mode::empty());
-        read_bounded(File::from(file.map_err(cannot_read)?), most_bytes)
+        read_bounded(File::from(file.map_err(cannot_read)?), max_bytes)
     }
 
     /// Returns false: WASI has no permissions.
@@ -177,7 +179,7 @@ impl InputFiles for PreopenedFilesystem {
         }
         let flags = OFlags::RDONLY | OFlags::NONBLOCK;
         let file = openat(preopen.handle, below, flags, Mode::empty()).map_err(cannot_open)?;
-        wait_for_reads(&file);
+        set_blocking(&file);
         Ok(Box::new(OpenFile::new(File::from(file))?))
     }
 }
@@ -192,8 +194,8 @@ fn refuse_empty(path: &str, operation: Operation) -> Result<(), Fault> {
 }
 
 fn opened(preopen: &Preopen, below: &str, directory: OwnedFd, path: String) -> Opened {
-    let above = identities_above(preopen, below, &directory);
-    let directory = Box::new(GuestDirectory::new(directory).found(preopen.handle, below));
+    let above = ancestor_identities(preopen, below, &directory);
+    let directory = Box::new(GuestDirectory::new(directory).with_location(preopen.handle, below));
     Opened::new(directory, path, Vec::new(), above)
 }
 
@@ -250,14 +252,14 @@ fn refuse_impossible_name(directory: &OwnedFd, name: &str) -> Result<(), Fault> 
 ///
 /// The runtime resolves `..`. So if a directory is reached through a symbolic
 /// link, its real parents are identified, and not the parents of the link.
-fn identities_above(preopen: &Preopen, below: &str, directory: &OwnedFd) -> Vec<Identity> {
+fn ancestor_identities(preopen: &Preopen, below: &str, directory: &OwnedFd) -> Vec<Identity> {
     let Ok(bottom) = fstat(directory) else {
         return Vec::new();
     };
     let mut child = identity_of(&bottom);
     let mut climbed = below.to_owned();
     let mut above = Vec::new();
-    while above.len() < MOST_ABOVE {
+    while above.len() < MAX_ANCESTORS {
         climbed.push_str("/..");
         let Ok(parent) = statat(preopen.handle, &climbed, AtFlags::empty()) else {
             break;

@@ -10,7 +10,7 @@ mod exit;
 #[cfg(target_os = "wasi")]
 mod filesystem;
 #[cfg(any(target_os = "wasi", test))]
-mod place;
+mod preopen_index;
 #[cfg(target_os = "wasi")]
 mod preopens;
 #[cfg(any(target_os = "wasi", test))]
@@ -28,7 +28,7 @@ pub(crate) fn main(run: Run) -> ExitCode {
     let filesystem = filesystem::PreopenedFilesystem::new();
     let mut form = krabka_format_cli::ThisProcess::new(filesystem);
     let mut console = krabka_format_cli::ProcessStreams::default();
-    exit::with(run(&inputs, &mut form, &mut console).number())
+    exit::with_code(run(&inputs, &mut form, &mut console).number())
 }
 
 #[cfg(not(target_os = "wasi"))]

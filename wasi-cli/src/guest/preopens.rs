@@ -6,11 +6,11 @@
 
 use std::os::fd::{BorrowedFd, RawFd};
 
-use super::place::text;
+use super::preopen_index::decode_name;
 
 /// The first descriptor after the three streams. The preopened directories are
 /// numbered from it without a gap, which is how every C library finds them.
-const FIRST: RawFd = 3;
+const FIRST_PREOPEN_FD: RawFd = 3;
 
 /// A directory that the runtime opened for the program.
 #[derive(Debug)]
@@ -34,10 +34,10 @@ impl Preopen {
         // the C library create the list now.
         #[expect(clippy::disallowed_methods, reason = "the answer does not matter")]
         std::fs::exists("/").ok();
-        (FIRST..)
+        (FIRST_PREOPEN_FD..)
             .map_while(|descriptor| Some((descriptor, name(descriptor)?)))
             .filter_map(|(descriptor, name)| {
-                let name = text(name)?;
+                let name = decode_name(name)?;
                 // SAFETY: the runtime has just said that the descriptor is an
                 // open directory, and nothing in this program closes it.
                 let handle = unsafe { BorrowedFd::borrow_raw(descriptor) };
@@ -71,7 +71,7 @@ fn name(descriptor: RawFd) -> Option<Vec<u8>> {
 /// list of handles, in its order.
 #[cfg(target_env = "p2")]
 fn name(descriptor: RawFd) -> Option<Vec<u8>> {
-    let position = usize::try_from(descriptor - FIRST).ok()?;
+    let position = usize::try_from(descriptor - FIRST_PREOPEN_FD).ok()?;
     let directories = wasip2::filesystem::preopens::get_directories();
     let (_handle, name) = directories.into_iter().nth(position)?;
     Some(name.into_bytes())

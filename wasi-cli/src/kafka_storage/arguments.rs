@@ -1,4 +1,5 @@
-//! The command line, as argparse4j reads it for Kafka.
+//! Parses the command line of `kafka-storage` as argparse4j does for Kafka's tool, including
+//! abbreviations, `@FILE` and the wording of errors.
 
 use std::collections::VecDeque;
 use std::ffi::OsString;
@@ -7,10 +8,10 @@ use krabka_format_formatter::shown::{NOT_SHOWN, Refused, Shown, looks_like_a_cre
 use zeroize::Zeroizing;
 
 use crate::InputFiles;
-use crate::form::MOST_INPUT_BYTES;
+use crate::form::MAX_INPUT_BYTES;
 
 /// The maximum number of `@FILE` arguments. A file may name itself.
-const MOST_FILES: usize = 16;
+const MAX_ARGUMENT_FILES: usize = 16;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Command {
@@ -61,7 +62,7 @@ pub(super) enum Flag {
 }
 
 /// The flags that `format` does not require.
-const OF_FORMAT: &[Flag] = &[
+const OPTIONAL_FORMAT_FLAGS: &[Flag] = &[
     Flag::Help,
     Flag::AddScram,
     Flag::IgnoreFormatted,
@@ -82,6 +83,21 @@ const OF_FORMAT: &[Flag] = &[
     Flag::Json,
     Flag::KafkaVersion,
 ];
+
+/// The flags that a command accepts.
+pub(super) struct CommandFlags {
+    pub(super) required: &'static [Flag],
+    pub(super) optional: &'static [Flag],
+}
+
+/// The spellings of a flag.
+pub(super) struct FlagNames {
+    pub(super) long: &'static str,
+    /// Empty if the flag has no short form.
+    pub(super) short: &'static str,
+    /// The placeholder for the value in the help. Empty if the flag takes no value.
+    pub(super) value: &'static str,
+}
 
 impl Command {
     pub(super) const ALL: [Self; 8] = [
@@ -108,22 +124,22 @@ impl Command {
         }
     }
 
-    pub(super) const fn is_kafkas(self) -> bool {
+    pub(super) const fn exists_in_kafka(self) -> bool {
         !matches!(self, Self::Doctor | Self::Check | Self::Properties)
     }
 
-    /// Returns the flags that a command requires, and its other flags.
-    pub(super) const fn flags(command: Option<Self>) -> (&'static [Flag], &'static [Flag]) {
+    /// Returns the flags of a command, or those of the program itself for `None`.
+    pub(super) const fn flags(command: Option<Self>) -> CommandFlags {
         use Flag::{
             Config, Feature, FromEnvironment, Help, Image, Json, KafkaVersion, Override, Release,
         };
-        match command {
+        let (required, optional): (&[Flag], &[Flag]) = match command {
             None => (&[], &[Help, Flag::Version, KafkaVersion]),
             Some(Self::Info) => (
                 &[Config],
                 &[Help, FromEnvironment, Image, Override, Json, KafkaVersion],
             ),
-            Some(Self::Format) => (&[Config, Flag::ClusterId], OF_FORMAT),
+            Some(Self::Format) => (&[Config, Flag::ClusterId], OPTIONAL_FORMAT_FLAGS),
             Some(Self::VersionMapping) => (&[], &[Help, Release, Json, KafkaVersion]),
             Some(Self::FeatureDependencies) => (&[Feature], &[Help, Json, KafkaVersion]),
             Some(Self::RandomUuid) => (&[], &[Help, Json, KafkaVersion]),
@@ -168,14 +184,14 @@ impl Command {
                     KafkaVersion,
                 ],
             ),
-        }
+        };
+        CommandFlags { required, optional }
     }
 }
 
 impl Flag {
-    /// Returns the long name, the short name, and the name of the value.
-    pub(super) const fn names(self) -> (&'static str, &'static str, &'static str) {
-        match self {
+    pub(super) const fn names(self) -> FlagNames {
+        let (long, short, value) = match self {
             Self::Help => ("--help", "-h", ""),
             Self::Config => ("--config", "-c", "CONFIG"),
             Self::ClusterId => ("--cluster-id", "-t", "CLUSTER_ID"),
@@ -207,17 +223,20 @@ impl Flag {
             Self::KafkaVersion => ("--kafka-version", "", "VERSION"),
             Self::Codes => ("--codes", "", ""),
             Self::Version => ("--version", "", ""),
+        };
+        FlagNames { long, short, value }
+    }
+
+    fn error_label(self) -> String {
+        let FlagNames { long, short, .. } = self.names();
+        if short.is_empty() {
+            format!("argument {long}")
+        } else {
+            format!("argument {long}/{short}")
         }
     }
 
-    fn shown(self) -> String {
-        match self.names() {
-            (long, "", _) => format!("argument {long}"),
-            (long, short, _) => format!("argument {long}/{short}"),
-        }
-    }
-
-    const fn chooses_the_quorum(self) -> bool {
+    const fn is_quorum_mode(self) -> bool {
         matches!(
             self,
             Self::Standalone | Self::NoInitialControllers | Self::InitialControllers
@@ -235,7 +254,10 @@ pub(super) struct Arguments {
 
 impl Arguments {
     pub(super) fn all(&self, flag: Flag) -> impl Iterator<Item = &str> {
-        let given = self.given.iter().filter(move |(one, _)| *one == flag);
+        let given = self
+            .given
+            .iter()
+            .filter(move |(candidate, _)| *candidate == flag);
         given.map(|(_, value)| value.as_str())
     }
 
@@ -249,6 +271,7 @@ impl Arguments {
     }
 }
 
+/// The result of parsing a command line.
 pub(super) enum Parsed {
     Command(Arguments),
     /// `--help`, of a command or of the program.
@@ -256,6 +279,7 @@ pub(super) enum Parsed {
     Version,
     /// A format without a required flag, and Kafka's message.
     Incomplete(Arguments, String),
+    /// A usage error: the command, if it was recognised, and the message.
     Refused(Option<Command>, String),
 }
 
@@ -270,10 +294,10 @@ pub(super) fn parse(words: &[OsString], files: &dyn InputFiles) -> Parsed {
     let mut parser = Parser {
         words,
         files,
-        read_files: 0,
+        argument_file_count: 0,
         command: None,
         given: Vec::new(),
-        named: Vec::new(),
+        operands: Vec::new(),
         has_ended_flags: false,
     };
     parser
@@ -284,10 +308,10 @@ pub(super) fn parse(words: &[OsString], files: &dyn InputFiles) -> Parsed {
 struct Parser<'a> {
     words: VecDeque<Zeroizing<String>>,
     files: &'a dyn InputFiles,
-    read_files: usize,
+    argument_file_count: usize,
     command: Option<Command>,
     given: Vec<(Flag, Zeroizing<String>)>,
-    named: Vec<String>,
+    operands: Vec<String>,
     has_ended_flags: bool,
 }
 
@@ -296,12 +320,13 @@ impl Parser<'_> {
         while let Some(word) = self.next()? {
             match self.command {
                 _ if *word == "--" && !self.has_ended_flags => self.has_ended_flags = true,
-                _ if self.is_flag(&word) => self.flag(&word)?,
+                _ if self.is_flag(&word) => self.parse_flag(&word)?,
                 None if *word == "help" => return self.help(),
                 None => self.command = Some(command(&word)?),
-                Some(Command::Check) => self.named.push(word.to_string()),
+                Some(Command::Check) => self.operands.push(word.to_string()),
                 Some(_) => return Err(self.unrecognized(&word)),
             }
+            // One word can add several flags, as in `-gh`.
             for (flag, _) in self.given.iter().rev().take(word.len()) {
                 match flag {
                     Flag::Help => return Ok(Parsed::Help(self.command)),
@@ -317,7 +342,7 @@ impl Parser<'_> {
         let arguments = Arguments {
             command: self.command.ok_or("too few arguments")?,
             given: std::mem::take(&mut self.given),
-            files: std::mem::take(&mut self.named),
+            files: std::mem::take(&mut self.operands),
         };
         Ok(match required {
             Ok(()) => Parsed::Command(arguments),
@@ -331,19 +356,22 @@ impl Parser<'_> {
         Ok(Parsed::Help(about.transpose()?))
     }
 
-    /// Checks that the flags that the command needs are there. The variables stand in for them.
+    /// Checks that the required flags are present. `--from-environment` replaces them.
     fn check_required(&self) -> Result<(), String> {
         let has = |flag: Flag| self.given.iter().any(|(given, _)| *given == flag);
-        let environment = Flag::FromEnvironment.shown();
-        let (required, _) = Command::flags(self.command);
+        let environment = Flag::FromEnvironment.error_label();
+        let required = Command::flags(self.command).required;
         match required.iter().find(|flag| !has(**flag)) {
             _ if has(Flag::FromEnvironment) && has(Flag::Config) => Err(format!(
                 "{environment}: not allowed with {}",
-                Flag::Config.shown()
+                Flag::Config.error_label()
             )),
             _ if has(Flag::FromEnvironment) => Ok(()),
-            _ if has(Flag::Image) => Err(format!("{}: needs {environment}", Flag::Image.shown())),
-            Some(flag) => Err(format!("{} is required", flag.shown())),
+            _ if has(Flag::Image) => Err(format!(
+                "{}: needs {environment}",
+                Flag::Image.error_label()
+            )),
+            Some(flag) => Err(format!("{} is required", flag.error_label())),
             None => Ok(()),
         }
     }
@@ -354,11 +382,13 @@ impl Parser<'_> {
             let Some(path) = word.strip_prefix('@').filter(|path| !path.is_empty()) else {
                 return Ok(Some(word));
             };
-            self.read_files += 1;
-            if self.read_files > MOST_FILES {
-                return Err(format!("more than {MOST_FILES} argument files were passed"));
+            self.argument_file_count += 1;
+            if self.argument_file_count > MAX_ARGUMENT_FILES {
+                return Err(format!(
+                    "more than {MAX_ARGUMENT_FILES} argument files were passed"
+                ));
             }
-            let read = self.files.read_input_file(path, MOST_INPUT_BYTES);
+            let read = self.files.read_input_file(path, MAX_INPUT_BYTES);
             let bytes = Zeroizing::new(read.map_err(|fault| {
                 format!(
                     "Could not read arguments from file '{}': {}",
@@ -393,31 +423,41 @@ impl Parser<'_> {
         !self.has_ended_flags && !is_number
     }
 
-    fn flag(&mut self, word: &str) -> Result<(), String> {
-        let (required, others) = Command::flags(self.command);
-        let flags = || required.iter().chain(others).copied().chain([Flag::Codes]);
+    fn parse_flag(&mut self, word: &str) -> Result<(), String> {
+        let CommandFlags { required, optional } = Command::flags(self.command);
+        let flags = || {
+            required
+                .iter()
+                .chain(optional)
+                .copied()
+                .chain([Flag::Codes])
+        };
         let (name, value) = word
             .split_once('=')
             .map_or((word, None), |(a, b)| (a, Some(b)));
-        let find =
-            |name: &str| flags().find(|flag| [flag.names().0, flag.names().1].contains(&name));
+        let find = |name: &str| {
+            flags().find(|flag| [flag.names().long, flag.names().short].contains(&name))
+        };
         if let Some(flag) = find(name) {
             // In Kafka's tool, `--ignore` without a value abbreviates `--ignore-formatted`.
             let may_abbreviate = flag == Flag::Ignore && self.command == Some(Command::Format);
             if may_abbreviate && value.is_none() && !self.value_follows()? {
-                return self.take(Flag::IgnoreFormatted, None);
+                return self.add_flag(Flag::IgnoreFormatted, None);
             }
-            return self.take(flag, value);
+            return self.add_flag(flag, value);
         }
         if word.starts_with("--") {
-            // An abbreviation keeps the meaning that it has in Kafka.
-            let fits = |flag: &Flag| flag.names().0.starts_with(name) && !flag.names().1.is_empty();
-            let fitting: Vec<Flag> = flags().filter(fits).collect();
-            return match fitting[..] {
+            // Only flags with a short form can be abbreviated. That includes all of Kafka's flags,
+            // so the added ones do not make its abbreviations ambiguous.
+            let is_match =
+                |flag: &Flag| flag.names().long.starts_with(name) && !flag.names().short.is_empty();
+            let candidates: Vec<Flag> = flags().filter(is_match).collect();
+            return match candidates[..] {
                 [] => Err(self.unrecognized(word)),
-                [flag] => self.take(flag, value),
+                [flag] => self.add_flag(flag, value),
                 _ => {
-                    let mut names: Vec<&str> = fitting.iter().map(|flag| flag.names().0).collect();
+                    let mut names: Vec<&str> =
+                        candidates.iter().map(|flag| flag.names().long).collect();
                     names.sort_unstable();
                     Err(format!(
                         "ambiguous option: {} could match {}",
@@ -431,53 +471,54 @@ impl Parser<'_> {
         letters.next();
         while let Some(letter) = letters.next() {
             let flag = find(&format!("-{letter}")).ok_or_else(|| self.unrecognized(word))?;
-            if !flag.names().2.is_empty() {
-                return self.take(flag, Some(letters.as_str()).filter(|rest| !rest.is_empty()));
+            if !flag.names().value.is_empty() {
+                return self.add_flag(flag, Some(letters.as_str()).filter(|rest| !rest.is_empty()));
             }
-            self.take(flag, None)?;
+            self.add_flag(flag, None)?;
         }
         Ok(())
     }
 
-    fn take(&mut self, flag: Flag, attached: Option<&str>) -> Result<(), String> {
+    fn add_flag(&mut self, flag: Flag, attached: Option<&str>) -> Result<(), String> {
         let mut modes = self
             .given
             .iter()
-            .filter(|(other, _)| other.chooses_the_quorum());
-        if let Some((other, _)) =
-            modes.find(|(other, _)| flag.chooses_the_quorum() && *other != flag)
-        {
+            .filter(|(other, _)| other.is_quorum_mode());
+        if let Some((other, _)) = modes.find(|(other, _)| flag.is_quorum_mode() && *other != flag) {
             return Err(format!(
                 "{}: not allowed with {}",
-                flag.shown(),
-                other.shown()
+                flag.error_label(),
+                other.error_label()
             ));
         }
-        let value = match (flag.names().2, attached) {
+        let value = match (flag.names().value, attached) {
             ("", None) => Zeroizing::default(),
             ("", Some(value)) => {
                 return Err(format!(
                     "{}: ignore implicit argument '{}'",
-                    flag.shown(),
+                    flag.error_label(),
                     Refused(value)
                 ));
             }
             (_, Some(value)) => Zeroizing::new(value.into()),
             (_, None) => {
                 let value = self.next()?.filter(|word| !self.is_flag(word));
-                value.ok_or_else(|| format!("{}: expected one argument", flag.shown()))?
+                value.ok_or_else(|| format!("{}: expected one argument", flag.error_label()))?
             }
         };
         self.given.push((flag, value));
         Ok(())
     }
 
-    /// A shell splits an unquoted password at a space, so any word after a credential may be a part of
-    /// it. A misspelled flag is shown, without its value.
+    /// Returns the error for an unknown argument, without revealing a secret.
+    ///
+    /// A shell splits an unquoted password at spaces, so any word after a credential may be part of
+    /// it. A misspelled flag is shown without its value.
     fn unrecognized(&self, word: &str) -> String {
         let name = word.split('=').next().unwrap_or_default();
-        let is_of_name = |character: char| character.is_ascii_lowercase() || character == '-';
-        let is_long_flag = name.starts_with("--") && name.chars().all(is_of_name);
+        let is_name_character =
+            |character: char| character.is_ascii_lowercase() || character == '-';
+        let is_long_flag = name.starts_with("--") && name.chars().all(is_name_character);
         let has_credential = self.given.iter().any(|(flag, _)| *flag == Flag::AddScram);
         let may_be_secret = has_credential || looks_like_a_credential(word);
         let shown = match (may_be_secret, is_long_flag) {
@@ -490,15 +531,20 @@ impl Parser<'_> {
 }
 
 fn command(word: &str) -> Result<Command, String> {
-    let fits =
-        |one: &Command| one.name() == word || one.is_kafkas() && one.name().starts_with(word);
-    let fitting: Vec<Command> = Command::ALL.into_iter().filter(fits).collect();
-    let mut names: Vec<&str> = fitting.iter().map(|one| one.name()).collect();
+    let is_match = |candidate: &Command| {
+        candidate.name() == word
+            || candidate.exists_in_kafka() && candidate.name().starts_with(word)
+    };
+    let candidates: Vec<Command> = Command::ALL.into_iter().filter(is_match).collect();
+    let mut names: Vec<&str> = candidates
+        .iter()
+        .map(|candidate| candidate.name())
+        .collect();
     names.sort_unstable();
-    match fitting[..] {
+    match candidates[..] {
         [command] => Ok(command),
         [] => {
-            let all = Command::ALL.map(|one| format!("'{}'", one.name()));
+            let all = Command::ALL.map(|candidate| format!("'{}'", candidate.name()));
             Err(format!(
                 "invalid choice: '{}' (choose from {})",
                 Refused(word),

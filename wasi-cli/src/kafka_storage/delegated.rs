@@ -1,4 +1,4 @@
-//! `krabka-format kafka-storage …`.
+//! `krabka-format kafka-storage …`: runs the drop-in replacement as a subcommand.
 
 use krabka_format_formatter::ExitCode;
 
@@ -7,7 +7,7 @@ use crate::commands::configuration::variable;
 use crate::console::Console;
 use crate::form::{Form, Inputs};
 
-/// A command line of `kafka-storage` that was typed to `krabka-format`.
+/// The arguments of the `kafka-storage` subcommand.
 #[derive(Clone, derive_more::Debug)]
 #[debug("Delegated {{ .. }}")]
 pub struct Delegated {
@@ -17,12 +17,12 @@ pub struct Delegated {
 
 impl Delegated {
     /// Returns the invocation, if the command is `kafka-storage`.
-    pub(crate) fn of_drop_in(typed: &Inputs) -> Option<Self> {
+    pub(crate) fn from_inputs(typed: &Inputs) -> Option<Self> {
         if typed.command() != Some(NAME) {
             return None;
         }
         let mut inputs = typed.without_arguments();
-        let words = typed.arguments.iter().skip(typed.place_of_command()? + 1);
+        let words = typed.arguments.iter().skip(typed.command_index()? + 1);
         inputs.arguments.extend(words.cloned());
         Some(Self { inputs })
     }
@@ -46,7 +46,7 @@ impl Delegated {
 }
 
 impl Drop for Delegated {
-    /// The words may have credentials.
+    /// Zeroes the arguments, which may contain credentials.
     fn drop(&mut self) {
         std::mem::take(&mut self.inputs).wipe();
     }

@@ -1,30 +1,31 @@
-//! `version-mapping` and `feature-dependencies`, which know only the levels of one Kafka.
+//! `kafka-storage version-mapping` and `feature-dependencies`, limited to the feature levels of the
+//! detected Kafka version.
 
 use krabka_format_check::properties::Refusal;
 use krabka_format_formatter::ExitCode;
 
 use super::arguments::{Arguments, Flag};
-use crate::commands::configuration::{Call, release};
+use crate::commands::configuration::{CommandContext, kafka_version};
 use crate::commands::features::{print_dependencies, print_levels};
 
 pub(super) fn version_mapping(
     arguments: &Arguments,
-    call: &mut Call<'_>,
+    context: &mut CommandContext<'_>,
 ) -> Result<ExitCode, Refusal> {
-    let found = release::find(call)?;
+    let found = kafka_version::detect(context)?;
     let given = arguments.get(Flag::Release);
     if let (None, Some(refusal)) = (given, found.why_not_known) {
         return Err(refusal);
     }
     let kafka = Some(found.dialect.release);
-    print_levels(kafka, given, call.is_json, call.console)
+    print_levels(kafka, given, context.is_json, context.console)
 }
 
 pub(super) fn dependencies(
     arguments: &Arguments,
-    call: &mut Call<'_>,
+    context: &mut CommandContext<'_>,
 ) -> Result<ExitCode, Refusal> {
-    let kafka = release::find(call)?.dialect.release;
+    let kafka = kafka_version::detect(context)?.dialect.release;
     let features = arguments.all(Flag::Feature);
-    print_dependencies(Some(kafka), features, call.is_json, call.console)
+    print_dependencies(Some(kafka), features, context.is_json, context.console)
 }

@@ -1,7 +1,7 @@
 //! `kafka-storage format`: a format whose settings come from the node's configuration.
 //!
-//! The command has that file, so its review has one more step than a format with flags: `doctor`
-//! examines the planned result, and each of its predictions of a failure is a warning (INV-14).
+//! With the configuration available, it has one more step than a format with flags: `doctor`
+//! examines the planned result, and each failure that it predicts becomes a warning (INV-14).
 
 use krabka_format_check::properties::{
     Dialect, FormatCommand, Kafka, NodeConfig, ParsedConfig, Refusal, Review,
@@ -17,71 +17,93 @@ use krabka_format_formatter::{Code, ExitCode};
 
 use super::arguments::{Arguments, Flag};
 use super::format_options::{self, flags};
-use super::format_output::{in_kafkas_words, lines};
-use super::missing;
-use crate::commands::configuration::{Call, environment, keys, release};
+use super::format_output::{error_message, lines};
+use super::missing_flags;
+use crate::commands::configuration::{CommandContext, environment, kafka_version, load};
 use crate::commands::doctor;
 use crate::commands::format::{Prepared, hint, prepare};
-use crate::ending::close;
+use crate::exit::finish;
 use crate::render;
 
 /// A run whose settings have passed all checks.
-struct Accepted {
+struct ValidatedFormat {
     prepared: Prepared,
     /// True if the user gave a release or a feature level.
     has_levels: bool,
-    /// The notes on the refusals that do not hold for this run.
+    /// Notes about the errors that were tolerated because the node is already formatted.
     waived: Vec<Remark>,
 }
 
-/// Prints what a format without a required flag lacks. A later run reports all other faults.
-pub(super) fn name_missing(arguments: &Arguments, call: &mut Call<'_>) {
-    let Ok(kafka) = release::find(call) else {
+/// Lists the missing flags of a format that lacks a required one. Other errors are ignored here.
+pub(super) fn print_missing_flags(arguments: &Arguments, context: &mut CommandContext<'_>) {
+    let Ok(kafka) = kafka_version::detect(context) else {
         return;
     };
-    // A pipe may never end.
-    let is_file = |path: &str| call.form.open_input_file(path).is_ok();
-    let reading = (arguments.get(Flag::Config).is_some_and(is_file))
-        .then(|| keys::config(call, kafka.dialect).ok())
+    // Read only a regular file, because a pipe could block forever.
+    let is_file = |path: &str| context.form.open_input_file(path).is_ok();
+    let parsed = (arguments.get(Flag::Config).is_some_and(is_file))
+        .then(|| load::parsed_config(context, kafka.dialect).ok())
         .flatten();
-    let config = reading.and_then(|reading| reading.config.ok());
-    let command = FormatCommand::new(flags(arguments, ""), &kafka, call);
-    let missing = missing::list(arguments, &command, config.as_ref());
-    missing::print(&missing, call);
+    let config = parsed.and_then(|parsed| parsed.config.ok());
+    let command = FormatCommand::new(flags(arguments, ""), &kafka, context);
+    let missing = missing_flags::list(arguments, &command, config.as_ref());
+    missing_flags::print(&missing, context);
 }
 
-pub(super) fn run(arguments: &Arguments, call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
+pub(super) fn run(
+    arguments: &Arguments,
+    context: &mut CommandContext<'_>,
+) -> Result<ExitCode, Refusal> {
     // A rerun can do without a valid --kafka-version.
-    let named = release::find(call);
-    let kafka = named
+    let detected = kafka_version::detect(context);
+    let kafka = detected
         .clone()
         .unwrap_or_else(|refusal| Kafka::new(Err(refusal)));
-    let configuration = Configuration::read(call, kafka.dialect);
-    let configuration = configuration.map_err(|refusal| named.clone().err().unwrap_or(refusal))?;
-    let accepted = accept(arguments, call, &kafka, named.err(), &configuration.parsed);
-    let mut accepted = accepted.map_err(|refused| {
+    let configuration = Configuration::read(context, kafka.dialect);
+    let configuration =
+        configuration.map_err(|refusal| detected.clone().err().unwrap_or(refusal))?;
+    let validated = validate(
+        arguments,
+        context,
+        &kafka,
+        detected.err(),
+        &configuration.parsed,
+    );
+    let mut validated = validated.map_err(|error| {
         let notes = configuration.notes.iter().map(render::remark);
-        call.console.print_all(&notes.collect::<Vec<_>>());
-        missing::print(&refused.missing_flags, call);
-        with_hint(refused.refusal)
+        context.console.print_all(&notes.collect::<Vec<_>>());
+        missing_flags::print(&error.missing_flags, context);
+        with_hint(error.refusal)
     })?;
 
-    let options = &mut accepted.prepared.options;
-    let early_notes = configuration.notes.iter().chain(&accepted.waived).cloned();
+    let options = &mut validated.prepared.options;
+    let early_notes = configuration.notes.iter().chain(&validated.waived).cloned();
     options.notes.splice(..0, early_notes.map(Note::Other));
     let Prepared {
         request, options, ..
-    } = &accepted.prepared;
+    } = &validated.prepared;
     let emit = &mut |_: Event<'_>| ();
-    let mut run = Run::start(request, options, call.form, emit);
-    let result = format(&mut run, call, &kafka, configuration, &accepted.prepared);
+    let mut run = Run::start(request, options, context.form, emit);
+    let result = format(
+        &mut run,
+        context,
+        &kafka,
+        configuration,
+        &validated.prepared,
+    );
     Ok(match run.finish(result) {
-        Ok(report) => print_result(report, None, &accepted, &kafka, call),
-        Err(failed) => print_result(failed.report, Some(failed.error), &accepted, &kafka, call),
+        Ok(report) => print_result(report, None, &validated, &kafka, context),
+        Err(failed) => print_result(
+            failed.report,
+            Some(failed.error),
+            &validated,
+            &kafka,
+            context,
+        ),
     })
 }
 
-/// Kafka's message often says what is wrong, but not what to write.
+/// Appends advice, because Kafka's message often says what is wrong, but not how to fix it.
 fn with_hint(mut refusal: Refusal) -> Refusal {
     if let Some(hint) = refusal.hint() {
         refusal.text = format!("{}\nNote: {hint}", refusal.text);
@@ -99,21 +121,24 @@ struct Configuration {
 }
 
 impl Configuration {
-    fn read(call: &Call<'_>, dialect: Dialect) -> Result<Self, Refusal> {
-        let given = keys::given(call, dialect)?;
-        let parsed = ParsedConfig::of(&given.file);
-        let findings = given.findings();
+    fn read(context: &CommandContext<'_>, dialect: Dialect) -> Result<Self, Refusal> {
+        let loaded = load::properties(context, dialect)?;
+        let parsed = ParsedConfig::of(&loaded.file);
+        let findings = loaded.findings();
         let notes = findings.iter().chain(&parsed.value_notes);
         let notes = notes.map(ConfigFinding::remark).collect();
         // The review opens key stores and JAAS files, which a restart must not depend on.
         let may_write = parsed.storage.as_ref().is_some_and(|storage| {
             let paths = storage.directories();
-            paths
-                .into_iter()
-                .any(|path| call.form.open_input_file(&join(path, FILE_NAME)).is_err())
+            paths.into_iter().any(|path| {
+                context
+                    .form
+                    .open_input_file(&join(path, FILE_NAME))
+                    .is_err()
+            })
         });
         let review = (may_write && parsed.config.is_ok())
-            .then(|| Review::of(given.file, &keys::surroundings(call)));
+            .then(|| Review::of(loaded.file, &load::surroundings(context)));
         Ok(Self {
             parsed,
             review,
@@ -122,13 +147,13 @@ impl Configuration {
     }
 }
 
-/// The refusal of a command, and the flags that it lacks.
-struct Refused {
+/// The reason why a format is invalid, and the flags that it lacks.
+struct ValidationError {
     refusal: Refusal,
     missing_flags: Vec<&'static str>,
 }
 
-impl From<Refusal> for Refused {
+impl From<Refusal> for ValidationError {
     fn from(refusal: Refusal) -> Self {
         let missing_flags = Vec::new();
         Self {
@@ -138,17 +163,17 @@ impl From<Refusal> for Refused {
     }
 }
 
-/// Checks the configuration and the flags as the release's tool does. A rerun continues despite a
-/// refusal, and then checks only the node's identity.
-fn accept(
+/// Validates the configuration and the flags as this Kafka version's tool does. A rerun on a
+/// formatted node continues despite an error, and then checks only the node's identity.
+fn validate(
     arguments: &Arguments,
-    call: &Call<'_>,
+    context: &CommandContext<'_>,
     kafka: &Kafka,
     invalid_version: Option<Refusal>,
     parsed: &ParsedConfig,
-) -> Result<Accepted, Refused> {
-    let cluster_id = environment::required_cluster_id(call, kafka.dialect)?;
-    let command = FormatCommand::new(flags(arguments, &cluster_id), kafka, call);
+) -> Result<ValidatedFormat, ValidationError> {
+    let cluster_id = environment::required_cluster_id(context, kafka.dialect)?;
+    let command = FormatCommand::new(flags(arguments, &cluster_id), kafka, context);
     let storage = parsed.storage.as_ref();
     let mut missing_flags = Vec::new();
     let identity = || command.identity_settings(storage?);
@@ -158,41 +183,41 @@ fn accept(
             refusal.clone(),
             storage.and_then(|it| command.despite(refusal, it)),
         ),
-        (None, Ok(config)) => match accept_all_values(arguments, call, &command, config) {
-            Ok(accepted) => return Ok(accepted),
+        (None, Ok(config)) => match validate_all_values(arguments, context, &command, config) {
+            Ok(validated) => return Ok(validated),
             Err(refusal) => {
-                missing_flags = missing::list(arguments, &command, Some(config));
+                missing_flags = missing_flags::list(arguments, &command, Some(config));
                 (refusal, identity())
             }
         },
     };
     let invocation =
-        settings.map(|it| format_options::without_bootstrap(it, arguments, call.inputs));
+        settings.map(|it| format_options::without_bootstrap(it, arguments, context.inputs));
     let prepared = invocation
         .transpose()?
-        .and_then(|it| prepare(&it, Vec::new(), call.form).ok());
+        .and_then(|it| prepare(&it, Vec::new(), context.form).ok());
     let Some(prepared) = prepared else {
-        return Err(Refused {
+        return Err(ValidationError {
             refusal,
             missing_flags,
         });
     };
-    Ok(Accepted {
+    Ok(ValidatedFormat {
         prepared,
         has_levels: false,
         waived: vec![refusal.waived("the metadata log directory is formatted already")],
     })
 }
 
-fn accept_all_values(
+fn validate_all_values(
     arguments: &Arguments,
-    call: &Call<'_>,
+    context: &CommandContext<'_>,
     command: &FormatCommand<'_>,
     config: &NodeConfig,
-) -> Result<Accepted, Refusal> {
+) -> Result<ValidatedFormat, Refusal> {
     let chosen = command.choose(config)?;
-    let invocation = format_options::invocation(chosen.settings, arguments, call.inputs)?;
-    let prepared = prepare(&invocation, Vec::new(), call.form).map_err(|error| {
+    let invocation = format_options::invocation(chosen.settings, arguments, context.inputs)?;
+    let prepared = prepare(&invocation, Vec::new(), context.form).map_err(|error| {
         let mut refusal = command.refusal(&error);
         let hints = [
             note_on_refusal(&invocation.settings, &error),
@@ -204,23 +229,24 @@ fn accept_all_values(
         refusal
     })?;
     command.check_levels(config, prepared.request.features())?;
-    Ok(Accepted {
+    Ok(ValidatedFormat {
         prepared,
         has_levels: chosen.has_levels,
         waived: Vec::new(),
     })
 }
 
+/// Inspects the directories, plans the format, adds the warnings of `doctor`, and applies the plan.
 fn format(
     run: &mut Run<'_>,
-    call: &mut Call<'_>,
+    context: &mut CommandContext<'_>,
     kafka: &Kafka,
     configuration: Configuration,
     prepared: &Prepared,
 ) -> Result<(), FormatError> {
-    let survey = run.survey(call.form)?;
-    let plan = run.plan(&survey, call.form)?;
-    let mut notes = run.notes_on_plan(&plan, &survey, call.form);
+    let survey = run.survey(context.form)?;
+    let plan = run.plan(&survey, context.form)?;
+    let mut notes = run.notes_on_plan(&plan, &survey, context.form);
     if !plan.directories.is_empty()
         && let (Ok(config), Some(review)) = (configuration.parsed.config, configuration.review)
     {
@@ -228,68 +254,72 @@ fn format(
         let reported: Vec<Remark> = earlier.map(Note::remark).collect();
         let mut question = config.question_with(review);
         config.name_kafka(kafka, &mut question);
-        let mut warnings = Vec::from_iter(against_jars(&config, &plan, prepared, call));
+        let mut warnings = Vec::from_iter(check_installed_jars(&config, &plan, prepared, context));
         warnings.extend(doctor::warnings_before_format(
             &question,
             &plan,
             &reported,
-            call.form,
-            call.console,
+            context.form,
+            context.console,
         ));
         notes.extend(warnings.into_iter().map(Note::Other));
     }
-    run.review(&plan, notes, call.form)?;
-    run.apply(&plan, &survey, call.form)
+    run.review(&plan, notes, context.form)?;
+    run.apply(&plan, &survey, context.form)
 }
 
-/// `--kafka-version` counts more than the installed jars, but the node starts with the jars.
-fn against_jars(
+/// Warns if the installed jars do not support the planned feature levels. `--kafka-version`
+/// overrides the jars for the format, but the node starts with the jars.
+fn check_installed_jars(
     config: &NodeConfig,
     plan: &Plan,
     prepared: &Prepared,
-    call: &Call<'_>,
+    context: &CommandContext<'_>,
 ) -> Option<Remark> {
-    let named = call
+    let named = context
         .node
         .kafka_version
         .as_ref()
         .filter(|_| plan.formats_metadata())?;
-    let installed = release::of_jars(call)?;
+    let installed = kafka_version::from_jars(context)?;
     config.unsupported_by_installed(prepared.request.features(), named, installed)
 }
 
 fn print_result(
     mut report: Report,
     error: Option<FormatError>,
-    accepted: &Accepted,
+    validated: &ValidatedFormat,
     kafka: &Kafka,
-    call: &mut Call<'_>,
+    context: &mut CommandContext<'_>,
 ) -> ExitCode {
-    // After an upgrade, Kafka's own release differs from that of the directories at every start.
+    // After an upgrade, the default levels differ from the formatted ones at every start. So report
+    // a difference only if the user chose the levels.
     report
         .notes
-        .retain(|note| accepted.has_levels || note.code != Code::FeatureLevelDiffers);
+        .retain(|note| validated.has_levels || note.code != Code::FeatureLevelDiffers);
     for note in &report.notes {
-        call.console.print(&render::remark(note));
+        context.console.print(&render::remark(note));
     }
-    if call.is_json {
-        let exit_code = call.syntax.exit_code(report.exit_code());
-        call.say(with_exit_code(encoded(&report), exit_code));
+    if context.is_json {
+        let exit_code = context.syntax.exit_code(report.exit_code());
+        context.print_data(with_exit_code(encoded(&report), exit_code));
     } else if report.dry_run {
-        call.console.print_all(&render::findings(&report));
+        context.console.print_all(&render::findings(&report));
     } else if error.is_none() {
-        for line in lines(&accepted.prepared.request, &report, kafka.dialect) {
-            call.console.print(&render::prose(line));
+        for line in lines(&validated.prepared.request, &report, kafka.dialect) {
+            context.console.print(&render::prose(line));
         }
     }
     let Some(error) = error else {
-        return close(ExitCode::Success, call.console);
+        return finish(ExitCode::Success, context.console);
     };
     let text = match (&error, &kafka.why_not_known) {
         // That text names the version, and where it was found.
         (FormatError::NewerKafka, Some(refusal)) => refusal.text.clone(),
-        _ => in_kafkas_words(&error, &report),
+        _ => error_message(&error, &report),
     };
-    call.console.print_all(&render::ending(error.code(), &text));
+    context
+        .console
+        .print_all(&render::ending(error.code(), &text));
     report.exit_code()
 }

@@ -1,4 +1,4 @@
-//! A `kafka-storage format` command that `check` has found in a flag file or a manifest.
+//! Checks a `kafka-storage format` command that `check` has found in a flag file or a manifest.
 
 use std::ffi::OsString;
 
@@ -16,11 +16,11 @@ use krabka_format_formatter::shown::Refused;
 use super::arguments::{self, Arguments, Command, Flag, Parsed};
 use super::format_options;
 use crate::InputFiles;
-use crate::commands::configuration::release;
-use crate::commands::format::first_format;
+use crate::commands::configuration::kafka_version;
+use crate::commands::format::check_first_format;
 use crate::form::Inputs;
 
-/// What `check` knows beside the command.
+/// The Kafka version and the files against which a command is checked.
 pub(crate) struct LineContext<'a> {
     /// The Kafka of a command without `--kafka-version`.
     pub(crate) kafka: &'a Kafka,
@@ -30,7 +30,7 @@ pub(crate) struct LineContext<'a> {
     pub(crate) files: &'a dyn InputFiles,
 }
 
-/// `check` judges a first format, and reads no log directory.
+/// Log directories that are always empty: `check` assumes a first format, and reads no disks.
 struct EmptyDisks;
 
 impl Disks for EmptyDisks {
@@ -109,7 +109,7 @@ fn checked_node(
     context: &LineContext<'_>,
 ) -> Result<CheckedNode, Refusal> {
     let kafka = match arguments.get(Flag::KafkaVersion) {
-        Some(version) => release::named(version)?,
+        Some(version) => kafka_version::parse(version)?,
         None => context.kafka.clone(),
     };
     let file = properties(arguments, &kafka, context)?;
@@ -123,13 +123,13 @@ fn checked_node(
     let chosen = command
         .choose(&config)
         .map_err(|refusal| match refusal.code {
-            // The command finds the installed Kafka where it runs.
+            // The real command would detect the Kafka that is installed on its node.
             Code::ReleaseRequired => not_checked("--kafka-version"),
             _ => refusal,
         })?;
     let invocation = format_options::invocation(chosen.settings, arguments, &Inputs::default())?;
     let refused = |error: FormatError| command.refusal(&error);
-    let mut node = first_format(invocation, line, context.files).map_err(refused)?;
+    let mut node = check_first_format(invocation, line, context.files).map_err(refused)?;
     command.check_levels(&config, node.request.features())?;
 
     let mut bootstrap = PlannedBootstrap::of_request(&node.request);

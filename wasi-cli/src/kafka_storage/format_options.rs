@@ -33,16 +33,16 @@ pub(super) fn invocation(
     arguments: &Arguments,
     inputs: &Inputs,
 ) -> Result<FormatInvocation, Refusal> {
-    let quorum_has_guard = found_until::check(&settings);
+    let deadline_check = found_until::check(&settings);
     let mut invocation = without_bootstrap(settings, arguments, inputs)?;
     invocation.set_credentials(
         arguments.all(Flag::AddScram),
         arguments.get(Flag::AddScramFile),
     );
     if arguments.has(Flag::FoundUntil) {
-        let guarded = quorum_has_guard.map_err(Usage::bare);
+        let checked = deadline_check.map_err(Usage::bare);
         invocation
-            .defer(guarded, NeededFor::AnyDirectory)
+            .defer(checked, NeededFor::AnyDirectory)
             .map_err(refusal)?;
     }
     Ok(invocation)
@@ -59,7 +59,7 @@ pub(super) fn without_bootstrap(
         let text = "argument --replaced-nodes: it needs --found-until or --strict";
         return Err(refusal(Usage::bare(text)));
     }
-    let mut invocation = FormatInvocation::of_settings(settings, inputs).map_err(refusal)?;
+    let mut invocation = FormatInvocation::from_settings(settings, inputs).map_err(refusal)?;
     invocation.options.dry_run = arguments.has(Flag::DryRun);
     invocation.options.strict = arguments.has(Flag::Strict);
     for set_option in [set_deadline, set_replaced_nodes, set_ignored] {
@@ -87,7 +87,7 @@ fn set_replaced_nodes(arguments: &Arguments, options: &mut RunOptions) -> Result
     Ok(())
 }
 
-/// The warnings include the findings of `doctor`, which may have any code.
+/// Accepts any code, because the warnings include the findings of `doctor`.
 fn set_ignored(arguments: &Arguments, options: &mut RunOptions) -> Result<(), Usage> {
     let parse = |name: &str| {
         Code::from_name(name).ok_or("it must be the code of a warning, which --codes shows")

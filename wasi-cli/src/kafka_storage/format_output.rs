@@ -1,4 +1,4 @@
-//! The result of `kafka-storage format`, in the words of Kafka's tool.
+//! Renders the result of `kafka-storage format` with the wording and order of Kafka's tool.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;
@@ -10,14 +10,18 @@ use krabka_format_formatter::shown::Shown;
 
 use super::java;
 
-fn with_state(report: &Report, state: DirectoryState) -> Vec<&str> {
-    let directories = report.directories.iter().filter(|one| one.before == state);
-    java::hashed(directories.map(|one| &*one.path).collect())
+fn paths_in_state(report: &Report, state: DirectoryState) -> Vec<&str> {
+    let directories = report
+        .directories
+        .iter()
+        .filter(|directory| directory.before == state);
+    java::hash_map_order(directories.map(|directory| &*directory.path).collect())
 }
 
-/// Returns the error of a run. Of several formatted directories, Kafka names the first in a hash map.
-pub(super) fn in_kafkas_words(error: &FormatError, report: &Report) -> String {
-    let first = java::first_of_copy(with_state(report, DirectoryState::Formatted));
+/// Returns the error message. If several directories are already formatted, names the same one as
+/// Kafka: the first in a Java `HashMap`.
+pub(super) fn error_message(error: &FormatError, report: &Report) -> String {
+    let first = java::first_in_copied_map(paths_in_state(report, DirectoryState::Formatted));
     match (error, first) {
         (FormatError::AlreadyFormatted { .. }, Some(path)) => {
             FormatError::AlreadyFormatted { path: path.into() }.to_string()
@@ -34,12 +38,17 @@ pub(super) fn lines(request: &Request, report: &Report, dialect: Dialect) -> Vec
             Shown(path)
         )
     };
-    let mut lines: Vec<String> = with_state(report, DirectoryState::Unreadable)
+    let mut lines: Vec<String> = paths_in_state(report, DirectoryState::Unreadable)
         .into_iter()
         .map(ignored)
         .collect();
-    let planned = report.directories.iter().filter(|one| one.is_planned());
-    let planned: BTreeMap<&str, _> = planned.map(|one| (&*one.path, one.role)).collect();
+    let planned = report
+        .directories
+        .iter()
+        .filter(|directory| directory.is_planned());
+    let planned: BTreeMap<&str, _> = planned
+        .map(|directory| (&*directory.path, directory.role))
+        .collect();
     if planned.is_empty() {
         lines.push("All of the log directories are already formatted.".into());
         return lines;
@@ -47,7 +56,7 @@ pub(super) fn lines(request: &Request, report: &Report, dialect: Dialect) -> Vec
     if dialect.tool().prints_bootstrap_metadata {
         lines.push(bootstrap_metadata(request));
     }
-    for path in java::hashed(planned.keys().copied().collect()) {
+    for path in java::hash_map_order(planned.keys().copied().collect()) {
         let kind = match planned.get(path) {
             Some(kind) if dialect.tool().prints_directory_kind => {
                 format!("{} ", kind.description())
@@ -63,13 +72,13 @@ pub(super) fn lines(request: &Request, report: &Report, dialect: Dialect) -> Vec
     lines
 }
 
-/// Returns the first records as Kafka prints them, but without salts and keys.
+/// Returns the bootstrap records as Kafka prints them, but without salts and keys.
 fn bootstrap_metadata(request: &Request) -> String {
     let levels = request.features().kafka_order();
     let levels = levels
         .map(|(name, level)| format!("FeatureLevelRecord(name='{name}', featureLevel={level})"));
-    let credentials = request.seed().credentials.iter().map(|one| {
-        let (name, mechanism, iterations) = one.described();
+    let credentials = request.seed().credentials.iter().map(|credential| {
+        let (name, mechanism, iterations) = credential.described();
         format!(
             "UserScramCredentialRecord(name='{}', mechanism={mechanism}, salt=[hidden], \
              storedKey=[hidden], serverKey=[hidden], iterations={iterations})",

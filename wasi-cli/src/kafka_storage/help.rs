@@ -1,8 +1,8 @@
-//! The help and the version.
+//! The help and version texts of `kafka-storage`.
 
 use std::fmt::Write as _;
 
-use super::arguments::{Command, Flag};
+use super::arguments::{Command, CommandFlags, Flag, FlagNames};
 
 pub(super) const VERSION: &str = concat!(
     "kafka-storage of krabka-format ",
@@ -10,7 +10,7 @@ pub(super) const VERSION: &str = concat!(
     ", a drop-in replacement for Kafka's tool"
 );
 
-const fn purpose(command: Command) -> &'static str {
+const fn command_help(command: Command) -> &'static str {
     match command {
         Command::Info => "Show whether the log directories are formatted",
         Command::Format => "Format the log directories",
@@ -23,7 +23,7 @@ const fn purpose(command: Command) -> &'static str {
     }
 }
 
-const fn effect(command: Option<Command>, flag: Flag) -> &'static str {
+const fn flag_help(command: Option<Command>, flag: Flag) -> &'static str {
     let is_format = matches!(command, Some(Command::Format));
     match flag {
         Flag::Strict if is_format => "Treat warnings as errors, before anything is written",
@@ -81,8 +81,8 @@ const fn effect(command: Option<Command>, flag: Flag) -> &'static str {
     }
 }
 
-fn spelled(flag: Flag) -> String {
-    let (long, _, value) = flag.names();
+fn flag_syntax(flag: Flag) -> String {
+    let FlagNames { long, value, .. } = flag.names();
     format!("{long} {value}").trim_end().into()
 }
 
@@ -91,8 +91,8 @@ pub(super) fn usage(command: Option<Command>) -> String {
         "usage: kafka-storage {}",
         command.map_or("COMMAND", Command::name)
     );
-    for flag in Command::flags(command).0 {
-        line.extend([" ", &spelled(*flag)]);
+    for flag in Command::flags(command).required {
+        line.extend([" ", &flag_syntax(*flag)]);
     }
     line + if command == Some(Command::Check) {
         " [OPTIONS] [FILE]..."
@@ -105,24 +105,24 @@ pub(super) fn help(command: Option<Command>) -> String {
     let mut text = format!(
         "{}\n\n{}.\n",
         usage(command),
-        command.map_or(VERSION, purpose)
+        command.map_or(VERSION, command_help)
     );
     if command.is_none() {
         text.push_str("\ncommands:\n");
         for command in Command::ALL {
-            writeln!(text, "  {:22}{}", command.name(), purpose(command)).ok();
+            writeln!(text, "  {:22}{}", command.name(), command_help(command)).ok();
         }
         writeln!(text, "  {:22}Apply a fix that doctor suggested", "repair").ok();
     }
     text.push_str("\noptions:");
-    let (required, others) = Command::flags(command);
-    for flag in required.iter().chain(others).chain(&[Flag::Codes]) {
-        let names = [flag.names().1, &spelled(*flag)].join(", ");
+    let CommandFlags { required, optional } = Command::flags(command);
+    for flag in required.iter().chain(optional).chain(&[Flag::Codes]) {
+        let names = [flag.names().short, &flag_syntax(*flag)].join(", ");
         write!(
             text,
             "\n  {}\n      {}",
             names.trim_start_matches(", "),
-            effect(command, *flag)
+            flag_help(command, *flag)
         )
         .ok();
     }

@@ -1,4 +1,4 @@
-//! `info` in the words of Kafka's tool.
+//! `kafka-storage info`, with the output of Kafka's tool.
 
 use krabka_format_check::properties::{Refusal, Storage};
 use krabka_format_disks::info::DirectoryInfo;
@@ -6,59 +6,65 @@ use krabka_format_formatter::log_directories::DirectoryState;
 use krabka_format_formatter::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
 
-use super::{java, marker};
-use crate::commands::configuration::Call;
+use super::{java, meta_properties};
+use crate::commands::configuration::CommandContext;
 use crate::commands::configured::storage;
-use crate::ending::close;
+use crate::exit::finish;
 use crate::render;
 
-/// What Kafka's tool finds, which looks only at `meta.properties`.
+/// The findings of Kafka's tool, which reads only `meta.properties`.
 #[derive(Default)]
-struct Found {
+struct InfoReport {
     directories: Vec<String>,
     /// The first formatted directory, with which the others are compared.
     first: Option<DirectoryInfo>,
     problems: Vec<String>,
 }
 
-pub(super) fn run(call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
-    let storage = storage(call)?;
-    let mut found = Found::default();
+pub(super) fn run(context: &mut CommandContext<'_>) -> Result<ExitCode, Refusal> {
+    let storage = storage(context)?;
+    let mut report = InfoReport::default();
     for path in storage.directories() {
-        found.add(call, &java::path(path));
+        report.add(context, &java::path(path));
     }
-    found.compare_modes(&storage);
-    section(
-        call,
+    report.compare_modes(&storage);
+    print_section(
+        context,
         "Found log directory:",
         "Found log directories:",
-        &found.directories,
+        &report.directories,
     );
-    if let Some(properties) = found.first.as_ref().and_then(render::meta_properties) {
-        call.console
+    if let Some(properties) = report.first.as_ref().and_then(render::meta_properties) {
+        context
+            .console
             .print(&render::prose(format!("Found metadata: {properties}")));
-        call.say("");
+        context.print_data("");
     }
-    section(call, "Found problem:", "Found problems:", &found.problems);
-    let code = if found.problems.is_empty() {
+    print_section(
+        context,
+        "Found problem:",
+        "Found problems:",
+        &report.problems,
+    );
+    let code = if report.problems.is_empty() {
         ExitCode::Success
     } else {
         ExitCode::NotFormatted
     };
-    Ok(close(code, call.console))
+    Ok(finish(code, context.console))
 }
 
-/// Returns the directories of the configuration, unless Kafka's tool is known to refuse it.
-impl Found {
-    fn add(&mut self, call: &Call<'_>, path: &str) {
-        let mut info = marker::look(call, path);
-        let (directory, fault) = (info.directories.pop(), info.problems.into_iter().next());
-        let code = fault.as_ref().map(|fault| fault.code);
+impl InfoReport {
+    fn add(&mut self, context: &CommandContext<'_>, path: &str) {
+        let mut info = meta_properties::inspect(context, path);
+        let directory = info.directories.pop();
+        let problem = info.problems.into_iter().next();
+        let code = problem.as_ref().map(|problem| problem.code);
         let state = directory.as_ref().map(|directory| directory.state);
         if code != Some(Code::NotADirectory) && state != Some(DirectoryState::Absent) {
             self.directories.push(Shown(path).to_string());
         }
-        let lacks_marker = matches!(
+        let lacks_meta_properties = matches!(
             state,
             Some(DirectoryState::Foreign | DirectoryState::Interrupted)
         ) && code != Some(Code::MetaPropertiesLinked);
@@ -66,11 +72,11 @@ impl Found {
             && directory.state == DirectoryState::Formatted
         {
             self.add_formatted(directory);
-        } else if lacks_marker {
+        } else if lacks_meta_properties {
             self.problems
                 .push(format!("{} is not formatted.", Shown(path)));
-        } else if let Some(fault) = fault {
-            self.problems.push(fault.message);
+        } else if let Some(problem) = problem {
+            self.problems.push(problem.message);
         }
     }
 
@@ -90,7 +96,7 @@ impl Found {
         self.problems.push(text);
     }
 
-    /// Version 0 of `meta.properties` is that of a cluster with `ZooKeeper`.
+    /// Reports a mix of KRaft and `ZooKeeper` mode. The latter has version 0 of `meta.properties`.
     fn compare_modes(&mut self, storage: &Storage) {
         let mode = match self.first.as_ref().and_then(|first| first.version) {
             Some(0) if !storage.is_legacy => {
@@ -106,13 +112,13 @@ impl Found {
     }
 }
 
-fn section(call: &mut Call<'_>, singular: &str, plural: &str, items: &[String]) {
+fn print_section(context: &mut CommandContext<'_>, singular: &str, plural: &str, items: &[String]) {
     if items.is_empty() {
         return;
     }
-    call.say(if items.len() == 1 { singular } else { plural });
+    context.print_data(if items.len() == 1 { singular } else { plural });
     for item in items {
-        call.console.print(&render::prose(format!("  {item}")));
+        context.console.print(&render::prose(format!("  {item}")));
     }
-    call.say("");
+    context.print_data("");
 }

@@ -1,9 +1,9 @@
-//! The orders in which Kafka prints things.
+//! Reproduces Java's hash order and path normalisation, so that the output matches Kafka's.
 
 use krabka_format_formatter::java::order::sorted;
 
 /// Orders texts as a `HashMap` with the default capacity does, if they are added in sorted order.
-pub(super) fn hashed(texts: Vec<&str>) -> Vec<&str> {
+pub(super) fn hash_map_order(texts: Vec<&str>) -> Vec<&str> {
     let mut texts = sorted(texts);
     let buckets = (texts.len() * 4).div_ceil(3).next_power_of_two().max(16);
     texts.sort_by_cached_key(|text| bucket(text, buckets));
@@ -11,7 +11,7 @@ pub(super) fn hashed(texts: Vec<&str>) -> Vec<&str> {
 }
 
 /// Returns the first key of a `HashMap` that Java 17 has copied from a sorted map.
-pub(super) fn first_of_copy(texts: Vec<&str>) -> Option<&str> {
+pub(super) fn first_in_copied_map(texts: Vec<&str>) -> Option<&str> {
     let buckets = (texts.len() * 4 / 3 + 1).next_power_of_two();
     sorted(texts)
         .into_iter()

@@ -1,5 +1,7 @@
-//! The program `kafka-storage`. It maps Kafka's command line to the commands of `krabka-format`, and
-//! prints the answers in Kafka's words. It has no plan of its own.
+//! `kafka-storage`, the drop-in replacement for Kafka's tool.
+//!
+//! It maps Kafka's command line to the commands of `krabka-format`, and prints the results with
+//! Kafka's wording. It uses the same planner as `krabka-format`.
 
 mod arguments;
 mod delegated;
@@ -11,8 +13,8 @@ mod format_output;
 mod help;
 mod info;
 mod java;
-mod marker;
-mod missing;
+mod meta_properties;
+mod missing_flags;
 mod options;
 mod program;
 mod properties;

@@ -8,11 +8,11 @@ use krabka_format_formatter::shown::Shown;
 use zeroize::Zeroizing;
 
 use super::arguments::{Arguments, Flag};
-use crate::commands::check::selector;
+use crate::commands::check::parse_selector;
 use crate::commands::configuration::NodeOptions;
-use crate::commands::doctor::ignored_code;
+use crate::commands::doctor::parse_ignored_code;
 
-/// Returns the node, without the codes of `--ignore`, which may be refused.
+/// Returns the node's options, except for `--ignore`, whose parsing can fail.
 pub(super) fn node(arguments: &Arguments) -> NodeOptions {
     let value = |flag| arguments.get(flag).map(String::from);
     let overrides = arguments.all(Flag::Override).map(String::from);
@@ -29,7 +29,7 @@ pub(super) fn node(arguments: &Arguments) -> NodeOptions {
 }
 
 pub(super) fn ignored_codes(arguments: &Arguments) -> Result<Vec<Code>, Refusal> {
-    ignored(arguments, ignored_code)
+    ignored(arguments, parse_ignored_code)
 }
 
 /// Parses the lists of `--ignore`.
@@ -45,6 +45,7 @@ pub(super) fn ignored<T>(
     lists.flat_map(|list| list.split(',')).map(parsed).collect()
 }
 
+/// Builds the request of `check`.
 pub(super) fn check(arguments: &Arguments) -> Result<Request, Refusal> {
     if arguments.has(Flag::Json) && arguments.has(Flag::GitHub) {
         let text = "--github cannot be used with --json";
@@ -64,7 +65,7 @@ pub(super) fn check(arguments: &Arguments) -> Result<Request, Refusal> {
     };
     let names = arguments.all(Flag::OutsideName).map(outside);
     request.outside = names.collect::<Result<_, _>>()?;
-    request.ignored = ignored(arguments, selector)?;
+    request.ignored = ignored(arguments, parse_selector)?;
     request.excluded = arguments.all(Flag::Exclude).map(String::from).collect();
     request.program = Program::KafkaStorage;
     Ok(request)

@@ -7,12 +7,12 @@ use krabka_format_formatter::{Code, ExitCode};
 
 use super::arguments::{self, Arguments, Command, Flag, Parsed};
 use super::{features, format, help, info, options, properties};
-use crate::commands::configuration::{Call, NodeOptions, Syntax, Variables, variable};
+use crate::commands::configuration::{CommandContext, NodeOptions, Syntax, Variables, variable};
 use crate::commands::configured::{self, Task};
 use crate::commands::repair::{self, RepairArguments, RepairInvocation};
 use crate::commands::{check, random_uuid};
 use crate::console::{Console, Styled};
-use crate::ending::{close, print_usage};
+use crate::exit::{finish, print_usage};
 use crate::form::{Form, Inputs};
 use crate::render;
 
@@ -20,35 +20,37 @@ use crate::render;
 pub(crate) const NAME: &str = "kafka-storage";
 
 /// Prints the help or the version, and returns the exit code.
-fn answer(text: String, console: &mut dyn Console) -> u8 {
+fn print_help(text: String, console: &mut dyn Console) -> u8 {
     console.print(&render::prose(text));
-    close(ExitCode::Success, console).number().min(1)
+    finish(ExitCode::Success, console).number().min(1)
 }
 
 /// Prints the usage and what is wrong, and returns the exit code.
-fn refuse(command: Option<Command>, text: &str, call: &mut Call<'_>) -> u8 {
-    if command.is_none_or(Command::is_kafkas) {
-        call.syntax = Syntax::Kafka;
+fn print_usage_error(command: Option<Command>, text: &str, context: &mut CommandContext<'_>) -> u8 {
+    if command.is_none_or(Command::exists_in_kafka) {
+        context.syntax = Syntax::Kafka;
     }
     // The output of `properties` is a configuration file.
-    if call.inputs.has("--json") && command != Some(Command::Properties) {
-        call.say(call.syntax.refusal_json(Code::Usage, text));
+    if context.inputs.has("--json") && command != Some(Command::Properties) {
+        context.print_data(context.syntax.refusal_json(Code::Usage, text));
     }
     let text = format!("{}\nkafka-storage: error: {text}", help::usage(command));
-    call.console.print_all(&render::ending(Code::Usage, &text));
-    call.syntax.exit_code(ExitCode::Usage).number()
+    context
+        .console
+        .print_all(&render::ending(Code::Usage, &text));
+    context.syntax.exit_code(ExitCode::Usage).number()
 }
 
 /// Runs the program, and returns its exit code. Kafka's commands end with 0 or 1, as in Kafka.
 ///
-/// `--from-environment` is refused, since it needs all names: see [`run_in`].
+/// `--from-environment` is rejected, because it has to list all variables: use [`run_in`].
 pub fn run(
     inputs: &Inputs,
     variables: Variables<'_>,
     form: &mut dyn Form,
     console: &mut dyn Console,
 ) -> u8 {
-    run_with(inputs, own_name(inputs), variables, None, form, console)
+    run_with(inputs, program_name(inputs), variables, None, form, console)
 }
 
 /// Does what [`run`] does, with the names and values of all environment variables.
@@ -61,7 +63,7 @@ pub fn run_in(
     let variables = |name: &str| variable(environment, name);
     run_with(
         inputs,
-        own_name(inputs),
+        program_name(inputs),
         &variables,
         Some(environment),
         form,
@@ -69,9 +71,11 @@ pub fn run_in(
     )
 }
 
-/// The program often lies outside `PATH`, or has the name of Kafka's script. A `.wasm` names the
-/// native program, since only that can repair.
-fn own_name(inputs: &Inputs) -> String {
+/// Returns the program name for suggested commands.
+///
+/// The native program uses `argv[0]`, because it is often outside `PATH` or named like Kafka's
+/// script. A `.wasm` names the native program, because only that can run `repair`.
+fn program_name(inputs: &Inputs) -> String {
     match inputs.arguments.first().and_then(|name| name.to_str()) {
         Some(name) if !cfg!(target_family = "wasm") => name.into(),
         _ => NAME.into(),
@@ -87,7 +91,7 @@ pub(super) fn run_with(
     console: &mut dyn Console,
 ) -> u8 {
     let console = &mut Styled::new(console, inputs.has("--codes"));
-    let mut call = Call {
+    let mut context = CommandContext {
         inputs,
         node: NodeOptions::default(),
         syntax: Syntax::KafkaStorage,
@@ -98,59 +102,61 @@ pub(super) fn run_with(
         form,
         console,
     };
-    if let Some(parsed) = super::repair::parse(inputs, call.form) {
-        let node = parsed.as_ref().ok().and_then(RepairArguments::configured);
+    if let Some(parsed) = super::repair::parse(inputs, context.form) {
+        let node = parsed.as_ref().ok().and_then(RepairArguments::node_options);
         let parsed = parsed.and_then(|parsed| RepairInvocation::new(parsed, false));
         let exit_code = match (parsed, node) {
-            (Err(usage), _) => print_usage(&usage.styled(inputs), call.console),
-            (Ok(invocation), None) => repair::run(&invocation, call.form, call.console),
+            (Err(usage), _) => print_usage(&usage.with_output_flags(inputs), context.console),
+            (Ok(invocation), None) => repair::run(&invocation, context.form, context.console),
             (Ok(invocation), Some(node)) => {
-                (call.node, call.is_json) = (node, invocation.json);
-                call.run(|call| configured::run(&Task::Repair(invocation.into()), call))
+                context.node = node;
+                context.is_json = invocation.json;
+                context.run(|context| configured::run(&Task::Repair(invocation.into()), context))
             }
         };
         return exit_code.number();
     }
-    let arguments = match arguments::parse(&inputs.arguments, call.form) {
+    let arguments = match arguments::parse(&inputs.arguments, context.form) {
         Parsed::Command(arguments) => arguments,
-        Parsed::Help(command) => return answer(help::help(command), call.console),
-        Parsed::Version => return answer(help::VERSION.into(), call.console),
+        Parsed::Help(command) => return print_help(help::help(command), context.console),
+        Parsed::Version => return print_help(help::VERSION.into(), context.console),
         Parsed::Incomplete(arguments, text) => {
-            call.node = options::node(&arguments);
-            format::name_missing(&arguments, &mut call);
-            return refuse(Some(arguments.command), &text, &mut call);
+            context.node = options::node(&arguments);
+            format::print_missing_flags(&arguments, &mut context);
+            return print_usage_error(Some(arguments.command), &text, &mut context);
         }
-        Parsed::Refused(command, text) => return refuse(command, &text, &mut call),
+        Parsed::Refused(command, text) => return print_usage_error(command, &text, &mut context),
     };
-    (call.node, call.is_json) = (options::node(&arguments), arguments.has(Flag::Json));
-    if arguments.command.is_kafkas() {
-        call.syntax = Syntax::Kafka;
+    context.node = options::node(&arguments);
+    context.is_json = arguments.has(Flag::Json);
+    if arguments.command.exists_in_kafka() {
+        context.syntax = Syntax::Kafka;
     }
-    call.run(|call| execute(&arguments, call)).number()
+    context.run(|context| execute(&arguments, context)).number()
 }
 
-fn execute(arguments: &Arguments, call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
+fn execute(arguments: &Arguments, context: &mut CommandContext<'_>) -> Result<ExitCode, Refusal> {
     match arguments.command {
-        Command::Format => format::run(arguments, call),
-        Command::Info if call.is_json => configured::run(&Task::Info, call),
-        Command::Info => info::run(call),
-        Command::VersionMapping => features::version_mapping(arguments, call),
-        Command::FeatureDependencies => features::dependencies(arguments, call),
-        Command::RandomUuid if call.is_json => {
-            Ok(random_uuid::json(1, call.form)?.print(call.console))
+        Command::Format => format::run(arguments, context),
+        Command::Info if context.is_json => configured::run(&Task::Info, context),
+        Command::Info => info::run(context),
+        Command::VersionMapping => features::version_mapping(arguments, context),
+        Command::FeatureDependencies => features::dependencies(arguments, context),
+        Command::RandomUuid if context.is_json => {
+            Ok(random_uuid::json(1, context.form)?.print(context.console))
         }
-        Command::RandomUuid => Ok(random_uuid::run(1, call.form, call.console)),
+        Command::RandomUuid => Ok(random_uuid::run(1, context.form, context.console)),
         Command::Doctor => {
-            call.node.ignored = options::ignored_codes(arguments)?;
-            configured::run(&Task::Doctor, call)
+            context.node.ignored = options::ignored_codes(arguments)?;
+            configured::run(&Task::Doctor, context)
         }
-        Command::Properties => properties::run(arguments, call),
+        Command::Properties => properties::run(arguments, context),
         Command::Check => {
             let output = check::OutputFlags {
-                annotates: arguments.has(Flag::GitHub),
+                prints_annotations: arguments.has(Flag::GitHub),
                 is_verbose: arguments.has(Flag::Verbose),
             };
-            check::answer(&options::check(arguments)?, output, call)
+            check::check_and_print(&options::check(arguments)?, output, context)
         }
     }
 }

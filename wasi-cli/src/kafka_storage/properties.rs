@@ -8,32 +8,39 @@ use krabka_format_formatter::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
 
 use super::arguments::{Arguments, Flag};
-use crate::commands::configuration::{Call, keys, release};
-use crate::ending::close;
+use crate::commands::configuration::{CommandContext, kafka_version, load};
+use crate::exit::finish;
 use crate::render;
 
-pub(super) fn run(arguments: &Arguments, call: &mut Call<'_>) -> Result<ExitCode, Refusal> {
-    let dialect = release::find(call)?.dialect;
-    let given = keys::given(call, dialect)?;
-    let text = given.file.store();
-    let notes = given.into_notes();
-    call.console.print_all(&notes);
+pub(super) fn run(
+    arguments: &Arguments,
+    context: &mut CommandContext<'_>,
+) -> Result<ExitCode, Refusal> {
+    let dialect = kafka_version::detect(context)?.dialect;
+    let loaded = load::properties(context, dialect)?;
+    let text = loaded.file.store();
+    let notes = loaded.into_note_lines();
+    context.console.print_all(&notes);
     match arguments.get(Flag::Output).map(String::from) {
-        Some(path) if path != "-" => write(call, &path, text.as_bytes())?,
-        _ => text.lines().for_each(|line| call.say(line)),
+        Some(path) if path != "-" => write_atomically(context, &path, text.as_bytes())?,
+        _ => text.lines().for_each(|line| context.print_data(line)),
     }
-    Ok(close(ExitCode::Success, call.console))
+    Ok(finish(ExitCode::Success, context.console))
 }
 
 /// Replaces the file in one step, so that a node never reads half of it.
-fn write(call: &mut Call<'_>, path: &str, bytes: &[u8]) -> Result<(), Refusal> {
+fn write_atomically(
+    context: &mut CommandContext<'_>,
+    path: &str,
+    bytes: &[u8],
+) -> Result<(), Refusal> {
     let failed = |fault: Fault| Refusal::new(fault.code(), fault.at(path));
     let (folder, name) = match path.rsplit_once('/') {
         Some(("", name)) => ("/", name),
         Some(parts) => parts,
         None => (".", path),
     };
-    let opened = call.form.filesystem().open(folder).map_err(failed)?;
+    let opened = context.form.filesystem().open(folder).map_err(failed)?;
     if !opened.missing.is_empty() {
         let text = format!("--output: create the directory {} first", Shown(folder));
         return Err(Refusal::new(Code::Usage, text));
@@ -49,24 +56,29 @@ fn write(call: &mut Call<'_>, path: &str, bytes: &[u8]) -> Result<(), Refusal> {
         return Err(Refusal::new(Code::Usage, text));
     }
     let unavailable = |error| Refusal::new(Code::NoEntropy, error);
-    let random = u128::from_be_bytes(call.form.draw().map_err(unavailable)?);
-    let draft = format!(".{random:032x}.tmp");
-    replace(&*opened.directory, &draft, name, bytes).map_err(failed)?;
-    if !call.form.filesystem().sets_modes() {
+    let random = u128::from_be_bytes(context.form.draw().map_err(unavailable)?);
+    let temporary = format!(".{random:032x}.tmp");
+    replace(&*opened.directory, &temporary, name, bytes).map_err(failed)?;
+    if !context.form.filesystem().sets_modes() {
         let text = format!(
             "{path} may hold secrets, but this runtime sets no file mode. Run it with umask 077."
         );
         let note = Remark::new(Code::ModesNotSet, text);
-        call.console.print(&render::remark(&note));
+        context.console.print(&render::remark(&note));
     }
     Ok(())
 }
 
-fn replace(directory: &dyn Directory, draft: &str, name: &str, bytes: &[u8]) -> Result<(), Fault> {
-    let created = directory.create_file(draft, bytes, Readers::Owner);
-    if let Err(fault) = created.and_then(|()| directory.rename_replacing(draft, name)) {
-        // The first fault is the one to report.
-        directory.remove_file(draft).ok();
+fn replace(
+    directory: &dyn Directory,
+    temporary: &str,
+    name: &str,
+    bytes: &[u8],
+) -> Result<(), Fault> {
+    let created = directory.create_file(temporary, bytes, Readers::Owner);
+    if let Err(fault) = created.and_then(|()| directory.rename_replacing(temporary, name)) {
+        // Ignore a failed cleanup, and report the original error.
+        directory.remove_file(temporary).ok();
         return Err(fault);
     }
     directory.sync().map(drop)

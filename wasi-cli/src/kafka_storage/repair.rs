@@ -33,5 +33,5 @@ pub(super) fn parse(inputs: &Inputs, form: &dyn Form) -> Option<Result<RepairArg
     }
     let matches = command.try_get_matches_from(words);
     let arguments = matches.and_then(|matches| RepairArguments::from_arg_matches(&matches));
-    Some(arguments.map_err(|error| Usage::of_clap(error, inputs)))
+    Some(arguments.map_err(|error| Usage::from_clap(error, inputs)))
 }

@@ -9,70 +9,72 @@ use krabka_format_formatter::shown::Shown;
 
 use super::Line;
 
-/// The number of further findings that an annotation spells out. It counts the others.
-const MOST_FURTHER: usize = 3;
+/// The number of related findings that an annotation quotes. The rest are only counted.
+const MAX_RELATED: usize = 3;
 
-/// What the findings about one mistake have in common.
+/// A key that findings about the same mistake share. They get a single annotation.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-enum Cause<'a> {
-    /// They are in one line, such as one for each replica.
+enum GroupKey<'a> {
+    /// The file and line of the findings. For example, a line may have one finding per replica.
     Line(Option<&'a str>, usize),
-    /// One rule has compared their lines with the same other line.
+    /// A rule, and the file and line that all its findings contradict.
     Contradicted(&'a str, Option<&'a str>, usize),
 }
 
-/// Returns a command for each mistake whose findings the user does not accept.
+/// Returns one workflow command per group of findings that are not ignored.
 pub(crate) fn annotations(checked: &Checked) -> Vec<Line> {
-    let mut mistakes: Vec<Vec<&Finding>> = Vec::new();
-    let mut by_cause = BTreeMap::new();
+    let mut groups: Vec<Vec<&Finding>> = Vec::new();
+    let mut group_by_key = BTreeMap::new();
     for finding in checked.findings.iter().filter(|finding| !finding.ignored) {
-        let causes = causes(finding);
-        let earlier = causes.iter().find_map(|cause| by_cause.get(cause).copied());
-        let position = earlier.unwrap_or(mistakes.len());
-        by_cause.extend(causes.into_iter().map(|cause| (cause, position)));
-        match mistakes.get_mut(position) {
+        let group_keys = group_keys(finding);
+        let earlier = group_keys
+            .iter()
+            .find_map(|key| group_by_key.get(key).copied());
+        let position = earlier.unwrap_or(groups.len());
+        group_by_key.extend(group_keys.into_iter().map(|key| (key, position)));
+        match groups.get_mut(position) {
             Some(findings) => findings.push(finding),
-            None => mistakes.push(vec![finding]),
+            None => groups.push(vec![finding]),
         }
     }
-    let commands = mistakes.into_iter().filter_map(annotation);
+    let commands = groups.into_iter().filter_map(annotation);
     commands.map(Line::verbatim).collect()
 }
 
-fn causes(finding: &Finding) -> Vec<Cause<'_>> {
-    let mut causes = vec![Cause::Line(finding.file.as_deref(), finding.line)];
+fn group_keys(finding: &Finding) -> Vec<GroupKey<'_>> {
+    let mut group_keys = vec![GroupKey::Line(finding.file.as_deref(), finding.line)];
     if let Some(other) = &finding.other {
         let rule = finding.rule.as_deref().unwrap_or(finding.code.name());
         let file = other.file.as_deref().or(finding.file.as_deref());
-        causes.push(Cause::Contradicted(rule, file, other.line));
+        group_keys.push(GroupKey::Contradicted(rule, file, other.line));
     }
-    causes
+    group_keys
 }
 
 fn annotation(mut findings: Vec<&Finding>) -> Option<String> {
     findings.sort_by_key(|finding| !finding.counts());
-    let (first, further) = findings.split_first()?;
+    let (first, related) = findings.split_first()?;
     let level = if first.counts() { "error" } else { "warning" };
     let file = first.file.as_deref().unwrap_or_default();
     // GitHub finds a file only by its path from the root of the repository.
-    let file = data(file.trim_start_matches("./"));
+    let file = escape_data(file.trim_start_matches("./"));
     let file = file.replace(':', "%3A").replace(',', "%2C");
-    let mut message = data(&first.message);
+    let mut message = escape_data(&first.message);
     if let Some(rule) = &first.rule {
         write!(message, " [{rule}]").ok();
     }
-    for finding in further.iter().take(MOST_FURTHER) {
-        let file = data(finding.file.as_deref().unwrap_or_default());
+    for finding in related.iter().take(MAX_RELATED) {
+        let file = escape_data(finding.file.as_deref().unwrap_or_default());
         write!(
             message,
             "%0A{file}:{}: {}",
             finding.line,
-            data(&finding.message)
+            escape_data(&finding.message)
         )
         .ok();
     }
-    if further.len() > MOST_FURTHER {
-        write!(message, "%0Aand {} more", further.len() - MOST_FURTHER).ok();
+    if related.len() > MAX_RELATED {
+        write!(message, "%0Aand {} more", related.len() - MAX_RELATED).ok();
     }
     let Finding { line, code, .. } = first;
     Some(format!(
@@ -80,8 +82,8 @@ fn annotation(mut findings: Vec<&Finding>) -> Option<String> {
     ))
 }
 
-/// Keeps a runner from taking a name for a command. It looks for `::` at the beginning of each line of
-/// both streams, where a path stands, and for `##[` anywhere.
+/// Prevents a file name from injecting a workflow command. On both streams, the runner looks for
+/// `::` at the start of a line, where findings have their path, and for `##[` anywhere.
 pub(super) fn without_workflow_command(mut line: Line) -> Line {
     if line.text.trim_start().starts_with("::") {
         line.text.insert_str(0, "./");
@@ -93,6 +95,6 @@ pub(super) fn without_workflow_command(mut line: Line) -> Line {
 }
 
 /// Escapes a text, so that it neither ends the command nor begins another one.
-fn data(text: &str) -> String {
+fn escape_data(text: &str) -> String {
     Shown(text).to_string().replace('%', "%25")
 }

@@ -1,4 +1,4 @@
-//! The lines of `doctor`.
+//! Renders the result of `doctor` for log directories.
 
 use std::collections::BTreeSet;
 
@@ -8,20 +8,21 @@ use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::shown::{Shown, counted};
 
 use super::Line;
-use super::explained::pointer;
-use super::screen::{Detail, Diagnostic, SourceFiles, Weight};
-use super::wrap::wrapped;
+use super::diagnostic::{Detail, Diagnostic, Severity, SourceFiles};
+use super::explain::explain_hint;
+use super::wrap::wrap_escaped;
 use crate::console::Screen;
 
-/// The maximum number of further paths, and of commands, that an entry prints.
-const MOST_PATHS: usize = 3;
-const MOST_COMMANDS: usize = 20;
+/// The maximum number of further paths that a finding lists.
+const MAX_PATHS: usize = 3;
+/// The maximum number of commands that a finding lists.
+const MAX_COMMANDS: usize = 20;
 
 /// Returns the verdict, the findings, and the limits of the verdict.
 pub(crate) fn examination(answer: &Examination) -> Vec<Line> {
     let mut lines = vec![Line::stdout(answer.verdict.name()), Line::stdout("")];
-    lines.extend(in_order(answer).into_iter().flat_map(entry));
-    lines.extend(all_remedies(answer));
+    lines.extend(sorted_findings(answer).into_iter().flat_map(entry));
+    lines.extend(combined_remedy(answer));
     lines.extend(answer.assumed.iter().map(assumed).map(Line::stdout));
     lines.push(Line::stdout("Not read:"));
     let not_read = answer.not_read.iter();
@@ -29,8 +30,8 @@ pub(crate) fn examination(answer: &Examination) -> Vec<Line> {
     lines
 }
 
-/// Returns the line for all safe remedies, unless a finding has that very line.
-fn all_remedies(answer: &Examination) -> Vec<Line> {
+/// Returns the command that applies all safe remedies, unless a finding already shows it.
+fn combined_remedy(answer: &Examination) -> Vec<Line> {
     match &answer.command {
         Some(line)
             if answer
@@ -48,43 +49,43 @@ fn all_remedies(answer: &Examination) -> Vec<Line> {
     }
 }
 
-/// No remedy may be read before the warning that the node runs.
-fn in_order(answer: &Examination) -> Vec<&Entry> {
+/// Puts the warning that the node is running first, so that it is read before any remedy.
+fn sorted_findings(answer: &Examination) -> Vec<&Entry> {
     let mut findings: Vec<&Entry> = answer.findings.iter().collect();
     findings.sort_by_key(|finding| finding.code != Code::NodeRunning);
     findings
 }
 
-/// Returns the same as a terminal shows it. The last line repeats the verdict, since the first may
-/// have left the screen.
+/// Like [`examination`], laid out for a terminal. The last line repeats the verdict, because the
+/// first may have scrolled away.
 pub(crate) fn examination_on_screen(
     answer: &Examination,
     files: &SourceFiles,
     screen: Screen,
 ) -> Vec<Line> {
-    let verdict = painted(answer.verdict, screen);
-    let paragraph = |text: String| Line::stdout(wrapped(&text, screen.width));
+    let verdict = coloured_verdict(answer.verdict, screen);
+    let paragraph = |text: String| Line::stdout(wrap_escaped(&text, screen.width));
     let mut lines = vec![Line::stdout(&verdict), Line::stdout("")];
-    for entry in in_order(answer) {
+    for entry in sorted_findings(answer) {
         lines.extend(entry_on_screen(entry, files, screen));
     }
-    lines.extend(all_remedies(answer));
+    lines.extend(combined_remedy(answer));
     lines.extend(answer.assumed.iter().map(assumed).map(paragraph));
     lines.push(paragraph(format!(
         "Not read: {}.",
         answer.not_read.join("; ")
     )));
-    lines.extend(pointer(answer.findings.iter().map(|entry| entry.code)).map(Line::stdout));
+    lines.extend(explain_hint(answer.findings.iter().map(|entry| entry.code)).map(Line::stdout));
     lines.push(Line::stdout(""));
     lines.push(Line::stdout(format!("{verdict}: {}", summary(answer))));
     lines
 }
 
-pub(super) fn painted(verdict: Verdict, screen: Screen) -> String {
+pub(super) fn coloured_verdict(verdict: Verdict, screen: Screen) -> String {
     match verdict {
         Verdict::Starts => verdict.name().into(),
-        Verdict::Unknown => Weight::Doubt.paint(verdict.name(), screen),
-        _ => Weight::Fault.paint(verdict.name(), screen),
+        Verdict::Unknown => Severity::Warning.paint(verdict.name(), screen),
+        _ => Severity::Error.paint(verdict.name(), screen),
     }
 }
 
@@ -93,8 +94,8 @@ fn summary(answer: &Examination) -> String {
     let notes = all
         .filter(|entry| entry.consequence == Effect::Note)
         .count();
-    let faults = counted(answer.findings.len() - notes, "error", "errors");
-    let counts = format!("{faults} and {}.", counted(notes, "note", "notes"));
+    let errors = counted(answer.findings.len() - notes, "error", "errors");
+    let counts = format!("{errors} and {}.", counted(notes, "note", "notes"));
     let Some(node) = &answer.assumed else {
         return counts;
     };
@@ -109,27 +110,33 @@ fn summary(answer: &Examination) -> String {
 /// Returns a finding without its details.
 pub(super) fn headline(entry: &Entry) -> Diagnostic<'_> {
     if entry.ignored {
-        return Diagnostic::new(Weight::Note, "ignored", entry.code, &entry.message);
+        return Diagnostic::new(Severity::Note, "ignored", entry.code, &entry.message);
     }
-    let weight = match entry.consequence {
-        Effect::Note => Weight::Note,
-        Effect::Unknown => Weight::Doubt,
-        _ => Weight::Fault,
+    let severity = match entry.consequence {
+        Effect::Note => Severity::Note,
+        Effect::Unknown => Severity::Warning,
+        _ => Severity::Error,
     };
-    Diagnostic::new(weight, entry.consequence.name(), entry.code, &entry.message)
+    Diagnostic::new(
+        severity,
+        entry.consequence.name(),
+        entry.code,
+        &entry.message,
+    )
 }
 
 /// Returns the same parts as [`entry`], laid out for a terminal.
 pub(super) fn entry_on_screen(entry: &Entry, files: &SourceFiles, screen: Screen) -> Vec<Line> {
     let mut diagnostic = headline(entry);
     // A finding about the configuration has its own advice.
-    let spot_of = |line: &SourceLine| files.spot(&line.path, line.number);
+    let locate = |line: &SourceLine| files.location(&line.path, line.number);
     if let Some(source) = entry.source()
-        && let Some(spot) = spot_of(&source.line)
+        && let Some(location) = locate(&source.line)
     {
-        (diagnostic.title, diagnostic.spot) = (&source.text, Some(spot));
+        diagnostic.title = &source.text;
+        diagnostic.location = Some(location);
         diagnostic.key = source.key.as_deref();
-        diagnostic.other = source.other.as_ref().and_then(spot_of);
+        diagnostic.other = source.other.as_ref().and_then(locate);
         diagnostic.split_off_advice();
     }
     let also = |text: &String| Detail {
@@ -140,7 +147,7 @@ pub(super) fn entry_on_screen(entry: &Entry, files: &SourceFiles, screen: Screen
     let logged = entry.kafka_logs.as_ref().map(|line| line.trim().into());
     for (label, text) in [
         ("note", others(entry)),
-        (label_of_log(entry), logged),
+        (log_label(entry), logged),
         ("remedy", entry.remedy.clone()),
     ] {
         diagnostic
@@ -175,7 +182,7 @@ fn details(entry: &Entry) -> Vec<String> {
         lines.push(format!("  {others}"));
     }
     if let Some(line) = &entry.kafka_logs {
-        lines.push(format!("  {}: {}", label_of_log(entry), line.trim()));
+        lines.push(format!("  {}: {}", log_label(entry), line.trim()));
     }
     if let Some(remedy) = &entry.remedy {
         lines.push(format!("  Remedy: {remedy}"));
@@ -183,8 +190,9 @@ fn details(entry: &Entry) -> Vec<String> {
     lines
 }
 
-/// A finding about a log has the whole line, and one about a disk only some words of it.
-const fn label_of_log(entry: &Entry) -> &'static str {
+/// Labels Kafka's log text. A finding from a server log quotes a whole line, while a finding from a
+/// disk has only words to search for.
+const fn log_label(entry: &Entry) -> &'static str {
     if entry.line.is_some() {
         "Kafka logs"
     } else {
@@ -192,13 +200,13 @@ const fn label_of_log(entry: &Entry) -> &'static str {
     }
 }
 
-/// Names the further findings of an entry whose messages are not printed.
+/// Summarises the occurrences of a finding whose messages are not printed.
 fn others(entry: &Entry) -> Option<String> {
     let printed = 1 + entry.messages_of_path.len() as u64;
     let more = entry.count.checked_sub(printed).filter(|more| *more > 0)?;
     let mut seen = BTreeSet::from_iter(&entry.path);
     let mut paths = entry.paths.iter().filter(|path| seen.insert(path));
-    let listed = paths.by_ref().take(MOST_PATHS);
+    let listed = paths.by_ref().take(MAX_PATHS);
     let mut others: Vec<String> = listed.map(|path| Shown(path).to_string()).collect();
     others.extend(paths.next().map(|_| "…".into()));
     Some(if others.is_empty() {
@@ -210,7 +218,7 @@ fn others(entry: &Entry) -> Option<String> {
 
 fn commands(entry: &Entry) -> Vec<Line> {
     let mut commands = entry.command.iter().flat_map(|all| all.lines());
-    let listed = commands.by_ref().take(MOST_COMMANDS);
+    let listed = commands.by_ref().take(MAX_COMMANDS);
     let mut lines: Vec<Line> = listed.map(Line::command).collect();
     if commands.next().is_some() {
         lines.push(Line::stdout(
@@ -229,6 +237,7 @@ fn commands(entry: &Entry) -> Vec<Line> {
     lines
 }
 
+/// Describes the assumptions about the node, and marks the values that the user gave.
 fn assumed(node: &Assumed) -> String {
     let marked = |field: &str, text: String| {
         if node.given.iter().any(|given| given == field) {

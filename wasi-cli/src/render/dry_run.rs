@@ -10,7 +10,7 @@ use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::log_directories::Foresight;
 use krabka_format_formatter::shown::Shown;
 
-use super::{Line, run};
+use super::{Line, format};
 
 /// Returns the lines of a dry run. If there is no plan, the lines show the settings and the state
 /// of the log directories, but no steps. An error is printed elsewhere. There are no lines if the
@@ -39,9 +39,12 @@ pub(super) fn lines(report: &Report) -> Vec<Line> {
         log_directory(directory, &mut lines);
     }
     if cluster_id.is_some() {
-        let seeds = run::seeds(&report.seeded);
-        lines.extend(seeds.map(|seeds| format!("To be added: {seeds}")));
-        lines.extend(run::restored(report).map(|log| format!("To be restored: {log}")));
+        let bootstrap_summaries = format::bootstrap_summaries(&report.seeded);
+        lines.extend(
+            bootstrap_summaries
+                .map(|bootstrap_summaries| format!("To be added: {bootstrap_summaries}")),
+        );
+        lines.extend(format::restored(report).map(|log| format!("To be restored: {log}")));
         lines.push(conclusion(report.planned()));
     }
     if report.foresight == Some(Foresight::Unknown) {
@@ -110,7 +113,7 @@ fn log_directory(directory: &DirectoryReport, lines: &mut Vec<String>) {
     lines.push(format!(
         "  {}: {}",
         Shown(&directory.path),
-        found(directory)
+        state_text(directory)
     ));
     if !directory.is_planned() {
         return;
@@ -130,7 +133,7 @@ fn log_directory(directory: &DirectoryReport, lines: &mut Vec<String>) {
     }
 }
 
-fn found(directory: &DirectoryReport) -> String {
+fn state_text(directory: &DirectoryReport) -> String {
     match directory.before {
         DirectoryState::Absent => "absent".to_owned(),
         DirectoryState::Empty => "empty".to_owned(),

@@ -1,17 +1,17 @@
-//! The dependencies of a feature level, in the words of `kafka-storage`.
+//! Renders the dependencies of a feature level with the wording of `kafka-storage`.
 
 use krabka_format_formatter::features::Dependency;
 
 use super::Line;
 
 /// Returns the lines of one feature.
-pub(crate) fn dependency((feature, level, on): Dependency) -> Vec<Line> {
+pub(crate) fn dependency((feature, level, required): Dependency) -> Vec<Line> {
     let shown = feature.at(level);
-    match on {
+    match required {
         None => vec![Line::stdout(format!("{shown} has no dependencies."))],
-        Some((on, minimum)) => vec![
+        Some((required, minimum)) => vec![
             Line::stdout(format!("{shown} requires:")),
-            Line::stdout(format!("    {}", on.at(minimum))),
+            Line::stdout(format!("    {}", required.at(minimum))),
         ],
     }
 }

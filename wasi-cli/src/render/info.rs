@@ -56,7 +56,8 @@ pub(crate) fn meta_properties(directory: &DirectoryInfo) -> Option<String> {
         .directory_id
         .map(|id| format!("directory.id={id}, "))
         .unwrap_or_default();
-    let (cluster_id, node_id) = (Shown(cluster_id), directory.node_id?);
+    let cluster_id = Shown(cluster_id);
+    let node_id = directory.node_id?;
     Some(if directory.version == Some(0) {
         format!("{{broker.id={node_id}, cluster.id={cluster_id}, {directory_id}version=0}}")
     } else {

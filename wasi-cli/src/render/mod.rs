@@ -4,35 +4,35 @@
 //! errors, notes and verdicts come from their own types.
 
 mod annotations;
-mod cause;
-mod checked;
+mod check;
+mod diagnostic;
 mod doctor;
 mod dry_run;
-mod explained;
+mod explain;
 mod features;
+mod format;
 mod info;
 mod narrow_help;
 mod note_groups;
 mod quorum;
 mod repair;
 mod restore;
-mod run;
-mod screen;
+mod server_log;
 mod terminal;
 mod wrap;
 
 pub(crate) use annotations::annotations;
-pub(crate) use cause::cause;
-pub(crate) use checked::{CheckLayout, checked, checked_on_screen, placed};
+pub(crate) use check::{CheckLayout, check_result, check_result_on_screen, finding_at};
+pub(crate) use diagnostic::SourceFiles;
 pub(crate) use doctor::{examination, examination_on_screen};
-pub(crate) use explained::{explained, explained_rule};
+pub(crate) use explain::{code_explanation, rule_explanation};
 pub(crate) use features::dependency;
 pub(crate) use info::{info, meta_properties};
 pub(crate) use narrow_help::with_narrow_help;
-pub(crate) use quorum::description;
-pub(crate) use repair::{repaired, unrepaired};
-pub(crate) use restore::{kit_answer, kit_refusal};
-pub(crate) use screen::SourceFiles;
+pub(crate) use quorum::quorum_result;
+pub(crate) use repair::{repair_error, repair_result};
+pub(crate) use restore::{restore_error, restore_result};
+pub(crate) use server_log::server_log_diagnosis;
 pub(crate) use terminal::on_terminal;
 
 use std::borrow::Cow;
@@ -54,13 +54,12 @@ pub struct Line {
     pub stream: Stream,
     /// The text without the newline at its end.
     pub text: String,
-    /// True for a block of a dump on its way to the console. Its text has the newline already, so
-    /// that it is printed without a copy.
-    has_end: bool,
+    /// True if `text` already ends with a newline. Dump output does, so it is printed without a
+    /// copy.
+    has_newline: bool,
     /// The code of the cause, for a note or an error.
     code: Option<Code>,
-    /// True for an error.
-    is_fault: bool,
+    is_error: bool,
     /// True for data and for commands to paste, which are never wrapped.
     pub(crate) is_verbatim: bool,
 }
@@ -78,24 +77,25 @@ impl Line {
     /// Creates a line.
     #[deprecated(note = "only runs create lines")]
     pub fn new(stream: Stream, text: impl Into<String>) -> Self {
-        Self::on(stream, text)
+        Self::on_stream(stream, text)
     }
 
-    fn on(stream: Stream, text: impl Into<String>) -> Self {
+    fn on_stream(stream: Stream, text: impl Into<String>) -> Self {
         Self {
             stream,
             text: text.into(),
-            has_end: false,
+            has_newline: false,
             code: None,
-            is_fault: false,
+            is_error: false,
             is_verbatim: false,
         }
     }
 
-    fn of(code: Code, text: impl Display) -> Self {
+    /// Creates a note or an error for standard error.
+    fn with_code(code: Code, text: impl Display) -> Self {
         Self {
             code: Some(code),
-            is_fault: !code.is_note(),
+            is_error: !code.is_note(),
             ..Self::stderr(text)
         }
     }
@@ -110,7 +110,7 @@ impl Line {
     }
 
     fn stdout(text: impl Into<String>) -> Self {
-        Self::on(Stream::Stdout, text)
+        Self::on_stream(Stream::Stdout, text)
     }
 
     fn verbatim(text: impl Into<String>) -> Self {
@@ -125,7 +125,7 @@ impl Line {
     }
 
     fn stderr(text: impl Display) -> Self {
-        Self::on(Stream::Stderr, text.to_string())
+        Self::on_stream(Stream::Stderr, text.to_string())
     }
 
     /// Returns the stream that this line belongs to.
@@ -136,22 +136,22 @@ impl Line {
     /// Returns the text without the newline at its end. The help and a usage message have
     /// several lines in one [`Line`].
     pub fn text(&self) -> &str {
-        let stripped = self.text.strip_suffix('\n').filter(|_| self.has_end);
+        let stripped = self.text.strip_suffix('\n').filter(|_| self.has_newline);
         stripped.unwrap_or(&self.text)
     }
 
-    pub(crate) fn with_end(&self) -> Cow<'_, str> {
-        if self.has_end {
+    pub(crate) fn with_newline(&self) -> Cow<'_, str> {
+        if self.has_newline {
             Cow::Borrowed(&self.text)
         } else {
             Cow::Owned(format!("{}\n", self.text))
         }
     }
 
-    /// Returns the text for a terminal, with its end. The first line of a fault is bold and red, and
-    /// of a note only the label has a colour.
+    /// Returns the coloured text with its newline. An error's first line is bold and red. In a note
+    /// or a warning, only the label is coloured.
     pub(crate) fn coloured(&self) -> String {
-        let text = self.with_end();
+        let text = self.with_newline();
         if let Some(rest) = text.strip_prefix("Note:") {
             return format!("\x1b[36mNote:\x1b[0m{rest}");
         }
@@ -159,21 +159,21 @@ impl Line {
             return format!("\x1b[33mWarning:\x1b[0m{rest}");
         }
         match text.split_once('\n') {
-            Some((first, rest)) if self.is_fault => format!("\x1b[1;31m{first}\x1b[0m\n{rest}"),
+            Some((first, rest)) if self.is_error => format!("\x1b[1;31m{first}\x1b[0m\n{rest}"),
             _ => text.into_owned(),
         }
     }
 
     /// Returns a copy for a caller of the library.
-    pub(crate) fn kept(&self) -> Self {
+    pub(crate) fn copy_for_caller(&self) -> Self {
         Self {
             code: self.code,
-            is_fault: self.is_fault,
-            ..Self::on(self.stream, self.text())
+            is_error: self.is_error,
+            ..Self::on_stream(self.stream, self.text())
         }
     }
 
-    /// Returns the memory of the text, to be filled again.
+    /// Returns the emptied text buffer for reuse.
     pub(crate) fn into_buffer(self) -> String {
         let mut text = self.text;
         text.clear();
@@ -188,14 +188,14 @@ pub fn usage(usage: &Usage) -> Line {
     } else if usage.text == OVERVIEW {
         Line::stderr(OVERVIEW)
     } else {
-        Line::of(Code::Usage, format_args!("error: {}", usage.text))
+        Line::with_code(Code::Usage, format_args!("error: {}", usage.text))
     }
 }
 
 /// Returns the line for a note.
 pub fn note(note: &Note) -> Line {
     let label = label(note.is_warning());
-    Line::of(note.code(), format_args!("{label} {note}"))
+    Line::with_code(note.code(), format_args!("{label} {note}"))
 }
 
 const fn label(is_warning: bool) -> &'static str {
@@ -213,8 +213,8 @@ pub(crate) fn remark(remark: &Remark) -> Line {
     // The message may come from a guest.
     let message = Shown(message);
     match code {
-        Code::LogDirectoryUnreadable => Line::of(*code, message),
-        _ => Line::of(*code, format_args!("{} {message}", label(remark.warning))),
+        Code::LogDirectoryUnreadable => Line::with_code(*code, message),
+        _ => Line::with_code(*code, format_args!("{} {message}", label(remark.warning))),
     }
 }
 
@@ -222,9 +222,9 @@ pub(crate) fn remark(remark: &Remark) -> Line {
 pub fn event(event: &Event<'_>) -> Option<Line> {
     Some(match event {
         Event::Note(one) => note(one),
-        Event::Unreadable(cause) => Line::of(Code::LogDirectoryUnreadable, cause),
-        Event::Ignored(path) => run::ignored(path),
-        Event::Skipped(path) => run::skipped(path),
+        Event::Unreadable(cause) => Line::with_code(Code::LogDirectoryUnreadable, cause),
+        Event::Ignored(path) => format::ignored(path),
+        Event::Skipped(path) => format::skipped(path),
         Event::Progress(progress) => Line::stdout(progress.to_string()),
         Event::DerivingKeys(_) => return None,
     })
@@ -246,11 +246,11 @@ pub fn end(report: &Report) -> Vec<Line> {
     if report.dry_run {
         dry_run::lines(report)
     } else {
-        run::end(report)
+        format::end(report)
     }
 }
 
-/// Returns the findings of a failed run, which only a dry run has.
+/// Returns the state that a failed dry run found. Returns no lines for a real run.
 pub fn findings(report: &Report) -> Vec<Line> {
     if report.dry_run {
         dry_run::lines(report)
@@ -263,7 +263,7 @@ pub fn findings(report: &Report) -> Vec<Line> {
 /// the last line does.
 pub fn ending(code: Code, error: &dyn Display) -> Vec<Line> {
     let retry = code.retry().filter(|_| code.exit_code() == ExitCode::Write);
-    let lines = std::iter::once(Line::of(code, error));
+    let lines = std::iter::once(Line::with_code(code, error));
     lines.chain(retry.map(Line::stderr)).collect()
 }
 
@@ -274,18 +274,18 @@ pub(crate) fn missing_flags(flags: &[&str]) -> Vec<Line> {
     title.into_iter().chain(items).collect()
 }
 
-/// Returns the lines of a run, from its report alone. The report of a failed run does not show
-/// which directories were begun. So the lines name all planned directories if the run changed
-/// anything, and otherwise none. The lines of each stream are in the order in which a run prints
-/// them.
+/// Reconstructs all lines of a format from its report, in the original order within each stream.
+///
+/// A failed run's report does not say which directories were started. So the lines name all planned
+/// directories if the run changed anything, and otherwise none.
 pub fn whole(report: &Report) -> Vec<Line> {
     let mut lines: Vec<Line> = report.notes.iter().map(remark).collect();
     if report.dry_run {
         lines.extend(dry_run::lines(report));
     } else {
-        lines.extend(run::begin(report));
+        lines.extend(format::begin(report));
         if report.error.is_none() {
-            lines.extend(run::end(report));
+            lines.extend(format::end(report));
         }
     }
     if let Some(failure) = &report.error {
@@ -306,9 +306,9 @@ pub fn refused_json(code: Code, message: String) -> Line {
 }
 
 /// Returns the line that says why lines of standard output could not be printed.
-pub(crate) fn lost_output(kind: &ErrorKind) -> Line {
+pub(crate) fn stdout_error(kind: &ErrorKind) -> Line {
     let fault = Fault::new(Operation::Write, kind.clone());
-    Line::of(
+    Line::with_code(
         fault.code(),
         format_args!("cannot write to standard output: {kind}"),
     )
@@ -316,7 +316,7 @@ pub(crate) fn lost_output(kind: &ErrorKind) -> Line {
 
 /// Returns the error for lines that could not be printed, in a run that succeeded
 /// otherwise.
-pub(crate) fn lost_lines(kind: &ErrorKind, has_formatted: bool) -> Vec<Line> {
+pub(crate) fn stdout_error_with_advice(kind: &ErrorKind, has_formatted: bool) -> Vec<Line> {
     let fault = Fault::new(Operation::Write, kind.clone());
     let retry = if has_formatted {
         Some(Line::stderr(
@@ -325,11 +325,11 @@ pub(crate) fn lost_lines(kind: &ErrorKind, has_formatted: bool) -> Vec<Line> {
     } else {
         fault.code().retry().map(Line::stderr)
     };
-    std::iter::once(lost_output(kind)).chain(retry).collect()
+    std::iter::once(stdout_error(kind)).chain(retry).collect()
 }
 
 /// Returns a line of data, such as JSON, which is never wrapped.
-pub(crate) fn answer(text: impl Into<String>) -> Line {
+pub(crate) fn data(text: impl Into<String>) -> Line {
     Line::verbatim(text)
 }
 
@@ -343,9 +343,9 @@ pub(crate) fn dumped(lines: String) -> Line {
     Line {
         stream: Stream::Stdout,
         text: lines,
-        has_end: true,
+        has_newline: true,
         code: None,
-        is_fault: false,
+        is_error: false,
         is_verbatim: true,
     }
 }
@@ -354,9 +354,9 @@ pub(crate) fn dumped(lines: String) -> Line {
 pub fn diagnosis(diagnosis: &Diagnosis) -> Line {
     let Diagnosis { code, text, .. } = diagnosis;
     if code.is_note() {
-        Line::of(*code, format_args!("Note: {text}"))
+        Line::with_code(*code, format_args!("Note: {text}"))
     } else {
-        Line::of(*code, text)
+        Line::with_code(*code, text)
     }
 }
 

@@ -5,6 +5,7 @@ use clap::Command;
 
 use super::wrap::{columns, fill, indentation, phrases, text_column};
 
+/// The width for which the help texts are written.
 const WRITTEN_WIDTH: usize = 80;
 
 /// A line continues on the next line if the next word would have ended after this column.
@@ -26,7 +27,7 @@ pub(super) fn reflowed(text: &str, width: usize) -> String {
         return text.into();
     }
     let paragraphs = paragraphs(text);
-    let lines = paragraphs.iter().map(|line| broken(line, width));
+    let lines = paragraphs.iter().map(|line| wrap_paragraph(line, width));
     lines.collect::<Vec<_>>().join("\n")
 }
 
@@ -36,11 +37,13 @@ fn paragraphs(text: &str) -> Vec<String> {
     let mut previous = "";
     for line in text.split('\n') {
         match paragraphs.last_mut() {
-            Some(open) if is_example(open) && open.ends_with(" \\") => {
-                open.pop();
-                open.push_str(line.trim_start());
+            Some(paragraph) if is_example(paragraph) && paragraph.ends_with(" \\") => {
+                paragraph.pop();
+                paragraph.push_str(line.trim_start());
             }
-            Some(open) if continues(previous, line) => open.extend([" ", line.trim_start()]),
+            Some(paragraph) if continues(previous, line) => {
+                paragraph.extend([" ", line.trim_start()])
+            }
             _ => paragraphs.push(line.into()),
         }
         previous = line;
@@ -64,7 +67,8 @@ fn is_example(line: &str) -> bool {
     is_flags || line.starts_with(' ') && line.contains(" krabka-format ")
 }
 
-fn broken(line: &str, width: usize) -> String {
+/// Wraps prose at spaces, and an example command with backslashes.
+fn wrap_paragraph(line: &str, width: usize) -> String {
     if columns(line) <= width {
         return line.into();
     }
@@ -79,7 +83,7 @@ fn broken(line: &str, width: usize) -> String {
     let indent = " ".repeat(indentation(line));
     if let Some((label, command)) = line.trim_start().split_once("  ") {
         let words: Vec<&str> = command.split_whitespace().collect();
-        let command = broken(&format!("{indent}  {}", words.join(" ")), width);
+        let command = wrap_paragraph(&format!("{indent}  {}", words.join(" ")), width);
         return format!("{indent}{label}\n{command}");
     }
     let words: Vec<&str> = line.split(' ').collect();

@@ -4,7 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use krabka_format_check::report::Finding;
 
-/// With one hint, three lines of clusters and the totals, a run without errors prints 15 lines.
+/// The limit that keeps a run without errors within 15 lines, including one hint, three cluster
+/// lines and the totals.
 const MAX_GROUPS: usize = 10;
 
 /// The number of names that a line lists before it counts the rest.

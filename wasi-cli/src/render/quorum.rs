@@ -1,4 +1,4 @@
-//! The lines of `quorum`.
+//! Renders the result of `quorum`.
 
 use krabka_format_disks::doctor::Entry;
 use krabka_format_disks::quorum::{Broker, Description, Recovery, Row};
@@ -6,9 +6,9 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::shown::{Shown, counted};
 
 use super::Line;
+use super::diagnostic::SourceFiles;
 use super::doctor::{entry, entry_on_screen};
 use super::narrow_help::reflowed;
-use super::screen::SourceFiles;
 use crate::console::Screen;
 
 const COLUMNS: [&str; 9] = [
@@ -35,9 +35,29 @@ Data that was only on the lost disks is gone. If the cluster ran past that time,
 this includes later topics, settings and records, which no survivor can list.";
 
 /// Returns the table, the voters, the findings, and whether a leader can be elected.
-pub(crate) fn description(answer: &Description, screen: Option<Screen>) -> Vec<Line> {
+pub(crate) fn quorum_result(answer: &Description, screen: Option<Screen>) -> Vec<Line> {
     let table = table(&answer.nodes, screen);
     let mut lines: Vec<Line> = table.into_iter().map(Line::verbatim).collect();
+    lines.extend(voters_and_changes(answer).into_iter().map(Line::stdout));
+    lines.extend(findings(&answer.findings, screen));
+    lines.extend(answer.brokers.iter().flat_map(|one| broker(one, screen)));
+    lines.extend(answer.not_replayed.iter().map(|path| {
+        let path = Shown(path);
+        Line::stdout(format!(
+            "Not read: the topics and settings of {path}, because its log is too long. Run doctor to read them."
+        ))
+    }));
+    lines.extend((!answer.not_compared.is_empty()).then(|| {
+        Line::stdout(
+            "Not compared: individual batches. A report has only the offsets and the first batch of each epoch.",
+        )
+    }));
+    lines.extend(verdict(answer, screen));
+    lines
+}
+
+/// Lists the voters and the latest changes of the leader or the voter set.
+fn voters_and_changes(answer: &Description) -> Vec<String> {
     let mut texts = Vec::new();
     if let Some(source) = &answer.voters_from {
         texts.push(if answer.dynamic == Some(true) {
@@ -47,10 +67,8 @@ pub(crate) fn description(answer: &Description, screen: Option<Screen>) -> Vec<L
         });
     }
     for voter in &answer.voters {
-        let (id, endpoints) = (
-            voter.directory_id.map(|id| id.to_string()),
-            voter.endpoints.join(","),
-        );
+        let id = voter.directory_id.map(|id| id.to_string());
+        let endpoints = voter.endpoints.join(",");
         let line = format!(
             "  {} {} {}",
             voter.node_id,
@@ -72,22 +90,7 @@ pub(crate) fn description(answer: &Description, screen: Option<Screen>) -> Vec<L
         ));
     }
     texts.push(String::new());
-    lines.extend(texts.into_iter().map(Line::stdout));
-    lines.extend(findings(&answer.findings, screen));
-    lines.extend(answer.brokers.iter().flat_map(|one| broker(one, screen)));
-    lines.extend(answer.not_replayed.iter().map(|path| {
-        let path = Shown(path);
-        Line::stdout(format!(
-            "Not read: the topics and settings of {path}, because its log is too long. Run doctor to read them."
-        ))
-    }));
-    lines.extend((!answer.not_compared.is_empty()).then(|| {
-        Line::stdout(
-            "Not compared: individual batches. A report has only the offsets and the first batch of each epoch.",
-        )
-    }));
-    lines.extend(verdict(answer, screen));
-    lines
+    texts
 }
 
 fn findings(entries: &[Entry], screen: Option<Screen>) -> Vec<Line> {
@@ -155,22 +158,22 @@ fn table(rows: &[Row], screen: Option<Screen>) -> Vec<String> {
         .into_iter()
         .chain(rows.iter().map(cells))
         .collect();
-    let widths: [usize; 9] = std::array::from_fn(|at| {
+    let widths: [usize; 9] = std::array::from_fn(|column| {
         rows.iter()
-            .map(|row| row[at].chars().count())
+            .map(|row| row[column].chars().count())
             .max()
             .unwrap_or(0)
     });
     let mut lines = Vec::new();
     for group in column_groups(&widths, screen.map_or(usize::MAX, |screen| screen.columns)) {
         lines.extend(rows.iter().map(|row| {
-            let padded = group.iter().map(|at| {
-                let width = if Some(at) == group.last() {
+            let padded = group.iter().map(|column| {
+                let width = if Some(column) == group.last() {
                     0
                 } else {
-                    widths[*at]
+                    widths[*column]
                 };
-                format!("{:width$}", row[*at])
+                format!("{:width$}", row[*column])
             });
             padded.collect::<Vec<_>>().join("  ")
         }));
@@ -179,14 +182,20 @@ fn table(rows: &[Row], screen: Option<Screen>) -> Vec<String> {
     lines
 }
 
-/// Distributes the columns over tables of at most `room` characters. Each begins with column 0.
-fn column_groups(widths: &[usize; 9], room: usize) -> Vec<Vec<usize>> {
-    let filled = |group: &[usize]| group.iter().map(|at| widths[*at] + 2).sum::<usize>();
+/// Distributes the columns over tables of at most `max_width` characters. Each starts with column
+/// 0.
+fn column_groups(widths: &[usize; 9], max_width: usize) -> Vec<Vec<usize>> {
+    let filled = |group: &[usize]| {
+        group
+            .iter()
+            .map(|column| widths[*column] + 2)
+            .sum::<usize>()
+    };
     let mut groups: Vec<Vec<usize>> = Vec::new();
-    for (at, width) in widths.iter().enumerate().skip(1) {
+    for (column, width) in widths.iter().enumerate().skip(1) {
         match groups.last_mut() {
-            Some(group) if filled(group) + width <= room => group.push(at),
-            _ => groups.push(vec![0, at]),
+            Some(group) if filled(group) + width <= max_width => group.push(column),
+            _ => groups.push(vec![0, column]),
         }
     }
     groups

@@ -1,4 +1,4 @@
-//! The lines of `repair`.
+//! Renders the result of `repair`.
 
 use krabka_format_disks::repair::{Outcome, RepairStep, RepairStepKind, Report};
 use krabka_format_formatter::Code;
@@ -13,7 +13,7 @@ const MAX_LISTED_STEPS: usize = 40;
 const EXAMPLE_STEPS: usize = 5;
 
 /// Returns what a run has done or would do, and how to undo it.
-pub(crate) fn repaired(report: &Report) -> Vec<Line> {
+pub(crate) fn repair_result(report: &Report) -> Vec<Line> {
     let mut lines = Vec::new();
     match report.result {
         Outcome::Planned => {
@@ -40,9 +40,9 @@ pub(crate) fn repaired(report: &Report) -> Vec<Line> {
 }
 
 /// Returns the text of the error that has ended a run.
-pub(crate) fn unrepaired(report: &Report, failure: &Failure) -> String {
+pub(crate) fn repair_error(report: &Report, failure: &Failure) -> String {
     let message = &failure.message;
-    // A node that has started needs a new judgement.
+    // If the node has started meanwhile, it needs a new diagnosis instead of a retry.
     if report.result == Outcome::Failed && failure.code != Code::Locked {
         format!("{message}\nThe repair is not finished. Run the same command again to finish it.")
     } else {

@@ -1,28 +1,29 @@
-//! The lines of `restore`. In a pipe they fit 80 columns, unless a name or a command is longer.
+//! Renders the result of `restore`. In a pipe, lines fit 80 columns unless a name or a command is
+//! longer.
 
 use krabka_format_disks::restore::Answer;
 use krabka_format_formatter::format::Failure;
 use krabka_format_formatter::shown::Shown;
 
 use super::Line;
-use super::wrap::{fill, wrapped};
+use super::wrap::{fill, wrap_escaped};
 use crate::console::Screen;
 
 const WIDTH: usize = 80;
 
-/// It leaves room for the label of a note or an error.
+/// The width that remains beside the label of a note or an error.
 const LABELLED_WIDTH: usize = 73;
 
-pub(crate) fn kit_answer(answer: &Answer, screen: Option<Screen>) -> Vec<Line> {
+pub(crate) fn restore_result(answer: &Answer, screen: Option<Screen>) -> Vec<Line> {
     let paragraph = |text: &String| {
         Line::stdout(match screen {
-            Some(screen) => wrapped(text, screen.width),
-            None => piped(text, WIDTH),
+            Some(screen) => wrap_escaped(text, screen.width),
+            None => wrap_for_pipe(text, WIDTH),
         })
     };
     let mut lines: Vec<Line> = answer.summary.iter().map(paragraph).collect();
     for note in answer.shown_notes() {
-        let text = labelled(&note.message, screen).replace('\n', "\n      ");
+        let text = message_text(&note.message, screen).replace('\n', "\n      ");
         let mut line = Line::stdout(format!("note: {text}"));
         line.code = Some(note.code);
         lines.push(line);
@@ -37,19 +38,19 @@ pub(crate) fn kit_answer(answer: &Answer, screen: Option<Screen>) -> Vec<Line> {
     lines
 }
 
-pub(crate) fn kit_refusal(failure: &Failure, screen: Option<Screen>) -> String {
-    labelled(&failure.message, screen)
+pub(crate) fn restore_error(failure: &Failure, screen: Option<Screen>) -> String {
+    message_text(&failure.message, screen)
 }
 
-/// On a terminal, the console lays out a note or an error as a finding.
-fn labelled(message: &str, screen: Option<Screen>) -> String {
+/// Escapes a message, and wraps it for a pipe. On a terminal, the console wraps it later.
+fn message_text(message: &str, screen: Option<Screen>) -> String {
     match screen {
         Some(_) => Shown(message).to_string(),
-        None => piped(message, LABELLED_WIDTH),
+        None => wrap_for_pipe(message, LABELLED_WIDTH),
     }
 }
 
-fn piped(text: &str, width: usize) -> String {
+fn wrap_for_pipe(text: &str, width: usize) -> String {
     let text = Shown(text).to_string();
     fill(&text.split(' ').collect::<Vec<_>>(), width, 0, "")
 }

@@ -1,10 +1,10 @@
-//! The layout of any line on a terminal.
+//! Wraps and colours a [`Line`] for a terminal.
 
 use krabka_format_formatter::Code;
 
+use super::diagnostic::{Diagnostic, Severity, SourceFiles};
 use super::narrow_help::reflowed;
-use super::screen::{Diagnostic, SourceFiles, Weight};
-use super::wrap::fitted;
+use super::wrap::wrap_long_lines;
 use super::{Line, Stream};
 use crate::console::Screen;
 use crate::overview::OVERVIEW;
@@ -14,26 +14,26 @@ pub(crate) fn on_terminal(line: &Line, screen: Screen) -> String {
     if line.text == OVERVIEW {
         return reflowed(OVERVIEW, screen.width) + "\n";
     }
-    let text = line.with_end();
+    let text = line.with_newline();
     if let Some((first, rest)) = text.split_once('\n')
         && let Some(finding) = finding(line, first)
     {
         let finding = finding.render(&SourceFiles::default(), screen);
-        return format!("{finding}\n{}", fitted(rest, screen.width));
+        return format!("{finding}\n{}", wrap_long_lines(rest, screen.width));
     }
     if screen.has_colours && line.stream == Stream::Stderr {
-        return fitted(&line.coloured(), screen.width);
+        return wrap_long_lines(&line.coloured(), screen.width);
     }
-    fitted(&text, screen.width)
+    wrap_long_lines(&text, screen.width)
 }
 
 /// Converts a note, a warning or an error to a finding. A usage error keeps the layout of its parser.
 fn finding<'a>(line: &Line, text: &'a str) -> Option<Diagnostic<'a>> {
     let code = line.code.filter(|code| *code != Code::Usage)?;
     Some(match text.split_once(": ") {
-        Some(("Note" | "note", title)) => Diagnostic::new(Weight::Note, "note", code, title),
-        Some(("Warning", title)) => Diagnostic::new(Weight::Doubt, "warning", code, title),
-        _ if line.is_fault => Diagnostic::new(Weight::Fault, "error", code, text),
+        Some(("Note" | "note", title)) => Diagnostic::new(Severity::Note, "note", code, title),
+        Some(("Warning", title)) => Diagnostic::new(Severity::Warning, "warning", code, title),
+        _ if line.is_error => Diagnostic::new(Severity::Error, "error", code, text),
         _ => return None,
     })
 }

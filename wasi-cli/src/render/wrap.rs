@@ -1,15 +1,15 @@
-//! Word wrapping. No word is split, and no command that a message quotes.
+//! Word wrapping that never splits a word, or a command that a message quotes.
 
 use krabka_format_formatter::shown::Shown;
 
 /// Escapes a paragraph and breaks it at spaces, without indentation.
-pub(super) fn wrapped(text: &str, width: usize) -> String {
+pub(super) fn wrap_escaped(text: &str, width: usize) -> String {
     fill(&phrases(&Shown(text).to_string()), width, 0, "")
 }
 
 /// Breaks each line that is too wide, and indents its continuation. The text is escaped already,
 /// and may have colours.
-pub(super) fn fitted(text: &str, width: usize) -> String {
+pub(super) fn wrap_long_lines(text: &str, width: usize) -> String {
     let fit = |line: &str| {
         // Messages indent a command to paste by four spaces.
         if columns(line) <= width || line.starts_with("    krabka-format ") {
@@ -123,8 +123,8 @@ mod tests {
 
     #[test]
     fn wraps_at_spaces() {
-        assert_eq!(wrapped("ab cd efghijk l", 5), "ab cd\nefghijk\nl");
-        assert_eq!(wrapped("a\u{1b}b", 80), "a\\u{1b}b");
+        assert_eq!(wrap_escaped("ab cd efghijk l", 5), "ab cd\nefghijk\nl");
+        assert_eq!(wrap_escaped("a\u{1b}b", 80), "a\\u{1b}b");
     }
 
     #[test]
@@ -143,7 +143,7 @@ mod tests {
                 "tip:\nkrabka-format a 'b  c'",
             ),
         ] {
-            assert_eq!(fitted(line, 10), expected);
+            assert_eq!(wrap_long_lines(line, 10), expected);
         }
     }
 }

@@ -1,6 +1,6 @@
 //! Checks the arguments of one format, as a run does before it reads the log directories.
 //!
-//! The real arguments decide the verdict. Only the text of a refusal is masked.
+//! The real arguments decide whether the command is valid. Secrets are masked only in the message.
 
 use krabka_format_check::cluster::CheckedNode;
 use krabka_format_check::report::Finding;
@@ -10,28 +10,28 @@ use krabka_format_formatter::pasted::invisible_character;
 use zeroize::Zeroizing;
 
 use crate::InputFiles;
-use crate::commands::format::first_format;
+use crate::commands::format::check_first_format;
 use crate::commands::restore_from;
 use crate::form::Inputs;
 
-type Verdict = Result<CheckedNode, Box<Finding>>;
+type CheckResult = Result<CheckedNode, Box<Finding>>;
 
-/// Does not read a file of credentials.
-pub(super) fn check(words: &[String], line: usize, files: &dyn InputFiles) -> Verdict {
+/// Checks one format command, without reading its credentials file.
+pub(super) fn check(words: &[String], line: usize, files: &dyn InputFiles) -> CheckResult {
     parse(words, line, files).map_err(|mut refusal| {
-        refusal.message = joined_flag(words)
-            .or_else(|| pasted_character(words, files))
+        refusal.message = joined_flag_message(words)
+            .or_else(|| invisible_character_message(words, files))
             .unwrap_or_else(|| masked_message(&refusal, words, files));
         refusal
     })
 }
 
-/// A list in a manifest has no shell that would split `--flag value`.
-fn joined_flag(words: &[String]) -> Option<String> {
-    let firsts = words
+/// Reports `--flag value` in a single argument. No shell splits the `args` of a manifest.
+fn joined_flag_message(words: &[String]) -> Option<String> {
+    let splits = words
         .iter()
         .filter_map(|word| word.trim_end().split_once(' '));
-    let flag = firsts
+    let flag = splits
         .map(|(first, _)| first)
         .find(|first| is_long_flag(first))?;
     Some(format!(
@@ -39,8 +39,9 @@ fn joined_flag(words: &[String]) -> Option<String> {
     ))
 }
 
-/// Names an invisible character without which the command is valid, but not the value around it.
-fn pasted_character(words: &[String], files: &dyn InputFiles) -> Option<String> {
+/// Reports an invisible character if removing it makes the command valid. The message omits the
+/// value, which may be a secret.
+fn invisible_character_message(words: &[String], files: &dyn InputFiles) -> Option<String> {
     let position = words
         .iter()
         .position(|word| invisible_character(word).is_some())?;
@@ -68,7 +69,10 @@ fn is_long_flag(word: &str) -> bool {
             .all(|byte| byte.is_ascii_lowercase() || byte == b'-')
 }
 
-/// The same refusal of the masked arguments also hides the punctuation of a secret.
+/// Returns the error message without secrets.
+///
+/// If the masked arguments fail with the same code, their message is used, because it also hides a
+/// secret's punctuation. Otherwise, the secret words are masked in the original message.
 fn masked_message(refusal: &Finding, words: &[String], files: &dyn InputFiles) -> String {
     match parse(
         &Zeroizing::new(masked_arguments(words)),
@@ -84,7 +88,7 @@ fn masked_message(refusal: &Finding, words: &[String], files: &dyn InputFiles) -
     }
 }
 
-fn parse(words: &[String], line: usize, files: &dyn InputFiles) -> Verdict {
+fn parse(words: &[String], line: usize, files: &dyn InputFiles) -> CheckResult {
     const PROGRAM: &str = "krabka-format";
     let typed = words
         .iter()
@@ -103,5 +107,6 @@ fn parse(words: &[String], line: usize, files: &dyn InputFiles) -> Verdict {
     let invocation = parsed
         .map_err(|error| usage(&error.summary()))?
         .ok_or_else(|| usage("the command does not format log directories"))?;
-    first_format(invocation, line, files).map_err(|error| Finding::refused(line, &error).into())
+    check_first_format(invocation, line, files)
+        .map_err(|error| Finding::refused(line, &error).into())
 }

@@ -1,4 +1,4 @@
-//! What the core's check gets from a form.
+//! Gives the core's `check` access to files, environment variables and the format parsers.
 
 use std::cell::RefCell;
 use std::collections::BTreeSet;
@@ -12,33 +12,34 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Filesystem};
 use zeroize::Zeroizing;
 
-use super::flags;
+use super::flag_file;
 use super::format_command;
-use crate::commands::configuration::Call;
-use crate::commands::shared::WITHHELD_VARIABLES;
-use crate::form::MOST_INPUT_BYTES;
+use crate::commands::configuration::CommandContext;
+use crate::commands::sandbox_inputs::WITHHELD_VARIABLES;
+use crate::form::MAX_INPUT_BYTES;
 use crate::kafka_storage::format_line::{LineContext, check_line};
 use crate::render::SourceFiles;
 
 pub(super) struct CheckInputs<'a, 'c> {
-    call: &'a Call<'c>,
+    context: &'a CommandContext<'c>,
     kafka: &'a Kafka,
-    /// The named files, for a terminal. A pipe cannot be read again.
+    /// Copies of the files on the command line, for excerpts on a terminal. A pipe cannot be read
+    /// twice.
     sources: RefCell<SourceFiles>,
     /// The variables that the host of the sandbox has, but does not share.
-    withheld: BTreeSet<String>,
+    withheld_variables: BTreeSet<String>,
 }
 
 impl<'a, 'c> CheckInputs<'a, 'c> {
-    pub(super) fn new(call: &'a Call<'c>, kafka: &'a Kafka) -> Self {
+    pub(super) fn new(context: &'a CommandContext<'c>, kafka: &'a Kafka) -> Self {
         let sources = RefCell::default();
-        let names = call.variable(WITHHELD_VARIABLES).unwrap_or_default();
-        let withheld = names.split_whitespace().map(String::from).collect();
+        let names = context.variable(WITHHELD_VARIABLES).unwrap_or_default();
+        let withheld_variables = names.split_whitespace().map(String::from).collect();
         Self {
-            call,
+            context,
             kafka,
             sources,
-            withheld,
+            withheld_variables,
         }
     }
 
@@ -47,20 +48,20 @@ impl<'a, 'c> CheckInputs<'a, 'c> {
             kafka: self.kafka,
             config,
             sources: self,
-            files: self.call.form,
+            files: self.context.form,
         }
     }
 
     /// Reads a file that the user has not named. A pipe or a device might never end.
-    fn regular_file(&self, path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> {
+    fn read_regular_file(&self, path: &str, max_bytes: usize) -> Result<Vec<u8>, Fault> {
         let path = if path == "-" { "./-" } else { path };
-        match self.call.form.open_input_file(path) {
+        match self.context.form.open_input_file(path) {
             Err(fault) if fault.kind == ErrorKind::NotARegularFile => Err(fault),
-            _ => self.call.form.read_input_file(path, most_bytes),
+            _ => self.context.form.read_input_file(path, max_bytes),
         }
     }
 
-    /// Returns whether the user of a terminal has named a file, and not only directories.
+    /// Returns whether the output is a terminal, and the command line names at least one file.
     pub(super) fn has_named_sources(&self) -> bool {
         self.sources.borrow().first_path().is_some()
     }
@@ -68,7 +69,7 @@ impl<'a, 'c> CheckInputs<'a, 'c> {
     /// Returns the files whose lines a terminal shows.
     pub(super) fn into_sources(self, checked: &Checked) -> SourceFiles {
         let mut sources = self.sources.take();
-        if self.call.console.screen().is_some() {
+        if self.context.console.screen().is_some() {
             for finding in &checked.findings {
                 let other = finding.other.iter().flat_map(|other| &other.file);
                 for path in finding.file.iter().chain(other) {
@@ -82,42 +83,42 @@ impl<'a, 'c> CheckInputs<'a, 'c> {
 
 impl Inputs for CheckInputs<'_, '_> {
     fn named_file(&self, path: &str) -> Result<Vec<u8>, Fault> {
-        let bytes = self.call.form.read_checked_file(path, MOST_FILE_BYTES)?;
-        if self.call.console.screen().is_some() {
+        let bytes = self.context.form.read_checked_file(path, MOST_FILE_BYTES)?;
+        if self.context.console.screen().is_some() {
             self.sources.borrow_mut().add(path, &bytes);
         }
         Ok(bytes)
     }
 
     fn found_file(&self, path: &str) -> Result<Vec<u8>, Fault> {
-        self.regular_file(path, MOST_FILE_BYTES)
+        self.read_regular_file(path, MOST_FILE_BYTES)
     }
 
     fn filesystem(&self) -> &dyn Filesystem {
-        self.call.form.filesystem()
+        self.context.form.filesystem()
     }
 
     fn check_flags(&self, path: &str, bytes: &[u8]) -> Checked {
-        let config = |name: &str| self.file(&flags::beside(path, name)).ok();
-        flags::checked(bytes, &self.line_context(&config))
+        let config = |name: &str| self.file(&flag_file::resolve_relative(path, name)).ok();
+        flag_file::check(bytes, &self.line_context(&config))
     }
 }
 
 impl Sources for CheckInputs<'_, '_> {
     fn variable(&self, name: &str) -> Option<String> {
-        self.call.variable(name)
+        self.context.variable(name)
     }
 
     fn is_withheld(&self, name: &str) -> bool {
-        self.withheld.contains(name)
+        self.withheld_variables.contains(name)
     }
 
     fn file(&self, path: &str) -> Result<Vec<u8>, Fault> {
-        // Compose files name it to have no variables.
+        // Compose files use `/dev/null` as an empty `env_file`.
         if path == "/dev/null" {
             return Ok(Vec::new());
         }
-        self.regular_file(path, MOST_INPUT_BYTES)
+        self.read_regular_file(path, MAX_INPUT_BYTES)
     }
 }
 
@@ -129,7 +130,7 @@ impl Formatter for CheckInputs<'_, '_> {
         if !words.first().is_none_or(is_format) {
             return None;
         }
-        Some(format_command::check(&words, 1, self.call.form).map_err(|finding| *finding))
+        Some(format_command::check(&words, 1, self.context.form).map_err(|finding| *finding))
     }
 
     fn parse_drop_in(

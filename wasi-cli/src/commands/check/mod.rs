@@ -1,6 +1,7 @@
-//! `check` in both programs: its flags, its I/O and its output. The core has the command itself.
+//! `check` in `krabka-format` and `kafka-storage`: its flags, I/O and output. The rules are in the
+//! `krabka_format_check` crate.
 
-pub(crate) mod flags;
+pub(crate) mod flag_file;
 mod format_command;
 mod inputs;
 
@@ -16,10 +17,12 @@ use krabka_format_formatter::filesystem::{ErrorKind, Fault, FsError};
 use krabka_format_formatter::format::{self, Failure};
 use krabka_format_formatter::shown::Shown;
 
-use super::configuration::{Call, NodeOptions, Syntax, config_as_paths, release, variable};
-use super::shared::Shared;
+use super::configuration::{
+    CommandContext, NodeOptions, Syntax, config_as_paths, kafka_version, variable,
+};
+use super::sandbox_inputs::Shared;
 use crate::console::{Console, Styled};
-use crate::ending::{close, end_with, print_usage};
+use crate::exit::{finish, finish_with_error, print_usage};
 use crate::form::{Form, Inputs};
 use crate::render;
 use crate::usage::Usage;
@@ -33,7 +36,7 @@ use inputs::CheckInputs;
     bin_name = "krabka-format check",
     override_usage = "krabka-format check [OPTIONS] [FILE]...",
     about = "Check the configuration of a cluster before it starts",
-    after_long_help = LONG_END,
+    after_long_help = AFTER_LONG_HELP,
     disable_version_flag = true,
     arg = config_as_paths("A server.properties to check; the same as passing it without the flag"),
 )]
@@ -67,7 +70,7 @@ pub struct CheckInvocation {
     strict: bool,
 
     /// Accept findings with this code or rule name; repeatable or comma-separated
-    #[arg(long, value_name = "CODE", value_delimiter = ',', value_parser = selector)]
+    #[arg(long, value_name = "CODE", value_delimiter = ',', value_parser = parse_selector)]
     ignore: Vec<Selector>,
 
     /// Skip paths that match this .gitignore pattern; repeatable
@@ -91,12 +94,12 @@ pub struct CheckInvocation {
     #[arg(long)]
     pub json: bool,
 
-    /// The name of the program, beside which Kafka's jars may lie, and `--codes`.
+    /// The program's path, which is used to find Kafka's jars, and `--codes` if it was passed.
     #[arg(skip)]
     program: Inputs,
 }
 
-const LONG_END: &str = "\
+const AFTER_LONG_HELP: &str = "\
 Detects the type of each file from its content, and prints one verdict per
 cluster. Respects .gitignore. Reads no log directories or credential files.
 
@@ -126,7 +129,7 @@ Exit codes:
   5  invalid metadata.version, feature level or quorum mode";
 
 impl CheckInvocation {
-    pub(crate) fn typed_to(self, inputs: &Inputs) -> Self {
+    pub(crate) fn with_program_name(self, inputs: &Inputs) -> Self {
         let mut program = inputs.without_arguments();
         (program.arguments).extend(inputs.has("--codes").then(|| "--codes".into()));
         Self { program, ..self }
@@ -141,7 +144,7 @@ impl CheckInvocation {
             .collect()
     }
 
-    /// Reads what the guest of the sandbox gets, or prints why standard input cannot be read.
+    /// Collects the inputs for the sandbox guest, or prints why standard input cannot be read.
     ///
     /// # Errors
     /// The exit code of the run.
@@ -149,12 +152,12 @@ impl CheckInvocation {
     pub fn shared(&self, form: &dyn Form, console: &mut dyn Console) -> Result<Shared, ExitCode> {
         let paths = [self.paths(), self.compose_files.clone()].concat();
         let shared = Shared::for_check(&paths, &self.program, form);
-        shared.map_err(|fault| refuse_unread("-", fault, self.json, console))
+        shared.map_err(|fault| report_unreadable("-", fault, self.json, console))
     }
 }
 
 /// Parses a value of `--ignore`.
-pub(crate) fn selector(name: &str) -> Result<Selector, &'static str> {
+pub(crate) fn parse_selector(name: &str) -> Result<Selector, &'static str> {
     Selector::parse(name)
         .ok_or("there is no such code or rule: --codes shows both for each finding")
 }
@@ -177,27 +180,28 @@ pub(crate) fn run(
         kafka_version: invocation.kafka_version.clone(),
         ..NodeOptions::default()
     };
-    let (inputs, json) = (&invocation.program, invocation.json);
-    Call::of_krabka_format(inputs, node, json, form, console, |call| {
+    let inputs = &invocation.program;
+    let json = invocation.json;
+    CommandContext::run_krabka_format(inputs, node, json, form, console, |context| {
         let output = OutputFlags {
-            annotates: invocation.github,
+            prints_annotations: invocation.github,
             is_verbose: invocation.verbose,
         };
-        answer(&request, output, call)
+        check_and_print(&request, output, context)
     })
 }
 
-/// Checks, and prints nothing.
+/// Runs the check for a library caller, without printing.
 ///
 /// # Errors
-/// The release does not exist, or the only path cannot be read.
+/// The Kafka version does not exist, or the only path cannot be read.
 pub fn verdict(
     request: &Request,
     kafka_version: Option<String>,
     form: &mut dyn Form,
 ) -> Result<Checked, Refusal> {
     let environment = form.variables();
-    let call = &Call {
+    let context = &CommandContext {
         inputs: &Inputs::default(),
         node: NodeOptions {
             kafka_version,
@@ -211,8 +215,8 @@ pub fn verdict(
         form,
         console: &mut Vec::new(),
     };
-    let kafka = release::find(call)?;
-    let answer = command::run(request, &kafka, &CheckInputs::new(call, &kafka));
+    let kafka = kafka_version::detect(context)?;
+    let answer = command::run(request, &kafka, &CheckInputs::new(context, &kafka));
     let first_path = request.paths.first().map_or("-", String::as_str);
     let refusal = |fault: Fault| Refusal::new(fault.code(), fault.at(first_path));
     answer.map(|answer| answer.checked).map_err(refusal)
@@ -222,52 +226,65 @@ pub fn verdict(
 #[derive(Clone, Copy)]
 pub(crate) struct OutputFlags {
     /// True for `--github`.
-    pub(crate) annotates: bool,
+    pub(crate) prints_annotations: bool,
     pub(crate) is_verbose: bool,
 }
 
-/// Checks, and prints the answer.
-pub(crate) fn answer(
+/// Runs the check, and prints the result as JSON, for a terminal, or as plain lines.
+pub(crate) fn check_and_print(
     request: &Request,
     output: OutputFlags,
-    call: &mut Call<'_>,
+    context: &mut CommandContext<'_>,
 ) -> Result<ExitCode, Refusal> {
-    let kafka = release::find(call)?;
+    let kafka = kafka_version::detect(context)?;
     let first_path = request.paths.first().map_or("-", String::as_str);
-    let inputs = CheckInputs::new(call, &kafka);
+    let inputs = CheckInputs::new(context, &kafka);
     let answer = match command::run(request, &kafka, &inputs) {
         Ok(answer) => answer,
-        Err(fault) => return Ok(refuse_unread(first_path, fault, call.is_json, call.console)),
+        Err(fault) => {
+            return Ok(report_unreadable(
+                first_path,
+                fault,
+                context.is_json,
+                context.console,
+            ));
+        }
     };
     let mut checked = answer.checked;
-    if output.annotates {
-        name_file(&mut checked, first_path);
+    if output.prints_annotations {
+        set_default_file(&mut checked, first_path);
     }
     let layout = render::CheckLayout {
         is_verbose: output.is_verbose,
-        names_rules: call.inputs.has("--codes"),
+        names_rules: context.inputs.has("--codes"),
         quotes_notes: output.is_verbose || inputs.has_named_sources(),
     };
     let sources = inputs.into_sources(&checked);
-    if output.annotates {
-        call.console.print_all(&render::annotations(&checked));
+    if output.prints_annotations {
+        context.console.print_all(&render::annotations(&checked));
     }
-    if call.is_json {
-        call.say(checked.to_json());
-    } else if let Some(screen) = call.console.screen().filter(|_| !output.annotates) {
-        let lines = render::checked_on_screen(&checked, layout, &sources, screen);
-        call.console.print_all(&lines);
+    if context.is_json {
+        context.print_data(checked.to_json());
+    } else if let Some(screen) = context
+        .console
+        .screen()
+        .filter(|_| !output.prints_annotations)
+    {
+        let lines = render::check_result_on_screen(&checked, layout, &sources, screen);
+        context.console.print_all(&lines);
     } else {
-        // `--ignore` takes the codes. A file of flags has them only with `--codes`, as a format does.
+        // Show the codes, because `--ignore` takes them. For a flag file, as for a format, they
+        // appear only with `--codes`.
         let shows_codes = answer.has_configuration || request.program == Program::KafkaStorage;
-        let lines = render::checked(&checked, layout);
-        Styled::new(call.console, shows_codes).print_all(&lines);
+        let lines = render::check_result(&checked, layout);
+        Styled::new(context.console, shows_codes).print_all(&lines);
     }
-    Ok(close(checked.exit_code, call.console))
+    Ok(finish(checked.exit_code, context.console))
 }
 
-/// An annotation needs a file, which the findings about a single file of flags lack.
-fn name_file(checked: &mut Checked, path: &str) {
+/// Fills in missing file names. Annotations need one, but findings about a lone flag file have
+/// none.
+fn set_default_file(checked: &mut Checked, path: &str) {
     for finding in &mut checked.findings {
         finding.file.get_or_insert_with(|| path.into());
     }
@@ -283,17 +300,17 @@ pub fn read(
     console: &mut dyn Console,
 ) -> Result<Vec<u8>, ExitCode> {
     let read = form.read_input_file(&invocation.file, MOST_FILE_BYTES);
-    read.map_err(|fault| refuse_unread(&invocation.file, fault, invocation.json, console))
+    read.map_err(|fault| report_unreadable(&invocation.file, fault, invocation.json, console))
 }
 
 /// Prints why the only file of a check cannot be read.
-fn refuse_unread(file: &str, fault: Fault, json: bool, console: &mut dyn Console) -> ExitCode {
+fn report_unreadable(file: &str, fault: Fault, json: bool, console: &mut dyn Console) -> ExitCode {
     let path = if file == "-" { "standard input" } else { file };
     if fault.kind == ErrorKind::FileTooLarge {
-        let most = MOST_FILE_BYTES >> 20;
+        let max_mib = MOST_FILE_BYTES >> 20;
         let usage = Usage {
             json,
-            ..Usage::new(format!("{} is longer than {most} MiB", Shown(path)))
+            ..Usage::new(format!("{} is longer than {max_mib} MiB", Shown(path)))
         };
         return print_usage(&usage, console);
     }
@@ -307,7 +324,7 @@ fn refuse_unread(file: &str, fault: Fault, json: bool, console: &mut dyn Console
     if json {
         let path = (file != "-").then_some(file);
         let failure = Failure::new(error.fault.code(), error.to_string(), path);
-        console.print(&render::answer(format::Refusal::new(failure).to_json()));
+        console.print(&render::data(format::Refusal::new(failure).to_json()));
     }
-    end_with(error.fault.code(), &error, console)
+    finish_with_error(error.fault.code(), &error, console)
 }

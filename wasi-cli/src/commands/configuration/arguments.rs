@@ -4,10 +4,10 @@ use clap::{Arg, ArgAction, ArgGroup, Args, ValueHint};
 use krabka_format_formatter::Code;
 use zeroize::Zeroizing;
 
-/// The node of a command, from the flags of either program.
+/// The flags of `krabka-format` or `kafka-storage` that describe a node by its configuration.
 #[derive(Clone, Default)]
 pub(crate) struct NodeOptions {
-    /// The file of its keys. Without one, the variables have them.
+    /// The path of `server.properties`. If `None`, the configuration comes from the environment.
     pub(crate) config: Option<String>,
     pub(crate) is_from_environment: bool,
     pub(crate) image: Option<String>,
@@ -19,7 +19,7 @@ pub(crate) struct NodeOptions {
     pub(crate) ignored: Vec<Code>,
 }
 
-// clap would print a doc comment.
+// Not a doc comment, because clap would print it in the help.
 #[derive(Clone, Args, derive_more::Debug)]
 #[debug("ConfigurationArguments {{ .. }}")]
 #[command(group(
@@ -60,8 +60,10 @@ impl ConfigurationArguments {
     }
 }
 
-/// Declares `-c` for the help of a command that takes paths. The flag is replaced by paths before
-/// clap parses, so clap sees only a spelling that was not recognised, and must not ignore it.
+/// Declares `-c` for the help of a command that takes paths.
+///
+/// The flag is replaced with paths before clap runs. clap therefore sees only unsupported spellings
+/// such as `-cFILE`, and rejects them.
 pub(crate) fn config_as_paths(help: &'static str) -> Arg {
     Arg::new("config_as_paths")
         .short('c')

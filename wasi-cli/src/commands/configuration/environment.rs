@@ -1,6 +1,7 @@
-//! `--from-environment`: the keys that the start script of an image would write.
+//! `--from-environment`: derives the configuration that a container image's startup script would
+//! write.
 //!
-//! This program takes the place of the script, so the script's own refusals do not hold.
+//! This program replaces that script, so checks that only the script makes do not apply.
 
 use std::ffi::OsString;
 
@@ -12,26 +13,28 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::shown::Refused;
 use zeroize::Zeroizing;
 
-use super::call::Call;
+use super::context::CommandContext;
 
-fn usage(text: impl std::fmt::Display) -> Refusal {
+fn usage_error(text: impl std::fmt::Display) -> Refusal {
     Refusal::new(Code::Usage, text).only_ours()
 }
 
-fn image(call: &Call<'_>) -> Result<Image, Refusal> {
-    let Some(name) = call.node.image.as_deref() else {
+fn image(context: &CommandContext<'_>) -> Result<Image, Refusal> {
+    let Some(name) = context.node.image.as_deref() else {
         return Ok(Image::Apache);
     };
     let found = Image::ALL.into_iter().find(|image| image.name() == name);
     found.ok_or_else(|| {
-        let (name, known) = (Refused(name), Image::ALL.map(Image::name).join(", "));
-        usage(format!("argument --image: '{name}' is not one of {known}"))
+        let name = Refused(name);
+        let known = Image::ALL.map(Image::name).join(", ");
+        usage_error(format!("argument --image: '{name}' is not one of {known}"))
     })
 }
 
 fn variables(environment: &[(OsString, OsString)]) -> Vec<Variable> {
     let variable = |(position, (name, value)): (usize, &(OsString, OsString))| {
-        let (name, value) = (name.to_string_lossy(), value.to_str());
+        let name = name.to_string_lossy();
+        let value = value.to_str();
         let place = Place::Variable {
             position,
             name: name.as_ref().into(),
@@ -45,16 +48,20 @@ fn variables(environment: &[(OsString, OsString)]) -> Vec<Variable> {
     environment.iter().enumerate().map(variable).collect()
 }
 
-/// Does what the script of the chosen image does with the variables of this process.
-pub(crate) fn translation(call: &Call<'_>, dialect: Dialect) -> Result<Translation, Refusal> {
-    let unlisted = || usage("--from-environment: this program was given no list of variables");
-    let variables = variables(call.environment.ok_or_else(unlisted)?);
+/// Translates the environment to configuration keys, as the chosen image's script does.
+pub(crate) fn translation(
+    context: &CommandContext<'_>,
+    dialect: Dialect,
+) -> Result<Translation, Refusal> {
+    let no_environment =
+        || usage_error("--from-environment: this program was given no list of variables");
+    let variables = variables(context.environment.ok_or_else(no_environment)?);
     let mut container = Container::at(&Place::Defaults, &variables);
-    container.files = Some(call);
-    let translation = run_script(image(call)?, dialect, &container)
+    container.files = Some(context);
+    let translation = run_script(image(context)?, dialect, &container)
         .map_err(|refused| Refusal::from(refused).only_ours())?;
     if !translation.is_complete {
-        return Err(usage(
+        return Err(usage_error(
             "--from-environment: cannot tell how the image's startup script uses these \
              variables. Pass --config instead.",
         ));
@@ -65,39 +72,46 @@ pub(crate) fn translation(call: &Call<'_>, dialect: Dialect) -> Result<Translati
 /// The cluster id of a command.
 pub(crate) struct ClusterId {
     pub(crate) text: String,
-    /// True if nobody has given an id, and the image has one of its own.
+    /// True if the user gave no id, and this is the image's built-in default.
     pub(crate) is_default: bool,
 }
 
-/// Returns the id of `--cluster-id`, or else that of the variables if they are asked for.
-pub(crate) fn cluster_id(call: &Call<'_>, dialect: Dialect) -> Result<Option<ClusterId>, Refusal> {
-    let given = call.node.cluster_id.as_deref();
-    if given.is_some() || !call.node.is_from_environment {
+/// Returns the value of `--cluster-id`, or else the id in the environment with
+/// `--from-environment`.
+pub(crate) fn cluster_id(
+    context: &CommandContext<'_>,
+    dialect: Dialect,
+) -> Result<Option<ClusterId>, Refusal> {
+    let given = context.node.cluster_id.as_deref();
+    if given.is_some() || !context.node.is_from_environment {
         return Ok(given.map(|text| ClusterId {
             text: text.into(),
             is_default: false,
         }));
     }
-    let Some(variable) = translation(call, dialect)?.cluster_id else {
+    let Some(variable) = translation(context, dialect)?.cluster_id else {
         return Ok(None);
     };
-    let not_text = || usage(format!("{} is not UTF-8", variable.name));
+    let not_utf8 = || usage_error(format!("{} is not UTF-8", variable.name));
     Ok(Some(ClusterId {
-        text: variable.value.as_deref().ok_or_else(not_text)?.clone(),
+        text: variable.value.as_deref().ok_or_else(not_utf8)?.clone(),
         is_default: variable.place == Place::Defaults,
     }))
 }
 
 /// Returns the cluster id of a format, which needs one.
-pub(crate) fn required_cluster_id(call: &Call<'_>, dialect: Dialect) -> Result<String, Refusal> {
-    if let Some(id) = cluster_id(call, dialect)? {
+pub(crate) fn required_cluster_id(
+    context: &CommandContext<'_>,
+    dialect: Dialect,
+) -> Result<String, Refusal> {
+    if let Some(id) = cluster_id(context, dialect)? {
         return Ok(id.text);
     }
-    let name = match image(call)? {
+    let name = match image(context)? {
         Image::Bitnami => "KAFKA_CLUSTER_ID",
         _ => "CLUSTER_ID",
     };
-    Err(usage(format!(
+    Err(usage_error(format!(
         "{name} is not set. Set it, or pass --cluster-id."
     )))
 }

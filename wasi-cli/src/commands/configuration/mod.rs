@@ -1,11 +1,11 @@
-//! What the commands that read a configuration share, whichever program they are typed to.
+//! Code for reading a node's configuration, shared by `krabka-format` and `kafka-storage`.
 
 mod arguments;
-mod call;
+mod context;
 pub(crate) mod environment;
-pub(crate) mod keys;
-pub(crate) mod release;
+pub(crate) mod kafka_version;
+pub(crate) mod load;
 
 pub(crate) use arguments::{ConfigurationArguments, NodeOptions, config_as_paths};
-pub use call::Variables;
-pub(crate) use call::{Call, HOST_VERSION, Syntax, variable};
+pub use context::Variables;
+pub(crate) use context::{CommandContext, HOST_KAFKA_VERSION, Syntax, variable};

@@ -1,4 +1,4 @@
-//! The flags of `dump`: one table, from which the parser and the help are made.
+//! The flags of `dump`, and the parsers of their values.
 
 use clap::{ArgAction, Parser};
 use krabka_format_disks::dump::{CONTROL_TYPES, Diagnosis, GivenTime};
@@ -18,7 +18,7 @@ const TIME_FORMS: &str = "it must be a time such as 2026-01-31T12:00:00Z, 2026-0
     bin_name = "krabka-format dump",
     override_usage = help::USAGE,
     about = help::ABOUT,
-    after_long_help = help::LONG_END,
+    after_long_help = help::AFTER_LONG_HELP,
     disable_version_flag = true,
     arg = config_as_paths("Read the metadata log directory of this server.properties; with --verify, all its log directories"),
 )]
@@ -116,8 +116,8 @@ impl DumpArguments {
         times.filter_map(GivenTime::note)
     }
 
-    /// Returns the reason why `dump` refuses these arguments, if it does.
-    pub(crate) fn contradiction(&self) -> Option<String> {
+    /// Returns a usage error for flag combinations that clap cannot check.
+    pub(crate) fn conflict(&self) -> Option<String> {
         if self.follow && cfg!(target_os = "wasi") {
             return Some(
                 "'--follow' works only in the native binary, without --sandbox".to_owned(),

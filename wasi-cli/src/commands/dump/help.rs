@@ -4,7 +4,7 @@ pub(crate) const USAGE: &str = "krabka-format dump [OPTIONS] <FILE|DIR>...";
 
 pub(crate) const ABOUT: &str = "Print a metadata log, like `kafka-dump-log`";
 
-pub(crate) const LONG_END: &str = "\
+pub(crate) const AFTER_LONG_HELP: &str = "\
 Reads segments, snapshots and whole log directories. The output matches
 kafka-dump-log of the newest known Kafka. Corrupt data is reported on standard
 error with its position, and reading continues after it.

@@ -1,4 +1,4 @@
-//! The arguments of `dump`.
+//! Converts the flags of `dump` to the core's options.
 
 use krabka_format_disks::dump::{Diagnosis, Filter, Form, GivenTime, Options, sort_paths};
 use krabka_format_formatter::records::kafka::log::Log;
@@ -7,7 +7,7 @@ use super::arguments::DumpArguments;
 
 /// The maximum number of bytes that Kafka's tool reads of a segment. As the value of
 /// `--max-bytes`, this number means that there is no limit.
-const MOST_BYTES: u64 = 0x7fff_ffff;
+const UNLIMITED_BYTES: u64 = 0x7fff_ffff;
 
 /// One invocation of `dump`.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -50,7 +50,7 @@ impl DumpInvocation {
         }
         options.filter = filter;
         options.skip_record_metadata = arguments.skip_record_metadata;
-        options.max_bytes = arguments.max_bytes.filter(|bytes| *bytes < MOST_BYTES);
+        options.max_bytes = arguments.max_bytes.filter(|bytes| *bytes < UNLIMITED_BYTES);
         options.summary = arguments.summary;
         options.iso_time = arguments.iso_time;
         options.redact = arguments.redact;

@@ -4,16 +4,16 @@
 mod arguments;
 mod help;
 mod invocation;
-mod print;
 #[cfg(not(target_os = "wasi"))]
-mod second_core;
+mod parallel;
+mod print;
 
 use krabka_format_disks::dump::{Dump, Form as OutputForm, Verified};
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 
 use crate::console::Console;
-use crate::ending::close;
+use crate::exit::finish;
 use crate::form::Form;
 use crate::render;
 
@@ -33,13 +33,13 @@ pub(crate) fn run(
     }
     let mut printer = Printer::new(form, console);
     let mut dump = if invocation.follow {
-        printer.print_at_once();
-        Dump::following(&invocation.options, &wait)
+        printer.disable_buffering();
+        Dump::following(&invocation.options, &wait_for_records)
     } else {
         Dump::new(&invocation.options)
     };
-    let is_one_object = invocation.json && invocation.options.form == OutputForm::Verdict;
-    printer.verdicts = is_one_object.then(|| Verified::new(ExitCode::Success, Vec::new()));
+    let collects_verdicts = invocation.json && invocation.options.form == OutputForm::Verdict;
+    printer.verdicts = collects_verdicts.then(|| Verified::new(ExitCode::Success, Vec::new()));
     for path in &invocation.paths {
         if !dump.goes_on(&printer) {
             break;
@@ -53,14 +53,14 @@ pub(crate) fn run(
     drop(printer);
     if let Some(mut verdicts) = verdicts {
         verdicts.exit_code = code;
-        console.print(&render::answer(verdicts.to_json()));
+        console.print(&render::data(verdicts.to_json()));
     }
-    close(code, console)
+    finish(code, console)
 }
 
 /// Waits for a node to write more. Returns false if standard output has lost its reader.
 #[cfg(not(target_os = "wasi"))]
-fn wait() -> bool {
+fn wait_for_records() -> bool {
     std::thread::sleep(std::time::Duration::from_millis(200));
     !has_lost_reader(&std::io::stdout())
 }
@@ -85,7 +85,7 @@ fn has_lost_reader(stream: &impl std::os::fd::AsFd) -> bool {
 /// Returns at once. The sandbox does not let a guest wait, so a guest's command line does not allow
 /// `--follow`.
 #[cfg(target_os = "wasi")]
-fn wait() -> bool {
+fn wait_for_records() -> bool {
     false
 }
 

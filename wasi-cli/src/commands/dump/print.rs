@@ -1,4 +1,4 @@
-//! The output of a dump: many lines at a time, and the progress of a long dump.
+//! Buffers the output of a dump, and shows the progress of long reads on a terminal.
 
 use std::mem;
 
@@ -14,31 +14,31 @@ use crate::render;
 const BLOCK_BYTES: usize = 64 * 1024;
 
 /// The time after which progress is shown, in milliseconds.
-const PATIENCE_MS: i64 = 1000;
+const PROGRESS_DELAY_MS: i64 = 1000;
 
 /// The time between two updates of the progress, in milliseconds.
-const INTERVAL_MS: i64 = 200;
+const PROGRESS_INTERVAL_MS: i64 = 200;
 
-/// The bytes of a file between two looks at the clock. Reading the clock takes about as long as
-/// reading a short batch.
-const BYTES_BETWEEN_LOOKS: u64 = 64 * 1024;
+/// The number of bytes read between two checks of the clock. A check takes about as long as reading
+/// a short batch.
+const CLOCK_CHECK_BYTES: u64 = 64 * 1024;
 
-/// A printer of the output of a dump.
+/// Adapts a [`Console`] to the core's [`Output`].
 pub(crate) struct Printer<'a> {
     console: &'a mut dyn Console,
     clock: &'a dyn Platform,
-    block: String,
-    /// The length at which `end_line` prints the block, in bytes.
-    block_bytes: usize,
-    /// The verdicts, if they are to be printed together.
+    buffer: String,
+    /// The buffer length at which `end_line` flushes, in bytes.
+    flush_threshold: usize,
+    /// The verdicts so far, if `--verify --json` prints them as one object.
     pub(super) verdicts: Option<Verified>,
     /// The time at which progress is shown next, or `None` if no terminal shows it.
     progress_at_ms: Option<i64>,
     shows_progress: bool,
     /// True if a terminal shows the verdicts, which are then wrapped.
     is_on_screen: bool,
-    /// The position in the file at the last look at the clock.
-    looked_at: u64,
+    /// The file position at which the clock was last checked.
+    last_clock_check: u64,
 }
 
 impl<'a> Printer<'a> {
@@ -47,28 +47,28 @@ impl<'a> Printer<'a> {
             is_on_screen: console.screen().is_some(),
             console,
             clock,
-            block: String::new(),
-            block_bytes: BLOCK_BYTES,
+            buffer: String::new(),
+            flush_threshold: BLOCK_BYTES,
             verdicts: None,
-            progress_at_ms: Some(clock.now_ms().saturating_add(PATIENCE_MS)),
+            progress_at_ms: Some(clock.now_ms().saturating_add(PROGRESS_DELAY_MS)),
             shows_progress: false,
-            looked_at: 0,
+            last_clock_check: 0,
         }
     }
 
     /// Switches to printing each line at once, without progress.
-    pub(super) fn print_at_once(&mut self) {
-        self.block_bytes = 0;
+    pub(super) fn disable_buffering(&mut self) {
+        self.flush_threshold = 0;
         self.progress_at_ms = None;
     }
 
-    /// Prints the lines that the block holds.
+    /// Prints the buffered lines.
     pub(super) fn flush(&mut self) {
-        if !self.block.is_empty() {
+        if !self.buffer.is_empty() {
             self.clear_progress();
-            let lines = render::dumped(mem::take(&mut self.block));
+            let lines = render::dumped(mem::take(&mut self.buffer));
             self.console.print(&lines);
-            self.block = lines.into_buffer();
+            self.buffer = lines.into_buffer();
         }
     }
 
@@ -88,18 +88,18 @@ impl Drop for Printer<'_> {
 
 impl Output for Printer<'_> {
     fn text(&mut self) -> &mut String {
-        &mut self.block
+        &mut self.buffer
     }
 
     fn end_line(&mut self) {
-        self.block.push('\n');
-        if self.block.len() >= self.block_bytes {
+        self.buffer.push('\n');
+        if self.buffer.len() >= self.flush_threshold {
             self.flush();
         }
     }
 
     fn end_part(&mut self) {
-        if self.block.len() >= BLOCK_BYTES && self.console.takes_parts() {
+        if self.buffer.len() >= BLOCK_BYTES && self.console.takes_parts() {
             self.flush();
         }
     }
@@ -116,7 +116,7 @@ impl Output for Printer<'_> {
         }
     }
 
-    /// Prints the earlier lines first.
+    /// Flushes first, so that the diagnosis appears after the lines that precede it.
     fn diagnosis(&mut self, diagnosis: &Diagnosis) {
         if let Some(verdicts) = &mut self.verdicts
             && diagnosis.code != Code::StartNotChecked
@@ -132,10 +132,11 @@ impl Output for Printer<'_> {
         self.console.stdout() == Stdout::Open
     }
 
-    /// A long text is not copied, since it is in the cache of the other core.
+    /// Writes long text directly. Copying it would be slow, since it is in the other CPU core's
+    /// cache.
     fn printed(&mut self, text: &str) {
         if text.len() < BLOCK_BYTES {
-            self.block.push_str(text);
+            self.buffer.push_str(text);
             return self.end_part();
         }
         self.flush();
@@ -145,17 +146,17 @@ impl Output for Printer<'_> {
 
     #[cfg(not(target_os = "wasi"))]
     fn second_core(&self) -> Option<krabka_format_disks::dump::Both> {
-        self.console.takes_parts().then(super::second_core::find)?
+        self.console.takes_parts().then(super::parallel::runner)?
     }
 
     fn progress(&mut self, path: &str, position: u64, size: u64) {
         let Some(at_ms) = self.progress_at_ms else {
             return;
         };
-        if position.abs_diff(self.looked_at) < BYTES_BETWEEN_LOOKS {
+        if position.abs_diff(self.last_clock_check) < CLOCK_CHECK_BYTES {
             return;
         }
-        self.looked_at = position;
+        self.last_clock_check = position;
         let now_ms = self.clock.now_ms();
         if now_ms >= at_ms {
             let percent = position
@@ -164,7 +165,7 @@ impl Output for Printer<'_> {
                 .unwrap_or(100);
             let text = format!("{}: {percent} % of {size} bytes", Shown(path));
             self.shows_progress = self.console.show_progress(&text);
-            let next_ms = now_ms.saturating_add(INTERVAL_MS);
+            let next_ms = now_ms.saturating_add(PROGRESS_INTERVAL_MS);
             self.progress_at_ms = self.shows_progress.then_some(next_ms);
         }
     }

@@ -24,8 +24,8 @@ use crate::usage::Usage;
     version,
     override_usage = help::USAGE,
     about = help::ABOUT,
-    after_help = help::SHORT_END,
-    after_long_help = help::LONG_END,
+    after_help = help::AFTER_HELP,
+    after_long_help = help::AFTER_LONG_HELP,
     group(ArgGroup::new("quorum").args(["standalone", "initial_controllers", "no_initial_controllers"])),
     group(ArgGroup::new("new_disk_guard").args(["found_until", "strict"]).multiple(true)),
 )]
@@ -232,8 +232,9 @@ pub(crate) fn command() -> Command {
         .disable_help_subcommand(true)
 }
 
-/// Builds a command line in which the other commands are hidden, and take any arguments.
-pub(crate) fn command_alone() -> Command {
+/// Builds a parser for `format` only. The other commands are hidden stubs that accept any
+/// arguments, so their code is not linked.
+pub(crate) fn format_only_command() -> Command {
     let any = Arg::new("any").num_args(0..).allow_hyphen_values(true);
     let other = |name| Command::new(name).hide(true).disable_help_flag(true);
     let others = OTHER_COMMANDS.map(|name| other(name).arg(&any));
@@ -253,7 +254,7 @@ pub(crate) fn matches(
         None => command,
     };
     let matches = for_target(command, inputs).try_get_matches_from(format_words(inputs));
-    matches.map_err(|error| Usage::of_clap(error, inputs))
+    matches.map_err(|error| Usage::from_clap(error, inputs))
 }
 
 /// Adapts the parser to the broker that the arguments name: Kafka takes any text as a cluster id.

@@ -1,10 +1,12 @@
-//! The values of `--found-until` and `--replaced-nodes`, which both programs take.
+//! Parses `--found-until`, the deadline for bootstrapping a cluster, and `--replaced-nodes`, for
+//! both `krabka-format` and `kafka-storage`.
 
 use krabka_format_disks::dump::parse_zoned_time;
 use krabka_format_formatter::format::{QuorumSettings, Settings};
 use krabka_format_formatter::ids::NodeId;
 
-/// Parses the time. Without a zone, it could be off by more hours than a first start takes.
+/// Parses the deadline. It needs a time zone, because a wrong guess would shift it by more than a
+/// first start takes.
 pub(crate) fn parse(text: &str) -> Result<i64, &'static str> {
     parse_zoned_time(text).ok_or(
         "it must be a time with its zone, such as 2026-01-31T12:00:00Z. \
@@ -12,8 +14,8 @@ pub(crate) fn parse(text: &str) -> Result<i64, &'static str> {
     )
 }
 
-/// Refuses the flag where it could only seem to protect the quorum. A broker has no vote, so the flag
-/// protects it in any quorum.
+/// Rejects `--found-until` for a possible voter of a static quorum, which the flag cannot protect.
+/// A broker never votes, so it may use the flag with any quorum.
 pub(crate) fn check(settings: &Settings) -> Result<(), &'static str> {
     let is_broker = settings.is_initial_controller == Some(false);
     match settings.quorum {
@@ -29,7 +31,8 @@ pub(crate) fn check(settings: &Settings) -> Result<(), &'static str> {
 #[derive(Debug, Clone)]
 pub(crate) struct ReplacedNodes(pub(crate) Vec<NodeId>);
 
-/// Parses the ids. Kubernetes leaves `$(NAME)` as it is if an optional key is missing.
+/// Parses the node ids. A literal `$(NAME)` counts as empty: Kubernetes leaves it unexpanded if an
+/// optional key is missing.
 pub(crate) fn parse_replaced(text: &str) -> Result<ReplacedNodes, &'static str> {
     let is_unset = text.starts_with("$(") && text.ends_with(')');
     if is_unset || text.trim().is_empty() {

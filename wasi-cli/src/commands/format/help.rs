@@ -10,10 +10,10 @@ pub(crate) const ABOUT: &str = "Format the log directories of a KRaft node, like
 pub(crate) const USAGE: &str = "krabka-format [OPTIONS] --log-dir <DIR> --node-id <ID>
        krabka-format <COMMAND> --help";
 
-pub(crate) const SHORT_END: &str =
+pub(crate) const AFTER_HELP: &str =
     "--help also shows the written files, examples and the exit codes.";
 
-pub(crate) const LONG_END: &str = "\
+pub(crate) const AFTER_LONG_HELP: &str = "\
 Files in every log directory:
   meta.properties          the ids. Written last, it marks the format complete
 In the metadata log directory:

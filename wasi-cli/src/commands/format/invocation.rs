@@ -13,7 +13,7 @@ use krabka_format_formatter::java::properties::LAST_SECOND;
 use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::shown::{Refused, Shown};
 
-use super::arguments::{Arguments, NegativeNumber, command_alone, matches, parse_warning};
+use super::arguments::{Arguments, NegativeNumber, format_only_command, matches, parse_warning};
 use super::found_until;
 use super::rerun::{InvalidArgument, parse_without_invalid_values};
 use super::secret::SecretText;
@@ -21,7 +21,7 @@ use crate::commands::directories::{log_directories, metadata_log_directory};
 use crate::form::Inputs;
 use crate::usage::Usage;
 
-/// One invocation that formats.
+/// One invocation of `format`.
 #[derive(Debug, Clone)]
 pub struct FormatInvocation {
     /// The settings of the run. Each value is parsed, but not yet checked against the others.
@@ -38,16 +38,16 @@ pub struct FormatInvocation {
     pub(crate) scram_file: Option<String>,
     /// The entries of the access control list as they were given.
     pub(crate) acls: Vec<String>,
-    /// The restore, if the run writes a survivor's log.
+    /// The options of `--restore-from`, if it was passed.
     #[doc(hidden)]
     pub restore: Option<Restore>,
-    /// The refused values. Each is an error unless the run turns out not to need it.
+    /// The invalid values whose errors are deferred, because a rerun may not need them.
     pub(crate) invalid_arguments: Vec<InvalidArgument>,
 }
 
 impl FormatInvocation {
-    /// Creates the invocation of `kafka-storage`, which has settings from another source.
-    pub(crate) fn of_settings(settings: Settings, inputs: &Inputs) -> Result<Self, Usage> {
+    /// Creates an invocation with default options, and applies the environment variables.
+    pub(crate) fn from_settings(settings: Settings, inputs: &Inputs) -> Result<Self, Usage> {
         let mut invocation = Self {
             settings,
             options: RunOptions::default(),
@@ -78,7 +78,8 @@ impl FormatInvocation {
         self.scram_file = scram_file.map(Into::into);
     }
 
-    /// Returns a valid value. The error of an invalid one is kept for the run, if that may be a rerun.
+    /// Unwraps a parsed value. With `--ignore-formatted`, records an error instead of returning it,
+    /// because a formatted node may not need the value.
     pub(crate) fn defer<T>(
         &mut self,
         value: Result<T, Usage>,
@@ -102,7 +103,7 @@ impl FormatInvocation {
     /// Parses a command line without knowing the flags of other commands. Returns `None` if it
     /// names another command.
     pub(crate) fn parse(inputs: &Inputs) -> Result<Option<Self>, Usage> {
-        let matches = match matches(command_alone(), std::convert::identity, inputs) {
+        let matches = match matches(format_only_command(), std::convert::identity, inputs) {
             Ok(matches) => matches,
             Err(usage) => return parse_without_invalid_values(inputs).map(Some).ok_or(usage),
         };
@@ -114,15 +115,15 @@ impl FormatInvocation {
         Self::with_invalid(matches, inputs, Vec::new())
     }
 
-    /// Creates the invocation of a command line from which these values were taken out.
+    /// Like [`Self::new`], for matches from which `invalid_arguments` were removed.
     pub(super) fn with_invalid(
         matches: &ArgMatches,
         inputs: &Inputs,
         invalid_arguments: Vec<InvalidArgument>,
     ) -> Result<Self, Usage> {
-        let mut arguments =
-            Arguments::from_arg_matches(matches).map_err(|error| Usage::of_clap(error, inputs))?;
-        let mut invocation = Self::of_settings(settings(&arguments, inputs)?, inputs)?;
+        let mut arguments = Arguments::from_arg_matches(matches)
+            .map_err(|error| Usage::from_clap(error, inputs))?;
+        let mut invocation = Self::from_settings(settings(&arguments, inputs)?, inputs)?;
         invocation.invalid_arguments.splice(..0, invalid_arguments);
         invocation.json = arguments.json;
         invocation.quiet = arguments.quiet;
@@ -146,7 +147,8 @@ impl FormatInvocation {
         self.options.dry_run = arguments.dry_run;
         self.options.strict = arguments.strict;
         for name in &arguments.ignore {
-            let refused = |why| Usage::value(&Refused(name).to_string(), "--ignore <CODE>", why);
+            let refused =
+                |why| Usage::invalid_value(&Refused(name).to_string(), "--ignore <CODE>", why);
             let code = self.defer(
                 parse_warning(name).map_err(refused),
                 NeededFor::AnyDirectory,
@@ -168,7 +170,7 @@ fn settings(arguments: &Arguments, inputs: &Inputs) -> Result<Settings, Usage> {
     let node_id = match &arguments.node_id {
         Ok(node_id) => *node_id,
         Err(NegativeNumber(number)) => {
-            return Err(Usage::value(
+            return Err(Usage::invalid_value(
                 &number.to_string(),
                 "--node-id <ID>",
                 NegativeNodeId,

@@ -11,15 +11,15 @@ use crate::habits::FORMAT;
 const FLAG: &str = "--krabka-version";
 
 impl Inputs {
-    /// Adds `--krabka-version` to a format for krabka, if this process has a version in
-    /// `KRABKA_VERSION`. Images also have values such as `latest` there, which name no version.
+    /// Adds `--krabka-version` to a format that names no target, if `KRABKA_VERSION` holds a
+    /// version. Other values, such as `latest` in some images, are ignored.
     #[doc(hidden)]
     #[must_use]
     pub fn with_krabka_version(mut self) -> Self {
         let variable = std::env::var("KRABKA_VERSION").unwrap_or_default();
         if let Ok(version) = variable.parse::<KrabkaRelease>()
-            && !self.names_broker()
-            && let Some(at) = self.place_of_format_flags()
+            && !self.names_target()
+            && let Some(at) = self.format_flags_index()
         {
             let flag = format!("{FLAG}={version}");
             self.arguments.insert(at, flag.into());
@@ -27,7 +27,7 @@ impl Inputs {
         self
     }
 
-    fn names_broker(&self) -> bool {
+    fn names_target(&self) -> bool {
         self.names_kafka() || self.has_flag(FLAG)
     }
 
@@ -42,9 +42,9 @@ impl Inputs {
         self.arguments.iter().any(is_flag)
     }
 
-    /// Returns the place of the first flag of a format, unless the arguments name another command.
-    fn place_of_format_flags(&self) -> Option<usize> {
-        let at = self.place_of_command()?;
+    /// Returns the index of the first format flag, or `None` for another command.
+    fn format_flags_index(&self) -> Option<usize> {
+        let at = self.command_index()?;
         let word = self.arguments.get(at)?;
         if word == FORMAT {
             return Some(at + 1);

@@ -18,17 +18,18 @@ use krabka_format_formatter::format::{
 use krabka_format_formatter::records::MetadataRecord;
 
 use crate::console::{Console, Stdout, Styled};
-use crate::ending::{Ended, close, print_usage, refuse};
-use crate::form::{Form, MOST_INPUT_BYTES};
+use crate::exit::{Ended, finish, finish_with_format_error, print_usage};
+use crate::form::{Form, MAX_INPUT_BYTES};
 use crate::render;
 use crate::usage::Usage;
 
-pub(crate) use arguments::{command, command_alone, matches, may_name_another_command};
+pub(crate) use arguments::{command, format_only_command, matches, may_name_another_command};
 pub use invocation::FormatInvocation;
-pub(crate) use prepare::first_format;
+pub(crate) use prepare::check_first_format;
 pub use prepare::{Prepared, prepare};
 pub(crate) use rerun::parse_without_invalid_values;
 
+/// Validates the invocation, formats the log directories, and prints the result.
 pub(crate) fn run(
     invocation: &FormatInvocation,
     records: Vec<MetadataRecord>,
@@ -39,7 +40,7 @@ pub(crate) fn run(
         request, options, ..
     } = match prepare(invocation, records, form) {
         Ok(prepared) => prepared,
-        Err(error) => return refuse_invocation(invocation, &error, console).into(),
+        Err(error) => return report_invalid_invocation(invocation, &error, console).into(),
     };
     let is_json = invocation.json;
     let console = &mut Styled::quiet(console, invocation.is_quiet());
@@ -49,7 +50,7 @@ pub(crate) fn run(
         if shows_progress || !progress.is_empty() {
             shows_progress = console.show_progress(&progress) && !progress.is_empty();
         }
-        tell(&event, is_json, console);
+        print_event(&event, is_json, console);
     });
     if shows_progress {
         console.show_progress("");
@@ -62,7 +63,7 @@ pub(crate) fn run(
 
 /// Prints an event of a run. If the report is printed as JSON, standard output has nothing
 /// else.
-pub(super) fn tell(event: &Event<'_>, is_json: bool, console: &mut dyn Console) {
+pub(super) fn print_event(event: &Event<'_>, is_json: bool, console: &mut dyn Console) {
     if let Some(line) = render::event(event)
         && (!is_json || line.stream() == render::Stream::Stderr)
     {
@@ -79,10 +80,10 @@ pub fn succeed(report: Report, is_json: bool, console: &mut dyn Console) -> Ende
     }
     let exit_code = match console.stdout() {
         Stdout::Failed(kind) if !report.dry_run => {
-            console.print_all(&render::lost_lines(&kind, true));
+            console.print_all(&render::stdout_error_with_advice(&kind, true));
             ExitCode::Write
         }
-        _ => close(ExitCode::Success, console),
+        _ => finish(ExitCode::Success, console),
     };
     Ended {
         exit_code,
@@ -90,22 +91,24 @@ pub fn succeed(report: Report, is_json: bool, console: &mut dyn Console) -> Ende
     }
 }
 
+/// Prints the report and the error of a failed run.
 pub(super) fn fail(failed: FailedRun, is_json: bool, console: &mut dyn Console) -> Ended {
     if is_json {
         console.print(&render::json(&failed.report));
     } else {
         console.print_all(&render::findings(&failed.report));
     }
-    refuse(&failed.error, console);
+    finish_with_format_error(&failed.error, console);
     Ended {
         exit_code: failed.report.exit_code(),
         report: Some(failed.report),
     }
 }
 
-/// Checks everything that a run in the sandbox cannot see from its handles. Returns the
-/// inputs of the sandbox: the log directories of the request, and the file of SCRAM
-/// credentials.
+/// Prepares a sandboxed format, and makes the checks that the guest cannot make through its
+/// handles.
+///
+/// The result has the guest's inputs: the log directories and the SCRAM credentials file.
 ///
 /// # Errors
 /// The result of the run, if it is refused. The reason was printed.
@@ -115,13 +118,14 @@ pub fn prepare_for_sandbox(
     console: &mut dyn Console,
 ) -> Result<Prepared, Box<Ended>> {
     let prepared = prepare(invocation, Vec::new(), form)
-        .map_err(|error| Box::new(refuse_invocation(invocation, &error, console).into()))?;
-    let (request, options) = (&prepared.request, &prepared.options);
+        .map_err(|error| Box::new(report_invalid_invocation(invocation, &error, console).into()))?;
+    let request = &prepared.request;
+    let options = &prepared.options;
     let is_json = invocation.json;
-    let told = &mut |event: Event<'_>| tell(&event, is_json, console);
+    let on_event = &mut |event: Event<'_>| print_event(&event, is_json, console);
     let checked = match &invocation.restore {
-        None => format::check_outside(request, options, form, told),
-        Some(log) => legacy::check_outside(request, log, options, form, told),
+        None => format::check_outside(request, options, form, on_event),
+        Some(log) => legacy::check_outside(request, log, options, form, on_event),
     };
     match checked {
         Ok(()) => Ok(prepared),
@@ -129,9 +133,11 @@ pub fn prepare_for_sandbox(
     }
 }
 
-/// Refuses an invocation. If the error does not name the wrong flag, a note before the error
-/// names the flag. Only the advice to name a later krabka follows the error.
-pub(super) fn refuse_invocation(
+/// Prints the error for an invalid invocation, and returns the exit code.
+///
+/// Notes that identify the wrong flag come before the error. Only the advice to name a later krabka
+/// version comes after it.
+pub(super) fn report_invalid_invocation(
     invocation: &FormatInvocation,
     error: &FormatError,
     console: &mut dyn Console,
@@ -151,11 +157,11 @@ pub(super) fn refuse_invocation(
     if invocation.json {
         console.print(&render::refused_json(error.code(), error.to_string()));
     }
-    let on_value = note_on_refusal(&invocation.settings, error).into_iter();
-    for note in on_value.chain(hint(invocation, error)) {
+    let value_note = note_on_refusal(&invocation.settings, error).into_iter();
+    for note in value_note.chain(hint(invocation, error)) {
         console.print(&render::note(&note));
     }
-    let exit_code = refuse(error, console);
+    let exit_code = finish_with_format_error(error, console);
     if let Some(note) = format::note_after_refusal(&invocation.settings, error) {
         console.print(&render::note(&note));
     }
@@ -180,6 +186,6 @@ pub(crate) fn hint(invocation: &FormatInvocation, error: &FormatError) -> Option
         }
         _ => None,
     };
-    let on_text = refused_text.and_then(format::note_on_refused_text);
-    on_text.or_else(|| format::note_on_syntax(error, MOST_INPUT_BYTES))
+    let text_note = refused_text.and_then(format::note_on_refused_text);
+    text_note.or_else(|| format::note_on_syntax(error, MAX_INPUT_BYTES))
 }

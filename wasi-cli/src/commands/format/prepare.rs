@@ -1,5 +1,8 @@
-//! The conversion of an invocation to a request: it checks the settings, and reads and
-//! parses the records that seed the metadata log.
+//! Converts an invocation to a request: validates the settings, and parses the credentials and ACLs
+//! for the bootstrap records.
+//!
+//! A *rerun* is a run with `--ignore-formatted` whose metadata log directory is already formatted.
+//! Any other run is a *first format*.
 
 use krabka_format_check::cluster::CheckedNode;
 use krabka_format_formatter::filesystem::join;
@@ -14,7 +17,7 @@ use zeroize::Zeroizing;
 
 use super::invocation::FormatInvocation;
 use crate::InputFiles;
-use crate::form::MOST_INPUT_BYTES;
+use crate::form::MAX_INPUT_BYTES;
 
 /// The inputs of a run.
 #[derive(Debug)]
@@ -74,7 +77,7 @@ pub fn prepare(
     seed.acls = parse_acls(invocation, &mut errors);
     for error in errors {
         request.deferred.add(error, NeededFor::Bootstrap)?;
-        refuse_first_format(&request, &is_rerun)?;
+        fail_unless_rerun(&request, &is_rerun)?;
     }
     let request = request.with_seed(seed)?;
     let mut options = invocation.options.clone();
@@ -92,7 +95,7 @@ pub fn prepare(
 }
 
 /// Checks an invocation as `check` does: for empty directories, and without its credentials file.
-pub(crate) fn first_format(
+pub(crate) fn check_first_format(
     mut invocation: FormatInvocation,
     line: usize,
     files: &dyn InputFiles,
@@ -103,8 +106,9 @@ pub(crate) fn first_format(
         check_settings(&invocation, &|| false)?.check_scram()?;
     }
     let request = prepare(&invocation, Vec::new(), files)?.request;
-    // The machine of the check may have a formatted directory at the same path.
-    refuse_first_format(&request, &|| false)?;
+    // `prepare` defers errors if the machine that runs `check` has a formatted directory at the
+    // same path.
+    fail_unless_rerun(&request, &|| false)?;
     let mut node = CheckedNode::new(line, request);
     node.has_scram_file = has_scram_file;
     node.options = Some(invocation.options);
@@ -119,7 +123,7 @@ fn check_settings(
         return Err(first.error());
     }
     let mut request = invocation.settings.clone().check()?;
-    refuse_first_format(&request, is_rerun)?;
+    fail_unless_rerun(&request, is_rerun)?;
     for argument in &invocation.invalid_arguments {
         request
             .deferred
@@ -128,9 +132,9 @@ fn check_settings(
     Ok(request)
 }
 
-/// A first format reports an invalid value before it looks at any directory. For a rerun, the plan
-/// decides.
-fn refuse_first_format(request: &Request, is_rerun: &dyn Fn() -> bool) -> Result<(), FormatError> {
+/// Returns the first deferred error, so that a first format fails before it inspects any directory.
+/// On a rerun, the planner decides whether the error matters.
+fn fail_unless_rerun(request: &Request, is_rerun: &dyn Fn() -> bool) -> Result<(), FormatError> {
     match request.deferred.first_error() {
         Some(error) if !is_rerun() => Err(error.clone()),
         _ => Ok(()),
@@ -186,7 +190,7 @@ fn read_credentials(
         "-" => "standard input",
         path => shown_path(path),
     };
-    let read = files.read_input_file(path, MOST_INPUT_BYTES);
+    let read = files.read_input_file(path, MAX_INPUT_BYTES);
     *bytes = Zeroizing::new(read.map_err(|fault| FormatError::ScramFile(fault.at(source)))?);
     parse_scram_file(bytes).map_err(|cause| FormatError::ScramFileContent {
         path: shown_path(path).to_owned(),

@@ -1,5 +1,7 @@
-//! Values that the parser refuses, but that a rerun on a formatted node does not need. The run decides
-//! whether such a value is an error or a note. Unknown flags and missing values are always errors.
+//! Tolerates invalid flag values on a *rerun*: a run with `--ignore-formatted` on a formatted node.
+//!
+//! Such a value becomes an error if the run needs it, and a note otherwise. Unknown flags and
+//! missing values are always errors.
 
 use clap::error::{ContextKind, ErrorKind};
 use clap::{Command, value_parser};
@@ -24,7 +26,7 @@ impl InvalidArgument {
     }
 }
 
-/// Returns the runs that need a flag which clap parses, or `None` if every run needs it.
+/// Returns the kind of run that needs the flag's value, or `None` if every run needs it.
 fn needed_for(flag_id: &str, inputs: &Inputs) -> Option<NeededFor> {
     match flag_id {
         "found_until" | "replaced_nodes" => Some(NeededFor::AnyDirectory),
@@ -37,8 +39,8 @@ fn needed_for(flag_id: &str, inputs: &Inputs) -> Option<NeededFor> {
     }
 }
 
-/// Parses a format with `--ignore-formatted` that clap has refused, without the invalid values.
-/// Returns `None` if the command line has any other fault.
+/// Retries a format with `--ignore-formatted` that clap has rejected, without the invalid values.
+/// Returns `None` if the command line has any other error.
 pub(crate) fn parse_without_invalid_values(inputs: &Inputs) -> Option<FormatInvocation> {
     let words = arguments::format_words(inputs);
     let mut command = for_target(arguments::command(), inputs);
@@ -53,7 +55,7 @@ pub(crate) fn parse_without_invalid_values(inputs: &Inputs) -> Option<FormatInvo
         let id = refused_flag(&error, &command)?;
         invalid_arguments.push(InvalidArgument {
             needed_for: needed_for(&id, inputs)?,
-            usage: Usage::of_clap(error, inputs),
+            usage: Usage::from_clap(error, inputs),
         });
         command = command.mut_arg(&id, |flag| flag.value_parser(value_parser!(String)));
         invalid_ids.push(id);

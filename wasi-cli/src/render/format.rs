@@ -1,4 +1,4 @@
-//! The lines of a run that formats.
+//! Renders the progress and the result of a format.
 
 use krabka_format_formatter::format::{
     DirectoryState, Report, RunResult, Seeded, SeededCredential,
@@ -26,16 +26,16 @@ pub(super) fn skipped(path: &str) -> Line {
 /// Returns the lines about each log directory, which come before the lines of [`end`]. Returns no
 /// lines if the run failed and changed nothing.
 pub(super) fn begin(report: &Report) -> Vec<Line> {
-    let is_begun = report.changed || report.error.is_none();
-    if !is_begun {
+    let has_started = report.changed || report.error.is_none();
+    if !has_started {
         return Vec::new();
     }
-    let of = |state: DirectoryState| {
+    let in_state = |state: DirectoryState| {
         let directories = report.directories.iter();
         directories.filter(move |directory| directory.before == state)
     };
-    let left_out = of(DirectoryState::Unreadable).map(|one| ignored(&one.path));
-    let kept = of(DirectoryState::Formatted).map(|one| skipped(&one.path));
+    let left_out = in_state(DirectoryState::Unreadable).map(|one| ignored(&one.path));
+    let kept = in_state(DirectoryState::Formatted).map(|one| skipped(&one.path));
     let planned = report.directories.iter().filter(|one| one.is_planned());
     let formatted = planned.map(|directory| {
         let progress = Progress::Formatting {
@@ -56,8 +56,8 @@ pub(super) fn end(report: &Report) -> Vec<Line> {
         )];
     }
     // Programs written for earlier releases match these lines, so they keep the word "seed".
-    let mut lines: Vec<Line> = seeds(&report.seeded)
-        .map(|seeds| Line::stdout(format!("Seeded {seeds}.")))
+    let mut lines: Vec<Line> = bootstrap_summaries(&report.seeded)
+        .map(|bootstrap_summaries| Line::stdout(format!("Seeded {bootstrap_summaries}.")))
         .collect();
     lines.extend(restored(report).map(|log| Line::stdout(format!("Restored {log}."))));
     lines.push(Line::stdout(summary(report)));
@@ -83,15 +83,14 @@ fn summary(report: &Report) -> String {
     format!("Formatted {directories} with cluster id {id}{records}.")
 }
 
-/// Returns one text about the seeded credentials, and one text about the seeded access control
-/// entries. The first text has the number of credentials and the users. The second text has the
-/// number of entries and the principals.
-pub(super) fn seeds(seeded: &Seeded) -> impl Iterator<Item = String> {
+/// Describes the bootstrap credentials and ACLs: one text for each kind that is present, with the
+/// count and the users or principals.
+pub(super) fn bootstrap_summaries(seeded: &Seeded) -> impl Iterator<Item = String> {
     let user = |one: &SeededCredential| format!("{} ({})", one.user, one.mechanism);
     let users: Vec<_> = seeded.credentials.iter().map(user).collect();
-    let text = |whom: &[String], one, several| {
-        let count = counted(whom.len(), one, several);
-        (!whom.is_empty()).then(|| format!("{count}: {}", Shown(&whom.join(", "))))
+    let text = |names: &[String], one, several| {
+        let count = counted(names.len(), one, several);
+        (!names.is_empty()).then(|| format!("{count}: {}", Shown(&names.join(", "))))
     };
     let entries = &seeded.access_control_entries;
     let credentials = text(&users, "SCRAM credential", "SCRAM credentials");

@@ -1,4 +1,4 @@
-//! The result of `check`.
+//! Renders the result of `check`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,10 +8,10 @@ use krabka_format_formatter::{Code, ExitCode};
 
 use super::Line;
 use super::annotations::without_workflow_command;
-use super::explained::rule_pointer;
+use super::diagnostic::{Detail, Diagnostic, Location, Severity, SourceFiles};
+use super::explain::explain_rule_hint;
 use super::note_groups::{NoteGroup, note_groups, short_list};
-use super::screen::{Detail, Diagnostic, SourceFiles, Spot, Weight};
-use super::wrap::wrapped;
+use super::wrap::wrap_escaped;
 use crate::console::Screen;
 
 /// With more clusters than this, the clusters with the same verdict share a line.
@@ -29,7 +29,7 @@ pub(crate) struct CheckLayout {
 }
 
 /// Returns the errors, the notes, the clusters and one line of totals.
-pub(crate) fn checked(checked: &Checked, layout: CheckLayout) -> Vec<Line> {
+pub(crate) fn check_result(checked: &Checked, layout: CheckLayout) -> Vec<Line> {
     let errors = errors(checked).map(|error| finding(error, None, layout));
     let mut lines: Vec<Line> = errors.collect();
     let groups = printed_notes(checked, layout);
@@ -97,11 +97,11 @@ fn clusters(checked: &Checked, layout: CheckLayout) -> Vec<Line> {
 fn cluster_line(checked: &Checked, cluster: &ClusterVerdict) -> Line {
     let findings = cluster.findings.iter();
     let findings = findings.filter_map(|position| checked.findings.get(*position));
-    let faults = findings.filter(|finding| finding.counts()).count();
+    let error_count = findings.filter(|finding| finding.counts()).count();
     let nodes = checked_nodes(cluster.nodes, cluster.nodes_in_part);
     let verdict = match cluster.verdict {
         Verdict::Sound => format!("{nodes}, no errors found"),
-        Verdict::Faulty => counted(faults, "error", "errors"),
+        Verdict::Faulty => counted(error_count, "error", "errors"),
         _ if cluster.nodes == 0 && cluster.nodes_in_part == 0 => "not checked".into(),
         _ => format!("{nodes}, but not fully"),
     };
@@ -117,8 +117,8 @@ fn checked_nodes(whole: usize, in_part: usize) -> String {
     }
 }
 
-/// Returns the same parts as [`checked`], laid out for a terminal.
-pub(crate) fn checked_on_screen(
+/// Like [`check_result`], laid out for a terminal.
+pub(crate) fn check_result_on_screen(
     checked: &Checked,
     layout: CheckLayout,
     files: &SourceFiles,
@@ -148,16 +148,16 @@ pub(crate) fn checked_on_screen(
         }
     }
     lines.extend(verbose_hint(checked, &groups));
-    lines.extend(rule_pointer(&quoted).map(Line::stderr));
+    lines.extend(explain_rule_hint(&quoted).map(Line::stderr));
     lines.extend(clusters(checked, layout));
     let releases: Vec<&str> = checked.releases.iter().map(String::as_str).collect();
     let rules = match &*releases.join(" and ") {
         "" => String::new(),
         releases => format!(" Checked for {releases}."),
     };
-    let mut summary = wrapped(&(totals(checked) + &rules), screen.width);
+    let mut summary = wrap_escaped(&(totals(checked) + &rules), screen.width);
     if errors(checked).next().is_some() {
-        summary = Weight::Fault.paint(&summary, screen);
+        summary = Severity::Error.paint(&summary, screen);
     }
     lines.push(Line::stdout(summary));
     lines
@@ -167,20 +167,20 @@ fn diagnostic<'a>(finding: &'a Finding, files: &'a SourceFiles) -> Diagnostic<'a
     let path = finding.file.as_deref().or(files.first_path());
     let line = finding.line;
     let mut diagnostic = Diagnostic {
-        weight: if finding.counts() {
-            Weight::Fault
+        severity: if finding.counts() {
+            Severity::Error
         } else {
-            Weight::Note
+            Severity::Note
         },
         label: if finding.counts() { "error" } else { "note" },
         code: finding.code,
         title: &finding.message,
-        spot: path.map(|path| Spot { path, line }),
+        location: path.map(|path| Location { path, line }),
         key: finding.key.as_deref(),
         other: finding.other.as_ref().and_then(|other| {
             let path = other.file.as_deref().or(path)?;
             let line = other.line;
-            Some(Spot { path, line })
+            Some(Location { path, line })
         }),
         details: Vec::new(),
     };
@@ -203,8 +203,8 @@ fn totals(checked: &Checked) -> String {
         .findings
         .len()
         .saturating_sub(error_count + note_count);
-    let is_all = checked.not_checked.is_empty();
-    let is_refused = checked.exit_code != ExitCode::Success;
+    let is_complete = checked.not_checked.is_empty();
+    let has_failed = checked.exit_code != ExitCode::Success;
     let mut sentences = vec![if error_count > 0 {
         format!(
             "{nodes}: {} and {note_total}.",
@@ -212,10 +212,13 @@ fn totals(checked: &Checked) -> String {
         )
     } else if !checked.has_looked() {
         "No node was checked.".into()
-    } else if is_refused && checked.has_gaps() {
+    } else if has_failed && checked.has_gaps() {
         format!("{nodes}, but --strict needs each node fully checked.")
-    } else if is_refused {
-        format!("{nodes}, but --strict fails on {}.", defects(checked))
+    } else if has_failed {
+        format!(
+            "{nodes}, but --strict fails on {}.",
+            strict_failures(checked)
+        )
     } else if ignored > 0 {
         format!("{nodes}: no other errors found.")
     } else {
@@ -248,7 +251,7 @@ fn totals(checked: &Checked) -> String {
         if checked.unread_files > 0 {
             sentences.push("Credential files were not read.".into());
         }
-        if !is_all {
+        if !is_complete {
             let left_out = checked.not_checked.join("; ");
             sentences.push(format!("Not checked: {}.", Shown(&left_out)));
         }
@@ -256,10 +259,12 @@ fn totals(checked: &Checked) -> String {
     sentences.join(" ")
 }
 
-/// Lists the rules of the notes that `--strict` does not pass.
-fn defects(checked: &Checked) -> String {
-    let defects = checked.findings.iter().filter(|found| found.is_defect());
-    let rules: BTreeSet<&str> = defects.filter_map(|found| found.rule.as_deref()).collect();
+/// Lists the rules of the notes that fail `--strict`.
+fn strict_failures(checked: &Checked) -> String {
+    let strict_failures = checked.findings.iter().filter(|found| found.is_defect());
+    let rules: BTreeSet<&str> = strict_failures
+        .filter_map(|found| found.rule.as_deref())
+        .collect();
     Vec::from_iter(rules).join(", ")
 }
 
@@ -276,25 +281,25 @@ fn finding(finding: &Finding, repeats: Option<String>, layout: CheckLayout) -> L
         _ => format!("{message}{repeats}"),
     };
     if let Some(path) = &finding.file {
-        return located(path, *line, *code, message);
+        return finding_at_line(path, *line, *code, message);
     }
     let message = Shown(message);
     if code.is_note() {
-        Line::of(*code, format_args!("Note: line {line}: {message}"))
+        Line::with_code(*code, format_args!("Note: line {line}: {message}"))
     } else {
-        Line::of(*code, format_args!("line {line}: {message}"))
+        Line::with_code(*code, format_args!("line {line}: {message}"))
     }
 }
 
 /// Returns the line for an error or a note about a line of a file.
-pub(crate) fn located(path: &str, line: usize, code: Code, message: &str) -> Line {
-    placed(&format!("{path}:{line}"), code, message)
+pub(crate) fn finding_at_line(path: &str, line: usize, code: Code, message: &str) -> Line {
+    finding_at(&format!("{path}:{line}"), code, message)
 }
 
 /// Returns the line for an error or a note about a place, such as a variable.
-pub(crate) fn placed(place: &str, code: Code, message: &str) -> Line {
+pub(crate) fn finding_at(place: &str, code: Code, message: &str) -> Line {
     let label = if code.is_note() { "Note: " } else { "" };
-    Line::of(
+    Line::with_code(
         code,
         format_args!("{label}{}: {}", Shown(place), Shown(message)),
     )

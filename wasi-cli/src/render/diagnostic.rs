@@ -1,5 +1,5 @@
-//! Findings for a person at a terminal: a label with the code, the line with the value marked, and
-//! what to do.
+//! Renders a finding on a terminal in the style of a compiler diagnostic: a label with the code,
+//! the source line with its value underlined, and advice.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -11,42 +11,42 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::shown::Shown;
 use zeroize::Zeroizing;
 
-use super::wrap::{fitted, wrapped};
+use super::wrap::{wrap_escaped, wrap_long_lines};
 use crate::console::Screen;
 
 /// The narrowest column of text beside a label. With less room, the text continues under the label.
 const MIN_COLUMN: usize = 36;
 
-/// The lines of the files that findings may name. They hold no secret.
+/// The lines of the files that findings may quote, by path. Secrets are masked.
 #[derive(Debug, Default)]
 pub(crate) struct SourceFiles(BTreeMap<String, Vec<String>>);
 
 /// A line of a file.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) struct Spot<'a> {
+pub(super) struct Location<'a> {
     pub(super) path: &'a str,
     pub(super) line: usize,
 }
 
-/// How much a finding stands out.
+/// The severity of a finding, which decides its colour.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Weight {
-    Fault,
-    Doubt,
+pub(super) enum Severity {
+    Error,
+    Warning,
     Note,
 }
 
-/// A finding, whichever command has found it.
+/// A finding of any command, ready to be rendered.
 pub(super) struct Diagnostic<'a> {
-    pub(super) weight: Weight,
+    pub(super) severity: Severity,
     pub(super) label: &'a str,
     pub(super) code: Code,
     pub(super) title: &'a str,
-    pub(super) spot: Option<Spot<'a>>,
-    /// The key or variable whose value is meant.
+    pub(super) location: Option<Location<'a>>,
+    /// The key or variable that the finding is about.
     pub(super) key: Option<&'a str>,
-    /// The line that contradicts `spot`.
-    pub(super) other: Option<Spot<'a>>,
+    /// The line that contradicts `location`.
+    pub(super) other: Option<Location<'a>>,
     pub(super) details: Vec<Detail>,
 }
 
@@ -72,28 +72,31 @@ impl SourceFiles {
         self.0.keys().next().map(String::as_str)
     }
 
-    fn line(&self, spot: Spot<'_>) -> Option<String> {
-        let line = self.0.get(spot.path)?.get(spot.line.checked_sub(1)?)?;
+    fn line(&self, location: Location<'_>) -> Option<String> {
+        let line = self
+            .0
+            .get(location.path)?
+            .get(location.line.checked_sub(1)?)?;
         Some(Shown(&line.replace('\t', " ")).to_string())
     }
 
-    /// Returns a line of a file, unless that file was not read.
-    pub(super) fn spot(&self, path: &str, line: usize) -> Option<Spot<'_>> {
+    /// Returns the location of a line, or `None` if its file was not read.
+    pub(super) fn location(&self, path: &str, line: usize) -> Option<Location<'_>> {
         let (path, _) = self.0.get_key_value(path)?;
-        Some(Spot { path, line })
+        Some(Location { path, line })
     }
 }
 
-impl Weight {
+impl Severity {
     fn style(self) -> Style {
         match self {
-            Self::Fault => AnsiColor::BrightRed.on_default().bold(),
-            Self::Doubt => AnsiColor::Yellow.on_default().bold(),
+            Self::Error => AnsiColor::BrightRed.on_default().bold(),
+            Self::Warning => AnsiColor::Yellow.on_default().bold(),
             Self::Note => AnsiColor::Cyan.on_default(),
         }
     }
 
-    /// Returns a text in the colour of this weight.
+    /// Returns the text in the colour of this severity.
     pub(super) fn paint(self, text: &str, screen: Screen) -> String {
         if screen.has_colours {
             let style = self.style();
@@ -105,20 +108,25 @@ impl Weight {
 }
 
 impl<'a> Diagnostic<'a> {
-    pub(super) const fn new(weight: Weight, label: &'a str, code: Code, title: &'a str) -> Self {
+    pub(super) const fn new(
+        severity: Severity,
+        label: &'a str,
+        code: Code,
+        title: &'a str,
+    ) -> Self {
         Self {
-            weight,
+            severity,
             label,
             code,
             title,
-            spot: None,
+            location: None,
             key: None,
             other: None,
             details: Vec::new(),
         }
     }
 
-    /// Makes the first sentence of a message the title. The others say what to write instead.
+    /// Keeps the first sentence as the title, and moves the rest to a `help` detail.
     pub(super) fn split_off_advice(&mut self) {
         if let Some((title, advice)) = self.title.split_once(". ") {
             self.title = title;
@@ -132,46 +140,47 @@ impl<'a> Diagnostic<'a> {
 
     pub(super) fn render(&self, files: &SourceFiles, screen: Screen) -> String {
         let (label, code) = (self.label, self.code.name());
-        let room = screen
+        let width = screen
             .width
             .saturating_sub(label.len() + code.len() + "[]: ".len());
         let is_one_sentence = !self.title.contains(". ");
         let title = self.title.strip_suffix('.').filter(|_| is_one_sentence);
-        let text = beside_label(title.unwrap_or(self.title), room);
-        let title = match self.weight {
-            Weight::Fault => Level::ERROR.with_name(label).primary_title(text),
-            Weight::Doubt => Level::WARNING.with_name(label).primary_title(text),
-            Weight::Note => Level::NOTE.with_name(label).secondary_title(text),
+        let text = beside_label(title.unwrap_or(self.title), width);
+        let title = match self.severity {
+            Severity::Error => Level::ERROR.with_name(label).primary_title(text),
+            Severity::Warning => Level::WARNING.with_name(label).primary_title(text),
+            Severity::Note => Level::NOTE.with_name(label).secondary_title(text),
         };
         let mut group = Group::with_title(title.id(code));
-        if let Some(spot) = self.spot {
-            group = self.with_line(group, spot, AnnotationKind::Primary, files);
-            if let Some(other) = self.other.filter(|other| *other != spot) {
-                group = self.with_line(group, other, AnnotationKind::Context, files);
+        if let Some(location) = self.location {
+            group = self.with_excerpt(group, location, AnnotationKind::Primary, files);
+            if let Some(other) = self.other.filter(|other| *other != location) {
+                group = self.with_excerpt(group, other, AnnotationKind::Context, files);
             }
         }
         for Detail { label, text } in &self.details {
             // The margin has room for the number of a line.
-            let room = screen
+            let width = screen
                 .width
                 .saturating_sub(label.len() + "12345 = : ".len());
             group = group.element(
                 Level::HELP
                     .with_name(*label)
-                    .message(beside_label(text, room)),
+                    .message(beside_label(text, width)),
             );
         }
         let renderer = if screen.has_colours {
-            Renderer::styled().note(Weight::Note.style())
+            Renderer::styled().note(Severity::Note.style())
         } else {
             Renderer::plain()
         };
         let text = renderer.term_width(screen.width).render(&[group]);
-        fitted(&text, screen.width)
+        wrap_long_lines(&text, screen.width)
     }
 
-    /// Returns whether a parser has refused the line, so that nothing is known about its value.
-    fn is_of_parser(&self) -> bool {
+    /// Returns whether the line could not be parsed. Its value is then hidden, as it may be a
+    /// secret.
+    fn is_syntax_error(&self) -> bool {
         match self.code {
             Code::ComposeFile | Code::ManifestFile => true,
             Code::ServerProperties => self.key.is_none(),
@@ -179,26 +188,27 @@ impl<'a> Diagnostic<'a> {
         }
     }
 
-    fn with_line<'g>(
+    fn with_excerpt<'g>(
         &self,
         group: Group<'g>,
-        spot: Spot<'_>,
+        location: Location<'_>,
         kind: AnnotationKind,
         files: &SourceFiles,
     ) -> Group<'g> {
-        let path = Shown(spot.path).to_string();
-        let mut line = files.line(spot).unwrap_or_default();
-        if self.is_of_parser() {
+        let path = Shown(location.path).to_string();
+        let mut line = files.line(location).unwrap_or_default();
+        if self.is_syntax_error() {
             line = without_value(&line);
         }
-        let setting = Setting::of(&line);
+        let setting = SettingSpans::parse(&line);
         let key = line.get(setting.key.clone()).unwrap_or_default();
-        // The first line also stands for the whole file, except in a flag file.
+        // Findings about a whole file also have line 1. So quote that line only if it has the
+        // finding's key, or belongs to a flag file.
         let is_flags = (line.starts_with('-') || line.starts_with("krabka-format "))
             && line.contains("--node-id");
-        let is_meant =
-            spot.line > 1 || is_flags || self.key == Some(key) || self.title.contains(key);
-        if key.is_empty() || !is_meant {
+        let is_relevant =
+            location.line > 1 || is_flags || self.key == Some(key) || self.title.contains(key);
+        if key.is_empty() || !is_relevant {
             return group.element(annotate_snippets::Origin::path(path));
         }
         let is_about_key = self.code == Code::UnknownKey || setting.value.is_empty();
@@ -207,19 +217,19 @@ impl<'a> Diagnostic<'a> {
         } else {
             setting.value
         };
-        let snippet: Snippet<'_, Annotation<'_>> = Snippet::source(line).line_start(spot.line);
+        let snippet: Snippet<'_, Annotation<'_>> = Snippet::source(line).line_start(location.line);
         group.element(snippet.path(path).annotation(kind.span(marked)))
     }
 }
 
-/// Wraps a text as a column, if it fits one. Otherwise only escapes it, for [`fitted`] to wrap.
-fn beside_label(text: &str, room: usize) -> String {
-    let column = wrapped(text, room);
-    if room >= MIN_COLUMN
+/// Wraps a text as a column, if it fits one. Otherwise only escapes it, for [`wrap_long_lines`] to wrap.
+fn beside_label(text: &str, width: usize) -> String {
+    let column = wrap_escaped(text, width);
+    if width >= MIN_COLUMN
         && column
             .lines()
             .next()
-            .is_none_or(|line| line.chars().count() <= room)
+            .is_none_or(|line| line.chars().count() <= width)
     {
         column
     } else {
@@ -227,15 +237,15 @@ fn beside_label(text: &str, room: usize) -> String {
     }
 }
 
-/// The places of the parts of a line such as `key=value`, `KEY: value` or `- KEY=value`. A line of
-/// flags is one key.
-struct Setting {
+/// The byte ranges of the key and the value in a line such as `key=value`, `KEY: value` or
+/// `- KEY=value`. A line of flags counts as one key.
+struct SettingSpans {
     key: Range<usize>,
     value: Range<usize>,
 }
 
-impl Setting {
-    fn of(line: &str) -> Self {
+impl SettingSpans {
+    fn parse(line: &str) -> Self {
         let line = line.trim_end();
         let text = line.trim_start().trim_start_matches("- ").trim_start();
         let (key, value) = match text.split_once(['=', ':']) {
@@ -268,7 +278,7 @@ mod tests {
             ("--node-id 1 -I 1@a:1:x", "--node-id 1 -I 1@a:1:x", ""),
             ("", "", ""),
         ] {
-            let setting = Setting::of(line);
+            let setting = SettingSpans::parse(line);
             assert_eq!([&line[setting.key], &line[setting.value]], [key, value]);
         }
     }

@@ -1,4 +1,5 @@
-//! What the host of the sandbox shares with its guest for a command that reads configurations.
+//! Collects the files, directories and variables that the sandbox host passes to its guest, for
+//! commands that read configurations.
 
 use std::collections::BTreeMap;
 use std::path::Path;
@@ -11,15 +12,15 @@ use krabka_format_check::properties::{
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use zeroize::Zeroizing;
 
-use super::check::flags::configurations;
-use super::configuration::{HOST_VERSION, NodeOptions, release, variable};
-use crate::form::MOST_INPUT_BYTES;
+use super::check::flag_file::config_paths;
+use super::configuration::{HOST_KAFKA_VERSION, NodeOptions, kafka_version, variable};
+use crate::form::MAX_INPUT_BYTES;
 use crate::form::{Form, Inputs};
 
-/// The variable that lists the names, and only the names, of the variables that the guest lacks.
+/// The variable that lists the names of the host's variables whose values the guest does not get.
 pub(super) const WITHHELD_VARIABLES: &str = "KRABKA_FORMAT_HOST_VARIABLES";
 
-/// The files, directories and variables of a guest.
+/// The inputs that the sandbox guest may read.
 #[derive(Clone, Default, derive_more::Debug)]
 #[debug("Shared {{ .. }}")]
 #[non_exhaustive]
@@ -30,18 +31,19 @@ pub struct Shared {
     pub stdin: Option<Zeroizing<Vec<u8>>>,
     /// The named directories, all of which the guest may read.
     pub directories: Vec<String>,
-    /// The files that Compose would read beside a named one. The guest learns only if they are there.
+    /// The files that Compose would load implicitly. The guest learns only whether they exist.
     pub implied: Vec<String>,
     /// The log directories of a configuration.
     pub log_directories: Vec<String>,
-    /// True if the guest reads in them what `doctor` does, and not only what `info` does.
+    /// True if the guest gets the access of `doctor` to the log directories, instead of that of
+    /// `info`.
     pub examines: bool,
-    /// The variables.
+    /// The guest's environment variables.
     pub variables: BTreeMap<&'static str, Zeroizing<String>>,
 }
 
 impl Shared {
-    /// Fails if standard input cannot be read.
+    /// Collects the inputs of `check`. Fails if standard input cannot be read.
     pub(super) fn for_check(
         paths: &[String],
         inputs: &Inputs,
@@ -78,7 +80,7 @@ impl Shared {
         Ok(shared)
     }
 
-    /// Does the same for the node of the file `path`.
+    /// Collects the configuration at `path` and its log directories, for `info` and `doctor`.
     pub(super) fn for_node(
         path: &str,
         node: &NodeOptions,
@@ -86,7 +88,7 @@ impl Shared {
         form: &dyn Form,
     ) -> Result<Self, Fault> {
         let mut shared = Self::with_variables(&JAVA_OPTIONS, inputs, form);
-        let read = form.read_input_file(path, MOST_INPUT_BYTES);
+        let read = form.read_input_file(path, MAX_INPUT_BYTES);
         if let Ok(bytes) = &read {
             shared.log_directories = shared.log_directories_of(bytes.clone(), node);
         }
@@ -94,7 +96,7 @@ impl Shared {
         Ok(shared)
     }
 
-    /// Does the same for a command that reads only these configurations.
+    /// Collects only the configurations at `paths`.
     pub(super) fn for_files<'a>(
         paths: impl Iterator<Item = &'a String>,
         inputs: &Inputs,
@@ -102,24 +104,28 @@ impl Shared {
     ) -> Result<Self, Fault> {
         let mut shared = Self::with_variables(&[], inputs, form);
         for path in paths {
-            shared.add_file(path, form.read_input_file(path, MOST_INPUT_BYTES))?;
+            shared.add_file(path, form.read_input_file(path, MAX_INPUT_BYTES))?;
         }
         Ok(shared)
     }
 
+    /// Starts with the variables in `names`, and those that identify the Kafka version.
     fn with_variables(names: &[&'static str], inputs: &Inputs, form: &dyn Form) -> Self {
-        let (environment, mut shared) = (form.variables(), Self::default());
+        let environment = form.variables();
+        let mut shared = Self::default();
         let value = |name: &str| variable(&environment, name);
         for &name in names.iter().chain(&["KAFKA_VERSION"]) {
             (shared.variables).extend(value(name).map(|text| (name, Zeroizing::new(text))));
         }
-        let installed = release::installed_version(inputs, &value, form).unwrap_or_default();
-        shared.variables.insert(HOST_VERSION, installed.into());
+        let installed = kafka_version::installed_version(inputs, &value, form).unwrap_or_default();
+        shared
+            .variables
+            .insert(HOST_KAFKA_VERSION, installed.into());
         shared
     }
 
-    /// Adds the configurations that the `kafka-storage format` lines of a flag file name. A repository
-    /// must not be able to give the guest any other file of the machine.
+    /// Adds the configurations that the `kafka-storage format` lines of a flag file name. Only
+    /// `.properties` files are added, so that a repository cannot expose other files to the guest.
     fn add_configurations(
         &mut self,
         path: &str,
@@ -129,9 +135,9 @@ impl Shared {
         if !has_extension(path, "nodes") {
             return Ok(());
         }
-        for config in configurations(path, bytes, form) {
+        for config in config_paths(path, bytes, form) {
             if has_extension(&config, "properties") && form.open_input_file(&config).is_ok() {
-                self.add_file(&config, form.read_input_file(&config, MOST_INPUT_BYTES))?;
+                self.add_file(&config, form.read_input_file(&config, MAX_INPUT_BYTES))?;
             }
         }
         Ok(())
@@ -148,9 +154,10 @@ impl Shared {
         Ok(())
     }
 
-    /// Returns the directories that the guest will find in a file. It reports the faults itself.
+    /// Returns the log directories of a configuration, or none if it is invalid. The guest parses
+    /// the file again and reports the errors.
     fn log_directories_of(&self, bytes: Vec<u8>, node: &NodeOptions) -> Vec<String> {
-        let versions = [HOST_VERSION, "KAFKA_VERSION"].into_iter();
+        let versions = [HOST_KAFKA_VERSION, "KAFKA_VERSION"].into_iter();
         let mut versions = versions.filter_map(|name| self.variable(name));
         let version = node.kafka_version.clone();
         let version = version.or_else(|| versions.find(|version| !version.is_empty()));
@@ -176,7 +183,7 @@ fn has_extension(path: &str, extension: &str) -> bool {
         .is_some_and(|found| found == extension)
 }
 
-/// A config provider gets no more in the host than it will in the guest.
+/// Limits config providers to the guest's inputs, so that host and guest resolve the same paths.
 impl Sources for Shared {
     fn variable(&self, name: &str) -> Option<String> {
         self.variables.get(name).map(|text| String::clone(text))

@@ -1,5 +1,4 @@
-//! The search for the preopened directory that contains a path. It compares only
-//! the texts of names and paths.
+//! Finds the preopened directory that contains a path, by comparing text only.
 //!
 //! With one exception, the rules are those of the C library for WASI, which programs and their
 //! users know. The working directory is `/`, whole components are compared, and the longest name
@@ -17,7 +16,7 @@ use krabka_format_formatter::filesystem::components;
 
 /// A path below a preopened directory.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct Place<'a> {
+pub(crate) struct PreopenPath<'a> {
     /// The components of the path that name the preopened directory.
     pub(crate) matched: Vec<&'a str>,
     /// The components below the preopened directory. They can lead out of this
@@ -28,60 +27,61 @@ pub(crate) struct Place<'a> {
 /// The names of the preopened directories. There may be thousands of names, so a
 /// map finds the right name without comparing a path with each of them.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Places {
+pub(crate) struct PreopenIndex {
     absolute: Names,
     relative: Names,
 }
 
-/// The numbers of the names, by their components.
+/// The names of preopened directories, keyed by their components joined with `/`.
 type Names = BTreeMap<String, Spellings>;
 
-/// The names that have the same components. `last` is the number of the last name.
-/// `by_spelling` has the number of the last name with each spelling.
+/// The preopened directories whose names have the same components, such as `d` and `./d`.
 #[derive(Debug, Clone, Default)]
 struct Spellings {
+    /// The number of the last such directory.
     last: usize,
+    /// The number of the last directory with each exact spelling.
     by_spelling: BTreeMap<String, usize>,
 }
 
-impl Places {
+impl PreopenIndex {
     /// Collects the names, and numbers them from 0 in their order.
     pub(crate) fn new<'n>(names: impl IntoIterator<Item = &'n str>) -> Self {
-        let mut places = Self::default();
+        let mut index = Self::default();
         for (number, name) in names.into_iter().enumerate() {
             let names = if name.starts_with('/') {
-                &mut places.absolute
+                &mut index.absolute
             } else {
-                &mut places.relative
+                &mut index.relative
             };
-            let spellings = names.entry(spelled(name).join("/")).or_default();
+            let spellings = names.entry(literal_components(name).join("/")).or_default();
             let spelling = without_trailing_slashes(name).to_owned();
             spellings.last = number;
             spellings.by_spelling.insert(spelling, number);
         }
-        places
+        index
     }
 
     /// Chooses the preopened directory that contains `path`, and returns its
     /// number. If several names are equal, the last name wins.
-    pub(crate) fn choose<'a>(&self, path: &'a str) -> Option<(usize, Place<'a>)> {
-        let names = self.of_the_kind(path);
-        let steps = spelled(path);
+    pub(crate) fn choose<'a>(&self, path: &'a str) -> Option<(usize, PreopenPath<'a>)> {
+        let names = self.candidates(path);
+        let steps = literal_components(path);
         (0..=steps.len()).rev().find_map(|length| {
             let (matched, below) = steps.split_at_checked(length)?;
             let spellings = names.get(&matched.join("/"))?;
             let leads_out = components(&below.join("/")).first() == Some(&"..");
             let exact = spellings.by_spelling.get(without_trailing_slashes(path));
-            let place = Place {
+            let location = PreopenPath {
                 matched: matched.to_owned(),
                 below: below.to_owned(),
             };
-            (!leads_out).then(|| (*exact.unwrap_or(&spellings.last), place))
+            (!leads_out).then(|| (*exact.unwrap_or(&spellings.last), location))
         })
     }
 
     /// Returns the names that may contain `path`.
-    fn of_the_kind(&self, path: &str) -> &Names {
+    fn candidates(&self, path: &str) -> &Names {
         let (same, other) = if path.starts_with('/') {
             (&self.absolute, &self.relative)
         } else {
@@ -94,7 +94,7 @@ impl Places {
 /// Returns the name of a preopened directory as text, or `None` if it is not UTF-8.
 ///
 /// Wasmer counts the NUL that ends a string in C as a part of the name.
-pub(crate) fn text(mut name: Vec<u8>) -> Option<String> {
+pub(crate) fn decode_name(mut name: Vec<u8>) -> Option<String> {
     if let Some(end) = name.iter().position(|byte| *byte == 0) {
         name.truncate(end);
     }
@@ -103,7 +103,7 @@ pub(crate) fn text(mut name: Vec<u8>) -> Option<String> {
 
 /// Returns the components of a path, without `.` and empty components. A `..` stays, and removes no
 /// other component.
-fn spelled(path: &str) -> Vec<&str> {
+fn literal_components(path: &str) -> Vec<&str> {
     path.split('/')
         .filter(|component| !matches!(*component, "" | "."))
         .collect()
@@ -124,8 +124,8 @@ mod tests {
 
     /// Returns the directory that contains `path`, and the rest of the path.
     fn chosen(names: &[&'static str], path: &str) -> Option<(&'static str, String)> {
-        let (number, place) = Places::new(names.iter().copied()).choose(path)?;
-        Some((names[number], place.below.join("/")))
+        let (number, location) = PreopenIndex::new(names.iter().copied()).choose(path)?;
+        Some((names[number], location.below.join("/")))
     }
 
     #[test]
@@ -166,7 +166,11 @@ mod tests {
             (b"\0", Some("")),
             (b"/\xff", None),
         ] {
-            assert_eq!(text(name.to_owned()).as_deref(), expected, "{name:?}");
+            assert_eq!(
+                decode_name(name.to_owned()).as_deref(),
+                expected,
+                "{name:?}"
+            );
         }
     }
 

@@ -1,5 +1,7 @@
-//! The `meta.properties` of a directory as Kafka's tool reads it, which follows a symbolic link.
-//! The tool of a newer Kafka also reads that Kafka's version of the file.
+//! Reads `meta.properties` as Kafka's tool does.
+//!
+//! Unlike `krabka-format info`, it follows a symbolic link. If the Kafka version is unknown or
+//! newer than the known ones, it also accepts a newer version of the file.
 
 use krabka_format_check::properties::{Disks, StoredIds};
 use krabka_format_disks::info::Info;
@@ -10,11 +12,11 @@ use krabka_format_formatter::ids::DirectoryId;
 use krabka_format_formatter::log_directories::DirectoryState;
 use krabka_format_formatter::meta_properties::{FILE_NAME, KafkaMetaProperties, MOST_BYTES};
 
-use crate::commands::configuration::{Call, release};
+use crate::commands::configuration::{CommandContext, kafka_version};
 
 /// Reads the state of one directory.
-pub(super) fn look(call: &Call<'_>, path: &str) -> Info {
-    let mut info = Info::look(call.form.filesystem(), &[path.to_owned()]);
+pub(super) fn inspect(context: &CommandContext<'_>, path: &str) -> Info {
+    let mut info = Info::look(context.form.filesystem(), &[path.to_owned()]);
     let is_unread = |code| matches!(code, Code::MetaPropertiesLinked | Code::MetaProperties);
     if !info.problems.iter().any(|problem| is_unread(problem.code)) {
         return info;
@@ -23,7 +25,7 @@ pub(super) fn look(call: &Call<'_>, path: &str) -> Info {
         .problems
         .iter()
         .any(|problem| problem.code == Code::MetaPropertiesLinked);
-    let Ok(bytes) = call
+    let Ok(bytes) = context
         .form
         .read_input_file(&join(path, FILE_NAME), MOST_BYTES)
     else {
@@ -33,7 +35,7 @@ pub(super) fn look(call: &Call<'_>, path: &str) -> Info {
         let version = matches!(properties, KafkaMetaProperties::V1 { .. }).into();
         set_formatted(&mut info, &properties, version);
     } else if let Some(newer) = KafkaMetaProperties::parse_newer(&bytes)
-        && release::find(call).is_ok_and(|kafka| kafka.why_not_known.is_some())
+        && kafka_version::detect(context).is_ok_and(|kafka| kafka.why_not_known.is_some())
     {
         set_formatted(&mut info, &newer.ids, newer.version);
     }
@@ -50,16 +52,17 @@ fn set_formatted(info: &mut Info, properties: &KafkaMetaProperties, version: u8)
     }
 }
 
-impl Disks for Call<'_> {
+impl Disks for CommandContext<'_> {
     fn ids(&self, path: &str) -> Option<StoredIds> {
-        let directory = look(self, path).directories.pop()?;
+        let directory = inspect(self, path).directories.pop()?;
         let mut ids = StoredIds::default();
-        (ids.cluster_id, ids.node_id) = (directory.cluster_id, directory.node_id);
+        ids.cluster_id = directory.cluster_id;
+        ids.node_id = directory.node_id;
         (directory.state == DirectoryState::Formatted).then_some(ids)
     }
 
     fn metadata_level(&self, path: &str) -> Option<i16> {
-        let levels = look(self, path).metadata?.features?;
+        let levels = inspect(self, path).metadata?.features?;
         levels.get(Feature::MetadataVersion.name()).copied()
     }
 }

@@ -1,4 +1,4 @@
-//! One run of a command that reads a configuration.
+//! The options and platform access that every command which reads a configuration needs.
 
 use std::ffi::OsString;
 
@@ -10,18 +10,18 @@ use krabka_format_formatter::{Code, ExitCode};
 
 use super::arguments::NodeOptions;
 use crate::console::Console;
-use crate::form::MOST_INPUT_BYTES;
+use crate::form::MAX_INPUT_BYTES;
 use crate::form::{Form, Inputs};
 use crate::render;
 
-/// The variable in which the host of the sandbox names the installed Kafka. It is empty if there is
-/// none, and only the guest has it.
-pub(crate) const HOST_VERSION: &str = "KRABKA_FORMAT_HOST_KAFKA_VERSION";
+/// The variable in which the sandbox host passes the installed Kafka version, or an empty value if
+/// Kafka is not installed. It is set only in the guest.
+pub(crate) const HOST_KAFKA_VERSION: &str = "KRABKA_FORMAT_HOST_KAFKA_VERSION";
 
 /// A function that returns an environment variable.
 pub type Variables<'a> = &'a dyn Fn(&str) -> Option<String>;
 
-/// The command line that the user has typed.
+/// The command-line interface in use, which decides the wording of errors and the exit codes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Syntax {
     KrabkaFormat,
@@ -48,8 +48,8 @@ impl Syntax {
     }
 }
 
-/// The node of a command, and all that the command can access.
-pub(crate) struct Call<'a> {
+/// The context of one command: its node, output options, environment, platform and console.
+pub(crate) struct CommandContext<'a> {
     pub(crate) inputs: &'a Inputs,
     pub(crate) node: NodeOptions,
     pub(crate) syntax: Syntax,
@@ -63,18 +63,19 @@ pub(crate) struct Call<'a> {
     pub(crate) console: &'a mut dyn Console,
 }
 
-impl Call<'_> {
-    /// Runs a command that was typed to `krabka-format`, and returns its exit code.
-    pub(crate) fn of_krabka_format(
+impl CommandContext<'_> {
+    /// Creates the context of a `krabka-format` command, runs the command, and returns its exit
+    /// code.
+    pub(crate) fn run_krabka_format(
         inputs: &Inputs,
         node: NodeOptions,
         is_json: bool,
         form: &mut dyn Form,
         console: &mut dyn Console,
-        command: impl FnOnce(&mut Call<'_>) -> Result<ExitCode, Refusal>,
+        command: impl FnOnce(&mut CommandContext<'_>) -> Result<ExitCode, Refusal>,
     ) -> ExitCode {
         let environment = form.variables();
-        let call = Call {
+        let context = CommandContext {
             inputs,
             node,
             syntax: Syntax::KrabkaFormat,
@@ -85,17 +86,17 @@ impl Call<'_> {
             form,
             console,
         };
-        call.run(command)
+        context.run(command)
     }
 
-    /// Runs a command, prints its refusal if it has one, and returns the exit code.
+    /// Runs a command, prints its error if it fails, and returns the exit code.
     pub(crate) fn run(
         mut self,
-        command: impl FnOnce(&mut Call<'_>) -> Result<ExitCode, Refusal>,
+        command: impl FnOnce(&mut CommandContext<'_>) -> Result<ExitCode, Refusal>,
     ) -> ExitCode {
         let exit_code = command(&mut self).unwrap_or_else(|Refusal { code, text, .. }| {
             if self.is_json {
-                self.say(self.syntax.refusal_json(code, &text));
+                self.print_data(self.syntax.refusal_json(code, &text));
             }
             self.console.print_all(&render::ending(code, &text));
             code.exit_code()
@@ -103,26 +104,29 @@ impl Call<'_> {
         self.syntax.exit_code(exit_code)
     }
 
-    pub(crate) fn say(&mut self, line: impl Into<String>) {
-        self.console.print(&render::answer(line.into()));
+    /// Prints a line to standard output, without wrapping it.
+    pub(crate) fn print_data(&mut self, line: impl Into<String>) {
+        self.console.print(&render::data(line.into()));
     }
 }
 
-impl Sources for Call<'_> {
+impl Sources for CommandContext<'_> {
     fn variable(&self, name: &str) -> Option<String> {
         (self.variables)(name)
     }
 
     fn file(&self, path: &str) -> Result<Vec<u8>, Fault> {
-        // The sandbox says that another file is missing, which would be a fault of the node.
-        if self.variable(HOST_VERSION).is_some() && self.node.config.as_deref() != Some(path) {
+        // The sandbox shares only the configuration. Any other file would appear to be missing,
+        // which would be reported as an error of the node.
+        if self.variable(HOST_KAFKA_VERSION).is_some() && self.node.config.as_deref() != Some(path)
+        {
             let preopened = Vec::from_iter(self.node.config.clone());
             return Err(Fault::new(
                 Operation::Read,
                 ErrorKind::NotPreopened { preopened },
             ));
         }
-        self.form.read_input_file(path, MOST_INPUT_BYTES)
+        self.form.read_input_file(path, MAX_INPUT_BYTES)
     }
 }
 

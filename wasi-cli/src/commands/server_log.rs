@@ -1,4 +1,5 @@
-//! `krabka-format doctor LOG`: the cause of a failed start, from Kafka's log.
+//! `krabka-format doctor LOG`: recognises Kafka's server log, and finds the cause of a failed start
+//! in it.
 
 use krabka_format_disks::doctor::{HEAD_BYTES, examine_logs, is_server_log, shows_a_cause};
 use krabka_format_formatter::ExitCode;
@@ -6,42 +7,43 @@ use krabka_format_formatter::filesystem::{ErrorKind, ReadFile};
 use zeroize::Zeroizing;
 
 use crate::console::Console;
-use crate::ending::close;
+use crate::exit::finish;
 use crate::form::Form;
-use crate::operands::open;
+use crate::operands::open_existing_directory;
 use crate::render;
 
-/// The paths that a shell gives for `<(COMMAND)`. Another pipe may never get a writer.
+/// The path prefixes of standard input and of a shell's `<(COMMAND)`. Other pipes are not read,
+/// because they may never get a writer.
 const PIPES: [&str; 3] = ["/dev/fd/", "/proc/self/fd/", "/dev/stdin"];
 
-/// Returns whether an operand is a log. Any other file is in the place of a log directory, or is a
-/// configuration.
-pub(crate) fn is_log(path: &str, form: &dyn Form) -> bool {
-    if open(path, form).is_some() {
+/// Returns whether an operand is a server log, by its name or its first bytes.
+pub(crate) fn is_log_operand(path: &str, form: &dyn Form) -> bool {
+    if open_existing_directory(path, form).is_some() {
         return false;
     }
     if path == "-" || PIPES.iter().any(|pipe| path.starts_with(pipe)) {
         return true;
     }
-    let ending = path.rsplit_once('.').map_or("", |(_, ending)| ending);
+    let extension = path.rsplit_once('.').map_or("", |(_, extension)| extension);
     let head = match form.open_input_file(path) {
         Ok(mut file) => head(file.as_mut()),
-        // Only the name is left of a mistyped path, which must not get the advice to format it.
+        // Classify a missing file by its name, so that a mistyped log does not get the advice to
+        // format it.
         Err(fault) if fault.kind == ErrorKind::NotFound => Zeroizing::default(),
         Err(_) => return false,
     };
-    match ending {
+    match extension {
         "properties" | "yaml" | "yml" => false,
-        // The reader of logs says to extract these.
+        // Accept archives, so that the log reader can tell the user to extract them.
         "tar" | "tgz" | "xz" | "zip" | "zst" => true,
-        // A segment is named after its offset.
+        // Partition segments also end in `.log`, but are named after an offset.
         "log" | "out" | "gz" if !is_segment(path) => true,
         _ => is_server_log(&head) || shows_a_cause(&head),
     }
 }
 
-/// Returns whether a regular file has the lines of a log, whatever its name is.
-pub(crate) fn is_file_of_log(path: &str, form: &dyn Form) -> bool {
+/// Returns whether a regular file contains server log lines, whatever its name is.
+pub(crate) fn has_log_content(path: &str, form: &dyn Form) -> bool {
     let file = form.open_input_file(path);
     file.is_ok_and(|mut file| is_server_log(&head(file.as_mut())))
 }
@@ -67,10 +69,10 @@ pub(crate) fn run(
 ) -> ExitCode {
     let answer = examine_logs(paths, &|path| form.open_stream(path));
     if json {
-        console.print(&render::answer(answer.to_json()));
+        console.print(&render::data(answer.to_json()));
     } else {
-        let lines = render::cause(&answer, console.screen());
+        let lines = render::server_log_diagnosis(&answer, console.screen());
         console.print_all(&lines);
     }
-    close(answer.exit_code, console)
+    finish(answer.exit_code, console)
 }

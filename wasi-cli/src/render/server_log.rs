@@ -1,21 +1,22 @@
-//! The lines of `doctor` for a log.
+//! Renders the result of `doctor` for Kafka's server log.
 
 use krabka_format_disks::doctor::{Effect, Entry, Examination};
 use krabka_format_formatter::shown::{Shown, counted};
 
 use super::Line;
-use super::doctor::{headline, painted};
-use super::explained::pointer;
-use super::screen::{Detail, SourceFiles};
-use super::wrap::wrapped;
+use super::diagnostic::{Detail, SourceFiles};
+use super::doctor::{coloured_verdict, headline};
+use super::explain::explain_hint;
+use super::wrap::wrap_escaped;
 use crate::console::Screen;
 
-/// The number of findings that a terminal gets with their details, and by their meaning alone.
-const MOST_IN_FULL: usize = 1;
-const MOST_IN_BRIEF: usize = 3;
+/// The number of findings that a terminal shows with their details.
+const MAX_DETAILED_FINDINGS: usize = 1;
+/// The number of further findings that a terminal shows as headlines.
+const MAX_BRIEF_FINDINGS: usize = 3;
 
 /// Returns the verdict, and for each cause its meaning, its line and the next step.
-pub(crate) fn cause(answer: &Examination, screen: Option<Screen>) -> Vec<Line> {
+pub(crate) fn server_log_diagnosis(answer: &Examination, screen: Option<Screen>) -> Vec<Line> {
     let lines = match screen {
         Some(screen) => on_screen(answer, screen),
         None => plain(answer),
@@ -46,9 +47,9 @@ fn plain(answer: &Examination) -> Vec<String> {
 /// Shortens the later findings, so that the first cause stays on the screen.
 fn on_screen(answer: &Examination, screen: Screen) -> Vec<String> {
     let files = SourceFiles::default();
-    let mut lines = vec![painted(answer.verdict, screen), String::new()];
+    let mut lines = vec![coloured_verdict(answer.verdict, screen), String::new()];
     let mut entries = answer.findings.iter();
-    for entry in entries.by_ref().take(MOST_IN_FULL) {
+    for entry in entries.by_ref().take(MAX_DETAILED_FINDINGS) {
         let mut diagnostic = headline(entry);
         for (label, text) in [
             ("log", log_line(entry)),
@@ -61,14 +62,14 @@ fn on_screen(answer: &Examination, screen: Screen) -> Vec<String> {
         }
         lines.push(diagnostic.render(&files, screen) + "\n");
     }
-    let brief = entries.by_ref().take(MOST_IN_BRIEF);
+    let brief = entries.by_ref().take(MAX_BRIEF_FINDINGS);
     lines.extend(brief.map(|entry| headline(entry).render(&files, screen)));
     if entries.len() > 0 {
         let more = counted(entries.len(), "more finding", "more findings");
         lines.push(format!("To see {more}, pipe the output or pass --json."));
     }
-    lines.push(wrapped(&not_read(answer), screen.width));
-    lines.extend(pointer(answer.findings.iter().map(|entry| entry.code)));
+    lines.push(wrap_escaped(&not_read(answer), screen.width));
+    lines.extend(explain_hint(answer.findings.iter().map(|entry| entry.code)));
     lines
 }
 

@@ -1,4 +1,4 @@
-//! The explanation of a code or a rule, and the line that points to it.
+//! Renders the output of `explain`, and the hints that suggest that command.
 
 use std::collections::BTreeSet;
 
@@ -9,14 +9,14 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Severity;
 
 use super::Line;
-use super::wrap::wrapped;
+use super::wrap::wrap_escaped;
 use crate::console::Screen;
 
 /// The page that lists all codes. The links in explanations are relative to it.
 const CATALOGUE: &str = "docs/reference/codes.md";
 
-/// Returns the row of the catalogue, and what its section says.
-pub(crate) fn explained(
+/// Returns a code's meaning and advice, and the introduction of its section in the catalogue.
+pub(crate) fn code_explanation(
     code: Code,
     explanation: &Explanation,
     screen: Option<Screen>,
@@ -36,7 +36,7 @@ pub(crate) fn explained(
 }
 
 /// Returns the meaning, the advice and the severity of one rule.
-pub(crate) fn explained_rule(explanation: &RuleExplanation, screen: Option<Screen>) -> Vec<Line> {
+pub(crate) fn rule_explanation(explanation: &RuleExplanation, screen: Option<Screen>) -> Vec<Line> {
     let name = explanation.rule.name;
     let code = explanation.rule.code;
     let severity = match explanation.rule.severity {
@@ -62,7 +62,7 @@ pub(crate) fn explained_rule(explanation: &RuleExplanation, screen: Option<Scree
 fn page(paragraphs: &[String], screen: Option<Screen>) -> Vec<Line> {
     let laid_out = |paragraph: &String| {
         let text = without_links(paragraph.replace('\n', " ").trim_end());
-        screen.map_or(text.clone(), |screen| wrapped(&text, screen.width))
+        screen.map_or(text.clone(), |screen| wrap_escaped(&text, screen.width))
     };
     let paragraphs: Vec<String> = paragraphs.iter().map(laid_out).collect();
     vec![Line::stdout(paragraphs.join("\n\n"))]
@@ -101,11 +101,11 @@ fn repository_path(link: &str) -> String {
     path.join("/")
 }
 
-/// Returns the line that points to the rules of these findings, or to their codes if one has no rule.
-pub(super) fn rule_pointer(findings: &[&Finding]) -> Option<String> {
+/// Suggests `explain` for the rules of these findings, or for their codes if one has no rule.
+pub(super) fn explain_rule_hint(findings: &[&Finding]) -> Option<String> {
     let rules = findings.iter().map(|finding| finding.rule.as_deref());
     let Some(rules) = rules.collect::<Option<BTreeSet<&str>>>() else {
-        return pointer(findings.iter().map(|finding| finding.code));
+        return explain_hint(findings.iter().map(|finding| finding.code));
     };
     let name = if rules.len() > 1 {
         "RULE"
@@ -115,8 +115,8 @@ pub(super) fn rule_pointer(findings: &[&Finding]) -> Option<String> {
     Some(format!("More: krabka-format explain {name}"))
 }
 
-/// Returns the line that ends findings on a terminal.
-pub(super) fn pointer(codes: impl Iterator<Item = Code>) -> Option<String> {
+/// Suggests `explain` for these codes.
+pub(super) fn explain_hint(codes: impl Iterator<Item = Code>) -> Option<String> {
     let codes: BTreeSet<Code> = codes.collect();
     let code = if codes.len() == 1 {
         codes.first()?.name()

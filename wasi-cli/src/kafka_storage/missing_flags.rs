@@ -1,9 +1,10 @@
-//! All that a first `kafka-storage format` lacks. Kafka's tool names one thing in each try.
+//! Lists all flags that a first `kafka-storage format` lacks. Kafka's tool reports only one per
+//! attempt.
 
 use krabka_format_check::properties::{FormatCommand, NodeConfig};
 
 use super::arguments::{Arguments, Flag};
-use crate::commands::configuration::Call;
+use crate::commands::configuration::CommandContext;
 use crate::render;
 
 const CONFIG: &str = "--config FILE, with the node's server.properties";
@@ -12,7 +13,7 @@ const RELEASE: &str = "--kafka-version VERSION, with the lowest version that the
 const QUORUM: &str = "--standalone, --initial-controllers or --no-initial-controllers, on a controller \
                       without controller.quorum.voters";
 
-/// Lists the missing flags, unless the refusal that follows names the only one.
+/// Returns the missing flags if there are several. The error message already names a single one.
 pub(super) fn list(
     arguments: &Arguments,
     command: &FormatCommand<'_>,
@@ -33,6 +34,6 @@ pub(super) fn list(
     }
 }
 
-pub(super) fn print(missing: &[&str], call: &mut Call<'_>) {
-    call.console.print_all(&render::missing_flags(missing));
+pub(super) fn print(missing: &[&str], context: &mut CommandContext<'_>) {
+    context.console.print_all(&render::missing_flags(missing));
 }

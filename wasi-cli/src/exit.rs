@@ -1,4 +1,5 @@
-//! The last lines of a run, and its exit code.
+//! Finishes a command: prints its error, reports a failed standard output, and returns the exit
+//! code.
 
 use std::fmt::Display;
 
@@ -39,34 +40,38 @@ pub fn print_usage(usage: &Usage, console: &mut dyn Console) -> ExitCode {
         console.print(&render::refused_json(Code::Usage, usage.text.clone()));
     }
     console.print(&render::usage(usage));
-    close(usage.exit_code, console)
+    finish(usage.exit_code, console)
 }
 
 /// Prints the error that ends a run, and returns its exit code.
-pub(crate) fn refuse(error: &FormatError, console: &mut dyn Console) -> ExitCode {
-    end_with(error.code(), error, console)
+pub(crate) fn finish_with_format_error(error: &FormatError, console: &mut dyn Console) -> ExitCode {
+    finish_with_error(error.code(), error, console)
 }
 
-/// Prints an error that ends a run, and returns its exit code. If output was lost, the reason comes
-/// first, because the last lines are about the end of the run.
-pub(crate) fn end_with(code: Code, error: &dyn Display, console: &mut dyn Console) -> ExitCode {
+/// Prints the error that ends a run, and returns its exit code. A failure of standard output is
+/// reported first, so that the error stays last.
+pub(crate) fn finish_with_error(
+    code: Code,
+    error: &dyn Display,
+    console: &mut dyn Console,
+) -> ExitCode {
     if let Stdout::Failed(kind) = console.stdout() {
-        console.print(&render::lost_output(&kind));
+        console.print(&render::stdout_error(&kind));
     }
     console.print_all(&render::ending(code, error));
     code.exit_code()
 }
 
-/// Returns the exit code of a run, and reports lines that could not be printed. A run that
-/// succeeded otherwise fails for this reason.
-pub(crate) fn close(code: ExitCode, console: &mut dyn Console) -> ExitCode {
+/// Returns the final exit code. If standard output has failed, reports that and turns success into
+/// failure.
+pub(crate) fn finish(code: ExitCode, console: &mut dyn Console) -> ExitCode {
     match console.stdout() {
         Stdout::Failed(kind) if code == ExitCode::Success => {
-            console.print_all(&render::lost_lines(&kind, false));
+            console.print_all(&render::stdout_error_with_advice(&kind, false));
             Fault::new(Operation::Write, kind).code().exit_code()
         }
         Stdout::Failed(kind) => {
-            console.print(&render::lost_output(&kind));
+            console.print(&render::stdout_error(&kind));
             code
         }
         Stdout::Open | Stdout::Closed => code,

@@ -1,5 +1,7 @@
-//! Finds out which Kafka the program stands in for. It never guesses: a node stops on a
-//! `metadata.version` that is too new.
+//! Detects the Kafka version: from `--kafka-version`, else the installed jars, else
+//! `KAFKA_VERSION`.
+//!
+//! It never guesses, because a node fails to start with a `metadata.version` that is too new.
 
 use std::collections::BTreeSet;
 
@@ -9,60 +11,60 @@ use krabka_format_formatter::features::KafkaRelease;
 use krabka_format_formatter::filesystem::join;
 use krabka_format_formatter::shown::Shown;
 
-use super::call::{Call, HOST_VERSION, Variables};
+use super::context::{CommandContext, HOST_KAFKA_VERSION, Variables};
 use crate::form::{Form, Inputs};
 
 /// The folders of the jars below the root of an installation: Apache's, and Confluent's.
-const LIBRARIES: [&str; 2] = ["libs", "share/java/kafka"];
+const JAR_FOLDERS: [&str; 2] = ["libs", "share/java/kafka"];
 
 /// The maximum number of entries that are read from such a folder.
-const MOST_JARS: usize = 10_000;
+const MAX_JARS: usize = 10_000;
 
-const NOT_KNOWN: &str = "Cannot tell which Kafka this is for, and a metadata.version that is too \
+const UNKNOWN_VERSION: &str = "Cannot tell which Kafka this is for, and a metadata.version that is too \
                          new stops the node. Pass --kafka-version or --release-version, set \
                          KAFKA_HOME or KAFKA_VERSION, or install this program in Kafka's bin \
                          directory, next to libs/kafka-metadata-*.jar.";
 
-/// Finds the Kafka. Fails if the user has named a release that does not exist.
-pub(crate) fn find(call: &Call<'_>) -> Result<Kafka, Refusal> {
-    match call.node.kafka_version.as_deref() {
-        Some(given) => named(given),
-        None => Ok(Kafka::new(installed(call))),
+/// Detects the version. Fails only if `--kafka-version` names a version that does not exist.
+pub(crate) fn detect(context: &CommandContext<'_>) -> Result<Kafka, Refusal> {
+    match context.node.kafka_version.as_deref() {
+        Some(given) => parse(given),
+        None => Ok(Kafka::new(from_installation(context))),
     }
 }
 
-/// Parses the value of `--kafka-version`. A later version than the known ones is no error.
-pub(crate) fn named(version: &str) -> Result<Kafka, Refusal> {
+/// Parses the value of `--kafka-version`. Accepts versions that are newer than the known ones.
+pub(crate) fn parse(version: &str) -> Result<Kafka, Refusal> {
     match parse_version(version, "--kafka-version") {
         Err(refusal) if !refusal.is_about_newer_kafka() => Err(refusal),
         found => Ok(Kafka::new(found)),
     }
 }
 
-/// Parses that value for clap.
+/// Like [`parse`], with an error message for clap.
 pub(crate) fn parse_flag(version: &str) -> Result<Kafka, String> {
     let oldest = KafkaRelease::OLDEST.name();
-    named(version).map_err(|_| format!("it must be a version of Apache Kafka from {oldest} on"))
+    parse(version).map_err(|_| format!("it must be a version of Apache Kafka from {oldest} on"))
 }
 
-/// Returns the Kafka of the installed jars, if they are those of one known release.
-pub(crate) fn of_jars(call: &Call<'_>) -> Option<Dialect> {
-    Jars::find(call.inputs, call.variables, call.form)?
+/// Returns the dialect of the installed jars, if they all belong to one known Kafka version.
+pub(crate) fn from_jars(context: &CommandContext<'_>) -> Option<Dialect> {
+    Jars::find(context.inputs, context.variables, context.form)?
         .dialect()
         .ok()
 }
 
-fn installed(call: &Call<'_>) -> Result<Dialect, Refusal> {
-    let variable = |name| (call.variables)(name).filter(|text| !text.is_empty());
-    if let Some(version) = variable(HOST_VERSION) {
+fn from_installation(context: &CommandContext<'_>) -> Result<Dialect, Refusal> {
+    let variable = |name| (context.variables)(name).filter(|text| !text.is_empty());
+    if let Some(version) = variable(HOST_KAFKA_VERSION) {
         return parse_version(&version, "the installed Kafka");
     }
-    if let Some(jars) = Jars::find(call.inputs, call.variables, call.form) {
+    if let Some(jars) = Jars::find(context.inputs, context.variables, context.form) {
         return jars.dialect();
     }
     match variable("KAFKA_VERSION") {
         Some(version) => parse_version(&version, "KAFKA_VERSION"),
-        None => Err(Refusal::new(Code::ReleaseRequired, NOT_KNOWN)),
+        None => Err(Refusal::new(Code::ReleaseRequired, UNKNOWN_VERSION)),
     }
 }
 
@@ -87,10 +89,10 @@ struct Jars {
 
 impl Jars {
     fn find(inputs: &Inputs, variables: Variables<'_>, form: &dyn Form) -> Option<Self> {
-        let beside = beside_program(inputs, variables, form);
-        let roots = beside.into_iter().chain(variables("KAFKA_HOME"));
+        let program_root = installation_root(inputs, variables, form);
+        let roots = program_root.into_iter().chain(variables("KAFKA_HOME"));
         let roots = roots.filter(|root| !root.is_empty());
-        let mut folders = roots.flat_map(|root| LIBRARIES.map(|folder| join(&root, folder)));
+        let mut folders = roots.flat_map(|root| JAR_FOLDERS.map(|folder| join(&root, folder)));
         folders.find_map(|folder| {
             let versions = versions_in(&folder, form);
             (!versions.is_empty()).then_some(Self { folder, versions })
@@ -107,15 +109,17 @@ impl Jars {
             }
             _ => {
                 let folder = Shown(&self.folder);
-                let text = format!("{folder} has the jars of several Kafka versions. {NOT_KNOWN}");
+                let text =
+                    format!("{folder} has the jars of several Kafka versions. {UNKNOWN_VERSION}");
                 Err(Refusal::new(Code::ReleaseRequired, text))
             }
         }
     }
 }
 
-/// Returns the folder above that of the program. A link to the program is not followed.
-fn beside_program(inputs: &Inputs, variables: Variables<'_>, form: &dyn Form) -> Option<String> {
+/// Returns the parent of the program's folder, which is Kafka's root if the program is in `bin`. A
+/// symbolic link to the program is not followed.
+fn installation_root(inputs: &Inputs, variables: Variables<'_>, form: &dyn Form) -> Option<String> {
     let program = inputs.arguments.first()?.to_str()?;
     if let Some((folder, _)) = program.rsplit_once('/') {
         return Some(format!("{folder}/.."));
@@ -128,7 +132,7 @@ fn beside_program(inputs: &Inputs, variables: Variables<'_>, form: &dyn Form) ->
 fn versions_in(folder: &str, form: &dyn Form) -> BTreeSet<String> {
     let opened = form.filesystem().open(folder).ok();
     let opened = opened.filter(|opened| opened.missing.is_empty());
-    let entries = opened.and_then(|opened| opened.directory.list(MOST_JARS).ok());
+    let entries = opened.and_then(|opened| opened.directory.list(MAX_JARS).ok());
     let version = |name: &str| {
         let version = name.strip_prefix("kafka-metadata-")?.strip_suffix(".jar")?;
         version

@@ -1,4 +1,6 @@
-//! A file with the flags of one node in each line. Only the command line's own parser knows them.
+//! Checks a *flag file*, which has the format command of one node per line, in shell syntax.
+//!
+//! This is not in the core, because it needs the command-line parser.
 
 use krabka_format_check::report::{Checked, Finding};
 use krabka_format_check::source_mask::HiddenWords;
@@ -10,9 +12,9 @@ use super::format_command;
 use crate::InputFiles;
 use crate::kafka_storage::format_line::{LineContext, check_line, config_path, drop_in_arguments};
 
-/// Checks a file of command lines.
-pub(super) fn checked(bytes: &[u8], context: &LineContext<'_>) -> Checked {
-    let undecoded = |line, fault: EncodingFault| {
+/// Checks each line, and then the nodes as one cluster. Secrets are masked in the findings.
+pub(super) fn check(bytes: &[u8], context: &LineContext<'_>) -> Checked {
+    let encoding_error = |line, fault: EncodingFault| {
         Checked::of(
             &[],
             vec![Finding::new(line, Code::Usage, fault.to_string())],
@@ -20,24 +22,24 @@ pub(super) fn checked(bytes: &[u8], context: &LineContext<'_>) -> Checked {
     };
     let file = match TextFile::decode(bytes) {
         Ok(file) => file,
-        Err(error) => return undecoded(error.line, error.fault),
+        Err(error) => return encoding_error(error.line, error.fault),
     };
     let mut nodes = Vec::new();
-    let mut refused = Vec::new();
+    let mut findings = Vec::new();
     let mut hidden = HiddenWords::default();
     for (line, text) in lines(&file) {
         let Some(words) = shlex::bytes::split(&text) else {
             let why = "a quotation mark is not closed";
-            refused.push(Finding::new(line, Code::Usage, why));
+            findings.push(Finding::new(line, Code::Usage, why));
             continue;
         };
         if let Some(fault) = words.iter().find_map(|word| EncodingFault::of_line(word)) {
-            return undecoded(line, fault);
+            return encoding_error(line, fault);
         }
         let words = words.into_iter().map(String::from_utf8);
         let Ok(words) = words.collect::<Result<Vec<_>, _>>() else {
             let why = "an argument is not valid UTF-8";
-            refused.push(Finding::new(line, Code::Usage, why));
+            findings.push(Finding::new(line, Code::Usage, why));
             continue;
         };
         if words.is_empty() {
@@ -54,20 +56,20 @@ pub(super) fn checked(bytes: &[u8], context: &LineContext<'_>) -> Checked {
             Err(_) if has_space_after_backslash(&text) => {
                 let why = "the line has a space after its backslash, so it does not continue. \
                            Remove the space";
-                refused.push(Finding::new(line, Code::Usage, why));
+                findings.push(Finding::new(line, Code::Usage, why));
             }
-            Err(finding) => refused.push(*finding),
+            Err(finding) => findings.push(*finding),
         }
     }
-    if nodes.is_empty() && refused.is_empty() {
-        refused.push(Finding::new(
+    if nodes.is_empty() && findings.is_empty() {
+        findings.push(Finding::new(
             1,
             Code::Usage,
             "the file lists no nodes: write the flags of \
                                                    one node per line",
         ));
     }
-    let mut checked = Checked::of(&nodes, refused);
+    let mut checked = Checked::of(&nodes, findings);
     for finding in &mut checked.findings {
         finding.message = hidden.mask(&finding.message);
     }
@@ -79,36 +81,38 @@ fn has_space_after_backslash(line: &[u8]) -> bool {
     trimmed.len() < line.len() && trimmed.ends_with(b"\\")
 }
 
-/// Returns the configurations that the lines of a flag file name. A relative path begins at the flag
-/// file.
-pub(crate) fn configurations(path: &str, bytes: &[u8], files: &dyn InputFiles) -> Vec<String> {
+/// Returns the `--config` paths of the `kafka-storage` lines, resolved relative to the flag file.
+pub(crate) fn config_paths(path: &str, bytes: &[u8], files: &dyn InputFiles) -> Vec<String> {
     let Ok(file) = TextFile::decode(bytes) else {
         return Vec::new();
     };
-    let of_line = |(_, text): (usize, Vec<u8>)| {
+    let config_of_line = |(_, text): (usize, Vec<u8>)| {
         let words = shlex::split(str::from_utf8(&text).ok()?)?;
         let config = config_path(drop_in_arguments(&words)?, files)?;
-        Some(beside(path, &config))
+        Some(resolve_relative(path, &config))
     };
-    lines(&file).into_iter().filter_map(of_line).collect()
+    lines(&file)
+        .into_iter()
+        .filter_map(config_of_line)
+        .collect()
 }
 
-/// Resolves a path that a file names.
-pub(super) fn beside(file: &str, path: &str) -> String {
+/// Resolves `path` relative to the folder of `file`.
+pub(super) fn resolve_relative(file: &str, path: &str) -> String {
     match file.rsplit_once('/') {
         Some((folder, _)) if !is_absolute(path) => format!("{folder}/{path}"),
         _ => path.into(),
     }
 }
 
-/// The state of a shell that reads a line. The next line may continue this line.
+/// The quoting state of a shell, which carries over to a continuation line.
 #[derive(Default)]
-struct ShellLine {
+struct ShellLexer {
     quote: Option<u8>,
     is_in_word: bool,
 }
 
-impl ShellLine {
+impl ShellLexer {
     /// Reads to the end of a line. Returns whether the next line continues this line. That is so
     /// if this line ends with a backslash that is neither escaped, nor in single quotes, nor in a
     /// comment.
@@ -127,7 +131,7 @@ impl ShellLine {
                 }
                 (None, b'#') if !self.is_in_word => return false,
                 (None, b'"' | b'\'') => self.quote = Some(byte),
-                (Some(open), _) if open == byte => self.quote = None,
+                (Some(continued), _) if continued == byte => self.quote = None,
                 _ => {}
             }
             self.is_in_word = self.quote.is_some() || !byte.is_ascii_whitespace();
@@ -139,18 +143,18 @@ impl ShellLine {
 /// Returns the lines with their numbers. Joins a line with the lines that continue it.
 fn lines(file: &TextFile) -> Vec<(usize, Vec<u8>)> {
     let mut lines: Vec<(usize, Vec<u8>)> = Vec::new();
-    let mut open: Option<ShellLine> = None;
+    let mut continued: Option<ShellLexer> = None;
     for (number, part) in file.lines() {
-        let mut state = open.take().unwrap_or_else(|| {
+        let mut state = continued.take().unwrap_or_else(|| {
             lines.push((number, Vec::new()));
-            ShellLine::default()
+            ShellLexer::default()
         });
         let is_continued = state.is_continued(part);
         let end = part.len().saturating_sub(usize::from(is_continued));
         if let Some((_, line)) = lines.last_mut() {
             line.extend(part.get(..end).unwrap_or_default());
         }
-        open = is_continued.then_some(state);
+        continued = is_continued.then_some(state);
     }
     lines
 }
