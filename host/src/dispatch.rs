@@ -1,4 +1,4 @@
-//! Runs a command line in the native or in the sandboxed form.
+//! Runs a command line, either natively or in the sandbox.
 
 use krabka_format_cli::{
     Console, Ended, Form, Inputs, Invocation, Styled, ThisProcess, Typed, Usage, execute,
@@ -7,7 +7,7 @@ use krabka_format_cli::{
 use krabka_format_core::records::MetadataRecord;
 use krabka_format_native::NativeFilesystem;
 
-use crate::caller::WithVariables;
+use crate::platform::LibraryPlatform;
 pub use crate::sandboxed::Caller;
 use crate::{sandboxed, version};
 
@@ -21,7 +21,7 @@ pub fn run(
 ) -> Ended {
     let form: &mut dyn Form = match caller {
         Caller::Program => &mut ThisProcess::new(NativeFilesystem),
-        Caller::Library => &mut WithVariables::default(),
+        Caller::Library => &mut LibraryPlatform::default(),
     };
     let console = &mut Styled::new(console, inputs.has("--codes"));
     let inputs = &match understood(inputs, form, console) {
@@ -52,7 +52,7 @@ pub fn run(
     }
 }
 
-/// Returns whether a run continues until somebody ends the process.
+/// Returns whether the command runs until it is killed.
 fn is_endless(invocation: &Invocation) -> bool {
     matches!(invocation, Invocation::Dump(dump) if dump.follow)
 }

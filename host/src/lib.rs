@@ -58,10 +58,10 @@
     clippy::unwrap_used
 )]
 
-mod answers;
-mod caller;
 mod deprecated;
+mod diagnostics;
 mod library;
+mod platform;
 mod sandboxed;
 mod stored;
 mod version;
@@ -96,7 +96,7 @@ pub use krabka_format_core::{
     records, seed, voters,
 };
 
-pub use answers::{CheckError, CheckOptions, check, doctor, doctor_log, quorum};
+pub use diagnostics::{CheckError, CheckOptions, check, doctor, doctor_log, quorum};
 pub use krabka_format_cli::{Line, Stream, SystemEntropy};
 pub use krabka_format_native::NativeFilesystem;
 pub use library::{Outcome, format, format_on, run_from_args, run_from_args_with_records};

@@ -59,8 +59,8 @@ pub fn format(request: &Request, options: &RunOptions) -> Result<Report, Box<Fai
     format_on(request, options, &mut platform, &mut |_| {})
 }
 
-/// Does what [`format()`] does, on the caller's platform. The platform can have another file
-/// system, a fixed clock or predictable entropy. `tell` gets each event when it happens.
+/// Like [`format()`], on the caller's platform, which can have another file system, a fixed clock
+/// or predictable entropy. `on_event` receives each event as it happens.
 ///
 /// # Errors
 /// [`FailedRun`].
@@ -68,9 +68,9 @@ pub fn format_on(
     request: &Request,
     options: &RunOptions,
     platform: &mut dyn Platform,
-    tell: &mut dyn FnMut(Event<'_>),
+    on_event: &mut dyn FnMut(Event<'_>),
 ) -> Result<Report, Box<FailedRun>> {
-    format::run(request, options, platform, tell)
+    format::run(request, options, platform, on_event)
 }
 
 /// Runs a command line, as the program does. As in [`std::env::args_os`], the first argument

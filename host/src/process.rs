@@ -1,5 +1,4 @@
-//! Prepares the process for a run: its signals, its panics, and the access to its
-//! memory.
+//! Sets up the process: signal handlers, panic reporting, and protection against memory dumps.
 
 use std::panic::{self, AssertUnwindSafe, PanicHookInfo};
 use std::sync::Arc;
@@ -14,32 +13,31 @@ use signal_hook::flag;
 
 use krabka_format_native::ambient;
 
-/// The signals that ask a program to end.
-const END: [i32; 4] = [SIGHUP, SIGINT, SIGQUIT, SIGTERM];
+const TERMINATION_SIGNALS: [i32; 4] = [SIGHUP, SIGINT, SIGQUIT, SIGTERM];
 
 /// Prepares the process. If the system refuses a setting, the run continues without it.
 pub fn prepare() {
     keep_memory_private();
     handle_file_size_signal();
-    end_when_asked();
+    handle_termination_as_pid_1();
 }
 
 /// Runs the program, and returns its exit code. A panic is reported on standard
 /// error, and has an exit code, like any other failure. wasmtime panics if certain
 /// system calls fail.
 pub fn run_without_panicking(run: impl FnOnce() -> ExitCode) -> ExitCode {
-    panic::set_hook(Box::new(report));
+    panic::set_hook(Box::new(report_panic));
     panic::catch_unwind(AssertUnwindSafe(run)).unwrap_or(ExitCode::Write)
 }
 
-fn report(panic: &PanicHookInfo<'_>) {
+fn report_panic(panic: &PanicHookInfo<'_>) {
     let cause = panic.payload_as_str().unwrap_or("for an unknown reason");
     // The folder is left out, because it exists only on the build machine.
-    let place = panic.location().map_or_else(String::new, |place| {
-        let file = place.file().rsplit('/').next().unwrap_or_default();
-        format!(" ({file}:{})", place.line())
+    let location = panic.location().map_or_else(String::new, |location| {
+        let file = location.file().rsplit('/').next().unwrap_or_default();
+        format!(" ({file}:{})", location.line())
     });
-    let text = format!("stopped: {}{place}", Shown(cause));
+    let text = format!("stopped: {}{location}", Shown(cause));
     ProcessStreams::default().print_all(&render::ending(Code::OtherFault, &text));
 }
 
@@ -61,20 +59,19 @@ fn keep_memory_private() {
 /// Turns a write beyond `ulimit -f` into an error, whose message names the file.
 /// Without a handler, SIGXFSZ ends the process without a message.
 fn handle_file_size_signal() {
-    let unread = Arc::new(AtomicBool::new(false));
-    flag::register(SIGXFSZ, unread).ok();
+    let unused_flag = Arc::new(AtomicBool::new(false));
+    flag::register(SIGXFSZ, unused_flag).ok();
 }
 
-/// Makes the first process of a container end at once when it gets one of the signals in [`END`].
-/// The exit code is 128 plus the number of the signal. The system does not deliver a signal to
-/// this process without a handler. Another run of the same command finishes what this run left
-/// undone (INV-2).
+/// Makes PID 1, the first process of a container, exit on [`TERMINATION_SIGNALS`] with 128 plus the
+/// signal number. The kernel does not deliver them to PID 1 without a handler. Running the same
+/// command again completes the interrupted work (INV-2).
 ///
 /// Every other process keeps the default action, which kills it. So a shell notices that Ctrl-C
 /// ended its command, and ends its script too.
 ///
 /// Signals that the caller ignores stay ignored, as with `nohup`.
-fn end_when_asked() {
+fn handle_termination_as_pid_1() {
     if std::process::id() != 1 {
         return;
     }
@@ -83,7 +80,10 @@ fn end_when_asked() {
         let set = ignored.checked_shr(signal.cast_unsigned().saturating_sub(1));
         set.is_some_and(|set| set % 2 == 1)
     };
-    for signal in END.into_iter().filter(|signal| !is_ignored(*signal)) {
+    for signal in TERMINATION_SIGNALS
+        .into_iter()
+        .filter(|signal| !is_ignored(*signal))
+    {
         let always = Arc::new(AtomicBool::new(true));
         flag::register_conditional_shutdown(signal, signal.saturating_add(128), always).ok();
     }

@@ -1,9 +1,9 @@
-//! The sandboxed form, if this build has it.
+//! Runs a command with `--sandbox`, or rejects the flag if this build has no sandbox.
 
 #[cfg(feature = "sandbox")]
-pub(crate) use with_guest::{guest, run};
+pub(crate) use with_guest::{describe_guest, run};
 #[cfg(not(feature = "sandbox"))]
-pub(crate) use without_guest::{guest, run};
+pub(crate) use without_guest::{describe_guest, run};
 
 /// The reader of a run's output.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -32,7 +32,7 @@ mod with_guest {
     use super::Caller;
 
     /// Describes the embedded guest.
-    pub(crate) fn guest() -> String {
+    pub(crate) fn describe_guest() -> String {
         match sandbox::guest_sha256() {
             Some(digest) => format!("sha256 {digest}"),
             None => "none in this build".to_owned(),
@@ -49,11 +49,13 @@ mod with_guest {
         form: &mut dyn Form,
         console: &mut dyn Console,
     ) -> Ended {
-        let ask = |job: Job<'_>, console: &mut dyn Console| answer(inputs, job, caller, console);
-        let read = |shared: Result<Shared, Fault>, console: &mut dyn Console| match shared {
-            Ok(shared) => ask(Job::Read(&shared), console),
-            Err(fault) => Ok(refuse_standard_input(fault, invocation, console)),
-        };
+        let run_job =
+            |job: Job<'_>, console: &mut dyn Console| run_guest(inputs, job, caller, console);
+        let run_with_inputs =
+            |shared: Result<Shared, Fault>, console: &mut dyn Console| match shared {
+                Ok(shared) => run_job(Job::Read(&shared), console),
+                Err(fault) => Ok(report_stdin_error(fault, invocation, console)),
+            };
         let ended = match invocation {
             Invocation::Format(_) if has_records => {
                 let usage = Usage::new("--sandbox takes no records from the caller");
@@ -69,43 +71,46 @@ mod with_guest {
                     None => Job::Task(Task::Format(&prepared)),
                     Some(restore) => Job::RestoreWith(&prepared, restore),
                 };
-                // The guest does not know the notes of this process: its JSON lacks them.
+                // The guest's JSON lacks the host's notes, so the host has to capture it and add
+                // them.
                 let lacks_notes = invocation.json && !options.notes.is_empty();
                 if caller == Caller::Library || lacks_notes {
-                    format_quietly(inputs, invocation, job, options, console)
+                    format_captured(inputs, invocation, job, options, console)
                 } else {
                     sandbox::run_job(inputs, job).map(Ended::from)
                 }
             }
-            Invocation::Dump(dump) => ask(Job::Task(Task::Dump(dump)), console),
-            Invocation::Info(info) => ask(Job::Task(Task::Look(&info.paths)), console),
+            Invocation::Dump(dump) => run_job(Job::Task(Task::Dump(dump)), console),
+            Invocation::Info(info) => run_job(Job::Task(Task::Look(&info.paths)), console),
             Invocation::Doctor(doctor) if doctor.reads_logs(form) => {
-                ask(Job::ReadLogs(&doctor.question.paths), console)
+                run_job(Job::ReadLogs(&doctor.question.paths), console)
             }
-            Invocation::Doctor(doctor) => ask(Job::Examine(&doctor.question.paths), console),
-            Invocation::Quorum(quorum) => ask(Job::Compare(&quorum.directories), console),
-            Invocation::Delegated(_) => Ok(refuse_configuration(invocation, console)),
+            Invocation::Doctor(doctor) => run_job(Job::Examine(&doctor.question.paths), console),
+            Invocation::Quorum(quorum) => run_job(Job::Compare(&quorum.directories), console),
+            Invocation::Delegated(_) => Ok(reject_unsupported(invocation, console)),
             Invocation::Configured(configured) => match configured.shared(form) {
-                Some(shared) => read(shared, console),
-                None => Ok(refuse_configuration(invocation, console)),
+                Some(shared) => run_with_inputs(shared, console),
+                None => Ok(reject_unsupported(invocation, console)),
             },
-            Invocation::InitialControllers(command) => read(command.shared(form), console),
+            Invocation::InitialControllers(command) => {
+                run_with_inputs(command.shared(form), console)
+            }
             Invocation::Check(check) => match check.shared(form, console) {
-                Ok(shared) => ask(Job::Read(&shared), console),
+                Ok(shared) => run_job(Job::Read(&shared), console),
                 Err(code) => Ok(code.into()),
             },
-            _ => ask(Job::Task(Task::Answer(Vec::new())), console),
+            _ => run_job(Job::Task(Task::Answer(Vec::new())), console),
         };
         ended.unwrap_or_else(|error| {
             let text = error.to_string();
             if invocation.refuses_in_json() && !error.may_have_begun() {
                 console.print(&render::refused_json(error.code(), text.clone()));
             }
-            stopped(error.code(), &text, console)
+            report_error(error.code(), &text, console)
         })
     }
 
-    fn refuse_standard_input(
+    fn report_stdin_error(
         fault: Fault,
         invocation: &Invocation,
         console: &mut dyn Console,
@@ -115,11 +120,12 @@ mod with_guest {
         if invocation.refuses_in_json() {
             console.print(&render::refused_json(code, text.clone()));
         }
-        stopped(code, &text, console)
+        report_error(code, &text, console)
     }
 
-    /// These commands need all variables, or may change the directories that a file names.
-    fn refuse_configuration(invocation: &Invocation, console: &mut dyn Console) -> Ended {
+    /// Rejects commands that need the whole environment, or may change the directories that a
+    /// configuration names.
+    fn reject_unsupported(invocation: &Invocation, console: &mut dyn Console) -> Ended {
         let text = "the sandbox runs neither kafka-storage nor --from-environment: omit \
                     --sandbox. In the sandbox, check, doctor -c and info -c can read \
                     configurations";
@@ -131,7 +137,7 @@ mod with_guest {
     }
 
     /// Runs the guest, and prints its output.
-    fn answer(
+    fn run_guest(
         inputs: &Inputs,
         job: Job<'_>,
         caller: Caller,
@@ -151,15 +157,25 @@ mod with_guest {
     }
 
     /// Reports why the guest did not do its task.
-    fn stopped(code: Code, text: &str, console: &mut dyn Console) -> Ended {
+    fn report_error(code: Code, text: &str, console: &mut dyn Console) -> Ended {
         console.print_all(&render::ending(code, &text));
         code.exit_code().into()
+    }
+
+    /// Inserts `--json` after the verb `format`. At the end, it could follow a `--`.
+    fn insert_json_flag(inputs: &mut Inputs) {
+        let words = inputs.arguments.get(1..).unwrap_or_default();
+        let is_global = |word: &&OsString| *word == "--sandbox" || *word == "--codes";
+        let global_flags = words.iter().take_while(is_global).count();
+        let has_verb = words.get(global_flags).is_some_and(|word| word == "format");
+        let index = global_flags.saturating_add(if has_verb { 2 } else { 1 });
+        inputs.arguments.insert(index, "--json".into());
     }
 
     /// Runs the guest with `--json`, and prints its report as lines. If the caller gave `--json`,
     /// prints the report as JSON. The report is only the guest's claim: this process does not check
     /// whether the report is true.
-    fn format_quietly(
+    fn format_captured(
         inputs: &Inputs,
         invocation: &FormatInvocation,
         job: Job<'_>,
@@ -168,24 +184,18 @@ mod with_guest {
     ) -> Result<Ended, SandboxError> {
         let mut inputs = inputs.clone();
         if !invocation.json {
-            // The flag belongs after the verb, and before a `--` that ends the flags.
-            let words = inputs.arguments.get(1..).unwrap_or_default();
-            let is_before_verb = |word: &&OsString| *word == "--sandbox" || *word == "--codes";
-            let common = words.iter().take_while(is_before_verb).count();
-            let has_verb = words.get(common).is_some_and(|word| word == "format");
-            let first = common.saturating_add(if has_verb { 2 } else { 1 });
-            inputs.arguments.insert(first, "--json".into());
+            insert_json_flag(&mut inputs);
         }
         let finished = sandbox::run_job_quietly(&inputs, job);
         inputs.wipe();
         let (code, printed) = finished?;
         let Ok(mut report) = Report::from_json(&printed.stdout) else {
             let text = "stopped in the sandbox: its report cannot be parsed";
-            return Ok(stopped(Code::SandboxDefect, text, console));
+            return Ok(report_error(Code::SandboxDefect, text, console));
         };
         if report.exit_code() != code {
             let text = "stopped in the sandbox: its report does not match its exit code";
-            return Ok(stopped(Code::SandboxDefect, text, console));
+            return Ok(report_error(Code::SandboxDefect, text, console));
         }
         let lines = render::whole(&report);
         report.add_notes_before(&options.notes);
@@ -213,7 +223,7 @@ mod without_guest {
 
     use super::Caller;
 
-    pub(crate) fn guest() -> String {
+    pub(crate) fn describe_guest() -> String {
         "none in this build".to_owned()
     }
 

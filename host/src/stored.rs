@@ -1,4 +1,4 @@
-//! The files of a log directory, by its path.
+//! Reads and writes `meta.properties`, given the path of its log directory.
 
 use std::path::Path;
 
@@ -39,8 +39,8 @@ impl OpenFile for MetaProperties {
     }
 }
 
-/// Loads, compares and stores the [`MetaProperties`] of a log directory. Only that type has this trait.
-/// [`boot`](crate::boot) does all three for the directories of a broker that starts.
+/// Loads, compares and stores the [`MetaProperties`] of a log directory. The trait is sealed.
+/// [`boot`](crate::boot) does all three for a starting broker.
 ///
 /// ```
 /// use krabka_format::meta_properties::{Comparison, StoreError};

@@ -9,7 +9,11 @@ use crate::sandboxed;
 pub(crate) fn with_details(mut usage: Usage, inputs: &Inputs) -> Usage {
     let typed = inputs.arguments.get(1..).unwrap_or_default();
     if typed == ["--version", "--verbose"] {
-        usage.text = format!("{}\nsandbox guest: {}", usage.text, sandboxed::guest());
+        usage.text = format!(
+            "{}\nsandbox guest: {}",
+            usage.text,
+            sandboxed::describe_guest()
+        );
     }
     usage
 }

@@ -8,13 +8,11 @@ use krabka_format_native::NativeFilesystem;
 fn main() -> std::process::ExitCode {
     let inputs = Inputs::of_this_process();
     process::prepare();
-    // Kafka's tool ends with 1 after any failure, also one that it did not foresee.
+    // Kafka's tool exits with 1 after any failure, so a panic does too.
     let mut code = 1;
     process::run_without_panicking(|| {
-        let (mut form, mut console) = (
-            ThisProcess::new(NativeFilesystem),
-            ProcessStreams::wrapping(),
-        );
+        let mut form = ThisProcess::new(NativeFilesystem);
+        let mut console = ProcessStreams::wrapping();
         let environment: Vec<_> = std::env::vars_os().collect();
         code = kafka_storage::run_in(&inputs, &environment, &mut form, &mut console);
         ExitCode::Success

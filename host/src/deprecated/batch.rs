@@ -1,4 +1,5 @@
-//! Batches whose records have time stamps and headers. The core's `Record` has no such fields.
+//! The record batches of 0.1.0. Unlike the core's `Record`, their records have timestamps and
+//! headers.
 
 use krabka_format_core::records::crc32c;
 use krabka_format_core::records::kafka::batch::{
@@ -34,7 +35,7 @@ pub struct Batch {
     pub base_offset: i64,
     /// The epoch of the leader that appended it. Not covered by the checksum.
     pub partition_leader_epoch: i32,
-    /// What kind of batch it is.
+    /// The compression and the type of the batch.
     pub attributes: Attributes,
     /// The offset of the last record, less the base offset.
     pub last_offset_delta: i32,
@@ -52,7 +53,7 @@ pub struct Batch {
     pub records: Vec<Record>,
 }
 
-/// Why bytes are not a record batch. The texts are Kafka's, where it has one.
+/// An error in decoding a record batch. The messages are Kafka's, if it has an equivalent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 #[deprecated(note = "use `records::kafka::batch` to write, and `Snapshot::decode` to read")]
@@ -71,12 +72,12 @@ pub enum BatchError {
     /// The bytes end inside the batch.
     #[error("the record batch has {size} bytes, but only {left} are left")]
     Truncated {
-        /// How many bytes the batch has.
+        /// The declared size of the batch.
         size: usize,
-        /// How many there are.
+        /// The number of bytes available.
         left: usize,
     },
-    /// The checksum is not that of the bytes.
+    /// The checksum does not match.
     #[error("Record is corrupt (stored crc = {stored}, computed crc = {computed})")]
     Checksum {
         /// The checksum in the header.
@@ -96,18 +97,18 @@ pub enum BatchError {
     /// There are bytes after the last record.
     #[error("Incorrect declared batch size, records still remaining in file")]
     RemainingRecords,
-    /// A part of a record does not read.
+    /// A field of a record cannot be decoded.
     #[error("record {index} of the batch cannot be decoded: {source}")]
     Record {
-        /// The place of the record in the batch, from 0.
+        /// The zero-based index of the record in the batch.
         index: i32,
-        /// Why.
+        /// The cause.
         source: FieldError,
     },
-    /// A record has a length that is not that of its parts.
+    /// A record has bytes after its last field.
     #[error("record {index} of the batch has {left} trailing byte(s)")]
     RecordLength {
-        /// The place of the record in the batch, from 0.
+        /// The zero-based index of the record in the batch.
         index: i32,
         /// The number of bytes that are left.
         left: usize,
@@ -119,14 +120,13 @@ impl Batch {
     ///
     /// # Errors
     ///
-    /// [`EncodeError::FieldTooLong`] for what exceeds Java's `int`.
+    /// [`EncodeError::FieldTooLong`] if a length exceeds Java's `int`.
     pub fn encode(&self) -> Result<Vec<u8>, EncodeError> {
         with_header!(batch::Batch, self, Vec::new()).encode_with(&self.records, Record::encode_to)
     }
 
-    /// Decodes the batch at the beginning of `bytes`, and returns what follows
-    /// it. The checksum is verified before anything that it covers is looked
-    /// at.
+    /// Decodes the batch at the start of `bytes`, and also returns the remaining bytes. The
+    /// checksum is verified before the records are decoded.
     ///
     /// # Errors
     ///
@@ -143,7 +143,8 @@ impl Batch {
             .split_at_checked(size)
             .ok_or(BatchError::Truncated { size, left })?;
         let covered = bytes.get(UNCHECKED_LENGTH..).unwrap_or_default();
-        let (stored, computed) = (header.checksum, crc32c(covered));
+        let stored = header.checksum;
+        let computed = crc32c(covered);
         if stored != computed {
             return Err(BatchError::Checksum { stored, computed });
         }
@@ -183,12 +184,12 @@ fn read_records(bytes: &[u8], count: i32) -> Result<Vec<Record>, BatchError> {
     }
 }
 
-/// A record of a batch. Its `Debug` form shows of key and value
-/// the length only: they may be a credential.
+/// A record of a batch. `Debug` shows only the lengths of the key and the value, which may hold a
+/// credential.
 #[derive(Clone, PartialEq, Eq, Default, derive_more::Debug)]
 #[deprecated(note = "use `records::kafka::batch` to write, and `Snapshot::decode` to read")]
 pub struct Record {
-    /// The attributes, of which none is in use.
+    /// The attributes, which are unused.
     pub attributes: i8,
     /// The time stamp, less the batch's base time stamp.
     pub timestamp_delta: i64,
@@ -215,11 +216,11 @@ pub struct Header {
 }
 
 impl Record {
-    /// Appends the record, its length in front.
+    /// Appends the record with its length prefix.
     ///
     /// # Errors
     ///
-    /// [`EncodeError::FieldTooLong`] for what exceeds Java's `int`.
+    /// [`EncodeError::FieldTooLong`] if a length exceeds Java's `int`.
     pub fn encode_to(&self, out: &mut Vec<u8>) -> Result<(), EncodeError> {
         let mut body = Vec::new();
         body.extend_from_slice(&self.attributes.to_be_bytes());
@@ -248,7 +249,8 @@ impl Record {
 }
 
 fn read_headers(body: &mut Reader<'_>) -> Result<Vec<Header>, FieldError> {
-    let (field, value) = ("headers", body.varint()?);
+    let field = "headers";
+    let value = body.varint()?;
     if value < 0 {
         return Err(FieldError::Negative { field, value });
     }

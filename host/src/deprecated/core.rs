@@ -1,4 +1,4 @@
-//! The paths of commit dbacac2. `CHANGELOG.md` has their replacements.
+//! The module paths of 0.1.0. `CHANGELOG.md` lists their replacements.
 #![expect(missing_docs, reason = "these modules only hold aliases")]
 
 pub use krabka_format_core::{boot, features, meta_properties, seed, shown, voters};

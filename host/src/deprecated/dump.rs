@@ -1,4 +1,4 @@
-//! Dumps whose output is plain lines.
+//! The dump API of 0.1.0, whose output is plain lines.
 
 use std::cell::RefCell;
 
@@ -9,9 +9,9 @@ use krabka_format_core::layout::{BOOTSTRAP_CHECKPOINT, BOOTSTRAP_RECORDS};
 use krabka_format_core::{ExitCode, meta_properties};
 
 /// The maximum number of entries in a directory that [`files`] lists.
-const MOST_ENTRIES: usize = 100_000;
+const MAX_ENTRIES: usize = 100_000;
 
-/// Where a dump is printed to.
+/// The destination of a dump.
 #[deprecated(note = "use `krabka_format_core::dump::Output`")]
 pub trait Output {
     /// Prints a line to standard output.
@@ -20,25 +20,24 @@ pub trait Output {
     /// Prints a line to standard error: something is wrong, or was left out.
     fn diagnosis(&mut self, line: &str);
 
-    /// Whether somebody still reads standard output. Where nobody does, the rest
-    /// is not read.
+    /// Returns whether standard output still has a reader. If not, the dump stops.
     fn is_read(&self) -> bool {
         true
     }
 
-    /// Is told how far a file was read, in bytes, before each batch.
+    /// Receives the position in the file, in bytes, before each batch.
     fn progress(&mut self, path: &str, position: u64, size: u64) {
         let _: (&str, u64, u64) = (path, position, size);
     }
 }
 
-struct Lines<'a> {
+struct OutputAdapter<'a> {
     output: &'a mut dyn Output,
     line: String,
 }
 
-impl<'a> Lines<'a> {
-    fn to(output: &'a mut dyn Output) -> Self {
+impl<'a> OutputAdapter<'a> {
+    fn new(output: &'a mut dyn Output) -> Self {
         Self {
             output,
             line: String::new(),
@@ -46,7 +45,7 @@ impl<'a> Lines<'a> {
     }
 }
 
-impl dump::Output for Lines<'_> {
+impl dump::Output for OutputAdapter<'_> {
     fn text(&mut self) -> &mut String {
         &mut self.line
     }
@@ -86,29 +85,35 @@ impl<'a> Dump<'a> {
 
     /// Returns whether a file of this name is read. If it is not, `output` gets the reason.
     pub fn reads(&self, path: &str, output: &mut dyn Output) -> bool {
-        self.0.borrow_mut().reads(path, &mut Lines::to(output))
+        self.0
+            .borrow_mut()
+            .reads(path, &mut OutputAdapter::new(output))
     }
 
     /// Dumps a file.
     pub fn file(&mut self, path: &str, file: &mut dyn ReadFile, output: &mut dyn Output) {
-        self.0.get_mut().file(path, file, &mut Lines::to(output));
+        self.0
+            .get_mut()
+            .file(path, file, &mut OutputAdapter::new(output));
     }
 
     /// Dumps the files of a directory.
     pub fn directory(&mut self, path: &str, directory: &dyn Directory, output: &mut dyn Output) {
         self.0
             .get_mut()
-            .directory(path, directory, &mut Lines::to(output));
+            .directory(path, directory, &mut OutputAdapter::new(output));
     }
 
     /// Reports a file that cannot be read.
     pub fn unreadable(&mut self, error: &FsError, output: &mut dyn Output) {
-        self.0.get_mut().unreadable(error, &mut Lines::to(output));
+        self.0
+            .get_mut()
+            .unreadable(error, &mut OutputAdapter::new(output));
     }
 
     /// Ends the dump, and returns its exit code.
     pub fn finish(self, output: &mut dyn Output) -> ExitCode {
-        self.0.into_inner().finish(&mut Lines::to(output))
+        self.0.into_inner().finish(&mut OutputAdapter::new(output))
     }
 }
 
@@ -129,9 +134,9 @@ pub fn files(directory: &dyn Directory) -> Result<Vec<String>, Fault> {
             names.push(fixed.to_string());
         }
     }
-    let mut entries = directory.list(MOST_ENTRIES.saturating_add(1))?;
-    if entries.len() > MOST_ENTRIES {
-        let text = format!("it has more than {MOST_ENTRIES} entries");
+    let mut entries = directory.list(MAX_ENTRIES.saturating_add(1))?;
+    if entries.len() > MAX_ENTRIES {
+        let text = format!("it has more than {MAX_ENTRIES} entries");
         return Err(Fault::new(Operation::List, ErrorKind::Other(text)));
     }
     entries.sort();

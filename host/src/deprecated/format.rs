@@ -1,10 +1,10 @@
-//! The stages of a run, one by one.
+//! The separate stages of a format, with their signatures of 0.1.0.
 
 use krabka_format_core::filesystem::{Durability, Filesystem, components};
 use krabka_format_core::format::{Plan, Request};
 use krabka_format_core::log_directories::{self, Journal, StepError, Survey, SurveyError};
 
-/// Looks at the log directories of a request.
+/// Inspects the log directories of a request.
 ///
 /// # Errors
 /// [`SurveyError`].
@@ -53,7 +53,8 @@ impl<'a> Walk<'a> {
 /// Returns whether `inner` lies below `outer`, by the text of the paths alone.
 #[deprecated(note = "compare the results of `filesystem::components`")]
 pub fn contains(outer: &str, inner: &str) -> bool {
-    let (above, below) = (components(outer), components(inner));
+    let above = components(outer);
+    let below = components(inner);
     outer.starts_with('/') == inner.starts_with('/')
         && above.len() < below.len()
         && below

@@ -1,4 +1,4 @@
-//! The decoders of single records.
+//! The decoders for single records, with their signatures of 0.1.0.
 
 use krabka_format_core::records::kafka::schema::{self, ControlType, Message};
 use krabka_format_core::records::kafka::{ControlError, FieldError, control, metadata};
@@ -6,16 +6,15 @@ use krabka_format_core::records::{ControlRecord, MetadataRecord};
 
 pub use schema::PayloadError as RecordError;
 
-/// Why a payload does not read. The texts are those that `kafka-dump-log` has
-/// for it.
+/// An error in decoding a payload. The messages are those of `kafka-dump-log`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 #[deprecated(note = "use `records::kafka::schema::PayloadError`")]
 pub enum PayloadError {
-    /// The value of a metadata record does not read.
+    /// The value of a metadata record cannot be decoded.
     #[error(transparent)]
     Metadata(#[from] RecordError),
-    /// The value of a control record does not read.
+    /// The value of a control record cannot be decoded.
     #[error(transparent)]
     Control(#[from] FieldError),
 }
@@ -47,14 +46,15 @@ pub fn control_record(key: &[u8], value: &[u8]) -> Result<ControlRecord, Control
     control::decode(Some(key), Some(value))
 }
 
-/// Decodes a record that a formatter seeds, and returns it with the version of its schema.
+/// Decodes a bootstrap record, and returns it with the version of its schema.
 ///
 /// # Errors
 /// [`RecordError`].
 #[deprecated(note = "use `Snapshot::decode` or `records::kafka::schema::decode_metadata`")]
 pub fn metadata_record(value: &[u8]) -> Result<(MetadataRecord, i16), RecordError> {
     let message = schema::decode_metadata(Some(value))?;
-    let (api_key, version) = (message.api_key(), message.version());
+    let api_key = message.api_key();
+    let version = message.version();
     if !message.has_known_version() {
         return Err(RecordError::UnsupportedVersion { api_key, version });
     }

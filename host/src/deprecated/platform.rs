@@ -1,4 +1,4 @@
-//! The platform that also reads input and prints.
+//! The platform traits of 0.1.0, which also read input and print.
 
 use std::io::{self, IsTerminal as _};
 
@@ -10,9 +10,9 @@ use krabka_format_core::format;
 use krabka_format_core::ids::{Entropy, EntropyError};
 use krabka_format_native::NativeFilesystem;
 
-const MOST_INPUT_BYTES: usize = 1 << 20;
+const MAX_INPUT_BYTES: usize = 1 << 20;
 
-/// The trait that commit dbacac2 calls `Platform`.
+/// The trait that 0.1.0 calls `Platform`.
 #[deprecated(note = "use `Platform` and `format_on`")]
 pub trait LegacyPlatform {
     /// The file system that the log directories are on.
@@ -21,36 +21,33 @@ pub trait LegacyPlatform {
     /// The time, in milliseconds since the epoch.
     fn now_ms(&self) -> i64;
 
-    /// 16 bytes that nobody can foresee.
+    /// Returns 16 unpredictable bytes.
     ///
     /// # Errors
-    /// The platform's own words, where it has no entropy.
+    /// The platform's message, if no entropy is available.
     fn entropy(&mut self) -> Result<[u8; 16], String>;
 
-    /// Reads a file that the command line names, symbolic links followed, or
-    /// standard input for `-`: at most 1 MiB.
+    /// Reads at most 1 MiB from a file on the command line, or from standard input for `-`. Follows
+    /// symbolic links.
     ///
     /// # Errors
-    /// [`ErrorKind::FileTooLarge`], and what the platform says.
+    /// [`ErrorKind::FileTooLarge`], or the platform's error.
     fn read_input(&mut self, path: &str) -> Result<Vec<u8>, FsError>;
 
-    /// Opens a regular file that the command line names, symbolic links
-    /// followed, to read it a part at a time.
+    /// Opens a regular file on the command line for incremental reads. Follows symbolic links.
     ///
     /// # Errors
-    /// [`ErrorKind::IsADirectory`], [`ErrorKind::NotARegularFile`],
-    /// [`ErrorKind::Unsupported`] where the platform has no such files, and what
-    /// it says.
+    /// [`ErrorKind::IsADirectory`], [`ErrorKind::NotARegularFile`], [`ErrorKind::Unsupported`] if
+    /// the platform has no input files, or the platform's error.
     fn open_input(&self, path: &str) -> Result<Box<dyn ReadFile>, Fault> {
         let _: &str = path;
         Err(Fault::new(Operation::Open, ErrorKind::Unsupported))
     }
 
-    /// Prints one line to standard output, without waiting for more.
+    /// Prints one line to standard output, without buffering.
     fn stdout(&mut self, line: &str);
 
-    /// Prints one line to standard error. Where that fails, nobody is left to
-    /// be told.
+    /// Prints one line to standard error. Ignores errors, because there is nowhere to report them.
     fn stderr(&mut self, line: &str);
 
     /// Prints several whole lines to standard output, with their line ends.
@@ -60,42 +57,39 @@ pub trait LegacyPlatform {
         }
     }
 
-    /// Why standard output did not take a line, if it did not. A reader that
-    /// went away is no fault.
+    /// Returns the error of a failed write to standard output. A closed pipe is not an error.
     fn stdout_fault(&self) -> Option<ErrorKind>;
 
-    /// Whether nothing that is printed to standard output arrives any more.
+    /// Returns whether standard output is closed or has failed.
     fn is_stdout_closed(&self) -> bool {
         self.stdout_fault().is_some()
     }
 
-    /// Whether standard error is a terminal, on which progress is of use.
+    /// Returns whether standard error is a terminal, which can show progress.
     fn is_stderr_watched(&self) -> bool {
         false
     }
 
-    /// Shows how far a long run is on standard error, in the place of what was
-    /// shown before. An empty text takes that away.
+    /// Replaces the progress text on standard error. An empty text clears it.
     fn progress(&mut self, text: &str) {
         let _: &str = text;
     }
 }
 
-/// Reads files that the command line names. They are not the log directories':
-/// a form may give less authority over those.
+/// Access to the files on the command line. It is separate from the log directories, because a
+/// platform may grant different access to each.
 #[deprecated(note = "use `Platform` and `format_on`")]
 pub trait InputFiles {
-    /// Reads a file whole, symbolic links followed.
+    /// Reads a whole file, following symbolic links.
     ///
     /// # Errors
-    /// [`ErrorKind::FileTooLarge`] where it holds more than `most_bytes`, and
-    /// what the platform says.
-    fn read_input_file(&self, path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault>;
+    /// [`ErrorKind::FileTooLarge`] if the file has more than `max_bytes`, or the platform's error.
+    fn read_input_file(&self, path: &str, max_bytes: usize) -> Result<Vec<u8>, Fault>;
 
     /// Opens a regular file, as [`LegacyPlatform::open_input`] does.
     ///
     /// # Errors
-    /// As there.
+    /// The errors of [`LegacyPlatform::open_input`].
     fn open_input_file(&self, path: &str) -> Result<Box<dyn ReadFile>, Fault> {
         let _: &str = path;
         Err(Fault::new(Operation::Open, ErrorKind::Unsupported))
@@ -103,8 +97,8 @@ pub trait InputFiles {
 }
 
 impl InputFiles for NativeFilesystem {
-    fn read_input_file(&self, path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> {
-        cli::InputFiles::read_input_file(self, path, most_bytes)
+    fn read_input_file(&self, path: &str, max_bytes: usize) -> Result<Vec<u8>, Fault> {
+        cli::InputFiles::read_input_file(self, path, max_bytes)
     }
 
     fn open_input_file(&self, path: &str) -> Result<Box<dyn ReadFile>, Fault> {
@@ -169,13 +163,10 @@ impl<F: Filesystem + InputFiles> LegacyPlatform for ThisProcess<F> {
     fn read_input(&mut self, path: &str) -> Result<Vec<u8>, FsError> {
         let (read, shown) = match path {
             "-" => (
-                cli::read_bounded(io::stdin(), MOST_INPUT_BYTES),
+                cli::read_bounded(io::stdin(), MAX_INPUT_BYTES),
                 "standard input",
             ),
-            _ => (
-                self.filesystem.read_input_file(path, MOST_INPUT_BYTES),
-                path,
-            ),
+            _ => (self.filesystem.read_input_file(path, MAX_INPUT_BYTES), path),
         };
         read.map_err(|fault| fault.at(shown))
     }

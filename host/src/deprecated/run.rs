@@ -1,4 +1,4 @@
-//! Runs of a request that return lines.
+//! The format functions of 0.1.0, which return the printed lines.
 
 use krabka_format_cli::{Line, Stream, render};
 use krabka_format_core::ExitCode;
@@ -24,9 +24,14 @@ pub fn run_request_on(
     platform: &mut dyn LegacyPlatform,
 ) -> Outcome {
     let mut lines = Vec::new();
-    let result = format_on(request, options, &mut Adapted(platform), &mut |event| {
-        lines.extend(render::event(&event));
-    });
+    let result = format_on(
+        request,
+        options,
+        &mut PlatformAdapter(platform),
+        &mut |event| {
+            lines.extend(render::event(&event));
+        },
+    );
     let report = match result {
         Ok(report) => {
             lines.extend(render::end(&report));
@@ -45,15 +50,15 @@ pub fn run_request_on(
     }
 }
 
-struct Adapted<'a>(&'a mut dyn LegacyPlatform);
+struct PlatformAdapter<'a>(&'a mut dyn LegacyPlatform);
 
-impl Entropy for Adapted<'_> {
+impl Entropy for PlatformAdapter<'_> {
     fn draw(&mut self) -> Result<[u8; 16], EntropyError> {
         self.0.entropy().map_err(EntropyError::Unavailable)
     }
 }
 
-impl Platform for Adapted<'_> {
+impl Platform for PlatformAdapter<'_> {
     fn filesystem(&self) -> &dyn Filesystem {
         self.0.filesystem()
     }
@@ -80,22 +85,22 @@ impl Outcome {
         platform: &mut dyn LegacyPlatform,
         run: impl FnOnce(&mut dyn LegacyPlatform) -> ExitCode,
     ) -> Self {
-        let mut quiet = Quiet {
+        let mut capturing = CapturingPlatform {
             platform,
             lines: Vec::new(),
         };
-        let exit_code = run(&mut quiet);
-        Self::new(exit_code, quiet.lines)
+        let exit_code = run(&mut capturing);
+        Self::new(exit_code, capturing.lines)
     }
 }
 
-/// A platform whose lines are kept.
-struct Quiet<'a> {
+/// A platform that collects lines instead of printing them.
+struct CapturingPlatform<'a> {
     platform: &'a mut dyn LegacyPlatform,
     lines: Vec<Line>,
 }
 
-impl LegacyPlatform for Quiet<'_> {
+impl LegacyPlatform for CapturingPlatform<'_> {
     fn filesystem(&self) -> &dyn Filesystem {
         self.platform.filesystem()
     }

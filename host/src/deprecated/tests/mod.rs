@@ -1,4 +1,4 @@
-//! The adapters that the frozen consumers do not call.
+//! Tests of the adapters that the programs in `tests/consumer` do not call.
 
 mod paths;
 
@@ -56,7 +56,8 @@ fn a_dump_has_the_lines_of_the_command() {
         dump::files(directory.as_ref()).unwrap(),
         ["meta.properties", "bootstrap.records.bin"]
     );
-    let (options, mut log) = (dump::Options::default(), Log::default());
+    let options = dump::Options::default();
+    let mut log = Log::default();
     let mut dump = dump::Dump::new(&options);
     dump.directory(&path, directory.as_ref(), &mut log);
     assert_eq!(dump.finish(&mut log), ExitCode::Success);
@@ -75,7 +76,8 @@ fn checkpoint() -> Vec<u8> {
 #[test]
 fn a_checkpoint_is_decoded_and_encoded_again() {
     let bytes = checkpoint();
-    let (mut rest, mut again) = (bytes.as_slice(), Vec::new());
+    let mut rest = bytes.as_slice();
+    let mut again = Vec::new();
     while !rest.is_empty() {
         let (batch, after) = Batch::decode(rest).unwrap();
         for record in &batch.records {

@@ -1,4 +1,4 @@
-//! Every public path of commit dbacac2. The test is that this file compiles.
+//! Every public path of 0.1.0. The test is that this file compiles.
 #![expect(unused_imports, reason = "the paths only have to exist")]
 
 use crate::{

@@ -1,4 +1,4 @@
-//! The form of a run for a caller of the library.
+//! The platform on which library calls run.
 
 use std::ffi::OsString;
 
@@ -8,14 +8,15 @@ use krabka_format_core::format::Platform;
 use krabka_format_core::ids::{Entropy, EntropyError};
 use krabka_format_native::NativeFilesystem;
 
-/// This process with other variables. Those of the process belong to the calling program.
+/// The native platform with an explicit environment. The library must not read the process's
+/// variables, which belong to the calling program.
 #[derive(Default)]
-pub(crate) struct WithVariables {
+pub(crate) struct LibraryPlatform {
     process: ThisProcess<NativeFilesystem>,
     pub(crate) variables: Vec<(OsString, OsString)>,
 }
 
-impl Platform for WithVariables {
+impl Platform for LibraryPlatform {
     fn filesystem(&self) -> &dyn Filesystem {
         self.process.filesystem()
     }
@@ -25,19 +26,19 @@ impl Platform for WithVariables {
     }
 }
 
-impl Entropy for WithVariables {
+impl Entropy for LibraryPlatform {
     fn draw(&mut self) -> Result<[u8; 16], EntropyError> {
         self.process.draw()
     }
 }
 
-impl InputFiles for WithVariables {
-    fn read_input_file(&self, path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> {
-        self.process.read_input_file(path, most_bytes)
+impl InputFiles for LibraryPlatform {
+    fn read_input_file(&self, path: &str, max_bytes: usize) -> Result<Vec<u8>, Fault> {
+        self.process.read_input_file(path, max_bytes)
     }
 
-    fn read_checked_file(&self, path: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> {
-        self.process.read_checked_file(path, most_bytes)
+    fn read_checked_file(&self, path: &str, max_bytes: usize) -> Result<Vec<u8>, Fault> {
+        self.process.read_checked_file(path, max_bytes)
     }
 
     fn is_input_file_exposed(&self, path: &str) -> bool {

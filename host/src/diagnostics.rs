@@ -1,4 +1,5 @@
-//! `check`, `doctor` and `quorum` as functions. None changes a file, prints, or reads a variable.
+//! `check`, `doctor` and `quorum` as library functions. They do not change files, print, or read
+//! environment variables.
 
 use std::collections::BTreeMap;
 use std::io::Read;
@@ -15,13 +16,13 @@ use krabka_format_disks::doctor::examine_log;
 use krabka_format_native::NativeFilesystem;
 use krabka_format_os::OpenStream;
 
-use crate::caller::WithVariables;
+use crate::platform::LibraryPlatform;
 
 /// The flags of `krabka-format check`.
 #[derive(Clone, Default, PartialEq, Eq, derive_more::Debug)]
 #[non_exhaustive]
 pub struct CheckOptions {
-    /// The version of Apache Kafka whose rules apply, unless an image names one. By default, the latest.
+    /// The Kafka version whose rules apply, unless an image tag sets it. Defaults to the latest.
     pub kafka_version: Option<String>,
     /// True if each `server.properties` is checked by itself.
     pub each: bool,
@@ -31,7 +32,7 @@ pub struct CheckOptions {
     pub ignore: Vec<String>,
     /// The paths to leave out, as lines of a `.gitignore`.
     pub exclude: Vec<String>,
-    /// The hosts that lead to a node, although no file gives them.
+    /// The host names that are assumed to resolve to a node, although no file defines them.
     pub outside_names: Vec<String>,
     /// The environment, as compose files see it.
     #[debug(skip)]
@@ -45,14 +46,14 @@ pub struct CheckOptions {
 pub struct CheckError {
     /// The code of the cause.
     pub code: Code,
-    /// What is wrong.
+    /// The error message.
     pub message: String,
 }
 
 /// Checks configurations, compose files and manifests, or the directories that have them.
 ///
 /// # Errors
-/// [`CheckError`]. A fault in a file is a finding of the result.
+/// [`CheckError`]. Errors inside a checked file are returned as findings instead.
 ///
 /// ```
 /// use krabka_format::check::Verdict;
@@ -89,7 +90,8 @@ pub fn check<P: Into<String>>(
     };
     let mut request = Request::default();
     request.paths = paths.into_iter().map(Into::into).collect();
-    (request.is_each_alone, request.is_strict) = (options.each, options.strict);
+    request.is_each_alone = options.each;
+    request.is_strict = options.strict;
     request.excluded.clone_from(&options.exclude);
     request.ignored = options
         .ignore
@@ -101,7 +103,7 @@ pub fn check<P: Into<String>>(
         .iter()
         .map(host)
         .collect::<Result<_, _>>()?;
-    let mut form = WithVariables::default();
+    let mut form = LibraryPlatform::default();
     let variables = options.variables.iter();
     form.variables = variables
         .map(|(name, value)| (name.into(), value.into()))
@@ -112,8 +114,8 @@ pub fn check<P: Into<String>>(
     })
 }
 
-/// Says whether a stopped node will start on its log directories, and what it will lose. What cannot be
-/// read is a finding of the result.
+/// Predicts whether a stopped node will start on its log directories, and what data it will lose.
+/// Read errors are returned as findings.
 ///
 /// ```
 /// use krabka_format::doctor::{Question, Verdict};
@@ -130,10 +132,14 @@ pub fn check<P: Into<String>>(
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 pub fn doctor(question: &Question) -> Examination {
-    examination(question, &WithVariables::default(), &mut Vec::<Line>::new())
+    examination(
+        question,
+        &LibraryPlatform::default(),
+        &mut Vec::<Line>::new(),
+    )
 }
 
-/// Names the cause of a failed start, from what the node has logged.
+/// Finds the cause of a failed start in Kafka's server log.
 ///
 /// ```
 /// use krabka_format::doctor::Verdict;
