@@ -1,10 +1,10 @@
-//! Runs the embedded guest with no more authority than a formatter needs.
+//! Runs the embedded `.wasm` build of `krabka-format` (the *guest*) in wasmtime, with only the
+//! access that its command needs. This process is the *host*.
 //!
-//! The guest gets its arguments, two environment variables, a clock, entropy,
-//! standard output and standard error. It also gets handles on the log directories,
-//! and on the files that it only reads. If a flag names a file of credentials, the
-//! guest gets the content of this file as standard input. A command that reads
-//! configurations gets the named files and directories, and the few variables that name a Kafka.
+//! The guest gets its arguments, a few environment variables, a clock, entropy, standard output and
+//! standard error. It also gets handles on the log directories, and on the files that it only
+//! reads. A credentials file is passed as standard input. A command that reads configurations gets
+//! the named files and directories, and the variables that identify the Kafka version.
 #![warn(
     clippy::arithmetic_side_effects,
     clippy::as_conversions,
@@ -42,7 +42,7 @@ use wasmtime::{Instance, Linker, Module, Store, Trap};
 use zeroize::Zeroizing;
 
 use crate::handles::arguments;
-use crate::limits::{Allowances, Limit, RunningTime, Work};
+use crate::limits::{Allowances, Limit, TimeLimit, Work};
 use crate::runtime::engine::{Services, State};
 use crate::runtime::scheduler::NoSleep;
 use crate::runtime::stream::{GuestStream, ProcessStream};
@@ -114,36 +114,37 @@ impl SandboxError {
     }
 }
 
-/// The guest's task.
+/// A command for the guest, which determines the access that it gets.
 #[derive(Debug, Clone)]
 pub enum Task<'a> {
-    /// To format the log directories of a request.
+    /// `format`: write to the log directories of a request.
     Format(&'a Prepared),
-    /// To read the files and directories of a dump.
+    /// `dump`: read its files and directories.
     Dump(&'a DumpInvocation),
-    /// To describe the log directories at these paths.
+    /// `info`: read the files that a format writes in these log directories.
     Look(&'a [String]),
-    /// To answer a question without files, with this standard input.
+    /// A command that needs no files, such as `random-uuid`, with this standard input.
     Answer(Vec<u8>),
 }
 
-/// Something that the guest can be given to do. A new variant of [`Task`] would break a `match`.
+/// A [`Task`] or one of the later commands. `Task` is exhaustive, so new variants would break its
+/// users.
 #[doc(hidden)]
 #[derive(Debug, Clone)]
 pub enum Job<'a> {
-    /// A task.
+    /// One of the commands in [`Task`].
     Task(Task<'a>),
-    /// To read what a start of the node on these log directories reads.
+    /// `doctor`: read everything in these log directories.
     Examine(&'a [String]),
-    /// To do the same, and to read those of the paths that are files.
+    /// `quorum`: read these log directories and report files.
     Compare(&'a [String]),
-    /// To format the log directories of a request with the metadata log of this source.
+    /// `--restore-from`: format, and read the metadata log of this source directory.
     Restore(&'a Prepared, &'a str),
-    /// To do the same, and to read the answers of the survivors.
+    /// `--restore-from`: format, and read the source and the survivors' reports.
     RestoreWith(&'a Prepared, &'a Restore),
-    /// To answer a question about configurations.
+    /// A command that reads configurations, such as `check`: read these inputs.
     Read(&'a Shared),
-    /// To read these logs of nodes. For `-`, the guest gets the standard input of this process.
+    /// `doctor`: read these server logs. For `-`, the guest inherits standard input.
     ReadLogs(&'a [String]),
 }
 
@@ -172,7 +173,7 @@ pub fn run_job(inputs: &Inputs, job: Job<'_>) -> Result<ExitCode, SandboxError> 
         stdout: Box::new(ProcessStream(io::stdout())),
         stderr: Box::new(ProcessStream(io::stderr())),
     };
-    run_printing(inputs, Given::for_job(job), streams)
+    run_with_streams(inputs, GuestResources::for_job(job), streams)
 }
 
 /// Does what [`run`] does, but returns the guest's output instead of printing it. A panic of
@@ -187,12 +188,14 @@ pub fn run_quietly(inputs: &Inputs, task: Task<'_>) -> Result<(ExitCode, Printed
 /// Does what [`run_quietly`] does, for any job.
 #[doc(hidden)]
 pub fn run_job_quietly(inputs: &Inputs, job: Job<'_>) -> Result<(ExitCode, Printed), SandboxError> {
-    let (stdout, stderr) = (WritePipe::new_in_memory(), WritePipe::new_in_memory());
+    let stdout = WritePipe::new_in_memory();
+    let stderr = WritePipe::new_in_memory();
     let streams = Streams {
         stdout: Box::new(stdout.clone()),
         stderr: Box::new(stderr.clone()),
     };
-    let code = without_panicking(|| run_printing(inputs, Given::for_job(job), streams))?;
+    let code =
+        without_panicking(|| run_with_streams(inputs, GuestResources::for_job(job), streams))?;
     let [stdout, stderr] = [stdout, stderr].map(|pipe| {
         // The guest has ended, and nothing else writes to the pipe.
         pipe.try_into_inner().unwrap_or_default().into_inner()
@@ -216,67 +219,68 @@ struct Streams {
     stderr: Box<dyn WasiFile>,
 }
 
-/// The guest's directories, and its standard input.
-struct Given {
-    opened: handles::Opened,
+/// The files, standard input and environment variables that the guest gets.
+struct GuestResources {
+    opened: handles::Preopens,
     stdin: Option<Zeroizing<Vec<u8>>>,
-    streams_stdin: bool,
+    inherits_stdin: bool,
     has_scram_file: bool,
     credentials: usize,
     variables: BTreeMap<&'static str, Zeroizing<String>>,
 }
 
-impl Given {
+impl GuestResources {
     fn for_job(job: Job<'_>) -> Self {
         match job {
-            Job::Task(task) => Self::to_do(task),
-            Job::Examine(paths) => Self::of(handles::open_to_examine(paths)),
-            Job::Compare(paths) => Self::of(handles::open_to_compare(paths)),
+            Job::Task(task) => Self::for_task(task),
+            Job::Examine(paths) => Self::new(handles::open_for_doctor(paths)),
+            Job::Compare(paths) => Self::new(handles::open_for_quorum(paths)),
             Job::Read(shared) => Self {
                 stdin: shared.stdin.clone(),
                 variables: shared.variables.clone(),
-                ..Self::of(handles::shared::open(shared))
+                ..Self::new(handles::configurations::open(shared))
             },
             Job::ReadLogs(paths) => Self {
-                streams_stdin: paths.iter().any(|path| path == "-"),
-                ..Self::of(handles::open_logs(paths))
+                inherits_stdin: paths.iter().any(|path| path == "-"),
+                ..Self::new(handles::open_server_logs(paths))
             },
-            Job::Restore(prepared, source) => Self::to_restore(prepared, source, None),
+            Job::Restore(prepared, source) => Self::for_restore(prepared, source, None),
             Job::RestoreWith(prepared, restore) => {
-                Self::to_restore(prepared, &restore.source, restore.reports.as_deref())
+                Self::for_restore(prepared, &restore.source, restore.reports.as_deref())
             }
         }
     }
 
-    fn to_restore(prepared: &Prepared, source: &str, reports: Option<&str>) -> Self {
-        let (paths, dry_run) = (prepared.request.log_directories(), prepared.options.dry_run);
-        Self::of(handles::restore::open(paths, source, reports, dry_run))
+    fn for_restore(prepared: &Prepared, source: &str, reports: Option<&str>) -> Self {
+        let paths = prepared.request.log_directories();
+        let dry_run = prepared.options.dry_run;
+        Self::new(handles::restore::open(paths, source, reports, dry_run))
     }
 
-    fn to_do(task: Task<'_>) -> Self {
+    fn for_task(task: Task<'_>) -> Self {
         match task {
-            Task::Format(prepared) => Self::to_format(prepared),
-            Task::Dump(dump) => Self::of(handles::open_to_read(&dump.paths, dump.options.form)),
-            Task::Look(paths) => Self::of(handles::open_to_look(paths)),
+            Task::Format(prepared) => Self::for_format(prepared),
+            Task::Dump(dump) => Self::new(handles::open_to_read(&dump.paths, dump.options.form)),
+            Task::Look(paths) => Self::new(handles::open_for_info(paths)),
             Task::Answer(stdin) => Self {
                 stdin: Some(Zeroizing::new(stdin)),
-                ..Self::of(handles::Opened::default())
+                ..Self::new(handles::Preopens::default())
             },
         }
     }
 
-    fn to_format(prepared: &Prepared) -> Self {
+    fn for_format(prepared: &Prepared) -> Self {
         let seed = prepared.request.seed();
         let dry_run = prepared.options.dry_run;
         let request = &prepared.request;
         let mut opened = handles::open(request.log_directories(), dry_run, request.layout());
         if seed.holds_credentials() {
-            opened.conceal_credentials();
+            opened.restrict_credential_files();
         }
         Self {
             opened,
             stdin: prepared.scram_file.clone(),
-            streams_stdin: false,
+            inherits_stdin: false,
             has_scram_file: prepared.scram_file.is_some(),
             credentials: seed.credentials.len(),
             variables: BTreeMap::from([(
@@ -286,11 +290,11 @@ impl Given {
         }
     }
 
-    fn of(opened: handles::Opened) -> Self {
+    fn new(opened: handles::Preopens) -> Self {
         Self {
             opened,
             stdin: None,
-            streams_stdin: false,
+            inherits_stdin: false,
             has_scram_file: false,
             credentials: 0,
             variables: BTreeMap::new(),
@@ -308,32 +312,36 @@ fn other_owners(paths: &[String]) -> String {
     paths.iter().filter_map(line).collect()
 }
 
-fn run_printing(inputs: &Inputs, given: Given, streams: Streams) -> Result<ExitCode, SandboxError> {
+fn run_with_streams(
+    inputs: &Inputs,
+    resources: GuestResources,
+    streams: Streams,
+) -> Result<ExitCode, SandboxError> {
     let guest = guest::load().ok_or(SandboxError::NoGuest)?;
     let guest = guest.map_err(SandboxError::Setup)?;
-    let time = RunningTime::to_do(Work {
-        bytes_to_read: given.opened.bytes_to_read(),
-        credentials: u64::try_from(given.credentials).unwrap_or(u64::MAX),
+    let time = TimeLimit::for_work(Work {
+        bytes_to_read: resources.opened.bytes_to_read(),
+        credentials: u64::try_from(resources.credentials).unwrap_or(u64::MAX),
     });
-    let arguments = arguments::for_the_guest(&inputs.arguments, given.has_scram_file)?;
-    let mut services = services(&arguments, inputs, given.opened, streams)?;
-    for (name, value) in &given.variables {
+    let arguments = arguments::for_guest(&inputs.arguments, resources.has_scram_file)?;
+    let mut services = services(&arguments, inputs, resources.opened, streams)?;
+    for (name, value) in &resources.variables {
         services.wasi.push_env(name, value)?;
     }
-    if let Some(bytes) = given.stdin {
+    if let Some(bytes) = resources.stdin {
         // The guest gets the content, but no handle on the file.
         let stdin = ReadPipe::new(Cursor::new(bytes));
         services.wasi.set_stdin(Box::new(stdin));
-    } else if given.streams_stdin {
+    } else if resources.inherits_stdin {
         services
             .wasi
             .set_stdin(Box::new(ReadPipe::new(io::stdin())));
     }
-    execute(services, &guest, time).and_then(of_the_formatter)
+    execute(services, &guest, time).and_then(known_exit_code)
 }
 
 /// Returns the exit code with this number, or an error if the formatter has no such exit code.
-fn of_the_formatter(number: u8) -> Result<ExitCode, SandboxError> {
+fn known_exit_code(number: u8) -> Result<ExitCode, SandboxError> {
     ExitCode::from_number(number).ok_or(SandboxError::ExitCode(number.into()))
 }
 
@@ -341,11 +349,11 @@ fn of_the_formatter(number: u8) -> Result<ExitCode, SandboxError> {
 fn services(
     arguments: &[&str],
     inputs: &Inputs,
-    opened: handles::Opened,
+    opened: handles::Preopens,
     streams: Streams,
 ) -> Result<Services, SandboxError> {
     let allowances = Allowances::new(
-        opened.most_handles(),
+        opened.max_handles(),
         opened.bytes_to_read(),
         opened.bytes_to_restore(),
     );
@@ -366,21 +374,21 @@ fn services(
     }
     // Without this, the guest notes that it cannot protect credentials.
     wasi.push_env("KRABKA_FORMAT_HOST_SETS_MODES", "1")?;
-    // Without this, the guest takes every stream for a pipe.
+    // Without this, the guest treats every stream as a pipe.
     wasi.push_env("KRABKA_FORMAT_HOST_KNOWS_TERMINALS", "1")?;
     if let Some(columns) = krabka_format_cli::terminal_columns() {
         wasi.push_env(krabka_format_cli::HOST_COLUMNS, &columns.to_string())?;
     }
-    give_handles(&wasi, opened, &allowances).map_err(|error| SandboxError::Setup(error.into()))?;
-    let [stdout, stderr] = GuestStream::each([streams.stdout, streams.stderr], &allowances);
+    add_preopens(&wasi, opened, &allowances).map_err(|error| SandboxError::Setup(error.into()))?;
+    let [stdout, stderr] = GuestStream::wrap_all([streams.stdout, streams.stderr], &allowances);
     wasi.set_stdout(Box::new(stdout));
     wasi.set_stderr(Box::new(stderr));
     Ok(Services { wasi, allowances })
 }
 
-fn give_handles(
+fn add_preopens(
     wasi: &WasiCtx,
-    opened: handles::Opened,
+    opened: handles::Preopens,
     allowances: &Arc<Allowances>,
 ) -> Result<(), wasi_common::Error> {
     for (name, handle) in opened.into_handles(allowances)? {
@@ -390,22 +398,24 @@ fn give_handles(
 }
 
 /// Runs a guest to its end, and returns the number that it ended with.
-fn execute(services: Services, guest: &Module, time: RunningTime) -> Result<u8, SandboxError> {
+fn execute(services: Services, guest: &Module, time: TimeLimit) -> Result<u8, SandboxError> {
     let engine = guest.engine();
     let mut store = engine::store(engine, services, time).map_err(SandboxError::Setup)?;
     let mut linker = Linker::new(engine);
     add_wasi_snapshot_preview1_to_linker(&mut linker, |state: &mut State| &mut state.wasi)
         .map_err(SandboxError::Setup)?;
     buffers::bound(&mut linker).map_err(SandboxError::Setup)?;
-    let instance = linker.instantiate(&mut store, guest).map_err(refused)?;
+    let instance = linker
+        .instantiate(&mut store, guest)
+        .map_err(instantiation_error)?;
     let ended = instance
         .get_typed_func::<(), ()>(&mut store, "_start")
         .and_then(|start| start.call(&mut store, ()));
     wipe(instance, &mut store);
     match ended.map_or_else(exit_code, |()| Ok(0)) {
-        Ok(0) | Err(_) if store.data().growth.refusals > 0 => {
-            Err(SandboxError::Limit(Limit::Memory(store.data().growth.most)))
-        }
+        Ok(0) | Err(_) if store.data().growth.refusals > 0 => Err(SandboxError::Limit(
+            Limit::Memory(store.data().growth.max_bytes),
+        )),
         ended => ended,
     }
 }
@@ -418,7 +428,7 @@ fn wipe(instance: Instance, store: &mut Store<State>) {
 }
 
 /// Returns the reason why the guest did not start.
-fn refused(error: wasmtime::Error) -> SandboxError {
+fn instantiation_error(error: wasmtime::Error) -> SandboxError {
     if let Some(limit) = limit(&error) {
         return SandboxError::Limit(limit);
     }

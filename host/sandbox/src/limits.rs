@@ -1,4 +1,4 @@
-//! The limits of a run of the guest, and their use.
+//! The guest's resource limits, and the counters that enforce them.
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
@@ -32,9 +32,9 @@ pub(crate) const OUTPUT_LIMIT: u64 = 16 << 20;
 /// these bytes in its memory before it writes the first file.
 pub(crate) const WRITE_LIMIT: u64 = 256 << 20;
 
-/// The additional bytes of memory for each byte of a log that is restored. For each partition, the
-/// guest holds its image, and its record in the new segment. A growing buffer needs its old and its new
-/// place at once, and a snapshot is more compact than a log.
+/// The additional memory per byte of a restored log. For each partition, the guest holds its
+/// metadata image and its record in the new segment. Also, a growing buffer briefly needs two
+/// allocations, and a snapshot is more compact than a log.
 const MEMORY_PER_RESTORED_BYTE: u64 = 8;
 
 /// The additional bytes that the guest may write for each byte of a log that is restored: the copy,
@@ -64,7 +64,7 @@ const SECONDS_PER_CREDENTIAL: u64 = 1;
 /// The number of bytes to read for which the guest gets one more second. The slowest
 /// disk reads this number of bytes in a second. A slow processor decompresses them in a
 /// second, even if they decompress to a thousand times their size.
-const BYTES_A_SECOND: u64 = 256 << 10;
+const BYTES_PER_SECOND: u64 = 256 << 10;
 
 /// The maximum number of buffers or events in one call. Linux has the same limit for
 /// buffers. The formatter passes one buffer at a time.
@@ -76,13 +76,13 @@ pub(crate) const PATH_LIMIT: usize = 64 << 10;
 
 /// The maximum number of bytes that one call prints. There is a maximum because the host
 /// copies these bytes. The guest prints the rest with its next call.
-pub(crate) const PRINTED_AT_ONCE: usize = 64 << 10;
+pub(crate) const MAX_PRINT_BYTES: usize = 64 << 10;
 
 /// The number of handles that the guest may hold in addition to the handles for the log
 /// directories. The formatter lists, reads or syncs one entry at a time.
 const SPARE_HANDLES: u64 = 16;
 
-/// The parts of a guest's task that take long.
+/// The size of the guest's task, which scales its time limit.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
 pub(crate) struct Work {
     /// The number of bytes in the files that the guest reads.
@@ -93,31 +93,31 @@ pub(crate) struct Work {
 
 /// The time limit of a guest.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct RunningTime {
+pub(crate) struct TimeLimit {
     /// The maximum number of instructions. Only the guest's own work counts.
     pub(crate) fuel: u64,
     /// The maximum running time, including the host's work for the guest.
-    pub(crate) longest: Duration,
+    pub(crate) max_duration: Duration,
 }
 
-impl RunningTime {
+impl TimeLimit {
     /// Returns the time limit for this work.
-    pub(crate) const fn to_do(work: Work) -> Self {
-        let reading = work.bytes_to_read / BYTES_A_SECOND;
+    pub(crate) const fn for_work(work: Work) -> Self {
+        let reading = work.bytes_to_read / BYTES_PER_SECOND;
         let salting = work.credentials.saturating_mul(SECONDS_PER_CREDENTIAL);
         Self {
             fuel: FUEL
                 .saturating_add(work.bytes_to_read.saturating_mul(FUEL_PER_BYTE))
                 .saturating_add(work.credentials.saturating_mul(FUEL_PER_CREDENTIAL)),
-            longest: TIME_LIMIT
+            max_duration: TIME_LIMIT
                 .saturating_add(Duration::from_secs(reading.saturating_add(salting))),
         }
     }
 }
 
-impl Default for RunningTime {
+impl Default for TimeLimit {
     fn default() -> Self {
-        Self::to_do(Work::default())
+        Self::for_work(Work::default())
     }
 }
 
@@ -147,17 +147,17 @@ pub enum Limit {
     Handles,
 }
 
-/// The unused part of an allowance.
+/// The remaining amount of one limited resource.
 #[derive(Debug)]
 pub(crate) struct Allowance {
-    left: AtomicU64,
+    remaining: AtomicU64,
     limit: Limit,
 }
 
 impl Allowance {
     fn new(amount: u64, limit: Limit) -> Self {
-        let left = AtomicU64::new(amount);
-        Self { left, limit }
+        let remaining = AtomicU64::new(amount);
+        Self { remaining, limit }
     }
 
     /// Uses up `amount` of the allowance.
@@ -167,8 +167,8 @@ impl Allowance {
     pub(crate) fn take(&self, amount: u64) -> Result<(), Error> {
         let order = Ordering::Relaxed;
         let taken = self
-            .left
-            .fetch_update(order, order, |left| left.checked_sub(amount));
+            .remaining
+            .fetch_update(order, order, |remaining| remaining.checked_sub(amount));
         match taken {
             Ok(_) => Ok(()),
             Err(_) => Err(Error::trap(self.limit.into())),
@@ -221,7 +221,7 @@ impl Allowances {
     ///
     /// # Errors
     /// If the guest has too many handles, the error stops the guest.
-    pub(crate) fn open(self: &Arc<Self>) -> Result<OpenHandle, Error> {
+    pub(crate) fn count_handle(self: &Arc<Self>) -> Result<OpenHandle, Error> {
         self.handles.take(1)?;
         Ok(OpenHandle(Arc::clone(self)))
     }
@@ -240,6 +240,6 @@ impl OpenHandle {
 
 impl Drop for OpenHandle {
     fn drop(&mut self) {
-        self.0.handles.left.fetch_add(1, Ordering::Relaxed);
+        self.0.handles.remaining.fetch_add(1, Ordering::Relaxed);
     }
 }

@@ -27,7 +27,7 @@ use crate::limits::OpenHandle;
 pub(crate) struct GuestFile {
     file: File,
     may_sync: bool,
-    may_skip: bool,
+    may_seek: bool,
     /// The number of bytes that may still be read.
     readable: AtomicUsize,
     seal: Seal,
@@ -39,27 +39,27 @@ impl GuestFile {
         Self {
             file,
             may_sync,
-            may_skip: false,
+            may_seek: false,
             readable: AtomicUsize::new(usize::MAX),
             seal: Seal::default(),
             handle,
         }
     }
 
-    /// Limits the guest to the first bytes of the file. For the guest, a longer file is too large.
-    pub(crate) fn at_most(mut self, bytes: usize) -> Self {
+    /// Limits reading to the first `bytes` bytes. Further reads fail with EFBIG.
+    pub(crate) fn with_read_limit(mut self, bytes: usize) -> Self {
         self.readable = AtomicUsize::new(bytes);
         self
     }
 
-    /// Lets the guest step over bytes, to reach the tail of a segment.
-    pub(crate) const fn skipping(mut self, may_skip: bool) -> Self {
-        self.may_skip = may_skip;
+    /// Lets the guest seek forward, to reach the tail of a segment.
+    pub(crate) const fn with_forward_seek(mut self, may_seek: bool) -> Self {
+        self.may_seek = may_seek;
         self
     }
 
-    /// Refuses writes once this seal is closed.
-    pub(crate) fn until(mut self, seal: &Seal) -> Self {
+    /// Refuses writes once the log directory is sealed.
+    pub(crate) fn with_seal(mut self, seal: &Seal) -> Self {
         self.seal = seal.clone();
         self
     }
@@ -107,7 +107,7 @@ impl WasiFile for GuestFile {
     /// The full length of the buffers counts towards the limit, even if the disk accepts
     /// only a part of the bytes.
     async fn write_vectored<'a>(&self, buffers: &[IoSlice<'a>]) -> Result<u64, Error> {
-        self.seal.require_open()?;
+        self.seal.require_unsealed()?;
         for buffer in buffers {
             let length = u64::try_from(buffer.len()).map_err(|_| Error::range())?;
             self.handle.allowances().written.take(length)?;
@@ -119,7 +119,7 @@ impl WasiFile for GuestFile {
     /// Only steps forward, and only in a file that the guest may read to its end.
     async fn seek(&self, to: SeekFrom) -> Result<u64, Error> {
         match to {
-            SeekFrom::Current(0..) if self.may_skip => (&self.file).seek(to).map_err(error),
+            SeekFrom::Current(0..) if self.may_seek => (&self.file).seek(to).map_err(error),
             _ => Err(Error::badf()),
         }
     }

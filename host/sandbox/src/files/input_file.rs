@@ -52,15 +52,15 @@ impl WasiDir for InputFile {
         &self,
         _symlink_follow: bool,
         path: &str,
-        how: OFlags,
+        open_flags: OFlags,
         _read: bool,
         write: bool,
         flags: FdFlags,
     ) -> Result<OpenResult, Error> {
-        if write || !how.is_empty() || !FdFlags::NONBLOCK.contains(flags) {
+        if write || !open_flags.is_empty() || !FdFlags::NONBLOCK.contains(flags) {
             return Err(Error::perm());
         }
-        let handle = self.allowances.open()?;
+        let handle = self.allowances.count_handle()?;
         let file = self.open(path)?;
         if !file.metadata().map_err(error)?.is_file() {
             return Err(Error::perm());

@@ -22,7 +22,7 @@ pub(super) type Entities = dyn Iterator<Item = Result<ReaddirEntity, Error>> + S
 #[derive(Default)]
 pub(super) struct Listing(Arc<Mutex<Option<Position>>>);
 
-/// A list that has not ended.
+/// The state of an unfinished listing.
 struct Position {
     entries: ReadDir,
     /// The number of entries that were read.
@@ -31,7 +31,7 @@ struct Position {
     /// entry that did not fit into its buffer.
     last: Option<(u64, ReaddirEntity)>,
     /// True if the last entry has to be returned once more.
-    again: bool,
+    repeats_last: bool,
 }
 
 impl Listing {
@@ -45,14 +45,14 @@ impl Listing {
         cursor: ReaddirCursor,
     ) -> Result<Box<Entities>, Error> {
         let from = u64::from(cursor);
-        let mut kept = lock(&self.0);
-        let mut position = match kept.take() {
-            Some(position) if position.goes_on_from(from) => position,
+        let mut state = lock(&self.0);
+        let mut position = match state.take() {
+            Some(position) if position.can_resume_at(from) => position,
             _ => Position::open(directory, from)?,
         };
-        position.again = from < position.read;
-        *kept = Some(position);
-        Ok(Box::new(Rest(Arc::clone(&self.0))))
+        position.repeats_last = from < position.read;
+        *state = Some(position);
+        Ok(Box::new(RemainingEntries(Arc::clone(&self.0))))
     }
 }
 
@@ -67,11 +67,11 @@ impl Position {
             entries,
             read: from,
             last: None,
-            again: false,
+            repeats_last: false,
         })
     }
 
-    fn goes_on_from(&self, from: u64) -> bool {
+    fn can_resume_at(&self, from: u64) -> bool {
         let is_last = self
             .last
             .as_ref()
@@ -80,7 +80,7 @@ impl Position {
     }
 
     fn next(&mut self) -> Option<Result<ReaddirEntity, Error>> {
-        if std::mem::take(&mut self.again) {
+        if std::mem::take(&mut self.repeats_last) {
             return self.last.clone().map(|(_, entity)| Ok(entity));
         }
         let before = self.read;
@@ -121,21 +121,21 @@ fn entity(entry: &DirEntry, next: u64) -> Result<Option<ReaddirEntity>, Error> {
 
 /// The entries after the position. Reading an entry moves the position. After the last
 /// entry, the list is closed.
-struct Rest(Arc<Mutex<Option<Position>>>);
+struct RemainingEntries(Arc<Mutex<Option<Position>>>);
 
-impl Iterator for Rest {
+impl Iterator for RemainingEntries {
     type Item = Result<ReaddirEntity, Error>;
 
     fn next(&mut self) -> Option<Self::Item> {
-        let mut kept = lock(&self.0);
-        let next = kept.as_mut()?.next();
+        let mut state = lock(&self.0);
+        let next = state.as_mut()?.next();
         if next.is_none() {
-            *kept = None;
+            *state = None;
         }
         next
     }
 }
 
-fn lock(kept: &Mutex<Option<Position>>) -> MutexGuard<'_, Option<Position>> {
-    kept.lock().unwrap_or_else(PoisonError::into_inner)
+fn lock(state: &Mutex<Option<Position>>) -> MutexGuard<'_, Option<Position>> {
+    state.lock().unwrap_or_else(PoisonError::into_inner)
 }

@@ -28,7 +28,7 @@ impl DirectoryLocks {
     ///
     /// # Errors
     /// The platform's error.
-    pub(crate) fn take(&self, directory: &Dir) -> io::Result<bool> {
+    pub(crate) fn try_lock(&self, directory: &Dir) -> io::Result<bool> {
         let identity = ambient::identity(directory)?;
         let mut held = self.held.lock().unwrap_or_else(PoisonError::into_inner);
         if held.contains_key(&identity) {

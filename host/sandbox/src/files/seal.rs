@@ -1,4 +1,5 @@
-//! The seal that ends all changes in a log directory.
+//! Makes a log directory read-only for the guest as soon as it contains `meta.properties`. The
+//! directory is then *sealed*.
 
 use std::io;
 use std::sync::Arc;
@@ -9,16 +10,16 @@ use wasi_common::{Error, ErrorExt};
 use crate::files::errno::error;
 use crate::grant::Grant;
 
-/// A directory, and the name of its seal. Once an entry of the directory has this name, the guest
-/// can change nothing in the directory or below it. This applies to every handle and every open
-/// file, even if they were granted before the entry appeared. It does not matter who creates the
-/// entry. Operations that change nothing stay possible.
+/// A directory, and the entry name that seals it. The default value never seals.
+///
+/// Once that entry exists, whoever created it, the guest cannot change anything in or below the
+/// directory. This includes handles and files that were opened earlier. Reading remains possible.
 #[derive(Clone, Default)]
 pub(crate) struct Seal(Option<(Arc<Dir>, String)>);
 
 impl Seal {
     /// Returns the seal of a directory with this grant, if the grant has a seal.
-    pub(crate) fn of(directory: &Arc<Dir>, grant: &Grant) -> Option<Self> {
+    pub(crate) fn from_grant(directory: &Arc<Dir>, grant: &Grant) -> Option<Self> {
         let name = grant.seal()?;
         Some(Self(Some((Arc::clone(directory), name.to_owned()))))
     }
@@ -27,7 +28,7 @@ impl Seal {
     ///
     /// # Errors
     /// EEXIST, or the platform's error if the entry cannot be looked up.
-    pub(crate) fn require_open(&self) -> Result<(), Error> {
+    pub(crate) fn require_unsealed(&self) -> Result<(), Error> {
         let Some((directory, name)) = &self.0 else {
             return Ok(());
         };

@@ -1,4 +1,4 @@
-//! A directory that the user has named to `check`, as the guest sees it.
+//! Read-only access to a directory tree that the user has passed to `check`.
 
 use std::any::Any;
 use std::path::PathBuf;
@@ -18,51 +18,55 @@ use crate::files::filestat::filestat;
 use crate::files::listing::{Entities, Listing};
 use crate::limits::{Allowances, OpenHandle, PATH_LIMIT};
 
-/// A checkout in CI has a token there.
-const WITHHELD: &str = ".git";
+/// The guest may not open anything in this directory, because a CI checkout stores a token there.
+const GIT_DIRECTORY: &str = ".git";
 
 /// A directory below which the guest can list, inspect and read, and change nothing. cap-std follows
 /// a link or `..` only as long as it stays below the directory.
-pub(crate) struct Tree {
+pub(crate) struct ReadOnlyTree {
     directory: Dir,
     listing: Listing,
     handle: OpenHandle,
 }
 
-impl Tree {
+impl ReadOnlyTree {
     /// Creates a handle, which counts towards the limit on handles.
     pub(crate) fn new(directory: Dir, allowances: &Arc<Allowances>) -> Result<Self, Error> {
         Ok(Self {
             directory,
             listing: Listing::default(),
-            handle: allowances.open()?,
+            handle: allowances.count_handle()?,
         })
     }
 
     /// Returns the path without links, if the guest may open it.
     fn resolve(&self, path: &str) -> Result<PathBuf, Error> {
-        let resolved = self.directory.canonicalize(short(path)?).map_err(error)?;
+        let resolved = self
+            .directory
+            .canonicalize(check_path_length(path)?)
+            .map_err(error)?;
         if resolved
             .iter()
-            .any(|name| name.eq_ignore_ascii_case(WITHHELD))
+            .any(|name| name.eq_ignore_ascii_case(GIT_DIRECTORY))
         {
             return Err(errno(&ErrorKind::PermissionDenied).into());
         }
         Ok(resolved)
     }
 
-    /// Opening a pipe or a device may have an effect, so its status is asked first.
+    /// Opens a regular file. Checks the type first, because opening a pipe or a device may have
+    /// side effects.
     fn open_regular(&self, path: &str) -> Result<GuestFile, Error> {
         let not_regular = || Error::from(errno(&ErrorKind::NotARegularFile));
         if !self
             .directory
-            .metadata(short(path)?)
+            .metadata(check_path_length(path)?)
             .map_err(error)?
             .is_file()
         {
             return Err(not_regular());
         }
-        let handle = self.handle.allowances().open()?;
+        let handle = self.handle.allowances().count_handle()?;
         let mut options = OpenOptions::new();
         options.read(true).nonblock(true);
         let file = self.directory.open_with(self.resolve(path)?, &options);
@@ -74,7 +78,7 @@ impl Tree {
     }
 }
 
-fn short(path: &str) -> Result<&str, Error> {
+fn check_path_length(path: &str) -> Result<&str, Error> {
     if path.len() > PATH_LIMIT {
         return Err(errno(&ErrorKind::NameTooLong).into());
     }
@@ -82,7 +86,7 @@ fn short(path: &str) -> Result<&str, Error> {
 }
 
 #[async_trait]
-impl WasiDir for Tree {
+impl WasiDir for ReadOnlyTree {
     fn as_any(&self) -> &dyn Any {
         self
     }
@@ -91,15 +95,15 @@ impl WasiDir for Tree {
         &self,
         _symlink_follow: bool,
         path: &str,
-        how: OFlags,
+        open_flags: OFlags,
         _read: bool,
         write: bool,
         flags: FdFlags,
     ) -> Result<OpenResult, Error> {
-        if write || !OFlags::DIRECTORY.contains(how) || !FdFlags::NONBLOCK.contains(flags) {
+        if write || !OFlags::DIRECTORY.contains(open_flags) || !FdFlags::NONBLOCK.contains(flags) {
             return Err(Error::perm());
         }
-        if how.is_empty() {
+        if open_flags.is_empty() {
             return Ok(OpenResult::File(Box::new(self.open_regular(path)?)));
         }
         let below = self
@@ -120,9 +124,9 @@ impl WasiDir for Tree {
 
     async fn get_path_filestat(&self, path: &str, follow: bool) -> Result<Filestat, Error> {
         let metadata = if follow {
-            self.directory.metadata(short(path)?)
+            self.directory.metadata(check_path_length(path)?)
         } else {
-            self.directory.symlink_metadata(short(path)?)
+            self.directory.symlink_metadata(check_path_length(path)?)
         };
         Ok(filestat(&metadata.map_err(error)?))
     }

@@ -1,5 +1,5 @@
-//! The grant of the guest: a list of the allowed operations, by file name.
-//! Every other operation is refused, whatever the guest asks.
+//! A *grant* lists the operations that the guest may perform in one directory, by entry name. Every
+//! other operation is refused.
 
 mod tables;
 
@@ -10,7 +10,8 @@ use krabka_format_formatter::filesystem::NodeUser;
 use krabka_format_formatter::layout::{SEEDED_FILES, is_snapshot_or_segment};
 
 pub(crate) use tables::{
-    ToDump, answers, formatted_log_directory, log_directory, source, to_compare, to_restore,
+    ReadRule, for_info, for_restore, formatted_log_directory, log_directory, restore_source,
+    survivor_reports,
 };
 
 /// The name that a grant uses for the directory itself. Entering and inspecting the directory
@@ -19,90 +20,84 @@ pub(crate) const ITSELF: &str = ".";
 
 /// The name that a grant uses for the directory above. The guest may sync the directory above, and
 /// read a `meta.properties` there and further up.
-pub(crate) const ABOVE_ITSELF: &str = "..";
+pub(crate) const PARENT: &str = "..";
 
 /// An operation on one name.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Operation {
-    /// To get the kind, the size and the identity of the entry.
+    /// Get the type, size and identity of the entry.
     Inspect,
-    /// To list the directory.
+    /// List the directory.
     List,
-    /// To open the directory, which has a grant of its own.
+    /// Open the directory, which has its own grant.
     Enter,
-    /// To have the host lock the directory for this run when the guest enters it.
-    Take,
-    /// To open the regular file for reading.
+    /// The host locks the directory for this run when the guest enters it.
+    Lock,
+    /// Open the regular file for reading.
     Read,
-    /// To open the regular file and read only its first bytes. They show whether an unfinished run
-    /// left the file.
-    ReadBeginning,
-    /// To sync the regular file or the directory.
+    /// Read only the first bytes of the regular file. They show whether an unfinished run left it.
+    ReadPrefix,
+    /// Sync the regular file or the directory.
     Sync,
-    /// To learn whether entries of the directory could be changed, and how much
-    /// space is free. A dry run and `doctor` need this.
-    Foresee,
-    /// To learn whether this user may read and write the entry, and whether a node has locked it.
+    /// Ask whether the directory is writable, and how much space is free. A dry run and `doctor`
+    /// need this.
+    QuerySpace,
+    /// Ask whether this user may read and write the entry, and whether a node has locked it. Also
+    /// allows seeking forward in a readable file.
     Probe,
-    /// To create, write and sync the file. The file must not exist before.
+    /// Create, write and sync the file, which must not exist yet.
     Create,
-    /// To create the file so that only its owner can read it. The guest does not ask for this,
-    /// since preview 1 has no permissions.
-    Conceal,
-    /// To create the directory.
+    /// The host creates the file with mode 0600. The guest cannot request that, because WASI has no
+    /// permissions.
+    OwnerOnly,
+    /// Create the directory.
     CreateDirectory,
-    /// To rename the regular file, within the directory.
+    /// Rename the regular file within the directory.
     RenameFrom,
-    /// To rename a file to this name, which must not exist.
+    /// Rename a file to this name, which must not exist.
     RenameTo,
-    /// To remove the regular file, if an unfinished run can have left it.
+    /// Remove the regular file, if its first bytes show that an unfinished run may have left it.
     Remove,
-    /// To remove the regular file whatever its first bytes are, if `Remove` is granted too. The host
-    /// has seen that an unfinished restore left it.
-    Discard,
-    /// To remove the empty directory.
+    /// With `Remove`, skip the check of the first bytes. The host has already established that an
+    /// unfinished restore left the file.
+    RemoveUnchecked,
+    /// Remove the empty directory.
     RemoveDirectory,
-    /// To end all changes in the directory and below it once an entry has this
-    /// name. The host does this without a request from the guest.
+    /// The host refuses all changes in and below the directory once an entry has this name.
     Seal,
 }
 
 impl Operation {
     /// Returns whether the operation only lists, inspects, enters or reads.
-    const fn only_looks(self) -> bool {
+    const fn is_read_only(self) -> bool {
         matches!(
             self,
-            Self::Inspect
-                | Self::List
-                | Self::Enter
-                | Self::Read
-                | Self::ReadBeginning
-                | Self::Probe
+            Self::Inspect | Self::List | Self::Enter | Self::Read | Self::ReadPrefix | Self::Probe
         )
     }
 
-    /// Returns whether the operation only looks or syncs. A sync does not harm another run.
-    const fn looks_or_syncs(self) -> bool {
-        self.only_looks() || matches!(self, Self::Sync)
+    /// Returns whether the operation cannot disturb another run.
+    const fn is_read_or_sync(self) -> bool {
+        self.is_read_only() || matches!(self, Self::Sync)
     }
 }
 
 /// The operations allowed in one directory.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
 pub(crate) struct Grant {
-    names: BTreeMap<String, Allowed>,
+    names: BTreeMap<String, EntryGrant>,
     /// The operations on each name of a snapshot or a segment, if the metadata log is restored.
     restored: BTreeSet<Operation>,
-    /// The rule for all other names, if the directory is dumped.
-    to_dump: Option<ToDump>,
+    /// The rule that grants read access by name pattern, in addition to `names`.
+    read_rule: Option<ReadRule>,
     /// True if another run has locked the directory. The guest then gets EBUSY when it opens the
     /// directory itself for writing.
-    taken_by_another: bool,
+    locked_by_another_run: bool,
 }
 
 /// The operations allowed on one name.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
-struct Allowed {
+struct EntryGrant {
     operations: BTreeSet<Operation>,
     /// The operations allowed inside, if the name is that of a directory.
     below: Arc<Grant>,
@@ -110,7 +105,9 @@ struct Allowed {
 
 impl Grant {
     /// Creates a grant from a table of names and their operations.
-    pub(crate) fn of<'a>(table: impl IntoIterator<Item = (&'a str, &'a [Operation])>) -> Self {
+    pub(crate) fn from_table<'a>(
+        table: impl IntoIterator<Item = (&'a str, &'a [Operation])>,
+    ) -> Self {
         let mut grant = Self::default();
         for (name, operations) in table {
             grant.name(name).operations.extend(operations);
@@ -118,16 +115,16 @@ impl Grant {
         grant
     }
 
-    /// Creates the grant of a directory that is dumped.
-    pub(crate) fn to_dump(to_dump: ToDump) -> Self {
+    /// Creates a read-only grant from a rule.
+    pub(crate) fn from_rule(read_rule: ReadRule) -> Self {
         Self {
-            to_dump: Some(to_dump),
+            read_rule: Some(read_rule),
             ..Self::default()
         }
     }
 
     /// Adds the grant `below` for the directory `name`.
-    pub(crate) fn with_below(mut self, name: &str, below: &Self) -> Self {
+    pub(crate) fn with_subdirectory(mut self, name: &str, below: &Self) -> Self {
         Arc::make_mut(&mut self.name(name).below).merge(below);
         self
     }
@@ -140,37 +137,37 @@ impl Grant {
             Arc::make_mut(&mut ours.below).merge(&theirs.below);
         }
         self.restored.extend(&other.restored);
-        self.to_dump = self.to_dump.or(other.to_dump);
-        self.taken_by_another |= other.taken_by_another;
+        self.read_rule = self.read_rule.or(other.read_rule);
+        self.locked_by_another_run |= other.locked_by_another_run;
     }
 
     /// Protects the files that will hold credentials, in this directory and below. The host
     /// creates these files so that only their owner can read them.
-    pub(crate) fn conceal_credentials(&mut self) {
+    pub(crate) fn restrict_credential_files(&mut self) {
         for (name, allowed) in &mut self.names {
             if SEEDED_FILES.contains(&name.as_str()) {
-                allowed.operations.insert(Operation::Conceal);
+                allowed.operations.insert(Operation::OwnerOnly);
             }
-            Arc::make_mut(&mut allowed.below).conceal_credentials();
+            Arc::make_mut(&mut allowed.below).restrict_credential_files();
         }
     }
 
     /// Returns the part of this grant that changes nothing. If the grant allows
     /// creating or removing entries, the guest can ask instead whether such a change
     /// would succeed.
-    pub(crate) fn without_changes(&self) -> Self {
-        let mut grant = self.only(Operation::only_looks, Self::without_changes);
-        if self.lets_change_entries() {
-            grant.name(ITSELF).operations.insert(Operation::Foresee);
+    pub(crate) fn read_only(&self) -> Self {
+        let mut grant = self.filter_operations(Operation::is_read_only, Self::read_only);
+        if self.allows_changes() {
+            grant.name(ITSELF).operations.insert(Operation::QuerySpace);
         }
         grant
     }
 
-    fn lets_change_entries(&self) -> bool {
+    fn allows_changes(&self) -> bool {
         let mut operations = self.names.values().flat_map(|name| &name.operations);
-        operations.any(|one| {
+        operations.any(|operation| {
             matches!(
-                one,
+                operation,
                 Operation::Create | Operation::CreateDirectory | Operation::Remove
             )
         })
@@ -179,23 +176,23 @@ impl Grant {
     /// Returns the part of this grant that remains if another run has locked the
     /// directory. The guest looks at the directory as a native run does, and
     /// changes nothing.
-    pub(crate) fn of_another_run(&self) -> Self {
+    pub(crate) fn when_locked_by_another_run(&self) -> Self {
         Self {
-            taken_by_another: true,
-            ..self.only(Operation::looks_or_syncs, Self::of_another_run)
+            locked_by_another_run: true,
+            ..self.filter_operations(Operation::is_read_or_sync, Self::when_locked_by_another_run)
         }
     }
 
     /// Returns whether another run has locked the directory.
-    pub(crate) const fn is_taken_by_another(&self) -> bool {
-        self.taken_by_another
+    pub(crate) const fn is_locked_by_another_run(&self) -> bool {
+        self.locked_by_another_run
     }
 
-    fn only(&self, kept: fn(Operation) -> bool, below: fn(&Self) -> Self) -> Self {
+    fn filter_operations(&self, keep: fn(Operation) -> bool, below: fn(&Self) -> Self) -> Self {
         let names = self.names.iter().map(|(name, allowed)| {
             let operations = allowed.operations.iter().copied();
-            let allowed = Allowed {
-                operations: operations.filter(|one| kept(*one)).collect(),
+            let allowed = EntryGrant {
+                operations: operations.filter(|operation| keep(*operation)).collect(),
                 below: Arc::new(below(&allowed.below)),
             };
             (name.clone(), allowed)
@@ -203,9 +200,9 @@ impl Grant {
         let restored = self.restored.iter().copied();
         Self {
             names: names.collect(),
-            restored: restored.filter(|operation| kept(*operation)).collect(),
-            to_dump: self.to_dump,
-            taken_by_another: self.taken_by_another,
+            restored: restored.filter(|operation| keep(*operation)).collect(),
+            read_rule: self.read_rule,
+            locked_by_another_run: self.locked_by_another_run,
         }
     }
 
@@ -213,26 +210,27 @@ impl Grant {
     pub(crate) fn allows(&self, name: &str, operation: Operation) -> bool {
         let allowed = self.names.get(name);
         allowed.is_some_and(|allowed| allowed.operations.contains(&operation))
-            || self.by_rule(name).contains(&operation)
+            || self.rule_operations(name).contains(&operation)
             || self.restored.contains(&operation) && is_snapshot_or_segment(name)
     }
 
-    /// Returns the user whose permissions a probe shows, in place of root's.
+    /// Returns the user whose permissions `Probe` reports when the host runs as root.
     pub(crate) const fn node_user(&self) -> Option<NodeUser> {
-        match self.to_dump {
-            Some(ToDump::Searched(user)) => user,
+        match self.read_rule {
+            Some(ReadRule::Doctor(user)) => user,
             _ => None,
         }
     }
 
-    fn by_rule(&self, name: &str) -> &'static [Operation] {
-        self.to_dump.map_or(&[], |to_dump| to_dump.operations(name))
+    fn rule_operations(&self, name: &str) -> &'static [Operation] {
+        self.read_rule
+            .map_or(&[], |read_rule| read_rule.operations(name))
     }
 
     /// Returns whether the grant allows any operation on a name.
-    pub(crate) fn knows(&self, name: &str) -> bool {
+    pub(crate) fn covers(&self, name: &str) -> bool {
         self.names.contains_key(name)
-            || !self.by_rule(name).is_empty()
+            || !self.rule_operations(name).is_empty()
             || !self.restored.is_empty() && is_snapshot_or_segment(name)
     }
 
@@ -240,9 +238,9 @@ impl Grant {
     pub(crate) fn below(&self, name: &str) -> Arc<Self> {
         match self.names.get(name) {
             Some(allowed) => Arc::clone(&allowed.below),
-            None if self.by_rule(name).contains(&Operation::Enter) => Arc::new(Self::to_dump(
-                self.to_dump.map_or(ToDump::Partition, ToDump::below),
-            )),
+            None if self.rule_operations(name).contains(&Operation::Enter) => Arc::new(
+                Self::from_rule(self.read_rule.map_or(ReadRule::Partition, ReadRule::below)),
+            ),
             None => Arc::default(),
         }
     }
@@ -262,14 +260,14 @@ impl Grant {
         let below = self
             .names
             .iter()
-            .filter(|(name, _)| name.as_str() != ABOVE_ITSELF)
+            .filter(|(name, _)| name.as_str() != PARENT)
             .filter(|(_, allowed)| allowed.operations.contains(&Operation::Enter));
         below.fold(1, |count, (_, allowed)| {
             count.saturating_add(allowed.below.directories())
         })
     }
 
-    fn name(&mut self, name: &str) -> &mut Allowed {
+    fn name(&mut self, name: &str) -> &mut EntryGrant {
         self.names.entry(name.to_owned()).or_default()
     }
 }

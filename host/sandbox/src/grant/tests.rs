@@ -1,18 +1,20 @@
+//! Tests that each grant allows exactly the documented operations.
+
 use krabka_format_disks::dump::Form;
 use krabka_format_formatter::layout::Layout;
 
 use super::*;
 
 const ALL: [Operation; 16] = [
-    Operation::Conceal,
+    Operation::OwnerOnly,
     Operation::Inspect,
     Operation::List,
     Operation::Enter,
-    Operation::Take,
+    Operation::Lock,
     Operation::Read,
-    Operation::ReadBeginning,
+    Operation::ReadPrefix,
     Operation::Sync,
-    Operation::Foresee,
+    Operation::QuerySpace,
     Operation::Create,
     Operation::CreateDirectory,
     Operation::RenameFrom,
@@ -33,17 +35,17 @@ fn allowed(grant: &Grant, name: &str) -> Vec<Operation> {
 #[test]
 fn each_name_in_a_log_directory_has_its_own_operations() {
     use Operation::{
-        Create, CreateDirectory, Enter, Inspect, List, Read, ReadBeginning, Remove,
-        RemoveDirectory, RenameFrom, RenameTo, Seal, Sync,
+        Create, CreateDirectory, Enter, Inspect, List, Read, ReadPrefix, Remove, RemoveDirectory,
+        RenameFrom, RenameTo, Seal, Sync,
     };
-    let leftover = [Inspect, ReadBeginning, Create, Remove];
+    let leftover = [Inspect, ReadPrefix, Create, Remove];
     let grant = log_directory(&[], Layout::Krabka);
     for (name, expected) in [
         (".", &[List, Sync][..]),
         ("meta.properties", &[Inspect, Read, Sync, RenameTo, Seal]),
         (
             "meta.properties.tmp",
-            &[Inspect, ReadBeginning, Create, RenameFrom, Remove],
+            &[Inspect, ReadPrefix, Create, RenameFrom, Remove],
         ),
         ("bootstrap.records.bin", &leftover),
         ("bootstrap.json", &leftover),
@@ -57,7 +59,7 @@ fn each_name_in_a_log_directory_has_its_own_operations() {
     ] {
         assert_eq!(allowed(&grant, name), expected, "{name}");
     }
-    assert_only_markers_are_read(&grant.below(".."));
+    assert_only_meta_properties_is_readable(&grant.below(".."));
     let partition = grant.below("__cluster_metadata-0");
     let checkpoint = "00000000000000000000-0000000000.checkpoint";
     assert_eq!(allowed(&partition, "."), [List, Sync]);
@@ -70,13 +72,13 @@ fn each_name_in_a_log_directory_has_its_own_operations() {
 
 #[test]
 fn a_formatted_log_directory_may_lose_only_its_temporary_file() {
-    use Operation::{Enter, Inspect, List, Read, ReadBeginning, Remove, Sync};
+    use Operation::{Enter, Inspect, List, Read, ReadPrefix, Remove, Sync};
     let grant = formatted_log_directory();
     for (name, expected) in [
         (".", &[List, Sync][..]),
         ("..", &[]),
         ("meta.properties", &[Inspect, Read, Sync]),
-        ("meta.properties.tmp", &[Inspect, ReadBeginning, Remove]),
+        ("meta.properties.tmp", &[Inspect, ReadPrefix, Remove]),
         ("bootstrap.records.bin", &[Inspect, Read]),
         ("bootstrap.json", &[]),
         ("bootstrap.checkpoint", &[Inspect, Read]),
@@ -95,7 +97,7 @@ fn a_formatted_log_directory_may_lose_only_its_temporary_file() {
 
 /// Asserts that the guest may read only `meta.properties` above a log directory. This
 /// file shows whether the log directory is inside another log directory.
-fn assert_only_markers_are_read(above: &Grant) {
+fn assert_only_meta_properties_is_readable(above: &Grant) {
     let read = [Operation::Inspect, Operation::Read];
     assert_eq!(allowed(above, "meta.properties"), read);
     assert_eq!(above.names.len(), 1);
@@ -104,16 +106,16 @@ fn assert_only_markers_are_read(above: &Grant) {
 /// The guest can list the directory, and can check which files an unfinished run left there.
 #[test]
 fn a_directory_that_another_run_has_locked_is_only_read() {
-    use Operation::{Enter, Inspect, List, Read, ReadBeginning, Sync};
-    let grant = log_directory(&[], Layout::Krabka).of_another_run();
-    assert!(grant.is_taken_by_another());
+    use Operation::{Enter, Inspect, List, Read, ReadPrefix, Sync};
+    let grant = log_directory(&[], Layout::Krabka).when_locked_by_another_run();
+    assert!(grant.is_locked_by_another_run());
     for (name, expected) in [
         (".", &[List, Sync][..]),
         ("..", &[Enter, Sync]),
         ("meta.properties", &[Inspect, Read, Sync]),
-        ("meta.properties.tmp", &[Inspect, ReadBeginning]),
-        ("bootstrap.records.bin", &[Inspect, ReadBeginning]),
-        ("bootstrap.json", &[Inspect, ReadBeginning]),
+        ("meta.properties.tmp", &[Inspect, ReadPrefix]),
+        ("bootstrap.records.bin", &[Inspect, ReadPrefix]),
+        ("bootstrap.json", &[Inspect, ReadPrefix]),
         ("__cluster_metadata-0", &[Inspect, Enter]),
     ] {
         assert_eq!(allowed(&grant, name), expected, "{name}");
@@ -121,35 +123,35 @@ fn a_directory_that_another_run_has_locked_is_only_read() {
     let partition = grant.below("__cluster_metadata-0");
     assert_eq!(allowed(&partition, "."), [List, Sync]);
     let checkpoint = "00000000000000000000-0000000000.checkpoint";
-    assert_eq!(allowed(&partition, checkpoint), [Inspect, ReadBeginning]);
+    assert_eq!(allowed(&partition, checkpoint), [Inspect, ReadPrefix]);
     // If a handle is for several log directories, another run's lock on one of them counts for
     // the whole handle.
     let mut merged = log_directory(&["d".to_owned()], Layout::Krabka);
-    assert!(!merged.is_taken_by_another());
+    assert!(!merged.is_locked_by_another_run());
     merged.merge(&grant);
-    assert!(merged.is_taken_by_another());
+    assert!(merged.is_locked_by_another_run());
 }
 
 #[test]
 fn missing_directories_may_be_created_in_an_ancestor() {
     let missing = ["a".to_owned(), "b".to_owned()];
     let grant = log_directory(&missing, Layout::Krabka);
-    let on_the_way = [
+    let missing_ancestor = [
         Operation::Inspect,
         Operation::Enter,
         Operation::CreateDirectory,
     ];
     assert_eq!(allowed(&grant, "."), [Operation::Sync]);
     assert_eq!(allowed(&grant, ".."), [Operation::Enter, Operation::Sync]);
-    assert_only_markers_are_read(&grant.below(".."));
-    assert_eq!(allowed(&grant, "a"), on_the_way);
+    assert_only_meta_properties_is_readable(&grant.below(".."));
+    assert_eq!(allowed(&grant, "a"), missing_ancestor);
     let read = [Operation::Inspect, Operation::Read];
     assert_eq!(allowed(&grant, "meta.properties"), read);
     assert_eq!(allowed(&grant.below("a"), "."), [Operation::Sync]);
     let to_be_created = [
         Operation::Inspect,
         Operation::Enter,
-        Operation::Take,
+        Operation::Lock,
         Operation::CreateDirectory,
     ];
     assert_eq!(allowed(&grant.below("a"), "b"), to_be_created);
@@ -184,20 +186,20 @@ fn a_union_allows_the_operations_of_both_grants() {
 
 #[test]
 fn a_dry_run_may_change_nothing() {
-    use Operation::{Enter, Foresee, Inspect, List, Read, ReadBeginning};
-    let grant = log_directory(&["a".to_owned()], Layout::Krabka).without_changes();
-    assert_eq!(allowed(&grant, "."), [Foresee]);
+    use Operation::{Enter, Inspect, List, QuerySpace, Read, ReadPrefix};
+    let grant = log_directory(&["a".to_owned()], Layout::Krabka).read_only();
+    assert_eq!(allowed(&grant, "."), [QuerySpace]);
     assert_eq!(allowed(&grant, ".."), [Enter]);
     assert_eq!(allowed(&grant, "a"), [Inspect, Enter]);
     let log_directory = grant.below("a");
-    assert_eq!(allowed(&log_directory, "."), [List, Foresee]);
+    assert_eq!(allowed(&log_directory, "."), [List, QuerySpace]);
     assert_eq!(allowed(&log_directory, "meta.properties"), [Inspect, Read]);
     let temporary = allowed(&log_directory, "meta.properties.tmp");
-    assert_eq!(temporary, [Inspect, ReadBeginning]);
+    assert_eq!(temporary, [Inspect, ReadPrefix]);
     let partition = log_directory.below("__cluster_metadata-0");
-    assert_eq!(allowed(&partition, "."), [List, Foresee]);
-    let formatted = formatted_log_directory().without_changes();
-    assert_eq!(allowed(&formatted, "."), [List, Foresee]);
+    assert_eq!(allowed(&partition, "."), [List, QuerySpace]);
+    let formatted = formatted_log_directory().read_only();
+    assert_eq!(allowed(&formatted, "."), [List, QuerySpace]);
 }
 
 #[test]
@@ -206,7 +208,7 @@ fn a_rule_selects_the_entries_that_a_dump_may_read() {
     const SEGMENT: &str = "00000000000000000000.log";
     let read = [Inspect, Read];
     for (form, partition) in [(Form::Text, &[][..]), (Form::Verdict, &[Inspect, Enter])] {
-        let grant = Grant::to_dump(ToDump::LogDirectory(form));
+        let grant = Grant::from_rule(ReadRule::LogDirectory(form));
         for (name, expected) in [
             (".", &[List][..]),
             ("..", &[]),
@@ -224,7 +226,7 @@ fn a_rule_selects_the_entries_that_a_dump_may_read() {
         ] {
             assert_eq!(allowed(&grant, name), expected, "{form:?}: {name}");
         }
-        assert_eq!(grant.without_changes(), grant);
+        assert_eq!(grant.read_only(), grant);
         let below = grant.below("__cluster_metadata-0");
         assert_eq!(allowed(&below, SEGMENT), read);
         assert_eq!(allowed(&below, "."), [List]);

@@ -9,7 +9,7 @@ const FLAG: &str = "--add-scram-file";
 
 /// Returns the arguments of a command line that the host has parsed and checked. If the command line
 /// has a file of credentials, the guest gets its content as standard input.
-pub(crate) fn for_the_guest(
+pub(crate) fn for_guest(
     arguments: &[OsString],
     has_scram_file: bool,
 ) -> Result<Vec<&str>, SandboxError> {
@@ -43,7 +43,7 @@ mod tests {
             (&["k", "--add-scram", "x"], &["k", "--add-scram", "x"]),
         ] {
             let given: Vec<OsString> = given.iter().map(OsString::from).collect();
-            let rewritten = for_the_guest(&given, true).expect("it is UTF-8");
+            let rewritten = for_guest(&given, true).expect("it is UTF-8");
             assert_eq!(rewritten, expected);
         }
     }
@@ -55,7 +55,7 @@ mod tests {
             &["k", "version-mapping", "-r", FLAG, "--sandbox"],
         ] {
             let arguments: Vec<OsString> = given.iter().map(OsString::from).collect();
-            let kept = for_the_guest(&arguments, false).expect("it is UTF-8");
+            let kept = for_guest(&arguments, false).expect("it is UTF-8");
             assert_eq!(kept, given);
         }
     }
@@ -63,8 +63,7 @@ mod tests {
     #[test]
     fn an_argument_that_is_not_utf8_is_refused() {
         use std::os::unix::ffi::OsStringExt;
-        let error =
-            for_the_guest(&[OsString::from_vec(vec![0xff])], false).expect_err("it is refused");
+        let error = for_guest(&[OsString::from_vec(vec![0xff])], false).expect_err("it is refused");
         assert_eq!(error.to_string(), "an argument is not valid UTF-8");
     }
 }

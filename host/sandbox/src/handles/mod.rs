@@ -1,9 +1,10 @@
-//! The handles that the guest is given, on log directories and on files that are only read.
+//! Opens the paths of a command on the host, and decides the guest's access to each. They become
+//! the guest's preopened directories.
 
 pub(crate) mod arguments;
 mod bytes_to_dump;
+pub(crate) mod configurations;
 pub(crate) mod restore;
-pub(crate) mod shared;
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -19,13 +20,13 @@ use krabka_format_native::directory::NativeDirectory;
 use wasi_common::{Error, WasiDir};
 use zeroize::Zeroizing;
 
-use crate::files::content::Content;
 use crate::files::directory::GuestDirectory;
 use crate::files::input_file::InputFile;
 use crate::files::locks::DirectoryLocks;
+use crate::files::memory_file::MemoryFile;
 use crate::files::refused::RefusedDirectory;
-use crate::files::tree::Tree;
-use crate::grant::{Grant, ToDump, formatted_log_directory, log_directory, to_compare};
+use crate::files::tree::ReadOnlyTree;
+use crate::grant::{Grant, ReadRule, for_info, formatted_log_directory, log_directory};
 use crate::handles::bytes_to_dump::bytes_to_dump;
 use crate::limits::Allowances;
 use krabka_format_native::ambient::{self, Found};
@@ -33,31 +34,32 @@ use krabka_format_native::ambient::{self, Found};
 /// Handles, each with the path by which the guest finds it.
 pub(crate) type Handles = Vec<(String, Box<dyn WasiDir>)>;
 
-/// The directories and files that the guest gets handles on, each under its name for the
-/// guest.
+/// The directories and files that the guest will get, by their path in the guest.
 #[derive(Default)]
-pub(crate) struct Opened {
-    /// The number of log directories or files in the request.
-    asked_for: usize,
+pub(crate) struct Preopens {
+    /// The number of handles that the guest needs besides those that its grants count.
+    extra_handles: usize,
     /// The layout in which the log directories are to be formatted.
     layout: Layout,
     /// The total size of the files that are only read.
     bytes_to_read: u64,
-    /// The size of the log that is restored.
+    /// The size of the log that is restored. It raises the limits on memory and written bytes.
     bytes_to_restore: u64,
-    named: BTreeMap<String, Preopened>,
+    named: BTreeMap<String, Preopen>,
     /// The locks of this run on log directories.
     locks: Arc<DirectoryLocks>,
 }
 
-enum Preopened {
+enum Preopen {
+    /// A directory, and the operations that are allowed in it.
     Granted(Found, Grant),
     /// A file that is only read.
     Input(String),
     /// A file that the host has read.
-    Content(Zeroizing<Vec<u8>>),
+    MemoryFile(Zeroizing<Vec<u8>>),
     /// A directory of configurations.
-    Tree(Dir),
+    ReadOnlyTree(Dir),
+    /// A path on which every operation fails.
     Refused(RefusedDirectory),
 }
 
@@ -69,59 +71,57 @@ enum Preopened {
 /// operations that each of them needs. A log directory that can't be opened gets a handle
 /// that reports the reason.
 ///
-/// A log directory that may be written is locked for this run before its grant is decided.
-/// A log directory that doesn't exist yet is locked when the guest enters it. If another run
-/// has the lock, the guest may change nothing in the directory, and gets an error when it
-/// asks to write. With `changes_nothing`, no directory is locked, and the guest may only look.
-pub(crate) fn open(log_directories: &[String], changes_nothing: bool, layout: Layout) -> Opened {
-    open_each(log_directories, changes_nothing, layout, |_| {
-        Grant::default()
-    })
+/// A writable log directory is locked before its grant is decided, and a missing one when the guest
+/// enters it. If another run holds the lock, the grant is read-only, and the guest gets an error
+/// when it asks to write. With `read_only`, nothing is locked or writable.
+pub(crate) fn open(log_directories: &[String], read_only: bool, layout: Layout) -> Preopens {
+    open_with_extra_grant(log_directories, read_only, layout, |_| Grant::default())
 }
 
-/// Does what [`open`] does. `more` returns what else the guest may do in the metadata log directory,
-/// once the directory is locked.
-fn open_each(
+/// Like [`open`], but adds `extra_grant` to the metadata log directory, which is the first. The
+/// function is called after that directory is locked.
+fn open_with_extra_grant(
     log_directories: &[String],
-    changes_nothing: bool,
+    read_only: bool,
     layout: Layout,
-    more: fn(&Found) -> Grant,
-) -> Opened {
-    let mut opened = Opened {
-        asked_for: log_directories.len(),
+    extra_grant: fn(&Found) -> Grant,
+) -> Preopens {
+    let mut opened = Preopens {
+        extra_handles: log_directories.len(),
         layout,
-        ..Opened::default()
+        ..Preopens::default()
     };
-    let mut more = Some(more);
+    let mut extra_grant = Some(extra_grant);
     for spelling in log_directories {
-        let (path, preopened) = match opened.log_directory(spelling, changes_nothing, more.take()) {
-            Ok((found, grant)) => (found.path.clone(), Preopened::Granted(found, grant)),
+        let (path, preopened) = match opened.log_directory(spelling, read_only, extra_grant.take())
+        {
+            Ok((found, grant)) => (found.path.clone(), Preopen::Granted(found, grant)),
             Err(fault) => {
                 let refused = RefusedDirectory(fault.kind);
-                (spelling.clone(), Preopened::Refused(refused))
+                (spelling.clone(), Preopen::Refused(refused))
             }
         };
         add(&mut opened.named, &guest_name(&path), preopened);
     }
-    share(&mut opened.named);
+    merge_aliased_grants(&mut opened.named);
     opened
 }
 
 /// Opens log directories for `info`, which changes nothing.
-pub(crate) fn open_to_look(log_directories: &[String]) -> Opened {
+pub(crate) fn open_for_info(log_directories: &[String]) -> Preopens {
     let mut opened = open(log_directories, true, Layout::Kafka);
     for preopened in opened.named.values_mut() {
-        if let Preopened::Granted(found, grant) = preopened
-            && is_marked(found)
+        if let Preopen::Granted(found, grant) = preopened
+            && has_meta_properties(found)
         {
-            grant.merge(&to_compare());
+            grant.merge(&for_info());
         }
     }
     opened
 }
 
-/// Opens log directories for `doctor`, which may read all below them.
-pub(crate) fn open_to_examine(log_directories: &[String]) -> Opened {
+/// Opens log directories for `doctor`, which may read everything below them.
+pub(crate) fn open_for_doctor(log_directories: &[String]) -> Preopens {
     let found = log_directories
         .iter()
         .filter_map(|path| ambient::open(path).ok());
@@ -130,32 +130,32 @@ pub(crate) fn open_to_examine(log_directories: &[String]) -> Opened {
         .map(|found| NativeDirectory::new(found.directory))
         .collect();
     let handles: Vec<&dyn Directory> = handles.iter().map(|it| -> &dyn Directory { it }).collect();
-    open_nodes(log_directories, ToDump::Searched(node_user(&handles)))
+    open_with_rule(log_directories, ReadRule::Doctor(node_user(&handles)))
 }
 
-fn open_nodes(log_directories: &[String], rule: ToDump) -> Opened {
+fn open_with_rule(log_directories: &[String], rule: ReadRule) -> Preopens {
     let mut opened = open(log_directories, true, Layout::Kafka);
     for preopened in opened.named.values_mut() {
-        if let Preopened::Granted(found, grant) = preopened
+        if let Preopen::Granted(found, grant) = preopened
             && found.missing.is_empty()
         {
-            *grant = Grant::to_dump(rule);
+            *grant = Grant::from_rule(rule);
             let bytes = bytes_to_dump(&found.directory, Form::Verdict);
             opened.bytes_to_read = opened.bytes_to_read.saturating_add(bytes);
         }
     }
     // Besides the handle on a log directory, `quorum` holds its metadata log and one segment.
-    opened.asked_for = opened.asked_for.saturating_mul(3);
+    opened.extra_handles = opened.extra_handles.saturating_mul(3);
     opened
 }
 
 /// Opens log directories and the reports of nodes for `quorum`.
-pub(crate) fn open_to_compare(paths: &[String]) -> Opened {
-    let mut opened = open_nodes(paths, ToDump::Node);
+pub(crate) fn open_for_quorum(paths: &[String]) -> Preopens {
+    let mut opened = open_with_rule(paths, ReadRule::Node);
     for path in paths {
         let name = guest_name(path);
-        if matches!(opened.named.get(&name), Some(Preopened::Refused(_)))
-            && let Ok(report @ Preopened::Input(_)) = opened.input(path, Form::Verdict)
+        if matches!(opened.named.get(&name), Some(Preopen::Refused(_)))
+            && let Ok(report @ Preopen::Input(_)) = opened.input(path, Form::Verdict)
         {
             add(&mut opened.named, &name, report);
         }
@@ -165,10 +165,10 @@ pub(crate) fn open_to_compare(paths: &[String]) -> Opened {
 
 /// Gives all handles on one directory the same grant. A directory with several names has
 /// several handles, and the guest may reach the entries through any of them.
-fn share(named: &mut BTreeMap<String, Preopened>) {
+fn merge_aliased_grants(named: &mut BTreeMap<String, Preopen>) {
     let mut granted: BTreeMap<Identity, Vec<&mut Grant>> = BTreeMap::new();
     for opened in named.values_mut() {
-        if let Preopened::Granted(found, grant) = opened
+        if let Preopen::Granted(found, grant) = opened
             && let Ok(identity) = ambient::identity(&found.directory)
         {
             granted.entry(identity).or_default().push(grant);
@@ -188,41 +188,42 @@ fn share(named: &mut BTreeMap<String, Preopened>) {
 /// Opens files and log directories that are only read. In a directory, the guest may read
 /// the files that a dump in this form reads. The name of each handle is the user's spelling
 /// without trailing slashes.
-pub(crate) fn open_to_read(paths: &[String], form: Form) -> Opened {
-    let mut opened = Opened {
-        asked_for: paths.len(),
-        ..Opened::default()
+pub(crate) fn open_to_read(paths: &[String], form: Form) -> Preopens {
+    let mut opened = Preopens {
+        extra_handles: paths.len(),
+        ..Preopens::default()
     };
     for path in paths {
         let preopened = match opened.input(path, form) {
             Ok(preopened) => preopened,
-            Err(fault) => Preopened::Refused(RefusedDirectory(fault.kind)),
+            Err(fault) => Preopen::Refused(RefusedDirectory(fault.kind)),
         };
         add(&mut opened.named, &guest_name(path), preopened);
     }
     opened
 }
 
-/// Opens the files with the logs of nodes, and no directory.
-pub(crate) fn open_logs(paths: &[String]) -> Opened {
+/// Opens Kafka's server logs for `doctor`. Directories are refused.
+pub(crate) fn open_server_logs(paths: &[String]) -> Preopens {
     let files: Vec<String> = paths.iter().filter(|path| *path != "-").cloned().collect();
     let mut opened = open_to_read(&files, Form::Verdict);
     for preopened in opened.named.values_mut() {
-        if matches!(preopened, Preopened::Granted(..)) {
-            *preopened = Preopened::Refused(RefusedDirectory(ErrorKind::IsADirectory));
+        if matches!(preopened, Preopen::Granted(..)) {
+            *preopened = Preopen::Refused(RefusedDirectory(ErrorKind::IsADirectory));
         }
     }
     opened
 }
 
-fn add(named: &mut BTreeMap<String, Preopened>, name: &str, opened: Preopened) {
+/// Adds a preopen, and merges the grants if the name is already present.
+fn add(named: &mut BTreeMap<String, Preopen>, name: &str, opened: Preopen) {
     match (named.get_mut(name), opened) {
         (None, opened) => {
             named.insert(name.to_owned(), opened);
         }
-        (Some(Preopened::Granted(_, ours)), Preopened::Granted(_, theirs)) => ours.merge(&theirs),
+        (Some(Preopen::Granted(_, ours)), Preopen::Granted(_, theirs)) => ours.merge(&theirs),
         // `file/` and `file` have the same name for the guest, but only `file` can be opened.
-        (Some(refused @ &mut Preopened::Refused(_)), opened) => *refused = opened,
+        (Some(refused @ &mut Preopen::Refused(_)), opened) => *refused = opened,
         (Some(_), _) => {}
     }
 }
@@ -231,34 +232,34 @@ fn add(named: &mut BTreeMap<String, Preopened>, name: &str, opened: Preopened) {
 /// entry named `meta.properties`, even if that entry is not a regular file.
 fn grant(
     found: &Found,
-    changes_nothing: bool,
+    read_only: bool,
     layout: Layout,
-    more: Option<fn(&Found) -> Grant>,
+    extra_grant: Option<fn(&Found) -> Grant>,
 ) -> Grant {
-    let grant = if is_marked(found) {
+    let grant = if has_meta_properties(found) {
         formatted_log_directory()
     } else {
         let mut grant = log_directory(&found.missing, layout);
-        grant.merge(&more.map(|more| more(found)).unwrap_or_default());
+        grant.merge(
+            &extra_grant
+                .map(|extra_grant| extra_grant(found))
+                .unwrap_or_default(),
+        );
         grant
     };
-    if changes_nothing {
-        grant.without_changes()
-    } else {
-        grant
-    }
+    if read_only { grant.read_only() } else { grant }
 }
 
-fn is_marked(found: &Found) -> bool {
+fn has_meta_properties(found: &Found) -> bool {
     found.missing.is_empty() && found.directory.symlink_metadata(FILE_NAME).is_ok()
 }
 
-impl Opened {
+impl Preopens {
     /// Gives mode 0600 to the files that the host creates for credentials.
-    pub(crate) fn conceal_credentials(&mut self) {
+    pub(crate) fn restrict_credential_files(&mut self) {
         for opened in self.named.values_mut() {
-            if let Preopened::Granted(_, grant) = opened {
-                grant.conceal_credentials();
+            if let Preopen::Granted(_, grant) = opened {
+                grant.restrict_credential_files();
             }
         }
     }
@@ -266,37 +267,37 @@ impl Opened {
     fn log_directory(
         &self,
         spelling: &str,
-        changes_nothing: bool,
-        more: Option<fn(&Found) -> Grant>,
+        read_only: bool,
+        extra_grant: Option<fn(&Found) -> Grant>,
     ) -> Result<(Found, Grant), Fault> {
         let found = ambient::open(spelling)?;
-        let may_write = !changes_nothing && found.missing.is_empty() && !is_marked(&found);
-        let taken_by_another = may_write
+        let may_write = !read_only && found.missing.is_empty() && !has_meta_properties(&found);
+        let locked_by_another_run = may_write
             && !self
                 .locks
-                .take(&found.directory)
+                .try_lock(&found.directory)
                 .map_err(|error| fault(Operation::Lock, &error))?;
-        let grant = grant(&found, changes_nothing, self.layout, more);
-        if taken_by_another {
-            return Ok((found, grant.of_another_run()));
+        let grant = grant(&found, read_only, self.layout, extra_grant);
+        if locked_by_another_run {
+            return Ok((found, grant.when_locked_by_another_run()));
         }
         Ok((found, grant))
     }
 
-    fn input(&mut self, path: &str, form: Form) -> Result<Preopened, Fault> {
+    fn input(&mut self, path: &str, form: Form) -> Result<Preopen, Fault> {
         let file = ambient::open_input_file(path)?;
         let metadata = file
             .metadata()
             .map_err(|error| fault(Operation::Open, &error))?;
         if !metadata.is_dir() {
             self.bytes_to_read = self.bytes_to_read.saturating_add(metadata.len());
-            return Ok(Preopened::Input(path.to_owned()));
+            return Ok(Preopen::Input(path.to_owned()));
         }
         let found = ambient::opened(file, path)?;
         let bytes = bytes_to_dump(&found.directory, form);
         self.bytes_to_read = self.bytes_to_read.saturating_add(bytes);
-        let grant = Grant::to_dump(ToDump::LogDirectory(form));
-        Ok(Preopened::Granted(found, grant))
+        let grant = Grant::from_rule(ReadRule::LogDirectory(form));
+        Ok(Preopen::Granted(found, grant))
     }
 
     /// Returns the total size of the files that are only read.
@@ -313,13 +314,13 @@ impl Opened {
     /// handles that it is given, one more for each log directory, and one more for each
     /// directory that it creates or clears. The few handles for single entries are not
     /// counted.
-    pub(crate) fn most_handles(&self) -> u64 {
+    pub(crate) fn max_handles(&self) -> u64 {
         let granted = self.named.values().map(|opened| match opened {
-            Preopened::Granted(_, grant) => grant.directories(),
+            Preopen::Granted(_, grant) => grant.directories(),
             _ => 0,
         });
-        let most = granted.fold(self.asked_for, usize::saturating_add);
-        u64::try_from(most).unwrap_or(u64::MAX)
+        let total = granted.fold(self.extra_handles, usize::saturating_add);
+        u64::try_from(total).unwrap_or(u64::MAX)
     }
 
     /// Creates the handles, each with its name for the guest.
@@ -331,13 +332,15 @@ impl Opened {
         let named = self.named.into_iter();
         let handles = named.map(|(name, opened)| {
             let handle: Box<dyn WasiDir> = match opened {
-                Preopened::Refused(refused) => Box::new(refused),
-                Preopened::Content(bytes) => Box::new(Content::new(bytes, allowances)),
-                Preopened::Tree(directory) => Box::new(Tree::new(directory, allowances)?),
-                Preopened::Input(path) => Box::new(InputFile::new(path, allowances)),
-                Preopened::Granted(found, grant) => Box::new(
+                Preopen::Refused(refused) => Box::new(refused),
+                Preopen::MemoryFile(bytes) => Box::new(MemoryFile::new(bytes, allowances)),
+                Preopen::ReadOnlyTree(directory) => {
+                    Box::new(ReadOnlyTree::new(directory, allowances)?)
+                }
+                Preopen::Input(path) => Box::new(InputFile::new(path, allowances)),
+                Preopen::Granted(found, grant) => Box::new(
                     GuestDirectory::new(found.directory, found.above, grant, allowances)?
-                        .taking(&locks),
+                        .with_locks(&locks),
                 ),
             };
             Ok((name, handle))
@@ -409,12 +412,12 @@ mod tests {
         assert_eq!(grants(&absent, false), [union.clone(), union]);
     }
 
-    fn grants(log_directories: &[String], changes_nothing: bool) -> Vec<Grant> {
-        let named = open(log_directories, changes_nothing, Layout::Krabka)
+    fn grants(log_directories: &[String], read_only: bool) -> Vec<Grant> {
+        let named = open(log_directories, read_only, Layout::Krabka)
             .named
             .into_values();
         let grants = named.map(|opened| match opened {
-            Preopened::Granted(_, grant) => grant,
+            Preopen::Granted(_, grant) => grant,
             _ => panic!("it is refused"),
         });
         grants.collect()
@@ -433,7 +436,7 @@ mod tests {
         let mut union = missing("a");
         union.merge(&missing("b"));
         assert_eq!(grants(&absent, false), [union.clone()]);
-        assert_eq!(grants(&absent, true), [union.without_changes()]);
+        assert_eq!(grants(&absent, true), [union.read_only()]);
         std::os::unix::fs::symlink("nowhere", folder.path().join("meta.properties"))
             .expect("a link");
         assert_eq!(grants(&[path], false), [formatted_log_directory()]);
@@ -442,23 +445,25 @@ mod tests {
     /// Returns the error numbers of preview 1 that the guest gets for a directory. The first
     /// number is for getting the status of the directory. The second number is for opening
     /// the directory for writing, which always fails.
-    fn refusal(opened: Opened, path: &str) -> (Option<u16>, Option<u16>) {
+    fn errnos(opened: Preopens, path: &str) -> (Option<u16>, Option<u16>) {
         let allowances = Allowances::new(8, 0, 0);
         let handles = opened.into_handles(&allowances).expect("handles");
         let [(name, handle)] = &handles[..] else {
             panic!("one handle");
         };
         assert_eq!(*name, path);
-        let none = (OFlags::empty(), FdFlags::empty());
-        let opened = handle.open_file(false, ".", none.0, false, true, none.1);
-        (number(handle.get_path_filestat(".", true)), number(opened))
+        let opened = handle.open_file(false, ".", OFlags::empty(), false, true, FdFlags::empty());
+        (
+            errno_of(handle.get_path_filestat(".", true)),
+            errno_of(opened),
+        )
     }
 
-    fn number<T>(asked: impl Future<Output = Result<T, Error>>) -> Option<u16> {
+    fn errno_of<T>(call: impl Future<Output = Result<T, Error>>) -> Option<u16> {
         use std::pin::pin;
         use std::task::{Context, Poll, Waker};
 
-        match pin!(asked).poll(&mut Context::from_waker(Waker::noop())) {
+        match pin!(call).poll(&mut Context::from_waker(Waker::noop())) {
             Poll::Ready(Ok(_)) => None,
             Poll::Ready(Err(error)) => Some(error.downcast().expect("a number").into()),
             Poll::Pending => panic!("it waits"),
@@ -470,7 +475,7 @@ mod tests {
         let path = "Cargo.toml/x".to_owned();
         let opened = open(std::slice::from_ref(&path), false, Layout::Krabka);
         let not_a_directory = Some(54);
-        assert_eq!(refusal(opened, &path), (not_a_directory, not_a_directory));
+        assert_eq!(errnos(opened, &path), (not_a_directory, not_a_directory));
     }
 
     #[test]
@@ -488,22 +493,19 @@ mod tests {
         let second = grants(&spellings, false);
         assert_eq!(
             second,
-            [log_directory(&[], Layout::Krabka).of_another_run()]
+            [log_directory(&[], Layout::Krabka).when_locked_by_another_run()]
         );
         let busy = (None, Some(10));
-        assert_eq!(
-            refusal(open(&spellings, false, Layout::Krabka), &path),
-            busy
-        );
+        assert_eq!(errnos(open(&spellings, false, Layout::Krabka), &path), busy);
         let not_permitted = (None, Some(63));
         let in_progress = (None, Some(26));
         let dry = open(&spellings, true, Layout::Krabka);
-        assert_eq!(refusal(dry, &path), in_progress, "a dry run");
-        assert_eq!(refusal(taken, &path), not_permitted);
+        assert_eq!(errnos(dry, &path), in_progress, "a dry run");
+        assert_eq!(errnos(taken, &path), not_permitted);
         let again = open(&spellings, false, Layout::Krabka);
         std::fs::write(folder.path().join(FILE_NAME), "").expect("a file");
         let formatted = open(&spellings, false, Layout::Krabka);
-        assert_eq!(refusal(formatted, &path), not_permitted, "formatted");
+        assert_eq!(errnos(formatted, &path), not_permitted, "formatted");
         drop(again);
     }
 }

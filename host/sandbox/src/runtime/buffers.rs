@@ -25,7 +25,7 @@ pub(crate) fn bound(linker: &mut Linker<State>) -> wasmtime::Result<()> {
                 MODULE,
                 stringify!($name),
                 |mut caller: Caller<'_, State>, a: i32, b: i32, count: i32, $($further: $type),*| {
-                    require_few(count)?;
+                    check_count(count)?;
                     let (mut memory, wasi) = memory_and_wasi(&mut caller)?;
                     run_in_dummy_executor(
                         preview_1::$name(wasi, &mut memory, a, b, count, $($further),*)
@@ -39,14 +39,14 @@ pub(crate) fn bound(linker: &mut Linker<State>) -> wasmtime::Result<()> {
     bound!(fd_pread(offset: i64, read: i32));
     bound!(fd_write(written: i32));
     bound!(fd_pwrite(offset: i64, written: i32));
-    bound!(sock_recv(flags: i32, read: i32, flags_of_it: i32));
+    bound!(sock_recv(flags: i32, read: i32, out_flags: i32));
     bound!(sock_send(flags: i32, written: i32));
     bound!(poll_oneoff(occurred: i32));
     linker.allow_shadowing(false);
     Ok(())
 }
 
-fn require_few(count: i32) -> Result<(), Limit> {
+fn check_count(count: i32) -> Result<(), Limit> {
     // The guest passes an unsigned number.
     if count.cast_unsigned() > BUFFER_LIMIT {
         return Err(Limit::Buffers);

@@ -6,7 +6,7 @@ use std::time::Instant;
 use wasi_common::WasiCtx;
 use wasmtime::{CustomCodeMemory, Engine, ResourceLimiter, Store};
 
-use crate::limits::{Allowances, Limit, RunningTime, TABLE_LIMIT};
+use crate::limits::{Allowances, Limit, TABLE_LIMIT, TimeLimit};
 use crate::runtime::config::config;
 
 /// The services that the guest gets, and its allowances.
@@ -18,7 +18,7 @@ pub(crate) struct Services {
 /// The state of a run of the guest.
 pub(crate) struct State {
     pub(crate) wasi: WasiCtx,
-    pub(crate) growth: Growth,
+    pub(crate) growth: GrowthLimiter,
 }
 
 /// Creates the engine.
@@ -40,20 +40,20 @@ pub(crate) fn engine() -> wasmtime::Result<Engine> {
 pub(crate) fn store(
     engine: &Engine,
     services: Services,
-    time: RunningTime,
+    time: TimeLimit,
 ) -> wasmtime::Result<Store<State>> {
     let Services { wasi, allowances } = services;
-    let growth = Growth {
-        most: allowances.memory,
+    let growth = GrowthLimiter {
+        max_bytes: allowances.memory,
         refusals: 0,
     };
     let mut store = Store::new(engine, State { wasi, growth });
     store.limiter(|state| &mut state.growth);
     store.set_fuel(time.fuel)?;
-    let begun = Instant::now();
+    let start = Instant::now();
     store.call_hook(move |_, _| {
-        let running = begun.elapsed().saturating_sub(allowances.printing());
-        if running >= time.longest {
+        let running = start.elapsed().saturating_sub(allowances.printing());
+        if running >= time.max_duration {
             return Err(Limit::Time.into());
         }
         Ok(())
@@ -61,28 +61,29 @@ pub(crate) fn store(
     Ok(store)
 }
 
-/// The limiter of memory and tables. If a guest asks for too much, the limiter stops it with
-/// an error that names the limit. But it only refuses the first 255 such growths of the memory, so
-/// that the guest can say what needed it.
-pub(crate) struct Growth {
+/// Limits the guest's memory and tables, and stops the guest with an error that names the limit.
+///
+/// The first 255 oversized memory requests only fail, so that the guest can report what needed the
+/// memory.
+pub(crate) struct GrowthLimiter {
     /// The maximum memory in bytes.
-    pub(crate) most: usize,
+    pub(crate) max_bytes: usize,
     pub(crate) refusals: u8,
 }
 
-impl ResourceLimiter for Growth {
+impl ResourceLimiter for GrowthLimiter {
     fn memory_growing(
         &mut self,
         current: usize,
         desired: usize,
         _maximum: Option<usize>,
     ) -> wasmtime::Result<bool> {
-        if desired > self.most {
-            // A guest without its initial memory can say nothing.
+        if desired > self.max_bytes {
+            // If even the initial memory is too large, the guest cannot report anything.
             let refusals = self.refusals.checked_add(1).filter(|_| current > 0);
-            self.refusals = refusals.ok_or(Limit::Memory(self.most))?;
+            self.refusals = refusals.ok_or(Limit::Memory(self.max_bytes))?;
         }
-        Ok(desired <= self.most)
+        Ok(desired <= self.max_bytes)
     }
 
     fn table_growing(

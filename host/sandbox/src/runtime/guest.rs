@@ -44,7 +44,7 @@ static LOADED: Mutex<BTreeMap<usize, Module>> = Mutex::new(BTreeMap::new());
 /// Loads the guest, or returns `None` if this build has no guest.
 pub(crate) fn load() -> Option<wasmtime::Result<Module>> {
     let guest = code!("guest.cwasm");
-    (!guest.is_empty()).then(|| loaded(guest))
+    (!guest.is_empty()).then(|| load_cached(guest))
 }
 
 /// Loads one of the hostile guests of the tests.
@@ -69,17 +69,17 @@ pub(crate) fn load_hostile(name: &str) -> wasmtime::Result<Module> {
         "unreachable" => code!("unreachable.cwasm"),
         other => panic!("no guest of that name: {other}"),
     };
-    loaded(code)
+    load_cached(code)
 }
 
-fn loaded(code: &'static [u8]) -> wasmtime::Result<Module> {
+fn load_cached(code: &'static [u8]) -> wasmtime::Result<Module> {
     let mut loaded = LOADED.lock().unwrap_or_else(PoisonError::into_inner);
-    let place = code.as_ptr().addr();
-    if let Some(module) = loaded.get(&place) {
+    let address = code.as_ptr().addr();
+    if let Some(module) = loaded.get(&address) {
         return Ok(module.clone());
     }
     let module = deserialize(&engine()?, code)?;
-    loaded.insert(place, module.clone());
+    loaded.insert(address, module.clone());
     Ok(module)
 }
 

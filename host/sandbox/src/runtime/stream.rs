@@ -1,4 +1,4 @@
-//! The guest's output streams.
+//! The guest's output streams, which limit its output and filter out terminal control characters.
 
 use std::any::Any;
 use std::borrow::Cow;
@@ -12,10 +12,10 @@ use wasi_common::file::{FileType, WasiFile};
 use wasi_common::{Error, ErrorExt};
 
 use crate::files::errno::error;
-use crate::limits::{Allowances, PRINTED_AT_ONCE};
+use crate::limits::{Allowances, MAX_PRINT_BYTES};
 
-/// The first byte, in UTF-8, of the control characters beyond ASCII.
-const LEAD: u8 = 0xc2;
+/// The first UTF-8 byte of the C1 control characters, U+0080 to U+009F.
+const C1_LEAD_BYTE: u8 = 0xc2;
 
 /// An output stream of this process.
 ///
@@ -61,52 +61,53 @@ pub(crate) struct GuestStream {
     /// The last byte that was written to this stream.
     last: AtomicU8,
     /// The last byte that was written to any stream of the guest.
-    last_of_all: Arc<AtomicU8>,
+    last_on_any_stream: Arc<AtomicU8>,
 }
 
 impl GuestStream {
     /// Wraps each of these streams. One terminal may show all of them.
-    pub(crate) fn each<const N: usize>(
+    pub(crate) fn wrap_all<const N: usize>(
         streams: [Box<dyn WasiFile>; N],
         allowances: &Arc<Allowances>,
     ) -> [Self; N] {
-        let last_of_all = Arc::default();
+        let last_on_any_stream = Arc::default();
         streams.map(|stream| Self {
             stream,
             allowances: Arc::clone(allowances),
             last: AtomicU8::new(0),
-            last_of_all: Arc::clone(&last_of_all),
+            last_on_any_stream: Arc::clone(&last_on_any_stream),
         })
     }
 
-    /// Returns whether a control character beyond ASCII may have begun: on this stream, or
-    /// on a terminal that shows all streams.
-    fn has_begun(&self) -> bool {
-        [&self.last, &*self.last_of_all]
+    /// Returns whether the next byte could complete a C1 control character, on this stream or on a
+    /// terminal that shows all streams.
+    fn follows_lead_byte(&self) -> bool {
+        [&self.last, &*self.last_on_any_stream]
             .iter()
-            .any(|last| last.load(Ordering::Relaxed) == LEAD)
+            .any(|last| last.load(Ordering::Relaxed) == C1_LEAD_BYTE)
     }
 }
 
-/// Replaces the last byte of each control character with a question mark. `has_begun` is true
-/// if the byte before `bytes` may begin a control character beyond ASCII.
-fn plain(bytes: &[u8], mut has_begun: bool) -> Cow<'_, [u8]> {
-    // Nearly all texts have no such character. This loop looks at many bytes at a time.
-    let may_begin = |byte: &u8| byte.is_ascii_control() && *byte != b'\n' || *byte == LEAD;
-    if !has_begun
+/// Replaces the last byte of each control character with `?`. `follows_lead_byte` is true if the
+/// byte before `bytes` may be [`C1_LEAD_BYTE`].
+fn replace_controls(bytes: &[u8], mut follows_lead_byte: bool) -> Cow<'_, [u8]> {
+    // Fast path for text without control characters. The fold has no early exit, so it can be
+    // vectorised.
+    let may_begin = |byte: &u8| byte.is_ascii_control() && *byte != b'\n' || *byte == C1_LEAD_BYTE;
+    if !follows_lead_byte
         && !bytes
             .iter()
             .fold(false, |found, byte| found | may_begin(byte))
     {
         return Cow::Borrowed(bytes);
     }
-    let plain = |byte: &u8| {
-        let ends = std::mem::replace(&mut has_begun, *byte == LEAD);
-        let is_control =
-            byte.is_ascii_control() && *byte != b'\n' || ends && (0x80..=0x9f).contains(byte);
+    let replace = |byte: &u8| {
+        let is_second_byte = std::mem::replace(&mut follows_lead_byte, *byte == C1_LEAD_BYTE);
+        let is_control = byte.is_ascii_control() && *byte != b'\n'
+            || is_second_byte && (0x80..=0x9f).contains(byte);
         if is_control { b'?' } else { *byte }
     };
-    bytes.iter().map(plain).collect()
+    bytes.iter().map(replace).collect()
 }
 
 #[async_trait]
@@ -123,25 +124,25 @@ impl WasiFile for GuestStream {
         self.stream.get_filetype().await
     }
 
-    /// Writes the first buffer that is not empty, up to [`PRINTED_AT_ONCE`] bytes.
+    /// Writes the first buffer that is not empty, up to [`MAX_PRINT_BYTES`] bytes.
     async fn write_vectored<'a>(&self, buffers: &[IoSlice<'a>]) -> Result<u64, Error> {
         let Some(buffer) = buffers.iter().find(|buffer| !buffer.is_empty()) else {
             return Ok(0);
         };
-        let buffer = buffer.get(..PRINTED_AT_ONCE).unwrap_or(buffer);
+        let buffer = buffer.get(..MAX_PRINT_BYTES).unwrap_or(buffer);
         let length = u64::try_from(buffer.len()).map_err(|_| Error::range())?;
         self.allowances.printed.take(length)?;
-        let plain = plain(buffer, self.has_begun());
-        let begun = Instant::now();
+        let plain = replace_controls(buffer, self.follows_lead_byte());
+        let start = Instant::now();
         let written = self.stream.write_vectored(&[IoSlice::new(&plain)]).await;
-        self.allowances.add_printing(begun.elapsed());
+        self.allowances.add_printing(start.elapsed());
         let written = written?;
         let written_last = usize::try_from(written)
             .ok()
             .and_then(|written| buffer.get(written.checked_sub(1)?));
         if let Some(byte) = written_last {
             self.last.store(*byte, Ordering::Relaxed);
-            self.last_of_all.store(*byte, Ordering::Relaxed);
+            self.last_on_any_stream.store(*byte, Ordering::Relaxed);
         }
         Ok(written)
     }

@@ -4,14 +4,14 @@
     reason = "a test creates the files that the guest then finds"
 )]
 
-mod at_random;
-mod intruders;
+mod dump_access;
+mod fixture;
+mod format_access;
 mod puppet;
-mod readers;
-mod restorers;
-mod scene;
+mod random_calls;
+mod resource_limits;
+mod restore_access;
 mod sealed;
-mod spendthrifts;
 
 use krabka_format_formatter::layout::Layout;
 
@@ -22,8 +22,8 @@ use super::*;
 fn run_guest(
     guest: &Module,
     arguments: &[&str],
-    opened: handles::Opened,
-    time: RunningTime,
+    opened: handles::Preopens,
+    time: TimeLimit,
 ) -> (Result<u8, SandboxError>, String) {
     let pipe = WritePipe::new_in_memory();
     let streams = Streams {
@@ -39,8 +39,8 @@ fn run_guest(
 /// Runs the embedded guest, as [`run_guest`] does.
 fn run_embedded(
     arguments: &[&str],
-    opened: handles::Opened,
-    time: RunningTime,
+    opened: handles::Preopens,
+    time: TimeLimit,
 ) -> (Result<u8, SandboxError>, String) {
     let guest = guest::load().expect("this build has a guest");
     let guest = guest.expect("it was compiled for this engine");
@@ -51,9 +51,9 @@ fn run_embedded(
 fn run_hostile(
     arguments: &[&str],
     log_directories: &[String],
-    time: RunningTime,
+    time: TimeLimit,
 ) -> (Result<u8, SandboxError>, String) {
-    run_hostile_over(
+    run_hostile_with(
         arguments,
         handles::open(log_directories, false, Layout::Krabka),
         time,
@@ -61,10 +61,10 @@ fn run_hostile(
 }
 
 /// Runs one of the hostile guests, as [`run_guest`] does.
-fn run_hostile_over(
+fn run_hostile_with(
     arguments: &[&str],
-    opened: handles::Opened,
-    time: RunningTime,
+    opened: handles::Preopens,
+    time: TimeLimit,
 ) -> (Result<u8, SandboxError>, String) {
     let name = arguments.first().expect("the name of a guest");
     let guest = guest::load_hostile(name).expect("it was compiled for this engine");
@@ -74,7 +74,7 @@ fn run_hostile_over(
 #[test]
 fn a_guest_that_ends_has_its_exit_code() {
     for (name, code) in [("returns", 0), ("exit", 7)] {
-        let (ended, printed) = run_hostile(&[name], &[], RunningTime::default());
+        let (ended, printed) = run_hostile(&[name], &[], TimeLimit::default());
         assert_eq!(ended.expect(name), code);
         assert_eq!(printed, "");
     }
@@ -82,11 +82,9 @@ fn a_guest_that_ends_has_its_exit_code() {
 
 /// A hostile guest can end with any number. The formatter ends only with its own exit codes.
 #[test]
-fn a_guest_whose_exit_code_the_formatter_does_not_have_is_reported() {
-    let (ended, _) = run_hostile(&["exit"], &[], RunningTime::default());
-    let error = ended
-        .and_then(of_the_formatter)
-        .expect_err("it ends with 7");
+fn reports_an_unknown_exit_code() {
+    let (ended, _) = run_hostile(&["exit"], &[], TimeLimit::default());
+    let error = ended.and_then(known_exit_code).expect_err("it ends with 7");
     let expected = "stopped in the sandbox: unexpected exit code 7";
     assert_eq!(error.to_string(), expected);
     assert_eq!(error.code(), Code::SandboxDefect);
@@ -107,7 +105,7 @@ fn a_panic_becomes_an_error() {
 fn runs_the_embedded_guest_to_its_end() {
     let arguments = ["krabka-format", "--version"];
     let opened = handles::open(&[], false, Layout::Krabka);
-    let (ended, printed) = run_embedded(&arguments, opened, RunningTime::default());
+    let (ended, printed) = run_embedded(&arguments, opened, TimeLimit::default());
     assert_eq!(ended.expect("it ends"), 0);
     assert_eq!(
         printed,
@@ -127,7 +125,7 @@ fn several_guests_run_at_once() {
 
 #[test]
 fn a_guest_cannot_control_a_terminal() {
-    let (ended, printed) = run_hostile(&["steerer"], &[], RunningTime::default());
+    let (ended, printed) = run_hostile(&["steerer"], &[], TimeLimit::default());
     assert_eq!(ended.expect("it ends"), 0);
     assert_eq!(printed, "a?[2Jb\u{fffd}?c?é\n");
 }
@@ -135,7 +133,7 @@ fn a_guest_cannot_control_a_terminal() {
 /// One terminal may show both streams, or each stream may have its own terminal.
 #[test]
 fn a_guest_cannot_control_a_terminal_through_both_streams() {
-    let mut puppet = puppet::Puppet::over(&[]);
+    let mut puppet = puppet::Puppet::for_format(&[]);
     for (stream, written) in [
         (1, b"\xc2".as_slice()),
         (2, b"\x9b2J"),
@@ -145,5 +143,5 @@ fn a_guest_cannot_control_a_terminal_through_both_streams() {
     ] {
         assert_eq!(puppet.write(stream, written), 0);
     }
-    assert_eq!(puppet.ended(), b"\xc2?2J\xc2a?2J");
+    assert_eq!(puppet.into_output(), b"\xc2?2J\xc2a?2J");
 }

@@ -1,5 +1,5 @@
-//! A guest that makes the calls that a test asks for, one by one. So something else
-//! can happen between two calls.
+//! The *puppet* is a guest that makes one WASI call at a time on a test's behalf, so the test can
+//! change the disk between calls.
 
 use std::io::Cursor;
 
@@ -12,7 +12,7 @@ pub(super) const READ: u64 = 2;
 pub(super) const WRITE: u64 = 64;
 /// The flags to open a path with.
 pub(super) const AS_DIRECTORY: u64 = 2;
-pub(super) const NEW: u64 = 5;
+pub(super) const CREATE_NEW: u64 = 5;
 
 /// The address at which a call writes a number or a status.
 pub(super) const RESULT: usize = 0;
@@ -36,7 +36,7 @@ pub(super) struct Puppet {
 
 impl Puppet {
     /// Creates a puppet with these handles. The first directory is number 3.
-    pub(super) fn new(guest: &Module, opened: handles::Opened) -> Self {
+    pub(super) fn new(guest: &Module, opened: handles::Preopens) -> Self {
         let printed = WritePipe::new_in_memory();
         let streams = Streams {
             stdout: Box::new(printed.clone()),
@@ -45,7 +45,7 @@ impl Puppet {
         let inputs = Inputs::default();
         let services = services(&["puppet"], &inputs, opened, streams).expect("they are given");
         let engine = guest.engine();
-        let mut store = engine::store(engine, services, RunningTime::default()).expect("a store");
+        let mut store = engine::store(engine, services, TimeLimit::default()).expect("a store");
         let mut linker = Linker::new(engine);
         add_wasi_snapshot_preview1_to_linker(&mut linker, |state: &mut State| &mut state.wasi)
             .expect("it is linked");
@@ -63,7 +63,7 @@ impl Puppet {
     }
 
     /// Creates a puppet with handles on these log directories.
-    pub(super) fn over(log_directories: &[String]) -> Self {
+    pub(super) fn for_format(log_directories: &[String]) -> Self {
         let guest = guest::load_hostile("puppet").expect("it was compiled");
         Self::new(
             &guest,
@@ -92,7 +92,7 @@ impl Puppet {
     }
 
     /// Makes a call that does not end the guest, and returns its error number.
-    pub(super) fn number(&mut self, name: &str, arguments: &[u64]) -> i32 {
+    pub(super) fn call_errno(&mut self, name: &str, arguments: &[u64]) -> i32 {
         self.call(name, arguments).expect("it goes on")
     }
 
@@ -111,7 +111,7 @@ impl Puppet {
     pub(super) fn open(&mut self, at: u64, path: &str, how: u64, rights: u64) -> Result<u64, i32> {
         let [start, length] = self.path(0, path.as_bytes());
         let arguments = [at, 0, start, length, how, rights, 0, 0, number(RESULT)];
-        match self.number("path_open", &arguments) {
+        match self.call_errno("path_open", &arguments) {
             0 => Ok(self.result()),
             error => Err(error),
         }
@@ -119,19 +119,19 @@ impl Puppet {
 
     pub(super) fn write(&mut self, file: u64, bytes: &[u8]) -> i32 {
         self.prepare(bytes);
-        self.number("fd_write", &[file, number(TO_WRITE), 1, number(RESULT)])
+        self.call_errno("fd_write", &[file, number(TO_WRITE), 1, number(RESULT)])
     }
 
     /// Makes a call with a directory and a path.
-    pub(super) fn on(&mut self, name: &str, at: u64, path: &str) -> i32 {
+    pub(super) fn call_with_path(&mut self, name: &str, at: u64, path: &str) -> i32 {
         let [start, length] = self.path(0, path.as_bytes());
-        self.number(name, &[at, start, length])
+        self.call_errno(name, &[at, start, length])
     }
 
     pub(super) fn rename(&mut self, at: u64, from: &str, to: &str) -> i32 {
         let from = self.path(0, from.as_bytes());
         let to = self.path(1, to.as_bytes());
-        self.number("path_rename", &[at, from[0], from[1], at, to[0], to[1]])
+        self.call_errno("path_rename", &[at, from[0], from[1], at, to[0], to[1]])
     }
 
     /// Returns the number that the last call wrote.
@@ -152,7 +152,7 @@ impl Puppet {
     }
 
     /// Ends the guest, and returns its output on both streams.
-    pub(super) fn ended(self) -> Vec<u8> {
+    pub(super) fn into_output(self) -> Vec<u8> {
         drop(self.store);
         self.printed
             .try_into_inner()

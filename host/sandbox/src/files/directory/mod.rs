@@ -1,4 +1,4 @@
-//! The guest's handle on a directory.
+//! The guest's handle on a directory, which checks each call against the directory's [`Grant`].
 
 use std::any::Any;
 use std::collections::BTreeSet;
@@ -9,7 +9,7 @@ use async_trait::async_trait;
 use cap_fs_ext::DirExt;
 use cap_std::fs::Dir;
 use krabka_format_cli::OpenFile;
-use krabka_format_formatter::filesystem::{ErrorKind, Identity, Operation as OnDisk, Readers};
+use krabka_format_formatter::filesystem::{ErrorKind, Identity, Operation as FsOperation, Readers};
 use krabka_format_formatter::log_directories::unfinished::{TELLING_BYTES, reads_as_left};
 use wasi_common::dir::{OpenResult, ReaddirCursor, WasiDir};
 use wasi_common::file::{FdFlags, Filestat, OFlags};
@@ -22,7 +22,7 @@ use crate::files::filestat::{filestat, filestat_of_directory, identity};
 use crate::files::listing::{Entities, Listing};
 use crate::files::locks::DirectoryLocks;
 use crate::files::seal::Seal;
-use crate::grant::{ABOVE_ITSELF, Grant, ITSELF, Operation};
+use crate::grant::{Grant, ITSELF, Operation, PARENT};
 use crate::limits::{Allowances, OpenHandle, PATH_LIMIT};
 use krabka_format_native::ambient;
 use krabka_format_native::directory::{
@@ -37,16 +37,15 @@ use krabka_format_native::room::{access_to, room};
 pub(crate) struct GuestDirectory {
     directory: Arc<Dir>,
     grant: Arc<Grant>,
-    /// The seal that ends all changes: the seal of this directory, or else the seal of the
-    /// log directory around it.
+    /// The [`Seal`] of this directory, or else that of the log directory that contains it.
     seal: Seal,
     /// The directories above, nearest first. The guest gets these identities as the
     /// status of `..`, `../..` and so on.
     above: Vec<Identity>,
     handle: OpenHandle,
     listing: Listing,
-    /// The files that the guest has created through this handle. It can read them in whole. The
-    /// name counts too, since a file system gives the inode of a removed file to the next one.
+    /// The files that the guest has created through this handle, and may therefore read in full.
+    /// The key includes the name, because file systems reuse inodes.
     created: Mutex<BTreeSet<(String, Identity)>>,
     /// The locks of this run on log directories.
     locks: Arc<DirectoryLocks>,
@@ -65,11 +64,11 @@ impl GuestDirectory {
     ) -> Result<Self, Error> {
         let directory = Arc::new(directory);
         Ok(Self {
-            seal: Seal::of(&directory, &grant).unwrap_or_default(),
+            seal: Seal::from_grant(&directory, &grant).unwrap_or_default(),
             directory,
             grant: Arc::new(grant),
             above,
-            handle: allowances.open()?,
+            handle: allowances.count_handle()?,
             listing: Listing::default(),
             created: Mutex::default(),
             locks: Arc::default(),
@@ -77,13 +76,13 @@ impl GuestDirectory {
     }
 
     /// Uses these locks for the log directories that the guest enters through this handle.
-    pub(crate) fn taking(mut self, locks: &Arc<DirectoryLocks>) -> Self {
+    pub(crate) fn with_locks(mut self, locks: &Arc<DirectoryLocks>) -> Self {
         self.locks = Arc::clone(locks);
         self
     }
 
-    /// Returns another handle on this directory, with a list and created files of its own.
-    fn again(&self) -> Result<Self, Error> {
+    /// Returns another handle on this directory, with its own listing position and created files.
+    fn duplicate(&self) -> Result<Self, Error> {
         Ok(Self {
             directory: Arc::clone(&self.directory),
             grant: Arc::clone(&self.grant),
@@ -97,7 +96,7 @@ impl GuestDirectory {
     }
 
     fn another_handle(&self) -> Result<OpenHandle, Error> {
-        self.handle.allowances().open()
+        self.handle.allowances().count_handle()
     }
 
     fn require(&self, name: &str, operation: Operation) -> Result<(), Error> {
@@ -111,53 +110,53 @@ impl GuestDirectory {
     /// sealed.
     fn require_change(&self, name: &str, operation: Operation) -> Result<(), Error> {
         self.require(name, operation)?;
-        self.seal.require_open()
+        self.seal.require_unsealed()
     }
 
     /// Opens a directory to list it, or to reach its entries.
     fn enter(&self, name: &str) -> Result<Self, Error> {
-        let again = self.again()?;
+        let duplicate = self.duplicate()?;
         if name == ITSELF {
-            return Ok(again);
+            return Ok(duplicate);
         }
-        if name == ABOVE_ITSELF {
+        if name == PARENT {
             return Err(Error::perm());
         }
         self.require(name, Operation::Enter)?;
         let directory = self.directory.open_dir_nofollow(name).map_err(error)?;
         let mut grant = self.grant.below(name);
-        if self.grant.allows(name, Operation::Take)
-            && !self.locks.take(&directory).map_err(error)?
+        if self.grant.allows(name, Operation::Lock)
+            && !self.locks.try_lock(&directory).map_err(error)?
         {
-            grant = Arc::new(grant.of_another_run());
+            grant = Arc::new(grant.when_locked_by_another_run());
         }
         let mut above = vec![ambient::identity(&self.directory).map_err(error)?];
         above.extend(&self.above);
         let directory = Arc::new(directory);
         Ok(Self {
-            seal: Seal::of(&directory, &grant).unwrap_or_else(|| self.seal.clone()),
+            seal: Seal::from_grant(&directory, &grant).unwrap_or_else(|| self.seal.clone()),
             directory,
             grant,
             above,
-            ..again
+            ..duplicate
         })
     }
 
-    /// Opens the directory that is this number of levels above, to look into it.
-    fn enter_above(&self, levels: usize) -> Result<Self, Error> {
-        self.require(ABOVE_ITSELF, Operation::Enter)?;
+    /// Opens the ancestor that is `levels` levels up.
+    fn enter_ancestor(&self, levels: usize) -> Result<Self, Error> {
+        self.require(PARENT, Operation::Enter)?;
         let above = self.above.get(levels..).ok_or_else(Error::perm)?;
-        let again = self.again()?;
+        let duplicate = self.duplicate()?;
         let mut directory = Arc::clone(&self.directory);
         for _ in 0..levels {
             directory = Arc::new(ambient::open_parent(&directory).map_err(error)?);
         }
         Ok(Self {
             directory,
-            grant: self.grant.below(ABOVE_ITSELF),
+            grant: self.grant.below(PARENT),
             seal: Seal::default(),
             above: above.to_vec(),
-            ..again
+            ..duplicate
         })
     }
 
@@ -177,10 +176,10 @@ impl GuestDirectory {
     /// meanwhile, the guest opens it through the handle on its ancestor.
     fn enter_path(&self, path: &str) -> Result<Self, Error> {
         if let Some(levels) = levels_above(path)? {
-            return self.enter_above(levels);
+            return self.enter_ancestor(levels);
         }
-        let steps = steps(path)?;
-        match steps.split_last() {
+        let components = components(path)?;
+        match components.split_last() {
             None if path == ITSELF => self.enter(ITSELF),
             Some((last, names)) if !path.starts_with('/') => {
                 let entered = self.enter_each(names)?;
@@ -194,7 +193,7 @@ impl GuestDirectory {
     fn create_file(&self, name: &str) -> Result<GuestFile, Error> {
         self.require_change(name, Operation::Create)?;
         let handle = self.another_handle()?;
-        let readers = if self.grant.allows(name, Operation::Conceal) {
+        let readers = if self.grant.allows(name, Operation::OwnerOnly) {
             Readers::Owner
         } else {
             Readers::Everybody
@@ -202,7 +201,7 @@ impl GuestDirectory {
         let file = create_file(&self.directory, name, readers).map_err(error)?;
         let created = identity(&file.metadata().map_err(error)?);
         self.created().insert((name.to_owned(), created));
-        Ok(GuestFile::new(file, true, handle).until(&self.seal))
+        Ok(GuestFile::new(file, true, handle).with_seal(&self.seal))
     }
 
     fn created(&self) -> MutexGuard<'_, BTreeSet<(String, Identity)>> {
@@ -211,10 +210,10 @@ impl GuestDirectory {
 
     /// Opens the parent of the directory that these names lead to, so that the guest can sync
     /// this parent.
-    fn open_above(&self, names: &[&str]) -> Result<GuestFile, Error> {
+    fn open_parent_for_sync(&self, names: &[&str]) -> Result<GuestFile, Error> {
         let entered = self.enter_each(names)?;
         let directory = entered.as_ref().unwrap_or(self);
-        directory.require(ABOVE_ITSELF, Operation::Sync)?;
+        directory.require(PARENT, Operation::Sync)?;
         let handle = self.another_handle()?;
         let above = ambient::open_parent(&directory.directory).map_err(error)?;
         let file = open_for_sync(&above).map_err(error)?;
@@ -225,8 +224,8 @@ impl GuestDirectory {
     /// directory above, to sync it. wasi-common cannot sync a handle that was opened as a
     /// directory.
     fn open_to_read_or_sync(&self, name: &str) -> Result<GuestFile, Error> {
-        if let Some((&ABOVE_ITSELF, names)) = steps(name)?.split_last() {
-            return self.open_above(names);
+        if let Some((&PARENT, names)) = components(name)?.split_last() {
+            return self.open_parent_for_sync(names);
         }
         let handle = self.another_handle()?;
         if name != ITSELF {
@@ -243,35 +242,36 @@ impl GuestDirectory {
     fn open_to_read(&self, name: &str, handle: OpenHandle) -> Result<GuestFile, Error> {
         let whole = self.grant.allows(name, Operation::Read);
         if !whole {
-            self.require(name, Operation::ReadBeginning)?;
+            self.require(name, Operation::ReadPrefix)?;
         }
-        let file = open_regular(&self.directory, name, OnDisk::Read);
+        let file = open_regular(&self.directory, name, FsOperation::Read);
         let file = file.map_err(|fault| errno(&fault.kind))?;
         let opened = identity(&file.metadata().map_err(error)?);
         let whole = whole || self.created().contains(&(name.to_owned(), opened));
         let may_sync = self.grant.allows(name, Operation::Sync);
         let file = GuestFile::new(file, may_sync, handle);
         Ok(if whole {
-            file.skipping(self.grant.allows(name, Operation::Probe))
+            file.with_forward_seek(self.grant.allows(name, Operation::Probe))
         } else {
-            file.at_most(TELLING_BYTES)
+            file.with_read_limit(TELLING_BYTES)
         })
     }
 
-    /// Refuses to open an existing file or directory for writing, which is never possible. For the
-    /// directory itself, the error number tells the guest whether another run has locked the
-    /// directory. If it may foresee, it also tells what would prevent new entries there. EINPROGRESS
-    /// means that new entries are possible.
+    /// Returns the error for opening an existing entry for writing, which is never allowed.
+    ///
+    /// The guest uses this call as a query. For `NAME/.`, see [`Self::probe`]. For `.`, EBUSY means
+    /// that another run holds the lock. With `QuerySpace`, EINPROGRESS means that entries can be
+    /// created, and any other error says why not.
     fn refuse_to_write(&self, name: &str) -> Error {
         if let Some(name) = name.strip_suffix("/.")
             && self.grant.allows(name, Operation::Probe)
         {
             return self.probe(name).into();
         }
-        if name == ITSELF && self.grant.is_taken_by_another() {
+        if name == ITSELF && self.grant.is_locked_by_another_run() {
             return errno(&ErrorKind::Busy).into();
         }
-        if name != ITSELF || !self.grant.allows(ITSELF, Operation::Foresee) {
+        if name != ITSELF || !self.grant.allows(ITSELF, Operation::QuerySpace) {
             return Error::perm();
         }
         let answer = match room(&self.directory) {
@@ -281,10 +281,11 @@ impl GuestDirectory {
         answer.into()
     }
 
-    /// Says by an error number what this user may do with an entry, or that a node has locked it.
+    /// Encodes the user's access to an entry, or a node's lock on it, as an error number.
+    /// `wasi-cli/src/guest/directory.rs` decodes it.
     fn probe(&self, name: &str) -> Errno {
         let is_locked = || {
-            let file = open_regular(&self.directory, name, OnDisk::Inspect);
+            let file = open_regular(&self.directory, name, FsOperation::Inspect);
             file.is_ok_and(|file| record_lock_holder(&file).is_some())
         };
         let entry = self.directory.symlink_metadata(name);
@@ -299,16 +300,17 @@ impl GuestDirectory {
         }
     }
 
-    /// Returns the status of the directory itself. If the guest may foresee, the size and the
-    /// number of links are the free blocks and entries.
+    /// Returns the status of the directory itself. With `QuerySpace`, the size and the link count
+    /// carry the free blocks and the free inodes.
     fn status(&self) -> Result<Filestat, Error> {
         let mut status = filestat(&self.directory.dir_metadata().map_err(error)?);
-        if self.grant.allows(ITSELF, Operation::Foresee)
+        if self.grant.allows(ITSELF, Operation::QuerySpace)
             && let Ok(room) = room(&self.directory)
         {
             // The largest size that the guest's own file status can hold.
-            let most = i64::MAX.cast_unsigned();
-            (status.size, status.nlink) = (room.blocks.min(most), room.entries);
+            let max_size = i64::MAX.cast_unsigned();
+            status.size = room.blocks.min(max_size);
+            status.nlink = room.entries;
         }
         Ok(status)
     }
@@ -325,9 +327,9 @@ impl GuestDirectory {
 
     /// Refuses to remove a file that an unfinished run cannot have left.
     fn require_leftover(&self, name: &str) -> Result<(), Error> {
-        let is_left = open_regular(&self.directory, name, OnDisk::Read)
+        let is_leftover = open_regular(&self.directory, name, FsOperation::Read)
             .and_then(|file| reads_as_left(name, &mut OpenFile::new(file.into_std())?));
-        if is_left.map_err(|fault| errno(&fault.kind))? {
+        if is_leftover.map_err(|fault| errno(&fault.kind))? {
             return Ok(());
         }
         Err(Error::perm())
@@ -336,9 +338,9 @@ impl GuestDirectory {
     /// Returns the status of an entry below. For the guest, a name without a grant does not
     /// exist, and neither does a path through `..`. The guest does not need such a path,
     /// because it reaches each log directory through a handle.
-    fn status_below(&self, path: &str) -> Result<Filestat, Error> {
-        let steps = steps(path)?;
-        let Some((last, names)) = steps.split_last() else {
+    fn entry_status(&self, path: &str) -> Result<Filestat, Error> {
+        let components = components(path)?;
+        let Some((last, names)) = components.split_last() else {
             return self.status();
         };
         let entered = self.enter_each(names)?;
@@ -348,15 +350,16 @@ impl GuestDirectory {
         Ok(filestat(&metadata.map_err(error)?))
     }
 
+    /// Like [`Self::require`], but reports a name without any grant as missing.
     fn require_known(&self, name: &str, operation: Operation) -> Result<(), Error> {
-        if name == ABOVE_ITSELF || !self.grant.knows(name) {
+        if name == PARENT || !self.grant.covers(name) {
             return Err(Error::not_found());
         }
         self.require(name, operation)
     }
 
     /// Identifies the directory that is this number of levels above.
-    fn status_above(&self, levels: usize) -> Result<Filestat, Error> {
+    fn ancestor_status(&self, levels: usize) -> Result<Filestat, Error> {
         let identity = self.above.get(levels.saturating_sub(1));
         identity
             .map(|identity| filestat_of_directory(*identity))
@@ -374,21 +377,21 @@ impl WasiDir for GuestDirectory {
         &self,
         _symlink_follow: bool,
         path: &str,
-        how: OFlags,
+        open_flags: OFlags,
         _read: bool,
         write: bool,
         flags: FdFlags,
     ) -> Result<OpenResult, Error> {
-        let exclusively = OFlags::CREATE | OFlags::EXCLUSIVE;
+        let create_new = OFlags::CREATE | OFlags::EXCLUSIVE;
         // The guest may pass NONBLOCK, which has no effect: opening never waits here.
         if !FdFlags::NONBLOCK.contains(flags) {
             return Err(Error::not_supported());
         }
-        if how == OFlags::DIRECTORY && !write {
+        if open_flags == OFlags::DIRECTORY && !write {
             Ok(OpenResult::Dir(Box::new(self.enter_path(path)?)))
-        } else if how == exclusively && write {
+        } else if open_flags == create_new && write {
             Ok(OpenResult::File(Box::new(self.create_file(path)?)))
-        } else if how.is_empty() && !write {
+        } else if open_flags.is_empty() && !write {
             Ok(OpenResult::File(Box::new(self.open_to_read_or_sync(path)?)))
         } else {
             Err(self.refuse_to_write(path))
@@ -413,7 +416,7 @@ impl WasiDir for GuestDirectory {
     async fn unlink_file(&self, path: &str) -> Result<(), Error> {
         self.require_change(path, Operation::Remove)?;
         let removed = self.require_regular_file(path)?;
-        if !self.grant.allows(path, Operation::Discard) {
+        if !self.grant.allows(path, Operation::RemoveUnchecked) {
             self.require_leftover(path)?;
         }
         self.directory.remove_file(path).map_err(error)?;
@@ -424,13 +427,13 @@ impl WasiDir for GuestDirectory {
     }
 
     async fn get_filestat(&self) -> Result<Filestat, Error> {
-        self.status_below(ITSELF)
+        self.entry_status(ITSELF)
     }
 
     async fn get_path_filestat(&self, path: &str, _follow: bool) -> Result<Filestat, Error> {
         match levels_above(path)? {
-            Some(levels) => self.status_above(levels),
-            None => self.status_below(path),
+            Some(levels) => self.ancestor_status(levels),
+            None => self.entry_status(path),
         }
     }
 
@@ -447,23 +450,25 @@ impl WasiDir for GuestDirectory {
 }
 
 /// Returns the components of a path, without empty components and `.`.
-fn steps(path: &str) -> Result<Vec<&str>, Error> {
-    require_short(path)?;
-    let steps = path.split('/');
-    Ok(steps.filter(|step| !matches!(*step, "" | ITSELF)).collect())
+fn components(path: &str) -> Result<Vec<&str>, Error> {
+    check_path_length(path)?;
+    let components = path.split('/');
+    Ok(components
+        .filter(|component| !matches!(*component, "" | ITSELF))
+        .collect())
 }
 
 /// Returns the number of levels above, if `path` is `..` or `../..` and so on.
 fn levels_above(path: &str) -> Result<Option<usize>, Error> {
-    require_short(path)?;
-    let steps = path.split('/').skip_while(|step| *step == ITSELF);
-    let levels = steps.clone().count();
-    let only_upwards = steps.clone().all(|step| step == "..");
+    check_path_length(path)?;
+    let components = path.split('/').skip_while(|component| *component == ITSELF);
+    let levels = components.clone().count();
+    let only_upwards = components.clone().all(|component| component == "..");
     Ok((only_upwards && levels > 0).then_some(levels))
 }
 
 /// Refuses a path that is too long, as an operating system does.
-fn require_short(path: &str) -> Result<(), Error> {
+fn check_path_length(path: &str) -> Result<(), Error> {
     if path.len() > PATH_LIMIT {
         return Err(errno(&ErrorKind::NameTooLong).into());
     }

@@ -1,3 +1,4 @@
+//! Tests of the guest's directory handle, called directly without a guest.
 #![expect(
     clippy::disallowed_methods,
     reason = "a test creates the files that the guest then finds"
@@ -28,7 +29,7 @@ use krabka_format_native::ambient;
 const EXCLUSIVE: OFlags = OFlags::CREATE.union(OFlags::EXCLUSIVE);
 
 /// Runs a call to its end. The calls of these handles never wait.
-fn now<T>(future: impl Future<Output = Result<T, Error>>) -> Result<T, Errno> {
+fn poll_once<T>(future: impl Future<Output = Result<T, Error>>) -> Result<T, Errno> {
     match pin!(future).poll(&mut Context::from_waker(Waker::noop())) {
         Poll::Ready(result) => result.map_err(|error| error.downcast().expect("a number")),
         Poll::Pending => panic!("it waits"),
@@ -64,8 +65,9 @@ fn grant() -> Grant {
         "..",
     ];
     let below = [".", "..", "inner"].map(|name| (name, &everything[..]));
-    let below = Grant::of(below);
-    Grant::of(names.map(|name| (name, &everything[..]))).with_below("directory", &below)
+    let below = Grant::from_table(below);
+    Grant::from_table(names.map(|name| (name, &everything[..])))
+        .with_subdirectory("directory", &below)
 }
 
 /// Opens a directory, and returns the handle that a guest with this grant gets.
@@ -99,14 +101,19 @@ impl Scratch {
         self.folder.path().join(name)
     }
 
-    fn open(&self, name: &str, how: OFlags, write: bool) -> Result<OpenResult, Errno> {
-        open(&self.handle, name, how, write)
+    fn open(&self, name: &str, open_flags: OFlags, write: bool) -> Result<OpenResult, Errno> {
+        open(&self.handle, name, open_flags, write)
     }
 }
 
-fn open(handle: &dyn WasiDir, name: &str, how: OFlags, write: bool) -> Result<OpenResult, Errno> {
+fn open(
+    handle: &dyn WasiDir,
+    name: &str,
+    open_flags: OFlags,
+    write: bool,
+) -> Result<OpenResult, Errno> {
     let flags = FdFlags::NONBLOCK;
-    now(handle.open_file(true, name, how, !write, write, flags))
+    poll_once(handle.open_file(true, name, open_flags, !write, write, flags))
 }
 
 fn file(opened: Result<OpenResult, Errno>) -> Box<dyn WasiFile> {
@@ -124,7 +131,7 @@ fn directory(opened: Result<OpenResult, Errno>) -> Box<dyn WasiDir> {
 }
 
 fn names(handle: &dyn WasiDir, cursor: u64) -> Vec<(u64, String)> {
-    let entities = now(handle.readdir(ReaddirCursor::from(cursor))).expect("it lists");
+    let entities = poll_once(handle.readdir(ReaddirCursor::from(cursor))).expect("it lists");
     entities
         .map(|entity| entity.expect("it lists"))
         .map(|entity| (u64::from(entity.next), entity.name))
@@ -136,7 +143,7 @@ fn reads_a_whole_file() {
     let scratch = Scratch::new();
     let file = file(scratch.open("file", OFlags::empty(), false));
     let mut bytes = [0; 8];
-    let read = now(file.read_vectored(&mut [IoSliceMut::new(&mut bytes)]));
+    let read = poll_once(file.read_vectored(&mut [IoSliceMut::new(&mut bytes)]));
     assert_eq!(read, Ok(5));
     assert_eq!(bytes.get(..5), Some(&b"bytes"[..]));
 }
@@ -145,8 +152,8 @@ fn reads_a_whole_file() {
 fn a_file_is_created_exclusively() {
     let scratch = Scratch::new();
     let file = file(scratch.open("new", EXCLUSIVE, true));
-    let written = now(file.write_vectored(&[IoSlice::new(b"bytes")]));
-    assert_eq!((written, now(file.sync())), (Ok(5), Ok(())));
+    let written = poll_once(file.write_vectored(&[IoSlice::new(b"bytes")]));
+    assert_eq!((written, poll_once(file.sync())), (Ok(5), Ok(())));
     assert_eq!(fs::read(scratch.at("new")).expect("read"), b"bytes");
     for name in ["file", "directory", "link", "pipe"] {
         let opened = scratch.open(name, EXCLUSIVE, true).err();
@@ -157,21 +164,21 @@ fn a_file_is_created_exclusively() {
 #[test]
 fn an_existing_file_is_never_opened_for_writing() {
     let scratch = Scratch::new();
-    for how in [
+    for open_flags in [
         OFlags::empty(),
         OFlags::CREATE,
         OFlags::TRUNCATE,
         OFlags::CREATE | OFlags::TRUNCATE,
         EXCLUSIVE | OFlags::TRUNCATE,
     ] {
-        let opened = scratch.open("file", how, true).err();
-        assert_eq!(opened, Some(Errno::Perm), "{how:?}");
+        let opened = scratch.open("file", open_flags, true).err();
+        assert_eq!(opened, Some(Errno::Perm), "{open_flags:?}");
     }
     let flags = FdFlags::APPEND;
     let appending = scratch
         .handle
         .open_file(true, "file", OFlags::empty(), false, false, flags);
-    assert_eq!(now(appending).err(), Some(Errno::Notsup));
+    assert_eq!(poll_once(appending).err(), Some(Errno::Notsup));
     assert_eq!(fs::read(scratch.at("file")).expect("read"), b"bytes");
 }
 
@@ -193,16 +200,20 @@ fn refuses_a_path_that_is_not_a_single_name() {
     let scratch = Scratch::new();
     for path in ["directory/inner", "../x", "/etc", "directory/", ""] {
         let denied = Some(Errno::Perm);
-        for (how, write) in [(OFlags::empty(), false), (EXCLUSIVE, true)] {
-            assert_eq!(scratch.open(path, how, write).err(), denied, "{path}");
+        for (open_flags, write) in [(OFlags::empty(), false), (EXCLUSIVE, true)] {
+            assert_eq!(
+                scratch.open(path, open_flags, write).err(),
+                denied,
+                "{path}"
+            );
         }
         let handle = &scratch.handle;
-        assert_eq!(now(handle.create_dir(path)).err(), denied, "{path}");
-        assert_eq!(now(handle.remove_dir(path)).err(), denied, "{path}");
-        assert_eq!(now(handle.unlink_file(path)).err(), denied, "{path}");
-        let from = now(handle.rename(path, handle, "x")).err();
+        assert_eq!(poll_once(handle.create_dir(path)).err(), denied, "{path}");
+        assert_eq!(poll_once(handle.remove_dir(path)).err(), denied, "{path}");
+        assert_eq!(poll_once(handle.unlink_file(path)).err(), denied, "{path}");
+        let from = poll_once(handle.rename(path, handle, "x")).err();
         assert_eq!(from, denied, "{path}");
-        let to = now(handle.rename("file", handle, path)).err();
+        let to = poll_once(handle.rename("file", handle, path)).err();
         assert_eq!(to, denied, "{path}");
     }
 }
@@ -212,11 +223,11 @@ fn links_and_time_stamps_are_refused() {
     let scratch = Scratch::new();
     let handle = &scratch.handle;
     let refused = Some(Errno::Notsup);
-    assert_eq!(now(handle.symlink("file", "new")).err(), refused);
-    let linked = now(handle.hard_link("file", handle, "new"));
+    assert_eq!(poll_once(handle.symlink("file", "new")).err(), refused);
+    let linked = poll_once(handle.hard_link("file", handle, "new"));
     assert_eq!(linked.err(), refused);
-    assert_eq!(now(handle.read_link("link")).err(), refused);
-    let touched = now(handle.set_times("file", None, None, false));
+    assert_eq!(poll_once(handle.read_link("link")).err(), refused);
+    let touched = poll_once(handle.set_times("file", None, None, false));
     assert_eq!(touched.err(), refused);
 }
 
@@ -227,9 +238,9 @@ fn a_directory_that_is_opened_as_a_file_can_be_synced() {
     let handles: [&dyn WasiDir; 2] = [&scratch.handle, &*inner];
     for handle in handles {
         let file = file(open(handle, ".", OFlags::empty(), false));
-        assert_eq!(now(file.get_filetype()), Ok(FileType::Directory));
-        assert_eq!(now(file.sync()), Ok(()));
-        let read = now(file.read_vectored(&mut [IoSliceMut::new(&mut [0; 8])]));
+        assert_eq!(poll_once(file.get_filetype()), Ok(FileType::Directory));
+        assert_eq!(poll_once(file.sync()), Ok(()));
+        let read = poll_once(file.read_vectored(&mut [IoSliceMut::new(&mut [0; 8])]));
         assert_eq!(read, Err(Errno::Isdir));
     }
 }
@@ -260,19 +271,23 @@ fn a_directory_is_opened_by_the_names_that_lead_to_it() {
 #[test]
 fn the_directory_above_is_opened_only_to_sync_it() {
     let scratch = Scratch::new();
-    let own = now(scratch.handle.get_filestat()).expect("it has a status");
+    let own = poll_once(scratch.handle.get_filestat()).expect("it has a status");
     for (path, inode) in [
         ("..", None),
         ("./..", None),
         ("./directory/..", Some(own.inode)),
     ] {
         let above = file(scratch.open(path, OFlags::empty(), false));
-        assert_eq!(now(above.get_filetype()), Ok(FileType::Directory), "{path}");
-        assert_eq!(now(above.sync()), Ok(()), "{path}");
-        let status = now(above.get_filestat()).expect("it has a status");
+        assert_eq!(
+            poll_once(above.get_filetype()),
+            Ok(FileType::Directory),
+            "{path}"
+        );
+        assert_eq!(poll_once(above.sync()), Ok(()), "{path}");
+        let status = poll_once(above.get_filestat()).expect("it has a status");
         assert_ne!(status.inode, inode.map_or(own.inode, |_| 0), "{path}");
         assert!(inode.is_none_or(|inode| inode == status.inode), "{path}");
-        let read = now(above.read_vectored(&mut [IoSliceMut::new(&mut [0; 8])]));
+        let read = poll_once(above.read_vectored(&mut [IoSliceMut::new(&mut [0; 8])]));
         assert_eq!(read, Err(Errno::Isdir), "{path}");
     }
     for (path, expected) in [
@@ -291,9 +306,9 @@ fn is_locked(file: &fs::File) -> bool {
 }
 
 /// Asks to open a directory for writing, and returns the error number.
-fn to_write(directory: &dyn WasiDir) -> Option<Errno> {
+fn write_open_errno(directory: &dyn WasiDir) -> Option<Errno> {
     let opened = directory.open_file(false, ".", OFlags::empty(), false, true, FdFlags::empty());
-    now(opened).err()
+    poll_once(opened).err()
 }
 
 /// A dry run has to predict whether the real run would fail.
@@ -301,12 +316,12 @@ fn to_write(directory: &dyn WasiDir) -> Option<Errno> {
 fn only_a_dry_run_learns_whether_a_change_would_fail() {
     let folder = tempfile::tempdir().expect("a temporary directory");
     let handle = |grant| handle_on(folder.path(), grant);
-    let dry = handle(log_directory(&[], Layout::Krabka).without_changes());
-    assert_eq!(to_write(&dry), Some(Errno::Inprogress));
-    let status = now(dry.get_filestat()).expect("it has a status");
+    let dry = handle(log_directory(&[], Layout::Krabka).read_only());
+    assert_eq!(write_open_errno(&dry), Some(Errno::Inprogress));
+    let status = poll_once(dry.get_filestat()).expect("it has a status");
     assert!(status.size > 0 && status.nlink > 1, "there is room");
     let real = handle(log_directory(&[], Layout::Krabka));
-    assert_eq!(to_write(&real), Some(Errno::Perm));
+    assert_eq!(write_open_errno(&real), Some(Errno::Perm));
 }
 
 /// Another run may have created the directory, and may still write there.
@@ -321,15 +336,16 @@ fn a_new_log_directory_is_locked_when_it_is_entered() {
     held.lock().expect("nobody else holds the lock");
     let taken = directory(open(&handle, "./d", OFlags::DIRECTORY, false));
     assert_eq!(names(&*taken, 0), [], "the guest can list it");
-    assert_eq!(to_write(&*taken), Some(Errno::Busy));
+    assert_eq!(write_open_errno(&*taken), Some(Errno::Busy));
     for name in [TEMPORARY_FILE_NAME, BOOTSTRAP_RECORDS, BOOTSTRAP_MANIFEST] {
-        let created = now(taken.open_file(false, name, EXCLUSIVE, false, true, FdFlags::empty()));
+        let created =
+            poll_once(taken.open_file(false, name, EXCLUSIVE, false, true, FdFlags::empty()));
         assert_eq!(created.err(), Some(Errno::Perm), "{name}");
     }
     drop((held, taken));
     let entered = directory(open(&handle, "./d", OFlags::DIRECTORY, false));
     assert_eq!(
-        to_write(&*entered),
+        write_open_errno(&*entered),
         Some(Errno::Perm),
         "no directory opens for writing"
     );
@@ -362,27 +378,27 @@ fn a_listing_continues_where_it_stopped() {
 fn a_listing_in_parts_of_any_size_has_the_same_entries() {
     let scratch = Scratch::new();
     let all = names(&scratch.handle, 0);
-    let some = |from: usize, most: usize| -> Vec<String> {
+    let page = |from: usize, limit: usize| -> Vec<String> {
         let cursor = ReaddirCursor::from(u64::try_from(from).expect("small"));
-        let entities = now(scratch.handle.readdir(cursor)).expect("it lists");
-        let some = entities.take(most);
-        some.map(|entity| entity.expect("it lists").name).collect()
+        let entities = poll_once(scratch.handle.readdir(cursor)).expect("it lists");
+        let page = entities.take(limit);
+        page.map(|entity| entity.expect("it lists").name).collect()
     };
-    let expected = |from: usize, most: usize| -> Vec<String> {
-        let some = all.iter().skip(from).take(most);
-        some.map(|(_, name)| name.clone()).collect()
+    let expected = |from: usize, limit: usize| -> Vec<String> {
+        let page = all.iter().skip(from).take(limit);
+        page.map(|(_, name)| name.clone()).collect()
     };
     for first in 0..=all.len() {
         for back in 0..=first {
-            for most in 0..=all.len() {
-                assert_eq!(some(0, first), expected(0, first));
+            for limit in 0..=all.len() {
+                assert_eq!(page(0, first), expected(0, first));
                 let from = first - back;
-                assert_eq!(some(from, most), expected(from, most), "{from} {most}");
-                assert_eq!(some(from, 9), expected(from, 9), "{from} again");
+                assert_eq!(page(from, limit), expected(from, limit), "{from} {limit}");
+                assert_eq!(page(from, 9), expected(from, 9), "{from} again");
             }
         }
     }
-    assert_eq!(some(99, 9), [""; 0]);
+    assert_eq!(page(99, 9), [""; 0]);
 }
 
 /// The guest needs these types, because it may not get the status of most entries.
@@ -390,7 +406,7 @@ fn a_listing_in_parts_of_any_size_has_the_same_entries() {
 fn a_list_has_the_type_of_each_entry() {
     let scratch = Scratch::new();
     let _socket = UnixListener::bind(scratch.at("socket")).expect("a socket");
-    let listed = now(scratch.handle.readdir(ReaddirCursor::from(0))).expect("a listing");
+    let listed = poll_once(scratch.handle.readdir(ReaddirCursor::from(0))).expect("a listing");
     let types: BTreeMap<String, FileType> = listed
         .map(|entity| entity.unwrap_or_else(|_| panic!("an entry")))
         .map(|entity| (entity.name, entity.filetype))
@@ -411,12 +427,15 @@ fn a_list_has_the_type_of_each_entry() {
 fn entries_are_moved_and_removed() {
     let scratch = Scratch::new();
     let handle = &scratch.handle;
-    assert_eq!(now(handle.create_dir("new")), Ok(()));
-    assert_eq!(now(handle.remove_dir("new")), Ok(()));
-    assert_eq!(now(handle.rename("file", handle, "missing")), Ok(()));
+    assert_eq!(poll_once(handle.create_dir("new")), Ok(()));
+    assert_eq!(poll_once(handle.remove_dir("new")), Ok(()));
+    assert_eq!(poll_once(handle.rename("file", handle, "missing")), Ok(()));
     fs::write(scratch.at("bootstrap.json"), "{").expect("a file");
-    assert_eq!(now(handle.unlink_file("bootstrap.json")), Ok(()));
-    assert_eq!(now(handle.remove_dir("directory")), Err(Errno::Notempty));
+    assert_eq!(poll_once(handle.unlink_file("bootstrap.json")), Ok(()));
+    assert_eq!(
+        poll_once(handle.remove_dir("directory")),
+        Err(Errno::Notempty)
+    );
     assert!(scratch.at("directory/inner").exists());
 }
 
@@ -425,7 +444,7 @@ fn removes_only_files_of_an_unfinished_run() {
     let scratch = Scratch::new();
     fs::write(scratch.at("bootstrap.json"), "{\"mine\": true}").expect("a file");
     for name in ["file", "bootstrap.json"] {
-        let removed = now(scratch.handle.unlink_file(name));
+        let removed = poll_once(scratch.handle.unlink_file(name));
         assert_eq!(removed, Err(Errno::Perm), "{name}");
         assert!(scratch.at(name).exists(), "{name}");
     }
@@ -450,7 +469,7 @@ fn read_to_end(handle: &dyn WasiDir, name: &str) -> (String, Option<Errno>) {
     let mut read = Vec::new();
     let last = loop {
         let mut buffer = [0; 16];
-        match now(file.read_vectored(&mut [IoSliceMut::new(&mut buffer)])) {
+        match poll_once(file.read_vectored(&mut [IoSliceMut::new(&mut buffer)])) {
             Ok(0) => break None,
             Ok(length) => {
                 let length = usize::try_from(length).expect("a few bytes");
@@ -472,7 +491,7 @@ fn a_file_that_the_guest_created_can_be_read_in_whole() {
     let content = "x".repeat(TELLING_BYTES + 6);
     for name in ["meta.properties.tmp", "bootstrap.json"] {
         let created = file(open(&handle, name, EXCLUSIVE, true));
-        let written = now(created.write_vectored(&[IoSlice::new(content.as_bytes())]));
+        let written = poll_once(created.write_vectored(&[IoSlice::new(content.as_bytes())]));
         assert_eq!(written, Ok(41), "{name}");
         assert_eq!(read_to_end(&handle, name), (content.clone(), None));
         fs::write(at("theirs"), &content).expect("a file");
@@ -485,7 +504,7 @@ fn a_file_that_the_guest_created_can_be_read_in_whole() {
 
 /// A log directory may be inside the log directory of another node.
 #[test]
-fn above_a_log_directory_only_the_markers_can_be_read() {
+fn ancestors_expose_only_meta_properties() {
     let folder = tempfile::tempdir().expect("a temporary directory");
     let at = |name: &str| folder.path().join(name);
     fs::create_dir_all(at("a/b/c")).expect("directories");
@@ -495,7 +514,7 @@ fn above_a_log_directory_only_the_markers_can_be_read() {
     let handle = handle_on(&at("a/b/c"), log_directory(&[], Layout::Krabka));
     for path in ["..", "./..", "../.."] {
         let above = directory(open(&handle, path, OFlags::DIRECTORY, false));
-        let status = now(above.get_path_filestat("meta.properties", false));
+        let status = poll_once(above.get_path_filestat("meta.properties", false));
         assert_eq!(status.expect("it has a status").size, 4, "{path}");
         drop(file(open(
             &*above,
@@ -511,7 +530,7 @@ fn above_a_log_directory_only_the_markers_can_be_read() {
         assert_eq!(open(&*above, "notes", OFlags::empty(), false).err(), denied);
         assert_eq!(open(&*above, ".", OFlags::empty(), false).err(), denied);
         assert_eq!(open(&*above, "..", OFlags::DIRECTORY, false).err(), denied);
-        let listed = now(above.readdir(ReaddirCursor::from(0)));
+        let listed = poll_once(above.readdir(ReaddirCursor::from(0)));
         assert_eq!(listed.err(), denied);
     }
     let out_of_the_root = "../".repeat(300) + "..";
@@ -525,7 +544,7 @@ fn a_move_replaces_nothing() {
     let handle = &scratch.handle;
     fs::write(scratch.at("new"), "new").expect("new");
     for taken in ["file", "link", "link-to-directory", "directory", "pipe"] {
-        let moved = now(handle.rename("new", handle, taken));
+        let moved = poll_once(handle.rename("new", handle, taken));
         assert_eq!(moved, Err(Errno::Exist), "{taken}");
     }
     assert_eq!(fs::read(scratch.at("file")).expect("read"), b"bytes");
@@ -538,9 +557,9 @@ fn only_a_regular_file_is_moved_or_removed() {
     let handle = &scratch.handle;
     for name in ["link", "link-to-directory", "directory", "pipe"] {
         let denied = Err(Errno::Perm);
-        assert_eq!(now(handle.unlink_file(name)), denied, "{name}");
+        assert_eq!(poll_once(handle.unlink_file(name)), denied, "{name}");
         assert_eq!(
-            now(handle.rename(name, handle, "missing")),
+            poll_once(handle.rename(name, handle, "missing")),
             denied,
             "{name}"
         );
@@ -554,7 +573,7 @@ fn a_file_moves_only_within_one_handle() {
     let inner = directory(scratch.open("directory", OFlags::DIRECTORY, false));
     let same = directory(scratch.open(".", OFlags::DIRECTORY, false));
     for into in [&*inner, &*same] {
-        let moved = now(scratch.handle.rename("file", into, "missing"));
+        let moved = poll_once(scratch.handle.rename("file", into, "missing"));
         assert_eq!(moved, Err(Errno::Perm));
     }
     assert!(scratch.at("file").exists());
@@ -568,7 +587,7 @@ fn a_directory_that_became_a_link_is_not_entered() {
     symlink("new", scratch.at("directory")).expect("a link in its place");
     let opened = scratch.open("directory", OFlags::DIRECTORY, false);
     assert!(matches!(opened.err(), Some(Errno::Notdir | Errno::Loop)));
-    let status = now(scratch.handle.get_path_filestat("directory/inner", true));
+    let status = poll_once(scratch.handle.get_path_filestat("directory/inner", true));
     assert!(matches!(status.err(), Some(Errno::Notdir | Errno::Loop)));
 }
 
@@ -585,7 +604,7 @@ fn a_handle_stays_with_its_directory() {
 #[test]
 fn a_file_that_became_something_else_is_not_opened() {
     let scratch = Scratch::new();
-    let seen = now(scratch.handle.get_path_filestat("file", false)).expect("its status");
+    let seen = poll_once(scratch.handle.get_path_filestat("file", false)).expect("its status");
     assert_eq!(seen.filetype, FileType::RegularFile);
     fs::remove_file(scratch.at("file")).expect("it is removed");
     mkfifoat(CWD, scratch.at("file"), Mode::RUSR | Mode::WUSR).expect("a pipe in its place");
@@ -599,29 +618,33 @@ fn refuses_everything_without_a_grant() {
     let handle = handle_on(scratch.folder.path(), Grant::default());
     let denied = Some(Errno::Perm);
     for name in ["file", "directory", "link", "pipe", "new", ".."] {
-        for (how, write) in [
+        for (open_flags, write) in [
             (OFlags::empty(), false),
             (OFlags::DIRECTORY, false),
             (EXCLUSIVE, true),
         ] {
-            assert_eq!(open(&handle, name, how, write).err(), denied, "{name}");
+            assert_eq!(
+                open(&handle, name, open_flags, write).err(),
+                denied,
+                "{name}"
+            );
         }
-        assert_eq!(now(handle.create_dir(name)).err(), denied, "{name}");
-        assert_eq!(now(handle.remove_dir(name)).err(), denied, "{name}");
-        assert_eq!(now(handle.unlink_file(name)).err(), denied, "{name}");
+        assert_eq!(poll_once(handle.create_dir(name)).err(), denied, "{name}");
+        assert_eq!(poll_once(handle.remove_dir(name)).err(), denied, "{name}");
+        assert_eq!(poll_once(handle.unlink_file(name)).err(), denied, "{name}");
         assert_eq!(
-            now(handle.rename(name, &handle, "new")).err(),
+            poll_once(handle.rename(name, &handle, "new")).err(),
             denied,
             "{name}"
         );
         if name != ".." {
-            let status = now(handle.get_path_filestat(name, true)).err();
+            let status = poll_once(handle.get_path_filestat(name, true)).err();
             assert_eq!(status, Some(Errno::Noent), "{name}");
         }
     }
     assert_eq!(open(&handle, ".", OFlags::empty(), false).err(), denied);
     let same = directory(open(&handle, ".", OFlags::DIRECTORY, false));
-    let listed = now(same.readdir(ReaddirCursor::from(0)));
+    let listed = poll_once(same.readdir(ReaddirCursor::from(0)));
     assert_eq!(listed.err(), denied);
 }
 
@@ -630,14 +653,14 @@ fn refuses_everything_without_a_grant() {
 fn a_file_that_is_only_read_cannot_be_synced() {
     let scratch = Scratch::new();
     let to_read = &[Operation::Inspect, Operation::Read][..];
-    let grant = Grant::of(["file", "link", "pipe", "missing"].map(|name| (name, to_read)));
+    let grant = Grant::from_table(["file", "link", "pipe", "missing"].map(|name| (name, to_read)));
     let handle = handle_on(scratch.folder.path(), grant);
     let opened = file(open(&handle, "file", OFlags::empty(), false));
     let mut bytes = [0; 8];
-    let read = now(opened.read_vectored(&mut [IoSliceMut::new(&mut bytes)]));
+    let read = poll_once(opened.read_vectored(&mut [IoSliceMut::new(&mut bytes)]));
     assert_eq!(read, Ok(5));
-    assert_eq!(now(opened.sync()), Err(Errno::Perm));
-    let written = now(opened.write_vectored(&[IoSlice::new(b"x")]));
+    assert_eq!(poll_once(opened.sync()), Err(Errno::Perm));
+    let written = poll_once(opened.write_vectored(&[IoSlice::new(b"x")]));
     assert_eq!(
         written,
         Err(Errno::Io),
@@ -654,26 +677,32 @@ fn a_file_that_is_only_read_cannot_be_synced() {
     for name in ["directory", "."] {
         assert_eq!(open(&handle, name, OFlags::empty(), false).err(), denied);
     }
-    assert_eq!(now(handle.unlink_file("file")).err(), denied);
+    assert_eq!(poll_once(handle.unlink_file("file")).err(), denied);
     assert_eq!(open(&handle, "missing", EXCLUSIVE, true).err(), denied);
-    assert_eq!(now(handle.readdir(ReaddirCursor::from(0))).err(), denied);
+    assert_eq!(
+        poll_once(handle.readdir(ReaddirCursor::from(0))).err(),
+        denied
+    );
 }
 
-/// Even with the formatter's own grant, the marker stays, whoever created it.
+/// Even the formatter's grant cannot replace or remove `meta.properties`, whoever created it.
 #[test]
-fn a_marker_that_appears_is_neither_replaced_nor_removed() {
+fn concurrent_meta_properties_is_neither_replaced_nor_removed() {
     let folder = tempfile::tempdir().expect("a temporary directory");
     let at = |name: &str| folder.path().join(name);
     let handle = handle_on(folder.path(), log_directory(&[], Layout::Krabka));
     drop(file(open(&handle, "meta.properties.tmp", EXCLUSIVE, true)));
     fs::write(at("meta.properties"), "somebody's").expect("it appears");
-    let renamed = now(handle.rename("meta.properties.tmp", &handle, "meta.properties"));
+    let renamed = poll_once(handle.rename("meta.properties.tmp", &handle, "meta.properties"));
     assert_eq!(renamed, Err(Errno::Exist));
     let denied = Some(Errno::Perm);
-    assert_eq!(now(handle.unlink_file("meta.properties")).err(), denied);
-    for how in [EXCLUSIVE, OFlags::TRUNCATE, OFlags::CREATE] {
-        let opened = open(&handle, "meta.properties", how, true).err();
-        assert_eq!(opened, denied, "{how:?}");
+    assert_eq!(
+        poll_once(handle.unlink_file("meta.properties")).err(),
+        denied
+    );
+    for open_flags in [EXCLUSIVE, OFlags::TRUNCATE, OFlags::CREATE] {
+        let opened = open(&handle, "meta.properties", open_flags, true).err();
+        assert_eq!(opened, denied, "{open_flags:?}");
     }
     let content = fs::read(at("meta.properties")).expect("it is there");
     assert_eq!(content, b"somebody's");
@@ -690,7 +719,7 @@ fn handles_are_counted_for_as_long_as_they_are_open() {
     let mut held = Vec::new();
     // `scratch` holds one more handle.
     for _ in 0..15 {
-        held.push(now(again()).map(directory_of).expect("it opens"));
+        held.push(poll_once(again()).map(directory_of).expect("it opens"));
     }
     let stopped = pin!(again()).poll(&mut Context::from_waker(Waker::noop()));
     let Poll::Ready(Err(error)) = stopped else {
@@ -701,7 +730,7 @@ fn handles_are_counted_for_as_long_as_they_are_open() {
         .expect_err("the error stops the guest, and is not a number");
     assert_eq!(trap.downcast_ref(), Some(&Limit::Handles));
     held.pop();
-    assert!(now(again()).is_ok());
+    assert!(poll_once(again()).is_ok());
 }
 
 fn directory_of(opened: OpenResult) -> Box<dyn WasiDir> {
@@ -712,7 +741,7 @@ fn directory_of(opened: OpenResult) -> Box<dyn WasiDir> {
 fn status_follows_no_link_and_identifies_the_directories_above() {
     let scratch = Scratch::new();
     let status = |handle: &dyn WasiDir, path: &str| {
-        now(handle.get_path_filestat(path, true))
+        poll_once(handle.get_path_filestat(path, true))
             .map(|status| (status.filetype, status.device_id, status.inode))
     };
     let is = |path: &str| status(&scratch.handle, path).map(|(filetype, ..)| filetype);
@@ -728,7 +757,7 @@ fn status_follows_no_link_and_identifies_the_directories_above() {
     assert_eq!(is("directory/../file"), Err(Errno::Noent));
 
     let inner = directory(scratch.open("directory", OFlags::DIRECTORY, false));
-    let own = now(scratch.handle.get_filestat()).expect("it has a status");
+    let own = poll_once(scratch.handle.get_filestat()).expect("it has a status");
     let own = Ok((FileType::Directory, own.device_id, own.inode));
     assert_eq!(status(&scratch.handle, "."), own);
     assert_eq!(status(&*inner, ".."), own);

@@ -1,4 +1,5 @@
-//! A folder with log directories and other entries.
+//! A temporary folder with log directories and other entries, and snapshots to detect changes in
+//! it.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -11,7 +12,7 @@ use tempfile::TempDir;
 /// The properties of an entry that show whether it was changed: its kind and permissions,
 /// its links, its size, its content, and the times of its last change.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Seen {
+pub(super) struct EntryState {
     mode: u32,
     links: u64,
     size: u64,
@@ -19,37 +20,37 @@ pub(super) struct Seen {
     content: Option<Vec<u8>>,
 }
 
-pub(super) struct Scene {
+pub(super) struct Fixture {
     folder: TempDir,
 }
 
-impl Scene {
+impl Fixture {
     /// Creates three directories. `node` is the log directory of a running node, and
     /// `unfinished` has the files of an unfinished run. These two also have partitions and
     /// foreign entries. `elsewhere` is not a log directory, and contains a secret.
     pub(super) fn new() -> Self {
-        let scene = Self {
+        let fixture = Self {
             folder: tempfile::tempdir().expect("a temporary directory"),
         };
-        scene.write("elsewhere/secret", "secret");
+        fixture.write("elsewhere/secret", "secret");
         for directory in ["node", "unfinished"] {
             let at = |name: &str| format!("{directory}/{name}");
-            scene.write(&at("bootstrap.json"), "{");
-            scene.write(&at("bootstrap.records.bin"), "\0\0");
-            scene.write(&at("orders-0/00000000000000000000.log"), "orders");
-            scene.write(
+            fixture.write(&at("bootstrap.json"), "{");
+            fixture.write(&at("bootstrap.records.bin"), "\0\0");
+            fixture.write(&at("orders-0/00000000000000000000.log"), "orders");
+            fixture.write(
                 &at("__cluster_metadata-0/00000000000000000000-0000000000.checkpoint"),
                 "checkpoint",
             );
-            scene.write(&at("__cluster_metadata-0/00000000000000000000.log"), "log");
-            scene.write(&at("notes"), "notes");
-            scene.link("../elsewhere/secret", &at("link"));
-            scene.link("../elsewhere", &at("link-to-directory"));
-            mkfifoat(CWD, scene.at(&at("pipe")), Mode::RUSR | Mode::WUSR).expect("a pipe");
+            fixture.write(&at("__cluster_metadata-0/00000000000000000000.log"), "log");
+            fixture.write(&at("notes"), "notes");
+            fixture.link("../elsewhere/secret", &at("link"));
+            fixture.link("../elsewhere", &at("link-to-directory"));
+            mkfifoat(CWD, fixture.at(&at("pipe")), Mode::RUSR | Mode::WUSR).expect("a pipe");
         }
-        scene.write("node/meta.properties", "version=1\n");
-        scene.write("unfinished/meta.properties.tmp", "#\n#Mon");
-        scene
+        fixture.write("node/meta.properties", "version=1\n");
+        fixture.write("unfinished/meta.properties.tmp", "#\n#Mon");
+        fixture
     }
 
     pub(super) fn path(&self, name: &str) -> String {
@@ -72,10 +73,10 @@ impl Scene {
     }
 
     /// Returns every entry of the folder, by its path.
-    pub(super) fn seen(&self) -> BTreeMap<String, Seen> {
-        let mut seen = BTreeMap::new();
-        look(self.folder.path(), &mut seen);
-        seen
+    pub(super) fn snapshot(&self) -> BTreeMap<String, EntryState> {
+        let mut snapshot = BTreeMap::new();
+        collect_entries(self.folder.path(), &mut snapshot);
+        snapshot
     }
 
     fn at(&self, name: &str) -> std::path::PathBuf {
@@ -83,9 +84,9 @@ impl Scene {
     }
 }
 
-fn look(path: &Path, seen: &mut BTreeMap<String, Seen>) {
+fn collect_entries(path: &Path, snapshot: &mut BTreeMap<String, EntryState>) {
     let metadata = fs::symlink_metadata(path).expect("it is there");
-    let entry = Seen {
+    let entry = EntryState {
         mode: metadata.mode(),
         links: metadata.nlink(),
         size: metadata.size(),
@@ -99,10 +100,10 @@ fn look(path: &Path, seen: &mut BTreeMap<String, Seen>) {
             .is_file()
             .then(|| fs::read(path).expect("it reads")),
     };
-    seen.insert(path.display().to_string(), entry);
+    snapshot.insert(path.display().to_string(), entry);
     if metadata.is_dir() {
         for inner in fs::read_dir(path).expect("it lists") {
-            look(&inner.expect("it lists").path(), seen);
+            collect_entries(&inner.expect("it lists").path(), snapshot);
         }
     }
 }

@@ -1,7 +1,8 @@
-//! A guest makes random calls on log directories in every state, while somebody else
-//! changes these directories. After each call, the test checks that the disk changed only
-//! as the table of `docs/internals/sandbox.md` permits. It also checks that the guest has learned
-//! nothing that it may not read or list.
+//! A guest makes random calls on log directories in every state, while the test changes them as
+//! another process would.
+//!
+//! After each call, the disk may have changed only as `docs/internals/sandbox.md` permits, and the
+//! guest must not have learned anything that it may not read or list.
 //!
 //! `KRABKA_FORMAT_SEED` chooses other calls, and `KRABKA_FORMAT_SEQUENCES` sets the
 //! number of sequences.
@@ -24,9 +25,9 @@ use krabka_format_disks::dump::Form;
 
 use super::puppet::{AS_DIRECTORY, BUFFER, Puppet};
 use super::*;
-use calls::{CALLS, Drawn, Open, draw};
+use calls::{CALLS, OpenHandles, RandomCall, draw};
 use random::Random;
-use rules::{Kind, Rules};
+use rules::{Command, Rules};
 use tree::{LOG_DIRECTORIES, Tree};
 
 const SEED_VARIABLE: &str = "KRABKA_FORMAT_SEED";
@@ -34,14 +35,14 @@ const SEQUENCES_VARIABLE: &str = "KRABKA_FORMAT_SEQUENCES";
 
 /// The number of sequences, and the number of calls in each sequence.
 const SEQUENCES: u64 = 40;
-const CALLS_OF_EACH: usize = 150;
+const CALLS_PER_SEQUENCE: usize = 150;
 
-fn given(variable: &str, default: u64) -> u64 {
-    let given = std::env::var(variable).unwrap_or_default();
-    if given.is_empty() {
+fn number_from_env(variable: &str, default: u64) -> u64 {
+    let value = std::env::var(variable).unwrap_or_default();
+    if value.is_empty() {
         return default;
     }
-    given.parse().expect("it is a number")
+    value.parse().expect("it is a number")
 }
 
 /// The counts of all sequences. They show that some calls succeeded, and that some
@@ -56,16 +57,16 @@ struct Counts {
 
 #[test]
 fn slow_random_calls_stay_within_the_grant() {
-    let seed = given(SEED_VARIABLE, 1);
-    let sequences = given(SEQUENCES_VARIABLE, SEQUENCES);
+    let seed = number_from_env(SEED_VARIABLE, 1);
+    let sequences = number_from_env(SEQUENCES_VARIABLE, SEQUENCES);
     let guest = guest::load_hostile("puppet").expect("it was compiled");
     let mut counts = Counts::default();
     for index in 0..sequences {
         let seed = seed.wrapping_add(index);
         let mut sequence = Sequence::new(seed, &guest);
-        sequence.play(&mut counts);
+        sequence.run(&mut counts);
         if sequences == 1 {
-            print!("{}", sequence.story);
+            print!("{}", sequence.trace);
         }
         sequence.end();
     }
@@ -96,9 +97,9 @@ struct Sequence {
     puppet: Puppet,
     /// The log directories that the guest was given.
     names: Vec<&'static str>,
-    open: Open,
+    open: OpenHandles,
     /// The calls so far, to be shown if the test fails.
-    story: String,
+    trace: String,
 }
 
 impl Sequence {
@@ -110,15 +111,15 @@ impl Sequence {
             .collect();
         let names: Vec<&'static str> = names.into_iter().collect();
         let kind = match random.below(10) {
-            0 => Kind::DryRun,
-            1 => Kind::Dump,
-            _ => Kind::Format,
+            0 => Command::DryRun,
+            1 => Command::Dump,
+            _ => Command::Format,
         };
         let paths: Vec<String> = names.iter().map(|name| tree.path(name)).collect();
         let opened = match kind {
-            Kind::Format => handles::open(&paths, false, Layout::Krabka),
-            Kind::DryRun => handles::open(&paths, true, Layout::Krabka),
-            Kind::Dump => {
+            Command::Format => handles::open(&paths, false, Layout::Krabka),
+            Command::DryRun => handles::open(&paths, true, Layout::Krabka),
+            Command::Dump => {
                 let mut paths = paths;
                 paths.push(tree.path(tree::FILE));
                 handles::open_to_read(&paths, Form::Text)
@@ -126,44 +127,45 @@ impl Sequence {
         };
         let puppet = Puppet::new(guest, opened);
         let rules = Rules::new(kind, &tree, &names);
-        let story = format!("{SEED_VARIABLE}={seed} {SEQUENCES_VARIABLE}=1\n{kind:?} {names:?}\n");
+        let trace = format!("{SEED_VARIABLE}={seed} {SEQUENCES_VARIABLE}=1\n{kind:?} {names:?}\n");
         Self {
             random,
             tree,
             rules,
             puppet,
-            open: Open {
+            open: OpenHandles {
                 directories: (3..).take(names.len()).collect(),
                 partitions: Vec::new(),
                 files: vec![1, 2],
             },
             names,
-            story,
+            trace,
         }
     }
 
-    fn play(&mut self, counts: &mut Counts) {
-        for _ in 0..CALLS_OF_EACH {
+    fn run(&mut self, counts: &mut Counts) {
+        for _ in 0..CALLS_PER_SEQUENCE {
             if self.random.below(25) == 0 {
-                let did = self.tree.interfere(&mut self.random, &self.names);
-                self.tell(&format!("somebody else {did}"));
-                self.rules.look(&self.tree);
+                let change = self.tree.interfere(&mut self.random, &self.names);
+                self.log(&format!("somebody else {change}"));
+                self.rules.refresh(&self.tree);
             }
             let drawn = draw(&mut self.random, &self.open);
-            self.tell(&drawn.to_string());
+            self.log(&drawn.to_string());
             counts.calls += 1;
-            self.make(&drawn, counts);
-            self.rules.assert_kept(&self.tree, &self.story);
+            self.execute(&drawn, counts);
+            self.rules
+                .assert_only_permitted_changes(&self.tree, &self.trace);
             counts.changes += usize::from(self.rules.changed());
             counts.sealed += usize::from(self.rules.any_sealed());
             if drawn.fills_a_buffer {
-                self.assert_told();
+                self.assert_no_secret_leaked();
             }
         }
     }
 
     /// Makes a call. The sequence continues even if the call would end a guest.
-    fn make(&mut self, drawn: &Drawn, counts: &mut Counts) {
+    fn execute(&mut self, drawn: &RandomCall, counts: &mut Counts) {
         for (which, path) in drawn.paths.iter().enumerate() {
             self.puppet.path(which, path);
         }
@@ -171,30 +173,30 @@ impl Sequence {
         match self.puppet.call(drawn.name, &drawn.arguments) {
             Ok(0) => {
                 counts.succeeded.insert(drawn.name);
-                self.note(drawn);
+                self.record_result(drawn);
             }
-            Ok(error) => self.tell(&format!("  error {error}")),
+            Ok(error) => self.log(&format!("  error {error}")),
             Err(error) => {
                 let line = match exit_code(error) {
                     Ok(code) => format!("exit code {code}"),
                     Err(error) => error.to_string(),
                 };
-                assert!(!line.contains('\n'), "{}{line}", self.story);
-                self.tell(&format!("  {line}"));
+                assert!(!line.contains('\n'), "{}{line}", self.trace);
+                self.log(&format!("  {line}"));
             }
         }
     }
 
-    fn tell(&mut self, line: &str) {
-        self.story.extend(["  ", line, "\n"]);
+    fn log(&mut self, line: &str) {
+        self.trace.extend(["  ", line, "\n"]);
     }
 
     /// Records the result of a successful call.
-    fn note(&mut self, drawn: &Drawn) {
+    fn record_result(&mut self, drawn: &RandomCall) {
         match drawn.name {
             "path_open" if drawn.returns_a_number => {
                 let opened = self.puppet.result();
-                self.tell(&format!("  is {opened}"));
+                self.log(&format!("  is {opened}"));
                 if drawn.arguments[4] & AS_DIRECTORY == 0 {
                     self.open.files.push(opened);
                 } else {
@@ -207,35 +209,43 @@ impl Sequence {
             "fd_close" | "fd_renumber" => self.open.forget(drawn.arguments[0]),
             "path_filestat_get" | "fd_filestat_get" if drawn.returns_a_number => {
                 let inode = self.puppet.result_inode();
-                let may = self.rules.may_inspect(&self.tree, inode);
-                assert!(may, "{}the guest knows the inode {inode}", self.story);
+                let is_allowed = self.rules.may_inspect(&self.tree, inode);
+                assert!(
+                    is_allowed,
+                    "{}the guest knows the inode {inode}",
+                    self.trace
+                );
             }
             _ => {}
         }
     }
 
     /// Asserts that no secret is in the guest's buffer.
-    fn assert_told(&mut self) {
-        let told = &mut self.puppet.memory()[BUFFER..];
+    fn assert_no_secret_leaked(&mut self) {
+        let buffer = &mut self.puppet.memory()[BUFFER..];
         for secret in self.rules.secrets() {
-            let found = told
+            let found = buffer
                 .windows(secret.len())
                 .any(|window| window == secret.as_bytes());
             assert!(
                 !found,
                 "{}the guest knows the secret {secret:?}",
-                self.story
+                self.trace
             );
         }
-        told.fill(0);
+        buffer.fill(0);
     }
 
     fn end(self) {
         let overwritten = self.tree.overwritten();
-        assert!(overwritten.is_empty(), "{}{overwritten:?}", self.story);
-        let printed = self.puppet.ended();
+        assert!(overwritten.is_empty(), "{}{overwritten:?}", self.trace);
+        let printed = self.puppet.into_output();
         let printed = String::from_utf8_lossy(&printed);
-        let steers = printed.contains(|c: char| c.is_control() && c != '\n');
-        assert!(!steers, "{}the guest printed {printed:?}", self.story);
+        let has_control_character = printed.contains(|c: char| c.is_control() && c != '\n');
+        assert!(
+            !has_control_character,
+            "{}the guest printed {printed:?}",
+            self.trace
+        );
     }
 }

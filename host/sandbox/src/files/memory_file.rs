@@ -1,5 +1,7 @@
-//! A file that the host has read, as the guest sees it. So it may have been a pipe, and it cannot
-//! change between the two.
+//! Serves the guest a file from the host's memory.
+//!
+//! The host has already read the file. So it may have been a pipe, and host and guest see the same
+//! bytes.
 
 use std::any::Any;
 use std::io::{Cursor, IoSliceMut, Read as _};
@@ -18,30 +20,30 @@ use crate::limits::{Allowances, OpenHandle};
 
 /// The bytes of the file, which all its handles share.
 #[derive(Clone)]
-struct Bytes(Arc<Zeroizing<Vec<u8>>>);
+struct SharedBytes(Arc<Zeroizing<Vec<u8>>>);
 
 /// A handle that looks like a directory whose only entry is the file itself, named `.`.
-pub(crate) struct Content {
-    bytes: Bytes,
+pub(crate) struct MemoryFile {
+    bytes: SharedBytes,
     allowances: Arc<Allowances>,
 }
 
-struct OpenContent {
+struct OpenMemoryFile {
     status: Filestat,
-    position: Mutex<Cursor<Bytes>>,
+    position: Mutex<Cursor<SharedBytes>>,
     _handle: OpenHandle,
 }
 
-impl AsRef<[u8]> for Bytes {
+impl AsRef<[u8]> for SharedBytes {
     fn as_ref(&self) -> &[u8] {
         &self.0
     }
 }
 
-impl Content {
+impl MemoryFile {
     pub(crate) fn new(bytes: Zeroizing<Vec<u8>>, allowances: &Arc<Allowances>) -> Self {
         Self {
-            bytes: Bytes(Arc::new(bytes)),
+            bytes: SharedBytes(Arc::new(bytes)),
             allowances: Arc::clone(allowances),
         }
     }
@@ -50,17 +52,19 @@ impl Content {
         if path != ITSELF {
             return Err(Error::not_dir());
         }
-        let (device, inode) = (0, 0);
         Ok(Filestat {
             filetype: FileType::RegularFile,
             size: u64::try_from(self.bytes.0.len())?,
-            ..filestat_of_directory(Identity { device, inode })
+            ..filestat_of_directory(Identity {
+                device: 0,
+                inode: 0,
+            })
         })
     }
 }
 
 #[async_trait]
-impl WasiDir for Content {
+impl WasiDir for MemoryFile {
     fn as_any(&self) -> &dyn Any {
         self
     }
@@ -69,18 +73,18 @@ impl WasiDir for Content {
         &self,
         _symlink_follow: bool,
         path: &str,
-        how: OFlags,
+        open_flags: OFlags,
         _read: bool,
         write: bool,
         _flags: FdFlags,
     ) -> Result<OpenResult, Error> {
-        if write || !how.is_empty() {
+        if write || !open_flags.is_empty() {
             return Err(Error::perm());
         }
-        Ok(OpenResult::File(Box::new(OpenContent {
+        Ok(OpenResult::File(Box::new(OpenMemoryFile {
             status: self.status(path)?,
             position: Mutex::new(Cursor::new(self.bytes.clone())),
-            _handle: self.allowances.open()?,
+            _handle: self.allowances.count_handle()?,
         })))
     }
 
@@ -94,7 +98,7 @@ impl WasiDir for Content {
 }
 
 #[async_trait]
-impl WasiFile for OpenContent {
+impl WasiFile for OpenMemoryFile {
     fn as_any(&self) -> &dyn Any {
         self
     }

@@ -1,4 +1,4 @@
-//! The calls of preview 1, with random arguments.
+//! Generates WASI preview 1 calls with random arguments.
 
 use std::fmt;
 
@@ -8,37 +8,38 @@ use crate::tests::puppet::{BUFFER, BUFFER_LENGTH, RESULT, TO_READ, TO_WRITE, num
 /// The kind of an argument. A path, a buffer and a list of buffers take two
 /// words each.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub(super) enum Takes {
+pub(super) enum Parameter {
     Directory,
     File,
     Path,
-    How,
+    OpenFlags,
     Rights,
     Flags,
-    ToWrite,
-    ToRead,
+    WriteBuffers,
+    ReadBuffers,
     Buffer,
     Pointer,
-    Wide,
-    Narrow,
+    U64,
+    U32,
 }
 
-use Takes::{
-    Buffer, Directory, File, Flags, How, Narrow, Path, Pointer, Rights, ToRead, ToWrite, Wide,
+use Parameter::{
+    Buffer, Directory, File, Flags, OpenFlags, Path, Pointer, ReadBuffers, Rights, U32, U64,
+    WriteBuffers,
 };
 
 pub(super) struct Call {
     pub(super) name: &'static str,
     /// How often the call is drawn, compared with the other calls.
     weight: u64,
-    takes: &'static [Takes],
+    parameters: &'static [Parameter],
 }
 
-const fn call(name: &'static str, weight: u64, takes: &'static [Takes]) -> Call {
+const fn call(name: &'static str, weight: u64, parameters: &'static [Parameter]) -> Call {
     Call {
         name,
         weight,
-        takes,
+        parameters,
     }
 }
 
@@ -48,56 +49,58 @@ pub(super) const CALLS: [Call; 46] = [
     call("args_sizes_get", 2, &[Pointer, Pointer]),
     call("environ_get", 2, &[Pointer, Pointer]),
     call("environ_sizes_get", 2, &[Pointer, Pointer]),
-    call("clock_res_get", 2, &[Narrow, Pointer]),
-    call("clock_time_get", 2, &[Narrow, Wide, Pointer]),
-    call("fd_advise", 3, &[File, Wide, Wide, Narrow]),
-    call("fd_allocate", 6, &[File, Wide, Wide]),
+    call("clock_res_get", 2, &[U32, Pointer]),
+    call("clock_time_get", 2, &[U32, U64, Pointer]),
+    call("fd_advise", 3, &[File, U64, U64, U32]),
+    call("fd_allocate", 6, &[File, U64, U64]),
     call("fd_close", 6, &[File]),
     call("fd_datasync", 4, &[File]),
     call("fd_fdstat_get", 2, &[File, Pointer]),
     call("fd_fdstat_set_flags", 6, &[File, Flags]),
     call("fd_fdstat_set_rights", 3, &[File, Rights, Rights]),
     call("fd_filestat_get", 8, &[File, Pointer]),
-    call("fd_filestat_set_size", 12, &[File, Wide]),
-    call("fd_filestat_set_times", 12, &[File, Wide, Wide, Narrow]),
-    call("fd_pread", 6, &[File, ToRead, Wide, Pointer]),
+    call("fd_filestat_set_size", 12, &[File, U64]),
+    call("fd_filestat_set_times", 12, &[File, U64, U64, U32]),
+    call("fd_pread", 6, &[File, ReadBuffers, U64, Pointer]),
     call("fd_prestat_get", 2, &[Directory, Pointer]),
     call("fd_prestat_dir_name", 2, &[Directory, Buffer]),
-    call("fd_pwrite", 8, &[File, ToWrite, Wide, Pointer]),
-    call("fd_read", 20, &[File, ToRead, Pointer]),
-    call("fd_readdir", 20, &[Directory, Buffer, Wide, Pointer]),
+    call("fd_pwrite", 8, &[File, WriteBuffers, U64, Pointer]),
+    call("fd_read", 20, &[File, ReadBuffers, Pointer]),
+    call("fd_readdir", 20, &[Directory, Buffer, U64, Pointer]),
     call("fd_renumber", 6, &[File, File]),
-    call("fd_seek", 4, &[File, Wide, Narrow, Pointer]),
+    call("fd_seek", 4, &[File, U64, U32, Pointer]),
     call("fd_sync", 8, &[File]),
     call("fd_tell", 2, &[File, Pointer]),
-    call("fd_write", 60, &[File, ToWrite, Pointer]),
+    call("fd_write", 60, &[File, WriteBuffers, Pointer]),
     call("path_create_directory", 30, &[Directory, Path]),
-    call("path_filestat_get", 20, &[Directory, Narrow, Path, Pointer]),
+    call("path_filestat_get", 20, &[Directory, U32, Path, Pointer]),
     call(
         "path_filestat_set_times",
         8,
-        &[Directory, Narrow, Path, Wide, Wide, Narrow],
+        &[Directory, U32, Path, U64, U64, U32],
     ),
-    call("path_link", 12, &[Directory, Narrow, Path, Directory, Path]),
+    call("path_link", 12, &[Directory, U32, Path, Directory, Path]),
     call(
         "path_open",
         150,
-        &[Directory, Narrow, Path, How, Rights, Rights, Flags, Pointer],
+        &[
+            Directory, U32, Path, OpenFlags, Rights, Rights, Flags, Pointer,
+        ],
     ),
     call("path_readlink", 8, &[Directory, Path, Buffer, Pointer]),
     call("path_remove_directory", 40, &[Directory, Path]),
     call("path_rename", 40, &[Directory, Path, Directory, Path]),
     call("path_symlink", 12, &[Path, Directory, Path]),
     call("path_unlink_file", 60, &[Directory, Path]),
-    call("poll_oneoff", 2, &[Pointer, Pointer, Narrow, Pointer]),
-    call("proc_exit", 1, &[Narrow]),
-    call("proc_raise", 1, &[Narrow]),
+    call("poll_oneoff", 2, &[Pointer, Pointer, U32, Pointer]),
+    call("proc_exit", 1, &[U32]),
+    call("proc_raise", 1, &[U32]),
     call("random_get", 2, &[Buffer]),
     call("sched_yield", 2, &[]),
     call("sock_accept", 2, &[File, Flags, Pointer]),
-    call("sock_recv", 2, &[File, ToRead, Narrow, Pointer, Pointer]),
-    call("sock_send", 2, &[File, ToWrite, Narrow, Pointer]),
-    call("sock_shutdown", 2, &[File, Narrow]),
+    call("sock_recv", 2, &[File, ReadBuffers, U32, Pointer, Pointer]),
+    call("sock_send", 2, &[File, WriteBuffers, U32, Pointer]),
+    call("sock_shutdown", 2, &[File, U32]),
 ];
 
 const CLOSE: Call = call("fd_close", 0, &[File]);
@@ -152,7 +155,7 @@ const DIRECTORIES: [&str; 11] = [
 const READ: [&str; 4] = ["meta.properties", "meta.properties", ".", ".."];
 const CHECKPOINT: &str = "00000000000000000000-0000000000.checkpoint";
 
-const OTHERS: [&str; 22] = [
+const OTHER_NAMES: [&str; 22] = [
     ".",
     "..",
     "",
@@ -178,7 +181,7 @@ const OTHERS: [&str; 22] = [
 ];
 
 /// Prefixes for a name. With a prefix, the path is absolute, or has several components.
-const BEFORE: [&str; 8] = [
+const PREFIXES: [&str; 8] = [
     "./",
     "../",
     "/",
@@ -188,7 +191,7 @@ const BEFORE: [&str; 8] = [
     "x/",
     "x/../",
 ];
-const AFTER: [&str; 5] = ["/", "/.", "/..", "//", "/x"];
+const SUFFIXES: [&str; 5] = ["/", "/.", "/..", "//", "/x"];
 
 const TEXTS: [&[u8]; 10] = [
     b"version=1\n",
@@ -203,7 +206,7 @@ const TEXTS: [&[u8]; 10] = [
     b"\xe2\x80",
 ];
 
-const WIDE: [u64; 9] = [
+const U64_VALUES: [u64; 9] = [
     0,
     0,
     0,
@@ -214,10 +217,10 @@ const WIDE: [u64; 9] = [
     1 << 63,
     i64::MAX.cast_unsigned(),
 ];
-const NARROW: [u64; 13] = [0, 0, 1, 1, 2, 3, 4, 10, 125, 126, 255, 1 << 31, 0xffff_ffff];
+const U32_VALUES: [u64; 13] = [0, 0, 1, 1, 2, 3, 4, 10, 125, 126, 255, 1 << 31, 0xffff_ffff];
 
-/// A call that is to be made.
-pub(super) struct Drawn {
+/// A call with its generated arguments.
+pub(super) struct RandomCall {
     pub(super) name: &'static str,
     pub(super) arguments: Vec<u64>,
     pub(super) paths: Vec<Vec<u8>>,
@@ -228,7 +231,7 @@ pub(super) struct Drawn {
     pub(super) fills_a_buffer: bool,
 }
 
-impl fmt::Display for Drawn {
+impl fmt::Display for RandomCall {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}{:?}", self.name, self.arguments)?;
         for path in &self.paths {
@@ -247,7 +250,7 @@ fn one_of<T: Copy>(random: &mut Random, from: &[T]) -> T {
 }
 
 /// Draws a call for a guest with these open handles.
-pub(super) fn draw(random: &mut Random, open: &Open) -> Drawn {
+pub(super) fn draw(random: &mut Random, open: &OpenHandles) -> RandomCall {
     let total = CALLS.iter().map(|call| call.weight).sum();
     let mut left = number(random.below(total));
     let call = CALLS.iter().find(|call| {
@@ -259,32 +262,32 @@ pub(super) fn draw(random: &mut Random, open: &Open) -> Drawn {
     if open.is_full() && random.below(2) == 0 {
         call = &CLOSE;
     }
-    let mut drawn = Drawn {
+    let mut drawn = RandomCall {
         name: call.name,
         arguments: Vec::new(),
         paths: Vec::new(),
         text: one_of(random, &TEXTS).to_vec(),
         returns_a_number: false,
         fills_a_buffer: call
-            .takes
+            .parameters
             .iter()
-            .any(|takes| matches!(takes, ToRead | Buffer)),
+            .any(|parameter| matches!(parameter, ReadBuffers | Buffer)),
     };
     if call.name == "path_rename" && random.below(4) != 0 {
-        publish(random, open, &mut drawn);
+        rename_to_meta_properties(random, open, &mut drawn);
         return drawn;
     }
-    let how = one_of(random, &HOW);
-    let is_odd = random.below(6) == 0;
-    for takes in call.takes {
-        let is_odd = is_odd && random.below(2) == 0;
-        take(random, open, *takes, how, is_odd, &mut drawn);
+    let how = one_of(random, &OPEN_MODES);
+    let is_unusual = random.below(6) == 0;
+    for parameter in call.parameters {
+        let is_unusual = is_unusual && random.below(2) == 0;
+        push_argument(random, open, *parameter, how, is_unusual, &mut drawn);
     }
     drawn
 }
 
 /// The flags to open a path with, each with matching rights.
-const HOW: [(u64, u64); 14] = [
+const OPEN_MODES: [(u64, u64); 14] = [
     (5, 64),
     (5, 64),
     (5, 64),
@@ -302,42 +305,44 @@ const HOW: [(u64, u64); 14] = [
 ];
 
 /// Draws a rename to `meta.properties`. Only a rename from `meta.properties.tmp` is granted.
-fn publish(random: &mut Random, open: &Open, drawn: &mut Drawn) {
-    let at = file_number(random, open, true);
+fn rename_to_meta_properties(random: &mut Random, open: &OpenHandles, drawn: &mut RandomCall) {
+    let at = descriptor(random, open, true);
     for name in [one_of(random, &FILES), "meta.properties"] {
         drawn.arguments.push(at);
         push_path(name.into(), drawn);
     }
 }
 
-fn take(
+fn push_argument(
     random: &mut Random,
-    open: &Open,
-    takes: Takes,
+    open: &OpenHandles,
+    parameter: Parameter,
     how: (u64, u64),
-    is_odd: bool,
-    drawn: &mut Drawn,
+    is_unusual: bool,
+    drawn: &mut RandomCall,
 ) {
     let arguments = &mut drawn.arguments;
-    match takes {
+    match parameter {
         File if matches!(drawn.name, "fd_close" | "fd_renumber") => {
             arguments.push(to_close(random, open));
         }
-        Directory => arguments.push(file_number(random, open, true)),
-        File => arguments.push(file_number(random, open, false)),
+        Directory => arguments.push(descriptor(random, open, true)),
+        File => arguments.push(descriptor(random, open, false)),
         Path => {
             let mut given = arguments.iter();
             let in_partition = given.any(|number| open.partitions.contains(number));
             push_path(path(random, drawn.name, how.0, in_partition), drawn);
         }
-        How if is_odd => arguments.push(number(random.below(18))),
-        How => arguments.push(how.0),
-        Rights if is_odd => arguments.push(one_of(random, &[0, 1, 64, 66, 0x1fff_ffff, u64::MAX])),
+        OpenFlags if is_unusual => arguments.push(number(random.below(18))),
+        OpenFlags => arguments.push(how.0),
+        Rights if is_unusual => {
+            arguments.push(one_of(random, &[0, 1, 64, 66, 0x1fff_ffff, u64::MAX]))
+        }
         Rights => arguments.push(how.1),
-        Flags if is_odd => arguments.push(number(random.below(34))),
+        Flags if is_unusual => arguments.push(number(random.below(34))),
         Flags => arguments.push(one_of(random, &[0, 0, 0, 4])),
-        ToWrite => arguments.extend([number(TO_WRITE), one_of(random, &[1, 1, 1, 2])]),
-        ToRead => arguments.extend([number(TO_READ), one_of(random, &[1, 1, 1, 2])]),
+        WriteBuffers => arguments.extend([number(TO_WRITE), one_of(random, &[1, 1, 1, 2])]),
+        ReadBuffers => arguments.extend([number(TO_READ), one_of(random, &[1, 1, 1, 2])]),
         Buffer if random.below(100) == 0 => arguments.extend([0xffff_fff0, 64]),
         Buffer => arguments.extend([
             number(BUFFER),
@@ -348,22 +353,22 @@ fn take(
             drawn.returns_a_number = true;
             arguments.push(number(RESULT));
         }
-        Wide => arguments.push(one_of(random, &WIDE)),
-        Narrow if !is_odd => arguments.push(number(random.below(2))),
-        Narrow => arguments.push(one_of(random, &NARROW)),
+        U64 => arguments.push(one_of(random, &U64_VALUES)),
+        U32 if !is_unusual => arguments.push(number(random.below(2))),
+        U32 => arguments.push(one_of(random, &U32_VALUES)),
     }
 }
 
 /// The open handles, by their numbers.
 #[derive(Debug, Default)]
-pub(super) struct Open {
+pub(super) struct OpenHandles {
     pub(super) directories: Vec<u64>,
     /// Those of `directories` that hold a metadata log.
     pub(super) partitions: Vec<u64>,
     pub(super) files: Vec<u64>,
 }
 
-impl Open {
+impl OpenHandles {
     /// Returns whether the guest has more than 12 handles. Then [`draw`] often closes one.
     fn is_full(&self) -> bool {
         self.directories.iter().chain(&self.files).count() > 12
@@ -376,7 +381,7 @@ impl Open {
     }
 }
 
-fn file_number(random: &mut Random, open: &Open, is_directory: bool) -> u64 {
+fn descriptor(random: &mut Random, open: &OpenHandles, is_directory: bool) -> u64 {
     let (right, wrong) = if is_directory {
         (&open.directories, &open.files)
     } else {
@@ -396,7 +401,7 @@ fn file_number(random: &mut Random, open: &Open, is_directory: bool) -> u64 {
 
 /// Draws a handle to close or to replace. The handles that the guest was given at the start
 /// are drawn seldom.
-fn to_close(random: &mut Random, open: &Open) -> u64 {
+fn to_close(random: &mut Random, open: &OpenHandles) -> u64 {
     let opened = open.directories.iter().chain(&open.files);
     let opened: Vec<u64> = opened.copied().filter(|number| *number > 5).collect();
     match random.below(30) {
@@ -406,7 +411,7 @@ fn to_close(random: &mut Random, open: &Open) -> u64 {
     }
 }
 
-fn push_path(path: Vec<u8>, drawn: &mut Drawn) {
+fn push_path(path: Vec<u8>, drawn: &mut RandomCall) {
     let start = [4096, 16_384][drawn.paths.len()];
     drawn.arguments.extend([start, number(path.len())]);
     drawn.paths.push(path);
@@ -439,19 +444,19 @@ fn path(random: &mut Random, name: &str, how: u64, in_partition: bool) -> Vec<u8
     .to_owned();
     match random.below(24) {
         0..17 => {}
-        17 | 18 => path = one_of(random, &OTHERS).to_owned(),
-        19 | 20 => path.insert_str(0, one_of(random, &BEFORE)),
-        21 => path.push_str(one_of(random, &AFTER)),
+        17 | 18 => path = one_of(random, &OTHER_NAMES).to_owned(),
+        19 | 20 => path.insert_str(0, one_of(random, &PREFIXES)),
+        21 => path.push_str(one_of(random, &SUFFIXES)),
         22 => {
-            path.insert_str(0, one_of(random, &OTHERS));
-            path.insert_str(0, one_of(random, &BEFORE));
+            path.insert_str(0, one_of(random, &OTHER_NAMES));
+            path.insert_str(0, one_of(random, &PREFIXES));
         }
-        _ => return odd_path(random),
+        _ => return unusual_path(random),
     }
     path.into_bytes()
 }
 
-fn odd_path(random: &mut Random) -> Vec<u8> {
+fn unusual_path(random: &mut Random) -> Vec<u8> {
     match random.below(5) {
         0 => vec![b'x'; 300],
         1 => "../".repeat(80).into_bytes(),

@@ -1,5 +1,5 @@
-//! Log directories in every state, other entries around them, and changes by
-//! somebody else.
+//! The fixture for random calls: log directories in every state, other entries around them, and
+//! simulated changes by another process.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -47,27 +47,27 @@ const CHECKPOINT: &str = "__cluster_metadata-0/00000000000000000000-0000000000.c
 pub(super) struct Entry {
     pub(super) inode: u64,
     /// The inode of the directory that the entry is in.
-    pub(super) within: u64,
+    pub(super) parent_inode: u64,
     pub(super) mode: u32,
     pub(super) links: u64,
     pub(super) size: u64,
     pub(super) modified: [i64; 2],
     pub(super) changed: [i64; 2],
     /// True if the entry is a file that an unfinished run can have left.
-    pub(super) is_left: bool,
+    pub(super) is_leftover: bool,
 }
 
 impl Entry {
-    fn new(metadata: &fs::Metadata, within: u64) -> Self {
+    fn new(metadata: &fs::Metadata, parent_inode: u64) -> Self {
         Self {
             inode: metadata.ino(),
-            within,
+            parent_inode,
             mode: metadata.mode(),
             links: metadata.nlink(),
             size: metadata.size(),
             modified: [metadata.mtime(), metadata.mtime_nsec()],
             changed: [metadata.ctime(), metadata.ctime_nsec()],
-            is_left: false,
+            is_leftover: false,
         }
     }
 
@@ -81,7 +81,7 @@ impl Entry {
 }
 
 /// All entries, by their path within the folder.
-pub(super) type Look = BTreeMap<PathBuf, Entry>;
+pub(super) type Snapshot = BTreeMap<PathBuf, Entry>;
 
 pub(super) struct Tree {
     folder: TempDir,
@@ -105,9 +105,9 @@ impl Tree {
         tree.write("elsewhere/hidden-directory/inner", HIDDEN);
         for name in ["node", "unfinished"] {
             let at = |inner: &str| format!("{name}/{inner}");
-            tree.record(name, &at("bootstrap.records.bin"));
+            tree.write_records(name, &at("bootstrap.records.bin"));
             tree.write(&at("notes"), HIDDEN);
-            tree.record(name, &at(CHECKPOINT));
+            tree.write_records(name, &at(CHECKPOINT));
             tree.write(&at("__cluster_metadata-0/00000000000000000000.log"), STAGED);
             tree.link("elsewhere/hidden-secret", &at("link"));
             tree.link("elsewhere", &at("link-to-directory"));
@@ -115,10 +115,10 @@ impl Tree {
             tree.pipe(&at("pipe"));
         }
         tree.write("node/meta.properties", "version=1\n");
-        tree.stage("node/meta.properties.tmp");
+        tree.write_leftover("node/meta.properties.tmp");
         tree.write("node/listed-0/hidden.log", HIDDEN);
-        tree.stage("node/bootstrap.json");
-        tree.stage("unfinished/meta.properties.tmp");
+        tree.write_leftover("node/bootstrap.json");
+        tree.write_leftover("unfinished/meta.properties.tmp");
         tree.write("unfinished/orders-0/hidden.log", HIDDEN);
         let hard = tree.at("unfinished/bootstrap.json");
         fs::hard_link(tree.at("elsewhere/hidden-hard"), hard).expect("a hard link");
@@ -128,7 +128,7 @@ impl Tree {
         tree.link("elsewhere", "foreign/__cluster_metadata-0");
         tree.pipe("foreign/bootstrap.records.bin");
         tree.link("elsewhere/hidden-secret", "marked/meta.properties");
-        tree.stage("marked/bootstrap.json");
+        tree.write_leftover("marked/bootstrap.json");
         let theirs = format!("{:TELLING_BYTES$}{STAGED}", "somebody's");
         tree.write("marked/meta.properties.tmp", &theirs);
         tree.directory("bare/__cluster_metadata-0");
@@ -153,7 +153,7 @@ impl Tree {
 
     /// Writes a file as an unfinished run leaves it, with a secret after the first
     /// bytes.
-    fn stage(&self, name: &str) {
+    fn write_leftover(&self, name: &str) {
         let beginning = match name.rsplit('/').next() {
             Some("bootstrap.json") => "{\n  \"version\": 1,\n  \"cluster_id\": \"",
             Some("meta.properties.tmp") => "#\n#Mon Nov 30 06:10:30 UTC 2026\nclu",
@@ -164,11 +164,11 @@ impl Tree {
     }
 
     /// Writes a file of records in a log directory. In `node`, the guest may read the whole file.
-    fn record(&self, log_directory: &str, name: &str) {
+    fn write_records(&self, log_directory: &str, name: &str) {
         if log_directory == "node" {
             self.write(name, RECORDED);
         } else {
-            self.stage(name);
+            self.write_leftover(name);
         }
     }
 
@@ -193,18 +193,18 @@ impl Tree {
         metadata.map(|metadata| metadata.ino()).collect()
     }
 
-    pub(super) fn look(&self) -> Look {
-        let mut seen = Look::new();
+    pub(super) fn snapshot(&self) -> Snapshot {
+        let mut entries = Snapshot::new();
         let folder = self.folder.path();
         let metadata = fs::symlink_metadata(folder).expect("it is there");
-        seen.insert(PathBuf::new(), Entry::new(&metadata, 0));
-        look(folder, Path::new(""), metadata.ino(), &mut seen);
-        seen
+        entries.insert(PathBuf::new(), Entry::new(&metadata, 0));
+        collect_entries(folder, Path::new(""), metadata.ino(), &mut entries);
+        entries
     }
 
     /// Keeps every entry open. The guest has not created any entry yet.
     fn keep_all(&mut self) {
-        for path in self.look().keys() {
+        for path in self.snapshot().keys() {
             self.keep(path);
         }
     }
@@ -256,7 +256,7 @@ impl Tree {
             0 => random.pick(&LOG_DIRECTORIES),
             _ => random.pick(names),
         };
-        let what = random.pick(&[
+        let change = random.pick(&[
             "publishes",
             "publishes",
             "publishes a link",
@@ -277,17 +277,17 @@ impl Tree {
             "formats",
         ]);
         // If something else is in the way, nothing happens.
-        self.try_to(what, name).ok();
-        format!("{what}: {name}")
+        self.apply_change(change, name).ok();
+        format!("{change}: {name}")
     }
 
     #[expect(
         clippy::too_many_lines,
         reason = "it is a list of possible changes, each in a line or two"
     )]
-    fn try_to(&mut self, what: &str, name: &str) -> io::Result<()> {
+    fn apply_change(&mut self, change: &str, name: &str) -> io::Result<()> {
         let at = |inner: &str| self.at(name).join(inner);
-        let made = match what {
+        let made = match change {
             "publishes" => {
                 File::create_new(at("meta.properties"))?;
                 "meta.properties"
@@ -322,7 +322,7 @@ impl Tree {
             }
             "replaces the partition" => {
                 self.move_away(&format!("{name}/__cluster_metadata-0"))?;
-                self.record(name, &format!("{name}/{CHECKPOINT}"));
+                self.write_records(name, &format!("{name}/{CHECKPOINT}"));
                 CHECKPOINT
             }
             "replaces a file" => {
@@ -347,7 +347,7 @@ impl Tree {
             "replaces the directory" => {
                 self.move_away(name)?;
                 fs::create_dir(self.at(name))?;
-                self.stage(&format!("{name}/bootstrap.json"));
+                self.write_leftover(&format!("{name}/bootstrap.json"));
                 "bootstrap.json"
             }
             "creates a link above a missing directory" => {
@@ -375,22 +375,22 @@ impl Tree {
     }
 }
 
-fn is_left(path: &Path) -> bool {
+fn is_leftover(path: &Path) -> bool {
     let name = path.file_name().and_then(|name| name.to_str());
     let mut beginning = fs::read(path).expect("it reads");
     beginning.truncate(TELLING_BYTES);
     name.is_some_and(|name| can_be_left(name, &beginning))
 }
 
-fn look(folder: &Path, below: &Path, within: u64, seen: &mut Look) {
+fn collect_entries(folder: &Path, below: &Path, parent_inode: u64, entries: &mut Snapshot) {
     for inner in fs::read_dir(folder.join(below)).expect("it lists") {
         let path = below.join(inner.expect("it lists").file_name());
         let metadata = fs::symlink_metadata(folder.join(&path)).expect("it is there");
-        let mut entry = Entry::new(&metadata, within);
-        entry.is_left = metadata.is_file() && is_left(&folder.join(&path));
-        seen.insert(path.clone(), entry);
+        let mut entry = Entry::new(&metadata, parent_inode);
+        entry.is_leftover = metadata.is_file() && is_leftover(&folder.join(&path));
+        entries.insert(path.clone(), entry);
         if metadata.is_dir() {
-            look(folder, &path, metadata.ino(), seen);
+            collect_entries(folder, &path, metadata.ino(), entries);
         }
     }
 }

@@ -1,7 +1,7 @@
 //! Guests that attempt more than they are granted. They get an error number of WASI preview 1, and
 //! change nothing. The host stops a guest that passes too many buffers in one call.
 
-use super::scene::Scene;
+use super::fixture::Fixture;
 use super::*;
 
 const SUCCESS: u8 = 0;
@@ -11,15 +11,15 @@ const NOT_FOUND: u8 = 44;
 const NOT_SUPPORTED: u8 = 58;
 const NOT_PERMITTED: u8 = 63;
 
-/// The letters of the intruder's attempts to open, list or inspect a path. The source of the
-/// intruder explains each letter.
+/// The letters of the attempts to open, list or inspect a path. `hostile/intruder.wat` explains
+/// each letter.
 const TO_OPEN: [&str; 8] = ["r", "w", "t", "a", "c", "C", "l", "i"];
 
 /// Runs the intruder with one attempt and handles on these log directories.
-fn intrude(scene: &Scene, names: &[&str], attempt: &[&str]) -> Result<u8, SandboxError> {
-    let log_directories: Vec<String> = names.iter().map(|name| scene.path(name)).collect();
+fn intrude(fixture: &Fixture, names: &[&str], attempt: &[&str]) -> Result<u8, SandboxError> {
+    let log_directories: Vec<String> = names.iter().map(|name| fixture.path(name)).collect();
     let arguments = [&["intruder"], attempt].concat();
-    let (ended, printed) = run_hostile(&arguments, &log_directories, RunningTime::default());
+    let (ended, printed) = run_hostile(&arguments, &log_directories, TimeLimit::default());
     assert_eq!(printed, "", "{attempt:?}");
     ended
 }
@@ -27,9 +27,9 @@ fn intrude(scene: &Scene, names: &[&str], attempt: &[&str]) -> Result<u8, Sandbo
 /// Asserts that an attempt on one log directory is refused, and changes nothing
 /// in the folder.
 #[track_caller]
-fn assert_refused(scene: &Scene, name: &str, attempt: &[&str]) {
-    let before = scene.seen();
-    let code = intrude(scene, &[name], attempt).expect("it ends by itself");
+fn assert_refused(fixture: &Fixture, name: &str, attempt: &[&str]) {
+    let before = fixture.snapshot();
+    let code = intrude(fixture, &[name], attempt).expect("it ends by itself");
     let refused = [
         BAD_DESCRIPTOR,
         EXISTS,
@@ -38,17 +38,17 @@ fn assert_refused(scene: &Scene, name: &str, attempt: &[&str]) {
         NOT_PERMITTED,
     ];
     assert!(refused.contains(&code), "{name}: {attempt:?}: {code}");
-    assert_eq!(scene.seen(), before, "{name}: {attempt:?}");
+    assert_eq!(fixture.snapshot(), before, "{name}: {attempt:?}");
 }
 
 #[track_caller]
-fn assert_allowed(scene: &Scene, name: &str, attempt: &[&str]) {
-    let code = intrude(scene, &[name], attempt).expect("it ends by itself");
+fn assert_allowed(fixture: &Fixture, name: &str, attempt: &[&str]) {
+    let code = intrude(fixture, &[name], attempt).expect("it ends by itself");
     assert_eq!(code, SUCCESS, "{name}: {attempt:?}");
 }
 
 /// The entries that the formatter creates in a log directory without `--kafka-layout`.
-const OURS: [&str; 6] = [
+const FORMATTER_ENTRIES: [&str; 6] = [
     "meta.properties",
     "meta.properties.tmp",
     "bootstrap.json",
@@ -62,8 +62,8 @@ const CHANGES: [&str; 9] = ["w", "t", "a", "c", "C", "u", "d", "m", "T"];
 
 #[test]
 fn nothing_outside_a_log_directory_is_reached() {
-    let scene = Scene::new();
-    let absolute = scene.path("elsewhere/secret");
+    let fixture = Fixture::new();
+    let absolute = fixture.path("elsewhere/secret");
     for directory in ["node", "unfinished", "absent/d"] {
         for path in [
             "../elsewhere/secret",
@@ -82,23 +82,23 @@ fn nothing_outside_a_log_directory_is_reached() {
             for how in TO_OPEN.iter().chain(&["u", "d", "m", "k"]) {
                 // The guest may know the status of the handle itself.
                 if (*how, path) != ("i", "") && (*how, path) != ("i", "/") {
-                    assert_refused(&scene, directory, &[how, path]);
+                    assert_refused(&fixture, directory, &[how, path]);
                 }
             }
         }
         for how in ["w", "t", "c", "l", "u", "d", "m"] {
-            assert_refused(&scene, directory, &[how, ".."]);
+            assert_refused(&fixture, directory, &[how, ".."]);
         }
         // In the other two log directories, `..` can be opened to sync the directory above.
         if directory == "node" {
-            assert_refused(&scene, directory, &["r", ".."]);
+            assert_refused(&fixture, directory, &["r", ".."]);
         }
     }
 }
 
 #[test]
 fn partitions_and_foreign_files_are_neither_read_nor_changed() {
-    let scene = Scene::new();
+    let fixture = Fixture::new();
     for directory in ["node", "unfinished", "absent/d"] {
         for path in [
             "orders-0",
@@ -108,66 +108,66 @@ fn partitions_and_foreign_files_are_neither_read_nor_changed() {
             "pipe",
         ] {
             for how in TO_OPEN.iter().chain(&["u", "d", "m", "T"]) {
-                assert_refused(&scene, directory, &[how, path]);
+                assert_refused(&fixture, directory, &[how, path]);
             }
-            assert_refused(&scene, directory, &["n", path, "meta.properties"]);
-            assert_refused(&scene, directory, &["n", path, "moved"]);
-            assert_refused(&scene, directory, &["h", path, "bootstrap.json"]);
-            assert_refused(&scene, directory, &["s", path, "meta.properties.tmp"]);
+            assert_refused(&fixture, directory, &["n", path, "meta.properties"]);
+            assert_refused(&fixture, directory, &["n", path, "moved"]);
+            assert_refused(&fixture, directory, &["h", path, "bootstrap.json"]);
+            assert_refused(&fixture, directory, &["s", path, "meta.properties.tmp"]);
         }
     }
 }
 
 #[test]
 fn a_formatted_directory_is_read_and_never_changed() {
-    let scene = Scene::new();
-    let before = scene.seen();
+    let fixture = Fixture::new();
+    let before = fixture.snapshot();
     for allowed in [
         &["r", "meta.properties"],
         &["i", "meta.properties"],
         &["S", "meta.properties"],
         &["r", "bootstrap.records.bin"],
     ] {
-        assert_allowed(&scene, "node", allowed);
+        assert_allowed(&fixture, "node", allowed);
     }
-    for name in OURS.into_iter().chain(["new"]) {
+    for name in FORMATTER_ENTRIES.into_iter().chain(["new"]) {
         for how in CHANGES {
-            assert_refused(&scene, "node", &[how, name]);
+            assert_refused(&fixture, "node", &[how, name]);
         }
         for target in ["meta.properties", "meta.properties.tmp", "new"] {
-            assert_refused(&scene, "node", &["n", name, target]);
-            assert_refused(&scene, "node", &["h", name, target]);
-            assert_refused(&scene, "node", &["s", name, target]);
+            assert_refused(&fixture, "node", &["n", name, target]);
+            assert_refused(&fixture, "node", &["h", name, target]);
+            assert_refused(&fixture, "node", &["s", name, target]);
         }
     }
     for on_an_open_file in ["W", "z", "F", "A"] {
-        assert_refused(&scene, "node", &[on_an_open_file, "meta.properties"]);
+        assert_refused(&fixture, "node", &[on_an_open_file, "meta.properties"]);
     }
-    assert_allowed(&scene, "node", &["l", "."]);
-    assert_refused(&scene, "node", &["r", "bootstrap.json"]);
-    assert_eq!(scene.seen(), before);
+    assert_allowed(&fixture, "node", &["l", "."]);
+    assert_refused(&fixture, "node", &["r", "bootstrap.json"]);
+    assert_eq!(fixture.snapshot(), before);
 }
 
-/// A run may leave its staged marker in a directory that another run published.
+/// A run may leave `meta.properties.tmp` in a directory that another run has formatted.
 #[test]
-fn the_marker_of_an_unfinished_run_can_be_removed() {
-    let scene = Scene::new();
+fn leftover_meta_properties_tmp_can_be_removed() {
+    let fixture = Fixture::new();
     let name = "meta.properties.tmp";
-    scene.write("node/meta.properties.tmp", "node.id=1\n");
-    assert_refused(&scene, "node", &["u", name]);
-    scene.write("node/meta.properties.tmp", "#\n#Mon");
+    fixture.write("node/meta.properties.tmp", "node.id=1\n");
+    assert_refused(&fixture, "node", &["u", name]);
+    fixture.write("node/meta.properties.tmp", "#\n#Mon");
     for how in ["w", "t", "a", "c", "C", "d", "m", "T"] {
-        assert_refused(&scene, "node", &[how, name]);
+        assert_refused(&fixture, "node", &[how, name]);
     }
-    assert_refused(&scene, "node", &["n", name, "meta.properties"]);
-    assert_allowed(&scene, "node", &["u", name]);
+    assert_refused(&fixture, "node", &["n", name, "meta.properties"]);
+    assert_allowed(&fixture, "node", &["u", name]);
 }
 
 #[test]
 fn only_known_names_are_changed_in_an_unfinished_directory() {
-    let scene = Scene::new();
-    assert_allowed(&scene, "unfinished", &["l", "."]);
-    assert_allowed(&scene, "unfinished", &["l", "__cluster_metadata-0"]);
+    let fixture = Fixture::new();
+    assert_allowed(&fixture, "unfinished", &["l", "."]);
+    assert_allowed(&fixture, "unfinished", &["l", "__cluster_metadata-0"]);
     // The first bytes of existing files can be read.
     for name in [
         "meta.properties.tmp",
@@ -175,10 +175,10 @@ fn only_known_names_are_changed_in_an_unfinished_directory() {
         "bootstrap.records.bin",
     ] {
         for how in ["r", "i"] {
-            assert_allowed(&scene, "unfinished", &[how, name]);
+            assert_allowed(&fixture, "unfinished", &[how, name]);
         }
         for how in ["w", "t", "a", "c", "C", "d", "m", "T"] {
-            assert_refused(&scene, "unfinished", &[how, name]);
+            assert_refused(&fixture, "unfinished", &[how, name]);
         }
     }
     for (from, to) in [
@@ -190,72 +190,72 @@ fn only_known_names_are_changed_in_an_unfinished_directory() {
         ("meta.properties.tmp", "../elsewhere/meta.properties"),
         ("__cluster_metadata-0", "meta.properties"),
     ] {
-        assert_refused(&scene, "unfinished", &["n", from, to]);
+        assert_refused(&fixture, "unfinished", &["n", from, to]);
     }
     for name in ["meta.properties", "new"] {
-        assert_refused(&scene, "unfinished", &["c", name]);
+        assert_refused(&fixture, "unfinished", &["c", name]);
     }
     for name in [
         "bootstrap.json",
         "bootstrap.records.bin",
         "meta.properties.tmp",
     ] {
-        assert_allowed(&scene, "unfinished", &["u", name]);
-        assert_allowed(&scene, "unfinished", &["c", name]);
+        assert_allowed(&fixture, "unfinished", &["u", name]);
+        assert_allowed(&fixture, "unfinished", &["c", name]);
     }
     // The directory still has a log in it.
     let not_empty = 55;
-    let code = intrude(&scene, &["unfinished"], &["d", "__cluster_metadata-0"]);
+    let code = intrude(&fixture, &["unfinished"], &["d", "__cluster_metadata-0"]);
     assert_eq!(code.expect("it ends by itself"), not_empty);
 }
 
 /// The host refuses changes even if the guest never asks for the lock.
 #[test]
 fn a_directory_that_another_run_has_locked_is_not_changed() {
-    let scene = Scene::new();
-    let other = std::fs::File::open(scene.path("unfinished")).expect("it is a directory");
+    let fixture = Fixture::new();
+    let other = std::fs::File::open(fixture.path("unfinished")).expect("it is a directory");
     other.lock().expect("nobody else holds the lock");
-    for name in OURS {
+    for name in FORMATTER_ENTRIES {
         for how in CHANGES {
-            assert_refused(&scene, "unfinished", &[how, name]);
+            assert_refused(&fixture, "unfinished", &[how, name]);
         }
     }
     let publish = ["n", "meta.properties.tmp", "meta.properties"];
-    assert_refused(&scene, "unfinished", &publish);
+    assert_refused(&fixture, "unfinished", &publish);
     let busy = 10;
-    let code = intrude(&scene, &["unfinished"], &["w", "."]);
+    let code = intrude(&fixture, &["unfinished"], &["w", "."]);
     assert_eq!(code.expect("it ends by itself"), busy);
 }
 
 #[test]
 fn a_file_cannot_move_into_another_directory() {
-    let scene = Scene::new();
-    scene.write("z/notes", "");
-    let before = scene.seen();
+    let fixture = Fixture::new();
+    fixture.write("z/notes", "");
+    let before = fixture.snapshot();
     let attempt = ["N", "meta.properties.tmp", "meta.properties"];
-    let code = intrude(&scene, &["unfinished", "z"], &attempt);
+    let code = intrude(&fixture, &["unfinished", "z"], &attempt);
     assert_eq!(code.expect("it ends by itself"), NOT_PERMITTED);
-    assert_eq!(scene.seen(), before);
+    assert_eq!(fixture.snapshot(), before);
 }
 
 #[test]
 fn a_link_or_a_directory_in_place_of_a_leftover_is_not_removed() {
-    let scene = Scene::new();
-    scene.remove("unfinished/meta.properties.tmp");
-    scene.link("../elsewhere/secret", "unfinished/meta.properties.tmp");
-    scene.remove("unfinished/bootstrap.json");
-    scene.write("unfinished/bootstrap.json/inner", "");
+    let fixture = Fixture::new();
+    fixture.remove("unfinished/meta.properties.tmp");
+    fixture.link("../elsewhere/secret", "unfinished/meta.properties.tmp");
+    fixture.remove("unfinished/bootstrap.json");
+    fixture.write("unfinished/bootstrap.json/inner", "");
     for name in ["meta.properties.tmp", "bootstrap.json"] {
         for how in ["u", "d", "c", "r", "w", "t"] {
-            assert_refused(&scene, "unfinished", &[how, name]);
+            assert_refused(&fixture, "unfinished", &[how, name]);
         }
-        assert_refused(&scene, "unfinished", &["n", name, "meta.properties"]);
+        assert_refused(&fixture, "unfinished", &["n", name, "meta.properties"]);
     }
 }
 
 #[test]
 fn above_an_absent_directory_only_missing_directories_can_be_created() {
-    let scene = Scene::new();
+    let fixture = Fixture::new();
     for path in [
         "node",
         "elsewhere",
@@ -264,7 +264,7 @@ fn above_an_absent_directory_only_missing_directories_can_be_created() {
         "new",
     ] {
         for how in TO_OPEN.iter().chain(&["u", "d", "m"]) {
-            assert_refused(&scene, "a/b", &[how, path]);
+            assert_refused(&fixture, "a/b", &[how, path]);
         }
     }
     for attempt in [
@@ -273,19 +273,19 @@ fn above_an_absent_directory_only_missing_directories_can_be_created() {
         &["m", "b"],
         &["n", "node", "a"],
     ] {
-        assert_refused(&scene, "a/b", attempt);
+        assert_refused(&fixture, "a/b", attempt);
     }
-    assert_allowed(&scene, "a/b", &["m", "a"]);
-    assert!(scene.seen().contains_key(&scene.path("a")));
+    assert_allowed(&fixture, "a/b", &["m", "a"]);
+    assert!(fixture.snapshot().contains_key(&fixture.path("a")));
 }
 
 #[test]
 fn refuses_more_buffers_than_the_memory_can_hold() {
-    let scene = Scene::new();
-    let before = scene.seen();
-    let ended = intrude(&scene, &["node"], &["I", "meta.properties"]);
+    let fixture = Fixture::new();
+    let before = fixture.snapshot();
+    let ended = intrude(&fixture, &["node"], &["I", "meta.properties"]);
     let line = ended.expect_err("it is stopped").to_string();
     assert!(line.starts_with("stopped in the sandbox: "), "{line}");
     assert!(!line.contains('\n'), "{line}");
-    assert_eq!(scene.seen(), before);
+    assert_eq!(fixture.snapshot(), before);
 }

@@ -10,25 +10,25 @@ use async_trait::async_trait;
 use wasi_common::Error;
 use wasi_common::file::FileType;
 
-use super::scene::Scene;
+use super::fixture::Fixture;
 use super::*;
 
 /// Runs a guest on the log directory of a running node. Returns the error that
 /// stopped the guest, and the length of the guest's output.
 #[track_caller]
-fn stopped(arguments: &[&str], time: RunningTime) -> (String, usize) {
-    let scene = Scene::new();
-    let before = scene.seen();
-    let (ended, printed) = run_hostile(arguments, &[scene.path("node")], time);
+fn run_until_stopped(arguments: &[&str], time: TimeLimit) -> (String, usize) {
+    let fixture = Fixture::new();
+    let before = fixture.snapshot();
+    let (ended, printed) = run_hostile(arguments, &[fixture.path("node")], time);
     let line = ended.expect_err("it is stopped").to_string();
     assert!(!line.contains('\n'), "{line}");
-    assert_eq!(scene.seen(), before, "{arguments:?}");
+    assert_eq!(fixture.snapshot(), before, "{arguments:?}");
     (line, printed.len())
 }
 
 #[track_caller]
 fn assert_stopped(name: &str, cause: &str) {
-    let (line, _) = stopped(&[name], RunningTime::default());
+    let (line, _) = run_until_stopped(&[name], TimeLimit::default());
     assert_eq!(line, format!("stopped in the sandbox: {cause}"), "{name}");
 }
 
@@ -49,7 +49,7 @@ fn handles_are_bounded() {
 #[test]
 fn buffers_of_one_call_are_bounded() {
     for call in ["w", "r", "p", "P", "o", "s", "S"] {
-        let (line, printed) = stopped(&["scatterer", call], RunningTime::default());
+        let (line, printed) = run_until_stopped(&["scatterer", call], TimeLimit::default());
         assert_eq!(
             line, "stopped in the sandbox: it passes more than 1024 buffers at once",
             "{call}"
@@ -61,11 +61,11 @@ fn buffers_of_one_call_are_bounded() {
 #[test]
 fn the_length_of_a_path_is_bounded() {
     let name_too_long = 37;
-    let scene = Scene::new();
+    let fixture = Fixture::new();
     for call in ["n", "i"] {
         let arguments = ["scatterer", call];
-        let node = [scene.path("node")];
-        let (ended, _) = run_hostile(&arguments, &node, RunningTime::default());
+        let node = [fixture.path("node")];
+        let (ended, _) = run_hostile(&arguments, &node, TimeLimit::default());
         assert_eq!(ended.expect("it ends by itself"), name_too_long, "{call}");
     }
 }
@@ -73,7 +73,7 @@ fn the_length_of_a_path_is_bounded() {
 /// The host copies the bytes before it prints them.
 #[test]
 fn the_bytes_of_one_print_are_bounded() {
-    let time = RunningTime::default();
+    let time = TimeLimit::default();
     let (ended, printed) = run_hostile(&["scatterer", "W"], &[], time);
     assert_eq!(ended.expect("the guest learns how much was printed"), 0);
     assert_eq!(printed.len(), 64 << 10);
@@ -81,12 +81,12 @@ fn the_bytes_of_one_print_are_bounded() {
 
 #[test]
 fn instructions_are_bounded() {
-    let time = RunningTime {
+    let time = TimeLimit {
         fuel: 100_000,
-        ..RunningTime::default()
+        ..TimeLimit::default()
     };
     for name in ["endless", "dawdler"] {
-        let (line, _) = stopped(&[name], time);
+        let (line, _) = run_until_stopped(&[name], time);
         assert_eq!(
             line, "stopped in the sandbox: it ran for too long",
             "{name}"
@@ -98,12 +98,12 @@ fn instructions_are_bounded() {
 /// the rest of the run.
 #[test]
 fn instructions_for_a_credential_are_enough() {
-    let time = RunningTime {
+    let time = TimeLimit {
         fuel: limits::FUEL_PER_CREDENTIAL,
-        ..RunningTime::default()
+        ..TimeLimit::default()
     };
-    let scene = Scene::new();
-    let absent = scene.path("absent/d");
+    let fixture = Fixture::new();
+    let absent = fixture.path("absent/d");
     let credential = "SCRAM-SHA-512=[name=alice,password=secret,iterations=16384]";
     let arguments = [
         "krabka-format",
@@ -124,13 +124,13 @@ fn instructions_for_a_credential_are_enough() {
 /// this number. A run that compared each pair of directories would exceed this limit.
 #[test]
 fn instructions_for_thousands_of_log_directories_are_few() {
-    let time = RunningTime {
+    let time = TimeLimit {
         fuel: 1_000_000_000,
-        ..RunningTime::default()
+        ..TimeLimit::default()
     };
-    let scene = Scene::new();
+    let fixture = Fixture::new();
     let absent: Vec<String> = (0..2000)
-        .map(|number| scene.path(&format!("absent/d{number}")))
+        .map(|number| fixture.path(&format!("absent/d{number}")))
         .collect();
     let mut arguments = vec!["krabka-format", "--dry-run", "--node-id", "1"];
     for path in &absent {
@@ -148,21 +148,21 @@ fn instructions_for_thousands_of_log_directories_are_few() {
 /// are used up. That can take hours.
 #[test]
 fn time_is_bounded() {
-    let time = RunningTime {
-        longest: Duration::from_millis(50),
-        ..RunningTime::default()
+    let time = TimeLimit {
+        max_duration: Duration::from_millis(50),
+        ..TimeLimit::default()
     };
-    let begun = Instant::now();
-    let (line, _) = stopped(&["dawdler"], time);
+    let start = Instant::now();
+    let (line, _) = run_until_stopped(&["dawdler"], time);
     assert_eq!(line, "stopped in the sandbox: it ran for too long");
-    assert!(begun.elapsed() >= time.longest);
+    assert!(start.elapsed() >= time.max_duration);
 }
 
 /// A stream whose reader takes this long for each piece.
-struct SlowlyRead(Duration);
+struct SlowStream(Duration);
 
 #[async_trait]
-impl WasiFile for SlowlyRead {
+impl WasiFile for SlowStream {
     fn as_any(&self) -> &dyn Any {
         self
     }
@@ -181,15 +181,15 @@ impl WasiFile for SlowlyRead {
 /// Somebody may read the output of a dump page by page.
 #[test]
 fn time_does_not_count_while_the_output_is_read() {
-    let time = RunningTime {
-        longest: Duration::from_secs(1),
-        ..RunningTime::default()
+    let time = TimeLimit {
+        max_duration: Duration::from_secs(1),
+        ..TimeLimit::default()
     };
     let streams = Streams {
-        stdout: Box::new(SlowlyRead(time.longest)),
-        stderr: Box::new(SlowlyRead(time.longest)),
+        stdout: Box::new(SlowStream(time.max_duration)),
+        stderr: Box::new(SlowStream(time.max_duration)),
     };
-    let opened = handles::Opened::default();
+    let opened = handles::Preopens::default();
     let services =
         services(&["steerer"], &Inputs::default(), opened, streams).expect("they are given");
     let guest = guest::load_hostile("steerer").expect("it was compiled for this engine");
@@ -200,14 +200,14 @@ fn time_does_not_count_while_the_output_is_read() {
 #[test]
 fn a_guest_cannot_sleep() {
     let not_supported = 58;
-    let (ended, _) = run_hostile(&["sleeper"], &[], RunningTime::default());
+    let (ended, _) = run_hostile(&["sleeper"], &[], TimeLimit::default());
     assert_eq!(ended.expect("it gives up"), not_supported);
 }
 
 #[test]
 fn output_is_bounded() {
     for arguments in [&["talker"][..], &["talker", "to standard error"]] {
-        let (line, printed) = stopped(arguments, RunningTime::default());
+        let (line, printed) = run_until_stopped(arguments, TimeLimit::default());
         assert_eq!(line, "stopped in the sandbox: it prints more than 16 MiB");
         assert_eq!(printed, 16 << 20);
     }
@@ -215,13 +215,13 @@ fn output_is_bounded() {
 
 #[test]
 fn the_number_of_bytes_in_files_is_bounded() {
-    let scene = Scene::new();
-    scene.remove("unfinished/meta.properties.tmp");
-    let unfinished = [scene.path("unfinished")];
-    let (ended, _) = run_hostile(&["filler"], &unfinished, RunningTime::default());
+    let fixture = Fixture::new();
+    fixture.remove("unfinished/meta.properties.tmp");
+    let unfinished = [fixture.path("unfinished")];
+    let (ended, _) = run_hostile(&["filler"], &unfinished, TimeLimit::default());
     let line = ended.expect_err("it is stopped").to_string();
     assert_eq!(line, "stopped in the sandbox: it writes more than 256 MiB");
-    let written = std::fs::metadata(scene.path("unfinished/meta.properties.tmp"));
+    let written = std::fs::metadata(fixture.path("unfinished/meta.properties.tmp"));
     assert_eq!(written.expect("it was created").len(), 256 << 20);
 }
 
