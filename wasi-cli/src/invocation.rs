@@ -6,6 +6,7 @@ use clap::{ArgMatches, Command, FromArgMatches as _, Subcommand};
 use krabka_format_check::registry::RuleExplanation;
 use krabka_format_formatter::Code;
 
+use crate::command_line::overview;
 use crate::commands::check::CheckInvocation;
 use crate::commands::configured::{ConfiguredInvocation, Task};
 use crate::commands::doctor::{DoctorArguments, DoctorInvocation};
@@ -26,7 +27,6 @@ use crate::commands::restore_from;
 use crate::console::fitted_to_terminal;
 use crate::form::Inputs;
 use crate::kafka_storage::{self, Delegated};
-use crate::overview;
 use crate::usage::Usage;
 
 // The commands other than `format`, in the order of the help. clap would print a doc comment.

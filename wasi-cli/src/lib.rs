@@ -6,24 +6,22 @@
 //! calls [`execute`] with its own [`Form`]. Before a sandboxed format, the host calls
 //! [`prepare_for_sandbox`].
 
+mod command_line;
 mod commands;
 #[cfg(all(target_os = "wasi", target_env = "p2"))]
 mod component_stdout;
-mod config_flag;
 mod console;
 mod exit;
 mod form;
-mod guesses;
-mod habits;
 mod invocation;
 #[doc(hidden)]
 pub mod kafka_storage;
-mod operands;
-mod overview;
 pub mod render;
 mod run;
 mod usage;
 
+#[doc(hidden)]
+pub use command_line::understood;
 #[doc(hidden)]
 pub use commands::check::verdict;
 pub use commands::check::{CheckInvocation, read as read_nodes};
@@ -43,8 +41,6 @@ pub use console::{Console, ProcessStreams, Screen, Stdout, Styled};
 pub use console::{HOST_COLUMNS, terminal_columns};
 pub use exit::{Ended, print_usage};
 pub use form::{Form, Inputs};
-#[doc(hidden)]
-pub use guesses::understood;
 pub use invocation::{Invocation, Typed, command};
 pub use krabka_format_os::{InputFiles, OpenFile, SystemEntropy, ThisProcess, fault, read_bounded};
 pub use render::{Line, Stream};

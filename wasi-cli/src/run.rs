@@ -5,6 +5,7 @@ use std::ffi::OsString;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::records::MetadataRecord;
 
+use crate::command_line::understood;
 use crate::commands::{
     check, doctor, dump, explain, features, format, info, quorum, random_uuid, repair, restore,
     restore_from,
@@ -12,7 +13,6 @@ use crate::commands::{
 use crate::console::{Console, Styled};
 use crate::exit::{Ended, print_usage};
 use crate::form::{Form, Inputs};
-use crate::guesses::understood;
 use crate::invocation::Invocation;
 use crate::usage::Usage;
 

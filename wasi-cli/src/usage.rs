@@ -8,8 +8,8 @@ use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::pasted::{self, NamedCharacter};
 use krabka_format_formatter::shown::{NOT_SHOWN, Shown, looks_like_a_credential};
 
+use crate::command_line::tips;
 use crate::form::Inputs;
-use crate::habits;
 
 /// The flag whose value is the path of a file of credentials.
 const SCRAM_FILE: &str = "--add-scram-file";
@@ -78,7 +78,7 @@ impl Usage {
             ErrorKind::DisplayHelp | ErrorKind::DisplayVersion => ExitCode::Success,
             _ => ExitCode::Usage,
         };
-        let advice = habits::for_error(&error, inputs);
+        let advice = tips::for_error(&error, inputs);
         let invisible = invisible_character(&error);
         if inputs.may_contain_secret() && exit_code == ExitCode::Usage {
             error = redact_user_input(&error);

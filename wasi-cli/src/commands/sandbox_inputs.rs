@@ -14,8 +14,7 @@ use zeroize::Zeroizing;
 
 use super::check::flag_file::config_paths;
 use super::configuration::{HOST_KAFKA_VERSION, NodeOptions, kafka_version, variable};
-use crate::form::MAX_INPUT_BYTES;
-use crate::form::{Form, Inputs};
+use crate::form::{Form, Inputs, MAX_INPUT_BYTES};
 
 /// The variable that lists the names of the host's variables whose values the guest does not get.
 pub(super) const WITHHELD_VARIABLES: &str = "KRABKA_FORMAT_HOST_VARIABLES";

@@ -44,7 +44,7 @@ use krabka_format_formatter::format::{Event, Failure, Note, Refusal, Remark, Rep
 use krabka_format_formatter::shown::{Shown, noun};
 use krabka_format_formatter::{Code, ExitCode};
 
-use crate::overview::OVERVIEW;
+use crate::command_line::overview::OVERVIEW;
 use crate::usage::Usage;
 
 /// A line that the program prints, or several lines of one stream.

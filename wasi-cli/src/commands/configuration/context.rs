@@ -10,8 +10,7 @@ use krabka_format_formatter::{Code, ExitCode};
 
 use super::arguments::NodeOptions;
 use crate::console::Console;
-use crate::form::MAX_INPUT_BYTES;
-use crate::form::{Form, Inputs};
+use crate::form::{Form, Inputs, MAX_INPUT_BYTES};
 use crate::render;
 
 /// The variable in which the sandbox host passes the installed Kafka version, or an empty value if

@@ -11,9 +11,9 @@ use krabka_format_formatter::voters::{ControllerListener, ListenerName};
 
 use super::secret::SecretText;
 use super::{found_until, help};
+use crate::command_line::tips::FORMAT;
 use crate::console::is_known_terminal;
 use crate::form::Inputs;
-use crate::habits::FORMAT;
 use crate::usage::Usage;
 
 /// The arguments. Each value is parsed independently of the other flags.

@@ -5,8 +5,8 @@ use std::ffi::OsString;
 
 use krabka_format_formatter::features::KrabkaRelease;
 
+use crate::command_line::tips::FORMAT;
 use crate::form::Inputs;
-use crate::habits::FORMAT;
 
 const FLAG: &str = "--krabka-version";
 

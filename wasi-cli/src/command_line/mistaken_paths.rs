@@ -4,30 +4,19 @@
 //! A verdict on such a path would be alarming and useless, so the usage error suggests the
 //! corrected command instead.
 
-use std::borrow::Cow;
-
 use clap::ArgMatches;
 use krabka_format_check::discovery::FileKind;
-use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::{Directory, EntryKind, join};
 use krabka_format_formatter::layout::METADATA_PARTITION;
 use krabka_format_formatter::meta_properties::{FILE_NAME, KafkaMetaProperties, MOST_BYTES};
 use krabka_format_formatter::partition_name::PartitionName;
 use krabka_format_formatter::shown::Shown;
 
+use super::operands::{open_existing_directory, replace_last};
+use super::tips::shell_quoted;
 use crate::commands::server_log::{has_log_content, is_log_operand};
-use crate::config_flag;
-use crate::console::Console;
-use crate::exit::print_usage;
-use crate::form::MAX_INPUT_BYTES;
-use crate::form::{Form, Inputs};
-use crate::habits::shell_quoted;
-use crate::invocation::command;
-use crate::operands::{expand_report_folders, open_existing_directory, replace_last, split_lists};
+use crate::form::{Form, Inputs, MAX_INPUT_BYTES};
 use crate::usage::Usage;
-
-/// The commands whose operands are log directories.
-const COMMANDS: [&str; 4] = ["doctor", "info", "quorum", "repair"];
 
 /// The maximum number of entries that are searched for nested log directories.
 const MAX_ENTRIES: usize = 100;
@@ -43,97 +32,86 @@ struct Mistake {
     replacement: Vec<String>,
 }
 
-/// Returns the command line with plain paths in place of a list, a folder of reports, or a `-c` that
-/// the command lacks.
-///
-/// # Errors
-/// The exit code, if a path is plainly something else than the command needs. The reason was printed.
-pub fn understood<'a>(
-    inputs: &'a Inputs,
-    form: &mut dyn Form,
-    console: &mut dyn Console,
-) -> Result<Cow<'a, Inputs>, ExitCode> {
-    let mut inputs = Cow::Borrowed(inputs);
-    if let Some(words) = config_flag::expand(&inputs, form, console)? {
-        inputs.to_mut().arguments = words;
-    }
-    with_plain_paths(inputs, form).map_err(|usage| print_usage(&usage, console))
+/// Fails if the value of `-c` is Kafka's server log.
+pub(super) fn check_config(matches: &ArgMatches, form: &dyn Form) -> Result<(), Usage> {
+    let config = matches.try_get_one::<String>("config").ok().flatten();
+    let Some(path) = config.filter(|path| has_log_content(path, form)) else {
+        return Ok(());
+    };
+    let corrected = shell_quoted([&path.into()].into_iter());
+    let problem = format!("{} is a log, not a configuration", Shown(path));
+    Err(Usage::new(format!(
+        "{problem}\n\n  tip: krabka-format doctor {corrected}"
+    )))
 }
 
-/// Fails with the right command, if a path is plainly something else than a log directory.
-fn with_plain_paths<'a>(
-    mut inputs: Cow<'a, Inputs>,
+/// Fails if an operand is clearly not what `command` needs.
+pub(super) fn check_operands(
+    command: &str,
+    paths: &[String],
+    inputs: &Inputs,
     form: &dyn Form,
-) -> Result<Cow<'a, Inputs>, Usage> {
-    let Some(name) = COMMANDS
-        .into_iter()
-        .find(|name| inputs.command() == Some(name))
-    else {
-        return Ok(inputs);
-    };
-    let matches = command().try_get_matches_from(&inputs.arguments).ok();
-    let Some((_, matches)) = matches.as_ref().and_then(ArgMatches::subcommand) else {
-        return Ok(inputs);
-    };
-    let mut words = inputs.arguments.clone();
-    let paths = split_lists(&mut words, matches, form);
-    if name == "quorum" {
-        expand_report_folders(&mut words, &paths, form);
+) -> Result<(), Usage> {
+    // The `repair` commands that `doctor` prints must run. They list every path as an operand, even
+    // one that `doctor` accepted only because a flag named it.
+    if command == "repair" {
+        return Ok(());
     }
-    if words != inputs.arguments {
-        inputs.to_mut().arguments = words;
-    }
-    let configuration = matches.try_get_one::<String>("config").ok().flatten();
-    if let Some(path) = configuration.filter(|path| has_log_content(path, form)) {
-        let right = shell_quoted([&path.into()].into_iter());
-        let fault = format!("{} is a log, not a configuration", Shown(path));
-        return Err(
-            Usage::new(format!("{fault}\n\n  tip: krabka-format doctor {right}"))
-                .with_output_flags(&inputs),
-        );
-    }
-    // `doctor` prints each path as an operand, also one that it has judged because a flag named it.
-    if name == "repair" {
-        return Ok(inputs);
-    }
-    if let Some(log) = paths
-        .iter()
-        .find(|path| name == "doctor" && is_log_operand(path, form))
+    if command == "doctor"
+        && let Some(log) = paths.iter().find(|path| is_log_operand(path, form))
     {
-        let Some(directory) = paths
-            .iter()
-            .find(|path| open_existing_directory(path, form).is_some())
-        else {
-            return Ok(inputs);
-        };
-        let (log, directory) = (Shown(log), Shown(directory));
-        let fault =
-            format!("{log} is a log, and {directory} a directory. Run doctor on each separately");
-        return Err(Usage::new(fault).with_output_flags(&inputs));
+        return reject_directories_beside(log, paths, form);
     }
-    let (mut meant, mut first_fault) = (inputs.arguments.clone(), None);
-    // Beside a log directory, a path is meant as one too, and `doctor` says what is below it.
+    require_log_directories(command, paths, inputs, form)
+}
+
+/// `doctor` reads either server logs or log directories in one run.
+fn reject_directories_beside(log: &str, paths: &[String], form: &dyn Form) -> Result<(), Usage> {
+    let is_directory = |path: &&String| open_existing_directory(path, form).is_some();
+    let Some(directory) = paths.iter().find(is_directory) else {
+        return Ok(());
+    };
+    let log = Shown(log);
+    let directory = Shown(directory);
+    Err(Usage::new(format!(
+        "{log} is a log, and {directory} a directory. Run doctor on each separately"
+    )))
+}
+
+/// Reports the first mistaken path, with a command line that corrects all of them.
+fn require_log_directories(
+    command: &str,
+    paths: &[String],
+    inputs: &Inputs,
+    form: &dyn Form,
+) -> Result<(), Usage> {
+    // If one path is formatted, the others are meant as log directories too, and `doctor` itself
+    // reports what is nested in them.
     let is_formatted = |path: &String| {
         open_existing_directory(path, form).is_some_and(|it| has_entry(it.as_ref(), FILE_NAME))
     };
     let searches_subdirectories =
-        name == "quorum" || name == "doctor" && !paths.iter().any(is_formatted);
-    for path in &paths {
-        if let Some(mistake) = detect(name, path, searches_subdirectories, form) {
-            replace_last(&mut meant, path, &mistake.replacement);
-            first_fault.get_or_insert(format!("{} is {}", Shown(path), mistake.description));
+        command == "quorum" || command == "doctor" && !paths.iter().any(is_formatted);
+    let mut words = inputs.arguments.clone();
+    let mut first_problem = None;
+    for path in paths {
+        if let Some(mistake) = detect(command, path, searches_subdirectories, form) {
+            replace_last(&mut words, path, &mistake.replacement);
+            first_problem.get_or_insert(format!("{} is {}", Shown(path), mistake.description));
         }
     }
-    let Some(fault) = first_fault else {
-        return Ok(inputs);
+    let Some(problem) = first_problem else {
+        return Ok(());
     };
-    meant.dedup();
+    words.dedup();
     // After `--`, the suggested flag would be another path.
-    if meant.iter().any(|word| word == "-c") {
-        meant.retain(|word| word != "--");
+    if words.iter().any(|word| word == "-c") {
+        words.retain(|word| word != "--");
     }
-    let right = shell_quoted(meant.iter().skip(1));
-    Err(Usage::new(format!("{fault}\n\n  tip: krabka-format {right}")).with_output_flags(&inputs))
+    let corrected = shell_quoted(words.iter().skip(1));
+    Err(Usage::new(format!(
+        "{problem}\n\n  tip: krabka-format {corrected}"
+    )))
 }
 
 fn has_entry(directory: &dyn Directory, name: &str) -> bool {

@@ -1,0 +1,72 @@
+//! The argument handling around clap. A command line passes through these steps in order:
+//!
+//! | step | module | job |
+//! |---|---|---|
+//! | 1 | `config_flag` | replaces `-c FILE` with paths, for commands that take only paths |
+//! | 2 | `operands` | expands comma-separated lists and folders of reports |
+//! | 3 | `mistaken_paths` | rejects a path that is clearly not a log directory |
+//! | 4 | `overview` | handles `-h` and `help` |
+//! | 5 | clap | parses the flags |
+//! | 6 | `tips` | adds advice to clap's error |
+//!
+//! Steps 1 to 3 read the file system, and are run by [`understood`]. Steps 4 to 6 do not, and are
+//! run by [`Typed::parse`](crate::Typed::parse).
+
+mod config_flag;
+mod mistaken_paths;
+pub(crate) mod operands;
+pub(crate) mod overview;
+pub(crate) mod tips;
+
+use std::borrow::Cow;
+
+use clap::ArgMatches;
+use krabka_format_formatter::ExitCode;
+
+use crate::console::Console;
+use crate::exit::print_usage;
+use crate::form::{Form, Inputs};
+use crate::invocation;
+
+/// Rewrites the command line so that each path is a separate argument, and checks those paths.
+///
+/// # Errors
+/// The exit code, if a configuration is unusable or a path is clearly not what the command needs.
+/// The reason has been printed.
+pub fn understood<'a>(
+    inputs: &'a Inputs,
+    form: &mut dyn Form,
+    console: &mut dyn Console,
+) -> Result<Cow<'a, Inputs>, ExitCode> {
+    let mut inputs = Cow::Borrowed(inputs);
+    if let Some(words) = config_flag::expand(&inputs, form, console)? {
+        inputs.to_mut().arguments = words;
+    }
+    let Some((command, matches)) = parse_directory_command(&inputs) else {
+        return Ok(inputs);
+    };
+
+    let mut words = inputs.arguments.clone();
+    let paths = operands::split_lists(&mut words, &matches, form);
+    if command == "quorum" {
+        operands::expand_report_folders(&mut words, &paths, form);
+    }
+    if words != inputs.arguments {
+        inputs.to_mut().arguments = words;
+    }
+
+    mistaken_paths::check_config(&matches, form)
+        .and_then(|()| mistaken_paths::check_operands(&command, &paths, &inputs, form))
+        .map_err(|usage| print_usage(&usage.with_output_flags(&inputs), console))?;
+    Ok(inputs)
+}
+
+/// Returns the name and the flags of a command whose operands are log directories. Returns `None`
+/// for other commands, and for a usage error, which step 5 reports.
+fn parse_directory_command(inputs: &Inputs) -> Option<(String, ArgMatches)> {
+    if !matches!(inputs.command()?, "doctor" | "info" | "quorum" | "repair") {
+        return None;
+    }
+    let matches = invocation::command().try_get_matches_from(&inputs.arguments);
+    matches.ok()?.remove_subcommand()
+}
