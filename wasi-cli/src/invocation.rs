@@ -18,6 +18,7 @@ use crate::commands::features::{
 use crate::commands::format::{self, FormatInvocation};
 use crate::commands::info::{InfoArguments, InfoInvocation};
 use crate::commands::initial_controllers::InitialControllersInvocation;
+use crate::commands::names;
 use crate::commands::query::{JsonQuery, Query};
 use crate::commands::quorum::QuorumInvocation;
 use crate::commands::random_uuid::RandomUuidArguments;
@@ -26,31 +27,44 @@ use crate::commands::restore::{RestoreArguments, RestoreInvocation};
 use crate::commands::restore_from;
 use crate::console::fitted_to_terminal;
 use crate::form::Inputs;
-use crate::kafka_storage::{self, Delegated};
+use crate::kafka_storage::Delegated;
 use crate::usage::Usage;
 
 // The commands other than `format`, in the order of the help. clap would print a doc comment.
 #[derive(Subcommand)]
 enum OtherCommand {
+    #[command(name = names::INFO)]
     Info(InfoArguments),
+    #[command(name = names::DOCTOR)]
     Doctor(DoctorArguments),
+    #[command(name = names::REPAIR)]
     Repair(RepairArguments),
+    #[command(name = names::QUORUM)]
     Quorum(QuorumInvocation),
+    #[command(name = names::RESTORE)]
     Restore(RestoreArguments),
+    #[command(name = names::CHECK)]
     Check(CheckInvocation),
+    #[command(name = names::EXPLAIN)]
     Explain(ExplainArguments),
+    #[command(name = names::DUMP)]
     Dump(DumpArguments),
+    #[command(name = names::RANDOM_UUID)]
     RandomUuid(RandomUuidArguments),
+    #[command(name = names::INITIAL_CONTROLLERS)]
     InitialControllers(InitialControllersInvocation),
+    #[command(name = names::VERSION_MAPPING)]
     VersionMapping(VersionMappingArguments),
+    #[command(name = names::FEATURE_DEPENDENCIES)]
     FeatureDependencies(FeatureDependenciesArguments),
 }
 
 /// Returns the commands that are handled before clap runs. clap only lists them in the help.
 fn help_only_commands() -> [Command; 2] {
     [
-        Command::new(kafka_storage::NAME).about("Run the drop-in replacement for kafka-storage.sh"),
-        Command::new(overview::HELP).about("Print a summary, or the help of a command"),
+        Command::new(names::KAFKA_STORAGE)
+            .about("Run the drop-in replacement for kafka-storage.sh"),
+        Command::new(names::HELP).about("Print a summary, or the help of a command"),
     ]
 }
 
@@ -301,7 +315,24 @@ fn misplaced_flag(matches: &ArgMatches, name: &str) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
+    use std::collections::BTreeSet;
+
     use super::*;
+
+    #[test]
+    fn the_parser_and_the_overview_have_exactly_the_listed_subcommands() {
+        let expected = BTreeSet::from(names::SUBCOMMANDS);
+        let parser = command();
+        let in_parser: BTreeSet<&str> = parser.get_subcommands().map(Command::get_name).collect();
+        assert_eq!(in_parser, expected);
+
+        let (_, rest) = overview::OVERVIEW.split_once("Commands:").unwrap();
+        let (list, _) = rest.rsplit_once('\n').unwrap();
+        let mut in_overview: BTreeSet<&str> = list.split(',').map(str::trim).collect();
+        // The overview mentions `help` in its last line instead.
+        in_overview.insert(names::HELP);
+        assert_eq!(in_overview, expected);
+    }
 
     #[test]
     fn the_parser_of_format_recognises_every_other_command() {

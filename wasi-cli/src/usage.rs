@@ -9,6 +9,7 @@ use krabka_format_formatter::pasted::{self, NamedCharacter};
 use krabka_format_formatter::shown::{NOT_SHOWN, Shown, looks_like_a_credential};
 
 use crate::command_line::tips;
+use crate::commands::names;
 use crate::form::Inputs;
 
 /// The flag whose value is the path of a file of credentials.
@@ -66,7 +67,7 @@ impl Usage {
     /// Applies `--json` and `--codes`, which take effect even if the command line does not parse.
     pub(crate) fn with_output_flags(self, inputs: &Inputs) -> Self {
         Self {
-            json: inputs.has("--json") && !inputs.is_command("dump"),
+            json: inputs.has("--json") && !inputs.is_command(names::DUMP),
             codes: inputs.has("--codes"),
             ..self
         }

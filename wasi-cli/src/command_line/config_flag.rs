@@ -11,6 +11,7 @@ use krabka_format_formatter::ExitCode;
 use super::operands::as_operand;
 use crate::commands::configuration::{CommandContext, NodeOptions};
 use crate::commands::configured::storage;
+use crate::commands::names;
 use crate::console::Console;
 use crate::form::{Form, Inputs};
 use crate::invocation::command;
@@ -71,13 +72,13 @@ pub(crate) fn expand(
     form: &mut dyn Form,
     console: &mut dyn Console,
 ) -> Result<Option<Vec<OsString>>, ExitCode> {
-    let Some(name @ ("check" | "dump" | "quorum")) = inputs.command() else {
+    let Some(name @ (names::CHECK | names::DUMP | names::QUORUM)) = inputs.command() else {
         return Ok(None);
     };
     let Some(flags) = ConfigFlags::extract(inputs) else {
         return Ok(None);
     };
-    if name == "check" {
+    if name == names::CHECK {
         let operand = |file: &String| {
             if file == "-" {
                 file.clone()
@@ -90,9 +91,9 @@ pub(crate) fn expand(
     let mut paths = Vec::new();
     for file in &flags.files {
         // `dump --json` does not print errors as JSON.
-        let is_json = name == "quorum" && inputs.has("--json");
+        let is_json = name == names::QUORUM && inputs.has("--json");
         let storage = read_log_directories(inputs, file, is_json, form, console)?;
-        if name == "quorum" || inputs.has("--verify") {
+        if name == names::QUORUM || inputs.has("--verify") {
             paths.extend(storage.paths());
         } else {
             // The metadata log directory comes first.
@@ -101,7 +102,7 @@ pub(crate) fn expand(
     }
     // A configuration lists all directories of its node, and `--log-dir` tells `quorum` so. That
     // flag conflicts with other operands, hence the trial parse.
-    if name == "quorum" && flags.files.len() == 1 {
+    if name == names::QUORUM && flags.files.len() == 1 {
         let words = flags.with_paths(paths.iter().map(|path| format!("--log-dir={path}")));
         if command().try_get_matches_from(&words).is_ok() {
             return Ok(Some(words));

@@ -14,6 +14,7 @@ use krabka_format_formatter::shown::Shown;
 
 use super::operands::{open_existing_directory, replace_last};
 use super::tips::shell_quoted;
+use crate::commands::names;
 use crate::commands::server_log::{has_log_content, is_log_operand};
 use crate::form::{Form, Inputs, MAX_INPUT_BYTES};
 use crate::usage::Usage;
@@ -54,10 +55,10 @@ pub(super) fn check_operands(
 ) -> Result<(), Usage> {
     // The `repair` commands that `doctor` prints must run. They list every path as an operand, even
     // one that `doctor` accepted only because a flag named it.
-    if command == "repair" {
+    if command == names::REPAIR {
         return Ok(());
     }
-    if command == "doctor"
+    if command == names::DOCTOR
         && let Some(log) = paths.iter().find(|path| is_log_operand(path, form))
     {
         return reject_directories_beside(log, paths, form);
@@ -91,7 +92,7 @@ fn require_log_directories(
         open_existing_directory(path, form).is_some_and(|it| has_entry(it.as_ref(), FILE_NAME))
     };
     let searches_subdirectories =
-        command == "quorum" || command == "doctor" && !paths.iter().any(is_formatted);
+        command == names::QUORUM || command == names::DOCTOR && !paths.iter().any(is_formatted);
     let mut words = inputs.arguments.clone();
     let mut first_problem = None;
     for path in paths {
@@ -159,7 +160,7 @@ fn detect(
     } else if is_partition {
         use_parent("a partition, not the log directory that contains it")
     } else if searches_subdirectories {
-        let is_doctor = command == "doctor";
+        let is_doctor = command == names::DOCTOR;
         detect_nested_log_directories(path, directory, is_doctor, form).or_else(|| {
             (is_doctor && has_entry(directory, SERVER_LOG)).then(|| Mistake {
                 description: "the directory of Kafka's application logs, not one of log.dirs",
@@ -175,7 +176,7 @@ fn detect(
 
 fn detect_configuration(command: &str, path: &str, form: &dyn Form) -> Option<Mistake> {
     // `quorum` accepts files as operands: its own JSON reports.
-    if command == "quorum" {
+    if command == names::QUORUM {
         return None;
     }
     let bytes = zeroize::Zeroizing::new(form.read_input_file(path, MAX_INPUT_BYTES).ok()?);

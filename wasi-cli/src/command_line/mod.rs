@@ -23,6 +23,7 @@ use std::borrow::Cow;
 use clap::ArgMatches;
 use krabka_format_formatter::ExitCode;
 
+use crate::commands::names;
 use crate::console::Console;
 use crate::exit::print_usage;
 use crate::form::{Form, Inputs};
@@ -48,7 +49,7 @@ pub fn understood<'a>(
 
     let mut words = inputs.arguments.clone();
     let paths = operands::split_lists(&mut words, &matches, form);
-    if command == "quorum" {
+    if command == names::QUORUM {
         operands::expand_report_folders(&mut words, &paths, form);
     }
     if words != inputs.arguments {
@@ -64,7 +65,10 @@ pub fn understood<'a>(
 /// Returns the name and the flags of a command whose operands are log directories. Returns `None`
 /// for other commands, and for a usage error, which step 5 reports.
 fn parse_directory_command(inputs: &Inputs) -> Option<(String, ArgMatches)> {
-    if !matches!(inputs.command()?, "doctor" | "info" | "quorum" | "repair") {
+    if !matches!(
+        inputs.command()?,
+        names::DOCTOR | names::INFO | names::QUORUM | names::REPAIR
+    ) {
         return None;
     }
     let matches = invocation::command().try_get_matches_from(&inputs.arguments);

@@ -2,10 +2,9 @@
 
 use krabka_format_formatter::ExitCode;
 
+use crate::commands::names;
 use crate::form::Inputs;
 use crate::usage::Usage;
-
-pub(crate) const HELP: &str = "help";
 
 /// The summary. It fits an 80 by 24 terminal, including the prompts before and after it.
 pub(crate) const OVERVIEW: &str = "\
@@ -40,7 +39,7 @@ pub(crate) fn if_requested(inputs: &Inputs) -> Option<Usage> {
     };
     let exit_code = match words {
         [] => ExitCode::Usage,
-        [only] if only == "-h" || only == HELP => ExitCode::Success,
+        [only] if only == "-h" || only == names::HELP => ExitCode::Success,
         _ => return None,
     };
     Some(Usage {
@@ -53,12 +52,12 @@ pub(crate) fn if_requested(inputs: &Inputs) -> Option<Usage> {
 
 /// Turns `help COMMAND` into `COMMAND --help`.
 pub(crate) fn with_help_as_flag(inputs: &Inputs) -> Option<Inputs> {
-    if inputs.command() != Some(HELP) {
+    if inputs.command() != Some(names::HELP) {
         return None;
     }
     let mut rewritten = inputs.without_arguments();
     let words = inputs.arguments.iter().skip(inputs.command_index()?);
-    let topic = words.filter(|word| *word != HELP);
+    let topic = words.filter(|word| *word != names::HELP);
     rewritten.arguments.extend(topic.cloned());
     rewritten.arguments.push("--help".into());
     Some(rewritten)

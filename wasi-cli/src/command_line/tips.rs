@@ -5,10 +5,8 @@ use std::ffi::OsString;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use krabka_format_formatter::shown::Shown;
 
+use crate::commands::names;
 use crate::form::Inputs;
-
-/// The verb of `kafka-storage format`. Here it may be left out.
-pub(crate) const FORMAT: &str = "format";
 
 /// Flags that krabka-format does not have, and what to type instead.
 const FLAG_TIPS: [(&str, &str); 17] = [
@@ -107,7 +105,8 @@ const AFTER_DOUBLE_DASH: &str = "leave out '--': no flag is read after it";
 pub(crate) fn for_error(error: &clap::Error, inputs: &Inputs) -> Option<String> {
     let tip = for_invalid_argument(error, &inputs.arguments)
         .or_else(|| for_missing_argument(error, inputs))?;
-    let is_format = (inputs.command()).is_some_and(|word| word == FORMAT || word.starts_with('-'));
+    let is_format =
+        (inputs.command()).is_some_and(|word| word == names::FORMAT || word.starts_with('-'));
     if tip == CONFIG && is_format {
         let command = kafka_storage_command(inputs);
         return Some(format!(
@@ -140,7 +139,7 @@ fn kafka_storage_command(inputs: &Inputs) -> String {
         |word: &OsString, text: &str| word.as_encoded_bytes().starts_with(text.as_bytes());
     let words = inputs.arguments.iter().skip(1);
     let flags = words.filter(|word| {
-        *word != FORMAT && *word != "--sandbox" && !starts_with(word, "--krabka-version")
+        *word != names::FORMAT && *word != "--sandbox" && !starts_with(word, "--krabka-version")
     });
     let has = |flag: &str| flags.clone().any(|word| starts_with(word, flag));
     // Any `KEY=VALUE` may be a secret, even after an unknown flag.
@@ -177,7 +176,7 @@ fn for_invalid_argument(error: &clap::Error, arguments: &[OsString]) -> Option<&
         }
         ErrorKind::InvalidSubcommand => {
             match context_text(error, ContextKind::InvalidSubcommand)? {
-                FORMAT => Some(VERB_FIRST),
+                names::FORMAT => Some(VERB_FIRST),
                 unknown => for_unknown_word(unknown, arguments),
             }
         }

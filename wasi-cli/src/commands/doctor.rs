@@ -10,6 +10,7 @@ use krabka_format_formatter::{Code, ExitCode};
 use super::configuration::{ConfigurationArguments, NodeOptions, kafka_version};
 use super::directories::DirectoryArguments;
 use super::dump::Printer;
+use super::names;
 use super::server_log;
 use crate::console::Console;
 use crate::exit::{finish, print_usage};
@@ -20,7 +21,7 @@ use crate::usage::Usage;
 /// The arguments of `doctor`.
 #[derive(Debug, Clone, Parser)]
 #[command(
-    name = "doctor",
+    name = names::DOCTOR,
     bin_name = "krabka-format doctor",
     override_usage = "krabka-format doctor [OPTIONS] <DIR>...\n       krabka-format doctor [OPTIONS] -c <FILE>\n       krabka-format doctor [--json] <LOG>...",
     about = "Diagnose a node from its disks or its server log",

@@ -8,6 +8,7 @@ use krabka_format_formatter::json::encoded;
 use krabka_format_formatter::{Code, ExitCode};
 
 use super::json_result::JsonResult;
+use super::names;
 use crate::console::Console;
 use crate::exit::finish;
 use crate::render;
@@ -15,7 +16,7 @@ use crate::render;
 /// The arguments of `explain`.
 #[derive(Debug, Clone, Parser)]
 #[command(
-    name = "explain",
+    name = names::EXPLAIN,
     bin_name = "krabka-format explain",
     about = "Explain an error code or a rule, and how to fix it",
     after_long_help = "With --codes, each message ends with its code.\n\n\

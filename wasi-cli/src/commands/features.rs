@@ -12,6 +12,7 @@ use krabka_format_formatter::{Code, ExitCode};
 
 use super::configuration::kafka_version;
 use super::json_result::JsonResult;
+use super::names;
 use crate::console::Console;
 use crate::exit::{finish, finish_with_error};
 use crate::render;
@@ -19,7 +20,7 @@ use crate::render;
 /// The arguments of `version-mapping`.
 #[derive(Debug, Clone, Parser)]
 #[command(
-    name = "version-mapping",
+    name = names::VERSION_MAPPING,
     bin_name = "krabka-format version-mapping",
     override_usage = "krabka-format version-mapping [OPTIONS]",
     about = "Print the default feature levels of a metadata.version",
@@ -44,7 +45,7 @@ pub(crate) struct VersionMappingArguments {
 /// The arguments of `feature-dependencies`.
 #[derive(Debug, Clone, Parser)]
 #[command(
-    name = "feature-dependencies",
+    name = names::FEATURE_DEPENDENCIES,
     bin_name = "krabka-format feature-dependencies",
     override_usage = "krabka-format feature-dependencies [OPTIONS] --feature <NAME=LEVEL>...",
     about = "Print the dependencies of a feature level",

@@ -6,6 +6,7 @@ use krabka_format_formatter::ExitCode;
 
 use super::configuration::{ConfigurationArguments, NodeOptions};
 use super::directories::DirectoryArguments;
+use super::names;
 use crate::console::Console;
 use crate::exit::finish;
 use crate::form::Form;
@@ -15,7 +16,7 @@ use crate::usage::Usage;
 /// The arguments of `info`.
 #[derive(Debug, Clone, Parser)]
 #[command(
-    name = "info",
+    name = names::INFO,
     bin_name = "krabka-format info",
     override_usage = "krabka-format info [OPTIONS] <DIR>...\n       krabka-format info [OPTIONS] -c <FILE>",
     about = "Show whether and how log directories are formatted",

@@ -10,6 +10,7 @@ use krabka_format_formatter::voters::Voter;
 
 use super::configuration::{CommandContext, NodeOptions, kafka_version, load};
 use super::json_result::JsonResult;
+use super::names;
 use super::sandbox_inputs::Shared;
 use crate::console::Console;
 use crate::exit::finish;
@@ -34,7 +35,7 @@ Exit codes:
 /// The arguments of `initial-controllers`.
 #[derive(Debug, Clone, Parser)]
 #[command(
-    name = "initial-controllers",
+    name = names::INITIAL_CONTROLLERS,
     bin_name = "krabka-format initial-controllers",
     override_usage = "krabka-format initial-controllers [OPTIONS] <CONTROLLER>...",
     about = "Generate the value of --initial-controllers",

@@ -9,6 +9,7 @@ use krabka_format_formatter::voters::{Addresses, ListenerName};
 
 use super::configuration::config_as_paths;
 use super::directories::log_directories;
+use super::names;
 use crate::console::Console;
 use crate::exit::finish;
 use crate::form::Form;
@@ -18,7 +19,7 @@ use crate::usage::Usage;
 /// The arguments of `quorum`.
 #[derive(Debug, Clone, PartialEq, Eq, Parser)]
 #[command(
-    name = "quorum",
+    name = names::QUORUM,
     bin_name = "krabka-format quorum",
     about = "Compare the disks of several nodes, and report whether they can elect a leader",
     long_about = None,

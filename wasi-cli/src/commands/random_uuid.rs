@@ -8,6 +8,7 @@ use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::json::encoded;
 
 use super::json_result::JsonResult;
+use super::names;
 use crate::console::Console;
 use crate::exit::{finish, finish_with_format_error};
 use crate::form::Form;
@@ -16,7 +17,7 @@ use crate::render;
 /// The arguments of `random-uuid`.
 #[derive(Debug, Clone, Copy, Parser)]
 #[command(
-    name = "random-uuid",
+    name = names::RANDOM_UUID,
     bin_name = "krabka-format random-uuid",
     override_usage = "krabka-format random-uuid [OPTIONS]",
     about = "Generate a cluster id or a directory id",

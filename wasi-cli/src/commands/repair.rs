@@ -11,6 +11,7 @@ use super::configuration::{ConfigurationArguments, NodeOptions, kafka_version};
 use super::directories::DirectoryArguments;
 use super::doctor::parse_ignored_code;
 use super::machine;
+use super::names;
 use crate::console::Console;
 use crate::exit::{finish, finish_with_error, print_usage};
 use crate::form::Form;
@@ -22,7 +23,7 @@ const AS_DOCTOR: &str = "Same as for doctor";
 /// The arguments of `repair`.
 #[derive(Debug, Clone, Parser)]
 #[command(
-    name = "repair",
+    name = names::REPAIR,
     bin_name = "krabka-format repair",
     override_usage = "krabka-format repair --finding <ID> [OPTIONS] <DIR>...\n       krabka-format repair --finding <ID> [OPTIONS] -c <FILE>",
     about = "Apply a fix that doctor suggested to a stopped node",

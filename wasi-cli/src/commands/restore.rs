@@ -13,6 +13,7 @@ use krabka_format_formatter::voters::{Addresses, ListenerName};
 use super::configuration::{ConfigurationArguments, NodeOptions};
 use super::directories::{DirectoryArguments, log_directories};
 use super::machine;
+use super::names;
 use crate::console::Console;
 use crate::exit::{finish, finish_with_error, print_usage};
 use crate::form::Form;
@@ -22,7 +23,7 @@ use crate::usage::Usage;
 /// The arguments of `restore`.
 #[derive(Debug, Parser)]
 #[command(
-    name = "restore",
+    name = names::RESTORE,
     bin_name = "krabka-format restore",
     about = "Restore a stopped Kafka cluster from its surviving disks",
     long_about = None,

@@ -8,6 +8,7 @@ use krabka_format_formatter::shown::{NOT_SHOWN, Refused, Shown, looks_like_a_cre
 use zeroize::Zeroizing;
 
 use crate::InputFiles;
+use crate::commands::names;
 use crate::form::MAX_INPUT_BYTES;
 
 /// The maximum number of `@FILE` arguments. A file may name itself.
@@ -113,13 +114,13 @@ impl Command {
 
     pub(super) const fn name(self) -> &'static str {
         match self {
-            Self::Info => "info",
-            Self::Format => "format",
-            Self::VersionMapping => "version-mapping",
-            Self::FeatureDependencies => "feature-dependencies",
-            Self::RandomUuid => "random-uuid",
-            Self::Doctor => "doctor",
-            Self::Check => "check",
+            Self::Info => names::INFO,
+            Self::Format => names::FORMAT,
+            Self::VersionMapping => names::VERSION_MAPPING,
+            Self::FeatureDependencies => names::FEATURE_DEPENDENCIES,
+            Self::RandomUuid => names::RANDOM_UUID,
+            Self::Doctor => names::DOCTOR,
+            Self::Check => names::CHECK,
             Self::Properties => "properties",
         }
     }
@@ -321,7 +322,7 @@ impl Parser<'_> {
             match self.command {
                 _ if *word == "--" && !self.has_ended_flags => self.has_ended_flags = true,
                 _ if self.is_flag(&word) => self.parse_flag(&word)?,
-                None if *word == "help" => return self.help(),
+                None if *word == names::HELP => return self.help(),
                 None => self.command = Some(command(&word)?),
                 Some(Command::Check) => self.operands.push(word.to_string()),
                 Some(_) => return Err(self.unrecognized(&word)),

@@ -2,8 +2,9 @@
 
 use krabka_format_formatter::ExitCode;
 
-use super::program::{NAME, run_with};
+use super::program::run_with;
 use crate::commands::configuration::variable;
+use crate::commands::names;
 use crate::console::Console;
 use crate::form::{Form, Inputs};
 
@@ -18,7 +19,7 @@ pub struct Delegated {
 impl Delegated {
     /// Returns the invocation, if the command is `kafka-storage`.
     pub(crate) fn from_inputs(typed: &Inputs) -> Option<Self> {
-        if typed.command() != Some(NAME) {
+        if typed.command() != Some(names::KAFKA_STORAGE) {
             return None;
         }
         let mut inputs = typed.without_arguments();

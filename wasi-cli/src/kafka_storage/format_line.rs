@@ -18,6 +18,7 @@ use super::format_options;
 use crate::InputFiles;
 use crate::commands::configuration::kafka_version;
 use crate::commands::format::check_first_format;
+use crate::commands::names;
 use crate::form::Inputs;
 
 /// The Kafka version and the files against which a command is checked.
@@ -82,7 +83,7 @@ fn parse(words: &[String], files: &dyn InputFiles) -> Result<Arguments, Refusal>
     if words.iter().any(|word| word.starts_with('@')) {
         return Err(not_checked("an argument file"));
     }
-    let program = OsString::from(super::NAME);
+    let program = OsString::from(names::KAFKA_STORAGE);
     let inputs = Inputs {
         arguments: [program]
             .into_iter()

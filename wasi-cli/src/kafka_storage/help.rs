@@ -3,6 +3,7 @@
 use std::fmt::Write as _;
 
 use super::arguments::{Command, CommandFlags, Flag, FlagNames};
+use crate::commands::names;
 
 pub(super) const VERSION: &str = concat!(
     "kafka-storage of krabka-format ",
@@ -112,7 +113,12 @@ pub(super) fn help(command: Option<Command>) -> String {
         for command in Command::ALL {
             writeln!(text, "  {:22}{}", command.name(), command_help(command)).ok();
         }
-        writeln!(text, "  {:22}Apply a fix that doctor suggested", "repair").ok();
+        writeln!(
+            text,
+            "  {:22}Apply a fix that doctor suggested",
+            names::REPAIR
+        )
+        .ok();
     }
     text.push_str("\noptions:");
     let CommandFlags { required, optional } = Command::flags(command);

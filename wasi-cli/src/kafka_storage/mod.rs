@@ -22,5 +22,4 @@ mod repair;
 
 pub use crate::commands::configuration::Variables;
 pub use delegated::Delegated;
-pub(crate) use program::NAME;
 pub use program::{run, run_in};

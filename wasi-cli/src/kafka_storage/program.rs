@@ -9,15 +9,13 @@ use super::arguments::{self, Arguments, Command, Flag, Parsed};
 use super::{features, format, help, info, options, properties};
 use crate::commands::configuration::{CommandContext, NodeOptions, Syntax, Variables, variable};
 use crate::commands::configured::{self, Task};
+use crate::commands::names;
 use crate::commands::repair::{self, RepairArguments, RepairInvocation};
 use crate::commands::{check, random_uuid};
 use crate::console::{Console, Styled};
 use crate::exit::{finish, print_usage};
 use crate::form::{Form, Inputs};
 use crate::render;
-
-/// The name of the program, and of the command of `krabka-format` that does the same.
-pub(crate) const NAME: &str = "kafka-storage";
 
 /// Prints the help or the version, and returns the exit code.
 fn print_help(text: String, console: &mut dyn Console) -> u8 {
@@ -78,7 +76,7 @@ pub fn run_in(
 fn program_name(inputs: &Inputs) -> String {
     match inputs.arguments.first().and_then(|name| name.to_str()) {
         Some(name) if !cfg!(target_family = "wasm") => name.into(),
-        _ => NAME.into(),
+        _ => names::KAFKA_STORAGE.into(),
     }
 }
 

@@ -5,6 +5,7 @@ use std::ffi::OsString;
 use clap::{CommandFactory as _, FromArgMatches as _};
 
 use crate::command_line::operands::split_lists;
+use crate::commands::names;
 use crate::commands::repair::RepairArguments;
 use crate::console::fitted_to_terminal;
 use crate::form::{Form, Inputs};
@@ -20,9 +21,10 @@ pub(super) fn parse(inputs: &Inputs, form: &dyn Form) -> Option<Result<RepairArg
         .skip(1)
         .filter(|word| *word != "--codes");
     let mut words: Vec<OsString> = words.cloned().collect();
-    if matches!(words.as_slice(), [first, second, ..] if first == "help" && second == "repair") {
-        words = vec!["repair".into(), "--help".into()];
-    } else if inputs.command() != Some("repair") {
+    if matches!(words.as_slice(), [first, second, ..] if first == names::HELP && second == names::REPAIR)
+    {
+        words = vec![names::REPAIR.into(), "--help".into()];
+    } else if inputs.command() != Some(names::REPAIR) {
         return None;
     }
     let command = fitted_to_terminal(RepairArguments::command())

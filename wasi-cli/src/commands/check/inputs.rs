@@ -15,6 +15,7 @@ use zeroize::Zeroizing;
 use super::flag_file;
 use super::format_command;
 use crate::commands::configuration::CommandContext;
+use crate::commands::names;
 use crate::commands::sandbox_inputs::WITHHELD_VARIABLES;
 use crate::form::MAX_INPUT_BYTES;
 use crate::kafka_storage::format_line::{LineContext, check_line};
@@ -126,7 +127,7 @@ impl Formatter for CheckInputs<'_, '_> {
     fn parse(&self, arguments: &[String]) -> Option<Result<CheckedNode, Finding>> {
         let mut words = Zeroizing::new(arguments.to_vec());
         words.retain(|word| word != "--sandbox");
-        let is_format = |first: &String| first.starts_with('-') || first == "format";
+        let is_format = |first: &String| first.starts_with('-') || first == names::FORMAT;
         if !words.first().is_none_or(is_format) {
             return None;
         }

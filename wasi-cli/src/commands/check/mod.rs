@@ -21,6 +21,7 @@ use super::configuration::{
     CommandContext, NodeOptions, Syntax, config_as_paths, kafka_version, variable,
 };
 use super::sandbox_inputs::Shared;
+use crate::commands::names;
 use crate::console::{Console, Styled};
 use crate::exit::{finish, finish_with_error, print_usage};
 use crate::form::{Form, Inputs};
@@ -32,7 +33,7 @@ use inputs::CheckInputs;
 #[derive(Debug, Clone, PartialEq, Eq, Parser)]
 #[non_exhaustive]
 #[command(
-    name = "check",
+    name = names::CHECK,
     bin_name = "krabka-format check",
     override_usage = "krabka-format check [OPTIONS] [FILE]...",
     about = "Check the configuration of a cluster before it starts",

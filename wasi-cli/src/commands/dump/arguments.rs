@@ -6,6 +6,7 @@ use krabka_format_formatter::records::kafka::schema::METADATA_TYPES;
 
 use super::help;
 use crate::commands::configuration::config_as_paths;
+use crate::commands::names;
 
 /// The reason for refusing a time.
 const TIME_FORMS: &str = "it must be a time such as 2026-01-31T12:00:00Z, 2026-01-31 or \
@@ -14,7 +15,7 @@ const TIME_FORMS: &str = "it must be a time such as 2026-01-31T12:00:00Z, 2026-0
 /// The arguments, each value parsed by itself.
 #[derive(Debug, Clone, Parser)]
 #[command(
-    name = "dump",
+    name = names::DUMP,
     bin_name = "krabka-format dump",
     override_usage = help::USAGE,
     about = help::ABOUT,

@@ -11,7 +11,7 @@ use krabka_format_formatter::voters::{ControllerListener, ListenerName};
 
 use super::secret::SecretText;
 use super::{found_until, help};
-use crate::command_line::tips::FORMAT;
+use crate::commands::names;
 use crate::console::is_known_terminal;
 use crate::form::Inputs;
 use crate::usage::Usage;
@@ -196,28 +196,10 @@ pub(crate) struct Arguments {
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct NegativeNumber(pub(crate) i128);
 
-/// The names of the other commands.
-const OTHER_COMMANDS: [&str; 14] = [
-    "info",
-    "doctor",
-    "repair",
-    "quorum",
-    "restore",
-    "check",
-    "dump",
-    "random-uuid",
-    "initial-controllers",
-    "explain",
-    "version-mapping",
-    "feature-dependencies",
-    "kafka-storage",
-    "help",
-];
-
 /// Returns whether any word is the name of another command. It may also be the value of a flag.
 pub(crate) fn may_name_another_command(inputs: &Inputs) -> bool {
     let mut words = inputs.arguments.iter().skip(1);
-    words.any(|word| OTHER_COMMANDS.iter().any(|name| word == name))
+    words.any(|word| names::SUBCOMMANDS.iter().any(|name| word == name))
 }
 
 /// Builds the top level of the command line. With a subcommand, no flag of `format` is required.
@@ -237,7 +219,7 @@ pub(crate) fn command() -> Command {
 pub(crate) fn format_only_command() -> Command {
     let any = Arg::new("any").num_args(0..).allow_hyphen_values(true);
     let other = |name| Command::new(name).hide(true).disable_help_flag(true);
-    let others = OTHER_COMMANDS.map(|name| other(name).arg(&any));
+    let others = names::SUBCOMMANDS.map(|name| other(name).arg(&any));
     let usage = help::USAGE.lines().next().unwrap_or_default();
     command().override_usage(usage).subcommands(others)
 }
@@ -281,7 +263,7 @@ fn without_verb(arguments: &[OsString]) -> Option<impl Iterator<Item = &OsString
     let mut words = arguments.iter().enumerate().skip(1);
     let (at, _) = words
         .find(|(_, word)| *word != "--sandbox" && *word != "--codes")
-        .filter(|(_, word)| *word == FORMAT)?;
+        .filter(|(_, word)| *word == names::FORMAT)?;
     let others = arguments
         .iter()
         .enumerate()

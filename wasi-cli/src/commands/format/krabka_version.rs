@@ -5,7 +5,7 @@ use std::ffi::OsString;
 
 use krabka_format_formatter::features::KrabkaRelease;
 
-use crate::command_line::tips::FORMAT;
+use crate::commands::names;
 use crate::form::Inputs;
 
 const FLAG: &str = "--krabka-version";
@@ -46,7 +46,7 @@ impl Inputs {
     fn format_flags_index(&self) -> Option<usize> {
         let at = self.command_index()?;
         let word = self.arguments.get(at)?;
-        if word == FORMAT {
+        if word == names::FORMAT {
             return Some(at + 1);
         }
         // Other commands, `--help` and `--version` may begin with a flag too.
