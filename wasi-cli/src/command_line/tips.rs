@@ -116,6 +116,24 @@ pub(crate) fn for_error(error: &clap::Error, inputs: &Inputs) -> Option<String> 
     Some(tip.into())
 }
 
+/// Removes clap's "a similar argument exists" if it names a hidden flag of the top-level `command`.
+/// Those flags exist only for old scripts, and the help does not explain them.
+pub(crate) fn remove_hidden_suggestion(error: &mut clap::Error, command: &mut clap::Command) {
+    let suggestion = context_text(error, ContextKind::SuggestedArg);
+    let Some(long) = suggestion.and_then(|flag| flag.strip_prefix("--")) else {
+        return;
+    };
+    let is_hidden = command
+        .get_arguments()
+        .any(|flag| flag.is_hide_set() && flag.get_long() == Some(long));
+    // A subcommand may have a visible flag with the same name, such as `quorum --earlier-restores`.
+    // Only the usage text in the error shows which command rejected the argument.
+    let top_level_usage = ContextValue::StyledStr(command.render_usage());
+    if is_hidden && error.get(ContextKind::Usage) == Some(&top_level_usage) {
+        error.remove(ContextKind::SuggestedArg);
+    }
+}
+
 /// If required flags are missing, also says that `--kafka-layout` needs a version. Otherwise, the
 /// next attempt would fail on that.
 fn for_missing_argument(error: &clap::Error, inputs: &Inputs) -> Option<&'static str> {
@@ -211,4 +229,45 @@ fn for_unknown_word(unknown: &str, arguments: &[OsString]) -> Option<&'static st
     let mut tips = FLAG_TIPS.iter().chain(&COMMAND_TIPS);
     tips.find(|(word, _)| *word == unknown)
         .map(|(_, advice)| *advice)
+}
+
+#[cfg(test)]
+mod tests {
+    use crate::{Inputs, Invocation};
+
+    fn usage_error(line: &str) -> String {
+        let words = std::iter::once("krabka-format").chain(line.split(' '));
+        let inputs = Inputs {
+            arguments: words.map(Into::into).collect(),
+            ..Inputs::default()
+        };
+        Invocation::parse(&inputs).unwrap_err().text
+    }
+
+    #[test]
+    fn hidden_flags_are_not_suggested() {
+        for line in [
+            "--kafka-layou",
+            "format --kafka-lay",
+            "--restore",
+            "--surviv",
+            "--earlier",
+        ] {
+            let text = usage_error(line);
+            assert!(text.starts_with("unexpected argument"), "{text}");
+            assert!(!text.contains("tip:"), "{text}");
+        }
+    }
+
+    #[test]
+    fn visible_flags_are_suggested() {
+        for (line, flag) in [
+            ("--standalon", "'--standalone'"),
+            ("quorum --earlier", "'--earlier-restores'"),
+            ("restore plan kit --earlier", "'--earlier-restores'"),
+        ] {
+            let text = usage_error(line);
+            assert!(text.contains(flag), "{text}");
+        }
+    }
 }

@@ -11,6 +11,7 @@ use krabka_format_formatter::voters::{ControllerListener, ListenerName};
 
 use super::secret::SecretText;
 use super::{found_until, help};
+use crate::command_line::tips;
 use crate::commands::names;
 use crate::console::is_known_terminal;
 use crate::form::Inputs;
@@ -235,8 +236,12 @@ pub(crate) fn matches(
         Some(_) => more_flags(Arguments::command()),
         None => command,
     };
-    let matches = for_target(command, inputs).try_get_matches_from(format_words(inputs));
-    matches.map_err(|error| Usage::from_clap(error, inputs))
+    let mut command = for_target(command, inputs);
+    let matches = command.try_get_matches_from_mut(format_words(inputs));
+    matches.map_err(|mut error| {
+        tips::remove_hidden_suggestion(&mut error, &mut command);
+        Usage::from_clap(error, inputs)
+    })
 }
 
 /// Adapts the parser to the broker that the arguments name: Kafka takes any text as a cluster id.
