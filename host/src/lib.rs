@@ -3,7 +3,7 @@
 //! - [`format()`] formats the log directories of a checked [`Request`], and returns a [`Report`];
 //! - [`run_from_args`] runs a command line, and [`run_from_args_with_records`] also writes
 //!   records of the caller, such as restored topics;
-//! - [`check()`], [`doctor()`], [`doctor_log`] and [`quorum()`] return the answers of those commands;
+//! - [`check()`], [`doctor()`], [`doctor_log`] and [`quorum()`] run those commands;
 //! - [`MetaProperties`] is a `meta.properties`, which [`StoredFile`] loads, compares and stores;
 //! - [`boot`] decides what a broker does with its log directories when it starts.
 //!

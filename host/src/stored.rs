@@ -75,8 +75,8 @@ pub trait StoredFile: Sized + sealed::Sealed {
     /// [`ReadError`].
     fn compare(&self, path: impl AsRef<Path>) -> Result<Comparison, ReadError>;
 
-    /// Does what [`MetaProperties::store_in`] does. The directory has to exist: a missing one may be
-    /// a disk that is not mounted.
+    /// Does what [`MetaProperties::store_in`] does. The directory has to exist: a missing one may
+    /// be a disk that is not mounted.
     ///
     /// # Errors
     /// [`StoreError`].

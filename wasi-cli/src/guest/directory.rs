@@ -298,8 +298,8 @@ fn write_all(mut file: &File, bytes: &[u8], _position: u64) -> io::Result<()> {
     io::Write::write_all(&mut file, bytes)
 }
 
-/// Writes at offsets. Otherwise, the C library of a component writes to a stream, and reports a full
-/// disk as an input/output error.
+/// Writes at offsets. Otherwise, the C library of a component writes to a stream, and reports a
+/// full disk as an input/output error.
 #[cfg(target_env = "p2")]
 fn write_all(file: &File, bytes: &[u8], position: u64) -> io::Result<()> {
     let mut written = 0;

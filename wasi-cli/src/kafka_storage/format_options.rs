@@ -27,7 +27,8 @@ pub(super) fn flags<'a>(arguments: &'a Arguments, cluster_id: &'a str) -> Format
     flags
 }
 
-/// Returns the invocation with these settings, and with the credentials and options of the arguments.
+/// Returns the invocation with these settings, and with the credentials and options of the
+/// arguments.
 pub(super) fn invocation(
     settings: Settings,
     arguments: &Arguments,

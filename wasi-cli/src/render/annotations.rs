@@ -1,5 +1,5 @@
-//! The findings of `check` as workflow commands of GitHub Actions, which shows them beside the lines
-//! of a pull request.
+//! The findings of `check` as workflow commands of GitHub Actions, which shows them beside the
+//! lines of a pull request.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;

@@ -222,7 +222,8 @@ impl<'a> Diagnostic<'a> {
     }
 }
 
-/// Wraps a text as a column, if it fits one. Otherwise only escapes it, for [`wrap_long_lines`] to wrap.
+/// Wraps a text as a column, if it fits one. Otherwise only escapes it, for [`wrap_long_lines`] to
+/// wrap.
 fn beside_label(text: &str, width: usize) -> String {
     let column = wrap_escaped(text, width);
     if width >= MIN_COLUMN

@@ -27,7 +27,8 @@ pub(crate) fn on_terminal(line: &Line, screen: Screen) -> String {
     wrap_long_lines(&text, screen.width)
 }
 
-/// Converts a note, a warning or an error to a finding. A usage error keeps the layout of its parser.
+/// Converts a note, a warning or an error to a finding. A usage error keeps the layout of its
+/// parser.
 fn finding<'a>(line: &Line, text: &'a str) -> Option<Diagnostic<'a>> {
     let code = line.code.filter(|code| *code != Code::Usage)?;
     Some(match text.split_once(": ") {

@@ -21,8 +21,8 @@ use crate::limits::{Allowances, OpenHandle, PATH_LIMIT};
 /// The guest may not open anything in this directory, because a CI checkout stores a token there.
 const GIT_DIRECTORY: &str = ".git";
 
-/// A directory below which the guest can list, inspect and read, and change nothing. cap-std follows
-/// a link or `..` only as long as it stays below the directory.
+/// A directory below which the guest can list, inspect and read, and change nothing. cap-std
+/// follows a link or `..` only as long as it stays below the directory.
 pub(crate) struct ReadOnlyTree {
     directory: Dir,
     listing: Listing,

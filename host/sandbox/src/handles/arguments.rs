@@ -7,8 +7,8 @@ use crate::SandboxError;
 
 const FLAG: &str = "--add-scram-file";
 
-/// Returns the arguments of a command line that the host has parsed and checked. If the command line
-/// has a file of credentials, the guest gets its content as standard input.
+/// Returns the arguments of a command line that the host has parsed and checked. If the command
+/// line has a file of credentials, the guest gets its content as standard input.
 pub(crate) fn for_guest(
     arguments: &[OsString],
     has_scram_file: bool,

@@ -28,7 +28,8 @@ fn read_file<'a>(
 }
 
 fn unreadable(context: &CommandContext<'_>, path: &str, fault: Fault) -> ConfigFinding {
-    let (code, shown) = (fault.code(), Shown(path));
+    let code = fault.code();
+    let shown = Shown(path);
     let text = match fault.kind {
         ErrorKind::NotFound if context.syntax == Syntax::Kafka => {
             format!("java.nio.file.NoSuchFileException: {shown}")

@@ -35,8 +35,8 @@ pub struct Prepared {
 /// credentials and the entries of the access control list. The options may get a note on
 /// the permissions of the file of credentials, which the sandbox's guest cannot check.
 ///
-/// With `--ignore-formatted` on a formatted node, an invalid value is left to the run, which may not
-/// need it.
+/// With `--ignore-formatted` on a formatted node, an invalid value is left to the run, which may
+/// not need it.
 ///
 /// # Errors
 /// The errors of [`Settings::check`], and
