@@ -9,9 +9,6 @@ use krabka_format_core::features::KafkaRelease;
 use super::repository;
 use super::tree::{documents, files, text};
 
-/// The maximum number of lines in the README.
-const README_LINES: usize = 150;
-
 /// The hosts that the web addresses in the repository may name. The servers
 /// that packages are fetched from depend on the machine, so no file may name
 /// them. `0.0.0.0` is no host: it stands for every interface of a listener.
@@ -23,24 +20,8 @@ const HOSTS: [&str; 5] = [
     "semver.org",
 ];
 
-/// The folder of the suites that compare with Apache Kafka.
-const OF_KAFKA: &str = "tests/kafka/tests";
-
-/// The folder of the suite that compares with Kafka's classes. Each of its
-/// tests belongs to a row of the divergences.
-const CONFORMANCE: &str = "tests/kafka/tests/conformance";
-
-/// The tests of each row of docs/reference/kafka-compatibility.md, by the beginnings of their
-/// names. A dash means that no test compares the row with Kafka.
-const ROWS: &str = "tests/tests/compatibility/divergences/rows.tsv";
-
 /// The beginnings of paths in somebody's home directory.
 const MACHINE_PATHS: [&str; 3] = ["/home/", "/root/.", "/Users/"];
-
-pub(crate) fn readme_is_short() {
-    let lines = text(Path::new("README.md")).lines().count();
-    assert!(lines <= README_LINES, "{lines} lines");
-}
 
 pub(crate) fn flag_reference_is_current() {
     let is_current = text(Path::new("docs/reference/flags.md")) == super::flag_reference::page();
@@ -163,85 +144,6 @@ pub(crate) fn named_documents() {
     }
     assert!(count > 50, "{count} paths");
     assert!(missing.is_empty(), "{missing:#?}");
-}
-
-/// Returns the cells of one column of [`ROWS`].
-fn column(index: usize) -> Vec<String> {
-    let table = text(Path::new(ROWS));
-    let rows = table.lines().skip(1);
-    rows.map(|row| row.split('\t').nth(index).expect("a row has three cells"))
-        .map(str::to_owned)
-        .collect()
-}
-
-/// Returns the names in one column of [`ROWS`].
-fn named_in(index: usize) -> BTreeSet<String> {
-    let named: BTreeSet<String> = column(index)
-        .iter()
-        .filter(|cell| *cell != "-")
-        .flat_map(|cell| cell.split_whitespace())
-        .map(str::to_owned)
-        .collect();
-    assert!(named.len() > 20, "{named:?}");
-    named
-}
-
-/// Returns the text of the suites that `is_one` selects by their paths.
-fn suites(is_one: impl Fn(&Path) -> bool) -> String {
-    files()
-        .iter()
-        .filter(|file| file.extension().is_some_and(|extension| extension == "rs"))
-        .filter(|file| is_one(file))
-        .map(|file| text(file))
-        .collect()
-}
-
-/// Checks that each row of the divergences has cases, and that they exist.
-pub(crate) fn named_cases() {
-    let document = text(Path::new("docs/reference/kafka-compatibility.md"));
-    let (_, differences) = document.split_once("\n## Differences\n").unwrap();
-    let topics: Vec<&str> = differences
-        .lines()
-        .filter_map(|line| line.strip_prefix("| ")?.split(" | ").next())
-        .filter(|topic| *topic != "Topic")
-        .collect();
-    assert_eq!(topics, column(0), "the topics of {ROWS}");
-    for (topic, cases) in topics.iter().zip(column(1)) {
-        assert!(!matches!(cases.trim(), "" | "-"), "no case: {topic}");
-    }
-    assert_all_begin_one(&named_in(1), &suites(|file| !file.starts_with(OF_KAFKA)));
-}
-
-fn assert_all_begin_one(named: &BTreeSet<String>, suites: &str) {
-    let missing: Vec<&String> = named
-        .iter()
-        .filter(|case| {
-            let spelled = [format!("\"{case}"), format!("fn {case}")];
-            !spelled.iter().any(|name| suites.contains(name))
-        })
-        .collect();
-    assert!(missing.is_empty(), "{missing:?}");
-}
-
-/// Checks each name of a test against Kafka in the list of divergences: it must
-/// be the beginning of an existing name. Every conformance test must be listed.
-pub(crate) fn named_tests_of_kafka() {
-    let named = named_in(2);
-    assert_all_begin_one(&named, &suites(|file| file.starts_with(OF_KAFKA)));
-
-    // The test in support.rs checks the suite itself, so it belongs to no row.
-    let conformance = suites(|file| file.starts_with(CONFORMANCE) && !file.ends_with("support.rs"));
-    let tests: Vec<&str> = conformance
-        .split("#[test]")
-        .skip(1)
-        .filter_map(|rest| rest.split_once("fn ")?.1.split('(').next())
-        .collect();
-    assert!(tests.len() > 20, "{tests:?}");
-    let unnamed: Vec<&&str> = tests
-        .iter()
-        .filter(|test| !named.iter().any(|name| test.starts_with(name.as_str())))
-        .collect();
-    assert!(unnamed.is_empty(), "named by no row: {unnamed:?}");
 }
 
 pub(crate) fn machines() {

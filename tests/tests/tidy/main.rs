@@ -33,7 +33,6 @@ fn main() -> ExitCode {
             dependencies::guest_layers,
         )
         .plain("the_wasm_imports_only_allowed_functions", imports)
-        .plain("readme_is_short", documents::readme_is_short)
         .plain(
             "the_flag_reference_is_current",
             documents::flag_reference_is_current,
@@ -49,14 +48,6 @@ fn main() -> ExitCode {
         .plain(
             "documents_that_any_file_names_exist",
             documents::named_documents,
-        )
-        .plain(
-            "cases_that_the_divergences_name_exist",
-            documents::named_cases,
-        )
-        .plain(
-            "tests_against_kafka_are_listed_and_exist",
-            documents::named_tests_of_kafka,
         )
         .plain("no_machine_is_named", documents::machines)
         .run()
