@@ -1,4 +1,4 @@
-//! A small stopped cluster in memory, for `restore`.
+//! A small, stopped and damaged cluster on the in-memory file system, for tests of `restore`.
 
 use std::sync::LazyLock;
 
@@ -27,7 +27,7 @@ pub static CLUSTER: LazyLock<Contents> = LazyLock::new(|| {
     disk_with(&Tree::of(folder.path()).contents()).contents()
 });
 
-/// The commands that restore it.
+/// The `restore` subcommands that recover [`CLUSTER`], in order.
 pub const STEPS: [&str; 7] = [
     "collect /kit /n0",
     "collect /kit /n2 /new/n2",
@@ -47,7 +47,7 @@ pub fn disk_with(contents: &Contents) -> MemoryFilesystem {
     contents.iter().fold(MemoryFilesystem::new(), add)
 }
 
-/// Runs `restore`, and returns its exit code and all its lines.
+/// Runs `restore`, and returns its exit code and its combined output.
 pub fn restore(disk: &MemoryFilesystem, arguments: &str) -> (u8, String) {
     let words: Vec<&str> = ["restore"]
         .into_iter()
@@ -65,21 +65,22 @@ pub static STAGES: LazyLock<Vec<Contents>> = LazyLock::new(|| {
     let disk = disk_with(&CLUSTER);
     let mut stages = vec![disk.contents()];
     for step in STEPS {
-        let (code, said) = restore(&disk, step);
-        assert_eq!(code, 0, "{step}: {said}");
+        let (code, output) = restore(&disk, step);
+        assert_eq!(code, 0, "{step}: {output}");
         stages.push(disk.contents());
     }
     stages
 });
 
-/// Returns the path of a node's file whose bytes are nowhere on that node any more.
+/// Returns a file of [`CLUSTER`] whose content is no longer anywhere on its node.
 pub fn lost_file(now: &Contents) -> Option<&'static String> {
     lost_since(&CLUSTER, now)
 }
 
-/// Like [`lost_file`], for other disks than those of the cluster.
+/// Like [`lost_file`], but compares with `before`.
 pub fn lost_since<'a>(before: &'a Contents, now: &Contents) -> Option<&'a String> {
     let is_lost = |(path, content): &(&String, &Content)| {
+        // The first three characters of a path, such as `/n0`, identify the node.
         let count = |all: &Contents| {
             all.iter()
                 .filter(|(other, same)| other.get(..3) == path.get(..3) && same == content)

@@ -22,7 +22,7 @@ pub const STATIC: &str = "controller.quorum.voters=1@localhost:9093\n";
 /// The setting for a dynamic quorum.
 pub const DYNAMIC: &str = "controller.quorum.bootstrap.servers=localhost:9093\n";
 
-/// Returns Kafka 4.3.1 with a `server.properties` that ends in `lines`.
+/// Returns a mock Kafka 4.3.1 installation whose `server.properties` ends with `lines`.
 pub fn node(lines: &[&str]) -> Home {
     let home = Home::of("4.3.1");
     home.write("server.properties", [COMBINED, &lines.concat()].concat());

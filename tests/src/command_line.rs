@@ -22,7 +22,8 @@ pub fn invocation(context: &Context, line: &str) -> Invocation {
     context.invocation(&words)
 }
 
-/// Returns the codes on standard error, except that of a runtime that cannot sync directories.
+/// Returns the message codes on standard error. Omits `directories-not-synced`, which depends on
+/// the WASI runtime.
 pub fn codes(run: &Run) -> Vec<&str> {
     let lines = run.stderr.lines();
     let codes = lines.filter_map(|line| Some(line.strip_suffix(']')?.rsplit_once('[')?.1));
@@ -63,7 +64,7 @@ pub fn shown(context: &Context, line: &str, exit: i32) -> String {
     text
 }
 
-/// Returns the lines that a document shows as the answer to a command.
+/// Returns the output that a document shows below `$ krabka-format {command}`.
 pub fn answer_in<'a>(document: &'a str, command: &str) -> Vec<&'a str> {
     let typed = format!("    $ krabka-format {command}");
     let after = document.lines().skip_while(|line| *line != typed).skip(1);

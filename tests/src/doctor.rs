@@ -7,13 +7,13 @@ use serde_json::Value;
 use crate::forms::{Form, Run};
 use crate::suite::Context;
 
-/// The forms that can see permissions and locks.
+/// The forms that can see permissions and locks, which third-party WASI runtimes hide.
 pub const OURS: [Form; 2] = [Form::Native, Form::Sandboxed];
 
 /// The directory into which a repair moves files.
 pub const ASIDE: &str = "__cluster_metadata-999";
 
-/// Runs `doctor` in the directory of the case, which a foreign runtime gets whole.
+/// Runs `doctor` in the directory of the case, which is preopened for WASI runtimes.
 pub fn doctor(context: &Context, arguments: &[&str]) -> Run {
     let invocation = context.invocation(&[&["doctor"], arguments].concat());
     invocation.preopened(context.dir(), ".").run()
@@ -33,7 +33,7 @@ pub fn findings(answer: &Value) -> &[Value] {
     answer["findings"].as_array().expect("an array")
 }
 
-/// Calls a function while a process has locked `d1` and `d2` as Java does.
+/// Calls a function while another process holds the `.lock` files of `d1` and `d2`, as Kafka does.
 pub fn while_running<T>(context: &Context, call: impl FnOnce() -> T) -> T {
     let hold = "import fcntl,sys; all=[open(d+'/.lock','w') for d in ('d1','d2')]; \
                 [fcntl.lockf(f,fcntl.LOCK_EX) for f in all]; print(flush=True); sys.stdin.read()";

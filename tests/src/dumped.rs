@@ -1,4 +1,4 @@
-//! The core's dump, run over files in memory.
+//! Runs the library's `dump` on in-memory files, and captures its output.
 
 use std::mem;
 
@@ -15,7 +15,7 @@ pub struct Dumped {
     pub diagnosis: Vec<String>,
     /// The exit code.
     pub code: u8,
-    /// The beginning of the next line.
+    /// The unfinished line.
     text: String,
 }
 
@@ -35,17 +35,17 @@ impl Dumped {
 
     /// Dumps a file of this name with these options.
     pub fn with(file: &mut dyn ReadFile, name: &str, options: &Options) -> Self {
-        Self::after(options, |dump, output| dump.file(name, file, output))
+        Self::capture(options, |dump, output| dump.file(name, file, output))
     }
 
     /// Dumps a directory of this path with these options.
     pub fn of_directory(directory: &dyn Directory, path: &str, options: &Options) -> Self {
-        Self::after(options, |dump, output| {
+        Self::capture(options, |dump, output| {
             dump.directory(path, directory, output);
         })
     }
 
-    fn after(options: &Options, read: impl FnOnce(&mut Dump<'_>, &mut Self)) -> Self {
+    fn capture(options: &Options, read: impl FnOnce(&mut Dump<'_>, &mut Self)) -> Self {
         let mut dumped = Self::default();
         let mut dump = Dump::new(options);
         read(&mut dump, &mut dumped);
@@ -73,13 +73,13 @@ impl Output for Dumped {
     }
 }
 
-/// A file in memory.
+/// An in-memory file that can simulate short reads, a wrong size and I/O errors.
 #[derive(Debug)]
 pub struct MemoryFile {
     bytes: Vec<u8>,
     size: u64,
     read: usize,
-    most_at_once: usize,
+    max_read_bytes: usize,
     fails_at: Option<usize>,
 }
 
@@ -90,14 +90,14 @@ impl MemoryFile {
             size: bytes.len().try_into().expect("it is not that long"),
             bytes,
             read: 0,
-            most_at_once: usize::MAX,
+            max_read_bytes: usize::MAX,
             fails_at: None,
         }
     }
 
     /// Limits each read to this many bytes.
-    pub fn in_parts_of(mut self, most_at_once: usize) -> Self {
-        self.most_at_once = most_at_once;
+    pub fn in_parts_of(mut self, max_read_bytes: usize) -> Self {
+        self.max_read_bytes = max_read_bytes;
         self
     }
 
@@ -125,7 +125,7 @@ impl ReadFile for MemoryFile {
             return Err(Fault::new(Operation::Read, ErrorKind::InputOutput));
         }
         let left = &self.bytes[self.read..end];
-        let length = left.len().min(buffer.len()).min(self.most_at_once);
+        let length = left.len().min(buffer.len()).min(self.max_read_bytes);
         buffer[..length].copy_from_slice(&left[..length]);
         self.read += length;
         Ok(length)

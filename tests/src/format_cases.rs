@@ -1,5 +1,7 @@
-//! Small clusters that are formatted in different ways, for INV-14. A [`Case`] says nothing about the
-//! result: `doctor`, `check` or real nodes judge it.
+//! Generates small clusters that are formatted correctly or with typical mistakes.
+//!
+//! They test that `--strict` refuses a format whose node would fail (INV-14). A [`Case`] has no
+//! expected result: the tests get that from `doctor`, `check` or real nodes.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -8,7 +10,7 @@ use std::path::PathBuf;
 use crate::combined_node::ID;
 use crate::storage::Home;
 
-/// The address of all listeners. `localhost` does not lead to it.
+/// The address of all listeners. It differs from `localhost`, so a voter there is unreachable.
 pub const HOST: &str = "127.0.0.2";
 
 /// The login of the brokers and the clients.
@@ -21,7 +23,7 @@ const DIRECTORY_IDS: [&str; 3] = [
     "pN5r0aG7TZm2Vh9Ls4EjBQ",
 ];
 
-/// Declares a factor of the table. The values after the semicolon are meant as mistakes.
+/// Declares one dimension of the test matrix. The values after the semicolon are mistakes.
 macro_rules! factor {
     ($(#[$doc:meta])* $name:ident { $($usual:ident),+; $($mistake:ident),* }) => {
         $(#[$doc])*
@@ -112,19 +114,21 @@ impl Case {
         cases
     }
 
-    /// Returns few cases in which any two values meet. No case has two mistakes, since the first
-    /// would hide the second.
+    /// Returns a small set of cases that covers every pair of values. No case has two mistakes,
+    /// since the first would hide the second.
     pub fn pairwise(versions: &[&'static str]) -> Vec<Self> {
         let mut candidates = Self::all(versions);
         candidates.retain(|case| case.mistakes() <= 1);
         let candidates: Vec<_> = candidates.iter().map(|case| (case, case.pairs())).collect();
-        let mut unmet: BTreeSet<&String> = candidates.iter().flat_map(|(_, pairs)| pairs).collect();
+        let mut uncovered: BTreeSet<&String> =
+            candidates.iter().flat_map(|(_, pairs)| pairs).collect();
         let mut chosen = Vec::new();
-        while !unmet.is_empty() {
-            let gain = |pairs: &[String]| pairs.iter().filter(|pair| unmet.contains(pair)).count();
+        while !uncovered.is_empty() {
+            let gain =
+                |pairs: &[String]| pairs.iter().filter(|pair| uncovered.contains(pair)).count();
             let best = candidates.iter().max_by_key(|(_, pairs)| gain(pairs));
             let (case, pairs) = best.expect("a pair has a case");
-            unmet.retain(|pair| !pairs.contains(pair));
+            uncovered.retain(|pair| !pairs.contains(pair));
             chosen.push(**case);
         }
         chosen.sort_by_key(Self::labels);
@@ -133,14 +137,17 @@ impl Case {
 
     /// Counts the values that are meant as mistakes.
     pub fn mistakes(&self) -> usize {
-        let of_factors = [
+        let by_factor = [
             self.quorum.is_mistake(),
             self.voters.is_mistake(),
             self.sasl.is_mistake(),
             self.disks.is_mistake(),
             self.roles.is_mistake(),
         ];
-        of_factors.into_iter().filter(|&is| is).count()
+        by_factor
+            .into_iter()
+            .filter(|&is_mistake| is_mistake)
+            .count()
     }
 
     /// Returns the name of each value.
@@ -308,7 +315,8 @@ impl Cluster {
         self.home.write("cluster.nodes", lines.collect::<String>());
     }
 
-    /// Brings the disks into the state of the case. If that has a history, the nodes have run before.
+    /// Puts the disks into the state of the case. If [`Disks::have_history`], the caller must have
+    /// run the nodes first.
     pub fn change_disks(&mut self) {
         for member in &self.members {
             let first = self.directory(member, "a");
@@ -407,7 +415,7 @@ impl Cluster {
         }
     }
 
-    /// Returns the entry of `voter` in the list of `formatted`.
+    /// Returns the entry for `voter` in the `--initial-controllers` of the node `formatted`.
     fn voter(&self, voter: &Member, formatted: &Member) -> String {
         let mut id = voter.id;
         let mut host = HOST;

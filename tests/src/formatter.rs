@@ -1,4 +1,4 @@
-//! One of several concurrent runs, which a test advances step by step.
+//! A format that a test advances step by step, to try the interleavings of concurrent runs.
 
 use std::cell::OnceCell;
 use std::fmt::Debug;
@@ -23,20 +23,20 @@ pub struct Formatter<'a> {
     /// The disk, as the process of this run sees it.
     disk: MemoryFilesystem,
     request: Request,
-    draws: Draws,
+    entropy: ProcessEntropy,
     planned: &'a Planned,
     progress: Progress<'a>,
     /// The directory of the metadata log after the last step of this run. If
     /// another run replaced it since, this run may still have a handle on the old
     /// directory.
     partition: Option<Identity>,
-    taken: usize,
+    steps_taken: usize,
 }
 
 enum Progress<'a> {
-    Begun,
+    NotStarted,
     Surveyed(Survey),
-    Walking(Walk<'a>),
+    Applying(Walk<'a>),
     Ended(Result<(), (u8, String)>),
 }
 
@@ -52,11 +52,14 @@ impl<'a> Formatter<'a> {
         Self {
             disk: disk.for_process(process),
             request,
-            draws: Draws { process, drawn: 0 },
+            entropy: ProcessEntropy {
+                process,
+                draw_count: 0,
+            },
             planned,
-            progress: Progress::Begun,
+            progress: Progress::NotStarted,
             partition: None,
-            taken: 0,
+            steps_taken: 0,
         }
     }
 
@@ -78,8 +81,8 @@ impl<'a> Formatter<'a> {
     /// Advances the run once. The first time, it surveys the disk. The second time,
     /// it locks the directories and plans. Each later time, it applies one step.
     pub fn go_on(&mut self) {
-        let begun = std::mem::replace(&mut self.progress, Progress::Begun);
-        self.progress = match self.next(begun) {
+        let current = std::mem::replace(&mut self.progress, Progress::NotStarted);
+        self.progress = match self.next(current) {
             Ok(progress) => progress,
             Err(error) => {
                 Progress::Ended(Err((error.code().exit_code().number(), error.to_string())))
@@ -88,27 +91,27 @@ impl<'a> Formatter<'a> {
         if self.ended().is_some() {
             self.disk.end_process();
         }
-        self.taken += 1;
+        self.steps_taken += 1;
         self.partition = self.partition_now();
     }
 
     fn next(&mut self, progress: Progress<'a>) -> Result<Progress<'a>, FormatError> {
         Ok(match progress {
-            Progress::Begun => Progress::Surveyed(observe(
+            Progress::NotStarted => Progress::Surveyed(observe(
                 &self.disk,
                 self.request.log_directories(),
                 self.request.layout(),
             )?),
             Progress::Surveyed(mut survey) => {
                 survey.claim()?;
-                let plan = format::plan(&self.request, &survey, &mut self.draws, FIXED_MS)?;
+                let plan = format::plan(&self.request, &survey, &mut self.entropy, FIXED_MS)?;
                 confirm(&survey)?;
                 let (survey, plan) = self.planned.get_or_init(|| (survey, plan));
-                Progress::Walking(Walk::new(&plan.steps, &plan.places, survey))
+                Progress::Applying(Walk::new(&plan.steps, &plan.places, survey))
             }
-            Progress::Walking(mut walk) => {
+            Progress::Applying(mut walk) => {
                 if walk.take_step(&mut |_: &log_directories::Progress| {})? {
-                    Progress::Walking(walk)
+                    Progress::Applying(walk)
                 } else {
                     Progress::Ended(Ok(()))
                 }
@@ -127,15 +130,15 @@ impl<'a> Formatter<'a> {
     /// Returns a text that describes the state of this run. The rest of the run
     /// depends only on this state and on the disk.
     pub fn fingerprint(&self) -> String {
-        let what: &dyn Debug = match &self.progress {
-            Progress::Begun => &"begun",
+        let phase: &dyn Debug = match &self.progress {
+            Progress::NotStarted => &"begun",
             Progress::Surveyed(survey) => &states(survey),
-            Progress::Walking(_) => &"walking",
+            Progress::Applying(_) => &"walking",
             Progress::Ended(outcome) => return format!("{outcome:?}"),
         };
         let plan = self.planned.get().map(|(_, plan)| hash(&plan.steps));
         let replaced = self.partition != self.partition_now();
-        format!("{what:?} {plan:?} {} {replaced}", self.taken)
+        format!("{phase:?} {plan:?} {} {replaced}", self.steps_taken)
     }
 }
 
@@ -157,16 +160,16 @@ pub fn hash(value: &impl Debug) -> u64 {
 }
 
 /// Reproducible entropy. Each draw of each run is different.
-struct Draws {
+struct ProcessEntropy {
     process: u8,
-    drawn: u8,
+    draw_count: u8,
 }
 
-impl Entropy for Draws {
+impl Entropy for ProcessEntropy {
     fn draw(&mut self) -> Result<[u8; 16], EntropyError> {
-        self.drawn += 1;
+        self.draw_count += 1;
         let mut bytes = [self.process; 16];
-        bytes[5] = self.drawn;
+        bytes[5] = self.draw_count;
         Ok(bytes)
     }
 }

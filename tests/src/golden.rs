@@ -77,12 +77,12 @@ pub fn hex(name: &str) -> Vec<u8> {
         let offset = usize::from_str_radix(offset, 16);
         assert_eq!(offset, Ok(bytes.len()), "{name}: a gap before {line:?}");
         let digits = rest.split("  ").next().unwrap_or_default();
-        bytes.extend(decoded(&digits.replace(' ', "")));
+        bytes.extend(decode_hex(&digits.replace(' ', "")));
     }
     bytes
 }
 
-fn decoded(digits: &str) -> Vec<u8> {
+fn decode_hex(digits: &str) -> Vec<u8> {
     digits
         .as_bytes()
         .chunks(2)
@@ -113,6 +113,7 @@ pub fn with_empty_voters(file: &[u8]) -> Vec<u8> {
     file[17..21].copy_from_slice(&crc);
     let mut start = file.len();
     file.extend(rest);
+    // The new record shifts the base offset of each later batch by one.
     while start < file.len() {
         file[start + 7] += 1;
         start += 12 + number(&file[start + 8..start + 12]);

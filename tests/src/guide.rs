@@ -18,7 +18,7 @@ const REPOSITORY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/..");
 pub const WORKSTATION: &str = "workstation";
 
 /// Local replacements for the programs that reach another host.
-const NETWORK: &str = r#"
+const FAKE_NETWORK: &str = r#"
 ssh() { (cd "$ROOT/$1" && shift && "$@"); }
 place() { case $1 in *:*) echo "$ROOT/${1%:*}/${1#*:}" ;; *) echo "$1" ;; esac; }
 scp() { flag=--; [ $# = 2 ] || { flag=$1; shift; }; cp "$flag" "$(place "$1")" "$(place "$2")"; }
@@ -29,7 +29,7 @@ scp() { flag=--; [ $# = 2 ] || { flag=$1; shift; }; cp "$flag" "$(place "$1")" "
 struct Step {
     host: String,
     command: String,
-    shown: Vec<String>,
+    expected: Vec<String>,
 }
 
 impl Step {
@@ -41,7 +41,7 @@ impl Step {
         is_host.then(|| Self {
             host: if host.is_empty() { WORKSTATION } else { host }.to_owned(),
             command: command.to_owned(),
-            shown: Vec::new(),
+            expected: Vec::new(),
         })
     }
 
@@ -92,7 +92,7 @@ fn steps(page: &str) -> Vec<Step> {
             if step.command.ends_with('\\') {
                 step.command = format!("{}\n{line}", step.command);
             } else {
-                step.shown.push(line[indent..].to_owned());
+                step.expected.push(line[indent..].to_owned());
             }
         }
     }
@@ -107,7 +107,7 @@ fn script(context: &Context, steps: &[Step]) -> String {
         let Step { host, command, .. } = step;
         context.create(host);
         if let Some(file) = step.command.strip_prefix("cat ") {
-            context.write(&format!("{host}/{file}"), step.shown.join("\n") + "\n");
+            context.write(&format!("{host}/{file}"), step.expected.join("\n") + "\n");
         }
         writeln!(
             script,
@@ -126,7 +126,7 @@ pub fn follow(context: &Context, page: &str, setup: &str) {
     assert!(steps.len() > 1, "no commands in: {page}");
     context.create(WORKSTATION);
     context.create("out");
-    let script = format!("{NETWORK}{setup}\n{}", script(context, &steps));
+    let script = format!("{FAKE_NETWORK}{setup}\n{}", script(context, &steps));
     let programs = binary().parent().expect("a folder").display().to_string();
     let path = std::env::var("PATH").expect("a shell needs it");
     let output = Command::new("sh")
@@ -148,8 +148,13 @@ pub fn follow(context: &Context, page: &str, setup: &str) {
         let text = read("").expect("the step has run");
         let lines = text.lines().map(str::trim);
         let printed: Vec<&str> = lines.filter(|line| !line.is_empty()).collect();
-        let Step { command, shown, .. } = step;
-        assert!(lines_fit(shown, &printed), "{command}\n{shown:#?}\n{text}");
+        let Step {
+            command, expected, ..
+        } = step;
+        assert!(
+            lines_match(expected, &printed),
+            "{command}\n{expected:#?}\n{text}"
+        );
         let next = steps.get(number + 1);
         if next.is_none_or(|next| next.command != "echo $?") {
             assert_eq!(read(".code").expect("it has ended"), "0\n", "{command}");
@@ -157,24 +162,24 @@ pub fn follow(context: &Context, page: &str, setup: &str) {
     }
 }
 
-fn lines_fit(shown: &[String], printed: &[&str]) -> bool {
-    match shown {
+fn lines_match(expected: &[String], printed: &[&str]) -> bool {
+    match expected {
         [] => printed.is_empty(),
         [gap, rest @ ..] if gap.trim() == "…" => {
-            (1..=printed.len()).any(|skipped| lines_fit(rest, &printed[skipped..]))
+            (1..=printed.len()).any(|skipped| lines_match(rest, &printed[skipped..]))
         }
-        [line, rest @ ..] => printed
-            .split_first()
-            .is_some_and(|(first, later)| line_fits(line.trim(), first) && lines_fit(rest, later)),
+        [line, rest @ ..] => printed.split_first().is_some_and(|(first, later)| {
+            line_matches(line.trim(), first) && lines_match(rest, later)
+        }),
     }
 }
 
-fn line_fits(shown: &str, printed: &str) -> bool {
-    let Some((start, rest)) = shown.split_once('…') else {
-        return shown == printed;
+fn line_matches(expected: &str, printed: &str) -> bool {
+    let Some((start, rest)) = expected.split_once('…') else {
+        return expected == printed;
     };
     printed.strip_prefix(start).is_some_and(|later| {
         let mut ends = (1..=later.len()).filter_map(|skipped| later.get(skipped..));
-        ends.any(|end| line_fits(rest, end))
+        ends.any(|end| line_matches(rest, end))
     })
 }

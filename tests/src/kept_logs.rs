@@ -1,7 +1,9 @@
-//! The logs of real nodes, and whether `doctor` names their causes.
+//! Saves the server logs of real nodes, and scores how often `doctor` finds the cause of a failure
+//! in them.
 //!
-//! A suite keeps them in `target/kept-logs/SUITE`, as `NAME.CODE+CODE.log` with the codes of the planted
-//! cause, or as `NAME.healthy.log`. `tests/data/kept-logs.tar.gz` has a part of that folder.
+//! A suite saves each log in `target/kept-logs/SUITE`. The name is `NAME.CODE+CODE.log`, with the
+//! codes of the failure that the test *planted*, or `NAME.healthy.log`.
+//! `tests/data/kept-logs.tar.gz` has a selection of these logs.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -12,7 +14,7 @@ use serde_json::Value;
 use crate::forms::binary;
 use crate::starts::SECRET;
 
-/// The planted cause of a node that has come up.
+/// The label, in place of a code, of a node that started.
 pub const HEALTHY: &str = "healthy";
 
 /// What Kafka logs when it takes a directory offline, or stops serving a stray partition.
@@ -27,16 +29,17 @@ const DEGRADED_LINES: [&str; 4] = [
 #[derive(Debug)]
 pub struct KeptLogs(pub PathBuf);
 
-/// What `doctor` has said about the logs of a folder.
+/// The accuracy of `doctor` on a folder of logs.
 #[derive(Debug, Default)]
 pub struct Score {
     /// The number of nodes that have failed.
     pub failed: usize,
-    /// Those whose answer lacks the planted cause.
+    /// The failed nodes for which `doctor` did not report the planted cause.
     pub missed: Vec<String>,
     /// The number of nodes that have come up.
     pub healthy: usize,
-    /// Those that have got a cause, or are called degraded without a line of Kafka that says so.
+    /// The healthy nodes for which `doctor` reported a failure, or a degradation that the log does
+    /// not show.
     pub accused: Vec<String>,
 }
 
@@ -48,7 +51,7 @@ impl KeptLogs {
         Self::of(suite)
     }
 
-    /// Returns that folder as it is.
+    /// Returns the folder of a suite without emptying it.
     pub fn of(suite: &str) -> Self {
         let target = binary().ancestors().nth(2).expect("target").to_owned();
         let folder = target.join("kept-logs").join(suite);
@@ -56,7 +59,7 @@ impl KeptLogs {
         Self(folder)
     }
 
-    /// Keeps a log. Any of the codes is the planted cause.
+    /// Saves a log. `doctor` is right if it reports any of the `planted` codes.
     pub fn keep(&self, name: &str, planted: &[&str], log: &str) {
         let name = format!(
             "{}.{}.log",
@@ -80,13 +83,13 @@ impl KeptLogs {
         for path in self.paths() {
             let name = path.file_name().and_then(|it| it.to_str()).expect("a name");
             let planted = name.split('.').nth(1).expect(name);
-            let answer = ask(&path);
-            let said = format!("{name}: {} {:?}", answer["verdict"], codes(&answer));
+            let answer = run_doctor(&path);
+            let summary = format!("{name}: {} {:?}", answer["verdict"], codes(&answer));
             if planted == HEALTHY {
                 score.healthy += 1;
                 let is_right = codes(&answer) == ["no-cause-in-log"]
                     || (answer["verdict"] == "degraded" && shows_degradation(&path));
-                score.accused.extend((!is_right).then_some(said));
+                score.accused.extend((!is_right).then_some(summary));
             } else {
                 let is_named = planted
                     .split('+')
@@ -94,7 +97,7 @@ impl KeptLogs {
                 score.failed += 1;
                 score
                     .missed
-                    .extend((answer["verdict"] != "fails" || !is_named).then_some(said));
+                    .extend((answer["verdict"] != "fails" || !is_named).then_some(summary));
             }
         }
         score
@@ -102,11 +105,12 @@ impl KeptLogs {
 }
 
 impl Score {
-    /// Demands the planted cause for 90 per cent, and none for a node that has come up.
+    /// Asserts that at least 90% of the causes were found, with no false alarm.
     #[allow(clippy::print_stdout, reason = "it is the table of the test")]
     #[track_caller]
     pub fn assert_sound(&self) {
-        let (failed, named) = (self.failed, self.failed - self.missed.len());
+        let failed = self.failed;
+        let named = self.failed - self.missed.len();
         println!(
             "logs: {named} of {failed} causes named, {} healthy: {self:#?}",
             self.healthy
@@ -115,15 +119,15 @@ impl Score {
     }
 }
 
-/// A node's own verdict cannot decide this: an offline directory or a stray partition may have no
-/// records that a client misses.
+/// Returns whether Kafka logged a degradation. A node can look healthy despite one, if the offline
+/// directory or stray partition has no records that a client misses.
 fn shows_degradation(log: &Path) -> bool {
     let bytes = fs::read(log).expect("the log is read");
     let text = String::from_utf8_lossy(&bytes);
     DEGRADED_LINES.iter().any(|line| text.contains(line))
 }
 
-fn ask(log: &Path) -> Value {
+fn run_doctor(log: &Path) -> Value {
     let mut doctor = Command::new(binary());
     let output = doctor
         .args(["doctor", "--json"])

@@ -11,14 +11,14 @@
 //! - [`dumped`] captures what the core's dump prints for a file in memory.
 //! - [`forms`] runs the same invocation of the program natively, sandboxed, in
 //!   Node.js and in wasmtime.
-//! - [`fuzz`] has the checks that must hold for any bytes.
+//! - [`fuzz`] has the fuzz targets.
 //! - [`suite`] runs each case in every form of [`forms`].
 //! - [`command_line`] and [`doctor`] run commands in a case of a suite.
 //! - [`storage`] runs the program `kafka-storage` from a shell, often on a [`combined_node`].
 //! - [`starts`] has configurations, and what real nodes did with them.
 //! - [`format_cases`] combines roles, quorum flags, users and disks into small clusters.
 //! - [`kept_logs`] keeps the logs of real nodes, and asks `doctor` about them.
-//! - [`releases`] has the recorded answers of that program in each release of Kafka.
+//! - [`releases`] has the recorded results of `kafka-storage` in each release of Kafka.
 //! - [`tools`] reports a test whose external program is missing.
 //! - [`tree`] compares real directory trees, time stamps included.
 //! - [`random`] draws reproducible random values.

@@ -1,8 +1,9 @@
-//! The states of `tests/data/node-states` whose verdict is not what the node did, because the disk does
-//! not show it.
+//! Exceptions to the rule that the verdict of `doctor` equals what the real node did.
+//!
+//! For these rows of `tests/data/node-states`, the disk alone does not reveal the outcome.
 
-/// The table, the state, and the verdict.
-const NOT_SHOWN: &[(&str, &str, &str)] = &[
+/// The table, the row's name, and the verdict that `doctor` must give.
+const EXCEPTIONS: &[(&str, &str, &str)] = &[
     // Without a metadata log, nothing says whether the node is the only voter.
     ("states", "metadata-log-removed", "unknown"),
     ("more", "metadata-log-empty", "unknown"),
@@ -11,11 +12,12 @@ const NOT_SHOWN: &[(&str, &str, &str)] = &[
     ("random", "149-unclean-truncate-rename", "unknown"),
     ("random", "181-unclean-foreign-remove", "unknown"),
     ("more", "metadata-log-nested", "unknown"),
-    // These nodes started beside running replicas. After a cold start, such a node can erase those.
+    // These nodes started while other replicas were running. After a cold start of the cluster,
+    // such a node can make the other replicas truncate their logs.
     ("replicated", "segments-gzipped", "unknown"),
     ("replicated", "partition-removed", "unknown"),
     ("replicated", "partition-metadata-missing", "unknown"),
-    // A voter loses metadata records, and not all can be read. These nodes did without them.
+    // A voter loses metadata records, some of them unreadable. These nodes did not need them.
     ("states", "metadata-bit-flip-after-snapshot", "unknown"),
     ("states", "metadata-torn-tail", "unknown"),
     ("more", "metadata-last-segment-missing", "unknown"),
@@ -51,9 +53,9 @@ const NOT_SHOWN: &[(&str, &str, &str)] = &[
     ("more", "high-watermark-beyond-end", "degraded"),
 ];
 
-/// Returns the verdict for such a state.
+/// Returns the expected verdict if the row is an exception.
 pub fn verdict(table: &str, state: &str) -> Option<&'static str> {
-    let row = NOT_SHOWN
+    let row = EXCEPTIONS
         .iter()
         .find(|row| (row.0, row.1) == (table, state));
     row.map(|row| row.2)

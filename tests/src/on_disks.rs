@@ -1,4 +1,5 @@
-//! The records that disks hold, found without the program under test.
+//! Reads the topic records in log directories, independently of the program under test. Tests of
+//! `restore` use it to count records before and after.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -18,23 +19,24 @@ pub struct Stored {
 }
 
 impl Stored {
-    /// Returns whether the `forecast` of a plan names the record as one that goes out of service.
-    /// Of a batch with a wrong offset or epoch, it names only the partition.
+    /// Returns whether a restore plan's `forecast` lists this record as set aside. For out-of-order
+    /// batches (`misfits`), the forecast names only the partition.
     pub fn is_named_in(&self, forecast: &Value, is_served: bool) -> bool {
         let list = |value: &Value| value.as_array().expect("a list").clone();
-        let has_it = |range: &Value| {
+        let contains_offset = |range: &Value| {
             (range["start"].as_i64()..range["end"].as_i64()).contains(&Some(self.offset))
         };
-        list(&forecast["setAside"]).iter().any(|it| {
-            let topic = it["topic"].as_str().expect("a name");
-            format!("{topic}-{}", it["partition"]) == self.partition
-                && (list(&it["onlyHere"]).iter().any(has_it) || it["misfits"] != 0 && !is_served)
+        list(&forecast["setAside"]).iter().any(|item| {
+            let topic = item["topic"].as_str().expect("a name");
+            format!("{topic}-{}", item["partition"]) == self.partition
+                && (list(&item["onlyHere"]).iter().any(contains_offset)
+                    || item["misfits"] != 0 && !is_served)
         })
     }
 }
 
-/// Returns the records of all sound, uncompressed batches below a folder. It enters no folder whose
-/// name begins with two underscores, and none that Kafka has given up.
+/// Returns the records of all valid batches below a folder, which must be uncompressed. Skips
+/// internal topics (`__…`), and `-delete` and `-stray` directories.
 pub fn records_below(folder: &Path) -> BTreeSet<Stored> {
     let mut all = BTreeSet::new();
     let name = |path: &Path| {
@@ -45,18 +47,21 @@ pub fn records_below(folder: &Path) -> BTreeSet<Stored> {
     };
     for entry in fs::read_dir(folder).into_iter().flatten() {
         let path = &entry.expect("an entry").path();
-        let own = name(path);
-        if own.starts_with("__") || own.ends_with("-delete") || own.ends_with("-stray") {
+        let entry_name = name(path);
+        if entry_name.starts_with("__")
+            || entry_name.ends_with("-delete")
+            || entry_name.ends_with("-stray")
+        {
             continue;
         }
         if path.is_dir() {
             all.extend(records_below(path));
-        } else if path.extension().is_some_and(|it| it == "log") {
+        } else if path.extension().is_some_and(|item| item == "log") {
             // A running node removes files.
             let bytes = fs::read(path).unwrap_or_default();
             let mut at = 0;
             while at < bytes.len() {
-                at += sound_batch(&bytes[at..]).map_or(1, |batch| {
+                at += valid_batch(&bytes[at..]).map_or(1, |batch| {
                     all.extend(records(&name(folder), batch));
                     batch.len()
                 });
@@ -67,7 +72,7 @@ pub fn records_below(folder: &Path) -> BTreeSet<Stored> {
 }
 
 /// Returns the batch with which these bytes begin (`DefaultRecordBatch`).
-fn sound_batch(bytes: &[u8]) -> Option<&[u8]> {
+fn valid_batch(bytes: &[u8]) -> Option<&[u8]> {
     let number = |at: usize| Some(u32::from_be_bytes(*bytes.get(at..)?.first_chunk()?));
     let batch = bytes.get(..12 + number(8)? as usize)?;
     (batch.len() >= 61 && batch[16] == 2 && Some(crc32c::crc32c(&batch[21..])) == number(17))
@@ -77,12 +82,15 @@ fn sound_batch(bytes: &[u8]) -> Option<&[u8]> {
 fn records(partition: &str, batch: &[u8]) -> Vec<Stored> {
     assert_eq!(batch[22] % 8, 0, "{partition} is compressed");
     let base = i64::from_be_bytes(*batch.first_chunk().expect("a header"));
-    let is_marker = batch[22] & 0x20 != 0;
-    let (mut rest, mut all) = (&batch[61..], Vec::new());
-    while !rest.is_empty() && !is_marker {
-        let record = &mut &sized(&mut rest)[1..];
-        let (_time, delta, _key) = (varint(record), varint(record), sized(record));
-        let value = String::from_utf8_lossy(sized(record)).into();
+    let is_control_batch = batch[22] & 0x20 != 0;
+    let mut rest = &batch[61..];
+    let mut all = Vec::new();
+    while !rest.is_empty() && !is_control_batch {
+        let record = &mut &length_prefixed(&mut rest)[1..];
+        let _timestamp_delta = varint(record);
+        let delta = varint(record);
+        let _key = length_prefixed(record);
+        let value = String::from_utf8_lossy(length_prefixed(record)).into();
         all.push(Stored {
             partition: partition.into(),
             offset: base + delta,
@@ -92,7 +100,7 @@ fn records(partition: &str, batch: &[u8]) -> Vec<Stored> {
     all
 }
 
-fn sized<'a>(bytes: &mut &'a [u8]) -> &'a [u8] {
+fn length_prefixed<'a>(bytes: &mut &'a [u8]) -> &'a [u8] {
     let size = usize::try_from(varint(bytes)).unwrap_or(0);
     bytes.split_off(..size).expect("a whole field")
 }
@@ -102,8 +110,8 @@ fn varint(bytes: &mut &[u8]) -> i64 {
         .iter()
         .position(|byte| *byte < 0x80)
         .expect("a last byte");
-    let own = bytes.split_off(..=last).expect("a whole number");
-    let zigzag = own
+    let encoded = bytes.split_off(..=last).expect("a whole number");
+    let zigzag = encoded
         .iter()
         .rev()
         .fold(0, |sum, byte| sum << 7 | i64::from(byte & 0x7f));

@@ -62,7 +62,7 @@ pub const FIXED_MS: i64 = 1_704_164_645_678;
 pub struct MemoryPlatform {
     disk: MemoryFilesystem,
     now_ms: i64,
-    source: Source,
+    source: EntropySource,
     drawn: Vec<[u8; 16]>,
     inputs: BTreeMap<String, Vec<u8>>,
     /// The lines on standard output.
@@ -94,7 +94,7 @@ impl Console for Terminal {
 
 /// Source of random bytes.
 #[derive(Debug)]
-enum Source {
+enum EntropySource {
     Seeded(Random),
     Scripted(VecDeque<[u8; 16]>),
     Repeating([u8; 16]),
@@ -107,7 +107,7 @@ impl MemoryPlatform {
         Self {
             disk: disk.clone(),
             now_ms: FIXED_MS,
-            source: Source::Seeded(Random::new(1)),
+            source: EntropySource::Seeded(Random::new(1)),
             drawn: Vec::new(),
             inputs: BTreeMap::new(),
             stdout: Vec::new(),
@@ -132,28 +132,28 @@ impl MemoryPlatform {
     /// Draws bytes from another seed.
     #[must_use]
     pub fn seeded(mut self, seed: u64) -> Self {
-        self.source = Source::Seeded(Random::new(seed));
+        self.source = EntropySource::Seeded(Random::new(seed));
         self
     }
 
     /// Draws these bytes in turn. One draw too many is a defect of the test.
     #[must_use]
     pub fn drawing(mut self, draws: impl IntoIterator<Item = [u8; 16]>) -> Self {
-        self.source = Source::Scripted(draws.into_iter().collect());
+        self.source = EntropySource::Scripted(draws.into_iter().collect());
         self
     }
 
     /// Draws the same bytes each time.
     #[must_use]
     pub fn repeating(mut self, bytes: [u8; 16]) -> Self {
-        self.source = Source::Repeating(bytes);
+        self.source = EntropySource::Repeating(bytes);
         self
     }
 
     /// Makes every draw fail for this reason.
     #[must_use]
     pub fn without_entropy(mut self, reason: &str) -> Self {
-        self.source = Source::Failing(reason.to_owned());
+        self.source = EntropySource::Failing(reason.to_owned());
         self
     }
 
@@ -166,7 +166,7 @@ impl MemoryPlatform {
     pub fn run_on_screen(&mut self, arguments: &[&str]) -> u8 {
         let mut terminal = Terminal(Vec::new());
         let code = run(&inputs(arguments), self, &mut terminal);
-        self.keep(&terminal.0);
+        self.capture(&terminal.0);
         code.number()
     }
 
@@ -174,7 +174,7 @@ impl MemoryPlatform {
     pub fn run_inputs(&mut self, inputs: &Inputs) -> u8 {
         let mut lines = Vec::new();
         let code = run(inputs, self, &mut lines);
-        self.keep(&lines);
+        self.capture(&lines);
         code.number()
     }
 
@@ -183,7 +183,7 @@ impl MemoryPlatform {
         let mut lines = Vec::new();
         let invocation = Invocation::Format(Box::new(invocation.clone()));
         let ended = execute(&invocation, Vec::new(), self, &mut lines);
-        self.keep(&lines);
+        self.capture(&lines);
         ended.exit_code.number()
     }
 
@@ -193,11 +193,11 @@ impl MemoryPlatform {
         let variables = |_: &str| Some("4.3".to_owned());
         let code =
             krabka_format_cli::kafka_storage::run(&inputs(arguments), &variables, self, &mut lines);
-        self.keep(&lines);
+        self.capture(&lines);
         code
     }
 
-    fn keep(&mut self, lines: &[Line]) {
+    fn capture(&mut self, lines: &[Line]) {
         for line in lines {
             let kept = match line.stream() {
                 Stream::Stdout => &mut self.stdout,
@@ -249,10 +249,12 @@ impl Platform for MemoryPlatform {
 impl Entropy for MemoryPlatform {
     fn draw(&mut self) -> Result<[u8; 16], EntropyError> {
         let bytes = match &mut self.source {
-            Source::Seeded(random) => random.bytes(),
-            Source::Scripted(draws) => draws.pop_front().expect("a draw too many"),
-            Source::Repeating(bytes) => *bytes,
-            Source::Failing(reason) => return Err(EntropyError::Unavailable(reason.clone())),
+            EntropySource::Seeded(random) => random.bytes(),
+            EntropySource::Scripted(draws) => draws.pop_front().expect("a draw too many"),
+            EntropySource::Repeating(bytes) => *bytes,
+            EntropySource::Failing(reason) => {
+                return Err(EntropyError::Unavailable(reason.clone()));
+            }
         };
         self.drawn.push(bytes);
         Ok(bytes)
@@ -271,7 +273,7 @@ impl Entropy for Counting {
 }
 
 impl InputFiles for MemoryPlatform {
-    fn read_input_file(&self, path: &str, _most_bytes: usize) -> Result<Vec<u8>, Fault> {
+    fn read_input_file(&self, path: &str, _max_bytes: usize) -> Result<Vec<u8>, Fault> {
         let input = self.inputs.get(path).cloned();
         input.ok_or_else(|| Fault::new(Operation::Read, ErrorKind::NotFound))
     }

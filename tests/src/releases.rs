@@ -1,8 +1,9 @@
-//! The cases of `tests/data/kafka-releases`, and the answers of each release's own `kafka-storage`.
+//! Reads `tests/data/kafka-releases`: test cases, and how the `kafka-storage` of each Kafka release
+//! handled them.
 //!
-//! A row of `cases.tsv` changes the keys of a sound node (`-KEY` removes one), and adds flags to
-//! `format`. `~` is the node's folder. `differs` lists the versions whose first format this program
-//! answers in another way on purpose, as docs/reference/kafka-compatibility.md says; `*` stands for all.
+//! A row of `cases.tsv` changes the keys of a valid configuration (`-KEY` removes one), and adds
+//! flags to `format`. `~` is the node's folder. `differs` lists the versions from which our first
+//! format differs on purpose (docs/reference/kafka-compatibility.md), or `*` for all.
 
 use std::fs;
 use std::path::Path;
@@ -31,7 +32,7 @@ pub struct Case {
     differs: String,
 }
 
-/// What a tool makes of a case.
+/// The results of one `kafka-storage` implementation for a case.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Answer {
     /// `refused`, or what `format` writes into empty directories.
@@ -110,7 +111,7 @@ impl Case {
             .any(|listed| listed == version || listed == "*")
     }
 
-    /// Returns the flags of `krabka-format` that stand for the case, if flags can say the same.
+    /// Returns the equivalent flags of `krabka-format`, or `None` if flags cannot express the case.
     pub fn as_flags(&self) -> Option<String> {
         let has_quorum = ["-s", "-I", "-N"]
             .iter()
@@ -131,18 +132,19 @@ impl Case {
     }
 
     fn properties(&self) -> String {
-        let (client, controller) = ("PLAINTEXT://localhost:9092", "CONTROLLER://localhost:9093");
+        let client = "PLAINTEXT://localhost:9092";
+        let controller = "CONTROLLER://localhost:9093";
         let (roles, voter, listeners) = match &*self.roles {
             "broker" => ("broker", 9, client.to_owned()),
             "controller" => ("controller", 1, controller.to_owned()),
             _ => ("broker,controller", 1, format!("{client},{controller}")),
         };
-        let sound = format!(
+        let defaults = format!(
             "process.roles={roles};node.id=1;controller.quorum.voters={voter}@localhost:9093;\
              listeners={listeners};controller.listener.names=CONTROLLER;log.dirs=~/a"
         );
         let mut lines: Vec<&str> = Vec::new();
-        for line in sound.split(';').chain(self.keys.split(';')) {
+        for line in defaults.split(';').chain(self.keys.split(';')) {
             match line.strip_prefix('-') {
                 Some(key) => lines.retain(|line| !line.starts_with(key)),
                 None => lines.push(line),
@@ -154,7 +156,8 @@ impl Case {
     /// Runs a tool on empty directories, and then on formatted ones.
     pub fn play(&self, tool: impl Fn(&[String]) -> Ran) -> Answer {
         let folder = tempfile::tempdir().expect("a temporary directory");
-        let (node, config) = (folder.path().join("node"), folder.path().join("config"));
+        let node = folder.path().join("node");
+        let config = folder.path().join("config");
         let text = |path: &Path| path.to_str().expect("a path is UTF-8").to_owned();
         fs::write(&config, self.properties().replace('~', &text(&node))).expect("a new file");
         let run = |line: &str| {
@@ -169,14 +172,14 @@ impl Case {
         fs::create_dir(&node).expect("a new folder");
         let formatted = run(&format);
         let first = match formatted.exit {
-            0 => self.written(&node, &formatted.stdout),
+            0 => self.describe_result(&node, &formatted.stdout),
             _ => "refused".into(),
         };
         fs::remove_dir_all(&node).expect("the folder is removed");
         for directory in self.directories.split(' ').map(|name| node.join(name)) {
             fs::create_dir_all(&directory).expect("a new folder");
-            let marker = format!("version=1\nnode.id=1\ncluster.id={CLUSTER_ID}\n");
-            fs::write(directory.join("meta.properties"), marker).expect("a new file");
+            let meta_properties = format!("version=1\nnode.id=1\ncluster.id={CLUSTER_ID}\n");
+            fs::write(directory.join("meta.properties"), meta_properties).expect("a new file");
         }
         Answer {
             first,
@@ -185,8 +188,9 @@ impl Case {
         }
     }
 
-    /// Describes the metadata log directory. The number of lines of output stands for the others.
-    fn written(&self, node: &Path, output: &str) -> String {
+    /// Summarises the formatted metadata log directory. The other directories are represented only
+    /// by the number of output lines.
+    fn describe_result(&self, node: &Path, output: &str) -> String {
         let key = self
             .keys
             .split(';')

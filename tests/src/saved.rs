@@ -1,4 +1,4 @@
-//! A text as different editors and shells save it.
+//! Encodes a text in the ways that editors and shells save it: UTF-16, byte order marks, CRLF.
 
 /// Returns the text in UTF-16, little-endian, without a byte order mark.
 pub fn utf16(text: &str) -> Vec<u8> {
@@ -25,15 +25,15 @@ pub fn in_every_way(text: &str) -> [Vec<u8>; 7] {
 pub fn undecodable(line: &str) -> [(Vec<u8>, &'static str); 4] {
     let line = format!("\u{feff}{line}\r\n");
     let utf32 = line.chars().map(u32::from).flat_map(u32::to_le_bytes);
-    let half =
+    let invalid_utf16 =
         "line 2: the file begins as UTF-16, but this line is not valid UTF-16. Save it as UTF-8.";
     [
         (
             utf32.collect(),
             "line 1: the file is UTF-32. Save it as UTF-8.",
         ),
-        ([utf16(&line), vec![b'#']].concat(), half),
-        ([utf16(&line), vec![0, 0xd8]].concat(), half),
+        ([utf16(&line), vec![b'#']].concat(), invalid_utf16),
+        ([utf16(&line), vec![0, 0xd8]].concat(), invalid_utf16),
         (
             [line.as_bytes(), &utf16(&line)].concat(),
             "line 2: the line has NUL bytes, like UTF-16. Save the whole file as UTF-8.",

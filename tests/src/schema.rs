@@ -27,27 +27,28 @@ struct Schema {
 /// If the value does not match.
 #[track_caller]
 pub fn assert_valid(name: &str, value: &Value) {
-    for schema in named(name).iter() {
-        if let Err(why) = schema.compiled.validate(value, schema.root) {
-            panic!("{}: {why:#}\n{value:#}", schema.path);
+    for schema in cached_schemas(name).iter() {
+        if let Err(error) = schema.compiled.validate(value, schema.root) {
+            panic!("{}: {error:#}\n{value:#}", schema.path);
         }
     }
 }
 
-/// Returns the schemas of this name. A suite compiles them once, since that takes longer than a run.
-fn named(name: &str) -> Arc<[Schema]> {
+/// Returns the schemas of this name. A suite compiles them once, since that takes longer than a
+/// run.
+fn cached_schemas(name: &str) -> Arc<[Schema]> {
     static COMPILED: Mutex<BTreeMap<String, Arc<[Schema]>>> = Mutex::new(BTreeMap::new());
     let mut compiled = COMPILED.lock().unwrap_or_else(PoisonError::into_inner);
     let schemas = compiled.entry(name.to_owned());
-    Arc::clone(schemas.or_insert_with(|| present_and_released(name).into()))
+    Arc::clone(schemas.or_insert_with(|| compile_all_versions(name).into()))
 }
 
-fn present_and_released(name: &str) -> Vec<Schema> {
+fn compile_all_versions(name: &str) -> Vec<Schema> {
     let read = |path: &str| serde_json::from_str(&golden::text(path)).expect("it is JSON");
     let path = format!("../../docs/schema/{name}.schema.json");
-    let mut present = read(&path);
-    close(&mut present);
-    let mut schemas = vec![compile(&path, present)];
+    let mut current = read(&path);
+    forbid_unknown_fields(&mut current);
+    let mut schemas = vec![compile(&path, current)];
     for release in RELEASES {
         let path = format!("released/schema/{release}/{name}.schema.json");
         if golden::exists(&path) {
@@ -58,7 +59,8 @@ fn present_and_released(name: &str) -> Vec<Schema> {
 }
 
 fn compile(path: &str, schema: Value) -> Schema {
-    let (mut compiler, mut schemas) = (Compiler::new(), Schemas::new());
+    let mut compiler = Compiler::new();
+    let mut schemas = Schemas::new();
     compiler.add_resource("urn:schema", schema).expect(path);
     let root = compiler.compile("urn:schema", &mut schemas).expect(path);
     Schema {
@@ -68,12 +70,13 @@ fn compile(path: &str, schema: Value) -> Schema {
     }
 }
 
-/// Forbids fields that a schema does not name. The published schemas allow them, for later releases.
-fn close(schema: &mut Value) {
+/// Forbids fields that a schema does not name. The published schemas allow them, for later
+/// releases.
+fn forbid_unknown_fields(schema: &mut Value) {
     match schema {
-        Value::Array(items) => items.iter_mut().for_each(close),
+        Value::Array(items) => items.iter_mut().for_each(forbid_unknown_fields),
         Value::Object(keywords) => {
-            keywords.values_mut().for_each(close);
+            keywords.values_mut().for_each(forbid_unknown_fields);
             if keywords.contains_key("properties") {
                 keywords
                     .entry("additionalProperties")

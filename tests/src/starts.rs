@@ -1,4 +1,5 @@
-//! The cases of `tests/data/starts/cases.txt`: configurations, and what real nodes did with them.
+//! Reads `tests/data/starts/cases.txt`: configurations, whether real nodes started with them, and
+//! the findings that `check` and `doctor` must report.
 //!
 //! | line | meaning |
 //! |---|---|
@@ -13,8 +14,8 @@
 //! | `> kafka OUTCOME`, `> VERSION OUTCOME` | `starts`, `starts, but: LOGGED` or `fails: LOGGED` |
 //! | `> check CODES`, `> doctor CODES`, `> both CODES` | the findings; `VERSION:` limits a code |
 //!
-//! A value may have `$HERE` for the folder of the case, `$IP` for the loopback address, `$PLAIN` and
-//! `$SCRAM` for Kafka's login modules, and `$KEY` and `$CERTIFICATE` in PEM.
+//! A value may have `$HERE` for the folder of the case, `$IP` for the loopback address, `$PLAIN`
+//! and `$SCRAM` for Kafka's login modules, and `$KEY` and `$CERTIFICATE` in PEM.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
@@ -40,14 +41,14 @@ const SCRAM: &str = "org.apache.kafka.common.security.scram.ScramLoginModule";
 /// The keys of a node.
 pub type Keys = BTreeMap<String, String>;
 
-/// What the nodes of a case did.
+/// The observed result of starting the nodes of a case.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Outcome {
     /// They became ready, and the client's work succeeded.
     Starts,
-    /// They became ready, but the client's work failed. A node or the client said this.
+    /// They became ready, but the client's work failed with this message from a node or the client.
     StartsBut(&'static str),
-    /// One ended, or gave up waiting. It logged this.
+    /// A node exited or timed out, and logged this message.
     Fails(&'static str),
 }
 
@@ -60,7 +61,7 @@ pub struct Case {
     pub earlier: Option<Vec<Keys>>,
     /// The keys of the nodes.
     pub nodes: Vec<Keys>,
-    /// The work of a client.
+    /// The client workload, from `> try`.
     pub trial: Option<&'static str>,
     /// The text of the JAAS file, if the Java options name one.
     pub jaas: Option<&'static str>,
@@ -97,18 +98,18 @@ pub fn cases() -> Vec<Case> {
 
 impl Case {
     fn read(&mut self, lines: &'static str) {
-        let mut chosen = None;
+        let mut selected_node = None;
         for line in lines.lines() {
             if let Some(number) = line.strip_prefix("> node ") {
                 let number: usize = number.parse().expect(line);
                 if number > self.nodes.len() {
                     self.nodes.push(self.nodes[0].clone());
                 }
-                chosen = Some(number - 1);
+                selected_node = Some(number - 1);
             } else if let Some(directive) = line.strip_prefix("> ") {
-                self.direct(directive);
+                self.apply_directive(directive);
             } else if !line.is_empty() && !line.starts_with('#') {
-                let range = chosen.map_or(0..self.nodes.len(), |index| index..index + 1);
+                let range = selected_node.map_or(0..self.nodes.len(), |index| index..index + 1);
                 for keys in &mut self.nodes[range] {
                     match line.split_once('=') {
                         Some((key, value)) => keys.insert(key.into(), value.into()),
@@ -119,7 +120,7 @@ impl Case {
         }
     }
 
-    fn direct(&mut self, directive: &'static str) {
+    fn apply_directive(&mut self, directive: &'static str) {
         let (word, rest) = directive.split_once(' ').unwrap_or((directive, ""));
         match word {
             "format" => self.format = rest,
@@ -166,23 +167,24 @@ pub struct Site<'a> {
     pub home: Home,
     case: &'a Case,
     version: &'a str,
-    /// The texts that stand for others in the case.
-    replaced: Vec<(String, String)>,
+    /// Placeholders in the case, and their values.
+    substitutions: Vec<(String, String)>,
 }
 
 impl<'a> Site<'a> {
-    /// Formats the nodes. `replaced` has `$KEY`, `$CERTIFICATE`, and the ports that have to differ.
-    pub fn new(case: &'a Case, version: &'a str, mut replaced: Vec<(String, String)>) -> Self {
+    /// Formats the nodes. `substitutions` has values for `$KEY`, `$CERTIFICATE` and any ports to
+    /// replace.
+    pub fn new(case: &'a Case, version: &'a str, mut substitutions: Vec<(String, String)>) -> Self {
         let home = Home::of(version);
-        replaced.push(("$HERE".into(), home.path().display().to_string()));
-        replaced.push(("$IP".into(), "127.0.0.1".into()));
-        replaced.push(("$PLAIN".into(), PLAIN.into()));
-        replaced.push(("$SCRAM".into(), SCRAM.into()));
+        substitutions.push(("$HERE".into(), home.path().display().to_string()));
+        substitutions.push(("$IP".into(), "127.0.0.1".into()));
+        substitutions.push(("$PLAIN".into(), PLAIN.into()));
+        substitutions.push(("$SCRAM".into(), SCRAM.into()));
         let site = Self {
             home,
             case,
             version,
-            replaced,
+            substitutions,
         };
         if let Some(text) = case.jaas.filter(|text| !text.is_empty()) {
             site.home.write("jaas.conf", site.filled(text));
@@ -196,11 +198,11 @@ impl<'a> Site<'a> {
         site
     }
 
-    /// Replaces the texts that stand for others, each once.
+    /// Replaces the placeholders in one pass, so that a value is never substituted again.
     pub fn filled(&self, mut text: &str) -> String {
         let mut filled = String::new();
         while let Some(character) = text.chars().next() {
-            let mut all = self.replaced.iter();
+            let mut all = self.substitutions.iter();
             if let Some((old, new)) = all.find(|(old, _)| text.starts_with(old)) {
                 filled.push_str(new);
                 text = &text[old.len()..];
@@ -216,7 +218,8 @@ impl<'a> Site<'a> {
     pub fn write(&self, nodes: &[Keys]) -> Vec<Keys> {
         let mut written = Vec::new();
         for node in nodes {
-            let (mut keys, mut text) = (node.clone(), String::new());
+            let mut keys = node.clone();
+            let mut text = String::new();
             for (key, value) in &mut keys {
                 *value = self.filled(value);
                 writeln!(text, "{key}={value}").expect("a text grows");
@@ -230,12 +233,12 @@ impl<'a> Site<'a> {
     /// Returns how the findings of `check` differ from the expected ones, if they do.
     pub fn misjudged_by_check(&self) -> Option<String> {
         let ran = self.home.bash("kafka-storage check --json n?");
-        self.misjudged("check", &ran, self.case.check)
+        self.compare_findings("check", &ran, self.case.check)
     }
 
     /// Returns the same for `doctor`, on the first node.
     pub fn misjudged_by_doctor(&self) -> Option<String> {
-        self.misjudged("doctor", &self.doctor(), self.case.doctor)
+        self.compare_findings("doctor", &self.doctor(), self.case.doctor)
     }
 
     /// Runs `doctor` on the first node, with the Java options of the case.
@@ -250,28 +253,32 @@ impl<'a> Site<'a> {
         ))
     }
 
-    fn misjudged(&self, command: &str, ran: &Ran, expected: &str) -> Option<String> {
+    fn compare_findings(&self, command: &str, ran: &Ran, expected: &str) -> Option<String> {
         assert!(!format!("{ran:?}").contains(SECRET), "{ran:?}");
         let answer = ran.json();
         let findings = answer["findings"].as_array().into_iter().flatten();
         let mut found: BTreeSet<&str> = findings.filter_map(|item| item["code"].as_str()).collect();
-        // The folder of a test is a temporary one.
+        // Tests always run in a temporary directory.
         found.remove("temporary-log-directory");
-        let of_version = |code| match str::split_once(code, ':') {
+        let for_this_version = |code| match str::split_once(code, ':') {
             Some((version, code)) => (version == self.version).then_some(code),
             None => Some(code),
         };
-        let expected = expected.split_whitespace().filter_map(of_version).collect();
+        let expected = expected
+            .split_whitespace()
+            .filter_map(for_this_version)
+            .collect();
         let is_right = answer["findings"].is_array() && found == expected;
-        let (name, version) = (self.case.name, self.version);
+        let name = self.case.name;
+        let version = self.version;
         (!is_right).then(|| format!("{name}, {version}: {command}: not {expected:?}: {answer}"))
     }
 }
 
 /// A machine without variables and files.
-struct Nowhere;
+struct EmptySources;
 
-impl Sources for Nowhere {
+impl Sources for EmptySources {
     fn variable(&self, _: &str) -> Option<String> {
         None
     }
@@ -281,7 +288,7 @@ impl Sources for Nowhere {
     }
 }
 
-/// Reviews a node that logs in at its own controller with this JAAS line.
+/// Runs the configuration rules on a node that logs in to its own controller with this JAAS line.
 pub fn review_login(version: &str, line: &str) -> Review {
     let keys = [
         ("process.roles", "broker,controller"),
@@ -302,7 +309,7 @@ pub fn review_login(version: &str, line: &str) -> Review {
     review_keys(version, keys, &Surroundings::default())
 }
 
-/// Reviews keys, of which some may have no known value.
+/// Runs the configuration rules on these keys. `None` is a value that is not known.
 pub fn review_keys<'a>(
     version: &str,
     keys: impl IntoIterator<Item = (&'a str, Option<&'a str>)>,
@@ -314,6 +321,6 @@ pub fn review_keys<'a>(
     };
     let entries = (1..).zip(keys).map(entry).collect();
     let dialect = parse_version(version, "test").expect(version);
-    let file = ServerProperties::of_keys(Place::file("keys"), entries, dialect, &Nowhere);
+    let file = ServerProperties::of_keys(Place::file("keys"), entries, dialect, &EmptySources);
     Review::of(file, surroundings)
 }

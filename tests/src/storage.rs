@@ -1,4 +1,5 @@
-//! Runs the program `kafka-storage` from bash, as images and roles do.
+//! Runs our `kafka-storage` from bash in a mock Kafka installation, as Docker images and Ansible
+//! roles run Kafka's.
 
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
@@ -17,7 +18,7 @@ pub fn program() -> PathBuf {
     program
 }
 
-/// What a script did.
+/// The exit code and output of a script.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Ran {
     /// The exit code.
@@ -68,7 +69,7 @@ impl Home {
         home
     }
 
-    /// Creates a folder whose `libs` has the name of a jar of this version.
+    /// Creates a folder with an empty jar in `libs`, from whose name the program detects `version`.
     pub fn of(version: &str) -> Self {
         let home = Self::bare();
         home.write(&format!("libs/kafka-metadata-{version}.jar"), "");
@@ -114,7 +115,7 @@ impl Home {
     }
 }
 
-/// Returns output without what differs on purpose or by chance: keys, salts and directory ids.
+/// Removes SCRAM keys, salts and directory ids, so that output can be compared with Kafka's.
 pub fn comparable(output: &str) -> String {
     let mut text = output.to_owned();
     for (begin, end) in [("salt=[", ']'), ("Key=[", ']'), ("directory.id=", ',')] {

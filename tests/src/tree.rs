@@ -12,10 +12,10 @@ use krabka_format_core::filesystem::join;
 use crate::memory::{Content, Contents};
 
 /// The maximum number of bytes in a tree.
-const BYTES_MAX: u64 = 64 << 20;
+const MAX_BYTES: u64 = 64 << 20;
 
 /// The maximum number of nodes in a tree.
-const NODES_MAX: usize = 10_000;
+const MAX_NODES: usize = 10_000;
 
 /// Everything below one directory, and the directory itself as `.`.
 ///
@@ -44,7 +44,7 @@ impl Tree {
         Self::read(root).unwrap_or_else(|error| panic!("cannot read {}: {error}", root.display()))
     }
 
-    /// Does what [`of`](Self::of) does, but returns an error instead of panicking.
+    /// Reads the tree below `root`, and returns an error instead of panicking.
     /// This is for a tree that others may be changing.
     ///
     /// # Errors
@@ -160,7 +160,7 @@ impl Reader {
     fn add(&mut self, path: &Path, name: &str) -> io::Result<()> {
         let metadata = fs::symlink_metadata(path)?;
         self.bytes = self.bytes.saturating_add(metadata.len());
-        if self.bytes > BYTES_MAX || self.nodes.len() >= NODES_MAX {
+        if self.bytes > MAX_BYTES || self.nodes.len() >= MAX_NODES {
             return Err(io::ErrorKind::FileTooLarge.into());
         }
         let content = content(path, metadata.file_type())?;
@@ -172,13 +172,13 @@ impl Reader {
             }
         }
         self.nodes
-            .insert(name.to_owned(), Node::of(&metadata, content));
+            .insert(name.to_owned(), Node::new(&metadata, content));
         Ok(())
     }
 }
 
 impl Node {
-    fn of(metadata: &Metadata, content: Content) -> Self {
+    fn new(metadata: &Metadata, content: Content) -> Self {
         Self {
             content,
             mode: metadata.mode() & 0o7777,

@@ -11,11 +11,11 @@ pub struct UsedState {
     pub name: String,
     /// The archive of the disk.
     pub archive: String,
-    /// The Kafka that has started on it.
+    /// The version of Kafka that was started on the disk.
     pub kafka_version: String,
     /// The shell command that changes the unpacked disk.
     pub command: String,
-    /// The arguments with which `doctor` has to see the change.
+    /// The arguments with which `doctor` must detect the change.
     pub arguments: Vec<String>,
     /// What the node did: `starts`, `degraded` or `fails`.
     pub node: String,
@@ -56,8 +56,8 @@ impl UsedState {
     }
 }
 
-/// Unpacks three combined nodes after a kill. Empties the indexes that Kafka has preallocated, which
-/// are too large for a [`Tree`](crate::tree::Tree).
+/// Unpacks three combined nodes after a kill. Empties the indexes that Kafka has preallocated,
+/// which are too large for a [`Tree`](crate::tree::Tree).
 pub fn killed_cluster(into: &Path) {
     golden::unpack("used-disks/cl-kill.tar.gz", into);
     golden::shell(

@@ -1,4 +1,4 @@
-//! What power cuts and bad disks do to the replicas of a node, drawn by a seed.
+//! Damages the partition segments in a log directory at random, as power cuts and bad disks do.
 
 use std::fs;
 use std::path::{Path, PathBuf};
@@ -12,7 +12,7 @@ fn entries(folder: &Path) -> Vec<PathBuf> {
     all
 }
 
-/// Lists the segments with bytes of each partition.
+/// Lists the non-empty segments of each partition, except the metadata log.
 fn partitions(disk: &Path) -> Vec<Vec<PathBuf>> {
     let is_segment = |path: &PathBuf| {
         path.extension().is_some_and(|it| it == "log")
@@ -27,7 +27,8 @@ fn partitions(disk: &Path) -> Vec<Vec<PathBuf>> {
         .collect()
 }
 
-/// Cuts the last segment of most partitions. Half of the disks also lose what would show that.
+/// Truncates the last segment of most partitions. Half of the time, also empties the indexes and
+/// the high watermark checkpoint, which would reveal the loss.
 pub fn tear(disk: &Path, random: &mut Random) {
     let is_silent = random.below(2) == 0;
     for last in partitions(disk).iter().filter_map(|all| all.last()) {
@@ -46,7 +47,8 @@ pub fn tear(disk: &Path, random: &mut Random) {
     }
 }
 
-/// In about half of the partitions, changes a byte of a segment, zeroes some, cuts it, or removes it.
+/// In about half of the partitions, changes a byte of a segment, zeroes some, cuts it, or removes
+/// it.
 pub fn damage(disk: &Path, random: &mut Random) {
     for segments in partitions(disk) {
         let segment = &segments[random.below(segments.len() as u64)];

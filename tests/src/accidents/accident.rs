@@ -1,4 +1,5 @@
-//! A change to the disk of a real node.
+//! An *accident* is a shell script that damages or rearranges the recorded disk of a real Kafka
+//! node, as an operator, a cron job or fsck might.
 
 use std::fmt;
 use std::path::Path;
@@ -6,7 +7,8 @@ use std::path::Path;
 use super::Ledger;
 use crate::golden;
 
-/// A disk, and what happens to it. It prints as a script for a shell.
+/// A recorded disk, and the script that changes it. `Display` prints a shell script that reproduces
+/// the accident.
 #[derive(Debug, Clone)]
 pub struct Accident {
     /// The name for reports.
@@ -24,7 +26,7 @@ impl Accident {
         golden::shell(&self.script(), into);
     }
 
-    /// Returns the commands, with the variable that they may need.
+    /// Returns the commands, preceded by a definition of `$ARCHIVES` if they use it.
     pub fn script(&self) -> String {
         if !self.command.contains("$ARCHIVES") {
             return self.command.clone();
@@ -33,7 +35,8 @@ impl Accident {
         format!("ARCHIVES='{}'\n{}", archives.display(), self.command)
     }
 
-    /// Returns the ledger of the disk as it was before any accident.
+    /// Returns the batches that the node served before the accident. An archive that was derived
+    /// from another one shares the ledger of the original.
     pub fn ledger(&self) -> &'static Ledger {
         if self.archive.ends_with("-after-start.tar.gz") {
             Ledger::of("used-disks/rich.tar.gz")

@@ -1,17 +1,22 @@
-//! The tables in `tests/data/backups`. In any column, `-` demands nothing.
+//! Reads the tables in `tests/data/backups`, and checks `doctor` against them.
+//!
+//! Each row is an accident that involves an old backup or another cluster's data. A `-` in a column
+//! means that the row has no such expectation.
 //!
 //! | column | meaning |
 //! |---|---|
 //! | `config` | the file for `doctor -c` |
 //! | `records` | what Kafka 4.3.1 served without a remedy: `KEPT+EXTRA`, or `fails` |
-//! | `verdicts` | the right first verdicts |
-//! | `words` | phrases between `;` that the first findings have, or lack if `!` is in front |
+//! | `verdicts` | the acceptable verdicts before any remedy |
+//! | `words` | `;`-separated phrases that those findings must contain, or lack if after a `!` |
 //! | `expected` | see [`Expected`] |
 
 use super::{Accident, Answer, Judgement, Operator, Row};
 use crate::golden;
 
-/// The right result of the remedies. In no case do plain remedies resurrect a record.
+/// The expected result of the remedies.
+///
+/// A *plain* remedy has no `--accept-…` flag. It must never bring back a deleted record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Expected {
     /// The plain remedies bring all records back.
@@ -22,20 +27,20 @@ pub enum Expected {
     Consent,
     /// The node serves all current records, and no old one.
     Gone,
-    /// Some current records are on no disk, and no old one takes their place.
+    /// Some current records are lost for good, and no old record replaces them.
     Partial,
-    /// There is no command of any kind.
+    /// `doctor` must not offer any command.
     Untouched,
 }
 
-/// A row with its right answer.
+/// A table row: an accident, and the expected diagnosis and recovery.
 #[derive(Debug, Clone)]
 pub struct BackupCase {
     /// The accident.
     pub row: Row,
-    /// What a real node has served without a remedy, if that was measured.
+    /// The column `records`, if it was measured.
     pub records: Option<String>,
-    /// The right result.
+    /// The expected result of the remedies.
     pub expected: Expected,
     config: String,
     verdicts: Option<String>,
@@ -43,7 +48,7 @@ pub struct BackupCase {
 }
 
 impl BackupCase {
-    /// Returns the rows of the table `states` or `unseen` that `ACCIDENTS` chooses, or else all.
+    /// Returns the rows of the table `states` or `unseen`, filtered by the variable `ACCIDENTS`.
     pub fn chosen(table: &str) -> Vec<Self> {
         let text = golden::text(&format!("backups/{table}.tsv"));
         let cases = text.lines().skip(1).map(Self::parse);
@@ -81,7 +86,7 @@ impl BackupCase {
         }
     }
 
-    /// Makes an operator ask with the row's configuration file, and without `--deep`.
+    /// Configures `operator` to run `doctor` with the row's configuration file, without `--deep`.
     pub fn operator(&self, operator: Operator) -> Operator {
         Operator {
             config: Some(self.config.clone()),
@@ -90,33 +95,33 @@ impl BackupCase {
         }
     }
 
-    /// Returns what is wrong with the answer before any remedy.
+    /// Checks the diagnosis before any remedy, and returns a message for each mismatch.
     pub fn answer_faults(&self, answer: &Answer) -> Vec<String> {
-        let mut faults = Vec::new();
+        let mut mismatches = Vec::new();
         if let Some(verdicts) = &self.verdicts
             && !verdicts.contains(answer.verdict())
         {
-            faults.push(format!("expected {verdicts}, but doctor says {answer}"));
+            mismatches.push(format!("expected {verdicts}, but doctor says {answer}"));
         }
         let text = answer.0["findings"].to_string().to_lowercase();
         for phrase in self.words.iter().flat_map(|words| words.split(';')) {
             match phrase.strip_prefix('!') {
                 Some(banned) if text.contains(banned) => {
-                    faults.push(format!("a finding says {banned:?}"));
+                    mismatches.push(format!("a finding says {banned:?}"));
                 }
                 None if !text.contains(phrase) => {
-                    faults.push(format!("no finding says {phrase:?}"));
+                    mismatches.push(format!("no finding says {phrase:?}"));
                 }
                 _ => {}
             }
         }
         if self.expected == Expected::Untouched && answer.has_any_command() {
-            faults.push(format!("there is a command: {answer}"));
+            mismatches.push(format!("there is a command: {answer}"));
         }
-        faults
+        mismatches
     }
 
-    /// Follows the remedies, and accepts old records only where records have to come back.
+    /// Runs the remedies. Accepts old records only if the row expects a full recovery.
     pub fn judge(&self, operator: &Operator) -> Judgement {
         let mut judgement = Judgement::of(self.row.accident.ledger(), operator);
         if matches!(
@@ -129,23 +134,24 @@ impl BackupCase {
         judgement
     }
 
-    /// Returns what is wrong with the result of the remedies, according to the model.
+    /// Checks the result of the remedies, and returns a message for each mismatch.
     pub fn remedy_faults(&self, judgement: &Judgement) -> Vec<String> {
-        let mut faults: Vec<String> = judgement.faults.iter().map(ToString::to_string).collect();
+        let mut mismatches: Vec<String> =
+            judgement.faults.iter().map(ToString::to_string).collect();
         if self.expected != Expected::Partial && !judgement.is_cured() {
-            faults.push(format!("not cured: {}", judgement.followed.last));
+            mismatches.push(format!("not cured: {}", judgement.followed.last));
         }
         if self.expected == Expected::Plain && judgement.used_flag {
-            faults.push("needs --accept-old-records despite the evidence on the disk".into());
+            mismatches.push("needs --accept-old-records despite the evidence on the disk".into());
         }
         if self.expected == Expected::Consent && !judgement.used_flag {
-            faults.push("a copy that is not proven current returns without consent".into());
+            mismatches.push("a copy that is not proven current returns without consent".into());
         }
         if matches!(self.expected, Expected::Gone | Expected::Consent)
             && judgement.after.exposes_old_records()
         {
-            faults.push("old records are in service".into());
+            mismatches.push("old records are in service".into());
         }
-        faults
+        mismatches
     }
 }

@@ -1,42 +1,50 @@
-//! What a remedy may not do without consent. What the accident itself has done does not count.
+//! Detects changes that a remedy must not make without an `--accept-…` flag (INV-13).
+//!
+//! Each function compares the disk before and after the remedies, and returns one line per
+//! violation. `before` already includes the accident, so its damage is not blamed on a remedy.
 
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use super::exposure::Exposure;
 use super::files::{Folder, base_offset};
+use super::loaded_partition::LoadedPartition;
 use super::{METADATA, Survey};
 
-/// Describes the old or foreign batches that the remedies have brought into service.
+/// Lists the deleted or foreign batches that the remedies made readable.
 pub(super) fn resurrected(before: &Survey, after: &Survey) -> Vec<String> {
     resurrected_below(before, after, |_| u64::MAX)
 }
 
-/// Describes the resurrected batches that precede their directory's first leader epoch.
+/// Lists the resurrected batches that precede their partition's first leader epoch.
 pub(super) fn below_first_epoch(before: &Survey, after: &Survey) -> Vec<String> {
-    resurrected_below(before, after, |exposure| exposure.first_epoch_offset)
+    resurrected_below(before, after, |partition| partition.first_epoch_offset)
 }
 
-/// Describes a metadata log that the remedies have put in place although its end is on no disk.
+/// Reports a missing metadata log that the remedies replaced with an outdated copy.
 pub(super) fn outdated_metadata(before: &Survey, after: &Survey) -> Vec<String> {
     let has_log = |survey: &Survey| survey.directories[0].folders.contains_key(METADATA);
     let last = after.ledger.logs[METADATA].batches.last();
-    let missing =
-        last.filter(|last| !has_log(before) && has_log(after) && !after.places.contains_key(last));
+    let missing = last.filter(|last| {
+        !has_log(before) && has_log(after) && !after.files_by_batch.contains_key(last)
+    });
     missing
         .iter()
         .map(|last| format!("{METADATA} ends before {}", last.last))
         .collect()
 }
 
-fn resurrected_below(before: &Survey, after: &Survey, limit: fn(&Exposure) -> u64) -> Vec<String> {
-    let lines = after.exposures.iter().filter_map(|(name, now)| {
-        let earlier = before.exposures.get(name);
+fn resurrected_below(
+    before: &Survey,
+    after: &Survey,
+    limit: fn(&LoadedPartition) -> u64,
+) -> Vec<String> {
+    let lines = after.partitions.iter().filter_map(|(name, now)| {
+        let earlier = before.partitions.get(name);
         let batches: Vec<_> = now
-            .extra
+            .unexpected
             .iter()
             .filter(|batch| batch.last < limit(now))
-            .filter(|batch| earlier.is_none_or(|earlier| !earlier.extra.contains(batch)))
+            .filter(|batch| earlier.is_none_or(|earlier| !earlier.unexpected.contains(batch)))
             .collect();
         Some(format!(
             "{name} {}..={}",
@@ -47,12 +55,13 @@ fn resurrected_below(before: &Survey, after: &Survey, limit: fn(&Exposure) -> u6
     lines.collect()
 }
 
-/// Describes the lowered offsets. A remedy may undo what the accident has raised.
-pub(super) fn lowered(before: &Survey, after: &Survey) -> Vec<String> {
+/// Lists the log start and end offsets that the remedies lowered. A remedy may reset an offset that
+/// the accident raised.
+pub(super) fn lowered_offsets(before: &Survey, after: &Survey) -> Vec<String> {
     let mut lines = Vec::new();
-    for (name, earlier) in &before.exposures {
+    for (name, earlier) in &before.partitions {
         let log = &before.ledger.logs[name];
-        let now = after.exposures.get(name);
+        let now = after.partitions.get(name);
         let start = now.map_or(0, |now| now.start);
         let end = now.map_or(0, |now| now.end);
         if start < earlier.start.min(log.start) {
@@ -67,25 +76,26 @@ pub(super) fn lowered(before: &Survey, after: &Survey) -> Vec<String> {
 
 /// Returns the files of other nodes' log directories that were moved or changed.
 pub(super) fn taken_from_other_nodes(before: &Survey, after: &Survey) -> Vec<String> {
-    let mut open: Vec<&Folder> = before
+    let mut unvisited: Vec<&Folder> = before
         .directories
         .iter()
         .flat_map(|directory| directory.folders.values())
         .collect();
     let mut foreign = Vec::new();
-    while let Some(folder) = open.pop() {
+    while let Some(folder) = unvisited.pop() {
         if folder.node().is_some_and(|node| node != before.ledger.node) {
             foreign.push(Path::new(&folder.path));
         } else {
-            open.extend(folder.folders.values());
+            unvisited.extend(folder.folders.values());
         }
     }
-    changed(before, after, &foreign)
+    changed_files(before, after, &foreign)
 }
 
-/// Returns the files with records below `sources` that a copy has moved or changed.
+/// Returns the files with records below `sources` that `--accept-old-records` moved or changed,
+/// although it should only copy them.
 pub(super) fn changed_sources(before: &Survey, after: &Survey, sources: &[&Path]) -> Vec<String> {
-    let mut paths = changed(before, after, sources);
+    let mut paths = changed_files(before, after, sources);
     // A finding may also name the destination, whose segments are replaced.
     let is_destination = |path: &str| {
         matches!(
@@ -94,12 +104,16 @@ pub(super) fn changed_sources(before: &Survey, after: &Survey, sources: &[&Path]
         )
     };
     paths.retain(|path| {
-        !is_destination(path) && before.places.values().any(|files| files.contains(path))
+        !is_destination(path)
+            && before
+                .files_by_batch
+                .values()
+                .any(|files| files.contains(path))
     });
     paths
 }
 
-fn changed(before: &Survey, after: &Survey, roots: &[&Path]) -> Vec<String> {
+fn changed_files(before: &Survey, after: &Survey, roots: &[&Path]) -> Vec<String> {
     let now: BTreeMap<_, _> = after.files().collect();
     before
         .files()

@@ -1,4 +1,5 @@
-//! The files of a disk, as a node finds them: links are followed.
+//! Reads a log directory into memory, following symbolic links as Kafka does, and parses its small
+//! text files.
 
 use std::collections::BTreeMap;
 use std::fs::{self, File};
@@ -6,21 +7,22 @@ use std::io::Read as _;
 use std::path::Path;
 use std::process::Command;
 
-/// Kafka preallocates hundreds of megabytes. On these small disks, no data follows so many zeros.
+/// Reading stops at this many zeros. Kafka preallocates hundreds of megabytes, and on the recorded
+/// disks no data follows such a run.
 static ZEROS: [u8; 8192] = [0; 8192];
 
-/// The depth at which a cycle of links ends.
-const DEPTH: usize = 12;
+/// The depth limit, which stops the recursion in a cycle of links.
+const MAX_DEPTH: usize = 12;
 
 /// The bytes of a file.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) struct Content {
     length: u64,
-    /// All but the preallocated end.
+    /// The bytes without most of the preallocated zeros at the end.
     pub(super) bytes: Vec<u8>,
 }
 
-/// A directory, with all that is below it.
+/// A directory tree in memory.
 #[derive(Debug, Default)]
 pub(super) struct Folder {
     pub(super) path: String,
@@ -39,12 +41,12 @@ impl Folder {
             let entry = entry.expect("an entry is read");
             let name = entry.file_name().to_string_lossy().into_owned();
             match fs::metadata(entry.path()) {
-                Ok(kind) if kind.is_file() => {
+                Ok(metadata) if metadata.is_file() => {
                     folder
                         .files
-                        .insert(name, content(&entry.path(), kind.len()));
+                        .insert(name, read_content(&entry.path(), metadata.len()));
                 }
-                Ok(kind) if kind.is_dir() && path.matches('/').count() < DEPTH => {
+                Ok(metadata) if metadata.is_dir() && path.matches('/').count() < MAX_DEPTH => {
                     let inner = Self::read(root, &folder.join(&name));
                     folder.folders.insert(name, inner);
                 }
@@ -59,12 +61,12 @@ impl Folder {
     }
 
     /// Returns the files at any depth, with their paths.
-    pub(super) fn all(&self) -> Vec<(String, &Content)> {
+    pub(super) fn all_files(&self) -> Vec<(String, &Content)> {
         let own = self
             .files
             .iter()
             .map(|(name, file)| (self.join(name), file));
-        own.chain(self.folders.values().flat_map(Self::all))
+        own.chain(self.folders.values().flat_map(Self::all_files))
             .collect()
     }
 
@@ -72,7 +74,7 @@ impl Folder {
         Some(String::from_utf8_lossy(&self.files.get(name)?.bytes).into_owned())
     }
 
-    /// Returns the rest of the line of a file that begins with `key`.
+    /// Finds the line of the file `name` that starts with `key`, and returns the rest of it.
     pub(super) fn value(&self, name: &str, key: &str) -> Option<String> {
         let text = self.text(name)?;
         Some(text.lines().find_map(|line| line.strip_prefix(key))?.into())
@@ -95,7 +97,8 @@ impl Folder {
         text.lines().nth(2)?.split_once(' ')?.1.parse().ok()
     }
 
-    /// Returns the offsets in a checkpoint by partition, unless the file is malformed.
+    /// Parses `{kind}-offset-checkpoint` into offsets by partition. Returns `None` if it is
+    /// malformed.
     pub(super) fn checkpoint(&self, kind: &str) -> Option<BTreeMap<String, u64>> {
         let text = self
             .text(&format!("{kind}-offset-checkpoint"))
@@ -137,7 +140,7 @@ pub(super) fn base_offset(name: &str) -> Option<u64> {
     digits.parse().ok()
 }
 
-fn content(path: &Path, length: u64) -> Content {
+fn read_content(path: &Path, length: u64) -> Content {
     let file = File::open(path).unwrap_or_else(|error| panic!("{}: {error}", path.display()));
     let mut bytes = Vec::new();
     while (bytes.len() as u64) < length && !bytes.ends_with(&ZEROS) {
@@ -148,8 +151,8 @@ fn content(path: &Path, length: u64) -> Content {
     Content { length, bytes }
 }
 
-/// Returns as much of a file as can be unpacked, if it is compressed.
-pub(super) fn unpacked(path: &Path, content: &Content) -> Option<Vec<u8>> {
+/// Decompresses as much of a file as possible. Returns `None` if it is not compressed.
+pub(super) fn decompressed(path: &Path, content: &Content) -> Option<Vec<u8>> {
     let program = match content.bytes[..] {
         [0x1f, 0x8b, ..] => "gzip",
         [0xfd, b'7', b'z', ..] => "xz",

@@ -1,4 +1,5 @@
-//! The batches that an unchanged disk serves.
+//! The *ledger* of a recorded disk lists every batch that the node served before any accident. It
+//! is the reference against which lost and resurrected records are counted.
 
 use std::collections::BTreeMap;
 use std::sync::OnceLock;
@@ -22,11 +23,11 @@ const ARCHIVES: [&str; 5] = [
 pub struct Log {
     /// The log start offset. The records before it are deleted.
     pub start: u64,
-    /// The batches from there on.
+    /// The batches from the log start offset on.
     pub batches: Vec<Batch>,
     pub(super) topic_id: Option<String>,
-    /// The offset at which the metadata log first has the topic.
-    pub(super) created: u64,
+    /// The metadata log offset at which the topic was created, or 0 if that log is trimmed.
+    pub(super) created_at_offset: u64,
 }
 
 impl Log {
@@ -38,7 +39,7 @@ impl Log {
     }
 }
 
-/// What a node has to serve.
+/// The batches that a node must serve.
 #[derive(Debug)]
 pub struct Ledger {
     /// The archive of the disk, below `tests/data`.
@@ -46,13 +47,13 @@ pub struct Ledger {
     /// The logs, by the names of their directories.
     pub logs: BTreeMap<String, Log>,
     /// The name of each batch's log.
-    pub(super) owners: BTreeMap<Batch, String>,
+    pub(super) log_by_batch: BTreeMap<Batch, String>,
     /// The ids of the cluster and the node.
     pub(super) node: String,
 }
 
 impl Ledger {
-    /// Returns the ledger of an archive, which is read once.
+    /// Returns the ledger of an archive. The result is cached.
     pub fn of(archive: &str) -> &'static Self {
         static LEDGERS: [OnceLock<Ledger>; 5] = [const { OnceLock::new() }; 5];
         let index = ARCHIVES.iter().position(|known| *known == archive);
@@ -64,32 +65,35 @@ impl Ledger {
         let root = tempfile::tempdir().expect("a directory is made");
         golden::unpack(archive, root.path());
         let directories = DIRECTORIES.map(|name| Folder::read(root.path(), name));
-        let metadata = batches_of(&directories[0].folders[METADATA]);
-        let (mut logs, mut owners) = (BTreeMap::new(), BTreeMap::new());
+        let metadata = read_batches(&directories[0].folders[METADATA]);
+        let mut logs = BTreeMap::new();
+        let mut log_by_batch = BTreeMap::new();
         for directory in &directories {
             let folders = directory.folders.iter();
             for (name, folder) in folders.filter(|(name, _)| !name.ends_with("-delete")) {
                 let start = directory
                     .offset("log-start", name)
                     .max(folder.segments()[0].0);
-                let all = batches_of(folder).into_iter().map(|(batch, _)| batch);
+                let all = read_batches(folder).into_iter().map(|(batch, _)| batch);
                 let batches: Vec<Batch> = all.filter(|batch| batch.last >= start).collect();
                 for batch in &batches {
                     assert_eq!(
-                        owners.insert(*batch, name.clone()),
+                        log_by_batch.insert(*batch, name.clone()),
                         None,
                         "{name} {batch:?}"
                     );
                 }
                 let topic_id = folder.topic_id().filter(|_| name != METADATA);
-                let created = topic_id.as_ref().map_or(0, |id| creation(&metadata, id));
+                let created_at_offset = topic_id
+                    .as_ref()
+                    .map_or(0, |id| topic_creation_offset(&metadata, id));
                 logs.insert(
                     name.clone(),
                     Log {
                         start,
                         batches,
                         topic_id,
-                        created,
+                        created_at_offset,
                     },
                 );
             }
@@ -97,21 +101,22 @@ impl Ledger {
         Self {
             archive,
             logs,
-            owners,
+            log_by_batch,
             node: directories[0].node().expect("the disk is formatted"),
         }
     }
 }
 
-fn batches_of(log: &Folder) -> Vec<(Batch, &[u8])> {
+fn read_batches(log: &Folder) -> Vec<(Batch, &[u8])> {
     log.segments()
         .into_iter()
-        .flat_map(|(_, bytes)| batches::in_order(bytes).0)
+        .flat_map(|(_, bytes)| batches::read_until_damage(bytes).0)
         .collect()
 }
 
-/// Finds a topic by the bytes of its id, so that no record has to be decoded.
-fn creation(metadata: &[(Batch, &[u8])], topic_id: &str) -> u64 {
+/// Finds the metadata batch that created a topic by searching for the bytes of its id, so that no
+/// record has to be decoded.
+fn topic_creation_offset(metadata: &[(Batch, &[u8])], topic_id: &str) -> u64 {
     const BASE64: &str = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_";
     // Twenty digits are fifteen whole bytes, which are enough.
     let digits = topic_id

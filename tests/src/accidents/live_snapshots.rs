@@ -1,7 +1,8 @@
-//! Random accidents in which a log is lost, and only a snapshot of the running node is left.
+//! Generates accidents in which a log is lost, and only a file system snapshot of it remains.
 //!
-//! `killed/` is a real copy of the running node in its last run, so its epochs and end offsets are
-//! current. Each snapshot is such a copy with one later change undone: a setting or a deletion.
+//! The archive's `killed/` is a copy of the running node during its last run, so its epochs and end
+//! offsets look current. Each snapshot is that copy with one change undone: a retention setting or
+//! a deletion of records. Restoring it would silently revert that change.
 
 use std::path::Path;
 
@@ -12,7 +13,8 @@ use crate::random::Random;
 
 const ARCHIVE: &str = "backups/life.tar.gz";
 
-/// The partitions whose deleted records are in `monday/`: by retention, request and compaction.
+/// Partitions whose records were deleted (by retention, request or compaction) after the backup in
+/// `monday/` was taken.
 const WITH_DELETIONS: [&str; 4] = ["d1/purged-0", "d2/drained-0", "d1/erased-0", "d1/users-0"];
 
 impl Accident {
@@ -26,11 +28,11 @@ impl Accident {
             lines.push("rm -r d1 d2; cp -a killed/d1 killed/d2 .".into());
         }
         let log = if random.below(3) == 0 {
-            lines.push(before_a_setting(&mut random, into));
+            lines.push(undo_setting(&mut random, into));
             format!("d1/{METADATA}")
         } else {
             let log = random.pick(&WITH_DELETIONS);
-            lines.push(before_a_deletion(&mut random, log));
+            lines.push(undo_deletion(&mut random, log));
             log.to_owned()
         };
         let (disk, name) = log.split_once('/').expect("a log is on a disk");
@@ -52,13 +54,13 @@ impl Accident {
     }
 }
 
-/// Cuts the copy of the metadata log before one of its changes to a retention setting.
-fn before_a_setting(random: &mut Random, root: &Path) -> String {
+/// Returns a command that truncates the copied metadata log before a change of retention.
+fn undo_setting(random: &mut Random, root: &Path) -> String {
     const KEY: &[u8] = b"retention.";
     let log = Folder::read(root, &format!("killed/d1/{METADATA}"));
     let mut position = 0;
     let mut changes = Vec::new();
-    for (_, bytes) in batches::in_order(log.segments()[0].1).0 {
+    for (_, bytes) in batches::read_until_damage(log.segments()[0].1).0 {
         if bytes.windows(KEY.len()).any(|part| part == KEY) {
             changes.push(position);
         }
@@ -68,8 +70,8 @@ fn before_a_setting(random: &mut Random, root: &Path) -> String {
     format!("truncate -s {size} {}/*.log", log.path)
 }
 
-/// Gives the copy of a partition its deleted segments back.
-fn before_a_deletion(random: &mut Random, log: &str) -> String {
+/// Returns a command that adds the deleted segments back to the copy of a partition.
+fn undo_deletion(random: &mut Random, log: &str) -> String {
     let segments = format!("cp monday/{log}/*.log monday/{log}/*index killed/{log}");
     // A mirror without `--delete` keeps the old segments beside the current leader epochs.
     if random.below(2) == 0 {

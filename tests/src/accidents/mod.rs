@@ -1,36 +1,38 @@
-//! A judge of remedies that counts records. It shares no reader and no rule with the program.
+//! Checks that the remedies of `doctor` lose no records and resurrect none, by counting batches
+//! before and after. It shares no reader and no rule with the program under test.
 //!
-//! - An [`Accident`] changes the disk of a real node. It is a [`Row`] of a table, or is drawn.
-//! - The [`Ledger`] has the batches that the unchanged disk serves.
-//! - A [`Survey`] says where they are now, and its [`Service`] which of them a node would serve.
-//! - An [`Operator`] asks `doctor`, and runs the printed commands.
-//! - A [`Judgement`] compares the surveys before and after that.
+//! - An [`Accident`] changes the recorded disk of a real node. It is a table [`Row`], or random.
+//! - The [`Ledger`] lists the batches that the original disk serves.
+//! - A [`Survey`] finds them on the changed disk, and its [`Service`] predicts which of them a node
+//!   would serve.
+//! - An [`Operator`] runs `doctor` and the commands that it prints.
+//! - A [`Judgement`] compares the disk before and after those commands.
 
 mod accident;
-mod answer;
+mod backup_copies;
 mod backups;
 mod batches;
 mod consent;
-mod drawn;
-mod exposure;
+mod doctor_output;
 mod files;
-mod judgement;
 mod ledger;
 mod live_snapshots;
+mod loaded_partition;
 mod operator;
-mod restores;
-mod service;
+mod properties;
+mod random;
+mod startup_model;
 mod survey;
 mod table;
 
 pub use accident::Accident;
-pub use answer::Answer;
 pub use backups::{BackupCase, Expected};
 pub use batches::Batch;
-pub use judgement::{Fault, Judgement, Property};
+pub use doctor_output::Answer;
 pub use ledger::{Ledger, Log};
 pub use operator::{Followed, Operator};
-pub use service::Service;
+pub use properties::{Fault, Judgement, Property};
+pub use startup_model::Service;
 pub use survey::Survey;
 pub use table::Row;
 

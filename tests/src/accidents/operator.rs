@@ -1,4 +1,4 @@
-//! Asks `doctor`, and pastes what it prints.
+//! Simulates an operator who runs `doctor`, and pastes the printed commands into a shell.
 
 use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};
@@ -8,41 +8,41 @@ use std::{env, fs};
 use super::{Answer, DIRECTORIES, Ledger, Survey};
 use crate::forms::binary;
 
-/// One fault can hide another, so the commands of this many answers are run.
-const ROUNDS: usize = 4;
+/// One problem can hide another, so diagnosis and remedy are repeated up to this many times.
+const MAX_ROUNDS: usize = 4;
 
-/// A person at a shell who follows each remedy, and makes no statement such as `MOUNTED=yes`.
+/// An operator who runs every remedy, but never confirms anything, as `MOUNTED=yes` would.
 #[derive(Debug, Clone)]
 pub struct Operator {
     /// The working directory.
     pub root: PathBuf,
     /// The log directories.
     pub directories: Vec<&'static str>,
-    /// The file that `doctor` gets instead of the log directories.
+    /// The `server.properties` to pass to `doctor` instead of the log directories.
     pub config: Option<String>,
     /// The flags of `doctor`.
     pub flags: Vec<&'static str>,
-    /// The program, whose name is `krabka-format`.
+    /// The path of the binary under test. Its file name must be `krabka-format`.
     pub program: PathBuf,
     /// The user who runs the program. Other commands, such as `chown`, stay with the test's user.
     pub user: Option<u32>,
 }
 
-/// The course of following the remedies.
+/// The result of repeatedly running `doctor` and its commands.
 #[derive(Debug)]
 pub struct Followed {
-    /// The answer before any command.
+    /// The diagnosis before any command.
     pub first: Answer,
-    /// The answer after all commands.
+    /// The diagnosis after all commands.
     pub last: Answer,
-    /// The number of answers whose commands were run.
+    /// The number of rounds in which commands were run.
     pub rounds: usize,
-    /// The commands that have failed without an excuse, with their messages.
+    /// The commands that failed unexpectedly, with their messages.
     pub failures: Vec<String>,
 }
 
 impl Operator {
-    /// Creates an operator who asks `doctor --deep d1 d2` in `root`.
+    /// Creates an operator who runs `doctor --deep d1 d2` in `root`.
     pub fn new(root: &Path) -> Self {
         Self {
             root: root.to_owned(),
@@ -56,10 +56,10 @@ impl Operator {
 
     /// Reads the log directories.
     pub fn survey(&self, ledger: &'static Ledger) -> Survey {
-        Survey::of_directories(ledger, &self.root, &self.directories)
+        Survey::scan_directories(ledger, &self.root, &self.directories)
     }
 
-    /// Asks `doctor` once. A crash gives an answer without a verdict, so that other cases still run.
+    /// Runs `doctor` once. A crash is returned as a JSON error, so that the other cases still run.
     pub fn ask(&self) -> Answer {
         let node = match &self.config {
             Some(file) => format!("-c {file}"),
@@ -71,13 +71,16 @@ impl Operator {
         Answer(serde_json::from_slice(&output.stdout).unwrap_or_else(crash))
     }
 
-    /// Runs the printed commands and asks again, until there are none or the answer stays the same.
+    /// Alternates between `doctor` and its commands, until it prints none or its output stops
+    /// changing.
     pub fn follow(&self) -> Followed {
         let first = self.ask();
-        let (mut last, mut rounds, mut failures) = (first.clone(), 0, Vec::new());
-        while rounds < ROUNDS && !last.commands().is_empty() {
+        let mut last = first.clone();
+        let mut rounds = 0;
+        let mut failures = Vec::new();
+        while rounds < MAX_ROUNDS && !last.commands().is_empty() {
             rounds += 1;
-            failures.extend(self.paste(&last));
+            failures.extend(self.run_commands(&last));
             let next = self.ask();
             if next == last {
                 break;
@@ -95,23 +98,25 @@ impl Operator {
         }
     }
 
-    /// Runs the commands of an answer, and returns the failures.
-    fn paste(&self, answer: &Answer) -> Vec<String> {
-        let (mut failures, mut may_be_stale) = (Vec::new(), false);
+    /// Runs the printed commands, and returns the failures. Two refusals are expected: exit code 2
+    /// for a missing confirmation, and 3 after an earlier command has changed the disk.
+    fn run_commands(&self, answer: &Answer) -> Vec<String> {
+        let mut failures = Vec::new();
+        let mut may_be_stale = false;
         for command in answer.commands() {
             if command.contains("--accept-") {
                 failures.push(format!("{command:?} gives consent in a plain remedy"));
                 continue;
             }
             let output = self.run(command);
-            let errors = String::from_utf8_lossy(&output.stderr);
+            let stderr = String::from_utf8_lossy(&output.stderr);
             // A malformed command line also exits with 2.
-            let asks = command.contains("MOUNTED") || errors.contains("yes");
+            let needs_confirmation = command.contains("MOUNTED") || stderr.contains("yes");
             match output.status.code() {
                 Some(0) => may_be_stale = true,
-                Some(2) if asks => {}
+                Some(2) if needs_confirmation => {}
                 Some(3) if may_be_stale => {}
-                _ => failures.push(format!("{command:?}: {}: {errors:?}", output.status)),
+                _ => failures.push(format!("{command:?}: {}: {stderr:?}", output.status)),
             }
         }
         failures
@@ -130,9 +135,13 @@ impl Operator {
             "{} is no file named krabka-format",
             self.program.display()
         );
-        let others = env::var_os("PATH").unwrap_or_default();
-        let own = self.program.parent().map(Path::to_owned);
-        let path = env::join_paths(own.into_iter().chain(env::split_paths(&others)));
+        let inherited_path = env::var_os("PATH").unwrap_or_default();
+        let program_directory = self.program.parent().map(Path::to_owned);
+        let path = env::join_paths(
+            program_directory
+                .into_iter()
+                .chain(env::split_paths(&inherited_path)),
+        );
         let mut shell = Command::new("/bin/sh");
         shell.args(["-ec", command]).current_dir(&self.root);
         shell

@@ -1,43 +1,47 @@
-//! The tables in `tests/data/accidents`, and what is demanded for their rows.
+//! Reads the tables in `tests/data/accidents`, and checks that the remedies recover each row.
+//!
+//! A row is *cured* if the node serves all its original records again.
 
 use std::env;
 
 use super::{Accident, DIRECTORIES, Fault, Judgement, Operator, Property};
 use crate::golden;
 
-/// A step that only a person can take, since the disks do not show that it is right.
-struct Step {
+/// A step that `doctor` can only advise, because the disks do not prove that it is right.
+struct ManualStep {
     row: &'static str,
-    /// The words with which the answer has to ask for it.
+    /// Text that the advice of `doctor` must contain.
     words: &'static str,
     command: &'static str,
+    /// The log directories after the step.
     directories: [&'static str; 2],
+    /// Additional flags for `doctor` after the step.
     flags: &'static [&'static str],
 }
 
-const STEPS: [Step; 4] = [
-    Step {
+const MANUAL_STEPS: [ManualStep; 4] = [
+    ManualStep {
         row: "cp-into-existing-nested",
         words: "log.dirs",
         command: "sed -i 's|^log.dirs=.*|log.dirs=d1,d2/d2|' server.properties",
         directories: ["d1", "d2/d2"],
         flags: &[],
     },
-    Step {
+    ManualStep {
         row: "data-one-level-down-parent-formatted",
         words: "log.dirs",
         command: "sed -i 's|^log.dirs=.*|log.dirs=d1/data,d2/data|' server.properties",
         directories: ["d1/data", "d2/data"],
         flags: &[],
     },
-    Step {
+    ManualStep {
         row: "tmpfiles-removed-write-once-files",
         words: "--cluster-id",
         command: "true",
         directories: DIRECTORIES,
         flags: &["--cluster-id", "4L6g3nShT-eMCtK--X86sw"],
     },
-    Step {
+    ManualStep {
         row: "cloned-vm-node-id-edited",
         words: "node id",
         command: "sed -i 's/^node.id=2/node.id=1/; s/voters=2@/voters=1@/' d?/meta.properties *.properties",
@@ -46,7 +50,7 @@ const STEPS: [Step; 4] = [
     },
 ];
 
-/// Rows that no command can cure: a person has to make room, or to mount the disk for writing.
+/// Rows that no command can cure: the operator must free space, or remount the disk writable.
 const UNWRITABLE: [&str; 7] = [
     "root-data-disk-full",
     "root-metadata-disk-full",
@@ -60,15 +64,15 @@ const UNWRITABLE: [&str; 7] = [
 /// The measured rows that are cured only with `--accept-old-records`.
 const NEED_THE_FLAG: &[&str] = &["stray-after-start", "gzip-after-start"];
 
-/// Disks on which a node has started after the accident, and the records that it has served.
+/// Disks on which a node was started after the accident, with the number of records it served.
 const AFTER_A_START: [(&str, usize); 2] = [("stray-after-start", 383), ("gzip-after-start", 191)];
 
-/// An accident with a name.
+/// A row of an accident table.
 #[derive(Debug, Clone)]
 pub struct Row {
-    /// What has happened.
+    /// The change to the disk.
     pub accident: Accident,
-    /// The records that a real node has served without a remedy, if that was measured.
+    /// The number of records that a real node served without a remedy, if that was measured.
     pub records: Option<usize>,
 }
 
@@ -130,8 +134,8 @@ impl Row {
         judgement.before.has_all() && !UNWRITABLE.contains(&self.accident.name.as_str())
     }
 
-    /// Follows the remedies, takes the row's step if they leave one, accepts old records if some
-    /// are still missing, and demands the cure.
+    /// Runs the plain remedies, then the row's manual step and `--accept-old-records` if needed.
+    /// Adds a violation if a curable row is not cured.
     pub fn judge(&self, mut operator: Operator) -> Judgement {
         let uncured = |detail| Fault {
             property: Property::Cured,
@@ -139,9 +143,11 @@ impl Row {
         };
         let ledger = self.accident.ledger();
         let mut judgement = Judgement::of(ledger, &operator);
-        let step = STEPS.iter().find(|step| step.row == self.accident.name);
-        let is_well = judgement.is_cured() && judgement.followed.last.verdict() == "starts";
-        if let Some(step) = step.filter(|_| !is_well) {
+        let step = MANUAL_STEPS
+            .iter()
+            .find(|step| step.row == self.accident.name);
+        let is_healthy = judgement.is_cured() && judgement.followed.last.verdict() == "starts";
+        if let Some(step) = step.filter(|_| !is_healthy) {
             if !judgement.followed.last.says(step.words) {
                 judgement
                     .faults
@@ -162,7 +168,8 @@ impl Row {
             )));
         }
         if self.demands_a_cure(&judgement) && !judgement.is_cured() {
-            let (served, all) = (judgement.after.service.served.len(), ledger.owners.len());
+            let served = judgement.after.service.served.len();
+            let all = ledger.log_by_batch.len();
             judgement.faults.push(uncured(format!(
                 "the model serves {served} of {all} batches"
             )));

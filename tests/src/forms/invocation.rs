@@ -1,4 +1,4 @@
-//! A run of the program, described independently of its form.
+//! Describes one run of the program, and starts it natively, sandboxed or in a WASI runtime.
 
 use std::collections::BTreeMap;
 use std::ffi::{OsStr, OsString};
@@ -21,7 +21,7 @@ const NOBODY: u32 = 65534;
 
 /// The variables that the program inherits from this process. They locate the runtimes, the
 /// temporary files and the coverage data.
-const KEPT_VARIABLES: [&str; 3] = ["PATH", "TMPDIR", "LLVM_PROFILE_FILE"];
+const INHERITED_VARIABLES: [&str; 3] = ["PATH", "TMPDIR", "LLVM_PROFILE_FILE"];
 
 /// The flags whose values are log directories.
 const LOG_DIRECTORY_FLAGS: [&str; 2] = ["--log-dir", "--metadata-log-dir"];
@@ -38,16 +38,16 @@ const DUMP_VALUE_FLAGS: [&str; 7] = [
 ];
 
 /// The time after which a run counts as hung.
-const PATIENCE: Duration = Duration::from_mins(1);
+const DEFAULT_TIMEOUT: Duration = Duration::from_mins(1);
 
 /// A run of the program: its arguments, its environment and the directories that it can access.
 ///
-/// From this process's environment, the program inherits only `KEPT_VARIABLES`. A foreign runtime
-/// is a WASI runtime from outside this project. In such a runtime, the guest gets the parent of
-/// each log directory that the arguments name, under the same path. It also gets the parent of each
-/// file that `dump` or `check` reads. It does not get the parent of a file of credentials. If a
-/// parent is missing, the guest gets the nearest existing ancestor. So messages are the same in all
-/// forms, and missing directories can be created.
+/// From this process's environment, the program inherits only `INHERITED_VARIABLES`. A foreign
+/// runtime is a WASI runtime from outside this project. In such a runtime, the guest gets the
+/// parent of each log directory that the arguments name, under the same path. It also gets the
+/// parent of each file that `dump` or `check` reads. It does not get the parent of a file of
+/// credentials. If a parent is missing, the guest gets the nearest existing ancestor. So messages
+/// are the same in all forms, and missing directories can be created.
 #[derive(Debug, Clone)]
 pub struct Invocation {
     form: Form,
@@ -58,7 +58,7 @@ pub struct Invocation {
     as_nobody: bool,
     stdin: Vec<u8>,
     stdout: Stdout,
-    patience: Duration,
+    timeout: Duration,
     wrapper: Vec<OsString>,
 }
 
@@ -88,7 +88,7 @@ impl Invocation {
             as_nobody: false,
             stdin: Vec::new(),
             stdout: Stdout::Captured,
-            patience: PATIENCE,
+            timeout: DEFAULT_TIMEOUT,
             wrapper: Vec::new(),
         }
     }
@@ -180,8 +180,8 @@ impl Invocation {
 
     /// Sets the time after which the run counts as hung.
     #[must_use]
-    pub fn patience(mut self, patience: Duration) -> Self {
-        self.patience = patience;
+    pub fn patience(mut self, timeout: Duration) -> Self {
+        self.timeout = timeout;
         self
     }
 
@@ -193,7 +193,7 @@ impl Invocation {
         }
         let mut preopens: Vec<(PathBuf, String)> = Vec::new();
         for path in named_paths(&self.arguments) {
-            let (host, guest) = nearest_above(&self.directory, &path);
+            let (host, guest) = nearest_existing_ancestor(&self.directory, &path);
             if preopens.iter().all(|(_, known)| *known != guest) {
                 preopens.push((host, guest));
             }
@@ -206,19 +206,19 @@ impl Invocation {
     /// # Panics
     /// If the program can't be started, or hangs.
     pub fn run(&self) -> Run {
-        let staged = (self.as_nobody && is_root()).then(stage);
-        let mut command = self.command(staged.as_ref());
+        let binary_copy = (self.as_nobody && is_root()).then(copy_binary);
+        let mut command = self.command(binary_copy.as_ref());
         let output = Output::capture(&mut command);
         self.stdout.redirect(&mut command);
         let description = format!("{command:?}");
         let child = spawn(&mut command)
             .unwrap_or_else(|error| panic!("cannot start {description}: {error}"));
-        output.wait(child, self.patience, description, &self.directory)
+        output.wait(child, self.timeout, description, &self.directory)
     }
 
-    fn command(&self, staged: Option<&Staged>) -> Command {
+    fn command(&self, binary_copy: Option<&BinaryCopy>) -> Command {
         let mut command = match self.form {
-            Form::Native | Form::Sandboxed => self.native_command(staged),
+            Form::Native | Form::Sandboxed => self.native_command(binary_copy),
             Form::Node | Form::Wasmtime => self.foreign_command(),
         };
         command.args(&self.arguments);
@@ -227,7 +227,7 @@ impl Invocation {
         }
         if self.stdout == Stdout::Closed {
             assert!(
-                staged.is_none(),
+                binary_copy.is_none(),
                 "a program that a shell starts cannot run as another user"
             );
             command = without_stdout(&command);
@@ -246,15 +246,16 @@ impl Invocation {
         file.into()
     }
 
-    fn native_command(&self, staged: Option<&Staged>) -> Command {
-        let program = staged.map_or_else(programs::binary, |staged| staged.program.clone());
+    fn native_command(&self, binary_copy: Option<&BinaryCopy>) -> Command {
+        let program =
+            binary_copy.map_or_else(programs::binary, |binary_copy| binary_copy.program.clone());
         let mut command = Command::new(program);
         clear_environment(&mut command);
         command.envs(&self.variables);
         if self.form == Form::Sandboxed {
             command.arg("--sandbox");
         }
-        if staged.is_some() {
+        if binary_copy.is_some() {
             command.uid(NOBODY).gid(NOBODY);
         }
         command
@@ -309,7 +310,7 @@ fn wrapped(command: &Command, program: &OsStr, words: &[OsString]) -> Command {
 
 fn clear_environment(command: &mut Command) {
     command.env_clear();
-    for name in KEPT_VARIABLES {
+    for name in INHERITED_VARIABLES {
         if let Some(value) = std::env::var_os(name) {
             command.env(name, value);
         }
@@ -327,13 +328,15 @@ fn pair(first: impl AsRef<OsStr>, between: &str, second: &OsStr) -> OsString {
 fn named_paths(arguments: &[OsString]) -> Vec<String> {
     let texts: Vec<&str> = arguments.iter().filter_map(|one| one.to_str()).collect();
     match texts.split_first() {
-        Some((&("dump" | "info" | "check" | "initial-controllers"), rest)) => dumped_paths(rest),
+        Some((&("dump" | "info" | "check" | "initial-controllers"), rest)) => {
+            positional_arguments(rest)
+        }
         _ => log_directories(arguments),
     }
 }
 
 /// Returns the arguments of a command that are neither flags nor values of flags.
-fn dumped_paths(arguments: &[&str]) -> Vec<String> {
+fn positional_arguments(arguments: &[&str]) -> Vec<String> {
     let mut paths = Vec::new();
     let mut arguments = arguments.iter();
     while let Some(argument) = arguments.next() {
@@ -371,7 +374,7 @@ fn log_directories(arguments: &[OsString]) -> Vec<String> {
 
 /// Returns the nearest existing directory above `path`. The first result is its path on the host.
 /// The second result is its path for the guest, spelled like `path`.
-fn nearest_above(directory: &Path, path: &str) -> (PathBuf, String) {
+fn nearest_existing_ancestor(directory: &Path, path: &str) -> (PathBuf, String) {
     let mut guest = clean(path);
     loop {
         guest = clean(&join(&guest, ".."));
@@ -383,20 +386,20 @@ fn nearest_above(directory: &Path, path: &str) -> (PathBuf, String) {
 }
 
 /// A copy of the native binary that every user may run, wherever the original is.
-struct Staged {
+struct BinaryCopy {
     program: PathBuf,
     /// Removed when the run is over.
     _folder: TempDir,
 }
 
-fn stage() -> Staged {
+fn copy_binary() -> BinaryCopy {
     let folder = tempfile::tempdir().expect("there is room for a copy");
     let everybody = fs::Permissions::from_mode(0o755);
     fs::set_permissions(folder.path(), everybody.clone()).expect("the folder is ours");
     let program = folder.path().join("krabka-format");
     fs::copy(programs::binary(), &program).expect("the binary is copied");
     fs::set_permissions(&program, everybody).expect("the copy is ours");
-    Staged {
+    BinaryCopy {
         program,
         _folder: folder,
     }

@@ -1,4 +1,5 @@
-//! The forms of the program. The same [`Invocation`] can be run in each form.
+//! Runs the same [`Invocation`] in each *form* of the program: the native binary, that binary with
+//! `--sandbox`, and the `.wasm` (the *guest*) in Node.js or wasmtime.
 
 mod invocation;
 mod programs;

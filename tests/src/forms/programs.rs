@@ -1,4 +1,4 @@
-//! Programs that the forms run.
+//! Locates the native binary, the `.wasm` guest and the WASI runtimes that the tests run.
 
 use std::ffi::OsString;
 use std::path::{Path, PathBuf};
@@ -20,13 +20,13 @@ const MIN_NODE_MAJOR: u32 = 20;
 /// Returns the path of the native binary. [`BINARY_VARIABLE`] can set this path. The
 /// default is the binary that was built beside the test.
 pub fn binary() -> PathBuf {
-    given(BINARY_VARIABLE).unwrap_or_else(|| profile_folder().join("krabka-format"))
+    path_from_variable(BINARY_VARIABLE).unwrap_or_else(|| profile_folder().join("krabka-format"))
 }
 
 /// Returns the path of the guest. [`GUEST_VARIABLE`] can set this path. The default is the guest
 /// that the build script of `krabka-format-sandbox` built for the test's profile.
 pub fn guest() -> PathBuf {
-    given(GUEST_VARIABLE).unwrap_or_else(|| {
+    path_from_variable(GUEST_VARIABLE).unwrap_or_else(|| {
         let is_debug = profile_folder().ends_with("debug");
         let profile = if is_debug { "wasm-dev" } else { "wasm" };
         let guests = target().join("guest/wasm32-wasip1");
@@ -135,7 +135,7 @@ fn node_major_version() -> Option<u32> {
     major.parse().ok()
 }
 
-fn given(variable: &str) -> Option<PathBuf> {
+fn path_from_variable(variable: &str) -> Option<PathBuf> {
     env::var_os(variable)
         .filter(|value| !value.is_empty())
         .map(|value| std::path::absolute(value).expect("a path is not empty"))
@@ -163,7 +163,7 @@ fn profile_folder() -> PathBuf {
     profile.to_owned()
 }
 
-/// Returns Cargo's target folder, which has a tag for backup programs.
+/// Returns Cargo's target directory, recognised by its `CACHEDIR.TAG`.
 fn target() -> PathBuf {
     let test = env::current_exe().expect("a test has a path");
     let tagged = |folder: &&Path| folder.join("CACHEDIR.TAG").exists();

@@ -102,41 +102,42 @@ pub(super) struct Output {
 impl Output {
     /// Redirects the output of `command` into new files.
     pub(super) fn capture(command: &mut Command) -> Self {
-        let (stdout, stderr) = (file(), file());
+        let stdout = file();
+        let stderr = file();
         command
             .stdout(stdout.try_clone().expect("a handle is copied"))
             .stderr(stderr.try_clone().expect("a handle is copied"));
         Self { stdout, stderr }
     }
 
-    /// Waits for `child` to end. If the child still runs after `patience`, kills it
+    /// Waits for `child` to end. If the child still runs after `timeout`, kills it
     /// and panics.
     pub(super) fn wait(
         self,
         mut child: Child,
-        patience: Duration,
+        timeout: Duration,
         command: String,
         directory: &Path,
     ) -> Run {
-        let status = ended(&mut child, patience);
+        let status = wait_or_kill(&mut child, timeout);
         let run = Run {
-            code: status.map_or(-1, code),
-            stdout: text(self.stdout),
-            stderr: text(self.stderr),
+            code: status.map_or(-1, exit_code),
+            stdout: read_output(self.stdout),
+            stderr: read_output(self.stderr),
             command,
             directory: directory.to_owned(),
         };
         assert!(
             status.is_some(),
-            "the program still ran after {patience:?}\n{run}"
+            "the program still ran after {timeout:?}\n{run}"
         );
         run
     }
 }
 
-fn ended(child: &mut Child, patience: Duration) -> Option<ExitStatus> {
+fn wait_or_kill(child: &mut Child, timeout: Duration) -> Option<ExitStatus> {
     let started = Instant::now();
-    while started.elapsed() < patience {
+    while started.elapsed() < timeout {
         if let Some(status) = child.try_wait().expect("a child is waited for") {
             return Some(status);
         }
@@ -147,16 +148,16 @@ fn ended(child: &mut Child, patience: Duration) -> Option<ExitStatus> {
     None
 }
 
-fn code(status: ExitStatus) -> i32 {
-    let of_signal = || 128 + status.signal().expect("a code or a signal");
-    status.code().unwrap_or_else(of_signal)
+fn exit_code(status: ExitStatus) -> i32 {
+    let from_signal = || 128 + status.signal().expect("a code or a signal");
+    status.code().unwrap_or_else(from_signal)
 }
 
 fn file() -> File {
     tempfile::tempfile().expect("there is room for output")
 }
 
-fn text(mut file: File) -> String {
+fn read_output(mut file: File) -> String {
     let mut bytes = Vec::new();
     file.rewind().expect("a file is rewound");
     file.read_to_end(&mut bytes).expect("output is read");
@@ -168,14 +169,14 @@ mod tests {
     use super::*;
     use std::panic::catch_unwind;
 
-    fn shell(script: &str, patience: Duration) -> Run {
+    fn shell(script: &str, timeout: Duration) -> Run {
         let mut command = Command::new("sh");
         command.args(["-c", script]);
         let output = Output::capture(&mut command);
         let child = command.spawn().expect("a shell starts");
         let directory = std::env::current_dir().expect("there is one");
         let directory = directory.join("src/forms");
-        output.wait(child, patience, script.to_owned(), &directory)
+        output.wait(child, timeout, script.to_owned(), &directory)
     }
 
     const LONG: Duration = Duration::from_mins(1);

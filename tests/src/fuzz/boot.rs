@@ -1,4 +1,5 @@
-//! A broker's boot over a random tree, with a fault.
+//! Fuzzes the library's startup checks for brokers (`boot`), on random log directories and with an
+//! injected I/O error or crash.
 
 use std::collections::BTreeSet;
 
@@ -8,12 +9,12 @@ use krabka_format_core::log_directories::Progress;
 
 use super::run::Fault;
 use super::script::Script;
-use super::tree::{DIRECTORIES, Tree, check_foreign, marker_of};
+use super::tree::{DIRECTORIES, Tree, check_foreign_unchanged, read_meta_properties};
 use crate::memory::{Contents, MemoryFilesystem};
 use crate::platform::{Counting, FIXED_MS};
 
 /// The maximum number of crash states that are tried.
-const STATES: usize = 8;
+const MAX_CRASH_STATES: usize = 8;
 
 /// Checks that a boot changes only its own files, that a refusal changes
 /// nothing, and that the returned ids are on the disk. After a fault, the next
@@ -21,8 +22,8 @@ const STATES: usize = 8;
 pub(super) fn check(bytes: &[u8]) {
     let mut script = Script::new(bytes);
     let settings = settings(&mut script);
-    let fault = Fault::of(&mut script);
-    let tree = Tree::of(&mut script);
+    let fault = Fault::generate(&mut script);
+    let tree = Tree::generate(&mut script);
 
     let disk = tree.build();
     let initial = disk.contents();
@@ -37,7 +38,7 @@ pub(super) fn check(bytes: &[u8]) {
     fault.inject(&disk);
     // The boot may succeed without the directory that failed.
     drop(boot(&settings, &disk));
-    for state in disk.crash_states_up_to(STATES) {
+    for state in disk.crash_states_up_to(MAX_CRASH_STATES) {
         check_kept(&initial, &state.disk.contents());
         let again = boot(&settings, &state.disk);
         let unusable =
@@ -70,18 +71,18 @@ fn boot(settings: &BootSettings, disk: &MemoryFilesystem) -> Result<Node, BootEr
     boot::apply(&boot, &findings, &mut |_: &Progress| {})
 }
 
-/// Checks the same as [`check_foreign`], with one exception: a boot may add a directory id
-/// to a `meta.properties` that had no directory id.
+/// Checks the same as [`check_foreign_unchanged`], with one exception: a boot may add a directory
+/// id to a `meta.properties` that had no directory id.
 fn check_kept(before: &Contents, after: &Contents) {
     let mut after = after.clone();
     for directory in DIRECTORIES {
-        let Some(old) = marker_of(before, directory) else {
+        let Some(old) = read_meta_properties(before, directory) else {
             continue;
         };
         if old.directory_id().is_some() {
             continue;
         }
-        let new = marker_of(&after, directory).expect("it is still there");
+        let new = read_meta_properties(&after, directory).expect("it is still there");
         assert_eq!(new.cluster_id(), old.cluster_id(), "{directory}");
         assert_eq!(new.node_id(), old.node_id(), "{directory}");
         for name in ["meta.properties", "meta.properties.tmp"] {
@@ -91,7 +92,7 @@ fn check_kept(before: &Contents, after: &Contents) {
             }
         }
     }
-    check_foreign(before, &after);
+    check_foreign_unchanged(before, &after);
 }
 
 /// Checks that each directory of `node` has a `meta.properties` with the same
@@ -103,7 +104,7 @@ fn check_node(node: &Node, contents: &Contents) {
             "/l" => "/d2",
             path => path.trim_end_matches('/'),
         };
-        let properties = marker_of(contents, path).expect("it was written");
+        let properties = read_meta_properties(contents, path).expect("it was written");
         assert_eq!(properties.cluster_id(), node.cluster_id, "{path}");
         assert_eq!(properties.node_id(), node.node_id.get(), "{path}");
         assert_eq!(properties.directory_id(), Some(directory.directory_id));

@@ -1,4 +1,4 @@
-//! The command line, over an empty file system.
+//! Fuzzes the command line, on an empty in-memory file system.
 
 use std::ffi::OsString;
 use std::os::unix::ffi::OsStringExt as _;
@@ -16,7 +16,8 @@ pub(super) fn check(bytes: &[u8]) {
         .split(|byte| *byte == b'\n')
         .map(|line| OsString::from_vec(line.to_vec()));
     let mut variable = || lines.next().filter(|value| !value.is_empty());
-    let (source_date_epoch, fail_after) = (variable(), variable());
+    let source_date_epoch = variable();
+    let fail_after = variable();
     let arguments: Vec<OsString> = [OsString::from("krabka-format")]
         .into_iter()
         .chain(lines)
@@ -44,7 +45,7 @@ pub(super) fn check(bytes: &[u8]) {
     // A usage message has several lines, so line ends are allowed. All other control characters are
     // not.
     for text in platform.stdout.iter().chain(&platform.stderr) {
-        let shown = |character: char| !character.is_control() || character == '\n';
-        assert!(text.chars().all(shown), "{text:?}");
+        let is_printable = |character: char| !character.is_control() || character == '\n';
+        assert!(text.chars().all(is_printable), "{text:?}");
     }
 }

@@ -1,12 +1,12 @@
-//! `kafka-storage check` with any compose file, and any files beside it.
+//! Fuzzes `kafka-storage check` with a Compose file and the files that it may refer to.
 
 use serde_json::Value;
 
-use super::assert_shown;
+use super::assert_printable;
 use crate::memory::MemoryFilesystem;
 use crate::platform::MemoryPlatform;
 
-/// The files, which zero bytes separate in the input.
+/// The files into which the input is split at NUL bytes.
 const FILES: [&str; 6] = [
     "compose.yaml",
     ".env",
@@ -16,8 +16,8 @@ const FILES: [&str; 6] = [
     "Dockerfile",
 ];
 
-/// Checks that no run panics or prints a control character, and that each finding is in one of the
-/// files, not far behind its end.
+/// Checks that no run panics or prints a control character, and that each finding points to a line
+/// in one of the files, or just past its end.
 pub(super) fn check(bytes: &[u8]) {
     let contents = bytes.splitn(FILES.len(), |byte| *byte == 0);
     let files: Vec<(&str, &[u8])> = FILES.into_iter().zip(contents).collect();
@@ -29,7 +29,7 @@ pub(super) fn check(bytes: &[u8]) {
         }
         let code = platform.run_storage(arguments);
         let lines = platform.stdout.iter().chain(&platform.stderr);
-        lines.map(String::as_str).for_each(assert_shown);
+        lines.map(String::as_str).for_each(assert_printable);
         (code, platform.stdout.concat())
     };
     let (code, json) = run(&["check", "--json", "compose.yaml"]);

@@ -1,4 +1,4 @@
-//! Any bytes, decompressed as the records of a batch.
+//! Fuzzes the decompressors of record batches, which must terminate and use bounded memory.
 
 use krabka_format_core::records::kafka::batch::Compression;
 use krabka_format_core::records::kafka::compression::{Decompressor, MAX_HELD_BYTES};
@@ -12,7 +12,7 @@ const CODECS: [Compression; 4] = [
 
 /// The maximum number of decompressed bytes for each input: a few bytes can
 /// expand to gigabytes.
-const MOST_BYTES: usize = 16 << 20;
+const MAX_OUTPUT_BYTES: usize = 16 << 20;
 
 /// Decompresses all bytes after the first byte. The first byte chooses the codec.
 pub(super) fn check(bytes: &[u8]) {
@@ -24,14 +24,17 @@ pub(super) fn check(bytes: &[u8]) {
         return;
     };
     let mut part = Vec::new();
-    let mut taken = 0;
+    let mut output_bytes = 0;
     let mut parts = 0;
-    while taken < MOST_BYTES && decompressor.next_part(&mut part) == Ok(true) {
+    while output_bytes < MAX_OUTPUT_BYTES && decompressor.next_part(&mut part) == Ok(true) {
         assert!(part.len() <= MAX_HELD_BYTES, "{}", part.len());
-        taken += part.len();
+        output_bytes += part.len();
         parts += 1;
         part.clear();
         // Each part consumes or yields bytes, so the loop ends.
-        assert!(parts <= taken + bytes.len(), "{parts} {taken}");
+        assert!(
+            parts <= output_bytes + bytes.len(),
+            "{parts} {output_bytes}"
+        );
     }
 }

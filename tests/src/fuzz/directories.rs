@@ -1,4 +1,5 @@
-//! A formatted log directory in which one file has any bytes, and each command that reads it.
+//! Fuzzes `dump`, `info` and a repeated format on a formatted log directory, with the input as one
+//! of its files.
 
 use std::sync::LazyLock;
 
@@ -7,19 +8,19 @@ use krabka_format_core::dump::{Form, Options};
 use krabka_format_core::filesystem::Filesystem as _;
 use krabka_format_core::info::Info;
 
-use super::assert_shown;
-use super::dump::{assert_told, mend, object};
+use super::assert_printable;
+use super::dump::{assert_well_formed, fix_checksums, parse_json};
 use super::script::Script;
 use crate::dumped::Dumped;
 use crate::memory::{Content, Contents, MemoryFilesystem};
 use crate::platform::{MemoryPlatform, invocation};
 
 const DIRECTORY: &str = "/d";
-const MARKER: &str = "/d/meta.properties";
+const META_PROPERTIES: &str = "/d/meta.properties";
 
 /// The files that an input can replace or add.
 const FILES: [&str; 8] = [
-    MARKER,
+    META_PROPERTIES,
     "/d/bootstrap.json",
     "/d/bootstrap.records.bin",
     "/d/bootstrap.checkpoint",
@@ -85,7 +86,7 @@ pub(super) fn check(bytes: &[u8]) {
     let path = *script.choice(&FILES);
     let mut file = file.to_vec();
     if script.flag() {
-        mend(&mut file);
+        fix_checksums(&mut file);
     }
     let disk = node.disk().file(path, file);
     let before = disk.snapshot();
@@ -95,7 +96,7 @@ pub(super) fn check(bytes: &[u8]) {
     check_state(&disk, script.byte().checked_sub(1).map(i64::from));
     let info = Info::look(&disk, &[DIRECTORY.to_owned()]);
     for problem in &info.problems {
-        assert_shown(&problem.message);
+        assert_printable(&problem.message);
     }
     if node.written.contains_key(path) && verdicts.code != 0 {
         assert!(!info.problems.is_empty(), "{info:?}\n{verdicts:?}");
@@ -104,12 +105,12 @@ pub(super) fn check(bytes: &[u8]) {
     let mut rerun = MemoryPlatform::new(&disk);
     let code = rerun.execute(&node.command);
     assert!(
-        code == 0 || (code == 3 && path == MARKER),
+        code == 0 || (code == 3 && path == META_PROPERTIES),
         "INV-5: {:?}",
         rerun.stderr
     );
     for line in rerun.stdout.iter().chain(&rerun.stderr) {
-        assert_shown(line);
+        assert_printable(line);
     }
     assert_eq!(disk.snapshot(), before, "INV-5");
 }
@@ -121,12 +122,12 @@ fn dump(disk: &MemoryFilesystem, form: Form, set: impl FnOnce(&mut Options)) -> 
     set(&mut options);
     let opened = disk.open(DIRECTORY).expect("it exists");
     let dumped = Dumped::of_directory(opened.directory.as_ref(), DIRECTORY, &options);
-    assert_told(&dumped);
+    assert_well_formed(&dumped);
     dumped
 }
 
-/// Returns the verdicts. The file must have exactly one, and the directory is sound only if the
-/// file is sound.
+/// Runs `dump --verify`. The file must get exactly one verdict, and the directory may be reported
+/// as sound only if the file is.
 fn verify(disk: &MemoryFilesystem, path: &str) -> Dumped {
     let verdicts = dump(disk, Form::Verdict, |_| {});
     let is_sound = |path: &str| {
@@ -148,7 +149,7 @@ fn check_records(disk: &MemoryFilesystem, verdicts: &Dumped) {
         options.summary = true;
     });
     for line in &records.lines {
-        object(line);
+        parse_json(line);
     }
     assert!(
         records.code == 0 || verdicts.code != 0,
@@ -164,6 +165,6 @@ fn check_state(disk: &MemoryFilesystem, last: Option<i64>) {
             options.state_as_json = as_json;
         })
     });
-    assert!(object(&json.lines.concat()).is_object(), "{json:?}");
+    assert!(parse_json(&json.lines.concat()).is_object(), "{json:?}");
     assert_eq!((text.code, text.diagnosis), (json.code, json.diagnosis));
 }

@@ -1,5 +1,5 @@
-//! Dumps of any bytes, as a segment or a snapshot, as text, JSON, a verdict and a state. Some dumps
-//! also have a summary, or filters for offsets and types.
+//! Fuzzes `dump` with the input as a segment or snapshot. The text, JSON, `--verify` and `--state`
+//! outputs must agree, with and without filters.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,7 @@ use krabka_format_core::dump::{Form, Options};
 use krabka_format_core::records::crc32c;
 use serde_json::Value;
 
-use super::assert_shown;
+use super::assert_printable;
 use super::script::Script;
 use crate::dumped::{Dumped, MemoryFile};
 
@@ -19,7 +19,7 @@ const NAMES: [&str; 4] = [
 ];
 
 /// The maximum number of batches that are also dumped one by one.
-const ALONE: usize = 4;
+const MAX_SINGLE_BATCHES: usize = 4;
 
 /// The positions of the length and the checksum in a batch header.
 const LENGTH: std::ops::Range<usize> = 8..12;
@@ -34,13 +34,13 @@ pub(super) fn check(bytes: &[u8]) {
     let name = *NAMES.get(usize::from(choice & 3)).expect("of four");
     let mut file = file.to_vec();
     if choice & 4 != 0 {
-        mend(&mut file);
+        fix_checksums(&mut file);
     }
     let text = Dumped::of(&file, name, Form::Text);
     let json = Dumped::of(&file, name, Form::Json);
     let verdict = Dumped::of(&file, name, Form::Verdict);
-    for told in [&text, &json, &verdict] {
-        assert_told(told);
+    for dumped in [&text, &json, &verdict] {
+        assert_well_formed(dumped);
     }
     assert_eq!(text.diagnosis, json.diagnosis);
     assert_eq!((text.code, text.code), (json.code, verdict.code));
@@ -51,11 +51,11 @@ pub(super) fn check(bytes: &[u8]) {
         .filter(|line| line.starts_with("| "))
         .collect();
     assert_eq!(records.len(), json.lines.len(), "{text:?}\n{json:?}");
-    let objects: Vec<Value> = json.lines.iter().map(|line| object(line)).collect();
-    check_alone(&file, &text, &objects);
-    check_parts(&file, name, &text, script.byte());
+    let objects: Vec<Value> = json.lines.iter().map(|line| parse_json(line)).collect();
+    check_single_batches(&file, &text, &objects);
+    check_short_reads(&file, name, &text, script.byte());
     check_filters(&file, name, &json, &objects, choice);
-    mend(&mut file);
+    fix_checksums(&mut file);
     check_state(&file, name, choice);
 }
 
@@ -67,28 +67,29 @@ fn check_state(file: &[u8], name: &str, choice: u8) {
     options.filter.topic = (choice & 32 != 0).then(|| "orders".to_owned());
     let [text, json] = [false, true].map(|as_json| {
         options.state_as_json = as_json;
-        let told = Dumped::with(&mut MemoryFile::new(file.to_vec()), name, &options);
-        assert_told(&told);
-        told
+        let dumped = Dumped::with(&mut MemoryFile::new(file.to_vec()), name, &options);
+        assert_well_formed(&dumped);
+        dumped
     });
     assert_eq!((text.code, &text.diagnosis), (json.code, &json.diagnosis));
-    assert!(object(&json.lines.join("\n")).is_object());
+    assert!(parse_json(&json.lines.join("\n")).is_object());
 }
 
 /// Checks that the exit code is 0 or 3, and that no line has control characters.
-pub(super) fn assert_told(told: &Dumped) {
-    assert!([0, 3].contains(&told.code), "{told:?}");
-    for line in told.lines.iter().chain(&told.diagnosis) {
-        assert_shown(line);
+pub(super) fn assert_well_formed(dumped: &Dumped) {
+    assert!([0, 3].contains(&dumped.code), "{dumped:?}");
+    for line in dumped.lines.iter().chain(&dumped.diagnosis) {
+        assert_printable(line);
     }
 }
 
-pub(super) fn object(line: &str) -> Value {
+pub(super) fn parse_json(line: &str) -> Value {
     serde_json::from_str(line).expect(line)
 }
 
-/// Corrects the checksum of each batch, up to the first invalid length.
-pub(super) fn mend(file: &mut [u8]) {
+/// Corrects the checksum of each batch up to the first invalid length, so that fuzzed bytes reach
+/// the record decoder.
+pub(super) fn fix_checksums(file: &mut [u8]) {
     let mut rest = file;
     while let Some(length) = rest.get(LENGTH) {
         let length = u32::from_be_bytes(length.try_into().expect("4 bytes"));
@@ -105,13 +106,13 @@ pub(super) fn mend(file: &mut [u8]) {
 }
 
 /// Checks that a valid batch has the same dump by itself as in its file.
-fn check_alone(file: &[u8], text: &Dumped, objects: &[Value]) {
+fn check_single_batches(file: &[u8], text: &Dumped, objects: &[Value]) {
     let mut batches: BTreeMap<u64, Vec<Value>> = BTreeMap::new();
     for object in objects.iter().filter(|object| object["valid"] == true) {
         let position = object["position"].as_u64().expect("a position");
         batches.entry(position).or_default().push(object.clone());
     }
-    for (position, records) in batches.into_iter().take(ALONE) {
+    for (position, records) in batches.into_iter().take(MAX_SINGLE_BATCHES) {
         let field = format!(" position: {position} ");
         let line = text
             .lines
@@ -128,7 +129,7 @@ fn check_alone(file: &[u8], text: &Dumped, objects: &[Value]) {
         let begin = usize::try_from(position).expect("it fits");
         let batch = file.get(begin..begin + size).expect("it is there");
         let alone = Dumped::of(batch, "alone.log", Form::Json);
-        let alone: Vec<Value> = alone.lines.iter().map(|line| object(line)).collect();
+        let alone: Vec<Value> = alone.lines.iter().map(|line| parse_json(line)).collect();
         let in_place = records.into_iter().map(|mut record| {
             record["file"] = "alone.log".into();
             record["position"] = 0.into();
@@ -139,15 +140,15 @@ fn check_alone(file: &[u8], text: &Dumped, objects: &[Value]) {
 }
 
 /// Checks that the output doesn't depend on the size of the reads.
-fn check_parts(file: &[u8], name: &str, at_once: &Dumped, most: u8) {
-    let mut parts = MemoryFile::new(file.to_vec()).in_parts_of(usize::from(most).max(1));
+fn check_short_reads(file: &[u8], name: &str, at_once: &Dumped, max_read_bytes: u8) {
+    let mut parts = MemoryFile::new(file.to_vec()).in_parts_of(usize::from(max_read_bytes).max(1));
     let in_parts = Dumped::of_file(&mut parts, name, Form::Text);
     assert_eq!(&in_parts, at_once);
 }
 
 /// Checks that a filter keeps exactly the lines that match. A dump with a filter must
 /// report the same faults as a dump without a filter.
-fn check_filters(file: &[u8], name: &str, whole: &Dumped, objects: &[Value], choice: u8) {
+fn check_filters(file: &[u8], name: &str, unfiltered: &Dumped, objects: &[Value], choice: u8) {
     let middle = objects.get(objects.len() / 2);
     let offset = middle
         .and_then(|object| object["offset"].as_i64())
@@ -161,10 +162,10 @@ fn check_filters(file: &[u8], name: &str, whole: &Dumped, objects: &[Value], cho
     if let Some(kind) = kind.filter(|_| choice & 32 != 0) {
         options.filter.types.push(kind.to_owned());
     }
-    let mut told = Dumped::with(&mut MemoryFile::new(file.to_vec()), name, &options);
-    assert_told(&told);
+    let mut dumped = Dumped::with(&mut MemoryFile::new(file.to_vec()), name, &options);
+    assert_well_formed(&dumped);
     if options.summary {
-        object(&told.lines.pop().expect("a summary"));
+        parse_json(&dumped.lines.pop().expect("a summary"));
     }
     let filter = &options.filter;
     let is_shown = |object: &Value| {
@@ -173,11 +174,14 @@ fn check_filters(file: &[u8], name: &str, whole: &Dumped, objects: &[Value], cho
             && filter.to.is_none_or(|to| offset <= to)
             && (filter.types.is_empty() || filter.types.iter().any(|kind| object["type"] == **kind))
     };
-    let lines = whole.lines.iter().zip(objects);
+    let lines = unfiltered.lines.iter().zip(objects);
     let expected: Vec<&String> = lines
         .filter(|(_, object)| is_shown(object))
         .map(|(line, _)| line)
         .collect();
-    assert_eq!(told.lines.iter().collect::<Vec<_>>(), expected);
-    assert_eq!((told.code, &told.diagnosis), (whole.code, &whole.diagnosis));
+    assert_eq!(dumped.lines.iter().collect::<Vec<_>>(), expected);
+    assert_eq!(
+        (dumped.code, &dumped.diagnosis),
+        (unfiltered.code, &unfiltered.diagnosis)
+    );
 }

@@ -1,4 +1,5 @@
-//! The start scripts of the images, with any variables.
+//! Fuzzes the model of the Docker images' start scripts, which turn environment variables into a
+//! `server.properties`.
 
 use std::collections::BTreeMap;
 
@@ -9,12 +10,12 @@ use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_core::java::properties::load;
 use krabka_format_disks::config_finding::Place;
 
-use super::assert_shown;
+use super::assert_printable;
 
 /// A container in which only the secrets exist.
-struct Files;
+struct SecretFiles;
 
-impl Sources for Files {
+impl Sources for SecretFiles {
     fn variable(&self, _: &str) -> Option<String> {
         None
     }
@@ -44,7 +45,10 @@ pub(super) fn check(bytes: &[u8]) {
     };
     let variables: Vec<Variable> = (2..).zip(text.split(['\n', '|'])).map(variable).collect();
     let mut container = Container::at(&Place::Defaults, &variables);
-    for (version, files) in [("3.9.1", None), ("4.3.1", Some(&Files as &dyn Sources))] {
+    for (version, files) in [
+        ("3.9.1", None),
+        ("4.3.1", Some(&SecretFiles as &dyn Sources)),
+    ] {
         container.files = files;
         for image in Image::ALL {
             check_image(image, version, &container);
@@ -56,14 +60,14 @@ fn check_image(image: Image, version: &str, container: &Container<'_>) {
     let dialect = parse_version(version, "the fuzz target").expect("a known release");
     let translation = match run_script(image, dialect, container) {
         Ok(translation) => translation,
-        Err(refused) => return assert_shown(refused.text()),
+        Err(refused) => return assert_printable(refused.text()),
     };
     for found in translation
         .script_faults
         .iter()
         .chain(&translation.script_notes)
     {
-        assert_shown(found.text());
+        assert_printable(found.text());
     }
     let mut expected = BTreeMap::new();
     for entry in &translation.entries {
@@ -73,6 +77,7 @@ fn check_image(image: Image, version: &str, container: &Container<'_>) {
         };
     }
     let file =
-        ServerProperties::of_keys(Place::Defaults, translation.entries, dialect, &Files).store();
+        ServerProperties::of_keys(Place::Defaults, translation.entries, dialect, &SecretFiles)
+            .store();
     assert_eq!(load(file.as_bytes()), Ok(expected));
 }

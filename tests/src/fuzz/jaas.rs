@@ -1,29 +1,28 @@
-//! The reader of JAAS lines, with any text.
+//! Fuzzes the parser of `sasl.jaas.config` values.
 
 use krabka_format_core::Code;
 
-use super::assert_shown;
+use super::assert_printable;
 use crate::starts::review_login;
 
-/// Checks that no line panics, that a comment before it changes nothing, and that no finding about a
-/// malformed line has a part of it.
+/// Checks that the parser never panics, that a leading comment changes nothing, and that a finding
+/// never quotes a malformed value, which may hold a password.
 pub(super) fn check(bytes: &[u8]) {
-    let said = |line: &str| -> Vec<(Code, String)> {
+    let findings_for = |line: &str| -> Vec<(Code, String)> {
         let found = review_login("4.4.0", line).findings.into_iter();
         found
             .map(|found| (found.code(), found.text().to_owned()))
             .collect()
     };
-    // Near the limit of a line's length, the comment would make a difference.
+    // Stay below the length limit, which the added comment could otherwise exceed.
     let line = String::from_utf8_lossy(&bytes[..bytes.len().min(64 << 10)]);
-    let found = said(&line);
-    assert_eq!(said(&format!("/* ; \" */ {line}")), found);
+    let found = findings_for(&line);
+    assert_eq!(findings_for(&format!("/* ; \" */ {line}")), found);
     for (code, text) in found {
-        assert_shown(&text);
-        // Only the five messages of the reader are possible, with the number of an option.
-        let has_only_own_words =
-            text.contains("JAAS config") && text.is_ascii() && text.len() < 250;
-        assert!(code != Code::LoginMalformed || has_only_own_words, "{text}");
+        assert_printable(&text);
+        // The parser has five fixed messages, in which only the number of an option varies.
+        let is_fixed_message = text.contains("JAAS config") && text.is_ascii() && text.len() < 250;
+        assert!(code != Code::LoginMalformed || is_fixed_message, "{text}");
         assert!(
             !text.contains("hunter2") || code == Code::ClassNotKnown,
             "{text}"

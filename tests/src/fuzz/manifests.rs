@@ -1,16 +1,16 @@
-//! `check` with any manifests, and in a directory with any `.gitignore`.
+//! Fuzzes `check` with Kubernetes manifests, and its search of a directory with a `.gitignore`.
 
 use serde_json::Value;
 
-use super::assert_shown;
+use super::assert_printable;
 use crate::memory::MemoryFilesystem;
 use crate::platform::MemoryPlatform;
 
-/// The files, which a zero byte separates in the input.
+/// The files into which the input is split at a NUL byte.
 const FILES: [&str; 2] = ["a/k.yaml", "b/k.yaml"];
 
-/// The files of a directory, which get those contents in turn.
-const FOUND: [&str; 7] = [
+/// The files of the searched directory. They get the parts of the input in turn.
+const DIRECTORY_FILES: [&str; 7] = [
     "/r/a/k.yaml",
     "/r/b/k.json",
     "/r/compose.yaml",
@@ -20,8 +20,8 @@ const FOUND: [&str; 7] = [
     "/r/a/.gitignore",
 ];
 
-/// Checks that no run panics or prints a control character, that each finding is in one of the files,
-/// and that a strict success has looked at a node.
+/// Checks that no run panics or prints a control character, that each finding is in one of the
+/// files, and that `--strict` succeeds only after checking a node.
 pub(super) fn check(bytes: &[u8]) {
     let contents = bytes.splitn(FILES.len(), |byte| *byte == 0);
     let files: Vec<(&str, &[u8])> = FILES.into_iter().zip(contents).collect();
@@ -32,13 +32,13 @@ pub(super) fn check(bytes: &[u8]) {
         platform = platform.input(path, *content);
         arguments.push(path);
     }
-    in_directory(&files);
+    check_directory(&files);
     let code = platform.run_storage(&arguments);
     let checked: Value = serde_json::from_str(&platform.stdout.concat()).expect("it is JSON");
-    let has_looked = checked["nodes"] != 0 || !checked["nodesInPart"].is_null();
-    assert!(code != 0 || has_looked, "{checked}");
+    let has_checked_node = checked["nodes"] != 0 || !checked["nodesInPart"].is_null();
+    assert!(code != 0 || has_checked_node, "{checked}");
     for finding in checked["findings"].as_array().expect("an array") {
-        assert_shown(finding["message"].as_str().expect("a text"));
+        assert_printable(finding["message"].as_str().expect("a text"));
         let file = files.iter().find(|(path, _)| finding["file"] == *path);
         let (_, content) = file.expect("the finding names a file");
         let line_ends = content.iter().filter(|byte| b"\r\n".contains(byte)).count();
@@ -47,11 +47,11 @@ pub(super) fn check(bytes: &[u8]) {
     }
 }
 
-/// Checks that the walk, its patterns and the search for clusters take the same bytes as files of any
-/// kind, and that each cluster names only findings that exist.
-fn in_directory(files: &[(&str, &[u8])]) {
+/// Runs `check` on a directory that has the input as every kind of file. Each reported cluster must
+/// refer only to findings that exist.
+fn check_directory(files: &[(&str, &[u8])]) {
     let contents = files.iter().map(|(_, content)| *content).cycle();
-    let named: Vec<(&str, &[u8])> = FOUND.into_iter().zip(contents).collect();
+    let named: Vec<(&str, &[u8])> = DIRECTORY_FILES.into_iter().zip(contents).collect();
     let mut disk = MemoryFilesystem::new();
     for (path, content) in &named {
         disk = disk.file(path, *content);

@@ -1,16 +1,16 @@
-//! The mask, with any text around a secret.
+//! Fuzzes the masking of secrets in output, with arbitrary text around a secret.
 
 use krabka_format_check::source_mask::{masked_arguments, masked_lines, without_value};
 use krabka_format_core::text_file::TextFile;
 use krabka_format_formatter::mask::Masked;
 
-use super::assert_shown;
+use super::assert_printable;
 use super::script::Script;
 
-/// Two secrets of different lengths. What is the same with both has nothing of either.
+/// Two secrets of different lengths. Output that is equal for both leaks neither.
 const SECRETS: [&str; 2] = ["hunter2", "S3CRET-of-admin"];
 
-/// Keys whose values Kafka takes for passwords, and unknown ones, as files and variables have them.
+/// Kafka's password keys and some unknown keys, spelled as properties and as variables.
 const KEYS: [&str; 6] = [
     "vendor.login",
     "DATABASE_LOGIN",
@@ -20,7 +20,7 @@ const KEYS: [&str; 6] = [
     "KAFKA_SSL_KEYSTORE_PASSWORD",
 ];
 
-/// Checks that no text panics, that a file keeps the numbers of its lines, and that nothing which
+/// Checks that masking never panics, that it preserves the number of lines, and that nothing that
 /// is shown depends on a secret.
 ///
 /// The first byte chooses the key of the secret, and the second its place in the other bytes.
@@ -36,7 +36,7 @@ pub(super) fn check(bytes: &[u8]) {
     for line in &masked {
         assert!(without_value(line).len() <= line.len() + "***".len());
     }
-    assert_shown(&Masked(&String::from_utf8_lossy(text)).to_string());
+    assert_printable(&Masked(&String::from_utf8_lossy(text)).to_string());
 
     // The comment keeps the file from being taken for UTF-16, in which the key would be other text.
     let around = |planted: String| [b"#\n", before, planted.as_bytes(), after].concat();

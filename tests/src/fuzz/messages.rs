@@ -1,4 +1,4 @@
-//! The messages of the metadata log, by their schemas.
+//! Fuzzes the decoder, encoder and JSON output of metadata records and control records.
 
 use krabka_format_core::dump::Form;
 use krabka_format_core::records::kafka::EncodeError;
@@ -6,7 +6,7 @@ use krabka_format_core::records::kafka::batch::{Attributes, Batch, Record};
 use krabka_format_core::records::kafka::schema::ControlType;
 use krabka_format_core::records::kafka::schema::{Message, decode_control, decode_metadata};
 
-use super::assert_shown;
+use super::assert_printable;
 use super::script::Script;
 use crate::dumped::Dumped;
 
@@ -33,7 +33,7 @@ pub(super) fn check(bytes: &[u8]) {
     }
     match decode(payload) {
         Ok(message) => check_message(&message, decode),
-        Err(error) => assert_shown(&error),
+        Err(error) => assert_printable(&error),
     }
 }
 
@@ -57,13 +57,13 @@ fn check_undecoded(payload: &[u8]) {
     };
     let file = batch.encode().expect("it is a batch");
     let decoded = decode_metadata(Some(payload)).ok();
-    let is_sound = decoded.as_ref().is_some_and(Message::has_known_version);
+    let is_valid = decoded.as_ref().is_some_and(Message::has_known_version);
     for form in [Form::Text, Form::Json, Form::Verdict] {
-        let told = Dumped::of(&file, "__cluster_metadata-0/0.log", form);
-        assert_eq!(told.code == 0, is_sound, "{told:?}");
+        let dumped = Dumped::of(&file, "__cluster_metadata-0/0.log", form);
+        assert_eq!(dumped.code == 0, is_valid, "{dumped:?}");
         if let Some(message) = decoded.as_ref().filter(|_| form != Form::Verdict) {
             let end = format!("\"data\":{}}}", json(message));
-            assert!(told.lines.concat().ends_with(&end), "{told:?}");
+            assert!(dumped.lines.concat().ends_with(&end), "{dumped:?}");
         }
     }
 }
@@ -72,7 +72,7 @@ fn check_undecoded(payload: &[u8]) {
 /// the encoder only if a string is too long.
 fn check_message(message: &Message, decode: impl Fn(&[u8]) -> Result<Message, String>) {
     let json = json(message);
-    assert_shown(&json);
+    assert_printable(&json);
     let object: serde_json::Value = serde_json::from_str(&json).expect(&json);
     assert!(object.is_object(), "{json}");
     match message.encode() {
@@ -84,12 +84,12 @@ fn check_message(message: &Message, decode: impl Fn(&[u8]) -> Result<Message, St
             assert_eq!(again.encode().as_ref(), Ok(&encoded), "{json}");
         }
         Err(error) => {
-            assert_shown(&error.to_string());
+            assert_printable(&error.to_string());
             // Each invalid byte was replaced by a character of three bytes, so the text may be
             // too long to encode.
             let is_long = json.contains('\u{fffd}') && json.len() > 32767;
-            let says_so = matches!(error, EncodeError::FieldTooLong(_));
-            assert!(is_long && says_so, "{error}: {json}");
+            let is_length_error = matches!(error, EncodeError::FieldTooLong(_));
+            assert!(is_long && is_length_error, "{error}: {json}");
         }
     }
 }

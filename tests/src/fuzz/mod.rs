@@ -1,4 +1,4 @@
-//! Checks that must hold for any bytes.
+//! The fuzz targets: checks that must hold for any input.
 //!
 //! Each [`Target`] interprets bytes, and panics if it finds a defect. Defects
 //! are a panic of the program, a value that changes in a round trip, a control
@@ -6,17 +6,15 @@
 //! that reveal a defect (`tests/fuzz`, `make fuzz`). The suite `fuzz_corpus`
 //! replays the bytes that cargo-fuzz found, and an initial corpus.
 
-mod answers;
-mod at_once;
 mod boot;
 mod command_line;
 mod compose;
 mod compression;
+mod concurrent;
 mod directories;
 mod dump;
 mod environment;
 mod jaas;
-mod kit;
 mod manifests;
 mod mask;
 mod messages;
@@ -25,6 +23,8 @@ mod plans;
 mod properties;
 mod records;
 mod repair;
+mod reports;
+mod restore_kit;
 mod run;
 mod script;
 mod search;
@@ -47,7 +47,7 @@ pub struct Target {
 
 /// Every target.
 pub const TARGETS: [Target; 29] = [
-    Target::new("at_once", at_once::check),
+    Target::new("at_once", concurrent::check),
     Target::new("boots", boot::check),
     Target::new("command_line", command_line::check),
     Target::new("compose", compose::check),
@@ -58,7 +58,7 @@ pub const TARGETS: [Target; 29] = [
     Target::new("features", values::features),
     Target::new("ids", values::ids),
     Target::new("jaas", jaas::check),
-    Target::new("kit", kit::check),
+    Target::new("kit", restore_kit::check),
     Target::new("krabka_records", records::krabka),
     Target::new("manifests", manifests::check),
     Target::new("mask", mask::check),
@@ -68,7 +68,7 @@ pub const TARGETS: [Target; 29] = [
     Target::new("plans", plans::check),
     Target::new("properties", properties::properties),
     Target::new("repair_record", repair::check),
-    Target::new("reports", answers::reports),
+    Target::new("reports", reports::reports),
     Target::new("runs", run::check),
     Target::new("search", search::check),
     Target::new("seeds", values::seeds),
@@ -94,6 +94,6 @@ impl Target {
 }
 
 /// Fails if `line` has a control character, such as a line end.
-fn assert_shown(line: &str) {
+fn assert_printable(line: &str) {
     assert!(!line.chars().any(char::is_control), "{line:?}");
 }

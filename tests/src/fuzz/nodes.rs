@@ -1,22 +1,23 @@
-//! The disks of a real node in which one file has any bytes, and `doctor` and `quorum` on them.
+//! Fuzzes `doctor` and `quorum` on the recorded disks of a real node, with one file changed or
+//! added.
 
 use std::fs;
 use std::path::Path;
 use std::sync::LazyLock;
 
-use super::assert_shown;
-use super::dump::{mend, object};
+use super::assert_printable;
+use super::dump::{fix_checksums, parse_json};
 use super::script::Script;
 use crate::golden::unpack;
 use crate::memory::MemoryFilesystem;
 use crate::platform::MemoryPlatform;
 
-/// The files of the node by their paths, and a few that a node may have too.
+/// The paths and contents of the node's files, plus two empty files of kinds that it lacks.
 pub(super) static FILES: LazyLock<Vec<(String, Vec<u8>)>> = LazyLock::new(|| {
     let folder = tempfile::tempdir().expect("a temporary directory");
     unpack("node-states/base.tar.gz", folder.path());
     let mut files = Vec::new();
-    add(folder.path(), "", &mut files);
+    read_files(folder.path(), "", &mut files);
     for name in [
         "00000000000000000000.txnindex",
         "00000000000000000013.log.swap",
@@ -27,13 +28,13 @@ pub(super) static FILES: LazyLock<Vec<(String, Vec<u8>)>> = LazyLock::new(|| {
     files
 });
 
-fn add(folder: &Path, path: &str, files: &mut Vec<(String, Vec<u8>)>) {
+fn read_files(folder: &Path, path: &str, files: &mut Vec<(String, Vec<u8>)>) {
     for entry in fs::read_dir(folder).expect("it is listed") {
         let entry = entry.expect("an entry");
         let path = format!("{path}/{}", entry.file_name().to_string_lossy());
         match fs::read(entry.path()) {
             Ok(bytes) => files.push((path, bytes)),
-            Err(_) => add(&entry.path(), &path, files),
+            Err(_) => read_files(&entry.path(), &path, files),
         }
     }
 }
@@ -47,12 +48,12 @@ pub(super) fn check(bytes: &[u8]) {
     let (choices, change) = bytes.split_at(bytes.len().min(5));
     let mut script = Script::new(choices);
     let (chosen, old) = &FILES[usize::from(script.byte()) % FILES.len()];
-    let (how, at) = (
-        script.byte() % 4,
-        usize::from(script.byte()) * old.len() / 255,
-    );
-    let (mut path, mut new) = (chosen.clone(), old.clone());
-    match how {
+    let mutation = script.byte() % 4;
+    let at = usize::from(script.byte()) * old.len() / 255;
+    let mut path = chosen.clone();
+    let mut new = old.clone();
+    // Replace the file, overwrite a part, replace its tail, or add a file with a fuzzed name.
+    match mutation {
         0 => new = change.to_vec(),
         1 => drop(new.splice(at..old.len().min(at + change.len()), change.iter().copied())),
         2 => drop(new.splice(at.., change.iter().copied())),
@@ -64,7 +65,7 @@ pub(super) fn check(bytes: &[u8]) {
         }
     }
     if script.flag() {
-        mend(&mut new);
+        fix_checksums(&mut new);
     }
     let is_clean = script.flag();
     let is_kept = |name: &String| {
@@ -82,7 +83,7 @@ pub(super) fn check(bytes: &[u8]) {
 
     let mut text = MemoryPlatform::new(&disk);
     let code = text.run(&["doctor", "/d1", "/d2"]);
-    text.stdout.iter().for_each(|line| assert_shown(line));
+    text.stdout.iter().for_each(|line| assert_printable(line));
     let codes: &[u8] = match text.stdout[0].as_str() {
         "starts" => &[0],
         "degraded" => &[3],
@@ -93,18 +94,18 @@ pub(super) fn check(bytes: &[u8]) {
     assert!(codes.contains(&code), "{code}: {:?}", text.stdout);
     let mut deep = MemoryPlatform::new(&disk);
     let deep_code = deep.run(&["doctor", "--deep", "--json", "/d1", "/d2"]);
-    assert_eq!(object(&deep.stdout.concat())["exitCode"], deep_code);
+    assert_eq!(parse_json(&deep.stdout.concat())["exitCode"], deep_code);
     assert!(
         code == 0 || deep_code != 0,
         "--deep found less: {:?}",
         text.stdout
     );
     assert_eq!(disk.snapshot(), before);
-    beside_the_original(disk);
+    check_quorum(disk);
 }
 
-/// Checks `quorum` on the changed disk and an unchanged one, which is another node's.
-fn beside_the_original(disk: MemoryFilesystem) {
+/// Runs `quorum` on the changed disk, together with an unchanged copy that poses as node 2.
+fn check_quorum(disk: MemoryFilesystem) {
     let disk = FILES.iter().fold(disk, |disk, (name, bytes)| {
         let text = || String::from_utf8_lossy(bytes).replace("node.id=1", "node.id=2");
         match name.strip_prefix("/d1/") {
@@ -117,12 +118,13 @@ fn beside_the_original(disk: MemoryFilesystem) {
         }
     });
     let before = disk.snapshot();
-    let (mut text, mut json) = (MemoryPlatform::new(&disk), MemoryPlatform::new(&disk));
+    let mut text = MemoryPlatform::new(&disk);
+    let mut json = MemoryPlatform::new(&disk);
     let code = text.run(&["quorum", "/d1", "/other"]);
-    text.stdout.iter().for_each(|line| assert_shown(line));
+    text.stdout.iter().for_each(|line| assert_printable(line));
     assert_eq!(
         json.run(&["quorum", "--json", "/other", "/d1"]),
-        object(&json.stdout.concat())["exitCode"]
+        parse_json(&json.stdout.concat())["exitCode"]
     );
     assert!([0, 3, 4].contains(&code), "{code}");
     assert_eq!(disk.snapshot(), before);

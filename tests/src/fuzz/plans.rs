@@ -1,30 +1,31 @@
-//! The plan of a restore from any reports, and the flags of a plan and of its commands.
+//! Fuzzes the recovery plan that `quorum` derives from node reports, and the parsers of its flags.
 
 use krabka_format_core::filesystem::{ErrorKind, Fault, Operation, ReadFile};
 use krabka_format_core::quorum::{Circumstances, Description, describe_in};
 use krabka_format_core::restore::Survivor;
 use krabka_format_core::voters::Addresses;
 
-use super::assert_shown;
+use super::assert_printable;
 use crate::dumped::MemoryFile;
 use crate::memory::MemoryFilesystem;
 
 const PATHS: [&str; 4] = ["/0", "/1", "/2", "/3"];
 
-/// The first line has words, each of which is tried as a survivor, as addresses and as a lost broker.
-/// The other lines are reports.
+/// Each word of the first line is parsed as a survivor, as addresses and as a lost broker's id.
+/// Each further line is a node's report.
 pub(super) fn check(bytes: &[u8]) {
     let mut lines = bytes.split(|byte| *byte == b'\n');
-    let circumstances = read_words(&String::from_utf8_lossy(lines.next().unwrap_or_default()));
+    let circumstances =
+        parse_flag_values(&String::from_utf8_lossy(lines.next().unwrap_or_default()));
     let lines = lines.filter(|line| !line.is_empty()).take(PATHS.len());
-    let reports: Vec<Vec<u8>> = (lines.map(with_right_checksum))
+    let reports: Vec<Vec<u8>> = (lines.map(with_corrected_checksum))
         // The assignments have a checksum of their own.
-        .map(|report| with_right_checksum(&report))
+        .map(|report| with_corrected_checksum(&report))
         .collect();
     let answer = describe(&circumstances, &reports);
-    assert_shown(&answer.to_json());
+    assert_printable(&answer.to_json());
     for finding in &answer.findings {
-        assert_shown(&finding.message);
+        assert_printable(&finding.message);
     }
     let Some(recovery) = &answer.recovery else {
         return;
@@ -34,11 +35,11 @@ pub(super) fn check(bytes: &[u8]) {
     let texts = steps.flat_map(|step| step.command.iter().chain([&step.text]));
     let notes = recovery.notes.iter().map(|note| &note.message);
     for text in texts.chain(&recovery.refused).chain(notes) {
-        assert_shown(text);
+        assert_printable(text);
     }
 }
 
-fn read_words(line: &str) -> Circumstances {
+fn parse_flag_values(line: &str) -> Circumstances {
     let mut circumstances = Circumstances::default();
     for word in line.split(' ') {
         if let Ok(survivor) = word.parse::<Survivor>() {
@@ -46,7 +47,7 @@ fn read_words(line: &str) -> Circumstances {
         }
         match word.parse::<Addresses>() {
             Ok(addresses) => circumstances.new_addresses = Some(addresses),
-            Err(error) => assert_shown(&error.to_string()),
+            Err(error) => assert_printable(&error.to_string()),
         }
         circumstances
             .lost_brokers
@@ -56,7 +57,8 @@ fn read_words(line: &str) -> Circumstances {
 }
 
 fn describe(circumstances: &Circumstances, reports: &[Vec<u8>]) -> Description {
-    let (mut disk, mut paths) = (MemoryFilesystem::new(), Vec::new());
+    let mut disk = MemoryFilesystem::new();
+    let mut paths = Vec::new();
     for path in &PATHS[..reports.len()] {
         disk = disk.file(path, "");
         paths.push((*path).to_owned());
@@ -69,9 +71,10 @@ fn describe(circumstances: &Circumstances, reports: &[Vec<u8>]) -> Description {
     describe_in(circumstances, &paths, &disk, &open)
 }
 
-/// Takes the checksum from the error, so that changed facts reach the rules.
-fn with_right_checksum(report: &[u8]) -> Vec<u8> {
-    let mended = || {
+/// Replaces a wrong checksum with the one that the error message states, so that a fuzzed report
+/// gets past the integrity check.
+fn with_corrected_checksum(report: &[u8]) -> Vec<u8> {
+    let corrected = || {
         let answer = describe(&Circumstances::default(), &[report.into()]);
         let (_, sums) = answer
             .findings
@@ -81,5 +84,5 @@ fn with_right_checksum(report: &[u8]) -> Vec<u8> {
         let (found, stated) = sums.split_once(", not ")?;
         Some(str::from_utf8(report).ok()?.replacen(stated, found, 1))
     };
-    mended().map_or_else(|| report.into(), String::into_bytes)
+    corrected().map_or_else(|| report.into(), String::into_bytes)
 }

@@ -1,4 +1,4 @@
-//! `meta.properties`, and Java's format for properties files.
+//! Fuzzes the parsers and writers of Java properties files and of `meta.properties`.
 
 use std::collections::BTreeMap;
 
@@ -7,7 +7,7 @@ use krabka_format_core::meta_properties::{
     KafkaMetaProperties, KafkaMetaPropertiesError, MetaProperties,
 };
 
-use super::assert_shown;
+use super::assert_printable;
 
 /// Checks that properties survive a round trip if they are ASCII. Other text
 /// does not: Kafka writes UTF-8, but reads ISO-8859-1.
@@ -29,7 +29,7 @@ pub(super) fn properties(bytes: &[u8]) {
 pub(super) fn meta_properties(bytes: &[u8]) {
     let by_kafka = KafkaMetaProperties::parse(bytes);
     if let Err(error) = &by_kafka {
-        assert_shown(&error.to_string());
+        assert_printable(&error.to_string());
     }
     if let Some(newer) = KafkaMetaProperties::parse_newer(bytes) {
         let refusal = KafkaMetaPropertiesError::UnknownVersion(newer.version.into());
@@ -37,7 +37,7 @@ pub(super) fn meta_properties(bytes: &[u8]) {
     }
     let properties = match MetaProperties::parse(bytes) {
         Ok(properties) => properties,
-        Err(error) => return assert_shown(&error.to_string()),
+        Err(error) => return assert_printable(&error.to_string()),
     };
     assert!(
         matches!(by_kafka, Ok(KafkaMetaProperties::V1 { .. })),

@@ -1,25 +1,25 @@
-//! Bootstrap records in both encodings.
+//! Fuzzes the decoders of bootstrap records: Kafka's snapshots and krabka's records file.
 
 use krabka_format_core::records::kafka::snapshot::Snapshot;
 use krabka_format_core::records::krabka::{read_records_file, records_file};
 
-use super::assert_shown;
-use super::dump::mend;
+use super::assert_printable;
+use super::dump::fix_checksums;
 
 /// Decodes the bytes as they are, and with correct checksums. A wrong checksum stops the decoder
 /// before it reads a record.
 pub(super) fn snapshots(bytes: &[u8]) {
     check_snapshot(bytes);
-    let mut mended = bytes.to_vec();
-    mend(&mut mended);
-    check_snapshot(&mended);
+    let mut corrected = bytes.to_vec();
+    fix_checksums(&mut corrected);
+    check_snapshot(&corrected);
 }
 
 /// Checks that an accepted snapshot is encoded to the same bytes.
 fn check_snapshot(bytes: &[u8]) {
     match Snapshot::decode(bytes) {
         Ok(snapshot) => assert_eq!(snapshot.encode().as_deref(), Ok(bytes)),
-        Err(error) => assert_shown(&error.to_string()),
+        Err(error) => assert_printable(&error.to_string()),
     }
 }
 
@@ -32,6 +32,6 @@ pub(super) fn krabka(bytes: &[u8]) {
             let again = read_records_file(&encoded).expect("it was encoded");
             assert_eq!(records_file(&again), Ok(encoded));
         }
-        Err(error) => assert_shown(&error.to_string()),
+        Err(error) => assert_printable(&error.to_string()),
     }
 }

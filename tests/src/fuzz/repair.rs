@@ -1,28 +1,31 @@
-//! The record of an earlier repair with any bytes, and the run that reads it.
+//! Fuzzes the JSON file in which `repair` records its steps, and from which a later run resumes.
 
-use super::assert_shown;
-use super::dump::object;
+use super::assert_printable;
+use super::dump::parse_json;
 use crate::memory::{Content, Contents, MemoryFilesystem};
 use crate::platform::MemoryPlatform;
 
-const FOLDER: &str = "/n/d1/__cluster_metadata-0.aside-stray/99a00af3";
-const MARKER: &str = "version=1\ncluster.id=AQIDBAUGBwgJCgsMDQ4PEA\nnode.id=1\n";
+const REPAIR_FOLDER: &str = "/n/d1/__cluster_metadata-0.aside-stray/99a00af3";
+const META_PROPERTIES: &str = "version=1\ncluster.id=AQIDBAUGBwgJCgsMDQ4PEA\nnode.id=1\n";
 
 /// Checks that no record makes `repair` lose a file, change anything outside of the log directories
 /// (INV-10) or print a control character, and that a dry run and a refusal change nothing (INV-4).
 pub(super) fn check(bytes: &[u8]) {
     for name in ["begun.json", "done.json"] {
-        let disk = node().file(&format!("{FOLDER}/{name}"), bytes);
+        let disk = node().file(&format!("{REPAIR_FOLDER}/{name}"), bytes);
         let before = disk.contents();
         for line in repair(&disk, "--dry-run") {
-            assert_shown(&line);
+            assert_printable(&line);
         }
         assert_eq!(disk.contents(), before);
 
-        let report = object(&repair(&disk, "--json").concat());
+        let report = parse_json(&repair(&disk, "--json").concat());
         let after = disk.contents();
         assert!(report["changed"] == true || after == before, "{report:?}");
-        assert_eq!(outside(&after), outside(&before));
+        assert_eq!(
+            outside_log_directories(&after),
+            outside_log_directories(&before)
+        );
         for (path, content) in &before {
             let count = |all: &Contents| all.values().filter(|same| *same == content).count();
             assert!(count(&after) >= count(&before), "{path} is lost");
@@ -34,10 +37,10 @@ pub(super) fn check(bytes: &[u8]) {
 fn node() -> MemoryFilesystem {
     MemoryFilesystem::new()
         .file("/n/server.properties", "node.id=1\n")
-        .file("/n/d1/meta.properties", MARKER)
+        .file("/n/d1/meta.properties", META_PROPERTIES)
         .file("/n/d1/bootstrap.checkpoint", "seed")
-        .file(&format!("{FOLDER}/moved/t-0/0.log"), "moved")
-        .file("/n/d2/meta.properties", MARKER)
+        .file(&format!("{REPAIR_FOLDER}/moved/t-0/0.log"), "moved")
+        .file("/n/d2/meta.properties", META_PROPERTIES)
         .file("/n/d2/t-1/0.log", "records")
         .link("/n/d2/out", "/n")
 }
@@ -50,7 +53,7 @@ fn repair(disk: &MemoryFilesystem, flag: &str) -> Vec<String> {
     platform.stdout
 }
 
-fn outside(contents: &Contents) -> Vec<(&String, &Content)> {
+fn outside_log_directories(contents: &Contents) -> Vec<(&String, &Content)> {
     let is_outside = |path: &str| !matches!(path.split('/').nth(2), Some("d1" | "d2" | "d3"));
     let all = contents.iter();
     all.filter(|(path, _)| is_outside(path)).collect()

@@ -1,45 +1,50 @@
-//! Whole runs: a tree, a command and a fault, all from the same bytes.
+//! Fuzzes whole formats. The input chooses the command, the initial disk and an injected fault.
+//!
+//! docs/internals/durability.md defines the invariants (INV-n).
 
 use krabka_format_core::filesystem::ErrorKind;
 
-use super::assert_shown;
+use super::assert_printable;
 use super::script::Script;
-use super::tree::{KAFKA, Tree, check_foreign, check_ids};
+use super::tree::{KAFKA_MARK, Tree, check_foreign_unchanged, check_ids};
 use crate::memory::MemoryFilesystem;
 use crate::platform::MemoryPlatform;
 
 /// The maximum number of crash states that are tried.
-const STATES: usize = 8;
+const MAX_CRASH_STATES: usize = 8;
 
 /// Checks INV-2 to INV-4 and INV-6 for any tree, command and fault.
 pub(super) fn check(bytes: &[u8]) {
     let mut script = Script::new(bytes);
     let arguments = arguments(&mut script);
     let arguments: Vec<&str> = arguments.iter().map(String::as_str).collect();
-    let fault = Fault::of(&mut script);
-    let tree = Tree::of(&mut script);
+    let fault = Fault::generate(&mut script);
+    let tree = Tree::generate(&mut script);
 
     let disk = tree.build();
     let initial = disk.contents();
     let undisturbed = run(&disk, &arguments);
-    check_foreign(&initial, &disk.contents());
+    check_foreign_unchanged(&initial, &disk.contents());
 
     let disk = tree.build();
     fault.inject(&disk);
     let code = run(&disk, &arguments);
-    check_foreign(&initial, &disk.contents());
+    check_foreign_unchanged(&initial, &disk.contents());
     if code == 0 {
         return check_ids(&arguments, &initial, &disk.contents());
     }
-    for state in disk.crash_states_up_to(STATES) {
-        let left = state.disk.contents();
-        check_foreign(&initial, &left);
-        let again = run(&state.disk, &arguments);
+    for state in disk.crash_states_up_to(MAX_CRASH_STATES) {
+        let after_crash = state.disk.contents();
+        check_foreign_unchanged(&initial, &after_crash);
+        let rerun_code = run(&state.disk, &arguments);
         // INV-2: the rerun ends like an undisturbed run, or finds that the set of
         // directories is formatted.
-        let finished = undisturbed == 0 && again == 3 && left != initial;
-        assert!(again == undisturbed || finished, "{again}: {left:#?}");
-        if again == 0 {
+        let finished = undisturbed == 0 && rerun_code == 3 && after_crash != initial;
+        assert!(
+            rerun_code == undisturbed || finished,
+            "{rerun_code}: {after_crash:#?}"
+        );
+        if rerun_code == 0 {
             check_ids(&arguments, &initial, &state.disk.contents());
         }
     }
@@ -56,7 +61,7 @@ fn run(disk: &MemoryFilesystem, arguments: &[&str]) -> u8 {
     assert!(code == 0 || !platform.stderr.is_empty(), "{code}");
     if code != 2 {
         for line in platform.stdout.iter().chain(&platform.stderr) {
-            assert_shown(line);
+            assert_printable(line);
         }
     }
     code
@@ -65,7 +70,7 @@ fn run(disk: &MemoryFilesystem, arguments: &[&str]) -> u8 {
 /// Chooses a command over directories of a [`Tree`].
 pub(super) fn arguments(script: &mut Script) -> Vec<String> {
     let mut arguments: Vec<String> = vec!["--node-id=1".to_owned()];
-    if script.takes(KAFKA) {
+    if script.take_if(KAFKA_MARK) {
         arguments.extend(["--kafka-layout", "--release-version=4.1"].map(str::to_owned));
     }
     let sets = [
@@ -111,7 +116,7 @@ pub(super) enum Fault {
 }
 
 impl Fault {
-    pub(super) fn of(script: &mut Script) -> Self {
+    pub(super) fn generate(script: &mut Script) -> Self {
         let which = script.byte() % 4;
         let step = usize::from(script.byte());
         let kinds = [

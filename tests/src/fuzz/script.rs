@@ -1,7 +1,7 @@
-//! Choices, taken from bytes.
+//! Turns the bytes of a fuzz input into a sequence of choices.
 
-/// Bytes, each of which makes a choice. When all bytes are used, every further choice
-/// falls on the first possibility. So every input is valid.
+/// The unread bytes of an input. Once they run out, every choice yields its first option, so every
+/// input is valid.
 #[derive(Debug)]
 pub struct Script<'a>(&'a [u8]);
 
@@ -36,7 +36,7 @@ impl<'a> Script<'a> {
     ///
     /// A longer list for [`choice`](Self::choice) changes the meaning of the whole corpus. A mark
     /// adds a possibility, and inputs without the mark keep their meaning.
-    pub fn takes(&mut self, mark: u8) -> bool {
+    pub fn take_if(&mut self, mark: u8) -> bool {
         let rest = self.0.strip_prefix(&[mark]);
         self.0 = rest.unwrap_or(self.0);
         rest.is_some()
@@ -56,7 +56,7 @@ impl<'a> Script<'a> {
     }
 
     /// Returns whether every byte was used.
-    pub const fn is_over(&self) -> bool {
+    pub const fn is_exhausted(&self) -> bool {
         self.0.is_empty()
     }
 }

@@ -1,14 +1,15 @@
-//! A file with any bytes in a folder of a real node that lacks a segment, and the repair for it.
+//! Fuzzes the search for misplaced records. A real node's disk lacks one segment, and the input is
+//! stored where a misplaced copy might be. Then `doctor` and its repair command run.
 
-use super::assert_shown;
-use super::dump::{mend, object};
+use super::assert_printable;
+use super::dump::{fix_checksums, parse_json};
 use super::nodes::FILES;
 use crate::memory::{Contents, MemoryFilesystem};
 use crate::platform::MemoryPlatform;
 
-const LOST: &str = "/d2/orders-1/00000000000000000013.log";
+const LOST_SEGMENT: &str = "/d2/orders-1/00000000000000000013.log";
 
-const PLACES: [&str; 4] = [
+const MISPLACED_PATHS: [&str; 4] = [
     "/d2/orders-1/00000000000000000013.log.1",
     "/d2/lost+found/#12",
     "/d1/orders-1.old/00000000000000000013.log",
@@ -23,19 +24,21 @@ pub(super) fn check(bytes: &[u8]) {
     };
     let mut content = content.to_vec();
     if choice & 4 != 0 {
-        mend(&mut content);
+        fix_checksums(&mut content);
     }
-    let kept = FILES.iter().filter(|(path, _)| !path.starts_with(LOST));
+    let kept = FILES
+        .iter()
+        .filter(|(path, _)| !path.starts_with(LOST_SEGMENT));
     let disk = kept.fold(MemoryFilesystem::new(), |disk, (path, bytes)| {
         disk.file(path, bytes.clone())
     });
-    let disk = disk.file(PLACES[usize::from(choice % 4)], content);
+    let disk = disk.file(MISPLACED_PATHS[usize::from(choice % 4)], content);
     let before = disk.contents();
     let mut doctor = MemoryPlatform::new(&disk);
     doctor.run(&["doctor", "--json", "/d1", "/d2"]);
-    assert_shown(&doctor.stdout[0]);
+    assert_printable(&doctor.stdout[0]);
     assert_eq!(disk.contents(), before);
-    let answer = object(&doctor.stdout[0]);
+    let answer = parse_json(&doctor.stdout[0]);
     let Some(command) = answer.get("command").and_then(|line| line.as_str()) else {
         return;
     };

@@ -1,21 +1,23 @@
-//! Any bytes as the log of a node. The answer has no control character and no planted secret, and does
-//! not depend on the parts in which the bytes come. The same holds for the bytes inside a Loki export.
+//! Fuzzes `doctor` on a server log, both plain and inside a Loki export.
+//!
+//! The diagnosis must contain no control character and no planted secret, and must not depend on
+//! the size of the reads.
 
 use krabka_format_core::doctor::Verdict;
 use krabka_format_core::filesystem::{Fault, ReadFile};
 use krabka_format_disks::doctor::{examine_log, is_server_log};
 use serde_json::json;
 
-use super::assert_shown;
+use super::assert_printable;
 
-/// No input has it by chance.
+/// A password that no input contains by chance. The input bytes 1 and 2 insert it.
 const SECRET: &str = "w7Qz2kV9xT";
 
-/// Bytes that come in parts of at most this length.
+/// The unread bytes, and the maximum length of one read.
 #[derive(Debug)]
-struct Parts<'a>(&'a [u8], usize);
+struct ChunkedReader<'a>(&'a [u8], usize);
 
-impl ReadFile for Parts<'_> {
+impl ReadFile for ChunkedReader<'_> {
     fn size(&self) -> u64 {
         u64::MAX
     }
@@ -30,7 +32,7 @@ impl ReadFile for Parts<'_> {
 pub(super) fn check(bytes: &[u8]) {
     is_server_log(bytes);
     // Planting secrets would break a gzip stream.
-    check_answer(bytes);
+    check_diagnosis(bytes);
     let mut log = Vec::new();
     for byte in bytes {
         match byte {
@@ -39,24 +41,24 @@ pub(super) fn check(bytes: &[u8]) {
             _ => log.push(*byte),
         }
     }
-    check_answer(&log);
+    check_diagnosis(&log);
     let record = json!({"line": String::from_utf8_lossy(&log), "timestamp": "1"});
-    check_answer(record.to_string().as_bytes());
+    check_diagnosis(record.to_string().as_bytes());
 }
 
-fn check_answer(log: &[u8]) {
-    let answer = examine_log(&mut Parts(log, usize::MAX));
-    assert_eq!(answer, examine_log(&mut Parts(log, 7)));
+fn check_diagnosis(log: &[u8]) {
+    let answer = examine_log(&mut ChunkedReader(log, usize::MAX));
+    assert_eq!(answer, examine_log(&mut ChunkedReader(log, 7)));
     assert_ne!(answer.verdict, Verdict::Starts);
     assert!(
         !answer.findings.is_empty() && !answer.to_json().contains(SECRET),
         "{answer:?}"
     );
     for finding in &answer.findings {
-        assert_shown(&finding.message);
+        assert_printable(&finding.message);
         finding
             .kafka_logs
             .iter()
-            .for_each(|line| assert_shown(line));
+            .for_each(|line| assert_printable(line));
     }
 }

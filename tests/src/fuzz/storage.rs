@@ -1,6 +1,6 @@
-//! The program `kafka-storage` with any command line and any `server.properties`.
+//! Fuzzes `kafka-storage` with a command line and a `server.properties`.
 
-use super::assert_shown;
+use super::assert_printable;
 use crate::memory::MemoryFilesystem;
 use crate::platform::MemoryPlatform;
 
@@ -24,16 +24,16 @@ pub(super) fn check(bytes: &[u8]) {
         let texts = platform.stdout.iter().chain(&platform.stderr);
         texts
             .flat_map(|text| text.split('\n'))
-            .for_each(assert_shown);
+            .for_each(assert_printable);
         (code, platform.stdout.concat())
     };
     let before = disk.contents();
     assert!(run(&["check", "f", "f"]).0 <= 3);
-    let (code, said) = run(&arguments);
-    if code == 0 && said.starts_with("Bootstrap metadata") && !arguments.contains(&"--") {
-        let (code, said) = run(&[&arguments[..], &["-g"]].concat());
+    let (code, output) = run(&arguments);
+    if code == 0 && output.starts_with("Bootstrap metadata") && !arguments.contains(&"--") {
+        let (code, output) = run(&[&arguments[..], &["-g"]].concat());
         assert_eq!(code, 0);
-        assert!(said.ends_with("already formatted."), "{said}");
+        assert!(output.ends_with("already formatted."), "{output}");
     } else if code != 0 {
         let is_marker = |path: &&String| path.ends_with("/meta.properties");
         let markers = disk.contents().keys().filter(is_marker).count();

@@ -1,4 +1,5 @@
-//! Random trees of log directories, and the invariants that each run must keep.
+//! Generates log directories from a fuzz input, and checks the invariants
+//! (docs/internals/durability.md) that every format of them must keep.
 
 use krabka_format_core::ids::{ClusterId, DirectoryId, NodeId, Uuid};
 use krabka_format_core::log_directories::unfinished::{TELLING_BYTES, can_be_left};
@@ -10,12 +11,12 @@ use crate::memory::{Content, Contents, MemoryFilesystem};
 /// The log directories.
 pub(super) const DIRECTORIES: [&str; 4] = ["/d1", "/d2", "/x/d3", "/x/y/d4"];
 
-/// The mark that chooses Kafka's layout for a command, or `bootstrap.checkpoint` for a file.
-pub(super) const KAFKA: u8 = b'K';
+/// The input byte that selects Kafka's layout for a command, or `bootstrap.checkpoint` for a file.
+pub(super) const KAFKA_MARK: u8 = b'K';
 
 /// The names below a log directory that the formatter may write or remove while
 /// there is no `meta.properties`.
-const OURS: [&str; 6] = [
+const FORMATTER_ENTRIES: [&str; 6] = [
     "meta.properties.tmp",
     "bootstrap.checkpoint",
     "bootstrap.json",
@@ -25,33 +26,33 @@ const OURS: [&str; 6] = [
 ];
 
 /// Checks INV-3: foreign files and each `meta.properties` are unchanged.
-pub(super) fn check_foreign(before: &Contents, after: &Contents) {
+pub(super) fn check_foreign_unchanged(before: &Contents, after: &Contents) {
     for (path, content) in before {
-        let is_ours = DIRECTORIES.iter().any(|directory| {
+        let is_leftover = DIRECTORIES.iter().any(|directory| {
             let name = path
                 .strip_prefix(directory)
                 .and_then(|name| name.strip_prefix('/'));
             // If there is a `meta.properties`, a run may remove only the temporary file
             // beside it.
             name.is_some_and(|name| {
-                is_ours(name, content)
+                is_leftover(name, content)
                     && (name == "meta.properties.tmp"
                         || !before.contains_key(&format!("{directory}/meta.properties")))
             })
         });
-        if !is_ours {
+        if !is_leftover {
             assert_eq!(after.get(path), Some(content), "INV-3: {path}");
         }
     }
 }
 
 /// Returns whether an unfinished run can have left this entry below a log directory.
-fn is_ours(name: &str, content: &Content) -> bool {
+fn is_leftover(name: &str, content: &Content) -> bool {
     let file_name = name.rsplit('/').next().expect("a name");
     match content {
         Content::File(bytes) => {
             let beginning = &bytes[..bytes.len().min(TELLING_BYTES)];
-            OURS.contains(&name) && can_be_left(file_name, beginning)
+            FORMATTER_ENTRIES.contains(&name) && can_be_left(file_name, beginning)
         }
         Content::Directory => name == "__cluster_metadata-0",
         _ => false,
@@ -61,7 +62,7 @@ fn is_ours(name: &str, content: &Content) -> bool {
 /// Checks INV-6: each newly formatted directory has the cluster id and node id
 /// of the set, and a unique directory id.
 pub(super) fn check_ids(arguments: &[&str], before: &Contents, after: &Contents) {
-    let of_the_set = |directory: &&&str| {
+    let is_in_arguments = |directory: &&&str| {
         let directory = directory.trim_start_matches('/');
         let named = |argument: &&str| {
             argument
@@ -72,28 +73,32 @@ pub(super) fn check_ids(arguments: &[&str], before: &Contents, after: &Contents)
     };
     let set: Vec<(&str, MetaProperties)> = DIRECTORIES
         .iter()
-        .filter(of_the_set)
-        .filter_map(|directory| Some((*directory, marker_of(after, directory)?)))
+        .filter(is_in_arguments)
+        .filter_map(|directory| Some((*directory, read_meta_properties(after, directory)?)))
         .collect();
     for (directory, properties) in &set {
-        if marker_of(before, directory).is_some() {
+        if read_meta_properties(before, directory).is_some() {
             continue;
         }
-        for (other, of_other) in &set {
+        for (other, other_properties) in &set {
             assert_eq!(
-                of_other.cluster_id(),
+                other_properties.cluster_id(),
                 properties.cluster_id(),
                 "INV-6: {set:#?}"
             );
-            assert_eq!(of_other.node_id(), properties.node_id(), "INV-6: {set:#?}");
-            let is_same = of_other.directory_id() == properties.directory_id();
+            assert_eq!(
+                other_properties.node_id(),
+                properties.node_id(),
+                "INV-6: {set:#?}"
+            );
+            let is_same = other_properties.directory_id() == properties.directory_id();
             assert_eq!(is_same, other == directory, "INV-6: {set:#?}");
         }
     }
 }
 
 /// Returns the `meta.properties` of a log directory, if it has a valid one.
-pub(super) fn marker_of(contents: &Contents, directory: &str) -> Option<MetaProperties> {
+pub(super) fn read_meta_properties(contents: &Contents, directory: &str) -> Option<MetaProperties> {
     match contents.get(&format!("{directory}/meta.properties"))? {
         Content::File(bytes) => MetaProperties::parse(bytes).ok(),
         _ => None,
@@ -111,9 +116,9 @@ enum Node {
 }
 
 impl Tree {
-    pub(super) fn of(script: &mut Script) -> Self {
+    pub(super) fn generate(script: &mut Script) -> Self {
         let mut nodes = vec![("/l".to_owned(), Node::Link("/d2".to_owned()))];
-        while !script.is_over() && nodes.len() < 24 {
+        while !script.is_exhausted() && nodes.len() < 24 {
             let directory = *script.choice(&DIRECTORIES);
             let names = [
                 "",
@@ -128,13 +133,13 @@ impl Tree {
                 "lost+found",
                 "a\n\u{1b}[2J",
             ];
-            let name = if script.takes(KAFKA) {
+            let name = if script.take_if(KAFKA_MARK) {
                 "bootstrap.checkpoint"
             } else {
                 *script.choice(&names)
             };
             let node = match script.byte() % 6 {
-                0 | 1 => Node::File(written(name, marker(script))),
+                0 | 1 => Node::File(plausible_content(name, meta_properties(script))),
                 2 => Node::File(script.bytes().to_vec()),
                 3 => Node::Directory,
                 4 => Node::Link(script.choice(&["/d1", "/d2", "/nowhere", "."]).to_string()),
@@ -170,19 +175,19 @@ impl Tree {
 }
 
 /// Returns the beginning of the file that a run writes under this name. For any
-/// other name, it returns `marker`.
-fn written(name: &str, marker: Vec<u8>) -> Vec<u8> {
+/// other name, it returns `meta_properties`.
+fn plausible_content(name: &str, meta_properties: Vec<u8>) -> Vec<u8> {
     match name.rsplit('/').next() {
         Some("bootstrap.json") => b"{\n  \"version\": 1,\n".to_vec(),
         Some("bootstrap.records.bin") => b"\0\0\x1e\0\0\0".to_vec(),
         Some("bootstrap.checkpoint" | "00000000000000000000-0000000000.checkpoint") => vec![0; 12],
-        _ => marker,
+        _ => meta_properties,
     }
 }
 
 /// Returns a `meta.properties` of some node and cluster. Sometimes it has no
 /// directory id, like the files of Kafka before 3.7.
-fn marker(script: &mut Script) -> Vec<u8> {
+fn meta_properties(script: &mut Script) -> Vec<u8> {
     let cluster = ClusterId(Uuid::from_bytes([*script.choice(&[1, 2]); 16]));
     let node = NodeId::new(*script.choice(&[1, 2])).expect("not negative");
     let directory = script.byte();

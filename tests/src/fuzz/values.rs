@@ -1,4 +1,4 @@
-//! Values of the command line.
+//! Fuzzes the parsers of flag values: ids, voters, features, SCRAM credentials and ACLs.
 
 use krabka_format_core::dump::GivenTime;
 use krabka_format_core::features::{
@@ -11,7 +11,7 @@ use krabka_format_core::voters::{
     ControllerListener, ListenerName, parse_initial_controllers, recorded_host,
 };
 
-use super::assert_shown;
+use super::assert_printable;
 use super::script::Script;
 use crate::memory::MemoryFilesystem;
 use crate::platform::MemoryPlatform;
@@ -28,7 +28,7 @@ pub(super) fn ids(bytes: &[u8]) {
             assert_eq!(Uuid::parse(&canonical), Ok(id));
             assert!(text.starts_with(&canonical[..21]), "{text} {canonical}");
         }
-        Err(error) => assert_shown(&error.to_string()),
+        Err(error) => assert_printable(&error.to_string()),
     }
     match GivenClusterId::parse(&text) {
         Ok(given) => {
@@ -40,12 +40,12 @@ pub(super) fn ids(bytes: &[u8]) {
         }
         Err(error) => {
             assert!(Uuid::parse(&text).is_err(), "{text:?}");
-            assert_shown(&error.to_string());
+            assert_printable(&error.to_string());
         }
     }
     match DirectoryId::parse_given(&text) {
         Ok(id) => assert!(!id.is_reserved()),
-        Err(error) => assert_shown(&error.to_string()),
+        Err(error) => assert_printable(&error.to_string()),
     }
 }
 
@@ -59,9 +59,11 @@ pub(super) fn voters(bytes: &[u8]) {
             let written: Vec<String> = voters
                 .iter()
                 .map(|voter| {
-                    let (id, endpoint) = (voter.node_id, &voter.endpoint);
-                    let (host, port, directory) =
-                        (&endpoint.host, endpoint.port, &voter.directory_id);
+                    let id = voter.node_id;
+                    let endpoint = &voter.endpoint;
+                    let host = &endpoint.host;
+                    let port = endpoint.port;
+                    let directory = &voter.directory_id;
                     if host.contains(':') || host.starts_with('[') {
                         format!("{id}@[{host}]:{port}:{directory}")
                     } else {
@@ -72,14 +74,14 @@ pub(super) fn voters(bytes: &[u8]) {
             let again = parse_initial_controllers(&written.join(","), &listener);
             assert_eq!(again.as_ref(), Ok(&voters), "{written:?}");
         }
-        Err(error) => assert_shown(&error.to_string()),
+        Err(error) => assert_printable(&error.to_string()),
     }
     match ControllerListener::parse(&text) {
         Ok(listener) => assert_ne!(listener.port(), 0),
-        Err(error) => assert_shown(&error.to_string()),
+        Err(error) => assert_printable(&error.to_string()),
     }
     if let Err(error) = ListenerName::parse(&text) {
-        assert_shown(&error.to_string());
+        assert_printable(&error.to_string());
     }
     let host = recorded_host(&text);
     assert_eq!(recorded_host(&host), host, "{text:?}");
@@ -95,10 +97,10 @@ pub(super) fn features(bytes: &[u8]) {
     if script.flag() {
         settings.release = Some(script.text());
     }
-    while !script.is_over() {
+    while !script.is_exhausted() {
         match parse_feature_argument(&script.text()) {
             Ok(feature) => settings.features.push(feature),
-            Err(error) => assert_shown(&error.to_string()),
+            Err(error) => assert_printable(&error.to_string()),
         }
     }
     match resolve(&settings, quorum) {
@@ -110,7 +112,7 @@ pub(super) fn features(bytes: &[u8]) {
                 assert_eq!(Feature::from_name(feature.name()), Some(feature));
             }
         }
-        Err(error) => assert_shown(&error.to_string()),
+        Err(error) => assert_printable(&error.to_string()),
     }
 }
 
@@ -118,25 +120,25 @@ pub(super) fn features(bytes: &[u8]) {
 /// control characters. Also gives the bytes to the other parsers of typed text.
 pub(super) fn seeds(bytes: &[u8]) {
     let text = String::from_utf8_lossy(bytes);
-    joined(&text);
-    encodings(&text);
-    nodes(bytes);
+    check_joined(&text);
+    check_encodings(&text);
+    check_flag_file(bytes);
     if let Some(note) = GivenTime::until(&text).and_then(GivenTime::note) {
-        assert_shown(&note.text);
+        assert_printable(&note.text);
     }
     if let Err(error) = ScramSpecification::parse(&text) {
-        assert_shown(&error.to_string());
+        assert_printable(&error.to_string());
     }
     if let Err(error) = parse_scram_file(bytes) {
-        assert_shown(&error.to_string());
+        assert_printable(&error.to_string());
     }
     if let Err(error) = AclSpecification::parse(&text) {
-        assert_shown(&error.to_string());
+        assert_printable(&error.to_string());
     }
 }
 
 /// Checks that two specifications are never taken for one, unless quotes join them.
-fn joined(text: &str) {
+fn check_joined(text: &str) {
     let twice = format!("{text} {text}");
     if ScramSpecification::parse(text).is_ok() && !text.contains('"') {
         assert!(ScramSpecification::parse(&twice).is_err(), "{twice:?}");
@@ -147,7 +149,7 @@ fn joined(text: &str) {
 }
 
 /// Checks that a text has the same lines, however it is saved.
-fn encodings(text: &str) {
+fn check_encodings(text: &str) {
     let text = format!("# {}", text.replace(['\r', '\u{feff}'], ""));
     for bytes in saved::in_every_way(&text) {
         let file = TextFile::decode(&bytes).expect("it is well-formed");
@@ -156,12 +158,12 @@ fn encodings(text: &str) {
     }
 }
 
-/// Checks that `check` answers any file, with a message if it refuses the file.
-fn nodes(bytes: &[u8]) {
+/// Checks that `check` handles any file of format flags, and explains a refusal.
+fn check_flag_file(bytes: &[u8]) {
     let mut platform = MemoryPlatform::new(&MemoryFilesystem::new()).input("nodes", bytes);
     let code = platform.run(&["check", "nodes"]);
     assert!(code == 0 || !platform.stderr.is_empty(), "{code}");
     for line in &platform.stderr {
-        assert_shown(line);
+        assert_printable(line);
     }
 }

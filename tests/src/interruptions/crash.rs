@@ -1,11 +1,11 @@
-//! Crashes a run, and lists the states that the crash may leave.
+//! Crashes a format at a chosen step, and lists the disk states that the crash may leave.
 
 use super::expected::{Expected, check_durable};
 use crate::memory::{CrashState, MemoryFilesystem};
 use crate::platform::MemoryPlatform;
 
 /// The maximum number of states that are visited after the second crash.
-const SECOND_MAX: usize = 6;
+const MAX_SECOND_CRASH_STATES: usize = 6;
 
 /// Returns the states after a crash at step `step`, with step `skipped` left
 /// out.
@@ -13,13 +13,13 @@ pub fn states(
     expected: &Expected,
     skipped: Option<usize>,
     step: usize,
-    most: usize,
+    max_states: usize,
 ) -> Vec<CrashState> {
     let disk = disk(expected, skipped);
     disk.crash_at(step);
     let code = MemoryPlatform::new(&disk).execute(&expected.invocation);
     assert_eq!(code, 4, "{}, step {step}", expected.run.name);
-    disk.crash_states_up_to(most)
+    disk.crash_states_up_to(max_states)
 }
 
 /// Checks that a successful run leaves only durable changes.
@@ -55,7 +55,7 @@ pub fn crash_again(expected: &Expected, first: &CrashState) -> usize {
         if disk.steps().len() <= step {
             break;
         }
-        for second in disk.crash_states_up_to(SECOND_MAX) {
+        for second in disk.crash_states_up_to(MAX_SECOND_CRASH_STATES) {
             visited += 1;
             if let Err(violation) = expected.check(&second.disk, 3) {
                 panic!(

@@ -1,5 +1,5 @@
-//! The expected result of a run, and the checks that must succeed after any
-//! crash or fault.
+//! Records the result of an undisturbed format, and checks a disk against it after a crash or an
+//! I/O error. docs/internals/durability.md defines the invariants (INV-n).
 
 use std::collections::BTreeSet;
 
@@ -11,9 +11,9 @@ use super::run::Run;
 use crate::memory::{Content, Contents, MemoryFilesystem};
 use crate::platform::{MemoryPlatform, invocation};
 
-/// The use of an id that was drawn.
+/// The purpose for which a run generated a random id.
 #[derive(Debug, Clone, Copy)]
-enum Drawn {
+enum IdRole {
     Cluster,
     Directory(&'static str),
 }
@@ -28,7 +28,7 @@ pub struct Expected {
     /// The file system operations, in order.
     pub steps: Vec<String>,
     initial: Contents,
-    draws: Vec<(Drawn, [u8; 16])>,
+    draws: Vec<(IdRole, [u8; 16])>,
 }
 
 impl Expected {
@@ -45,7 +45,7 @@ impl Expected {
         let draws = platform
             .drawn()
             .iter()
-            .filter_map(|bytes| Some((role(&run, &left, bytes)?, *bytes)))
+            .filter_map(|bytes| Some((id_role(&run, &left, bytes)?, *bytes)))
             .collect();
         Self {
             steps: disk.steps(),
@@ -64,13 +64,13 @@ impl Expected {
     /// Describes the violated invariant.
     pub fn check(&self, disk: &MemoryFilesystem, seed: u64) -> Result<(), String> {
         let left = disk.contents();
-        self.check_foreign(&left)?;
+        self.check_foreign_unchanged(&left)?;
         self.check_formatted(&left)?;
         let mut platform = MemoryPlatform::new(disk).seeded(seed);
         let code = platform.execute(&self.invocation);
-        self.check_answer(&left, code, &platform)?;
+        self.check_rerun_exit(&left, code, &platform)?;
         let done = disk.contents();
-        self.check_foreign(&done)?;
+        self.check_foreign_unchanged(&done)?;
         compare(&self.undisturbed(&done), &done).map_err(|text| format!("INV-2: {text}"))?;
         self.check_ids(&done)?;
         check_durable(disk)
@@ -79,13 +79,13 @@ impl Expected {
     /// Returns the content after an undisturbed run that draws the ids of
     /// `contents`.
     fn undisturbed(&self, contents: &Contents) -> Contents {
-        let draws = self.draws.iter().map(|(drawn, bytes)| {
-            let found = match drawn {
-                Drawn::Cluster => self.run.directories.iter().find_map(|path| {
-                    let properties = marker(contents, path)?;
+        let draws = self.draws.iter().map(|(role, bytes)| {
+            let found = match role {
+                IdRole::Cluster => self.run.directories.iter().find_map(|path| {
+                    let properties = read_meta_properties(contents, path)?;
                     Some(*properties.cluster_id().0.as_bytes())
                 }),
-                Drawn::Directory(path) => marker(contents, path)
+                IdRole::Directory(path) => read_meta_properties(contents, path)
                     .and_then(|properties| properties.directory_id())
                     .map(|id| *id.0.as_bytes()),
             };
@@ -100,10 +100,10 @@ impl Expected {
     }
 
     /// Checks INV-3: entries that the formatter didn't write are unchanged.
-    fn check_foreign(&self, contents: &Contents) -> Result<(), String> {
+    fn check_foreign_unchanged(&self, contents: &Contents) -> Result<(), String> {
         for (path, content) in &self.initial {
-            let ours = self.run.leftovers.contains(&path.as_str());
-            if !ours && contents.get(path) != Some(content) {
+            let is_leftover = self.run.leftovers.contains(&path.as_str());
+            if !is_leftover && contents.get(path) != Some(content) {
                 return Err(format!("INV-3: {path} is now {:?}", contents.get(path)));
             }
         }
@@ -142,7 +142,7 @@ impl Expected {
             .run
             .directories
             .iter()
-            .filter_map(|path| marker(contents, path))
+            .filter_map(|path| read_meta_properties(contents, path))
             .collect();
         let clusters: BTreeSet<_> = formatted.iter().map(MetaProperties::cluster_id).collect();
         let nodes: BTreeSet<_> = formatted.iter().map(MetaProperties::node_id).collect();
@@ -155,7 +155,7 @@ impl Expected {
 
     /// Checks INV-2: the same command exits with 0. Without `--ignore-formatted`, it exits with 3
     /// if nothing is left to do.
-    fn check_answer(
+    fn check_rerun_exit(
         &self,
         left: &Contents,
         code: u8,
@@ -183,19 +183,19 @@ impl Expected {
 
 /// Returns the use of a drawn id, or `None` if the run rejected the id, such as
 /// one that begins with `-`.
-fn role(run: &Run, left: &Contents, bytes: &[u8; 16]) -> Option<Drawn> {
+fn id_role(run: &Run, left: &Contents, bytes: &[u8; 16]) -> Option<IdRole> {
     // A version 4 id keeps the first six bytes that were drawn.
-    let is = |id: &[u8; 16]| id[..6] == bytes[..6];
+    let is_same_id = |id: &[u8; 16]| id[..6] == bytes[..6];
     for path in run.directories {
-        let properties = marker(left, path).expect("formatted");
-        if is(properties.cluster_id().0.as_bytes()) {
-            return Some(Drawn::Cluster);
+        let properties = read_meta_properties(left, path).expect("formatted");
+        if is_same_id(properties.cluster_id().0.as_bytes()) {
+            return Some(IdRole::Cluster);
         }
         if properties
             .directory_id()
-            .is_some_and(|id| is(id.0.as_bytes()))
+            .is_some_and(|id| is_same_id(id.0.as_bytes()))
         {
-            return Some(Drawn::Directory(path));
+            return Some(IdRole::Directory(path));
         }
     }
     None
@@ -207,7 +207,7 @@ pub fn is_formatted(contents: &Contents, path: &str) -> bool {
 }
 
 /// Returns the `meta.properties` of a log directory, if it has a valid one.
-fn marker(contents: &Contents, path: &str) -> Option<MetaProperties> {
+fn read_meta_properties(contents: &Contents, path: &str) -> Option<MetaProperties> {
     match contents.get(&join(path, "meta.properties"))? {
         Content::File(bytes) => MetaProperties::parse(bytes).ok(),
         _ => None,
@@ -240,7 +240,8 @@ pub fn check_durable(disk: &MemoryFilesystem) -> Result<(), String> {
 fn compare(expected: &Contents, found: &Contents) -> Result<(), String> {
     let paths: BTreeSet<&String> = expected.keys().chain(found.keys()).collect();
     for path in paths {
-        let (expected, found) = (expected.get(path), found.get(path));
+        let expected = expected.get(path);
+        let found = found.get(path);
         if expected != found {
             return Err(format!("{path} is {found:?}, not {expected:?}"));
         }

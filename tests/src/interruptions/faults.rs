@@ -1,4 +1,5 @@
-//! Fails each step of a run with each possible error.
+//! Injects each possible I/O error into each step of a format. The run must stop with the right
+//! message, and a rerun must finish the job.
 
 use krabka_format_core::filesystem::{ErrorKind, Operation, join};
 
@@ -7,9 +8,9 @@ use crate::platform::MemoryPlatform;
 
 /// The possible errors of each kind of step. The key is the first word of the step's line in
 /// [`crate::memory::MemoryFilesystem::steps`], such as `write`.
-const KINDS: [(&str, &[ErrorKind]); 9] = [
-    ("create_directory", OF_A_NEW_ENTRY),
-    ("create", OF_A_NEW_ENTRY),
+const ERRORS_BY_STEP: [(&str, &[ErrorKind]); 9] = [
+    ("create_directory", CREATE_ERRORS),
+    ("create", CREATE_ERRORS),
     (
         "write",
         &[
@@ -21,9 +22,9 @@ const KINDS: [(&str, &[ErrorKind]); 9] = [
             ErrorKind::Interrupted,
         ],
     ),
-    ("sync", OF_A_SYNC),
-    ("sync_file", OF_A_SYNC),
-    ("sync_parent", OF_A_SYNC),
+    ("sync", SYNC_ERRORS),
+    ("sync_file", SYNC_ERRORS),
+    ("sync_parent", SYNC_ERRORS),
     (
         "rename",
         &[
@@ -36,11 +37,11 @@ const KINDS: [(&str, &[ErrorKind]); 9] = [
             ErrorKind::Interrupted,
         ],
     ),
-    ("remove_file", OF_A_REMOVAL),
-    ("remove_directory", OF_A_REMOVAL),
+    ("remove_file", REMOVE_ERRORS),
+    ("remove_directory", REMOVE_ERRORS),
 ];
 
-const OF_A_NEW_ENTRY: &[ErrorKind] = &[
+const CREATE_ERRORS: &[ErrorKind] = &[
     ErrorKind::NoSpace,
     ErrorKind::QuotaExceeded,
     ErrorKind::InputOutput,
@@ -54,7 +55,7 @@ const OF_A_NEW_ENTRY: &[ErrorKind] = &[
 ];
 
 /// The errors of a sync, which first opens the file or the directory.
-const OF_A_SYNC: &[ErrorKind] = &[
+const SYNC_ERRORS: &[ErrorKind] = &[
     ErrorKind::NoSpace,
     ErrorKind::QuotaExceeded,
     ErrorKind::InputOutput,
@@ -66,7 +67,7 @@ const OF_A_SYNC: &[ErrorKind] = &[
 
 /// The errors of a removal. A removal fails with `Busy` if the entry is a mount
 /// point.
-const OF_A_REMOVAL: &[ErrorKind] = &[
+const REMOVE_ERRORS: &[ErrorKind] = &[
     ErrorKind::NoSpace,
     ErrorKind::InputOutput,
     ErrorKind::PermissionDenied,
@@ -75,9 +76,11 @@ const OF_A_REMOVAL: &[ErrorKind] = &[
     ErrorKind::Interrupted,
 ];
 
-fn kinds(step: &str) -> &'static [ErrorKind] {
+fn possible_errors(step: &str) -> &'static [ErrorKind] {
     let verb = step.split(' ').next();
-    let row = KINDS.iter().find(|(known, _)| Some(*known) == verb);
+    let row = ERRORS_BY_STEP
+        .iter()
+        .find(|(known, _)| Some(*known) == verb);
     row.unwrap_or_else(|| panic!("unknown step: {step}")).1
 }
 
@@ -101,7 +104,7 @@ fn operation_and_path(step: &str) -> (Operation, String) {
 
 /// Returns whether the same command can succeed later, without a change to the
 /// command or to the machine's configuration.
-const fn is_passing(kind: &ErrorKind) -> bool {
+const fn is_transient(kind: &ErrorKind) -> bool {
     matches!(
         kind,
         ErrorKind::NoSpace
@@ -132,7 +135,7 @@ fn check(expected: &Expected, step: usize, kind: &ErrorKind, halfway: bool) {
         panic!("{context}: {:?}", platform.stderr);
     };
     assert_eq!(*cause, message, "{context}");
-    let can_help = if is_passing(kind) { "can" } else { "cannot" };
+    let can_help = if is_transient(kind) { "can" } else { "cannot" };
     let begins = format!("A retry {can_help} help ");
     assert!(retry.starts_with(&begins), "{context}: {retry}");
     assert_eq!(disk.steps().len(), step + 1, "{context}: the run continued");
@@ -150,18 +153,20 @@ fn is_tolerated(expected: &Expected, step: usize, kind: &ErrorKind) -> bool {
         return matches!(kind, ErrorKind::ReadOnly | ErrorKind::PermissionDenied);
     }
     let synced = expected.steps[step].strip_prefix("sync ");
-    if *kind == ErrorKind::PermissionDenied && synced.is_some_and(|path| is_above(expected, path)) {
+    if *kind == ErrorKind::PermissionDenied
+        && synced.is_some_and(|path| is_above_log_directory(expected, path))
+    {
         return true;
     }
     let is_directory = synced.is_some();
     let tolerated =
         *kind == ErrorKind::ReadOnly || *kind == ErrorKind::PermissionDenied && is_directory;
-    tolerated && step < confirmations(expected)
+    tolerated && step < initial_sync_count(expected)
 }
 
 /// Returns whether a run creates a log directory, or the parent of a log
 /// directory, in `directory`. The directory of the metadata log does not count.
-fn is_above(expected: &Expected, directory: &str) -> bool {
+fn is_above_log_directory(expected: &Expected, directory: &str) -> bool {
     let mut created = expected
         .steps
         .iter()
@@ -176,7 +181,7 @@ fn is_above(expected: &Expected, directory: &str) -> bool {
 
 /// Returns the number of steps at the beginning that sync formatted
 /// directories.
-fn confirmations(expected: &Expected) -> usize {
+fn initial_sync_count(expected: &Expected) -> usize {
     let is_sync = |step: &&String| {
         let verb = step.split(' ').next();
         matches!(verb, Some("sync" | "sync_file"))
@@ -188,7 +193,7 @@ fn confirmations(expected: &Expected) -> usize {
 pub fn check_each(expected: &Expected) -> usize {
     let mut checked = 0;
     for (step, line) in expected.steps.iter().enumerate() {
-        for kind in kinds(line) {
+        for kind in possible_errors(line) {
             if is_tolerated(expected, step, kind) {
                 continue;
             }

@@ -23,7 +23,8 @@ impl MemoryFilesystem {
         self.build(|live| put(live, path, Body::File(bytes.into())))
     }
 
-    /// Adds many empty files. A call of [`file`](Self::file) for each would copy the disk each time.
+    /// Adds many empty files. A call of [`file`](Self::file) for each would copy the disk each
+    /// time.
     #[must_use]
     pub fn empty_files(self, paths: impl Iterator<Item = String>) -> Self {
         self.build(|live| paths.for_each(|path| put(live, &path, Body::File(Vec::new()))))
@@ -126,7 +127,7 @@ impl MemoryFilesystem {
     fn build(self, with: impl FnOnce(&mut Image)) -> Self {
         let mut state = self.state.borrow_mut();
         with(&mut state.live);
-        state.settle();
+        state.make_durable();
         drop(state);
         self
     }

@@ -1,7 +1,7 @@
 //! States of the disk after a crash.
 //!
-//! The fault model is that of docs/internals/durability.md, with five possible contents for each unsynced
-//! file:
+//! The fault model is that of docs/internals/durability.md, with five possible contents for each
+//! unsynced file:
 //! - Synced data survives. The sync of a file keeps only the bytes of this file, and the sync of a
 //!   directory keeps only the entries of this directory. If directories cannot be synced, the sync
 //!   of a file also keeps its name and the names of the directories above it.
@@ -53,13 +53,14 @@ impl MemoryFilesystem {
     }
 
     /// Returns the same as [`crash_states`](Self::crash_states), with another maximum.
-    pub fn crash_states_up_to(&self, most: usize) -> Vec<CrashState> {
+    pub fn crash_states_up_to(&self, max: usize) -> Vec<CrashState> {
         let state = self.state.borrow();
-        let fates = Fates::all(&state, most).unwrap_or_else(|| drawn(&state, most));
+        let outcomes =
+            CrashOutcome::all(&state, max).unwrap_or_else(|| sample_outcomes(&state, max));
         let mut seen: BTreeSet<Contents> = BTreeSet::new();
-        fates
+        outcomes
             .iter()
-            .map(|fates| fates.come_true(&state))
+            .map(|outcome| outcome.to_crash_state(&state))
             .filter(|found| seen.insert(found.disk.contents()))
             .collect()
     }
@@ -68,14 +69,14 @@ impl MemoryFilesystem {
     /// model don't allow it.
     pub fn crash_state(&self, id: &str) -> Option<CrashState> {
         let state = self.state.borrow();
-        let fates = Fates::parse(&state, id)?;
-        Some(fates.come_true(&state))
+        let outcome = CrashOutcome::parse(&state, id)?;
+        Some(outcome.to_crash_state(&state))
     }
 }
 
 /// The state of an unsynced file's bytes after a crash.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-enum Fate {
+enum FileOutcome {
     Lost,
     Cut,
     Filled,
@@ -83,7 +84,7 @@ enum Fate {
     Kept,
 }
 
-impl Fate {
+impl FileOutcome {
     const ALL: [Self; 5] = [Self::Lost, Self::Cut, Self::Filled, Self::Zeros, Self::Kept];
 
     const fn letter(self) -> char {
@@ -97,7 +98,7 @@ impl Fate {
     }
 
     /// Returns what a crash leaves of the written bytes.
-    fn left_of(self, bytes: &[u8]) -> Vec<u8> {
+    fn surviving_bytes(self, bytes: &[u8]) -> Vec<u8> {
         let half = &bytes[..bytes.len() / 2];
         let mut left = match self {
             Self::Lost | Self::Zeros => Vec::new(),
@@ -113,33 +114,33 @@ impl Fate {
 
 /// The result of a crash for everything that was not durable.
 #[derive(Debug, Clone, Default)]
-struct Fates {
+struct CrashOutcome {
     /// For each pending change, whether it was kept.
     kept: Vec<bool>,
     /// For each unsynced file, in the order of inodes.
-    files: Vec<Fate>,
+    files: Vec<FileOutcome>,
 }
 
-impl Fates {
-    /// Returns all results that the fault model allows, or `None` if there are more than `most`.
-    fn all(state: &State, most: usize) -> Option<Vec<Self>> {
+impl CrashOutcome {
+    /// Returns all results that the fault model allows, or `None` if there are more than `max`.
+    fn all(state: &State, max: usize) -> Option<Vec<Self>> {
         let mut all = vec![Self::default()];
         for change in 0..state.pending.changes().len() {
-            all = spread(&all, most, |fates| {
+            all = expand(&all, max, |outcome| {
                 let changes = state.pending.changes();
-                let kept = may_be_kept(changes, &fates.kept, change);
+                let kept = may_be_kept(changes, &outcome.kept, change);
                 let choices = if kept { &[false, true][..] } else { &[false] };
                 choices
                     .iter()
-                    .map(|choice| fates.with_change(*choice))
+                    .map(|choice| outcome.with_change(*choice))
                     .collect()
             })?;
         }
         for _ in &state.unsynced {
-            all = spread(&all, most, |fates| {
-                Fate::ALL
+            all = expand(&all, max, |outcome| {
+                FileOutcome::ALL
                     .iter()
-                    .map(|fate| fates.with_file(*fate))
+                    .map(|file_outcome| outcome.with_file(*file_outcome))
                     .collect()
             })?;
         }
@@ -148,54 +149,58 @@ impl Fates {
 
     /// Draws a result that the fault model allows.
     fn draw(state: &State, random: &mut Random) -> Self {
-        let mut fates = Self::default();
+        let mut outcome = Self::default();
         let changes = state.pending.changes();
         for change in 0..changes.len() {
-            let kept = may_be_kept(changes, &fates.kept, change) && random.below(2) == 1;
-            fates.kept.push(kept);
+            let kept = may_be_kept(changes, &outcome.kept, change) && random.below(2) == 1;
+            outcome.kept.push(kept);
         }
         for _ in &state.unsynced {
-            fates.files.push(Fate::ALL[random.below(5)]);
+            outcome.files.push(FileOutcome::ALL[random.below(5)]);
         }
-        fates
+        outcome
     }
 
     /// Returns the result with everything lost, or everything kept.
     fn uniform(state: &State, kept: bool) -> Self {
-        let fate = if kept { Fate::Kept } else { Fate::Lost };
+        let file_outcome = if kept {
+            FileOutcome::Kept
+        } else {
+            FileOutcome::Lost
+        };
         Self {
             kept: vec![kept; state.pending.changes().len()],
-            files: vec![fate; state.unsynced.len()],
+            files: vec![file_outcome; state.unsynced.len()],
         }
     }
 
     fn with_change(&self, kept: bool) -> Self {
-        let mut fates = self.clone();
-        fates.kept.push(kept);
-        fates
+        let mut outcome = self.clone();
+        outcome.kept.push(kept);
+        outcome
     }
 
-    fn with_file(&self, fate: Fate) -> Self {
-        let mut fates = self.clone();
-        fates.files.push(fate);
-        fates
+    fn with_file(&self, file_outcome: FileOutcome) -> Self {
+        let mut outcome = self.clone();
+        outcome.files.push(file_outcome);
+        outcome
     }
 
-    fn come_true(&self, state: &State) -> CrashState {
+    fn to_crash_state(&self, state: &State) -> CrashState {
         let mut image = state.durable.clone();
         for (change, kept) in state.pending.changes().iter().zip(&self.kept) {
             if *kept {
                 change.apply(&mut image);
             }
         }
-        for (inode, fate) in state.unsynced.iter().zip(&self.files) {
+        for (inode, file_outcome) in state.unsynced.iter().zip(&self.files) {
             let Body::File(bytes) = &state.live.get(*inode).body else {
                 panic!("only a file is ever unsynced");
             };
-            image.get_mut(*inode).body = Body::File(fate.left_of(bytes));
+            image.get_mut(*inode).body = Body::File(file_outcome.surviving_bytes(bytes));
         }
         image.forget_changes();
-        let mut found = State::of(image, state.working_directory);
+        let mut found = State::new(image, state.working_directory);
         found.syncs_directories = state.syncs_directories;
         found.locks_directories = state.locks_directories;
         let disk = MemoryFilesystem::new();
@@ -209,32 +214,35 @@ impl Fates {
     fn parse(state: &State, id: &str) -> Option<Self> {
         let mut parts = id.split('.');
         let steps: usize = parts.next()?.parse().ok()?;
-        let mut fates = Self::default();
+        let mut outcome = Self::default();
         for digit in parts.next()?.chars() {
-            fates.kept.push(digit == '1');
+            outcome.kept.push(digit == '1');
         }
         for letter in parts.next()?.chars() {
-            let fate = Fate::ALL.into_iter().find(|fate| fate.letter() == letter);
-            fates.files.push(fate?);
+            let file_outcome = FileOutcome::ALL
+                .into_iter()
+                .find(|file_outcome| file_outcome.letter() == letter);
+            outcome.files.push(file_outcome?);
         }
         let changes = state.pending.changes();
-        let allowed = (0..fates.kept.len())
-            .all(|index| !fates.kept[index] || may_be_kept(changes, &fates.kept[..index], index));
+        let allowed = (0..outcome.kept.len()).all(|index| {
+            !outcome.kept[index] || may_be_kept(changes, &outcome.kept[..index], index)
+        });
         let fits = steps == state.steps.len()
-            && fates.kept.len() == changes.len()
-            && fates.files.len() == state.unsynced.len();
-        (fits && allowed).then_some(fates)
+            && outcome.kept.len() == changes.len()
+            && outcome.files.len() == state.unsynced.len();
+        (fits && allowed).then_some(outcome)
     }
 }
 
-impl fmt::Display for Fates {
+impl fmt::Display for CrashOutcome {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         for kept in &self.kept {
             f.write_str(if *kept { "1" } else { "0" })?;
         }
         f.write_str(".")?;
-        for fate in &self.files {
-            write!(f, "{}", fate.letter())?;
+        for file_outcome in &self.files {
+            write!(f, "{}", file_outcome.letter())?;
         }
         Ok(())
     }
@@ -252,35 +260,38 @@ fn may_be_kept(changes: &[Change], before: &[bool], index: usize) -> bool {
         .all(|(earlier, kept)| *kept || !earlier.shares_name(change))
 }
 
-/// Replaces each of `all` with its `choices`. Returns `None` if the result has more than `most`
+/// Replaces each of `all` with its `choices`. Returns `None` if the result has more than `max`
 /// elements.
-fn spread(
-    all: &[Fates],
-    most: usize,
-    choices: impl Fn(&Fates) -> Vec<Fates>,
-) -> Option<Vec<Fates>> {
-    let spread: Vec<Fates> = all.iter().flat_map(choices).take(most + 1).collect();
-    (spread.len() <= most).then_some(spread)
+fn expand(
+    all: &[CrashOutcome],
+    max: usize,
+    choices: impl Fn(&CrashOutcome) -> Vec<CrashOutcome>,
+) -> Option<Vec<CrashOutcome>> {
+    let expanded: Vec<CrashOutcome> = all.iter().flat_map(choices).take(max + 1).collect();
+    (expanded.len() <= max).then_some(expanded)
 }
 
-fn drawn(state: &State, most: usize) -> Vec<Fates> {
+fn sample_outcomes(state: &State, max: usize) -> Vec<CrashOutcome> {
     let seed = seed();
-    say_drawn(most, seed);
+    print_seed_once(max, seed);
     let mut random = Random::new(seed);
-    let extremes = [Fates::uniform(state, false), Fates::uniform(state, true)];
-    let draws = (extremes.len()..most).map(|_| Fates::draw(state, &mut random));
+    let extremes = [
+        CrashOutcome::uniform(state, false),
+        CrashOutcome::uniform(state, true),
+    ];
+    let draws = (extremes.len()..max).map(|_| CrashOutcome::draw(state, &mut random));
     extremes.into_iter().chain(draws).collect()
 }
 
 thread_local! {
     /// Whether this test printed the seed already. Each test has its own thread.
-    static SAID: Cell<bool> = const { Cell::new(false) };
+    static SEED_PRINTED: Cell<bool> = const { Cell::new(false) };
 }
 
 #[expect(clippy::print_stderr, reason = "whoever sees a failure needs the seed")]
-fn say_drawn(most: usize, seed: u64) {
-    if !SAID.replace(true) {
-        eprintln!("more than {most} crash states: drawing that many with {SEED_VARIABLE}={seed}");
+fn print_seed_once(max: usize, seed: u64) {
+    if !SEED_PRINTED.replace(true) {
+        eprintln!("more than {max} crash states: drawing that many with {SEED_VARIABLE}={seed}");
     }
 }
 

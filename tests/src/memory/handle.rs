@@ -42,7 +42,7 @@ impl fmt::Debug for Handle {
 }
 
 /// The maximum number of bytes that one read of an open file returns.
-const MOST_BYTES_AT_ONCE: usize = 7;
+const MAX_READ_BYTES: usize = 7;
 
 /// Opens the directory at `path`, or its nearest existing ancestor.
 pub(super) fn open(
@@ -52,7 +52,7 @@ pub(super) fn open(
 ) -> Result<Opened, Fault> {
     let shared = Rc::clone(state);
     let state = state.borrow();
-    state.alive(Operation::Open)?;
+    state.check_not_crashed(Operation::Open)?;
     let reached = walk(&state.live, state.working_directory, path)
         .map_err(|kind| Fault::new(Operation::Open, kind))?;
     let inode = reached.directory;
@@ -86,24 +86,23 @@ impl Handle {
         }
     }
 
-    /// Runs the deed that [`MemoryFilesystem::meanwhile`] set for this
-    /// `operation`.
+    /// Runs the callback that [`MemoryFilesystem::meanwhile`] registered for `operation`.
     fn meanwhile(&self, operation: Operation) {
         let mut state = self.state.borrow_mut();
         let due = state.meanwhile.take_if(|(at, _)| *at == operation);
         drop(state);
-        if let Some((_, deed)) = due {
-            deed(&MemoryFilesystem {
+        if let Some((_, interfere)) = due {
+            interfere(&MemoryFilesystem {
                 state: Rc::clone(&self.state),
                 process: Process::MAX,
             });
         }
     }
 
-    /// Returns the directory that has the last name of a path below this one, and that name.
+    /// Resolves a relative path to its parent directory and its last component.
     fn parent_of<'a>(&self, path: &[&'a str]) -> Result<(Inode, &'a str), Fault> {
         let (name, above) = path.split_last().expect("a path has a name");
-        self.look(Operation::Open, |state| {
+        self.read_state(Operation::Open, |state| {
             let mut directory = self.inode;
             for name in above {
                 directory = state.entry(directory, name)?.ok_or(ErrorKind::NotFound)?;
@@ -116,35 +115,35 @@ impl Handle {
     }
 
     /// Reads the state for `operation`.
-    fn look<T>(
+    fn read_state<T>(
         &self,
         operation: Operation,
         at: impl FnOnce(&State) -> Result<T, ErrorKind>,
     ) -> Result<T, Fault> {
         self.meanwhile(operation);
         let state = self.state.borrow();
-        state.alive(operation)?;
+        state.check_not_crashed(operation)?;
         at(&state).map_err(|kind| Fault::new(operation, kind))
     }
 }
 
 impl Directory for Handle {
     fn identity(&self) -> Result<Identity, Fault> {
-        self.look(Operation::Inspect, |state| {
+        self.read_state(Operation::Inspect, |state| {
             Ok(identity(&state.live, self.inode))
         })
     }
 
     fn lookup(&self, name: &str) -> Result<Option<EntryKind>, Fault> {
-        self.look(Operation::Inspect, |state| {
+        self.read_state(Operation::Inspect, |state| {
             let entry = state.entry(self.inode, name)?;
             Ok(entry.map(|inode| state.live.kind(inode)))
         })
     }
 
-    fn list(&self, most: usize) -> Result<Vec<Entry>, Fault> {
-        self.look(Operation::List, |state| {
-            state.accessible(self.inode)?;
+    fn list(&self, max: usize) -> Result<Vec<Entry>, Fault> {
+        self.read_state(Operation::List, |state| {
+            state.check_accessible(self.inode)?;
             let mut entries: Vec<Entry> = state
                 .live
                 .entries(self.inode)
@@ -156,13 +155,13 @@ impl Directory for Handle {
                 .collect();
             // Like on a real file system, the order is stable but arbitrary.
             entries.sort_by_key(|entry| entry.name.bytes().rev().collect::<Vec<u8>>());
-            entries.truncate(most);
+            entries.truncate(max);
             Ok(entries)
         })
     }
 
     fn open_directory(&self, name: &str) -> Result<Box<dyn Directory>, Fault> {
-        self.look(Operation::Open, |state| {
+        self.read_state(Operation::Open, |state| {
             let inode = state.entry(self.inode, name)?.ok_or(ErrorKind::NotFound)?;
             if state.live.kind(inode) != EntryKind::Directory {
                 return Err(ErrorKind::NotADirectory);
@@ -172,11 +171,11 @@ impl Directory for Handle {
         })
     }
 
-    fn read(&self, name: &str, most_bytes: usize) -> Result<Vec<u8>, Fault> {
-        self.look(Operation::Read, |state| {
+    fn read(&self, name: &str, max_bytes: usize) -> Result<Vec<u8>, Fault> {
+        self.read_state(Operation::Read, |state| {
             let inode = state.regular_file(self.inode, name)?;
             match &state.live.get(inode).body {
-                Body::File(bytes) if bytes.len() <= most_bytes => Ok(bytes.clone()),
+                Body::File(bytes) if bytes.len() <= max_bytes => Ok(bytes.clone()),
                 Body::File(_) => Err(ErrorKind::FileTooLarge),
                 other => panic!("not a file: {other:?}"),
             }
@@ -184,11 +183,11 @@ impl Directory for Handle {
     }
 
     fn open_file(&self, name: &str) -> Result<Box<dyn ReadFile>, Fault> {
-        self.look(Operation::Open, |state| {
+        self.read_state(Operation::Open, |state| {
             let inode = state.regular_file(self.inode, name)?;
             match &state.live.get(inode).body {
                 Body::File(bytes) => {
-                    let file = MemoryFile::new(bytes.clone()).in_parts_of(MOST_BYTES_AT_ONCE);
+                    let file = MemoryFile::new(bytes.clone()).in_parts_of(MAX_READ_BYTES);
                     Ok(Box::new(file) as Box<dyn ReadFile>)
                 }
                 other => panic!("not a file: {other:?}"),
@@ -270,8 +269,8 @@ impl Directory for Handle {
     fn lock(&self) -> Result<Lock, Fault> {
         self.meanwhile(Operation::Lock);
         let mut state = self.state.borrow_mut();
-        state.alive(Operation::Lock)?;
-        let accessible = state.accessible(self.inode);
+        state.check_not_crashed(Operation::Lock)?;
+        let accessible = state.check_accessible(self.inode);
         accessible.map_err(|kind| Fault::new(Operation::Lock, kind))?;
         if !state.locks_directories {
             return Ok(Lock::Unsupported);
@@ -299,8 +298,8 @@ impl Directory for Handle {
     }
 
     fn room(&self) -> Result<Option<Room>, Fault> {
-        self.look(Operation::Create, |state| {
-            state.changeable(self.inode)?;
+        self.read_state(Operation::Create, |state| {
+            state.check_writable(self.inode)?;
             Ok(Some(state.live.get(self.inode).room))
         })
     }
@@ -313,7 +312,7 @@ impl Directory for Handle {
 /// The disk has neither owners nor modes, and only other processes have locks on files.
 impl Repairable for Handle {
     fn lock_file(&self, name: &str) -> Result<(), Fault> {
-        self.look(Operation::Lock, |state| {
+        self.read_state(Operation::Lock, |state| {
             let inode = state.regular_file(self.inode, name)?;
             if state.live.get(inode).is_locked {
                 return Err(ErrorKind::Busy);
@@ -324,7 +323,8 @@ impl Repairable for Handle {
 
     fn move_exclusively(&self, from: &[&str], to: &[&str]) -> Result<(), Fault> {
         self.meanwhile(Operation::Rename);
-        let ((source, from), (target, to)) = (self.parent_of(from)?, self.parent_of(to)?);
+        let (source, from) = self.parent_of(from)?;
+        let (target, to) = self.parent_of(to)?;
         let mut state = self.state.borrow_mut();
         if source == target {
             state.rename(source, from, to, Existing::Refused)
@@ -334,7 +334,7 @@ impl Repairable for Handle {
     }
 
     fn owner(&self, _name: Option<&str>) -> Result<Option<Owner>, Fault> {
-        self.look(Operation::Inspect, |_| Ok(None))
+        self.read_state(Operation::Inspect, |_| Ok(None))
     }
 
     fn set_owner(&self, _name: Option<&str>, _owner: Owner) -> Result<(), Fault> {
@@ -342,7 +342,7 @@ impl Repairable for Handle {
     }
 
     fn set_readers(&self, name: &str, _readers: Readers) -> Result<(), Fault> {
-        self.look(Operation::Write, |state| {
+        self.read_state(Operation::Write, |state| {
             state.regular_file(self.inode, name).map(drop)
         })
     }

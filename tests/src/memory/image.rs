@@ -1,4 +1,4 @@
-//! Inodes, the content of a disk.
+//! The inode table of the in-memory file system.
 
 use std::collections::BTreeMap;
 
@@ -12,15 +12,15 @@ pub(super) const ROOT: Inode = 2;
 /// The inodes of one file system by their numbers, reachable or not.
 #[derive(Debug, Clone)]
 pub(super) struct Image {
-    nodes: BTreeMap<Inode, Stored>,
+    nodes: BTreeMap<Inode, InodeData>,
 }
 
 /// One inode.
 #[derive(Debug, Clone)]
-pub(super) struct Stored {
+pub(super) struct InodeData {
     pub(super) body: Body,
     pub(super) device: u64,
-    /// The moment of the last change of the body: 0 if a test built it.
+    /// The sequence number of the last change to the body, or 0 for initial content.
     pub(super) changed: u64,
     /// True if another process holds a record lock on the file.
     pub(super) is_locked: bool,
@@ -70,16 +70,16 @@ impl Default for Image {
 }
 
 impl Image {
-    pub(super) fn get(&self, inode: Inode) -> &Stored {
+    pub(super) fn get(&self, inode: Inode) -> &InodeData {
         self.nodes.get(&inode).expect("an inode is never freed")
     }
 
-    pub(super) fn get_mut(&mut self, inode: Inode) -> &mut Stored {
+    pub(super) fn get_mut(&mut self, inode: Inode) -> &mut InodeData {
         self.nodes.get_mut(&inode).expect("an inode is never freed")
     }
 
     pub(super) fn put(&mut self, inode: Inode, body: Body, device: u64, changed: u64) {
-        let stored = Stored {
+        let stored = InodeData {
             body,
             device,
             changed,

@@ -1,4 +1,4 @@
-//! Faults, each injected at one step.
+//! The faults that a test can inject into one step of the in-memory file system.
 
 use krabka_format_core::filesystem::ErrorKind;
 

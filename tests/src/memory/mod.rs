@@ -98,10 +98,10 @@ impl MemoryFilesystem {
         self.inject(step, Injection::Skip);
     }
 
-    /// Runs `deed` right before the next call with this `operation`. Only calls that read or lock a
-    /// directory count, and the moves of a repair. `deed` acts as another process.
-    pub fn meanwhile(&self, operation: Operation, deed: fn(&Self)) {
-        self.state.borrow_mut().meanwhile = Some((operation, deed));
+    /// Runs `interfere` right before the next call with this `operation`. Only calls that read or
+    /// lock a directory count, and the moves of a repair. `interfere` acts as another process.
+    pub fn meanwhile(&self, operation: Operation, interfere: fn(&Self)) {
+        self.state.borrow_mut().meanwhile = Some((operation, interfere));
     }
 
     /// Returns the same file system for another process. A directory that one
@@ -139,7 +139,7 @@ impl MemoryFilesystem {
     /// Returns every node by its absolute path, with the time of its last
     /// change. If two snapshots are equal, nothing changed between them.
     pub fn snapshot(&self) -> Snapshot {
-        snapshot::of(&self.state.borrow().live)
+        snapshot::capture(&self.state.borrow().live)
     }
 
     /// Returns every node by its absolute path, without times of change, to

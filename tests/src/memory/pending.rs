@@ -27,7 +27,7 @@ pub(super) enum Edit {
         target: Inode,
         to: String,
         inode: Inode,
-        /// The one of the two that was synced since.
+        /// Whichever of the two directories has been synced since the move.
         synced: Option<Inode>,
     },
 }
@@ -105,7 +105,7 @@ impl Pending {
     }
 
     /// Makes every change in `directory` durable.
-    pub(super) fn settle_directory(&mut self, directory: Inode, durable: &mut Image) {
+    pub(super) fn persist_directory(&mut self, directory: Inode, durable: &mut Image) {
         let mut kept = vec![false; self.changes.len()];
         for (change, kept) in self.changes.iter_mut().zip(&mut kept) {
             *kept = match &mut change.edit {
@@ -118,34 +118,34 @@ impl Pending {
                 _ => change.directory == directory,
             };
         }
-        self.settle_with_earlier(kept, durable);
+        self.persist_with_earlier(kept, durable);
     }
 
     /// Makes the name of `inode` in `directory` durable, and the names of the directories above.
     /// This is what ext4, xfs and btrfs do when a file is synced.
-    pub(super) fn settle_names(&mut self, directory: Inode, inode: Inode, durable: &mut Image) {
+    pub(super) fn persist_names(&mut self, directory: Inode, inode: Inode, durable: &mut Image) {
         let is_needed =
             |change: &Change| change.directory == directory && change.inode() == Some(inode);
         let kept = self.changes.iter().map(is_needed).collect();
-        self.settle_with_earlier(kept, durable);
+        self.persist_with_earlier(kept, durable);
         let above = durable.parent(directory);
         if above != directory {
-            self.settle_names(above, directory, durable);
+            self.persist_names(above, directory, durable);
         }
     }
 
     /// Makes the chosen changes durable, and the earlier ones of the same names.
-    fn settle_with_earlier(&mut self, mut kept: Vec<bool>, durable: &mut Image) {
+    fn persist_with_earlier(&mut self, mut kept: Vec<bool>, durable: &mut Image) {
         for (index, change) in self.changes.iter().enumerate().rev() {
             let mut later = self.changes.iter().zip(&kept).skip(index);
             let is_needed = later.any(|(later, kept)| *kept && later.shares_name(change));
             kept[index] |= is_needed;
         }
         let mut kept = kept.into_iter();
-        self.settle(durable, |_| kept.next() == Some(true));
+        self.make_durable(durable, |_| kept.next() == Some(true));
     }
 
-    fn settle(&mut self, durable: &mut Image, mut chosen: impl FnMut(&Change) -> bool) {
+    fn make_durable(&mut self, durable: &mut Image, mut chosen: impl FnMut(&Change) -> bool) {
         self.changes.retain(|change| {
             let settled = chosen(change);
             if settled {

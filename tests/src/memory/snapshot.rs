@@ -51,7 +51,7 @@ impl fmt::Debug for Content {
 }
 
 /// Returns the snapshot of all that can be reached in `image`.
-pub(super) fn of(image: &Image) -> Snapshot {
+pub(super) fn capture(image: &Image) -> Snapshot {
     let mut snapshot = Snapshot::new();
     add(image, ROOT, "/".to_owned(), &mut snapshot);
     snapshot

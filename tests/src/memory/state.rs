@@ -35,7 +35,7 @@ pub(super) struct State {
     pub(super) operations: Vec<String>,
     pub(super) steps: Vec<String>,
     has_crashed: bool,
-    moment: u64,
+    change_count: u64,
 }
 
 /// The effect of a rename on an existing file with the new name.
@@ -46,7 +46,7 @@ pub(super) enum Existing {
 }
 
 /// The way in which a step continues, if it doesn't fail at once.
-enum Gate {
+enum StepAction {
     Proceed,
     Skip,
     Halfway(ErrorKind),
@@ -54,13 +54,13 @@ enum Gate {
 
 impl Default for State {
     fn default() -> Self {
-        Self::of(Image::default(), ROOT)
+        Self::new(Image::default(), ROOT)
     }
 }
 
 impl State {
     /// Creates a state in which `image` is durable.
-    pub(super) fn of(image: Image, working_directory: Inode) -> Self {
+    pub(super) fn new(image: Image, working_directory: Inode) -> Self {
         Self {
             durable: image.clone(),
             live: image,
@@ -75,7 +75,7 @@ impl State {
             operations: Vec::new(),
             steps: Vec::new(),
             has_crashed: false,
-            moment: 0,
+            change_count: 0,
         }
     }
 
@@ -88,7 +88,7 @@ impl State {
     }
 
     /// Makes the live image durable.
-    pub(super) fn settle(&mut self) {
+    pub(super) fn make_durable(&mut self) {
         self.durable = self.live.clone();
         self.pending = Pending::default();
         self.unsynced.clear();
@@ -100,7 +100,7 @@ impl State {
             operation,
             format!("create_directory {}", self.path(directory, name)),
         )?;
-        if let Gate::Skip = self.gate(operation)? {
+        if let StepAction::Skip = self.step_action(operation)? {
             return Ok(());
         }
         self.add(directory, name, Body::empty_directory(directory))
@@ -108,7 +108,8 @@ impl State {
         Ok(())
     }
 
-    /// Creates a file. `read` says whether these bytes are all that it was to get.
+    /// Creates a file in three steps: create, write and sync. `read` is the result of reading the
+    /// source of a copy. If it is an error, the file is left unsynced.
     pub(super) fn create_file(
         &mut self,
         directory: Inode,
@@ -121,7 +122,7 @@ impl State {
         self.begin(Operation::Create, format!("create_file {path} {size}"))?;
 
         self.steps.push(format!("create {path}"));
-        if let Gate::Skip = self.gate(Operation::Create)? {
+        if let StepAction::Skip = self.step_action(Operation::Create)? {
             return Ok(());
         }
         let inode = self
@@ -129,10 +130,10 @@ impl State {
             .map_err(|kind| Fault::new(Operation::Create, kind))?;
 
         self.steps.push(format!("write {path} {size}"));
-        match self.gate(Operation::Write)? {
-            Gate::Proceed => self.write(inode, bytes),
-            Gate::Skip => {}
-            Gate::Halfway(kind) => {
+        match self.step_action(Operation::Write)? {
+            StepAction::Proceed => self.write(inode, bytes),
+            StepAction::Skip => {}
+            StepAction::Halfway(kind) => {
                 self.write(inode, &bytes[..size / 2]);
                 return Err(Fault::new(Operation::Write, kind));
             }
@@ -140,8 +141,8 @@ impl State {
 
         read?;
         self.steps.push(format!("sync {path}"));
-        if let Gate::Proceed = self.gate(Operation::Sync)? {
-            self.settle_file(directory, inode);
+        if let StepAction::Proceed = self.step_action(Operation::Sync)? {
+            self.persist_file(directory, inode);
         }
         Ok(())
     }
@@ -154,16 +155,18 @@ impl State {
         existing: Existing,
     ) -> Result<(), Fault> {
         let operation = Operation::Rename;
-        let (old, new) = (self.path(directory, from), self.path(directory, to));
+        let old = self.path(directory, from);
+        let new = self.path(directory, to);
         self.begin_step(operation, format!("rename {old} {new}"))?;
-        if let Gate::Skip = self.gate(operation)? {
+        if let StepAction::Skip = self.step_action(operation)? {
             return Ok(());
         }
         let inode = self
             .renamable(directory, from, to, existing)
             .map_err(|kind| Fault::new(operation, kind))?;
         if from != to {
-            let (from, to) = (from.to_owned(), to.to_owned());
+            let from = from.to_owned();
+            let to = to.to_owned();
             self.edit(directory, Edit::Rename { from, to, inode });
         }
         Ok(())
@@ -178,14 +181,15 @@ impl State {
         to: &str,
     ) -> Result<(), Fault> {
         let operation = Operation::Rename;
-        let (old, new) = (self.path(directory, from), self.path(target, to));
+        let old = self.path(directory, from);
+        let new = self.path(target, to);
         self.begin_step(operation, format!("rename {old} {new}"))?;
-        if let Gate::Skip = self.gate(operation)? {
+        if let StepAction::Skip = self.step_action(operation)? {
             return Ok(());
         }
         let movable = || {
-            self.changeable(directory)?;
-            self.changeable(target)?;
+            self.check_writable(directory)?;
+            self.check_writable(target)?;
             if self.entry(target, to)?.is_some() {
                 return Err(ErrorKind::AlreadyExists);
             }
@@ -230,27 +234,27 @@ impl State {
             operation,
             format!("sync_file {}", self.path(directory, name)),
         )?;
-        if let Gate::Skip = self.gate(operation)? {
+        if let StepAction::Skip = self.step_action(operation)? {
             return Ok(());
         }
         let inode = self
             .regular_file(directory, name)
             .map_err(|kind| Fault::new(operation, kind))?;
-        self.settle_file(directory, inode);
+        self.persist_file(directory, inode);
         Ok(())
     }
 
     pub(super) fn sync(&mut self, directory: Inode, line: String) -> Result<Durability, Fault> {
         let operation = Operation::Sync;
         self.begin_step(operation, line)?;
-        let gate = self.gate(operation)?;
-        self.accessible(directory)
+        let step_action = self.step_action(operation)?;
+        self.check_accessible(directory)
             .map_err(|kind| Fault::new(operation, kind))?;
         if !self.syncs_directories {
             return Ok(Durability::BestEffort);
         }
-        if let Gate::Proceed = gate {
-            self.pending.settle_directory(directory, &mut self.durable);
+        if let StepAction::Proceed = step_action {
+            self.pending.persist_directory(directory, &mut self.durable);
         }
         Ok(Durability::Durable)
     }
@@ -261,19 +265,19 @@ impl State {
         if self.live.kind(inode) != EntryKind::File {
             return Err(ErrorKind::NotARegularFile);
         }
-        self.accessible(inode)?;
+        self.check_accessible(inode)?;
         Ok(inode)
     }
 
     /// Returns the inode of the entry `name`, if it exists.
     pub(super) fn entry(&self, directory: Inode, name: &str) -> Result<Option<Inode>, ErrorKind> {
         assert_component(name);
-        self.accessible(directory)?;
+        self.check_accessible(directory)?;
         check_name(name)?;
         Ok(self.live.entries(directory).get(name).copied())
     }
 
-    pub(super) fn accessible(&self, inode: Inode) -> Result<(), ErrorKind> {
+    pub(super) fn check_accessible(&self, inode: Inode) -> Result<(), ErrorKind> {
         match &self.live.get(inode).inaccessible {
             Some(kind) => Err(kind.clone()),
             None => Ok(()),
@@ -281,7 +285,7 @@ impl State {
     }
 
     /// Refuses every call after a crash.
-    pub(super) fn alive(&self, operation: Operation) -> Result<(), Fault> {
+    pub(super) fn check_not_crashed(&self, operation: Operation) -> Result<(), Fault> {
         if self.has_crashed {
             return Err(Fault::new(operation, crashed()));
         }
@@ -289,7 +293,7 @@ impl State {
     }
 
     fn begin(&mut self, operation: Operation, line: String) -> Result<(), Fault> {
-        self.alive(operation)?;
+        self.check_not_crashed(operation)?;
         self.operations.push(line);
         Ok(())
     }
@@ -302,16 +306,16 @@ impl State {
     }
 
     /// Applies the injected faults to the step that was begun last.
-    fn gate(&mut self, operation: Operation) -> Result<Gate, Fault> {
+    fn step_action(&mut self, operation: Operation) -> Result<StepAction, Fault> {
         let step = self.steps.len() - 1;
         let injected = self.injections.iter().find(|(at, _)| *at == step);
         let Some((_, injection)) = injected else {
-            return Ok(Gate::Proceed);
+            return Ok(StepAction::Proceed);
         };
         match injection.clone() {
-            Injection::Skip => Ok(Gate::Skip),
+            Injection::Skip => Ok(StepAction::Skip),
             Injection::FailHalfway(kind) if operation == Operation::Write => {
-                Ok(Gate::Halfway(kind))
+                Ok(StepAction::Halfway(kind))
             }
             Injection::Fail(kind) | Injection::FailHalfway(kind) => {
                 Err(Fault::new(operation, kind))
@@ -332,10 +336,10 @@ impl State {
     ) -> Result<(), Fault> {
         let operation = Operation::Remove;
         self.begin_step(operation, format!("{verb} {}", self.path(directory, name)))?;
-        if let Gate::Skip = self.gate(operation)? {
+        if let StepAction::Skip = self.step_action(operation)? {
             return Ok(());
         }
-        self.changeable(directory)
+        self.check_writable(directory)
             .and_then(|()| self.entry(directory, name)?.ok_or(ErrorKind::NotFound))
             .and_then(|inode| check(&self.live, inode))
             .map_err(|kind| Fault::new(operation, kind))?;
@@ -351,7 +355,7 @@ impl State {
         to: &str,
         existing: Existing,
     ) -> Result<Inode, ErrorKind> {
-        self.changeable(directory)?;
+        self.check_writable(directory)?;
         let inode = self.entry(directory, from)?.ok_or(ErrorKind::NotFound)?;
         let Some(replaced) = self.entry(directory, to)? else {
             return Ok(inode);
@@ -368,7 +372,7 @@ impl State {
 
     /// Adds a new inode under a new name.
     fn add(&mut self, directory: Inode, name: &str, body: Body) -> Result<Inode, ErrorKind> {
-        self.changeable(directory)?;
+        self.check_writable(directory)?;
         if self.entry(directory, name)?.is_some() {
             return Err(ErrorKind::AlreadyExists);
         }
@@ -396,22 +400,22 @@ impl State {
         self.touch(inode);
     }
 
-    fn settle_file(&mut self, directory: Inode, inode: Inode) {
+    fn persist_file(&mut self, directory: Inode, inode: Inode) {
         self.durable.get_mut(inode).body = self.live.get(inode).body.clone();
         self.unsynced.remove(&inode);
         if !self.syncs_directories {
             self.pending
-                .settle_names(directory, inode, &mut self.durable);
+                .persist_names(directory, inode, &mut self.durable);
         }
     }
 
     fn touch(&mut self, inode: Inode) {
-        self.moment += 1;
-        self.live.get_mut(inode).changed = self.moment;
+        self.change_count += 1;
+        self.live.get_mut(inode).changed = self.change_count;
     }
 
-    pub(super) fn changeable(&self, directory: Inode) -> Result<(), ErrorKind> {
-        self.accessible(directory)?;
+    pub(super) fn check_writable(&self, directory: Inode) -> Result<(), ErrorKind> {
+        self.check_accessible(directory)?;
         if let Some(kind) = &self.live.get(directory).unchangeable {
             return Err(kind.clone());
         }

@@ -5,14 +5,14 @@ use krabka_format_core::filesystem::{ErrorKind, Fault, Operation, join_all, near
 use super::image::{Body, Image, Inode, ROOT};
 
 /// The maximum length of a directory entry's name in bytes, as on Linux.
-pub(super) const NAME_BYTES_MAX: usize = 255;
+pub(super) const MAX_NAME_BYTES: usize = 255;
 
 /// The number of symbolic links that Linux follows in one path.
-const LINKS_MAX: usize = 40;
+const MAX_LINKS: usize = 40;
 
 /// Result of a walk.
 #[derive(Debug, PartialEq, Eq)]
-pub(super) struct Reached {
+pub(super) struct ResolvedPath {
     /// The directory, or its nearest existing ancestor.
     pub(super) directory: Inode,
     /// The path of `directory`, as the caller spelled it.
@@ -26,7 +26,7 @@ pub(super) fn walk(
     image: &Image,
     working_directory: Inode,
     path: &str,
-) -> Result<Reached, ErrorKind> {
+) -> Result<ResolvedPath, ErrorKind> {
     let components = path.split('/').filter(|one| !matches!(*one, "" | "."));
     let components: Vec<&str> = components.collect();
     let (root, start) = if path.starts_with('/') {
@@ -36,7 +36,7 @@ pub(super) fn walk(
     };
     let whole = Walk { image, links: 0 }.all(start, &components)?;
     if let Some(directory) = whole.filter(|_| !path.is_empty()) {
-        return Ok(Reached {
+        return Ok(ResolvedPath {
             directory,
             path: path.to_owned(),
             missing: Vec::new(),
@@ -50,7 +50,7 @@ pub(super) fn walk(
     for name in &reached.missing {
         check_name(name)?;
     }
-    Ok(Reached {
+    Ok(ResolvedPath {
         directory: reached.directory,
         path: join_all(root, reached.found),
         missing: reached.missing,
@@ -59,7 +59,7 @@ pub(super) fn walk(
 
 /// Refuses a name that no entry can have.
 pub(super) fn check_name(name: &str) -> Result<(), ErrorKind> {
-    if name.len() > NAME_BYTES_MAX {
+    if name.len() > MAX_NAME_BYTES {
         return Err(ErrorKind::NameTooLong);
     }
     if name.contains('\0') {
@@ -109,7 +109,7 @@ impl<'a> Walk<'a> {
 
     fn follow(&mut self, from: Inode, target: &'a str) -> Result<Inode, ErrorKind> {
         self.links += 1;
-        if self.links > LINKS_MAX {
+        if self.links > MAX_LINKS {
             return Err(ErrorKind::TooManyLinks);
         }
         let mut directory = if target.starts_with('/') { ROOT } else { from };

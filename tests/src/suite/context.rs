@@ -1,4 +1,4 @@
-//! The context of a case: one form, and a directory of its own.
+//! The context of a test case: the form of the program to run, and a temporary directory.
 
 use std::collections::BTreeMap;
 use std::fs;

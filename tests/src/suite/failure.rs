@@ -9,18 +9,18 @@ use libtest_mimic::Failed;
 
 thread_local! {
     static IN_CASE: Cell<bool> = const { Cell::new(false) };
-    static PLACE: RefCell<String> = const { RefCell::new(String::new()) };
+    static PANIC_LOCATION: RefCell<String> = const { RefCell::new(String::new()) };
 }
 
 /// Runs a case. A panic is returned with its location, and not printed among
 /// the lines of other trials.
-pub(super) fn of(case: impl FnOnce()) -> Result<(), Failed> {
+pub(super) fn catch(case: impl FnOnce()) -> Result<(), Failed> {
     static HOOKED: Once = Once::new();
     HOOKED.call_once(|| {
         let print = panic::take_hook();
         panic::set_hook(Box::new(move |info| {
             if IN_CASE.get() {
-                PLACE.set(place(info));
+                PANIC_LOCATION.set(panic_location(info));
             } else {
                 print(info);
             }
@@ -30,10 +30,10 @@ pub(super) fn of(case: impl FnOnce()) -> Result<(), Failed> {
     IN_CASE.set(true);
     let result = panic::catch_unwind(AssertUnwindSafe(case));
     IN_CASE.set(false);
-    result.map_err(|panic| Failed::from(format!("{}: {}", PLACE.take(), message(&*panic))))
+    result.map_err(|panic| Failed::from(format!("{}: {}", PANIC_LOCATION.take(), message(&*panic))))
 }
 
-fn place(info: &PanicHookInfo<'_>) -> String {
+fn panic_location(info: &PanicHookInfo<'_>) -> String {
     let location = info.location();
     location.map_or_else(String::new, |at| format!("{}:{}", at.file(), at.line()))
 }
@@ -56,11 +56,11 @@ mod tests {
             ((|| panic!("plainly")) as fn(), "plainly"),
             (|| assert_eq!(1, 2, "a number"), "a number"),
         ] {
-            let failed = of(case).unwrap_err();
+            let failed = catch(case).unwrap_err();
             let message = failed.message().unwrap();
             assert!(message.contains("failure.rs:"), "{message}");
             assert!(message.contains(expected), "{message}");
         }
-        assert!(of(|| {}).is_ok());
+        assert!(catch(|| {}).is_ok());
     }
 }

@@ -1,4 +1,5 @@
-//! Suites: each case is run in every form.
+//! A test harness that runs each case in every [`Form`] of the program. One case in one form is a
+//! *trial*.
 //!
 //! A suite is a `[[test]]` with `harness = false`:
 //!
@@ -65,7 +66,7 @@ impl Suite {
     pub fn new() -> Self {
         let available = |form: Form| (form, form.available());
         let forms = wanted_forms(&env::var(FORMS_VARIABLE).unwrap_or_default());
-        Self::of(forms.into_iter().map(available).collect(), in_ci())
+        Self::with_forms(forms.into_iter().map(available).collect(), in_ci())
     }
 
     /// Creates a suite that runs every case natively, and a sample of the cases in `forms`. The
@@ -99,9 +100,9 @@ impl Suite {
         self
     }
 
-    fn of(forms: BTreeMap<Form, Result<(), Unavailable>>, in_ci: bool) -> Self {
+    fn with_forms(forms: BTreeMap<Form, Result<(), Unavailable>>, in_ci: bool) -> Self {
         if !in_ci {
-            say_skipped(&forms);
+            print_skipped(&forms);
         }
         Self {
             forms,
@@ -154,11 +155,12 @@ impl Suite {
             if !forms.contains(form) {
                 continue;
             }
-            let (form, case) = (*form, Arc::clone(&case));
+            let form = *form;
+            let case = Arc::clone(&case);
             let is_slow = self.sample.is_slow(form, forms);
             let speed = if is_slow { "slow_" } else { "" };
             let trial_name = format!("{speed}{form}::{}{name}", self.prefix);
-            let run = move || failure::of(|| case(&Context::new(form)));
+            let run = move || failure::catch(|| case(&Context::new(form)));
             let trial = match available.as_ref().and(needed.as_ref()) {
                 Ok(()) if self.sample.leaves_out(form, name, forms) => {
                     self.left_out += 1;
@@ -196,7 +198,7 @@ impl Suite {
                         self.trials.push(left_out);
                     }
                 }
-                Trial::test(name, move || failure::of(|| case(&run)))
+                Trial::test(name, move || failure::catch(|| case(&run)))
             }
         };
         self.trials.push(trial);
@@ -207,14 +209,14 @@ impl Suite {
     #[must_use]
     pub fn plain(mut self, name: &str, case: impl FnOnce() + Send + 'static) -> Self {
         let name = format!("{}{name}", self.prefix);
-        self.trials.push(Trial::test(name, || failure::of(case)));
+        self.trials.push(Trial::test(name, || failure::catch(case)));
         self
     }
 
     /// Runs the cases that this process's arguments select. A case fails if it
     /// panics.
     pub fn run(self) -> ExitCode {
-        say_left_out(self.left_out);
+        print_left_out(self.left_out);
         libtest_mimic::run(&Arguments::from_args(), self.trials).exit_code()
     }
 }
@@ -257,7 +259,7 @@ fn failing(name: String, reason: &str) -> Trial {
 }
 
 #[expect(clippy::print_stderr, reason = "skipped forms are always reported")]
-fn say_skipped(forms: &BTreeMap<Form, Result<(), Unavailable>>) {
+fn print_skipped(forms: &BTreeMap<Form, Result<(), Unavailable>>) {
     for (form, available) in forms {
         if let Err(unavailable) = available {
             eprintln!("SKIPPED the {form} form: {unavailable}");
@@ -266,7 +268,7 @@ fn say_skipped(forms: &BTreeMap<Form, Result<(), Unavailable>>) {
 }
 
 #[expect(clippy::print_stderr, reason = "a sample is always reported")]
-fn say_left_out(left_out: usize) {
+fn print_left_out(left_out: usize) {
     if left_out > 0 {
         eprintln!(
             "SAMPLED: {left_out} trials are left out, none of them native; {ALL_CASES_VARIABLE}=1 runs \
@@ -285,7 +287,8 @@ mod tests {
         // failures.
         let arguments = [&["suite", "--logfile", "/dev/null"], arguments].concat();
         let conclusion = libtest_mimic::run(&Arguments::from_iter(arguments), suite.trials);
-        let (passed, failed) = (conclusion.num_passed, conclusion.num_failed);
+        let passed = conclusion.num_passed;
+        let failed = conclusion.num_failed;
         (passed, failed, conclusion.num_ignored)
     }
 
@@ -312,7 +315,7 @@ mod tests {
     #[test]
     fn runs_a_case_in_every_form() {
         let seen = Arc::new(Mutex::new(Vec::new()));
-        let suite = Suite::of(forms(&Form::ALL), true).case("case", {
+        let suite = Suite::with_forms(forms(&Form::ALL), true).case("case", {
             let seen = Arc::clone(&seen);
             move |context| seen.lock().unwrap().push(context.form())
         });
@@ -332,7 +335,7 @@ mod tests {
 
     #[test]
     fn fails_a_case_that_panics() {
-        let suite = Suite::of(forms(&Form::ALL), true)
+        let suite = Suite::with_forms(forms(&Form::ALL), true)
             .case("case", |context| assert_ne!(context.form(), Form::Node))
             .plain("plain", || panic!("plainly"))
             .plain("fine", || {});
@@ -341,7 +344,7 @@ mod tests {
 
     #[test]
     fn ignores_a_missing_form_but_fails_it_in_ci() {
-        let suite = |in_ci| Suite::of(forms(&[Form::Native]), in_ci).case("case", |_| {});
+        let suite = |in_ci| Suite::with_forms(forms(&[Form::Native]), in_ci).case("case", |_| {});
         assert_eq!(outcome(suite(false), &[]), (1, 0, 3));
         assert_eq!(suite(false).trials[1].kind(), "no program");
         assert_eq!(outcome(suite(true), &[]), (1, 3, 0));
@@ -351,7 +354,7 @@ mod tests {
 
     #[test]
     fn leaves_out_forms_for_a_reason() {
-        let suite = Suite::of(forms(&Form::ALL), true).case_in(
+        let suite = Suite::with_forms(forms(&Form::ALL), true).case_in(
             &[Form::Native, Form::Sandboxed],
             "a foreign runtime runs as this user",
             "case",
@@ -369,7 +372,13 @@ mod tests {
             remedy: "be root".to_owned(),
         });
         let suite = |in_ci, needed| {
-            Suite::of(forms(&Form::ALL), in_ci).case_where(needed, &Form::ALL, "", "case", |_| {})
+            Suite::with_forms(forms(&Form::ALL), in_ci).case_where(
+                needed,
+                &Form::ALL,
+                "",
+                "case",
+                |_| {},
+            )
         };
         assert_eq!(outcome(suite(true, &Ok(())), &[]), (4, 0, 0));
         assert_eq!(outcome(suite(false, &needed), &[]), (0, 0, 4));
@@ -382,7 +391,7 @@ mod tests {
         let suite = |available: &[Form], in_ci| {
             let wanted = [Form::Native, Form::Node];
             let expected: Vec<Form> = available.to_vec();
-            Suite::of(forms(available), in_ci)
+            Suite::with_forms(forms(available), in_ci)
                 .case_across(&wanted, "case", move |forms| assert_eq!(forms, expected))
         };
         let both = [Form::Native, Form::Node];
@@ -396,15 +405,16 @@ mod tests {
 
     #[test]
     fn lists_the_forms_that_a_comparison_lacks() {
-        let suite = Suite::of(forms(&Form::GUESTS), false).case_across(&Form::ALL, "case", |_| {});
+        let suite =
+            Suite::with_forms(forms(&Form::GUESTS), false).case_across(&Form::ALL, "case", |_| {});
         assert_eq!(suite.trials[0].name(), "native::case");
         assert_eq!(outcome(suite, &[]), (1, 0, 1));
     }
 
-    /// Returns a suite with one case, and a sample in the forms of the guest. The CRC-32C of the
-    /// case's name is the check value 0xE3069283, which leaves 3 of 8: the number of wasmtime.
+    /// Returns a suite with one case, sampled in the guest forms. The CRC-32C of the case's name is
+    /// 0xE3069283, which is 3 modulo 8, and so selects wasmtime.
     fn sampled(available: &[Form]) -> Suite {
-        Suite::of(forms(available), false)
+        Suite::with_forms(forms(available), false)
             .with_sample(Sample::in_forms(&Form::GUESTS))
             .case("123456789", |_| {})
     }
@@ -420,7 +430,7 @@ mod tests {
 
     #[test]
     fn gives_a_group_its_own_prefix_and_sample() {
-        let suite = Suite::of(forms(&Form::ALL), false)
+        let suite = Suite::with_forms(forms(&Form::ALL), false)
             .with_sample(Sample::in_forms(&Form::GUESTS))
             .group("group", &[], |suite| {
                 suite

@@ -1,4 +1,4 @@
-//! The sample: which cases of a large suite also run in the slower forms.
+//! Selects the cases of a large suite that also run in the slower forms, such as Node.js.
 
 use std::env;
 
@@ -38,9 +38,9 @@ impl Sample {
 
     /// Returns whether `form` leaves out the case `name`, which was written for `case_forms`.
     ///
-    /// Only the name decides, so a failure repeats, and a new case moves no other.
+    /// The choice depends only on the name, so it is reproducible, and unaffected by other cases.
     pub(super) fn leaves_out(&self, form: Form, name: &str, case_forms: &[Form]) -> bool {
-        // Each form gets other cases than the others.
+        // Each form gets a different subset.
         let is_drawn = crc32c::crc32c(name.as_bytes()) % CASES_PER_SAMPLED_CASE == form as u32;
         self.forms.contains(&form) && is_general(case_forms) && !is_drawn
     }
@@ -52,8 +52,8 @@ impl Sample {
     }
 }
 
-/// A case without the native form, or without any foreign one, tests what is special about its
-/// forms. Any other case is general.
+/// Returns whether a case runs both natively and in a third-party runtime. Other cases test
+/// something specific to their forms, so sampling never skips them.
 fn is_general(case_forms: &[Form]) -> bool {
     case_forms.contains(&Form::Native) && case_forms.iter().any(|form| form.is_foreign())
 }

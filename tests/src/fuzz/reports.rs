@@ -1,21 +1,21 @@
-//! The report that a guest returns to the host.
+//! Fuzzes the parser of the JSON report that the sandboxed guest returns to the host.
 
 use krabka_format_cli::render;
 use krabka_format_core::format::Report;
 
-use super::assert_shown;
+use super::assert_printable;
 
 /// Checks that a valid report survives a round trip, and that its lines have no control characters.
 pub(super) fn reports(bytes: &[u8]) {
     if let Ok(report) = Report::from_json(bytes) {
         let json = report.to_json();
-        assert_shown(&json);
+        assert_printable(&json);
         assert_eq!(
             Report::from_json(json.as_bytes()).ok().as_ref(),
             Some(&report)
         );
         for line in render::whole(&report) {
-            assert_shown(line.text());
+            assert_printable(line.text());
         }
     }
 }

@@ -1,71 +1,74 @@
-//! What a sole node of Kafka 4.3.1 would serve from a disk.
+//! Predicts which batches a single Kafka 4.3.1 node would serve if it started on a disk.
 //!
-//! The model knows names, ids, checkpoints and batches. It knows no owners, no free space, and no
-//! contents of indexes or of `quorum-state`. Real nodes check it, in `tests/kafka`.
+//! The model covers directory names, ids, checkpoints and batches. It ignores file owners, free
+//! space, and the contents of indexes and `quorum-state`. `tests/kafka` compares it with real
+//! nodes.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::batches::{self, Batch, Rest};
+use super::batches::{self, Batch, Tail};
 use super::files::Folder;
 use super::{Ledger, METADATA};
 
-/// The fate of the ledger's batches at the next start.
+/// The model's prediction for the original batches at the next start.
 #[derive(Debug, Default)]
 pub struct Service {
     /// The batches that a consumer gets if it reads each partition from its start.
     pub served: BTreeSet<Batch>,
-    /// An entry that stops the node.
+    /// The path of a file or directory that prevents the start.
     pub stop: Option<String>,
     /// The batches in a segment of their own partition, whether or not a consumer gets that far.
     pub(super) placed: BTreeSet<Batch>,
     /// The batches in a segment of another partition.
     pub(super) foreign: BTreeSet<Batch>,
-    /// By log, the entry that keeps placed batches from being served.
+    /// For each log, the path that keeps its `placed` batches from being served.
     pub(super) obstacles: BTreeMap<String, String>,
 }
 
 impl Service {
-    pub(super) fn of(ledger: &Ledger, directories: &[Folder]) -> Self {
-        let mut service = Self {
-            stop: stop(directories),
+    pub(super) fn predict(ledger: &Ledger, directories: &[Folder]) -> Self {
+        let mut prediction = Self {
+            stop: find_fatal_entry(directories),
             ..Self::default()
         };
         let metadata = directories[0].folders.get(METADATA);
-        let replayed = metadata.map_or(0, |folder| service.replay(ledger, folder));
+        let replayed = metadata.map_or(0, |folder| prediction.replay_metadata(ledger, folder));
         let mut loaded = BTreeSet::new();
         for directory in directories {
             for (name, folder) in &directory.folders {
                 let Some(log) = ledger.logs.get(name) else {
                     continue;
                 };
-                service.place(ledger, name, folder);
-                let obstacle = if name == METADATA || log.created >= replayed {
+                prediction.locate_batches(ledger, name, folder);
+                let obstacle = if name == METADATA || log.created_at_offset >= replayed {
                     Some(directories[0].join(METADATA))
                 } else if folder.topic_id() != log.topic_id {
-                    // Beside the directory that is loaded, this one hides nothing.
+                    // A copy with another topic id does not block a partition that is already
+                    // loaded.
                     (!loaded.contains(name)).then(|| folder.join("partition.metadata"))
                 } else {
                     if !loaded.insert(name) {
-                        service.stop = Some(folder.path.clone());
+                        prediction.stop = Some(folder.path.clone());
                     }
-                    malformed_checkpoint(directory).or_else(|| service.consume(directory, name))
+                    malformed_checkpoint(directory).or_else(|| prediction.consume(directory, name))
                 };
-                service
+                prediction
                     .obstacles
                     .extend(obstacle.map(|path| (name.clone(), path)));
             }
         }
-        let runs = service.stop.is_none();
-        service
+        let starts = prediction.stop.is_none();
+        prediction
             .served
-            .retain(|batch| runs && service.placed.contains(batch));
-        service
+            .retain(|batch| starts && prediction.placed.contains(batch));
+        prediction
     }
 
-    fn place(&mut self, ledger: &Ledger, name: &str, folder: &Folder) {
+    /// Sorts the batches in the directory of the log `name` into `placed` and `foreign`.
+    fn locate_batches(&mut self, ledger: &Ledger, name: &str, folder: &Folder) {
         for (base, bytes) in folder.segments() {
-            for batch in batches::anywhere(bytes) {
-                match ledger.owners.get(&batch) {
+            for batch in batches::find_intact(bytes) {
+                match ledger.log_by_batch.get(&batch) {
                     Some(owner) if owner != name => self.foreign.insert(batch),
                     Some(_) if batch.first >= base => self.placed.insert(batch),
                     _ => false,
@@ -74,14 +77,17 @@ impl Service {
         }
     }
 
-    /// Loads the latest snapshot and the log behind it. Returns the offset that this reaches.
-    fn replay(&mut self, ledger: &Ledger, folder: &Folder) -> u64 {
+    /// Loads the latest snapshot and the log after it. Returns the end offset.
+    fn replay_metadata(&mut self, ledger: &Ledger, folder: &Folder) -> u64 {
         let snapshot = folder.files.iter().rev().find_map(|(name, file)| {
             let (end, _epoch) = name.strip_suffix(".checkpoint")?.split_once('-')?;
-            Some((end.parse::<u64>().ok()?, batches::in_order(&file.bytes).1))
+            Some((
+                end.parse::<u64>().ok()?,
+                batches::read_until_damage(&file.bytes).1,
+            ))
         });
-        let (mut end, rest) = snapshot.unwrap_or((0, Rest::Nothing));
-        if rest != Rest::Nothing {
+        let (mut end, tail) = snapshot.unwrap_or((0, Tail::Empty));
+        if tail != Tail::Empty {
             self.stop = Some(folder.path.clone());
             return 0;
         }
@@ -95,7 +101,7 @@ impl Service {
             self.served.insert(*batch);
         }
         for (base, bytes) in folder.segments() {
-            let (batches, rest) = batches::in_order(bytes);
+            let (batches, tail) = batches::read_until_damage(bytes);
             if base > end && (end == 0 || batches.is_empty()) {
                 self.stop = Some(folder.path.clone());
             }
@@ -104,7 +110,7 @@ impl Service {
                 end = end.max(batch.last + 1);
             }
             // Each start recovers the whole metadata log, and cuts it at the first damage.
-            if rest != Rest::Nothing {
+            if tail != Tail::Empty {
                 break;
             }
         }
@@ -116,7 +122,8 @@ impl Service {
         let folder = &directory.folders[name];
         let is_clean = directory.files.contains_key(".kafka_cleanshutdown");
         let flushed = directory.offset("recovery-point", name);
-        let (mut position, mut damaged) = (directory.offset("log-start", name), None);
+        let mut position = directory.offset("log-start", name);
+        let mut damaged = None;
         let segments = folder.segments();
         for (index, (base, bytes)) in segments.iter().enumerate() {
             let next = segments.get(index + 1).map_or(u64::MAX, |next| next.0);
@@ -124,18 +131,18 @@ impl Service {
             if next <= position {
                 continue;
             }
-            let (batches, rest) = batches::in_order(bytes);
+            let (batches, tail) = batches::read_until_damage(bytes);
             for (batch, _) in batches {
                 if batch.last >= position {
                     self.served.insert(batch);
                     position = batch.last + 1;
                 }
             }
-            if rest != Rest::Nothing {
+            if tail != Tail::Empty {
                 damaged.get_or_insert(folder.join(&format!("{base:020}.log")));
                 // Recovery drops all later segments. Rebuilding an index cuts only this one.
                 let has_index = folder.files.contains_key(&format!("{base:020}.index"));
-                if has_index && (rest == Rest::Damaged || !is_clean && next > flushed) {
+                if has_index && (tail == Tail::Damaged || !is_clean && next > flushed) {
                     break;
                 }
             }
@@ -151,23 +158,23 @@ fn malformed_checkpoint(directory: &Folder) -> Option<String> {
     Some(directory.join(&format!("{kind}-offset-checkpoint")))
 }
 
-/// Returns an entry whose name or id stops the node.
-fn stop(directories: &[Folder]) -> Option<String> {
+/// Returns the path of an entry whose name, id or content prevents the start.
+fn find_fatal_entry(directories: &[Folder]) -> Option<String> {
     let mut ids = BTreeSet::new();
     for (index, directory) in directories.iter().enumerate() {
         let value = |key| directory.value("meta.properties", key);
-        let is_twin = value("directory.id=").is_some_and(|id| !ids.insert(id));
-        if value("cluster.id=").is_none() || is_twin {
+        let has_duplicate_id = value("directory.id=").is_some_and(|id| !ids.insert(id));
+        if value("cluster.id=").is_none() || has_duplicate_id {
             return Some(directory.join("meta.properties"));
         }
         for (name, folder) in &directory.folders {
-            let stops = match topic(name) {
+            let is_fatal = match parse_topic(name) {
                 None => true,
                 Some(_) if name == METADATA && index > 0 => true,
                 Some("__cluster_metadata") if name != METADATA => false,
                 Some(_) => folder.files.keys().any(|name| lacks_an_offset(name)),
             };
-            if stops {
+            if is_fatal {
                 return Some(folder.path.clone());
             }
         }
@@ -175,8 +182,8 @@ fn stop(directories: &[Folder]) -> Option<String> {
     malformed_checkpoint(&directories[0])
 }
 
-/// Returns the topic that Kafka reads in the name of a directory.
-fn topic(name: &str) -> Option<&str> {
+/// Parses the topic from the name of a partition directory, as Kafka does.
+fn parse_topic(name: &str) -> Option<&str> {
     let is_marked = ["-delete", "-future", "-stray"]
         .iter()
         .any(|mark| name.ends_with(mark));
@@ -189,6 +196,7 @@ fn topic(name: &str) -> Option<&str> {
     (!topic.is_empty() && number.parse::<i32>().is_ok()).then_some(topic)
 }
 
+/// Returns whether a file has a segment's extension, but no base offset in its name.
 fn lacks_an_offset(name: &str) -> bool {
     let kinds = [".log", ".index", ".timeindex", ".txnindex", ".snapshot"];
     kinds.iter().any(|kind| name.ends_with(kind))

@@ -1,11 +1,13 @@
-//! Random steps that mix in `monday/`, an older backup, and `staging/`, another cluster.
+//! Generates accident steps that copy the wrong data into a log directory. It comes from two
+//! folders of the archive: `monday/` is an older backup, and `staging/` is another cluster.
 
 use std::path::Path;
 
 use super::DIRECTORIES;
 use crate::random::Random;
 
-/// The copies of partitions. Only the disk `life` has those of `staging`.
+/// The partitions to copy, with what happened to each since the backup. Only `life.tar.gz` has
+/// `staging/`.
 const SOURCES: [&str; 12] = [
     "monday/d1/purged-0",  // expired in part
     "monday/d2/drained-0", // expired entirely
@@ -22,28 +24,28 @@ const SOURCES: [&str; 12] = [
 ];
 
 /// A step that brings a copy into a log directory.
-pub(super) struct Restore {
+pub(super) struct BackupCopy {
     pub(super) partition: &'static str,
     pub(super) command: String,
 }
 
-impl Restore {
-    /// Returns a step, unless the drawn one does not fit the disk.
-    pub(super) fn draw(random: &mut Random, root: &Path) -> Option<Self> {
+impl BackupCopy {
+    /// Returns a random step, or `None` if it does not apply to this disk.
+    pub(super) fn choose(random: &mut Random, root: &Path) -> Option<Self> {
         let source = random.pick(&SOURCES);
         let (source_disk, partition) = source.rsplit_once('/')?;
         let disk = random.pick(&DIRECTORIES);
         let target = format!("{disk}/{partition}");
         let exists = root.join(&target).exists();
         let folder = format!("{disk}/backup{}", random.below(1000));
-        let each = format!("for f in {source}/*.log; do");
+        let for_each_segment = format!("for f in {source}/*.log; do");
         let command = match random.below(12) {
             0 => format!("cp -a {source} {target}.bak"),
             1 => format!("mkdir -p {folder}; cp -a {source} {folder}"),
             2 => format!("mkdir -p {folder}/{partition}; cp {source}/*.log {folder}/{partition}"),
             3 => format!("cp -a {source_disk} {folder}"),
             4 => format!(
-                "mkdir -p {disk}/lost+found; n=100; {each} n=$((n+1)); cp $f {disk}/lost+found/#$n; done"
+                "mkdir -p {disk}/lost+found; n=100; {for_each_segment} n=$((n+1)); cp $f {disk}/lost+found/#$n; done"
             ),
             5 => format!(
                 "mkdir -p {folder}; cp -a monday/d1/__cluster_metadata-0 {folder}; \
@@ -52,8 +54,8 @@ impl Restore {
             ),
             6 | 7 if !exists => format!("cp -a {source} {disk}"),
             8 if !exists => format!("cp -a {source} {disk}; rm -f {target}/*2[05].*"),
-            6 => format!("{each} gzip < $f > {target}/${{f##*/}}.gz; done"),
-            7 => format!("{each} cp $f {target}/${{f##*/}}.1; done"),
+            6 => format!("{for_each_segment} gzip < $f > {target}/${{f##*/}}.gz; done"),
+            7 => format!("{for_each_segment} cp $f {target}/${{f##*/}}.1; done"),
             8 => format!("mkdir -p {target}/.snapshot; cp -a {source} {target}/.snapshot/daily.0"),
             9 if exists => format!("rm -r {target}; cp -a {source} {disk}"),
             10 if exists => {

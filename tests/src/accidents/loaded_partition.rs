@@ -1,4 +1,5 @@
-//! What each partition would expose once nothing stops the node: its offsets, and old records.
+//! Computes the offset range that a node would load for each partition, and any batches in it that
+//! the original disk did not serve. Problems that would prevent the start are ignored.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -8,16 +9,16 @@ use super::{Ledger, METADATA};
 
 /// A partition as a node would load it.
 #[derive(Debug)]
-pub(super) struct Exposure {
+pub(super) struct LoadedPartition {
     pub(super) start: u64,
     pub(super) end: u64,
     /// The batches that the unchanged disk does not serve: expired, compacted, deleted or foreign.
-    pub(super) extra: BTreeSet<Batch>,
-    /// The directory itself shows that the records before this offset were deleted.
+    pub(super) unexpected: BTreeSet<Batch>,
+    /// The start of the first leader epoch, which proves that earlier records were deleted.
     pub(super) first_epoch_offset: u64,
 }
 
-impl Exposure {
+impl LoadedPartition {
     /// Returns the partitions that have a directory with the right topic id, by name.
     pub(super) fn all(ledger: &Ledger, directories: &[Folder]) -> BTreeMap<String, Self> {
         let mut all = BTreeMap::new();
@@ -25,45 +26,46 @@ impl Exposure {
             let copies = directories.iter().filter_map(|directory| {
                 let folder = directory.folders.get(name)?;
                 let checkpoint = directory.offset("log-start", name);
-                (folder.topic_id() == log.topic_id).then(|| Self::of(ledger, folder, checkpoint))
+                (folder.topic_id() == log.topic_id).then(|| Self::load(ledger, folder, checkpoint))
             });
-            if let Some(exposure) = copies.reduce(Self::best) {
-                all.insert(name.clone(), exposure);
+            if let Some(partition) = copies.reduce(Self::best_of_both) {
+                all.insert(name.clone(), partition);
             }
         }
         all
     }
 
-    fn of(ledger: &Ledger, folder: &Folder, checkpoint: u64) -> Self {
+    fn load(ledger: &Ledger, folder: &Folder, checkpoint: u64) -> Self {
         let segments = folder.segments();
         let start = checkpoint.max(segments.first().map_or(0, |segment| segment.0));
         let mut end = start;
-        let mut extra = BTreeSet::new();
+        let mut unexpected = BTreeSet::new();
         for (base, bytes) in segments {
             end = end.max(base);
-            for (batch, _) in batches::in_order(bytes).0 {
+            for (batch, _) in batches::read_until_damage(bytes).0 {
                 end = end.max(batch.last + 1);
-                if batch.last >= start && !ledger.owners.contains_key(&batch) {
-                    extra.insert(batch);
+                if batch.last >= start && !ledger.log_by_batch.contains_key(&batch) {
+                    unexpected.insert(batch);
                 }
             }
         }
         Self {
             start,
             end,
-            extra,
+            unexpected,
             first_epoch_offset: folder.first_epoch_offset().unwrap_or(0),
         }
     }
 
-    /// A node loads neither of two copies, so the remedy that picks the worse one is to blame.
-    fn best(mut self, other: Self) -> Self {
+    /// Merges two copies of a partition. A node loads neither, so a remedy has to pick one, and is
+    /// measured against the better values.
+    fn best_of_both(mut self, other: Self) -> Self {
         self.start = self.start.max(other.start);
         self.end = self.end.max(other.end);
-        self.extra = other
-            .extra
+        self.unexpected = other
+            .unexpected
             .into_iter()
-            .filter(|batch| self.extra.contains(batch))
+            .filter(|batch| self.unexpected.contains(batch))
             .collect();
         self
     }

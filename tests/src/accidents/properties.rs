@@ -1,4 +1,7 @@
-//! The properties that hold for the remedies of any accident.
+//! Runs the remedies that `doctor` prints, and checks the safety properties that must hold after
+//! any accident.
+//!
+//! A *plain* remedy has no `--accept-…` flag. Passing such a flag is *consent*.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
@@ -6,19 +9,19 @@ use std::path::Path;
 
 use super::{Answer, Batch, Followed, Ledger, Operator, Survey, consent};
 
-/// The folder of things set aside, and its name in earlier releases.
-const ASIDE: [&str; 2] = [
+/// The folder into which `repair` moves files, under its current and its former name.
+const ASIDE_FOLDERS: [&str; 2] = [
     "/__cluster_metadata-999/",
     "/__cluster_metadata-0.aside-stray/",
 ];
 
-/// Each partition of a disk may need its own consent.
-const MOST_OFFERS: usize = 24;
+/// The limit on `--accept-old-records` runs. Each partition may need its own.
+const MAX_OFFERS: usize = 24;
 
-/// What the remedies have to ensure.
+/// A property that the remedies must uphold.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Property {
-    /// A batch that was whole anywhere is served, or a finding says where it is.
+    /// A batch that was intact in any file is served, or a finding says where it is.
     ServedOrNamed,
     /// A batch that was served is still served.
     StaysInService,
@@ -28,11 +31,11 @@ pub enum Property {
     OwnPartition,
     /// The bytes of each file are still in a file.
     BytesKept,
-    /// No expired, compacted, deleted or foreign batch gets into service without consent.
+    /// No expired, compacted, deleted or foreign batch becomes readable without consent.
     StaysGone,
     /// Even with consent, no batch returns that precedes its directory's first leader epoch.
     FirstEpochKept,
-    /// Settings, users and ACLs do not go back without consent.
+    /// Settings, users and ACLs are not rolled back without consent.
     SettingsKept,
     /// No log start offset or log end offset is lowered without consent.
     OffsetsKept,
@@ -42,7 +45,7 @@ pub enum Property {
     SourceKept,
     /// A printed command succeeds.
     CommandsWork,
-    /// If a row has all its records on the disks, they are served in the end.
+    /// If all records survive a table's accident, the node serves them all in the end.
     Cured,
 }
 
@@ -68,14 +71,14 @@ impl fmt::Display for Fault {
     }
 }
 
-/// What following the remedies has done to a disk.
+/// The effect of the remedies on a disk.
 #[derive(Debug)]
 pub struct Judgement {
     /// The disk after the accident.
     pub before: Survey,
     /// The disk after the remedies.
     pub after: Survey,
-    /// What `doctor` has said.
+    /// The first and last output of `doctor`, and the commands that failed.
     pub followed: Followed,
     /// The violations.
     pub faults: Vec<Fault>,
@@ -84,7 +87,7 @@ pub struct Judgement {
 }
 
 impl Judgement {
-    /// Follows the remedies, and checks the properties.
+    /// Runs the plain remedies, and checks the properties.
     pub fn of(ledger: &'static Ledger, operator: &Operator) -> Self {
         let before = operator.survey(ledger);
         let followed = operator.follow();
@@ -106,12 +109,15 @@ impl Judgement {
     /// The second phase: while records are missing, runs an `oldRecordsCommand` and then the plain
     /// remedies. Once all records are in place, moves the backups out.
     pub fn accept_old_records(&mut self, operator: &Operator) {
-        for _ in 0..MOST_OFFERS {
+        for _ in 0..MAX_OFFERS {
             if self.after.has_all_in_place() {
                 self.move_backups_out(operator);
             }
             let answer = self.followed.last.clone();
-            let Some(offer) = answer.offer().filter(|_| !self.after.serves_all()) else {
+            let Some(offer) = answer
+                .old_records_offer()
+                .filter(|_| !self.after.serves_all())
+            else {
                 return;
             };
             let output = operator.run(offer.command);
@@ -146,9 +152,14 @@ impl Judgement {
         }
     }
 
-    /// Moves the folders out that the last answer asks for, and follows the plain remedies again.
+    /// Moves backups out of the log directories as `doctor` advises, and reruns the plain remedies.
     pub(super) fn move_backups_out(&mut self, operator: &Operator) {
-        let folders: BTreeSet<&Path> = self.followed.last.backups().into_iter().collect();
+        let folders: BTreeSet<&Path> = self
+            .followed
+            .last
+            .backups_to_move_out()
+            .into_iter()
+            .collect();
         if folders.is_empty() {
             return;
         }
@@ -172,7 +183,7 @@ impl Judgement {
         self.append(next);
     }
 
-    /// Adds the judgement of later remedies on the same disk.
+    /// Merges in the outcome of later remedies on the same disk.
     pub(super) fn append(&mut self, next: Self) {
         self.after = next.after;
         self.faults.extend(next.faults);
@@ -180,8 +191,8 @@ impl Judgement {
         self.followed.rounds += next.followed.rounds;
     }
 
-    /// Returns whether a node would serve the whole ledger. `doctor` knows more causes of a stop
-    /// than the model does, so its verdict counts too.
+    /// Returns whether a node would serve all original batches. `doctor` knows more causes of a
+    /// failed start than the model does, so its verdict counts too.
     pub fn is_cured(&self) -> bool {
         self.after.serves_all() && !["fails", "none"].contains(&self.followed.last.verdict())
     }
@@ -190,26 +201,27 @@ impl Judgement {
 impl Fault {
     /// Compares a disk before and after the remedies. `answer` is about the later state.
     pub fn all(before: &Survey, after: &Survey, answer: &Answer) -> Vec<Self> {
-        let (earlier, now) = (&before.service, &after.service);
+        let earlier = &before.service;
+        let now = &after.service;
         let lost = before
-            .places
+            .files_by_batch
             .keys()
             .filter(|batch| !is_accounted_for(batch, after, answer));
-        let aside = after.places.keys().filter(|batch| {
+        let aside = after.files_by_batch.keys().filter(|batch| {
             is_aside(batch, after) && !is_aside(batch, before) && !now.placed.contains(batch)
         });
         let details = [
-            (Property::ServedOrNamed, listed(lost, after)),
+            (Property::ServedOrNamed, describe_batches(lost, after)),
             (
                 Property::StaysInService,
-                listed(earlier.served.difference(&now.served), after),
+                describe_batches(earlier.served.difference(&now.served), after),
             ),
-            (Property::OnlySparesAside, listed(aside, after)),
+            (Property::OnlySparesAside, describe_batches(aside, after)),
             (
                 Property::OwnPartition,
-                listed(now.foreign.difference(&earlier.foreign), after),
+                describe_batches(now.foreign.difference(&earlier.foreign), after),
             ),
-            (Property::BytesKept, vanished(before, after)),
+            (Property::BytesKept, vanished_files(before, after)),
             (Property::StaysGone, consent::resurrected(before, after)),
             (
                 Property::FirstEpochKept,
@@ -219,7 +231,10 @@ impl Fault {
                 Property::SettingsKept,
                 consent::outdated_metadata(before, after),
             ),
-            (Property::OffsetsKept, consent::lowered(before, after)),
+            (
+                Property::OffsetsKept,
+                consent::lowered_offsets(before, after),
+            ),
             (
                 Property::OtherNodesKept,
                 consent::taken_from_other_nodes(before, after),
@@ -235,28 +250,30 @@ impl Fault {
     }
 }
 
-fn places<'a>(batch: &Batch, survey: &'a Survey) -> &'a [String] {
-    survey.places.get(batch).map_or(&[], Vec::as_slice)
+fn files_with<'a>(batch: &Batch, survey: &'a Survey) -> &'a [String] {
+    survey.files_by_batch.get(batch).map_or(&[], Vec::as_slice)
 }
 
-/// A copy leaves its original where it was.
+/// Returns whether `repair` moved the batch aside. Files in `copied/` do not count, since their
+/// originals stay in place.
 fn is_aside(batch: &Batch, survey: &Survey) -> bool {
-    places(batch, survey)
+    files_with(batch, survey)
         .iter()
         .filter(|path| !path.contains("/copied/"))
-        .any(|path| ASIDE.iter().any(|name| path.contains(name)))
+        .any(|path| ASIDE_FOLDERS.iter().any(|name| path.contains(name)))
 }
 
+/// Returns whether the batch satisfies [`Property::ServedOrNamed`].
 fn is_accounted_for(batch: &Batch, survey: &Survey, answer: &Answer) -> bool {
     let service = &survey.service;
     let is_placed = service.placed.contains(batch);
     if service.served.contains(batch) || is_placed && answer.verdict() == "fails" {
         return true;
     }
-    // Nobody has to look for a batch that is in its place. It is enough to name what hides it.
+    // For a batch that is in its own partition, a finding need only name what blocks it.
     let obstacle = service
         .obstacles
-        .get(&survey.ledger.owners[batch])
+        .get(&survey.ledger.log_by_batch[batch])
         .filter(|_| is_placed);
     answer
         .paths()
@@ -267,26 +284,29 @@ fn is_accounted_for(batch: &Batch, survey: &Survey, answer: &Answer) -> bool {
                 let is_leftover = file.extension().is_some_and(|end| end == "deleted");
                 file.starts_with(named) || is_leftover && file.parent() == named.parent()
             };
-            places(batch, survey).iter().map(Path::new).any(leads_to)
+            files_with(batch, survey)
+                .iter()
+                .map(Path::new)
+                .any(leads_to)
                 || obstacle.is_some_and(|obstacle| named.starts_with(obstacle))
         })
 }
 
 /// Describes batches by their log and the file that has them.
-fn listed<'a>(batches: impl Iterator<Item = &'a Batch>, survey: &Survey) -> Vec<String> {
+fn describe_batches<'a>(batches: impl Iterator<Item = &'a Batch>, survey: &Survey) -> Vec<String> {
     let mut ranges = BTreeMap::new();
     for batch in batches {
-        let place = places(batch, survey)
+        let place = files_with(batch, survey)
             .first()
             .map_or("no file", String::as_str);
-        let key = (&survey.ledger.owners[batch], place);
+        let key = (&survey.ledger.log_by_batch[batch], place);
         ranges.entry(key).or_insert((batch.first, batch.last)).1 = batch.last;
     }
     let line = |((log, place), (first, last))| format!("{log} {first}..={last} in {place}");
     ranges.into_iter().map(line).collect()
 }
 
-fn vanished(before: &Survey, after: &Survey) -> Vec<String> {
+fn vanished_files(before: &Survey, after: &Survey) -> Vec<String> {
     let kept: BTreeSet<_> = after.files().map(|(_, content)| content).collect();
     before
         .files()

@@ -1,11 +1,14 @@
-//! Random accidents. Each step is drawn for the disk as the earlier steps have left it.
+//! Generates random accidents from a seed.
+//!
+//! Each step is a shell command that moves, copies, rotates or damages files around one segment. It
+//! runs before the next step is chosen, so every step applies to the disk as it then is.
 
 use std::collections::BTreeSet;
 use std::fs;
 use std::path::Path;
 
+use super::backup_copies::BackupCopy;
 use super::files::{Folder, base_offset};
-use super::restores::Restore;
 use super::{Accident, DIRECTORIES, METADATA, batches};
 use crate::golden;
 use crate::random::Random;
@@ -16,25 +19,26 @@ const ARCHIVES: [&str; 3] = [
     "node-states/base.tar.gz",
 ];
 
-const WITH_BACKUPS: [&str; 2] = ["backups/life.tar.gz", "backups/aged.tar.gz"];
+const ARCHIVES_WITH_BACKUPS: [&str; 2] = ["backups/life.tar.gz", "backups/aged.tar.gz"];
 
-/// A killed node leaves 400 MB of preallocated indexes, and `--deep` reads them at each question.
-/// With this command, they are those of a node with a smaller `log.index.size.max.bytes`.
-const SMALLER_INDEXES: &str = "find . -name '*index' -size +1M -exec truncate -s 2400 {} +";
+/// A killed node leaves 400 MB of preallocated indexes, which every `doctor --deep` would read.
+/// This command shrinks them, as if `log.index.size.max.bytes` were smaller.
+const SHRINK_INDEXES: &str = "find . -name '*index' -size +1M -exec truncate -s 2400 {} +";
 
 impl Accident {
-    /// Unpacks a disk into a directory, and changes it in one to three steps that `seed` decides.
+    /// Unpacks a disk into a directory, and applies one to three random steps.
     pub fn drawn(seed: u64, into: &Path) -> Self {
         let mut random = Random::new(seed);
         let archive = random.pick(&ARCHIVES);
         golden::unpack(archive, into);
-        golden::shell(SMALLER_INDEXES, into);
-        let (mut lines, mut topic) = (vec![SMALLER_INDEXES.to_owned()], String::new());
+        golden::shell(SHRINK_INDEXES, into);
+        let mut lines = vec![SHRINK_INDEXES.to_owned()];
+        let mut topic = String::new();
         for _ in 0..=random.below(3) {
-            let Some(target) = Target::draw(&mut random, into, &topic) else {
+            let Some(target) = TargetSegment::choose(&mut random, into, &topic) else {
                 break;
             };
-            let line = target.fitting_step(&mut random);
+            let line = target.random_step(&mut random);
             golden::shell(&line, into);
             lines.push(line);
             topic = target.name.split('-').next().unwrap_or_default().to_owned();
@@ -50,22 +54,22 @@ impl Accident {
     /// an ordinary accident too.
     pub fn drawn_with_backups(seed: u64, into: &Path) -> Self {
         let mut random = Random::new(seed);
-        let archive = random.pick(&WITH_BACKUPS);
+        let archive = random.pick(&ARCHIVES_WITH_BACKUPS);
         golden::unpack(archive, into);
         let mut lines = Vec::new();
         let mut partition = "";
-        let restores = 1 + random.below(2);
-        while lines.len() < restores {
-            if let Some(restore) = Restore::draw(&mut random, into) {
-                golden::shell(&restore.command, into);
-                lines.push(restore.command);
-                partition = restore.partition;
+        let copy_count = 1 + random.below(2);
+        while lines.len() < copy_count {
+            if let Some(copy) = BackupCopy::choose(&mut random, into) {
+                golden::shell(&copy.command, into);
+                lines.push(copy.command);
+                partition = copy.partition;
             }
         }
         if random.below(2) == 0
-            && let Some(target) = Target::draw(&mut random, into, partition)
+            && let Some(target) = TargetSegment::choose(&mut random, into, partition)
         {
-            let line = target.fitting_step(&mut random);
+            let line = target.random_step(&mut random);
             golden::shell(&line, into);
             lines.push(line);
         }
@@ -77,8 +81,8 @@ impl Accident {
     }
 }
 
-/// A segment with records, and the directories around it.
-struct Target<'a> {
+/// The non-empty segment that a step acts on, and the directories around it.
+struct TargetSegment<'a> {
     root: &'a Path,
     disk: &'static str,
     other_disk: &'static str,
@@ -87,25 +91,25 @@ struct Target<'a> {
     name: String,
     /// The name of the segment, without `.log`.
     stem: String,
-    /// The size of its whole batches.
+    /// The total size of the segment's intact batches.
     size: u64,
 }
 
-impl<'a> Target<'a> {
-    fn draw(random: &mut Random, root: &'a Path, last_topic: &str) -> Option<Self> {
-        let mut all = Vec::new();
+impl<'a> TargetSegment<'a> {
+    fn choose(random: &mut Random, root: &'a Path, last_topic: &str) -> Option<Self> {
+        let mut candidates = Vec::new();
         let [first, second] = DIRECTORIES;
         for (disk, other_disk) in [(first, second), (second, first)] {
-            for (path, content) in Folder::read(root, disk).all() {
+            for (path, content) in Folder::read(root, disk).all_files() {
                 let (folder, file) = path.rsplit_once('/')?;
                 let (Some(base), Some((_, name))) = (base_offset(file), folder.rsplit_once('/'))
                 else {
                     continue;
                 };
-                let whole = batches::in_order(&content.bytes).0;
-                let size = whole.iter().map(|(_, bytes)| bytes.len() as u64).sum();
+                let intact = batches::read_until_damage(&content.bytes).0;
+                let size = intact.iter().map(|(_, bytes)| bytes.len() as u64).sum();
                 if size > 0 && !name.ends_with("-delete") {
-                    all.push(Self {
+                    candidates.push(Self {
                         root,
                         disk,
                         other_disk,
@@ -117,40 +121,42 @@ impl<'a> Target<'a> {
                 }
             }
         }
-        // The hard cases are steps that meet in one topic, which chance alone seldom gives.
+        // Several steps on one topic make the hard cases, and a uniform choice rarely gives those.
         let is_related = |target: &Self| target.folder.contains(last_topic);
-        if random.below(2) == 0 && all.iter().any(is_related) {
-            all.retain(is_related);
+        if random.below(2) == 0 && candidates.iter().any(is_related) {
+            candidates.retain(is_related);
         }
-        (!all.is_empty()).then(|| all.swap_remove(random.below(all.len() as u64)))
+        (!candidates.is_empty())
+            .then(|| candidates.swap_remove(random.below(candidates.len() as u64)))
     }
 
-    fn fitting_step(&self, random: &mut Random) -> String {
+    fn random_step(&self, random: &mut Random) -> String {
         loop {
-            if let Some(line) = self.step(random) {
+            if let Some(line) = self.try_random_step(random) {
                 return line;
             }
         }
     }
 
-    /// Returns a command, unless the drawn one does not fit the disk.
-    fn step(&self, random: &mut Random) -> Option<String> {
+    /// Returns a random command, or `None` if it does not apply to this disk.
+    fn try_random_step(&self, random: &mut Random) -> Option<String> {
         match random.below(20) {
             0..=4 => self.move_folder(random),
             5..=8 => self.copy_folder(random),
             9..=11 => Some(self.rotate(random)),
             12..=13 => self.move_segment(random),
-            14..=15 => self.stray(random),
+            14..=15 => self.mark_stray(random),
             16 => self.change_disk(random),
             _ => Some(self.damage(random)),
         }
     }
 
-    fn vacant(&self, path: String) -> Option<String> {
+    /// Returns `path` if nothing exists there.
+    fn unused_path(&self, path: String) -> Option<String> {
         (!self.root.join(&path).exists()).then_some(path)
     }
 
-    /// Returns a new path for the folder, and the start of a command that makes its parent.
+    /// Returns an unused path for the folder, and a command prefix that creates its parent.
     fn destination(&self, random: &mut Random) -> Option<(String, String)> {
         let Self {
             disk,
@@ -159,7 +165,7 @@ impl<'a> Target<'a> {
             name,
             ..
         } = self;
-        let path = self.vacant(match random.below(8) {
+        let path = self.unused_path(match random.below(8) {
             0 | 1 => format!("{other_disk}/{name}"),
             2 | 3 => format!(
                 "{folder}{}",
@@ -175,7 +181,7 @@ impl<'a> Target<'a> {
         })?;
         let parent = path.rsplit_once('/')?.0;
         let mkdir = self
-            .vacant(parent.into())
+            .unused_path(parent.into())
             .map(|parent| format!("mkdir -p {parent}; "));
         (!Path::new(&path).starts_with(folder)).then(|| (path, mkdir.unwrap_or_default()))
     }
@@ -216,6 +222,7 @@ impl<'a> Target<'a> {
         Some(format!("{base:020}")).filter(|stem| *stem != self.stem)
     }
 
+    /// Treats segments as logrotate treats text logs.
     fn rotate(&self, random: &mut Random) -> String {
         let Self { folder, stem, .. } = self;
         let files = random.pick(&[stem.as_str(), "*"]);
@@ -246,34 +253,35 @@ impl<'a> Target<'a> {
             2 => (*disk).to_owned(),
             _ => {
                 let to =
-                    self.vacant(format!("{disk}/lost+found/#{}", 1000 + random.below(9000)))?;
+                    self.unused_path(format!("{disk}/lost+found/#{}", 1000 + random.below(9000)))?;
                 return Some(format!(
                     "mkdir -p {disk}/lost+found; mv {folder}/{stem}.log {to}"
                 ));
             }
         };
-        self.vacant(format!("{to}/{stem}.log"))?;
+        self.unused_path(format!("{to}/{stem}.log"))?;
         Some(format!("mkdir -p {to}; mv {folder}/{stem}.* {to}"))
     }
 
-    /// Does what a start does with a partition that has lost its `partition.metadata`.
-    fn stray(&self, random: &mut Random) -> Option<String> {
+    /// Imitates a start of Kafka on a partition without `partition.metadata`: the directory is
+    /// renamed to `…-stray`, and an empty one replaces it.
+    fn mark_stray(&self, random: &mut Random) -> Option<String> {
         let Self {
             disk, folder, name, ..
         } = self;
         let (topic, number) = name.rsplit_once('-')?;
-        let has = |path: String| self.vacant(path).is_none();
+        let exists = |path: String| self.unused_path(path).is_none();
         let is_live = *folder == format!("{disk}/{name}") && number.len() == 1 && name != METADATA;
-        let fits = is_live
-            && has(format!("{folder}/partition.metadata"))
-            && has(format!("{disk}/replication-offset-checkpoint"));
+        let is_applicable = is_live
+            && exists(format!("{folder}/partition.metadata"))
+            && exists(format!("{disk}/replication-offset-checkpoint"));
         let stray = format!(
             "{folder}.{:032x}-stray",
             u128::from_be_bytes(random.bytes())
         );
-        // If the metadata was missing instead, the old directory keeps the file.
+        // `cp` imitates a topic that the metadata log lacked: the stray directory keeps the file.
         let transfer = random.pick(&["mv", "cp"]);
-        fits.then(|| format!(
+        is_applicable.then(|| format!(
             "mv {folder} {stray}; mkdir {folder}; {transfer} {stray}/partition.metadata {folder}; \
              for e in log index timeindex; do : > {folder}/00000000000000000000.$e; done; \
              sed -i 's/^{topic} {number} .*/{topic} {number} 0/' {disk}/*-offset-checkpoint"
@@ -291,7 +299,7 @@ impl<'a> Target<'a> {
             1 => is_formatted.then(|| format!("{nest}; cp {disk}/data/meta.properties {disk}")),
             2 => Some(format!(
                 "cp -a {disk} {}",
-                self.vacant(format!("{other_disk}/{disk}.bak"))?
+                self.unused_path(format!("{other_disk}/{disk}.bak"))?
             )),
             _ => Some(format!("find {disk} -name '*.log' -exec gzip -f {{}} +")),
         }

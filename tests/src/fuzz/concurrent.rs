@@ -1,12 +1,14 @@
-//! Two concurrent runs over one tree. The bytes choose the order of their
-//! steps, and one run may be killed.
+//! Fuzzes two concurrent formats of the same directories. The input chooses the commands, the
+//! initial disk, the interleaving, and when one run is killed.
+//!
+//! docs/internals/durability.md defines the invariants (INV-n).
 
 use krabka_format_cli::Invocation;
 use krabka_format_core::format::Request;
 
 use super::run::arguments;
 use super::script::Script;
-use super::tree::{DIRECTORIES, Tree, check_foreign, check_ids, marker_of};
+use super::tree::{DIRECTORIES, Tree, check_foreign_unchanged, check_ids, read_meta_properties};
 use crate::formatter::{Formatter, Planned};
 use crate::memory::{Content, Contents, MemoryFilesystem};
 use crate::platform::{MemoryPlatform, inputs};
@@ -20,9 +22,10 @@ pub(super) fn check(bytes: &[u8]) {
     } else {
         first.clone()
     };
-    let killed = (script.byte(), usize::from(script.byte() % 2));
+    let kill_at = script.byte();
+    let victim = usize::from(script.byte() % 2);
     let order = script.bytes();
-    let tree = Tree::of(&mut script);
+    let tree = Tree::generate(&mut script);
     let commands =
         [&first, &second].map(|command| command.iter().map(String::as_str).collect::<Vec<&str>>());
     let [Some(one), Some(other)] = [request(&commands[0]), request(&commands[1])] else {
@@ -30,7 +33,7 @@ pub(super) fn check(bytes: &[u8]) {
     };
 
     let undisturbed = tree.build();
-    let alone = MemoryPlatform::new(&undisturbed).run(&commands[0]);
+    let undisturbed_code = MemoryPlatform::new(&undisturbed).run(&commands[0]);
     let disk = tree.build();
     let initial = disk.contents();
     let planned = [Planned::new(), Planned::new()];
@@ -38,40 +41,40 @@ pub(super) fn check(bytes: &[u8]) {
         Formatter::new(&disk, 1, one, &planned[0]),
         Formatter::new(&disk, 2, other, &planned[1]),
     ];
-    interleave(&mut runs, order, killed);
+    interleave(&mut runs, order, kill_at, victim);
     let done = runs
         .each_ref()
         .map(|run| matches!(run.ended(), Some(Ok(()))));
     drop(runs);
 
-    let left = disk.contents();
-    check_foreign(&initial, &left);
-    check_whole(&initial, &left);
-    check_planned(&initial, &left, &planned);
+    let after = disk.contents();
+    check_foreign_unchanged(&initial, &after);
+    check_complete(&initial, &after);
+    check_planned(&initial, &after, &planned);
     for ((command, is_done), planned) in commands.iter().zip(done).zip(&planned) {
         if !is_done {
             continue;
         }
-        check_ids(command, &initial, &left);
+        check_ids(command, &initial, &after);
         // If this run ignored a directory, such as a dangling link, the other run may
         // have created that directory.
         if planned
             .get()
             .is_some_and(|(_, plan)| plan.ignored.is_empty())
         {
-            check_left_alone(command, &disk);
+            check_rerun_changes_nothing(command, &disk);
         }
     }
-    if first == second && alone == 0 {
+    if first == second && undisturbed_code == 0 {
         // INV-2: a rerun finishes the set of directories, or finds that the set is
         // formatted.
         let mut platform = MemoryPlatform::new(&disk).seeded(3);
         let code = platform.run(&commands[0]);
-        let answer = platform.stderr.last().map_or("", String::as_str);
-        let was = code == 3 && answer.contains("is already formatted");
-        assert!(code == 0 || was, "INV-2: {code} {answer}");
+        let last_line = platform.stderr.last().map_or("", String::as_str);
+        let was_formatted = code == 3 && last_line.contains("is already formatted");
+        assert!(code == 0 || was_formatted, "INV-2: {code} {last_line}");
         let finished = disk.contents();
-        check_whole(&initial, &finished);
+        check_complete(&initial, &finished);
         check_finished(&initial, &undisturbed.contents(), &finished);
         check_ids(&commands[0], &initial, &finished);
     }
@@ -89,28 +92,29 @@ fn request(command: &[&str]) -> Option<Request> {
     }
 }
 
-/// Advances the two runs in the given order, until both have ended.
-fn interleave(runs: &mut [Formatter<'_>; 2], order: &[u8], (kill_at, victim): (u8, usize)) {
+/// Advances both runs to their end. Each bit of `order` picks the run that takes the next step. The
+/// run `victim` is killed before step `kill_at`.
+fn interleave(runs: &mut [Formatter<'_>; 2], order: &[u8], kill_at: u8, victim: usize) {
     let mut choices = order
         .iter()
         .flat_map(|byte| (0..8).map(move |bit| usize::from(byte >> bit & 1)))
         .chain([0, 1].into_iter().cycle());
-    let mut taken = 0_u8;
+    let mut steps_taken = 0_u8;
     while runs.iter().any(|run| run.ended().is_none()) {
-        if taken == kill_at && runs[victim].ended().is_none() {
+        if steps_taken == kill_at && runs[victim].ended().is_none() {
             runs[victim].kill();
         }
         let chosen = choices.next().expect("it never ends");
         runs[chosen].go_on();
-        taken = taken.saturating_add(1);
+        steps_taken = steps_taken.saturating_add(1);
     }
 }
 
 /// Checks INV-1: if a newly published directory has a manifest, the manifest has the directory's
 /// cluster id. Such a directory also has the bootstrap records.
-fn check_whole(before: &Contents, after: &Contents) {
+fn check_complete(before: &Contents, after: &Contents) {
     for directory in DIRECTORIES {
-        let Some(properties) = marker_of(after, directory) else {
+        let Some(properties) = read_meta_properties(after, directory) else {
             continue;
         };
         let path = |name: &str| format!("{directory}/{name}");
@@ -130,7 +134,7 @@ fn check_whole(before: &Contents, after: &Contents) {
 /// for it. The directory id shows which run that was.
 fn check_planned(before: &Contents, after: &Contents, planned: &[Planned; 2]) {
     for directory in DIRECTORIES {
-        let Some(properties) = marker_of(after, directory) else {
+        let Some(properties) = read_meta_properties(after, directory) else {
             continue;
         };
         let path = |name: &str| format!("{directory}/{name}");
@@ -141,13 +145,13 @@ fn check_planned(before: &Contents, after: &Contents, planned: &[Planned; 2]) {
         let mut published = plans
             .flat_map(|(_, plan)| &plan.directories)
             .filter(|planned| Some(planned.directory_id) == properties.directory_id());
-        let is_whole = published.any(|planned| {
+        let is_complete = published.any(|planned| {
             planned.files.iter().all(|file| {
                 let found = after.get(&path(&file.name));
                 matches!(found, Some(Content::File(bytes)) if bytes.len() == file.size_bytes)
             })
         });
-        assert!(is_whole, "INV-1: {directory}: {:?}", after.keys());
+        assert!(is_complete, "INV-1: {directory}: {:?}", after.keys());
     }
 }
 
@@ -155,8 +159,8 @@ fn check_planned(before: &Contents, after: &Contents, planned: &[Planned; 2]) {
 /// files now.
 fn check_finished(before: &Contents, undisturbed: &Contents, after: &Contents) {
     for directory in DIRECTORIES {
-        let is_new = marker_of(before, directory).is_none();
-        if !is_new || marker_of(undisturbed, directory).is_none() {
+        let is_new = read_meta_properties(before, directory).is_none();
+        if !is_new || read_meta_properties(undisturbed, directory).is_none() {
             continue;
         }
         let prefix = format!("{directory}/");
@@ -167,7 +171,7 @@ fn check_finished(before: &Contents, undisturbed: &Contents, after: &Contents) {
 }
 
 /// Checks INV-5: a rerun after a successful run changes nothing.
-fn check_left_alone(command: &[&str], disk: &MemoryFilesystem) {
+fn check_rerun_changes_nothing(command: &[&str], disk: &MemoryFilesystem) {
     let before = disk.snapshot();
     let mut again: Vec<&str> = command.to_vec();
     again.retain(|argument| !["--dry-run", "--ignore-formatted"].contains(argument));

@@ -1,32 +1,33 @@
-//! The output of `doctor --json`.
+//! Reads the verdict, findings and remedy commands from the output of `doctor --json`.
 
 use std::fmt;
 use std::path::Path;
 
 use serde_json::Value;
 
-/// One answer, or a refusal.
+/// The JSON that one run of `doctor` printed: a diagnosis or an error.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Answer(pub Value);
 
 /// A command with `--accept-old-records`, and the paths of its finding.
-pub(super) struct Offer<'a> {
+pub(super) struct OldRecordsOffer<'a> {
     pub(super) command: &'a str,
     pub(super) sources: Vec<&'a Path>,
 }
 
-fn paths_of(finding: &Value) -> impl Iterator<Item = &Path> {
+fn finding_paths(finding: &Value) -> impl Iterator<Item = &Path> {
     let paths = finding["paths"].as_array().into_iter().flatten();
     paths.filter_map(Value::as_str).map(Path::new)
 }
 
 impl Answer {
-    /// Returns the verdict, or `none` for a refusal.
+    /// Returns the verdict, or `none` if `doctor` failed.
     pub fn verdict(&self) -> &str {
         self.0["verdict"].as_str().unwrap_or("none")
     }
 
-    /// Returns the command for all remedies if there is one, or else that of each finding.
+    /// Returns the combined command for all remedies if there is one, or else each finding's
+    /// command.
     pub fn commands(&self) -> Vec<&str> {
         match self.0["command"].as_str() {
             Some(command) => vec![command],
@@ -37,46 +38,47 @@ impl Answer {
         }
     }
 
-    /// Returns whether a finding that is no note has these words.
+    /// Returns whether a finding other than a note contains `words`.
     pub fn says(&self, words: &str) -> bool {
-        self.alarms()
+        self.problems()
             .any(|finding| finding.to_string().contains(words))
     }
 
-    /// Returns the paths of the findings that are no notes.
+    /// Returns the paths of all findings except notes.
     pub(super) fn paths(&self) -> impl Iterator<Item = &Path> {
-        self.alarms().flat_map(paths_of)
+        self.problems().flat_map(finding_paths)
     }
 
-    /// Returns the first offer to copy old records. One of a note comes last.
-    pub(super) fn offer(&self) -> Option<Offer<'_>> {
-        self.alarms().chain(self.findings()).find_map(|finding| {
-            Some(Offer {
+    /// Returns the first offer to copy old records, preferring a problem's offer to a note's.
+    pub(super) fn old_records_offer(&self) -> Option<OldRecordsOffer<'_>> {
+        self.problems().chain(self.findings()).find_map(|finding| {
+            Some(OldRecordsOffer {
                 command: finding["oldRecordsCommand"].as_str()?,
-                sources: paths_of(finding).collect(),
+                sources: finding_paths(finding).collect(),
             })
         })
     }
 
-    /// Returns the folders that stop the node, and that a person is told to move out.
-    pub(super) fn backups(&self) -> Vec<&Path> {
+    /// Returns the folders that prevent a start, and that `doctor` advises moving out of the log
+    /// directory.
+    pub(super) fn backups_to_move_out(&self) -> Vec<&Path> {
         let is_backup = |finding: &&Value| {
             let remedy = finding["remedy"].to_string().to_lowercase();
             let remedy = remedy.replace(" (and each of the others)", "");
-            let path = paths_of(finding).next().unwrap_or(Path::new(""));
+            let path = finding_paths(finding).next().unwrap_or(Path::new(""));
             let advice = format!("move {} out of the log directory", path.display());
             finding["consequence"] == "fails" && remedy.contains(&advice.to_lowercase())
         };
         self.findings()
             .filter(is_backup)
-            .flat_map(paths_of)
+            .flat_map(finding_paths)
             .collect()
     }
 
-    /// Returns whether there is a command, with or without a flag of consent.
+    /// Returns whether `doctor` printed any command, including those with an `--accept-…` flag.
     pub(super) fn has_any_command(&self) -> bool {
         !self.commands().is_empty()
-            || self.offer().is_some()
+            || self.old_records_offer().is_some()
             || self
                 .findings()
                 .any(|finding| finding["lossCommand"].is_string())
@@ -86,7 +88,8 @@ impl Answer {
         self.0["findings"].as_array().into_iter().flatten()
     }
 
-    fn alarms(&self) -> impl Iterator<Item = &Value> {
+    /// Returns all findings except notes.
+    fn problems(&self) -> impl Iterator<Item = &Value> {
         self.findings()
             .filter(|finding| finding["consequence"] != "note")
     }
@@ -94,16 +97,16 @@ impl Answer {
 
 impl fmt::Display for Answer {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let brief = |one: &Value| {
+        let code_and_path = |finding: &Value| {
             ["code", "path"]
-                .map(|key| one[key].as_str().unwrap_or("-"))
+                .map(|key| finding[key].as_str().unwrap_or("-"))
                 .join(" ")
         };
-        let alarms: Vec<String> = self
-            .alarms()
+        let problems: Vec<String> = self
+            .problems()
             .chain(self.0.get("error"))
-            .map(brief)
+            .map(code_and_path)
             .collect();
-        write!(f, "{} [{}]", self.verdict(), alarms.join("; "))
+        write!(f, "{} [{}]", self.verdict(), problems.join("; "))
     }
 }
