@@ -57,7 +57,7 @@ pub struct Remains {
 /// Returns the files of one cluster. The first call runs the cluster, and all
 /// tests of the process share its files.
 pub fn shared() -> &'static Remains {
-    static REMAINS: LazyLock<Remains> = LazyLock::new(|| {
+    static FILES: LazyLock<Remains> = LazyLock::new(|| {
         let history = make();
         Remains {
             logs: history.logs.iter().map(|log| read(log)).collect(),
@@ -65,7 +65,7 @@ pub fn shared() -> &'static Remains {
             partition_log: read(&history.partition_log),
         }
     });
-    &REMAINS
+    &FILES
 }
 
 fn read(path: &Path) -> LeftFile {
@@ -93,20 +93,20 @@ pub fn make() -> History {
 
     let first_node = Node::start(RELEASE, &first).served();
     let second_node = Node::start(RELEASE, &second).served();
-    let mut story = Story::new(&context, &first);
-    story.topics();
-    story.batches();
-    story.configurations_and_quotas();
-    story.principals();
-    story.feature_upgrades();
+    let mut workload = Workload::new(&context, &first);
+    workload.topics();
+    workload.batches();
+    workload.configurations_and_quotas();
+    workload.principals();
+    workload.feature_upgrades();
 
     // The second broker is killed. The controller fences this broker, and
     // removes it from the in-sync replicas. Then the broker is unregistered.
     second_node.kill();
-    story.until_brokers(&json!([1]));
-    story.load();
-    story.succeed("unregisterBroker", json!({"broker": 2}));
-    story.until_snapshots(&context);
+    workload.wait_for_brokers(&json!([1]));
+    workload.load();
+    workload.succeed("unregisterBroker", json!({"broker": 2}));
+    workload.wait_for_snapshots(&context);
     first_node.stop();
 
     let metadata = context.dir().join("data-1/__cluster_metadata-0");
@@ -171,15 +171,15 @@ fn format(context: &Context, first: &Settings, second: &Settings) {
 
 /// The calls that change the cluster. `config` is for a client that does not
 /// log in, and `admin` is for a client that logs in.
-struct Story {
+struct Workload {
     client: Client,
     config: Value,
     admin: Value,
 }
 
-impl Story {
+impl Workload {
     fn new(context: &Context, node: &Settings) -> Self {
-        let mut story = Self {
+        let mut workload = Self {
             client: Client::start(RELEASE, context.dir()),
             config: json!({"bootstrap.servers": node.client_address()}),
             admin: json!({
@@ -190,8 +190,8 @@ impl Story {
                     required username=\"admin\" password=\"admin-secret\";",
             }),
         };
-        story.until_brokers(&json!([1, 2]));
-        story
+        workload.wait_for_brokers(&json!([1, 2]));
+        workload
     }
 
     #[track_caller]
@@ -323,7 +323,7 @@ impl Story {
         }
     }
 
-    fn until_brokers(&mut self, brokers: &Value) {
+    fn wait_for_brokers(&mut self, brokers: &Value) {
         until(&format!("the brokers {brokers}"), || {
             let found = self.client.call(&self.config, "brokers", json!({}));
             found.is_ok_and(|found| found == *brokers).then_some(())
@@ -331,7 +331,7 @@ impl Story {
     }
 
     /// Adds records until there are snapshots besides the zero checkpoint.
-    fn until_snapshots(&mut self, context: &Context) {
+    fn wait_for_snapshots(&mut self, context: &Context) {
         let metadata = context.dir().join("data-1/__cluster_metadata-0");
         until("snapshots", || {
             let taken = files(&metadata, "checkpoint").len() >= 3;

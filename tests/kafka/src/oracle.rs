@@ -1,6 +1,7 @@
-//! Asks Kafka's classes, one question at a time. A Java process runs
-//! `java/Oracle.java`, which answers the questions. The Java process ends with
-//! the test process.
+//! Calls Kafka's own classes, as the reference for differential tests.
+//!
+//! The *oracle* is a JVM that runs `java/Oracle.java`, and answers each JSON *question* with one
+//! line of JSON. It ends with the test process.
 
 use std::collections::BTreeMap;
 use std::error::Error;
@@ -17,7 +18,7 @@ use crate::cluster::compiled;
 use crate::release::Release;
 
 /// The time after which an oracle counts as hung.
-const PATIENCE: Duration = Duration::from_mins(2);
+const TIMEOUT: Duration = Duration::from_mins(2);
 
 /// An exception of Kafka's classes.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -194,7 +195,7 @@ impl Oracle {
     fn exchange(&mut self, question: &Value) -> Result<Value, Box<dyn Error>> {
         writeln!(self.questions, "{question}")?;
         self.questions.flush()?;
-        let answer = self.answers.recv_timeout(PATIENCE)?;
+        let answer = self.answers.recv_timeout(TIMEOUT)?;
         serde_json::from_str(&answer).map_err(|error| format!("{answer:?}: {error}").into())
     }
 

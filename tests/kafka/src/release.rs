@@ -42,7 +42,7 @@ impl Release {
     /// it is ignored. That script reads this line, and the constants above.
     pub const FETCHED: [Self; 3] = [Self::V3_9_1, Self::V4_3_1, Self::V4_4_0];
 
-    /// The releases whose classes the tests of single answers ask, the oldest first.
+    /// The releases whose classes the conformance tests call, the oldest first.
     pub const ALL: [Self; 2] = [Self::V4_3_1, Self::V4_4_0];
 
     /// Every release that nodes are started with, the oldest first.

@@ -6,13 +6,13 @@ use std::path::Path;
 use serde_json::{Value, json};
 
 use super::java;
-use super::resident::Resident;
+use super::json_process::JsonProcess;
 use crate::release::Release;
 
 /// A JVM that runs `java/Client.java`, which calls Kafka's clients. The JVM
 /// ends when this value is dropped.
 #[derive(Debug)]
-pub struct Client(Resident);
+pub struct Client(JsonProcess);
 
 /// An error that a client of Kafka raised.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -29,10 +29,10 @@ impl Client {
         Self::of(release, directory, "Client")
     }
 
-    /// Starts another program of `tests/kafka/java` that answers in the same form.
+    /// Starts another program of `tests/kafka/java` that uses the same JSON protocol.
     pub fn of(release: Release, directory: &Path, program: &str) -> Self {
         let command = java::program(release, directory, program);
-        Self(Resident::start(command, &directory.join("client.log")))
+        Self(JsonProcess::start(command, &directory.join("client.log")))
     }
 
     /// Sends the request `call` with these JSON members. Kafka's client gets the configuration

@@ -1,4 +1,4 @@
-//! The output of `kafka-dump-log --cluster-metadata-decoder`.
+//! Runs `kafka-dump-log --cluster-metadata-decoder`, and parses its output.
 
 use std::path::Path;
 

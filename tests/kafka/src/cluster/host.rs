@@ -1,4 +1,4 @@
-//! Nodes that take turns in one JVM.
+//! Runs Kafka nodes inside a reusable JVM, so that hundreds of starts need not each launch Java.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -7,13 +7,13 @@ use std::path::{Path, PathBuf};
 use serde_json::{Value, json};
 
 use super::java;
-use super::resident::Resident;
+use super::json_process::JsonProcess;
 use crate::release::Release;
 
 /// The line that `java/Host.java` logs where the process of a node would exit.
-const EXITS: &str = "host: the process exits";
+const EXIT_LINE: &str = "host: the process exits";
 
-/// How far the nodes of a host have come.
+/// The startup phase of a host's nodes.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Phase {
     /// A node is not ready yet.
@@ -31,8 +31,8 @@ pub struct Host {
     release: Release,
     log: PathBuf,
     user: Option<u32>,
-    jvm: Option<Resident>,
-    /// Where the archive of the classes belongs, if the JVM is to write it.
+    jvm: Option<JsonProcess>,
+    /// The destination of the class data sharing archive, if this JVM is to create it.
     archive: Option<PathBuf>,
 }
 
@@ -61,21 +61,21 @@ impl Host {
 
     /// Starts a node with these settings beside those that run, and does not wait for it.
     pub fn start(&mut self, properties: &BTreeMap<String, String>) {
-        self.demand(&json!({"call": "start", "properties": properties}));
+        self.call_or_start(&json!({"call": "start", "properties": properties}));
     }
 
     /// Sets or removes the Java option that names a JAAS file, for the next nodes.
     pub fn name_jaas_file(&mut self, path: Option<&Path>) {
-        self.demand(&json!({"call": "jaas", "path": path}));
+        self.call_or_start(&json!({"call": "jaas", "path": path}));
     }
 
     /// Sets or removes a system property, for the next nodes.
     pub fn set_property(&mut self, name: &str, value: Option<&str>) {
-        self.demand(&json!({"call": "property", "name": name, "value": value}));
+        self.call_or_start(&json!({"call": "property", "name": name, "value": value}));
     }
 
-    /// Makes a call that needs a JVM, and an answer.
-    fn demand(&mut self, call: &Value) {
+    /// Sends a call, starting the JVM if necessary. Panics if the JVM does not answer.
+    fn call_or_start(&mut self, call: &Value) {
         let jvm = self.jvm.get_or_insert_with(|| {
             let directory = self.log.parent().expect("the log lies in a directory");
             let command;
@@ -84,17 +84,17 @@ impl Host {
                     java::archived_program(self.release, &self.log.with_extension("jsa"), "Host")
                 }
                 Some(user) => (
-                    java::program_of_user(self.release, directory, "Host", user),
+                    java::program_as_user(self.release, directory, "Host", user),
                     None,
                 ),
             };
-            Resident::start(command, &self.log)
+            JsonProcess::start(command, &self.log)
         });
         let answer = jvm.call(call);
         assert!(answer.is_some(), "the host has ended:\n{}", self.log());
     }
 
-    /// Returns how far the nodes have come.
+    /// Returns the startup phase of the nodes.
     pub fn phase(&mut self) -> Phase {
         match self.call("phase").as_ref().and_then(Value::as_str) {
             Some("starting") => Phase::Starting,
@@ -111,7 +111,7 @@ impl Host {
         if !complete {
             self.jvm = None;
         } else if let Some(archive) = self.archive.take_if(|_| has_run) {
-            self.keep_archive(&archive);
+            self.save_class_archive(&archive);
         }
         fs::write(&self.log, "").expect("the log is emptied");
         complete
@@ -127,15 +127,16 @@ impl Host {
     pub fn log(&self) -> String {
         let bytes = fs::read(&self.log).unwrap_or_default();
         let log = String::from_utf8_lossy(&bytes);
-        log.split(EXITS).next().unwrap_or_default().to_owned()
+        log.split(EXIT_LINE).next().unwrap_or_default().to_owned()
     }
 
     /// Ends the JVM, which then writes the archive. Without an archive, starts are only slower.
-    fn keep_archive(&mut self, archive: &Path) {
-        let whole = tempfile::NamedTempFile::new_in(self.release.jars()).expect("a file is made");
-        let is_written = self.jvm.take().is_some_and(Resident::finish);
-        if is_written && fs::copy(self.log.with_extension("jsa"), &whole).is_ok() {
-            whole.persist(archive).expect("the archive is renamed");
+    fn save_class_archive(&mut self, archive: &Path) {
+        let temporary =
+            tempfile::NamedTempFile::new_in(self.release.jars()).expect("a file is made");
+        let is_written = self.jvm.take().is_some_and(JsonProcess::finish);
+        if is_written && fs::copy(self.log.with_extension("jsa"), &temporary).is_ok() {
+            temporary.persist(archive).expect("the archive is renamed");
         }
     }
 

@@ -1,4 +1,7 @@
-//! Java processes that end with the test.
+//! Compiles and launches the Java programs in `tests/kafka/java`. Each exits when its standard
+//! input closes, so none outlives its test.
+//!
+//! An *archive* here is a class data sharing archive (`.jsa`), which speeds up the JVM's start.
 
 use std::fs::{self, OpenOptions};
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
@@ -25,17 +28,18 @@ const OPTIONS: [&str; 7] = [
 /// in `directory`, and does not remove them.
 pub(super) fn program(release: Release, directory: &Path, name: &str) -> Command {
     let mut command = release.java_with(&[compiled(release, name)]);
-    // `scripts/kafka` makes the archive. Another Java starts without it, and would say so on
-    // standard output.
+    // `scripts/kafka` creates the archive. A different Java version ignores it, and would log that
+    // on standard output.
     let archive = release.jars().join("classes.jsa");
     command.arg(format!("-XX:SharedArchiveFile={}", archive.display()));
     command.arg("-Xlog:disable");
     with_options(command, directory, name)
 }
 
-/// Like [`program`], with an archive of the very classes that an earlier run has loaded.
-/// If there is no archive yet, the JVM writes the file `draft` when it ends,
-/// and the path to which the caller must move that file is returned too.
+/// Like [`program`], with an archive of exactly the classes that an earlier run loaded.
+///
+/// If there is no archive yet, the JVM writes `draft` when it exits. The second result is then the
+/// path to which the caller must move that file.
 pub(super) fn archived_program(
     release: Release,
     draft: &Path,
@@ -72,7 +76,7 @@ fn zipped(classes: &Path) -> PathBuf {
 
 /// Like [`program`], with the user id and group id `user`. The classes are copied to `directory`,
 /// since that user may have no access to the project.
-pub(super) fn program_of_user(
+pub(super) fn program_as_user(
     release: Release,
     directory: &Path,
     name: &str,

@@ -1,4 +1,4 @@
-//! The pods of a `StatefulSet` in `deploy/`, moved to this machine.
+//! Simulates the pods of a `StatefulSet` in `deploy/` on this machine.
 //!
 //! This module does the part of Kubernetes: it inserts variables, and fills volumes. Each volume
 //! becomes a directory, and each port of a pod a free port of 127.0.0.1. An address or a path that
@@ -40,10 +40,11 @@ pub struct StatefulSet {
     directory: PathBuf,
     /// For each pod, the local port of each port that its main container declares.
     ports: Vec<BTreeMap<String, u16>>,
-    /// The time in the `ConfigMap` that the manifest's first comment creates.
+    /// The value for `--found-until`, from the `ConfigMap` that the manifest's first comment
+    /// creates.
     found_until: String,
-    /// The optional key of that `ConfigMap`.
-    replaced: Cell<Option<usize>>,
+    /// The value for `--replaced-nodes`, from the optional key of that `ConfigMap`.
+    replaced_pod: Cell<Option<usize>>,
 }
 
 impl StatefulSet {
@@ -59,9 +60,9 @@ impl StatefulSet {
             directory: directory.to_owned(),
             ports: Vec::new(),
             found_until: String::new(),
-            replaced: Cell::default(),
+            replaced_pod: Cell::default(),
         };
-        set.found_until = set.create_founding(file);
+        set.found_until = set.read_bootstrap_deadline(file);
         set.assert_pods_find_each_other();
         for _ in 0..set.spec["replicas"].as_u64().expect("a number") {
             let declared = list(&set.main()["ports"]).iter();
@@ -74,8 +75,9 @@ impl StatefulSet {
         set
     }
 
-    /// Runs the command in the first comment, with `echo` in place of `kubectl`.
-    fn create_founding(&self, file: &str) -> String {
+    /// Returns the deadline that the command in the manifest's first comment would store, by
+    /// running it with `echo` in place of `kubectl`.
+    fn read_bootstrap_deadline(&self, file: &str) -> String {
         let manifest = fs::read_to_string(repository().join("deploy").join(file));
         let manifest = manifest.expect("the manifest was read before");
         let mut lines = manifest.lines();
@@ -89,21 +91,22 @@ impl StatefulSet {
         let source = sources
             .next()
             .expect("the init container reads a ConfigMap");
-        let (name, key) = (text(&source["name"]), text(&source["key"]));
+        let name = text(&source["name"]);
+        let key = text(&source["key"]);
         let time = words.strip_prefix(&format!("create configmap {name} --from-literal={key}="));
         time.expect("the command creates that ConfigMap")
             .trim()
             .into()
     }
 
-    /// Acts as if the time for founding had passed.
+    /// Moves the `--found-until` deadline into the past.
     pub fn end_founding(&mut self) {
         self.found_until = "2020-01-01T00:00:00Z".into();
     }
 
-    /// Names the pod whose volume is new, or none.
+    /// Sets or clears the pod that may start on an empty volume.
     pub fn name_replaced(&self, pod: Option<usize>) {
-        self.replaced.set(pod);
+        self.replaced_pod.set(pod);
     }
 
     /// Returns the number of pods.
@@ -201,8 +204,8 @@ impl StatefulSet {
     }
 
     fn object(&self, kind: &str, name: &Value) -> &Value {
-        let is_it = |one: &&Value| one["kind"] == kind && one["metadata"]["name"] == *name;
-        let object = self.objects.iter().find(is_it);
+        let is_match = |one: &&Value| one["kind"] == kind && one["metadata"]["name"] == *name;
+        let object = self.objects.iter().find(is_match);
         object.unwrap_or_else(|| panic!("the manifest has no {kind} {name}"))
     }
 
@@ -246,7 +249,7 @@ impl StatefulSet {
         for variable in list(&container["env"]) {
             let is_optional = variable["valueFrom"]["configMapKeyRef"]["optional"] == true;
             let value = match variable["valueFrom"]["fieldRef"]["fieldPath"].as_str() {
-                None if is_optional => match self.replaced.get() {
+                None if is_optional => match self.replaced_pod.get() {
                     Some(pod) => pod.to_string(),
                     // Kubernetes leaves the reference to a variable that is not set.
                     None if argument.contains("$(REPLACED)") => return argument,
@@ -306,13 +309,13 @@ impl StatefulSet {
     }
 }
 
-/// Returns a text of a manifest.
+/// Returns a manifest value that must be a string.
 #[track_caller]
 pub fn text(value: &Value) -> &str {
     value.as_str().expect("the manifest has a text here")
 }
 
-/// Returns a list of a manifest.
+/// Returns a manifest value that must be a list.
 #[track_caller]
 pub fn list(value: &Value) -> &[Value] {
     value.as_array().expect("the manifest has a list here")

@@ -1,29 +1,29 @@
-//! A process of Kafka.
+//! Starts, stops and kills a Kafka node in its own process, and reads its log.
 
 use std::io::Write as _;
 use std::path::{Path, PathBuf};
 use std::process::{Child, Stdio};
 use std::{fs, thread};
 
-use super::wait::{PATIENCE, ended, until};
+use super::wait::{TIMEOUT, until, wait_for_exit};
 use super::{Settings, java};
 use crate::release::Release;
 
 /// The text that Kafka logs when a node is ready.
-const SERVES: &str = "Kafka Server started";
+const READY_LINE: &str = "Kafka Server started";
 
 /// The text that Kafka logs if another process uses its port.
-const PORT_TAKEN: &str = "Address already in use";
+const PORT_IN_USE_LINE: &str = "Address already in use";
 
 /// The maximum number of starts of a node whose port is in use.
-const ATTEMPTS: u32 = 3;
+const MAX_START_ATTEMPTS: u32 = 3;
 
 /// The maximum number of warnings, errors and lines of stack traces that are
 /// printed from a log.
-const TROUBLES: usize = 60;
+const MAX_PROBLEM_LINES: usize = 60;
 
 /// The number of last lines that are printed from a log.
-const LAST: usize = 20;
+const TAIL_LINES: usize = 20;
 
 /// A running node, in a process of its own. The process ends when this value is
 /// dropped. If a panic drops the value, the end of the log is printed.
@@ -33,7 +33,7 @@ pub struct Node {
     properties: PathBuf,
     log: PathBuf,
     /// The position in the log at which the output of this process begins.
-    begin: usize,
+    log_start: usize,
     process: Child,
     name: String,
 }
@@ -44,13 +44,13 @@ impl Node {
     pub fn start(release: Release, settings: &Settings) -> Self {
         let properties = settings.write();
         let log = settings.file("log");
-        let begin = fs::metadata(&log).map_or(0, |log| log.len());
+        let log_start = fs::metadata(&log).map_or(0, |log| log.len());
         Self {
             process: spawn(release, &properties, &log),
             release,
             properties,
             log,
-            begin: usize::try_from(begin).expect("a log is small"),
+            log_start: usize::try_from(log_start).expect("a log is small"),
             name: format!("node {} of Kafka {release}", settings.id()),
         }
     }
@@ -62,14 +62,14 @@ impl Node {
     pub fn served(mut self) -> Self {
         let mut attempts = 1;
         until(&format!("{} to be ready", self.name), || {
-            if self.log().contains(SERVES) {
+            if self.log().contains(READY_LINE) {
                 return Some(());
             }
             let status = self.process.try_wait().expect("a child is waited for");
-            let taken = status.is_some() && self.log().contains(PORT_TAKEN);
-            if taken && attempts < ATTEMPTS {
+            let is_port_in_use = status.is_some() && self.log().contains(PORT_IN_USE_LINE);
+            if is_port_in_use && attempts < MAX_START_ATTEMPTS {
                 attempts += 1;
-                self.begin = self.all_logs().len();
+                self.log_start = self.all_logs().len();
                 self.process = spawn(self.release, &self.properties, &self.log);
                 return None;
             }
@@ -91,7 +91,7 @@ impl Node {
             release,
             properties: PathBuf::from(&arguments[0]),
             log: log.to_owned(),
-            begin: 0,
+            log_start: 0,
             name: format!("Kafka {release} with {arguments:?}"),
         }
     }
@@ -103,7 +103,7 @@ impl Node {
         until(&format!("{} to be ready", self.name), || {
             let status = self.process.try_wait().expect("a child is waited for");
             assert!(status.is_none(), "{} has ended: {status:?}", self.name);
-            self.log().contains(SERVES).then_some(())
+            self.log().contains(READY_LINE).then_some(())
         });
         self
     }
@@ -113,7 +113,7 @@ impl Node {
     pub fn stop(mut self) {
         let mut input = self.process.stdin.take().expect("standard input is piped");
         input.write_all(b"\n").expect("the node reads its input");
-        let status = ended(&mut self.process, PATIENCE);
+        let status = wait_for_exit(&mut self.process, TIMEOUT);
         assert!(status.is_some(), "{} does not stop", self.name);
     }
 
@@ -121,7 +121,7 @@ impl Node {
     /// start. Returns its log.
     #[track_caller]
     pub fn failed(mut self) -> String {
-        let status = ended(&mut self.process, PATIENCE);
+        let status = wait_for_exit(&mut self.process, TIMEOUT);
         let has_failed = status.is_some_and(|status| !status.success());
         assert!(has_failed, "{} did not fail: {status:?}", self.name);
         self.log()
@@ -137,14 +137,14 @@ impl Node {
     #[track_caller]
     pub fn abandon(mut self) {
         drop(self.process.stdin.take());
-        let status = ended(&mut self.process, PATIENCE);
+        let status = wait_for_exit(&mut self.process, TIMEOUT);
         assert!(status.is_some(), "{} still runs", self.name);
     }
 
     /// Returns the log of this process.
     pub fn log(&self) -> String {
         self.all_logs()
-            .get(self.begin..)
+            .get(self.log_start..)
             .unwrap_or_default()
             .to_owned()
     }
@@ -189,10 +189,10 @@ fn tail(log: &str) -> String {
         .lines()
         .filter(|line| !line.is_empty() && !line.contains(" = "));
     let lines: Vec<&str> = lines.collect();
-    let (before, last) = lines.split_at(lines.len().saturating_sub(LAST));
-    let troubles = before.iter().filter(|line| !line.contains(" INFO "));
-    let shown: Vec<&str> = troubles
-        .take(TROUBLES)
+    let (before, last) = lines.split_at(lines.len().saturating_sub(TAIL_LINES));
+    let problems = before.iter().filter(|line| !line.contains(" INFO "));
+    let shown: Vec<&str> = problems
+        .take(MAX_PROBLEM_LINES)
         .chain(&["…"])
         .chain(last)
         .copied()

@@ -16,7 +16,7 @@ pub const RECORDED: Range<u16> = 22_100..22_103;
 
 /// The number of ports that this process has tried. The number only grows, so
 /// no two nodes of this process share a port.
-static LOOKED_AT: AtomicU16 = AtomicU16::new(0);
+static PORTS_TRIED: AtomicU16 = AtomicU16::new(0);
 
 /// Returns a free port, and a different port at each call.
 pub fn free() -> u16 {
@@ -25,8 +25,8 @@ pub fn free() -> u16 {
     let process = process::id().wrapping_mul(97) % u32::from(COUNT);
     let process = u16::try_from(process).expect("it is below COUNT");
     for _ in 0..COUNT {
-        let looked_at = LOOKED_AT.fetch_add(1, Ordering::Relaxed) % COUNT;
-        let port = FIRST + (process + looked_at) % COUNT;
+        let tried = PORTS_TRIED.fetch_add(1, Ordering::Relaxed) % COUNT;
+        let port = FIRST + (process + tried) % COUNT;
         if !RECORDED.contains(&port) && TcpListener::bind((Ipv4Addr::LOCALHOST, port)).is_ok() {
             return port;
         }

@@ -1,11 +1,11 @@
-//! Single requests to a broker.
+//! Sends single requests to one broker without retries, so that a test sees its exact errors.
 
 use std::path::Path;
 
 use serde_json::{Value, json};
 
 use super::java;
-use super::resident::Resident;
+use super::json_process::JsonProcess;
 use crate::release::Release;
 
 /// A topic, and the number of one of its partitions.
@@ -14,13 +14,13 @@ pub type Partition = (&'static str, u32);
 /// A JVM that runs `java/Probe.java`. Unlike a [`Client`](super::Client), it asks only one broker,
 /// and never tries again. The JVM ends when this value is dropped.
 #[derive(Debug)]
-pub struct Probe(Resident);
+pub struct Probe(JsonProcess);
 
 impl Probe {
     /// Starts the JVM. Its log is in `directory`.
     pub fn start(directory: &Path) -> Self {
         let command = java::program(Release::V4_3_1, directory, "Probe");
-        Self(Resident::start(command, &directory.join("probe.log")))
+        Self(JsonProcess::start(command, &directory.join("probe.log")))
     }
 
     /// Reads a partition from its earliest offset. Returns the values, and the name of the error

@@ -1,4 +1,4 @@
-//! The output of `kafka-metadata-quorum describe`.
+//! Runs `kafka-metadata-quorum describe`, and parses its output.
 
 use std::collections::BTreeMap;
 use std::path::Path;

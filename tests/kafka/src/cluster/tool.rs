@@ -4,7 +4,7 @@ use std::path::Path;
 use std::{fmt, fs};
 
 use super::java;
-use super::wait::{PATIENCE, ended, until};
+use super::wait::{TIMEOUT, until, wait_for_exit};
 use crate::release::Release;
 
 /// `kafka-metadata-quorum`.
@@ -50,12 +50,13 @@ pub fn run(release: Release, directory: &Path, main: &str, arguments: &[&str]) -
 
 fn run_once(release: Release, directory: &Path, main: &str, arguments: &[&str]) -> Output {
     let scratch = tempfile::tempdir_in(directory).expect("a directory for the output is created");
-    let (stdout, stderr) = (scratch.path().join("out"), scratch.path().join("err"));
+    let stdout = scratch.path().join("out");
+    let stderr = scratch.path().join("err");
     let file = fs::File::create(&stdout).expect("a file is made");
     let mut command = java::main_class(release, scratch.path(), main);
     command.args(arguments).current_dir(directory).stdout(file);
     let mut child = java::spawn(&mut command, &stderr);
-    let status = ended(&mut child, PATIENCE);
+    let status = wait_for_exit(&mut child, TIMEOUT);
     if status.is_none() {
         child.kill().expect("a child is ended");
         child.wait().expect("a child is waited for");

@@ -1,4 +1,4 @@
-//! A Java program that answers calls.
+//! A long-running Java helper that is called over its standard input and output.
 
 use std::io::{BufRead as _, BufReader, Write as _};
 use std::path::Path;
@@ -9,16 +9,16 @@ use std::thread;
 use serde_json::Value;
 
 use super::java;
-use super::wait::{PATIENCE, ended};
+use super::wait::{TIMEOUT, wait_for_exit};
 
 /// A JVM that answers each line of JSON with a line of JSON. It ends when this value is dropped.
 #[derive(Debug)]
-pub(super) struct Resident {
+pub(super) struct JsonProcess {
     process: Child,
     answers: Receiver<String>,
 }
 
-impl Resident {
+impl JsonProcess {
     /// Starts `command`, and appends its log to the file `log`.
     pub(super) fn start(mut command: Command, log: &Path) -> Self {
         let mut process = java::spawn(command.stdout(Stdio::piped()), log);
@@ -41,7 +41,7 @@ impl Resident {
     pub(super) fn call(&mut self, request: &Value) -> Option<Value> {
         let input = self.process.stdin.as_mut().expect("standard input is open");
         input.write_all(format!("{request}\n").as_bytes()).ok()?;
-        match self.answers.recv_timeout(PATIENCE) {
+        match self.answers.recv_timeout(TIMEOUT) {
             Ok(answer) => serde_json::from_str(&answer).ok(),
             Err(RecvTimeoutError::Disconnected) => None,
             Err(RecvTimeoutError::Timeout) => panic!("no answer to {request}"),
@@ -51,11 +51,11 @@ impl Resident {
     /// Lets the JVM end by itself, and returns whether it has succeeded.
     pub(super) fn finish(mut self) -> bool {
         drop(self.process.stdin.take());
-        ended(&mut self.process, PATIENCE).is_some_and(|status| status.success())
+        wait_for_exit(&mut self.process, TIMEOUT).is_some_and(|status| status.success())
     }
 }
 
-impl Drop for Resident {
+impl Drop for JsonProcess {
     fn drop(&mut self) {
         // This also succeeds if the process has already ended.
         let _ended = self.process.kill();
