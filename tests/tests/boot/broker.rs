@@ -1,5 +1,5 @@
-//! A broker on a disk in memory: node 1, metadata in `/m`, data in `/a` and
-//! `/b`.
+//! The fixture of the boot tests: node 1 on an in-memory disk, with metadata in `/m` and data in
+//! `/a` and `/b`.
 
 use krabka_format_core::boot::{self, Boot, BootError, BootSettings, Findings, Node};
 use krabka_format_core::ids::NodeId;

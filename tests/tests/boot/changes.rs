@@ -1,4 +1,4 @@
-//! Files that a boot writes, and directories that it leaves out.
+//! Tests which files a broker's boot writes, and which log directories it skips.
 
 use krabka_format_core::boot::{self, BootError, ChangeKind, Node};
 use krabka_format_core::filesystem::{Durability, ErrorKind};

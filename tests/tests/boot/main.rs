@@ -2,8 +2,8 @@
 //! directories, and writes missing files. These tests use the file system in
 //! memory.
 
-mod at_once;
 mod broker;
 mod changes;
 mod checks;
+mod concurrent;
 mod crashes;

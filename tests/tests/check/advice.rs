@@ -1,4 +1,4 @@
-//! The advice of `check` on volumes and on names.
+//! Tests that the advice of `check` about volumes and renaming is safe to follow.
 
 use krabka_format_tests::golden;
 use krabka_format_tests::storage::{Home, Ran};

@@ -1,4 +1,5 @@
-//! What the command of a container comes to. `shells.rs` compares the shell itself with real ones.
+//! Tests how `check` analyses a container command that formats and starts a node. `shells.rs`
+//! compares its shell interpreter with real shells.
 
 use krabka_format_tests::combined_node::ID;
 use krabka_format_tests::storage::{Home, Ran};

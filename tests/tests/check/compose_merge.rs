@@ -1,5 +1,5 @@
-//! `check` says the same about a stack of files as about the one file that Compose merges them into.
-//! `KRABKA_FORMAT_SEED` selects other cases.
+//! Tests that `check` reports the same for several Compose files as for the single file into which
+//! Compose merges them. `KRABKA_FORMAT_SEED` selects other random cases.
 
 use std::os::unix::fs::symlink;
 use std::path::Path;

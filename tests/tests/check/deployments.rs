@@ -1,5 +1,5 @@
-//! `check` on whole deployments. `tests/data/deployments/cases.tsv` has the right answers, which are
-//! model-labelled, and their sources.
+//! Tests `check` on whole deployments. `tests/data/deployments/cases.tsv` has the expected results,
+//! which are model-labelled, and their sources.
 
 use krabka_format_core::Code;
 use krabka_format_tests::golden;

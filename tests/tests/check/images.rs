@@ -1,4 +1,5 @@
-//! The translation of variables, against what the images' own scripts did (`tests/data/images`).
+//! Compares our translation of environment variables into properties with the recorded results of
+//! the Docker images' own scripts (`tests/data/images`).
 
 use std::collections::BTreeMap;
 

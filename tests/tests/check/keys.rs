@@ -1,4 +1,5 @@
-//! Keys and values in `format` and `check`. `tests/kafka/tests/keys` compares them with Kafka.
+//! Tests how `format` and `check` validate configuration keys and values. `tests/kafka/tests/keys`
+//! compares the validation with Kafka's.
 
 use krabka_format_core::Code;
 use krabka_format_core::config::{Review, Surroundings};

@@ -5,31 +5,31 @@
     reason = "the tests read and change real files themselves"
 )]
 
-mod accounting;
-mod adoption;
 mod advice;
-mod between_nodes;
-mod chart;
-mod closed_world;
+mod bitnami_chart;
+mod ci_flags;
 mod commands;
 mod compose;
 mod compose_merge;
 mod compose_projects;
 mod deployments;
+mod file_coverage;
 mod images;
+mod init_container;
 mod keys;
 mod manifests;
+mod networking;
 mod output;
-mod own_container;
 mod passwords;
 mod properties;
 mod real_compose;
 mod released;
-mod reports;
+mod reported_problems;
 mod repository;
 mod repository_cases;
 mod rules;
 mod secrets;
 mod shells;
 mod starts;
+mod unknown_fields;
 mod verdicts;

@@ -1,5 +1,5 @@
-//! The default passwords of Bitnami's image. `kafka-env.sh` of its 4.1 has them, and that of its 4.3
-//! does not.
+//! Tests the handling of the default passwords in Bitnami's image. Its `kafka-env.sh` has them in
+//! 4.1, but not in 4.3.
 
 use krabka_format_tests::storage::{Home, Ran};
 

@@ -1,5 +1,6 @@
-//! `check` beside `docker-compose config`. Compose refuses a file exactly if `check` reports
-//! `compose-file`, and `check` says the same to a file and to what Compose makes of it.
+//! Compares `check` with `docker-compose config`. Compose must refuse a file exactly when `check`
+//! reports `compose-file`, and `check` must report the same for a file and for Compose's normalised
+//! version of it.
 
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,5 @@
-//! A program for the module `config` of commit e6c78285, whose places are numbers of lines.
+//! Tests that code written for the `config` module of 0.2.0, which locates findings by line number,
+//! still works.
 #![expect(deprecated, reason = "it is that program")]
 
 use krabka_format_core::Code;

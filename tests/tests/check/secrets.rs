@@ -1,4 +1,4 @@
-//! No output has a secret, or a part of one, however its file is damaged.
+//! Tests that no output contains any part of a secret, however the file that holds it is damaged.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;

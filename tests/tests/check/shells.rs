@@ -1,5 +1,5 @@
-//! The shell of `check` against real ones. Whenever `check` claims that a command starts its node
-//! with a value, or that it ends before the node, the real shell has to agree.
+//! Compares the shell interpreter of `check` with real shells. Whenever `check` claims that a
+//! command starts its node with some value, or exits before that, the real shell must agree.
 
 use std::os::unix::fs::{PermissionsExt as _, symlink};
 use std::{env, fs};

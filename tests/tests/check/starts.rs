@@ -1,4 +1,5 @@
-//! `check` and `doctor` against what real nodes did. `tests/kafka/tests/starts` starts them again.
+//! Compares `check` and `doctor` with the recorded results of starting real nodes.
+//! `tests/kafka/tests/starts` repeats those starts.
 
 use std::fs;
 

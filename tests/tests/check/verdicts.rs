@@ -1,5 +1,5 @@
-//! What the exit code and the last line of `check` claim. `tests/data/check/cases.tsv` has the right
-//! answers.
+//! Tests the exit code and the summary line of `check`. `tests/data/check/cases.tsv` has the
+//! expected results.
 
 use std::collections::BTreeSet;
 use std::fs;

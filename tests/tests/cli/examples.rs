@@ -1,4 +1,4 @@
-//! The examples in the documents, which a shell runs.
+//! Runs the examples of the documentation in a shell.
 
 use std::fs;
 use std::os::unix::fs::symlink;

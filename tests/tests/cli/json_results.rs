@@ -6,7 +6,7 @@ use krabka_format_tests::schema;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 
-use crate::front_door::{NODE, run};
+use crate::usability::{NODE, run};
 
 /// Each row has an exit code, a schema and a command. `K` stands for the Kafka version, and `T` for
 /// the cluster id. The rows run in order.

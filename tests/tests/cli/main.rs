@@ -5,10 +5,9 @@
     reason = "the tests read and change real files themselves"
 )]
 
-mod confined;
+mod config_access;
 mod examples;
 mod features;
-mod front_door;
 mod guides;
 mod initial_controllers;
 mod json_results;
@@ -16,6 +15,7 @@ mod same_in_all_forms;
 mod scripts;
 mod smoke;
 mod terminal;
+mod usability;
 mod wasi;
 
 use std::process::ExitCode;
@@ -25,10 +25,10 @@ use krabka_format_tests::suite::Suite;
 
 fn main() -> ExitCode {
     Suite::new()
-        .group("confined", &Form::FOREIGN, confined::cases)
+        .group("config_access", &Form::FOREIGN, config_access::cases)
         .group("examples", &Form::FOREIGN, examples::cases)
         .group("features", &Form::FOREIGN, features::cases)
-        .group("front_door", &Form::FOREIGN, front_door::cases)
+        .group("usability", &Form::FOREIGN, usability::cases)
         .group(
             "initial_controllers",
             &Form::FOREIGN,

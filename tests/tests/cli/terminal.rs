@@ -8,7 +8,7 @@ use krabka_format_tests::golden::{node_state, shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::used_disks::killed_cluster;
 
-use crate::front_door::NODE;
+use crate::usability::NODE;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     let (native, why) = ([Form::Native], "only the native form knows its terminal");

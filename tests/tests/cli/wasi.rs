@@ -1,5 +1,5 @@
-//! The .wasm in foreign runtimes: the preopened directories, their names in the
-//! guest, the message if none of them is suitable, and the end of a failed run.
+//! Tests the `.wasm` in Node.js and wasmtime: preopened directories, their names in the guest, the
+//! message if none is suitable, and how a failed run exits.
 
 use krabka_format_tests::forms::{Form, Invocation, Run};
 use krabka_format_tests::suite::{Context, Suite};

@@ -1,4 +1,4 @@
-//! Disks and arguments of a Kafka that is newer than the known versions.
+//! Tests the commands on disks and arguments from a Kafka that is newer than the known versions.
 
 use krabka_format_tests::command_line::{codes, typed};
 use krabka_format_tests::forms::{Form, Run};

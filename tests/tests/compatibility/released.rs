@@ -1,4 +1,5 @@
-//! The log directories that released commits wrote, with the command lines that wrote them.
+//! Tests that this version accepts the log directories that earlier releases wrote, and the command
+//! lines that wrote them.
 
 use krabka_format_tests::command_line::{CLUSTER, typed};
 use krabka_format_tests::forms::Form;

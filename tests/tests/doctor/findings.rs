@@ -1,4 +1,4 @@
-//! What `doctor` says besides its verdict, and `--ignore`.
+//! Tests individual findings of `doctor`, and `--ignore`.
 
 use std::fs;
 
@@ -75,7 +75,7 @@ fn strays(context: &Context) {
         .assert_stdout_contains("-stray has records up to offset 29 of the topic old");
 }
 
-/// `tests/kafka/tests/doctor/used.rs` starts a node after the same commands.
+/// `tests/kafka/tests/doctor/used_disks.rs` starts a node after the same commands.
 fn cleaner(context: &Context) {
     UsedState::named("killed-during-dir-move").unpack(context.dir());
     remedy(context, &json(context, &["d1", "d2"]));

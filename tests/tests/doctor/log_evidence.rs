@@ -1,4 +1,4 @@
-//! `doctor` claims only what a log shows, and shows only the fields that are no secrets.
+//! Tests that `doctor` claims only what a server log proves, and quotes no secret from it.
 
 use std::fs;
 

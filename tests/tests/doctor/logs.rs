@@ -1,4 +1,4 @@
-//! `doctor` on the logs of real nodes, in the forms in which people have them, and `explain`.
+//! Tests `doctor` on the server logs of real nodes in their common layouts, and `explain`.
 
 use std::fs;
 

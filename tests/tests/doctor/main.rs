@@ -4,12 +4,12 @@
     reason = "the tests read and change real files themselves"
 )]
 
-mod elsewhere;
+mod consistency;
 mod findings;
 mod log_evidence;
 mod log_formats;
 mod logs;
-mod net;
+mod misplaced_records;
 mod old_records;
 mod stale_state;
 mod used_disks;
@@ -35,12 +35,16 @@ fn name_of_table(case: &str, table: &str) -> String {
 
 fn main() -> ExitCode {
     Suite::new()
-        .group("elsewhere", &Form::FOREIGN, elsewhere::cases)
+        .group(
+            "misplaced_records",
+            &Form::FOREIGN,
+            misplaced_records::cases,
+        )
         .group("findings", &Form::FOREIGN, findings::cases)
         .group("log_evidence", &Form::FOREIGN, log_evidence::cases)
         .group("log_formats", &Form::FOREIGN, log_formats::cases)
         .group("logs", &Form::FOREIGN, logs::cases)
-        .group("net", &Form::FOREIGN, net::cases)
+        .group("consistency", &Form::FOREIGN, consistency::cases)
         .group("stale_state", &Form::FOREIGN, stale_state::cases)
         .group("old_records", &Form::FOREIGN, old_records::cases)
         .group("used_disks", &Form::FOREIGN, used_disks::cases)

@@ -1,5 +1,7 @@
-//! INV-13 on the disks of `backups/life.tar.gz`. `monday` is a backup from before deletions, and
-//! `staging` is another cluster whose `idle-0` has the same offsets.
+//! Tests that `repair` needs consent to restore records that may be deleted or foreign (INV-13).
+//!
+//! In `backups/life.tar.gz`, `monday` is a backup from before some deletions, and `staging` is
+//! another cluster whose `idle-0` has the same offsets.
 
 use krabka_format_tests::command_line::paste;
 use krabka_format_tests::doctor::{ASIDE, findings, json};

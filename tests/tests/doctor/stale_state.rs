@@ -1,4 +1,5 @@
-//! Disks on which a node starts without an error, but from an older state.
+//! Tests that `doctor` detects disks on which a node starts without an error, but from an older
+//! state.
 
 use krabka_format_tests::command_line::paste;
 use krabka_format_tests::doctor::{findings, json};

@@ -1,4 +1,5 @@
-//! `doctor` against what real nodes did on the disks of `tests/data/used-disks`.
+//! Compares the verdicts of `doctor` with what real nodes did on the disks of
+//! `tests/data/used-disks`.
 
 use krabka_format_tests::doctor::{OURS, findings, json};
 use krabka_format_tests::schema::assert_valid;

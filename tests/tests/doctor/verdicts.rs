@@ -1,4 +1,5 @@
-//! `doctor` against what real nodes did on the disks of `tests/data/node-states`.
+//! Compares the verdicts of `doctor` with what real nodes did on the disks of
+//! `tests/data/node-states`.
 
 use std::collections::BTreeSet;
 use std::fs;

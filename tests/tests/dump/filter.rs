@@ -1,4 +1,4 @@
-//! Filters and the summary.
+//! Tests the filters of `dump` by type, offset, time and topic, and its summary.
 
 use krabka_format_core::dump::{Form, Options};
 use krabka_format_core::records::kafka::batch::{Attributes, Batch, Record};

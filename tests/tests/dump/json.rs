@@ -1,4 +1,4 @@
-//! JSON output: one object per record.
+//! Tests `dump --json`, which prints one object per record.
 
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;

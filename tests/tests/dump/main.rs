@@ -5,7 +5,7 @@
     reason = "the suite makes directories, links and pipes itself"
 )]
 
-mod changing;
+mod changing_files;
 mod command_line;
 mod compressed;
 mod damage;
@@ -14,19 +14,19 @@ mod filter;
 mod follow;
 mod golden;
 mod json;
+mod log_kind;
 mod manifest;
 mod output;
+mod parallel;
 mod partitions;
 mod properties;
-mod recognition;
 mod replay;
 mod restored;
 mod search;
-mod sound;
 mod state;
 mod support;
-mod two_cores;
 mod unreadable;
+mod verify;
 
 use std::process::ExitCode;
 
@@ -36,7 +36,7 @@ use krabka_format_tests::suite::Suite;
 fn main() -> ExitCode {
     [
         golden::cases,
-        changing::cases,
+        changing_files::cases,
         command_line::cases,
         compressed::cases,
         damage::cases,
@@ -49,12 +49,12 @@ fn main() -> ExitCode {
         output::cases,
         partitions::cases,
         properties::cases,
-        recognition::cases,
+        log_kind::cases,
         replay::cases,
         restored::cases,
         search::cases,
-        sound::cases,
-        two_cores::cases,
+        verify::cases,
+        parallel::cases,
         unreadable::cases,
     ]
     .into_iter()

@@ -1,5 +1,4 @@
-//! Standard output that is full or without a reader, and names that contain a
-//! line end.
+//! Tests `dump` when standard output is full or a broken pipe, and with newlines in file names.
 
 use krabka_format_tests::forms::{Form, Stdout};
 use krabka_format_tests::suite::{Context, Suite};

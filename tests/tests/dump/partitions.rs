@@ -1,5 +1,5 @@
-//! Verdicts on a broker's log directory. Each log is read either as the metadata log or as the log
-//! of a partition.
+//! Tests `dump --verify` on a broker's log directory, where each log is read either as the metadata
+//! log or as a topic partition.
 
 use std::ffi::OsStr;
 use std::fs;

@@ -1,4 +1,4 @@
-//! A verdict on `meta.properties`: whether a broker starts with it.
+//! Tests that `dump --verify` accepts a `meta.properties` only if a broker would start with it.
 
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};

@@ -1,8 +1,8 @@
 //! Real processes with failing disks, failing system calls and competing processes.
 
+mod concurrent;
 mod disks;
 mod system_calls;
-mod two_at_once;
 
 use std::process::ExitCode;
 
@@ -14,6 +14,6 @@ fn main() -> ExitCode {
     Suite::new()
         .group("disks", &[], |suite| disks::cases(suite, &mounts))
         .group("system_calls", &[], system_calls::cases)
-        .group("two_at_once", &[], two_at_once::cases)
+        .group("concurrent", &[], concurrent::cases)
         .run()
 }

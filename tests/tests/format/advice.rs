@@ -1,4 +1,5 @@
-//! Advice on the disks of a real node. `node-states/states.tsv` says what the node did on each.
+//! Tests the advice that a format prints on the used disks of a real node. `node-states/states.tsv`
+//! says what the node did on each.
 
 use krabka_format_tests::command_line::{codes, typed};
 use krabka_format_tests::golden::{node_state, shell};

@@ -1,4 +1,5 @@
-//! Log directories that Apache Kafka runs on, and krabka does not.
+//! Tests formats of log directories that Apache Kafka accepts and krabka does not, such as those
+//! with a free-text cluster id.
 
 use krabka_format_core::meta_properties::KafkaMetaProperties;
 use krabka_format_tests::command_line::{CLUSTER, codes, typed};

@@ -1,4 +1,5 @@
-//! `--kafka-version` of a format, against the recorded answers of each release's own tool.
+//! Compares a format with `--kafka-version` with the recorded results of each Kafka release's own
+//! tool.
 
 use krabka_format_tests::command_line::{CLUSTER, codes, typed};
 use krabka_format_tests::forms::{Form, Run};

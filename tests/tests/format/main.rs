@@ -6,10 +6,9 @@
 )]
 
 mod advice;
-mod broker;
+mod control_records;
 mod decisions;
-mod founding;
-mod joiners;
+mod found_until;
 mod kafka_disks;
 mod kafka_layout;
 mod kafka_version;
@@ -21,6 +20,7 @@ mod report;
 mod reruns;
 mod seeds;
 mod warnings;
+mod wrong_layout;
 
 use std::process::ExitCode;
 
@@ -30,10 +30,10 @@ use krabka_format_tests::suite::Suite;
 fn main() -> ExitCode {
     Suite::new()
         .group("advice", &Form::FOREIGN, advice::cases)
-        .group("broker", &Form::FOREIGN, broker::cases)
+        .group("wrong_layout", &Form::FOREIGN, wrong_layout::cases)
         .group("decisions", &Form::GUESTS, decisions::cases)
-        .group("founding", &Form::FOREIGN, founding::cases)
-        .group("joiners", &Form::FOREIGN, joiners::cases)
+        .group("found_until", &Form::FOREIGN, found_until::cases)
+        .group("control_records", &Form::FOREIGN, control_records::cases)
         .group("kafka_disks", &Form::FOREIGN, kafka_disks::cases)
         .group("kafka_layout", &Form::FOREIGN, kafka_layout::cases)
         .group("kafka_version", &Form::FOREIGN, kafka_version::cases)

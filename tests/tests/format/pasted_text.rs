@@ -1,4 +1,5 @@
-//! Quotes, invisible characters and templates in each kind of value.
+//! Tests the warnings about stray quotes, invisible characters and unexpanded templates in flag
+//! values.
 
 use krabka_format_tests::command_line::{CLUSTER, codes};
 use krabka_format_tests::forms::Run;

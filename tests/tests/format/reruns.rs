@@ -1,4 +1,5 @@
-//! Commands that must not be refused, and refusals that must name the next step.
+//! Tests repeating a format on formatted directories, as at a restart: what must be accepted, and
+//! that each refusal names the next step.
 
 use krabka_format_tests::command_line::{codes, typed};
 use krabka_format_tests::golden::shell;

@@ -4,7 +4,7 @@
     reason = "the tests read and change real files themselves"
 )]
 
-mod one_answer;
+mod consistency;
 mod output;
 
 use std::process::ExitCode;
@@ -14,7 +14,7 @@ use krabka_format_tests::suite::Suite;
 
 fn main() -> ExitCode {
     Suite::new()
-        .group("one_answer", &Form::FOREIGN, one_answer::cases)
+        .group("consistency", &Form::FOREIGN, consistency::cases)
         .group("output", &Form::FOREIGN, output::cases)
         .run()
 }

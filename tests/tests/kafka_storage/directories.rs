@@ -1,4 +1,4 @@
-//! Directories that hold something already.
+//! Tests `kafka-storage` on log directories that are not empty.
 
 use krabka_format_tests::combined_node::{DYNAMIC, FORMAT, STATIC, node};
 use krabka_format_tests::golden;

@@ -1,4 +1,5 @@
-//! The model-labelled commands of `tests/data/format-lines`, and the same commands under `check`.
+//! Runs the model-labelled format commands of `tests/data/format-lines`, directly and through
+//! `check`.
 
 use krabka_format_tests::combined_node::{DYNAMIC, FORMAT, STATIC, node};
 use krabka_format_tests::golden;

@@ -1,4 +1,4 @@
-//! The recorded answers of Kafka's tool in `tests/data/kafka-storage`.
+//! Compares our `kafka-storage` with the recorded output of Kafka's in `tests/data/kafka-storage`.
 
 use std::fs;
 

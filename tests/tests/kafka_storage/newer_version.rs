@@ -1,5 +1,6 @@
-//! A Kafka version after the known ones means the same to every command. It is no usage error, no
-//! verdict claims to have checked it, and only a node that bootstraps a cluster is refused.
+//! Tests that all commands treat a Kafka version newer than the known ones alike. It is not a usage
+//! error, no verdict claims to have checked it, and only a node that bootstraps a cluster is
+//! refused.
 
 use krabka_format_core::features::KafkaRelease;
 use krabka_format_tests::golden::unpack;

@@ -1,4 +1,5 @@
-//! The recorded answers of Kafka's tools, in `tests/data/kafka-releases`.
+//! Compares our `kafka-storage` with the recorded results of each Kafka release in
+//! `tests/data/kafka-releases`.
 
 use std::collections::BTreeSet;
 

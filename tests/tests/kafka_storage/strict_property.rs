@@ -1,5 +1,6 @@
 //! INV-14 on random configurations, flags and disks: if `--strict` writes and exits with 0, then
-//! neither the format, nor `doctor` or `check`, predicts a failure. `KRABKA_FORMAT_SEED` sets the seed.
+//! neither the format, nor `doctor` or `check`, predicts a failure. `KRABKA_FORMAT_SEED` sets the
+//! seed.
 
 use std::{env, fs};
 

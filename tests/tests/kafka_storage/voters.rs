@@ -1,4 +1,4 @@
-//! The voters of a configuration against those of a disk.
+//! Tests configurations whose voters differ from those on the disk.
 
 use krabka_format_tests::golden::unpack;
 use krabka_format_tests::storage::Home;

@@ -1,4 +1,5 @@
-//! Windows paths in a configuration, on any system. `packaging/check-windows` formats them under wine.
+//! Windows paths in a configuration, on any system. `packaging/check-windows` formats them under
+//! wine.
 
 use krabka_format_tests::combined_node::{FORMAT, STATIC, node};
 

@@ -1,4 +1,4 @@
-//! What the library promises beyond the examples in its documentation.
+//! Tests the guarantees of the library API that its doctests do not cover.
 #![allow(
     clippy::disallowed_methods,
     reason = "the tests write the files that the library reads"

@@ -1,4 +1,4 @@
-//! The disks on which a restore of commit e6c78285, or its advice, lost records.
+//! Regression tests on disks where a restore by 0.2.0, or its advice, lost records.
 
 use std::fs;
 

@@ -1,14 +1,14 @@
-//! `quorum` on the disks of real quorums. In each archive of `tests/data/quorums`, `live` has the last
-//! answer of `kafka-metadata-quorum`. `tests/kafka/tests/quorum/dead` records them.
+//! `quorum` on the disks of real quorums. In each archive of `tests/data/quorums`, `live` has the
+//! last answer of `kafka-metadata-quorum`. `tests/kafka/tests/quorum/offline` records them.
 #![expect(
     clippy::disallowed_methods,
     reason = "the tests read and change real files themselves"
 )]
 
 mod disasters;
-mod one_plan;
+mod forecast;
 mod operator;
-mod outlook;
+mod plan_consistency;
 mod plans;
 mod reports;
 
@@ -31,8 +31,8 @@ fn main() -> ExitCode {
 fn cases(suite: Suite) -> Suite {
     let parts = [
         disasters::cases,
-        one_plan::cases,
-        outlook::cases,
+        plan_consistency::cases,
+        forecast::cases,
         plans::cases,
         reports::cases,
     ];

@@ -1,4 +1,4 @@
-//! Follows the steps of a plan, without starting a node.
+//! Runs the commands of the recovery plan that `quorum` prints, without starting a node.
 
 use krabka_format_tests::command_line::paste;
 use krabka_format_tests::forms::{Form, Run};

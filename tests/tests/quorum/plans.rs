@@ -1,5 +1,5 @@
-//! The plans of a restore. The suite `cluster` follows them on real clusters; here, the run has to
-//! accept each printed command.
+//! Tests the recovery plans of `quorum`: each printed command must succeed. The suite `cluster`
+//! follows plans on real clusters.
 
 use std::collections::BTreeSet;
 use std::fs;

@@ -1,4 +1,4 @@
-//! The JSON of a run on one node stands in for that node's directory.
+//! Tests that `quorum` gives the same result from a node's JSON report as from its directory.
 
 use std::fs;
 

@@ -1,4 +1,5 @@
-//! The tables of crashes and faults, on repairs of recorded disks (INV-10).
+//! Injects a crash or an I/O error at each step of a repair. The same command must then finish it
+//! without losing a file (INV-10).
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,4 @@
-//! The tables of crashes and faults, on each command of `restore` that writes (INV-10).
+//! Injects a crash or an I/O error at each step of every `restore` command that writes (INV-10).
 
 use std::collections::BTreeSet;
 

@@ -1,19 +1,19 @@
-//! `restore` and `quorum` on the disks of `tests/data/cold-clusters`. The suite `recovery` starts the
-//! nodes too. `legacy` tests `--restore-from`.
+//! `restore` and `quorum` on the disks of `tests/data/cold-clusters`. The suite `recovery` starts
+//! the nodes too. `legacy` tests `--restore-from`.
 #![allow(
     clippy::disallowed_methods,
     reason = "the tests look at the real file system, beside the program under test"
 )]
 
 mod absent_nodes;
-mod compared;
 mod crashes;
+mod finish_script;
 mod forecast;
 mod legacy;
+mod operator_mistakes;
 mod records;
 mod released;
-mod script;
-mod slips;
+mod replica_comparison;
 
 use krabka_format_tests::golden::unpack;
 use krabka_format_tests::schema::assert_valid;

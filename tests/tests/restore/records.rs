@@ -1,4 +1,5 @@
-//! Each record that a disk had is on every replica that may lead, or the plan names it (INV-11).
+//! Tests that after a restore, every surviving record is on each replica that may lead, or is
+//! listed in the plan's forecast (INV-11).
 
 use std::collections::BTreeSet;
 use std::env;

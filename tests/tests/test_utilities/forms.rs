@@ -1,4 +1,4 @@
-//! The directories that a guest sees in a WASI runtime other than the sandbox.
+//! Tests which directories the test kit preopens in Node.js and wasmtime.
 
 use std::path::PathBuf;
 

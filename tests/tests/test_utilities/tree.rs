@@ -1,5 +1,4 @@
-//! Trees, which detect every change of a directory, and contexts, which report
-//! the changes.
+//! Tests that `Tree` detects every change to a directory, and that `Context` reports it.
 
 use std::fs;
 use std::os::unix::fs::{PermissionsExt as _, symlink};

@@ -1,4 +1,4 @@
-//! The packages that the workspace is built from: their layers, and the lists of a release.
+//! Checks the layering of the workspace's dependencies, and the package lists of a release.
 
 use std::collections::BTreeSet;
 use std::process::Command;

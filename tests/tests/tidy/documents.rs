@@ -1,4 +1,5 @@
-//! Documents that agree with the program and with each other.
+//! Checks that generated pages are current, that links resolve, and that no file names a particular
+//! machine.
 
 use std::collections::BTreeSet;
 use std::path::Path;

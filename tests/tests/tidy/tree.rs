@@ -1,4 +1,4 @@
-//! The files of the repository.
+//! Lists and reads the repository's files, and checks that only the renderers print messages.
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,4 @@
-//! Follows printed advice, one sentence after another.
+//! Carries out printed advice on a real cluster, by mapping each known sentence to an action.
 
 use std::collections::BTreeMap;
 

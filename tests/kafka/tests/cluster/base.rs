@@ -1,4 +1,4 @@
-//! A filled cluster, and trials on copies of its disks.
+//! Fills a cluster with data and stops it. Each *trial* then starts from a copy of its disks.
 
 use std::env;
 use std::panic::{AssertUnwindSafe, catch_unwind};

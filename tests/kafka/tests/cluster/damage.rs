@@ -1,4 +1,4 @@
-//! What happens to the disks of one node.
+//! The kinds of damage that a trial does to one node's disks, each as a shell script.
 
 /// Each kind leads to other advice, or to the same advice by another rule.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]

@@ -1,4 +1,5 @@
-//! What a cluster has acknowledged, and whether it still has it.
+//! The *ledger* records everything that a cluster has acknowledged, so that a trial can check that
+//! nothing was lost.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::thread::sleep;

@@ -1,4 +1,4 @@
-//! The judge of all advice that involves other nodes (INV-8).
+//! Tests on real clusters that advice involving other nodes loses no acknowledged data (INV-8).
 //!
 //! A real cluster acknowledges records, group offsets, users, ACLs and settings, and is stopped. A
 //! trial damages disks, follows what the program prints, and then looks for every entry of that
@@ -18,7 +18,7 @@ mod base;
 mod cluster;
 mod damage;
 mod ledger;
-mod living;
+mod live_clients;
 mod recovery;
 mod segments;
 mod table;

@@ -1,4 +1,4 @@
-//! The ends of logs, read and extended without the program under test.
+//! Reads the end of a log and appends to it, independently of the program under test.
 
 use std::fs::{self, OpenOptions};
 use std::io::Write as _;

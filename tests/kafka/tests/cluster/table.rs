@@ -1,4 +1,5 @@
-//! The trials in which one node is damaged.
+//! Damages one node of a real cluster, follows the printed advice, and checks that no acknowledged
+//! data is lost.
 
 use std::collections::BTreeSet;
 

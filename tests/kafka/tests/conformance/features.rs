@@ -1,5 +1,5 @@
-//! Rows "releases and features" and "unstable feature versions": the tables of
-//! both releases, and whole runs with every release and level.
+//! Compares release versions and feature levels with Kafka's: their tables, and whole formats with
+//! every release and level.
 //!
 //! Without unstable versions, the product is compared with 4.3.1, which has the
 //! same production versions. With unstable versions, the product is compared

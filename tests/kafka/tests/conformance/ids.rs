@@ -1,5 +1,4 @@
-//! Rows "cluster id form", "reserved cluster ids", "directory ids" and "node
-//! id": the texts of ids, compared with both releases.
+//! Compares the parsing of cluster, directory and node ids, including reserved ones, with Kafka's.
 
 use krabka_format_core::ids::{ClusterId, DirectoryId, Uuid};
 use krabka_format_kafka_tests::oracle::ask;

@@ -1,4 +1,4 @@
-//! A log directory that another process has locked with Kafka's own class.
+//! Tests that a format refuses a log directory that Kafka's own lock class holds.
 
 use std::io::{BufRead as _, BufReader};
 use std::path::Path;

@@ -10,18 +10,18 @@
     reason = "the suite uses the real file system itself, not through the tested programs"
 )]
 
-mod answers;
 mod boots;
 mod both;
 mod bytes;
 mod commands;
+mod directory_sets;
 mod faults;
 mod features;
 mod ids;
 mod locks;
 mod properties;
+mod queries;
 mod scram;
-mod sets;
 mod starts;
 mod state;
 mod support;

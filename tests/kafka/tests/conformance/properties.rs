@@ -1,5 +1,5 @@
-//! Row "meta.properties": how `java.util.Properties` and Kafka's
-//! `MetaProperties` read any bytes, and what Java writes.
+//! Compares our reading and writing of properties files with `java.util.Properties` and Kafka's
+//! `MetaProperties`.
 
 use std::collections::BTreeMap;
 

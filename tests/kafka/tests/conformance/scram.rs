@@ -1,5 +1,4 @@
-//! The rows about SCRAM credentials: how Kafka's `ScramParser` reads the text
-//! of `--add-scram`.
+//! Compares the parsing of `--add-scram` with Kafka's `ScramParser`.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;

@@ -1,5 +1,4 @@
-//! The rows about usage errors and flags: both programs get the same command
-//! line.
+//! Compares the flags and usage errors of both formatters on the same command lines.
 
 use krabka_format_kafka_tests::oracle::run_tool;
 use krabka_format_kafka_tests::release::Release;

@@ -1,5 +1,4 @@
-//! Row "--initial-controllers": Kafka's grammar and messages, and the record
-//! that Kafka writes for the voters.
+//! Compares `--initial-controllers` with Kafka's: the grammar, the messages and the voters record.
 
 use krabka_format_core::ids::Uuid;
 use krabka_format_core::voters::{

@@ -1,4 +1,4 @@
-//! An image of `dist/`, unpacked.
+//! Unpacks a container image from `dist/`.
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -1,6 +1,7 @@
 //! The first pod of a manifest, with its init container in crun.
 //!
-//! This module does the part of the kubelet: it turns the manifest and the image into an OCI bundle.
+//! This module does the part of the kubelet: it turns the manifest and the image into an OCI
+//! bundle.
 
 use std::fs;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,4 @@
-//! Real nodes count their records after the remedies for `tests/data/accidents`.
+//! Counts the records that real nodes serve after the remedies for `tests/data/accidents`.
 //!
 //! `ACCIDENTS='root- cron-'` chooses the rows whose names begin so. `KRABKA_FORMAT_SEED` and
 //! `KRABKA_FORMAT_ACCIDENTS` choose the random ones, as in `tests/tests/repair/accidents`.

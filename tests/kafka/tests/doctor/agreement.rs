@@ -1,4 +1,4 @@
-//! `doctor` agrees with real nodes on the states of the tables.
+//! Tests that `doctor` predicts what a real node does on each state in `tests/data/node-states`.
 
 use std::env;
 

@@ -1,13 +1,13 @@
-//! Real nodes count the kept and the resurrected records for `tests/data/backups`.
+//! Counts the kept and the resurrected records that real nodes serve for `tests/data/backups`.
 //!
 //! `ACCIDENTS='aged- root-'` chooses the rows whose names begin so.
 
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::accidents::{BackupCase, Expected};
 
-use crate::census::Census;
-use crate::judge::Judge;
+use crate::node_runner::Judge;
 use crate::recovery::Scene;
+use crate::served_records::Census;
 use crate::workers;
 
 /// The result of a case. The numbers count records.

@@ -1,4 +1,5 @@
-//! Makes the disks of a broker, of a controller and of a replicated node, with Kafka 4.3.1 alone.
+//! Records the undamaged disks of a broker, a controller and a replicated node, using only Kafka
+//! 4.3.1.
 
 use std::fs;
 use std::path::Path;
@@ -11,7 +12,7 @@ use krabka_format_tests::golden;
 use serde_json::json;
 
 use crate::disk::{Disk, Properties, client_port};
-use crate::judge::{PARTITIONS, RECORDS};
+use crate::node_runner::{PARTITIONS, RECORDS};
 
 const RELEASE: Release = Release::V4_3_1;
 pub(crate) const CLUSTER_ID: &str = "gTBb85_WRXu6oQgq-brTQw";

@@ -6,7 +6,7 @@ use krabka_format_tests::kept_logs::{HEALTHY, KeptLogs};
 use krabka_format_tests::not_shown;
 
 use crate::disk::Disk;
-use crate::judge::{Judge, Outcome, PARTITIONS, RECORDS};
+use crate::node_runner::{Judge, Outcome, PARTITIONS, RECORDS};
 use crate::report::Report;
 use crate::table::{State, Verdict};
 use crate::{log, remedy};

@@ -6,7 +6,7 @@ use krabka_format_tests::golden::shell;
 
 use crate::bases::{CLUSTER_ID, configure};
 use crate::disk::Disk;
-use crate::judge::Judge;
+use crate::node_runner::Judge;
 use crate::remedy;
 
 #[test]

@@ -4,8 +4,8 @@ use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::golden::shell;
 
 use crate::disk::Disk;
-use crate::judge::Judge;
 use crate::log;
+use crate::node_runner::Judge;
 use crate::report::Report;
 use crate::table::Verdict;
 

@@ -8,7 +8,7 @@ use krabka_format_tests::golden::shell;
 
 use crate::bases;
 use crate::disk::{Disk, client_port};
-use crate::judge::Judge;
+use crate::node_runner::Judge;
 use crate::report::Report;
 use crate::table::Verdict;
 

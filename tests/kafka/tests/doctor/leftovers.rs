@@ -8,7 +8,7 @@ use serde_json::json;
 
 use crate::bases;
 use crate::disk::{Disk, client_port};
-use crate::judge::{Judge, PARTITIONS, RECORDS};
+use crate::node_runner::{Judge, PARTITIONS, RECORDS};
 use crate::table::Verdict;
 
 /// An accident whose remedy sets a file aside in each log directory.

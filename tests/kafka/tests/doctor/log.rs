@@ -1,4 +1,4 @@
-//! Finds the reason of a verdict in a node's log.
+//! Extracts from a node's server log why it failed or is degraded.
 
 /// The maximum number of characters that a table has of one line.
 const WIDTH: usize = 200;

@@ -1,4 +1,4 @@
-//! Real nodes of Apache Kafka as the judges of `krabka-format doctor`.
+//! Compares the verdicts and remedies of `krabka-format doctor` with real Apache Kafka nodes.
 //!
 //! `tests/data/node-states` has disks, and tables of shell commands that change them. Each row
 //! says what Kafka 4.3.1 then did. `make test-kafka` compares one state of each kind, and
@@ -10,8 +10,9 @@
 //! | `REMEDIES=no` | do not try the printed commands |
 //! | `JUDGES=8` | the number of trials at the same time |
 //!
-//! `used.rs` does the same for `tests/data/used-disks/more.tsv`, whose rows `USED='NAME…'` chooses.
-//! `accidents.rs`, `backups.rs` and `unseen.rs` count the records that a node serves after the remedies.
+//! `used_disks.rs` does the same for `tests/data/used-disks/more.tsv`, whose rows `USED='NAME…'`
+//! chooses. `accidents.rs`, `backups.rs` and `held_out.rs` count the records that a node serves
+//! after the remedies.
 //!
 //! The other ignored tests write the data. To add a state, add a row with a name and a command,
 //! and run this program with `--ignored record::`.
@@ -25,23 +26,23 @@ mod accidents;
 mod agreement;
 mod backups;
 mod bases;
-mod census;
 mod comparison;
 mod disk;
 mod first_start;
 mod full;
 mod healthy;
-mod judge;
+mod held_out;
 mod leftovers;
 mod log;
+mod node_runner;
 mod owners;
 mod random;
 mod record;
 mod recovery;
 mod remedy;
 mod report;
+mod served_records;
 mod table;
-mod unseen;
 mod upgrades;
-mod used;
+mod used_disks;
 mod workers;

@@ -1,4 +1,4 @@
-//! A node and `doctor` that run as another user than root.
+//! Tests a partition that root owns, while the node and `doctor` run as another user.
 
 use std::fs;
 use std::io::{self, Write as _};
@@ -10,7 +10,7 @@ use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::golden::shell;
 
 use crate::disk::Disk;
-use crate::judge::{Judge, USER};
+use crate::node_runner::{Judge, USER};
 use crate::report::Report;
 use crate::table::Verdict;
 use crate::{log, remedy};

@@ -1,4 +1,4 @@
-//! Makes the commands of `random.tsv`.
+//! Generates the random damage commands of `tests/data/node-states/random.tsv`.
 
 use std::collections::BTreeMap;
 use std::fs;

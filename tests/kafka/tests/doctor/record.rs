@@ -1,4 +1,4 @@
-//! Writes what Kafka 4.3.1 does into the tables.
+//! Starts Kafka 4.3.1 on disk states, and records the results in `tests/data/node-states`.
 
 use std::sync::Mutex;
 

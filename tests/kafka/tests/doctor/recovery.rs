@@ -8,9 +8,9 @@ use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::accidents::{Judgement, Row};
 use krabka_format_tests::golden;
 
-use crate::census::Census;
 use crate::disk::Disk;
-use crate::judge::Judge;
+use crate::node_runner::Judge;
+use crate::served_records::Census;
 use crate::table::Verdict;
 use crate::workers;
 

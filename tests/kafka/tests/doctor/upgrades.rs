@@ -1,5 +1,6 @@
-//! `doctor --kafka-version`: a node runs on one release, and then starts on another one. If it fails,
-//! the printed commands run on the first release, and the node has to start with all its records.
+//! `doctor --kafka-version`: a node runs on one release, and then starts on another one. If it
+//! fails, the printed commands run on the first release, and the node has to start with all its
+//! records.
 
 use std::fs;
 use std::thread::sleep;

@@ -1,11 +1,11 @@
-//! Several judges at the same time: a trial mostly waits.
+//! Runs trials on several real nodes in parallel, since a trial mostly waits.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::{env, thread};
 
 use krabka_format_kafka_tests::release::Release;
 
-use crate::judge::Judge;
+use crate::node_runner::Judge;
 
 /// A trial computes for about a fifth of its time, so this many keep two cores busy.
 const JUDGES: usize = 8;

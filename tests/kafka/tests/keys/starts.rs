@@ -1,4 +1,4 @@
-//! Real nodes judge the values that `KafkaConfig` accepts, but that stop a start.
+//! Compares `check` with real nodes on values that `KafkaConfig` accepts, but that prevent a start.
 
 use krabka_format_kafka_tests::cluster::{Host, Phase, Settings, until};
 use krabka_format_kafka_tests::release::Release;

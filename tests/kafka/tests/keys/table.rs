@@ -1,4 +1,5 @@
-//! The committed tables of levels and keys are what their script writes.
+//! Tests that the committed tables of feature levels and keys match what `tests/kafka/definitions`
+//! generates.
 
 use std::fs;
 use std::process::Command;

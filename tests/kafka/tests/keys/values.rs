@@ -1,5 +1,5 @@
-//! Every key gets values of a wrong type, at and beyond its bounds, and valid ones.
-//! `java/Values.java` chooses them from Kafka's definitions, and has Kafka's classes judge them.
+//! Compares the validation of every key with Kafka's, on valid, mistyped and boundary values.
+//! `java/Values.java` derives them from Kafka's definitions, and reports Kafka's results.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;

@@ -4,7 +4,7 @@
 use krabka_format_kafka_tests::history;
 use std::collections::BTreeSet;
 
-use super::dump::kafkas::{self, Scene};
+use super::dump::kafka_dump::{self, Scene};
 
 /// The types of records that the log must have. Some types are not in this list. Kafka 4.4.0 writes
 /// `BROKER_REGISTRATION_CHANGE_RECORD` instead of `FENCE_BROKER_RECORD` and
@@ -76,7 +76,7 @@ fn assert_all(expected: &[&str], found: &BTreeSet<String>) {
 /// Returns the types of the records in the file at `path`, including control
 /// records.
 fn types(path: &str) -> BTreeSet<String> {
-    let text = kafkas::text(path, &[]);
+    let text = kafka_dump::text(path, &[]);
     text.lines().filter_map(name).collect()
 }
 

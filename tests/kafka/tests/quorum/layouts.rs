@@ -1,6 +1,6 @@
-//! Checks two rows of the table in docs/reference/files.md: how Kafka 4.3.1 and 4.4.0 start from the default
-//! layout. Each starts with `--initial-controllers`, and as a static quorum. `doctor` has to report
-//! what they lose, before and after the start.
+//! Checks two rows of the table in docs/reference/files.md: how Kafka 4.3.1 and 4.4.0 start from
+//! the default layout. Each starts with `--initial-controllers`, and as a static quorum. `doctor`
+//! has to report what they lose, before and after the start.
 
 use std::path::Path;
 

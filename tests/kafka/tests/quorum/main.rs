@@ -2,7 +2,6 @@
 //! and dumps of the files that such processes leave.
 
 mod data_directories;
-mod dead;
 mod dump;
 mod examples;
 mod format_guide;
@@ -11,6 +10,7 @@ mod kafka_layout;
 mod layouts;
 mod login;
 mod manifests;
+mod offline;
 mod restore;
 mod seeds;
 mod standalone;

@@ -1,4 +1,4 @@
-//! The manifests in `deploy/`, with their own arguments and configuration.
+//! Runs real nodes with the arguments and configuration of the manifests in `deploy/`.
 #![allow(
     clippy::disallowed_methods,
     reason = "the test reads the configuration that Kafka gets"

@@ -1,4 +1,4 @@
-//! Nodes that start from the records of a restore.
+//! Tests that Kafka serves the metadata records that a restore tool passes to the library's format.
 
 use krabka_format::records::{
     ClientQuota, FeatureLevel, LeaderRecoveryState, Partition, QuotaEntity, Topic, TopicConfig,

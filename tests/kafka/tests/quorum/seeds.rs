@@ -1,4 +1,4 @@
-//! Seeded credentials and access control entries.
+//! Tests that a real node enforces the credentials and ACLs of `--add-scram` and `--add-acl`.
 
 use krabka_format_kafka_tests::cluster::{Client, Node, Settings, tool};
 use krabka_format_kafka_tests::release::Release;

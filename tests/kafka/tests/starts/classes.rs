@@ -1,4 +1,4 @@
-//! The core's table of classes against the jars.
+//! Compares the table of Kafka's classes in `check` with the jars of each release.
 
 use std::fs;
 

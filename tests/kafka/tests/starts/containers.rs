@@ -1,5 +1,5 @@
-//! The rules between containers, and between an init container and its node. Each case is one
-//! description, of which `check` gets a manifest, and real nodes get directories on 127.0.0.1.
+//! Compares the rules of `check` about containers and init containers with real nodes. Each case
+//! yields a manifest for `check`, and equivalent nodes on 127.0.0.1.
 
 use std::fmt::Write as _;
 

@@ -1,4 +1,4 @@
-//! Kafka's `JaasConfig` and our reader get the same random lines.
+//! Compares our JAAS parser with Kafka's `JaasConfig` on random lines.
 
 use krabka_format_core::Code;
 use krabka_format_disks::config_finding::ConfigFinding;

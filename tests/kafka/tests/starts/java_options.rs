@@ -1,4 +1,4 @@
-//! `java` and the rule about its options get the same words.
+//! Tests that `check` refuses the same JVM options as `java`.
 
 use std::process::{Command, Stdio};
 

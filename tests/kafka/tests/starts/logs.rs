@@ -1,4 +1,4 @@
-//! Whole processes of Kafka that fail, or wait for ever, and what `doctor` reads in their logs.
+//! Makes real Kafka processes fail or hang, and tests that `doctor` finds the cause in their logs.
 
 use std::io::{Read as _, Write as _};
 use std::net::{TcpListener, TcpStream};

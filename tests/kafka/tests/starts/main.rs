@@ -1,5 +1,5 @@
-//! Real nodes judge the rules about security and about several nodes.
-//! `KRABKA_FORMAT_CASES=sasl,tls-pem` limits the whole table to the names that begin so.
+//! Compares the rules of `check` about security and about several nodes with real starts.
+//! `KRABKA_FORMAT_CASES=sasl,tls-pem` selects cases by the prefixes of their names.
 #![allow(
     clippy::disallowed_methods,
     clippy::print_stdout,

@@ -1,6 +1,7 @@
-//! Real clusters judge `--strict` (INV-14), in a pairwise table of roles, quorum flags, voters, SASL
-//! settings, disk states and Kafka versions. A cluster works if it has one leader, accepts the login,
-//! and has kept its records.
+//! Tests that `--strict` refuses exactly the formats whose real cluster fails (INV-14).
+//!
+//! The cases cover all pairs of roles, quorum flags, voters, SASL settings, disk states and Kafka
+//! versions. A cluster works if it has one leader, accepts the login, and has kept its records.
 
 use std::collections::BTreeMap;
 use std::env;

@@ -1,4 +1,4 @@
-//! Runs both tools on the same paths, one after the other.
+//! Runs Kafka's `kafka-storage` and ours in turn on the same paths, and compares the results.
 
 use std::fs;
 

@@ -1,16 +1,17 @@
-//! Our `kafka-storage` in place of Kafka's own. `KRABKA_FORMAT_SEED` chooses other random cases.
+//! Tests our `kafka-storage` as a drop-in replacement for Kafka's. `KRABKA_FORMAT_SEED` selects
+//! other random cases.
 #![allow(
     clippy::disallowed_methods,
     reason = "the tests look at the real file system, beside the program under test"
 )]
 
 mod compare;
-mod drawn;
 mod example;
 mod quick_start;
+mod random_configs;
 mod recorded;
 mod restart;
-mod situations;
+mod scenarios;
 mod wrapper;
 
 /// Returns the settings that concern storage, roles, listeners and the quorum in one of the

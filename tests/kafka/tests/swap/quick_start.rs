@@ -1,4 +1,4 @@
-//! Kafka's quick start, in a folder whose `libs` has the real jars.
+//! Runs Kafka's quick start with our `kafka-storage`, in a folder whose `libs` has the real jars.
 
 use std::os::unix::fs::symlink;
 

@@ -1,5 +1,6 @@
-//! Keeps `tests/data/kafka-releases/answers.tsv` true. With versions in `KRABKA_FORMAT_RECORD`, as
-//! `tests/kafka/definitions` sets it, the test of all releases writes their answers to the file.
+//! Checks `tests/data/kafka-releases/answers.tsv` against Kafka's real tools. If
+//! `KRABKA_FORMAT_RECORD` lists versions, as `tests/kafka/definitions` sets it, their results are
+//! written to the file instead.
 
 use std::collections::BTreeMap;
 use std::fmt::Write as _;

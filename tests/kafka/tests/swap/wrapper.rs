@@ -1,4 +1,5 @@
-//! `kafka-storage properties --from-environment` beside the wrapper of the image `apache/kafka`.
+//! Compares `kafka-storage properties --from-environment` with the Docker wrapper of the image
+//! `apache/kafka`.
 
 use std::collections::BTreeMap;
 use std::fs;

@@ -7,23 +7,23 @@
 //! The forms differ where a platform has a limit, and the run has to say so: see `outcome::Limits`.
 //! Credentials are such a case. WASI has no file modes, so in a foreign runtime their files do not
 //! get mode 0600, and a note says that. The sandbox's host sets the mode itself.
-//! `format/seeds/readers.rs` checks both the modes and the note.
+//! `format/seeds/permissions.rs` checks both the modes and the note.
 #![expect(
     clippy::disallowed_methods,
     reason = "the suite builds real trees itself"
 )]
 
+mod fixture;
 mod outcome;
 mod rows;
-mod scene;
 
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::Suite;
 use krabka_format_tests::tree::Tree;
 
+use fixture::Scene;
 use outcome::{Limits, Outcome};
 use rows::{ROWS, ROWS_AS_NOBODY, Row};
-use scene::Scene;
 
 /// The forms that can run as another user.
 const OWN_FORMS: [Form; 2] = [Form::Native, Form::Sandboxed];

@@ -1,12 +1,12 @@
-//! The parts of a run that are compared.
+//! Captures the exit code, output and files of a run, for comparison between the forms.
 
 use std::fmt;
 
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::tree::Tree;
 
+use super::fixture::Scene;
 use super::rows::DIRECTORY_ID;
-use super::scene::Scene;
 
 /// An extra line that a form may print if its platform can't sync directories (docs/internals/durability.md).
 const BEST_EFFORT: &str = "Note: directories cannot be synced here. The files are synced, but a \

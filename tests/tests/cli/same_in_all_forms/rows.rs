@@ -1,8 +1,9 @@
-//! The rows of the table, each with its arguments, its tree and its exit code.
+//! The command lines that are compared between the forms, each with its initial files and its exit
+//! code.
 
 use krabka_format_tests::forms::{Form, Invocation};
 
-use super::scene::Scene;
+use super::fixture::Scene;
 
 pub(crate) const CLUSTER_ID: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
 pub(crate) const DIRECTORY_ID: &str = "MDAwMDAwMDAwMDAwMDAwMA";

@@ -1,4 +1,5 @@
-//! The rows of docs/reference/kafka-compatibility.md about the node id, `--config` and refused command lines.
+//! The rows of docs/reference/kafka-compatibility.md about the node id, `--config` and refused
+//! command lines.
 
 use krabka_format_tests::suite::{Context, Suite};
 

@@ -1,4 +1,5 @@
-//! The rows of docs/reference/kafka-compatibility.md about features: the messages, and the order of the checks.
+//! The rows of docs/reference/kafka-compatibility.md about features: the messages, and the order of
+//! the checks.
 
 use krabka_format_tests::suite::{Context, Suite};
 

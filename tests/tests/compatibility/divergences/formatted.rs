@@ -1,4 +1,5 @@
-//! The rows of docs/reference/kafka-compatibility.md about log directories that are already formatted.
+//! The rows of docs/reference/kafka-compatibility.md about log directories that are already
+//! formatted.
 
 use krabka_format_tests::suite::{Context, Suite};
 

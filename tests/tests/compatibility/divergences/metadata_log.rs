@@ -1,5 +1,6 @@
-//! The rows of docs/reference/kafka-compatibility.md about the first records of the metadata log. The cases check the
-//! files of each quorum mode, and compare the zero checkpoint with that of Kafka 4.4.
+//! The rows of docs/reference/kafka-compatibility.md about the first records of the metadata log.
+//! The cases check the files of each quorum mode, and compare the zero checkpoint with that of
+//! Kafka 4.4.
 
 use krabka_format_core::records::ControlRecord;
 use krabka_format_core::records::kafka::snapshot::{Snapshot, SnapshotRecords};

@@ -1,5 +1,5 @@
-//! The rows of docs/reference/kafka-compatibility.md about the order of writing, the progress output and the exit
-//! codes.
+//! The rows of docs/reference/kafka-compatibility.md about the order of writing, the progress
+//! output and the exit codes.
 
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};

@@ -1,5 +1,5 @@
-//! The rows of docs/reference/kafka-compatibility.md about interrupted runs (INV-2). A run is interrupted after each
-//! file that it writes, and then the same command runs again.
+//! The rows of docs/reference/kafka-compatibility.md about interrupted runs (INV-2). A run is
+//! interrupted after each file that it writes, and then the same command runs again.
 
 use krabka_format_tests::forms::{Invocation, Run};
 use krabka_format_tests::memory::{Content, Contents};

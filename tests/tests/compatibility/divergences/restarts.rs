@@ -1,5 +1,5 @@
-//! The rows of docs/reference/kafka-compatibility.md about what a node of Apache Kafka runs with: nested directories,
-//! a linked `meta.properties`, and a release that is later than the known ones.
+//! The rows of docs/reference/kafka-compatibility.md about what a node of Apache Kafka runs with:
+//! nested directories, a linked `meta.properties`, and a release that is later than the known ones.
 
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::golden::shell;

@@ -1,4 +1,5 @@
-//! The rows of docs/reference/kafka-compatibility.md about log directories that are unreadable or foreign.
+//! The rows of docs/reference/kafka-compatibility.md about log directories that are unreadable or
+//! foreign.
 
 use std::os::unix::fs::symlink;
 

@@ -1,4 +1,4 @@
-//! A disk that fills up at each file in turn.
+//! Tests a format on a disk that runs out of blocks or inodes at each file in turn.
 
 use krabka_format_tests::forms::{Form, Unavailable};
 use krabka_format_tests::schema::assert_valid;

@@ -1,4 +1,4 @@
-//! Small file systems in memory, one for each case.
+//! Mounts a small tmpfs for each case, in a private mount namespace.
 
 use std::os::unix::process::CommandExt as _;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,4 @@
-//! Paths that are not directories, or that an ordinary user may not use.
+//! Tests a format of paths that are not directories, or that an ordinary user may not use.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;

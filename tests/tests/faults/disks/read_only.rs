@@ -1,4 +1,4 @@
-//! A file system that is mounted read-only.
+//! Tests a format on a read-only file system.
 
 use std::fs::{self, Permissions};
 use std::os::unix::fs::PermissionsExt as _;

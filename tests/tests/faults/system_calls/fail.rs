@@ -1,4 +1,4 @@
-//! System calls that fail, with each of their possible errors.
+//! Fails each file system call of a format with each of its possible errors.
 
 use std::fs;
 use std::os::unix::fs::symlink;
@@ -7,7 +7,7 @@ use krabka_format_tests::forms::{Form, Run, Unavailable};
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::tree::Tree;
 
-use super::scene::{self, Scene};
+use super::fixture::{self, Scene};
 use super::strace;
 
 /// The system calls of the native binary, with and without `--sandbox`. Each has the operation in
@@ -167,10 +167,10 @@ fn unprinted(context: &Context) {
 /// Checks that an interrupted lock is requested again, and that all directories
 /// get locked.
 fn interrupted_locks(context: &Context) {
-    let whole = scene::undisturbed();
+    let whole = fixture::undisturbed();
     for scene in Scene::ALL {
         scene.set(context);
-        let invocation = scene::invocation(context);
+        let invocation = fixture::invocation(context);
         let calls = strace::calls(context, &invocation, "flock").len();
         assert!(calls >= 2, "{calls} locks");
         for number in 1..=calls {
@@ -182,7 +182,7 @@ fn interrupted_locks(context: &Context) {
             let ended = |end: &str| traced.lines().filter(|line| line.ends_with(end)).count();
             assert_eq!(ended("(INJECTED)"), 1, "{what}: {traced}");
             assert_eq!(ended(" = 0"), calls, "{what}: {traced}");
-            scene::check_left(context, &whole, &what);
+            fixture::check_left(context, &whole, &what);
         }
     }
 }
@@ -224,10 +224,10 @@ fn nested(context: &Context) {
 /// interrupted. The run advises a retry, or succeeds if it does not need the
 /// result of the call.
 fn interrupted_opens(context: &Context) {
-    let whole = scene::undisturbed();
+    let whole = fixture::undisturbed();
     let scene = Scene::Interrupted;
     scene.set(context);
-    let invocation = scene::invocation(context);
+    let invocation = fixture::invocation(context);
     let calls = strace::calls(context, &invocation, "openat2").len();
     let mut ended = 0;
     for number in 1..=calls {
@@ -238,19 +238,19 @@ fn interrupted_opens(context: &Context) {
         let is_clear = cause.ends_with(": interrupted") && retry == "A retry can help at once.";
         assert!(run.code == 0 || run.code == 4 && is_clear, "{what}\n{run}");
         ended += usize::from(run.code == 4);
-        scene::check_left(context, &whole, &what);
-        scene::check_finished(context, &whole, &what);
+        fixture::check_left(context, &whole, &what);
+        fixture::check_finished(context, &whole, &what);
     }
     assert!(ended >= 10, "only {ended} of {calls} calls end a run");
 }
 
 fn each_call_may_fail(context: &Context) {
-    let whole = scene::undisturbed();
+    let whole = fixture::undisturbed();
     let scene = Scene::Interrupted;
     let mut failed = 0;
     for (call, operation, errors) in CALLS {
         scene.set(context);
-        let invocation = scene::invocation(context);
+        let invocation = fixture::invocation(context);
         let calls = strace::calls(context, &invocation, call);
         let ours: Vec<usize> = (1..)
             .zip(&calls)
@@ -272,8 +272,8 @@ fn each_call_may_fail(context: &Context) {
             let can_help = if is_passing(errno) { "can" } else { "cannot" };
             let begins = format!("A retry {can_help} help ");
             assert!(retry.starts_with(&begins), "{what}\n{run}");
-            scene::check_left(context, &whole, &what);
-            scene::check_finished(context, &whole, &what);
+            fixture::check_left(context, &whole, &what);
+            fixture::check_finished(context, &whole, &what);
             failed += 1;
         }
     }

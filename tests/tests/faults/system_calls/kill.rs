@@ -1,10 +1,10 @@
-//! A process that is killed at each of its system calls that change the disk,
-//! sync or open something.
+//! Kills a format at each system call that opens, changes or syncs a file. A rerun must finish the
+//! job.
 
 use krabka_format_tests::forms::{Form, Unavailable};
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::scene::{self, Scene};
+use super::fixture::{self, Scene};
 use super::strace;
 
 /// The calls of both forms. Each form makes some of them.
@@ -38,19 +38,19 @@ pub(crate) fn add(mut suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
 }
 
 fn killed_at_every_call(context: &Context, scene: Scene) {
-    let whole = scene::undisturbed();
+    let whole = fixture::undisturbed();
     let mut killed = 0;
     for call in CALLS {
         scene.set(context);
-        let invocation = scene::invocation(context);
+        let invocation = fixture::invocation(context);
         let calls = strace::calls(context, &invocation, call).len();
         for number in 1..=calls {
             scene.set(context);
             let run = strace::inject(&invocation, call, "signal=KILL", number);
             let what = format!("killed at {call} {number} of {calls}");
             assert_eq!(run.code, KILLED, "{what}\n{run}");
-            scene::check_left(context, &whole, &what);
-            scene::check_finished(context, &whole, &what);
+            fixture::check_left(context, &whole, &what);
+            fixture::check_finished(context, &whole, &what);
             killed += 1;
         }
     }

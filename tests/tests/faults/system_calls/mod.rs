@@ -9,12 +9,12 @@
     reason = "the suite looks at real disks itself"
 )]
 
-mod end;
 mod fail;
+mod fixture;
 mod kill;
 mod read;
 mod repair;
-mod scene;
+mod signals;
 mod strace;
 mod system;
 
@@ -27,5 +27,5 @@ pub(crate) fn cases(suite: Suite) -> Suite {
     let suite = read::add(suite, &traced);
     let suite = repair::add(suite, &traced);
     let suite = system::add(suite, &traced);
-    end::add(suite, &traced)
+    signals::add(suite, &traced)
 }

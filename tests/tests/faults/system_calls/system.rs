@@ -6,7 +6,7 @@ use krabka_format_tests::forms::{Form, Unavailable};
 use krabka_format_tests::suite::{Context, Suite};
 
 use super::fail::last_lines;
-use super::scene::{self, Scene};
+use super::fixture::{self, Scene};
 use super::strace;
 
 /// The calls that `failed_calls` leaves out. Most of them are about files. The module `fail` tests
@@ -79,10 +79,10 @@ pub(crate) fn add(suite: Suite, traced: &Result<(), Unavailable>) -> Suite {
 }
 
 fn failed_calls(context: &Context) {
-    let whole = scene::undisturbed();
+    let whole = fixture::undisturbed();
     let scene = Scene::Interrupted;
     scene.set(context);
-    let invocation = scene::invocation(context);
+    let invocation = fixture::invocation(context);
     let calls = strace::all_calls(context, &invocation).into_iter();
     let calls: Vec<_> = calls
         .filter(|(name, ..)| !LEFT_OUT.contains(&name.as_str()))
@@ -100,8 +100,8 @@ fn failed_calls(context: &Context) {
                     || run.code == 4 && says_why && retry.starts_with("A retry "),
                 "{what}\n{run}"
             );
-            scene::check_left(context, &whole, &what);
-            scene::check_finished(context, &whole, &what);
+            fixture::check_left(context, &whole, &what);
+            fixture::check_finished(context, &whole, &what);
             failed += usize::from(run.code == 4);
         }
     }
@@ -118,7 +118,7 @@ fn failed_calls(context: &Context) {
 /// start threads.
 fn hardened(context: &Context) {
     Scene::Absent.set(context);
-    let calls = strace::all_calls(context, &scene::invocation(context));
+    let calls = strace::all_calls(context, &fixture::invocation(context));
     assert!(calls.len() > 100, "{calls:#?}");
     for (name, _, line) in &calls {
         assert!(!name.starts_with("clone"), "{line}");

@@ -1,9 +1,10 @@
-//! The order of the checks. A run changes nothing before the last check.
+//! Tests the order in which a format reports errors, and that it changes nothing before its last
+//! check.
 
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::given::{
+use super::support::{
     CLUSTER, DIRECTORY, OTHER_CLUSTER, OTHER_DIRECTORY, causes, file, marker, properties, refused,
     run,
 };

@@ -6,7 +6,7 @@ use std::os::unix::ffi::OsStringExt as _;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::given::{
+use super::support::{
     CLUSTER, DIRECTORY, OTHER_DIRECTORY, OURS, causes, formatting, node, refused, refused_line, run,
 };
 

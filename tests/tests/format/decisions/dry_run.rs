@@ -7,7 +7,7 @@ use krabka_format_core::records::krabka::read_records_file;
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::given::{
+use super::support::{
     CLUSTER, DIRECTORY, GIVEN, OTHER_DIRECTORY, State, bytes, causes, marker, node, properties,
 };
 

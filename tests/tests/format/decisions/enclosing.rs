@@ -4,7 +4,7 @@
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::given::{
+use super::support::{
     CLUSTER, DIRECTORY, OTHER_CLUSTER, OTHER_DIRECTORY, formatting, link, marker, node, properties,
     refused,
 };

@@ -7,7 +7,7 @@ use std::os::unix::fs::MetadataExt as _;
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::given::{
+use super::support::{
     CHECKPOINT, CLUSTER, DIRECTORY, OURS, bytes, causes, file, formatting, link, marker,
     properties, refused, refused_line, run,
 };

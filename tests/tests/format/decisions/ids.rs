@@ -11,7 +11,7 @@ use krabka_format_tests::forms::Form;
 use krabka_format_tests::memory::MemoryFilesystem;
 use krabka_format_tests::suite::Suite;
 
-use super::given::{
+use super::support::{
     CLUSTER, DIRECTORY, OTHER_CLUSTER, OTHER_DIRECTORY, causes, marker, properties, refused,
     refused_line, run,
 };

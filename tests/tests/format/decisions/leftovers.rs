@@ -4,7 +4,7 @@
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::Suite;
 
-use super::given::{
+use super::support::{
     CHECKPOINT, CLUSTER, DIRECTORY, OTHER_DIRECTORY, causes, file, formatting, marker, properties,
     refused, run,
 };

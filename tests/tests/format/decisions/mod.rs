@@ -13,13 +13,13 @@ mod checks;
 mod command_line;
 mod dry_run;
 mod enclosing;
-mod given;
 mod identity;
 mod ids;
 mod leftovers;
-mod lost_marker;
+mod lost_meta_properties;
 mod notes;
 mod states;
+mod support;
 mod values;
 
 use krabka_format_tests::suite::Suite;
@@ -31,7 +31,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
     let suite = enclosing::cases(suite);
     let suite = states::cases(suite);
     let suite = leftovers::cases(suite);
-    let suite = lost_marker::cases(suite);
+    let suite = lost_meta_properties::cases(suite);
     let suite = ids::cases(suite);
     let suite = checks::cases(suite);
     let suite = notes::cases(suite);

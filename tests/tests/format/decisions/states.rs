@@ -8,7 +8,7 @@ use std::process::Command;
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::given::{
+use super::support::{
     CHECKPOINT, CLUSTER, DIRECTORY, GIVEN, OURS, State, bytes, causes, file, formatting, marker,
     node, properties, refused, run,
 };

@@ -2,7 +2,7 @@
 
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::given::{CHECKPOINT, DIRECTORY, bytes, causes, refused, run};
+use super::support::{CHECKPOINT, DIRECTORY, bytes, causes, refused, run};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite

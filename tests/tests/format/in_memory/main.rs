@@ -4,14 +4,14 @@
 //!
 //! The invariants (INV-1 to INV-6) are those of `docs/internals/durability.md`.
 
-mod at_once;
+mod concurrent;
 mod crash;
-mod dry;
+mod dry_run;
 mod faults;
 mod hostile;
-mod mutation;
 mod plans;
 mod refused;
 mod runs;
-mod swapped;
-mod twice;
+mod second_crash;
+mod skipped_syncs;
+mod swapped_steps;

@@ -1,4 +1,4 @@
-//! The runs that the crash and fault suites disturb.
+//! The command lines and initial disks into which the other modules inject crashes and I/O errors.
 
 use krabka_format_core::ids::{ClusterId, DirectoryId, NodeId, Uuid};
 use krabka_format_core::meta_properties::MetaProperties;

@@ -1,4 +1,5 @@
-//! Exit codes, Kafka's texts, and which check comes first (docs/reference/format.md, "Order of checks").
+//! Tests the exit codes and messages for invalid credentials and ACLs, and which check comes first
+//! (docs/reference/format.md, "Order of checks").
 
 use krabka_format_tests::suite::{Context, Suite};
 

@@ -8,11 +8,11 @@
 
 mod bytes;
 mod checks;
-mod discretion;
 mod file;
-mod joined;
-mod lines;
-mod readers;
+mod joined_values;
+mod output;
+mod permissions;
+mod secrets;
 mod support;
 
 use krabka_format_tests::suite::Suite;
@@ -21,11 +21,11 @@ pub(crate) fn cases(suite: Suite) -> Suite {
     [
         bytes::cases,
         checks::cases,
-        discretion::cases,
+        secrets::cases,
         file::cases,
-        joined::cases,
-        lines::cases,
-        readers::cases,
+        joined_values::cases,
+        output::cases,
+        permissions::cases,
     ]
     .into_iter()
     .fold(suite, |suite, cases| cases(suite))

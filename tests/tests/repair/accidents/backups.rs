@@ -1,4 +1,4 @@
-//! The measured cases of `tests/data/backups` have their right answers.
+//! Tests the diagnosis and the remedies for each measured case in `tests/data/backups`.
 
 use krabka_format_tests::accidents::{BackupCase, Expected, Operator};
 

@@ -10,7 +10,7 @@
 #![allow(clippy::print_stdout, reason = "the results are reports")]
 
 mod backups;
-mod reader;
+mod self_test;
 mod tally;
 
 use std::env;

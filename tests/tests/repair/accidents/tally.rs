@@ -1,4 +1,4 @@
-//! The counts of a run, and the report of each failure.
+//! Counts the outcomes of many accidents, and prints each failure as a script that reproduces it.
 
 use std::collections::BTreeMap;
 

@@ -1,4 +1,4 @@
-//! The flags and the answers of `repair`. `pasted.rs` has what it refuses.
+//! Tests the flags and output of `repair`. `stale_commands.rs` tests its refusals.
 
 use std::fs;
 
@@ -11,7 +11,7 @@ use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 
-use crate::pasted::command_for;
+use crate::stale_commands::command_for;
 
 type Case = fn(&Context);
 

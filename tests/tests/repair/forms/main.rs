@@ -6,7 +6,7 @@
 
 mod command_line;
 mod interrupted;
-mod pasted;
+mod stale_commands;
 mod steps;
 
 use std::process::ExitCode;
@@ -17,7 +17,7 @@ use krabka_format_tests::suite::Suite;
 fn main() -> ExitCode {
     Suite::new()
         .group("command_line", &Form::FOREIGN, command_line::cases)
-        .group("pasted", &Form::FOREIGN, pasted::cases)
+        .group("stale_commands", &Form::FOREIGN, stale_commands::cases)
         .group("interrupted", &Form::FOREIGN, interrupted::cases)
         .group("steps", &Form::FOREIGN, steps::cases)
         .run()

@@ -1,4 +1,4 @@
-//! The tables of crashes and faults, on restores (INV-1 to INV-6).
+//! Injects a crash or an I/O error at each step of `--restore-from` (INV-1 to INV-6).
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,5 @@
-//! What a restore takes for its own leftovers, and what it keeps (INV-3).
+//! Tests which files `--restore-from` treats as leftovers of an interrupted run, and which it must
+//! keep (INV-3).
 
 use krabka_format_tests::memory::MemoryFilesystem;
 use krabka_format_tests::platform::MemoryPlatform;

@@ -1,4 +1,5 @@
-//! The restores that the suites disturb. Each writes node 1 from the source `/old`.
+//! The restores into which the other modules inject faults. Each writes node 1 from the source
+//! `/old`.
 
 use std::path::Path;
 use std::sync::LazyLock;

@@ -1,4 +1,5 @@
-//! Two of three machines are lost, and the cluster serves before the second is replaced.
+//! Tests a restore in which two of three machines are lost, and the cluster serves clients before
+//! the second is replaced.
 
 use krabka_format_kafka_tests::release::Release;
 use serde_json::json;

@@ -1,4 +1,4 @@
-//! Disasters that a seed combines: each node may be lost, stale, torn and damaged.
+//! Tests restores after random disasters, in which each node may be lost, stale, torn or damaged.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -9,7 +9,7 @@ use krabka_format_tests::random::Random;
 use krabka_format_tests::wear;
 use serde_json::json;
 
-use super::starts::random_for;
+use super::start_order::random_for;
 use super::{Order, audit};
 use crate::base::Base;
 use crate::cluster::{Cluster, Quorum, Roles, VOTERS};

@@ -1,5 +1,6 @@
-//! Each record that a disk had is served or named, and each new one reaches every consumer. The
-//! expected records come from the disks, before any command has run.
+//! Checks a restored cluster: each surviving record is served or listed in the forecast, and each
+//! new record reaches every consumer. The expected records are read from the disks before any
+//! command runs.
 
 use std::collections::BTreeSet;
 use std::thread::sleep;

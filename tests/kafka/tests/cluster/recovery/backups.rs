@@ -1,4 +1,5 @@
-//! Metadata logs that are older than the partitions: backups, and disks from before a restore.
+//! Tests restores from metadata logs that are older than the partitions: backups, and disks from
+//! before an earlier restore.
 
 use krabka_format_kafka_tests::cluster::until;
 use krabka_format_kafka_tests::release::Release;
@@ -9,7 +10,7 @@ use super::{Disaster, Order};
 use crate::base::{Base, ask_quorum};
 use crate::cluster::{Cluster, Quorum, Roles, VOTERS};
 use crate::ledger::History;
-use crate::living::Living;
+use crate::live_clients::Living;
 use crate::segments::{self, LOG};
 
 impl Base {

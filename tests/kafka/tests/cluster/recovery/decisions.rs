@@ -1,4 +1,5 @@
-//! On these recorded disks, the script must not finish until the operator has decided (INV-15).
+//! Tests recorded disks on which `finish.sh` must not succeed until the operator has made a
+//! decision (INV-15).
 
 use std::ops::Range;
 

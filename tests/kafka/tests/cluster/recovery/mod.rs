@@ -9,24 +9,24 @@ mod accidents;
 mod audit;
 mod backups;
 mod decisions;
+mod edge_cases;
 mod out_of_sync;
 mod production;
 mod recorded;
 mod released_kit;
-mod special;
 mod stale;
-mod starts;
+mod start_order;
 pub(crate) mod steps;
 mod table;
 
 use krabka_format_kafka_tests::cluster::until;
 use serde_json::{Value, json};
 
-pub(crate) use starts::Order;
+pub(crate) use start_order::Order;
 
 use crate::base::Base;
 use crate::cluster::VOTERS;
-use crate::living::Living;
+use crate::live_clients::Living;
 use steps::Restored;
 
 /// What happens to the cluster.

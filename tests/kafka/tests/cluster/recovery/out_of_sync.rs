@@ -1,4 +1,5 @@
-//! Partitions that have lost every replica in sync. No election by hand follows the restore.
+//! Tests the restore of partitions that lost all in-sync replicas. They must recover without a
+//! manual election.
 
 use krabka_format_kafka_tests::release::Release;
 use serde_json::json;

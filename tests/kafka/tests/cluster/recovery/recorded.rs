@@ -1,4 +1,4 @@
-//! The disks of `tests/data/cold-clusters`, under the release that has written them.
+//! Restores the disks of `tests/data/cold-clusters`, and starts the Kafka release that wrote them.
 
 use std::fs;
 

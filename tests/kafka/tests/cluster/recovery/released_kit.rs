@@ -1,4 +1,5 @@
-//! A kit that a release has planned is applied and verified by this version, and finished by its own script.
+//! A kit that a release has planned is applied and verified by this version, and finished by its
+//! own script.
 
 use krabka_format_kafka_tests::cluster::ports;
 use krabka_format_kafka_tests::release::Release;

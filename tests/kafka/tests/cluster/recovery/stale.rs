@@ -1,5 +1,5 @@
-//! Survivors that died long before the others, with clients that run through the restore. What the
-//! cluster took without the survivor is lost. What it acknowledges afterwards is not.
+//! Tests restores from a node that stopped long before the others, while clients keep running.
+//! Records written after it stopped are lost, but none that is acknowledged after the restore.
 
 use krabka_format_kafka_tests::release::Release;
 
@@ -8,7 +8,7 @@ use super::{Disaster, Order};
 use crate::base::Base;
 use crate::cluster::{Quorum, Roles, VOTERS};
 use crate::ledger::History;
-use crate::living::Living;
+use crate::live_clients::Living;
 
 impl Base {
     /// Lets the other nodes give out leader epochs and producer ids that the survivor never sees.

@@ -1,4 +1,5 @@
-//! Runs the four commands, with a kit for each machine, and then the script.
+//! Runs `restore collect`, `plan`, `apply` and `verify`, with a kit for each machine, and then
+//! `finish.sh`.
 
 use std::collections::BTreeSet;
 use std::thread::sleep;

@@ -1,8 +1,8 @@
-//! The disasters, for each release, and both kinds of quorum.
+//! Tests a restore after each standard disaster, for each Kafka release and both kinds of quorum.
 
 use krabka_format_kafka_tests::release::Release;
 
-use super::starts::random_for;
+use super::start_order::random_for;
 use super::{Disaster, Order};
 use crate::base::Base;
 use crate::cluster::{Quorum, Roles, VOTERS};

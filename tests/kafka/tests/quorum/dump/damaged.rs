@@ -11,7 +11,7 @@ use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::memory::SEED_VARIABLE;
 use krabka_format_tests::random::Random;
 
-use super::kafkas::{self, Scene, batches, number};
+use super::kafka_dump::{self, Scene, batches, number};
 
 /// The length of a batch header.
 const HEADER: usize = 61;
@@ -68,7 +68,7 @@ enum Listed {
 impl Log {
     fn of(file: &LeftFile) -> Self {
         let scene = Scene::of([file]);
-        let text = kafkas::text(&scene.paths()[0], &[]);
+        let text = kafka_dump::text(&scene.paths()[0], &[]);
         let (_, batches) = batches(&text);
         let [.., first, second] = batches.as_slice() else {
             panic!("the segment is short:\n{text}");
@@ -185,7 +185,7 @@ fn dumps_a_damaged_log_as_kafka_does_and_continues_after_kafkas_exception() {
         let path = &scene.paths()[0];
         for damage in log.damages() {
             scene.overwrite(&file.name, &damage.bytes);
-            let kafkas = kafkas::run(path, &[]);
+            let kafkas = kafka_dump::run(path, &[]);
             let ours = scene.dump(Form::Native, &[path]);
             all += 1;
             ended += usize::from(kafkas.uncaught.is_some());

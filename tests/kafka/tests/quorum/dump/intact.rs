@@ -8,7 +8,7 @@ use krabka_format_tests::forms::Form;
 use krabka_format_tests::tools::report_missing;
 use serde_json::Value;
 
-use super::kafkas::{self, Batch, Scene, batches, field, number, says};
+use super::kafka_dump::{self, Batch, Scene, batches, field, number, says};
 
 fn all() -> impl Iterator<Item = &'static LeftFile> {
     let remains = history::shared();
@@ -20,7 +20,7 @@ fn every_segment_and_snapshot_is_dumped_as_kafka_dumps_it() {
     let scene = Scene::of(all());
     let mut together = String::new();
     for path in scene.paths() {
-        let expected = kafkas::text(path, &[]);
+        let expected = kafka_dump::text(path, &[]);
         for form in [Form::Native, Form::Sandboxed] {
             let run = scene.dump(form, &[path]);
             run.assert_code(0)
@@ -34,7 +34,7 @@ fn every_segment_and_snapshot_is_dumped_as_kafka_dumps_it() {
     run.assert_code(0)
         .assert_stderr("")
         .assert_stdout(&together);
-    assert_eq!(kafkas::text(&paths.join(","), &[]), together);
+    assert_eq!(kafka_dump::text(&paths.join(","), &[]), together);
 }
 
 #[test]
@@ -55,7 +55,7 @@ fn the_wasi_program_dumps_files_as_kafka_does() {
         let run = scene.dump(Form::Node, &[path]);
         run.assert_code(0)
             .assert_stderr("")
-            .assert_stdout(&kafkas::text(path, &[]));
+            .assert_stdout(&kafka_dump::text(path, &[]));
     }
 }
 
@@ -64,7 +64,7 @@ fn skip_record_metadata_leaves_out_the_same_text_as_kafka() {
     let scene = Scene::of(all());
     for path in scene.paths() {
         let flag = "--skip-record-metadata";
-        let expected = kafkas::text(path, &[flag]);
+        let expected = kafka_dump::text(path, &[flag]);
         for form in [Form::Native, Form::Sandboxed] {
             let run = scene.dump(form, &[flag, path]);
             run.assert_code(0)
@@ -80,7 +80,7 @@ fn skip_record_metadata_leaves_out_the_same_text_as_kafka() {
 fn reads_the_same_number_of_bytes_as_kafka() {
     let scene = Scene::of(all());
     for (path, file) in scene.paths().iter().zip(all()) {
-        let text = kafkas::text(path, &[]);
+        let text = kafka_dump::text(path, &[]);
         let (_, all) = batches(&text);
         let ends = |batch: &Batch<'_>| number(batch.line, "position") + number(batch.line, " size");
         let first = all.first().map(ends).expect("it has batches");
@@ -108,7 +108,7 @@ fn reads_the_same_number_of_bytes_as_kafka() {
         for value in values {
             let value = value.to_string();
             let flags = ["--max-bytes", &value];
-            let expected = kafkas::text(path, &flags);
+            let expected = kafka_dump::text(path, &flags);
             let run = scene.dump(Form::Native, &[&flags[..], &[path]].concat());
             run.assert_code(0)
                 .assert_stderr("")
@@ -121,7 +121,7 @@ fn reads_the_same_number_of_bytes_as_kafka() {
 fn json_objects_have_the_data_of_kafkas_lines() {
     let scene = Scene::of(all());
     for path in scene.paths() {
-        let text = kafkas::text(path, &[]);
+        let text = kafka_dump::text(path, &[]);
         let run = scene.dump(Form::Native, &["--json", path]);
         run.assert_code(0).assert_stderr("");
         let mut objects = run.stdout.lines();
@@ -169,7 +169,7 @@ fn every_intact_file_is_sound() {
     let scene = Scene::of(all());
     let mut expected = String::new();
     for path in scene.paths() {
-        let text = kafkas::text(path, &[]);
+        let text = kafka_dump::text(path, &[]);
         let (_, batches) = batches(&text);
         let records: usize = batches.iter().map(|batch| batch.records.len()).sum();
         let (first, last) = (&batches[0], &batches[batches.len() - 1]);

@@ -2,10 +2,10 @@
 //! `kafka-dump-log --cluster-metadata-decoder` print the same for the files of
 //! a cluster.
 
-mod chosen;
 mod damaged;
+mod filters;
 mod image;
 mod intact;
-pub(crate) mod kafkas;
+pub(crate) mod kafka_dump;
 mod partition;
 mod state;

@@ -4,13 +4,13 @@
 use krabka_format_kafka_tests::history::{self, CODECS};
 use krabka_format_tests::forms::Form;
 
-use super::kafkas::{self, Scene, batches, field};
+use super::kafka_dump::{self, Scene, batches, field};
 
 #[test]
 fn dumps_batches_of_each_codec_as_kafka_does() {
     let scene = Scene::of([&history::shared().partition_log]);
     let path = &scene.paths()[0];
-    let text = kafkas::text(path, &[]);
+    let text = kafka_dump::text(path, &[]);
     let (head, batches) = batches(&text);
     let codecs = batches
         .iter()
@@ -28,7 +28,10 @@ fn dumps_batches_of_each_codec_as_kafka_does() {
         .into_iter()
         .chain(batches.iter().map(|batch| batch.line))
         .collect();
-    assert_eq!(kafkas::shallow(path).lines().collect::<Vec<_>>(), shallow);
+    assert_eq!(
+        kafka_dump::shallow(path).lines().collect::<Vec<_>>(),
+        shallow
+    );
     for form in [Form::Native, Form::Sandboxed] {
         let run = scene.dump(form, &[path]);
         // It is not a fault that the records are not metadata.

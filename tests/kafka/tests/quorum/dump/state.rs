@@ -9,7 +9,7 @@ use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::forms::Form;
 use serde_json::Value;
 
-use super::kafkas::Scene;
+use super::kafka_dump::Scene;
 
 /// The folders of the shell's tree that are compared.
 const FOLDERS: [&str; 6] = [

@@ -7,7 +7,7 @@ use krabka_format_kafka_tests::cluster::{Node, Settings, tool, until};
 use krabka_format_kafka_tests::release::Release;
 use serde_json::{Value, json};
 
-use super::site::{Site, admin};
+use super::fixture::{Site, admin};
 use crate::login;
 
 const DIRECTORY_IDS: [&str; 3] = [

@@ -7,8 +7,8 @@
 //! every release in every quorum mode.
 
 mod cluster;
+mod fixture;
 mod node;
-mod site;
 
 use krabka_format_kafka_tests::release::Release;
 

@@ -6,7 +6,7 @@ use krabka_format_kafka_tests::cluster::{Node, Settings};
 use krabka_format_kafka_tests::release::Release;
 use serde_json::json;
 
-use super::site::{Site, admin};
+use super::fixture::{Site, admin};
 use crate::login;
 
 const LOG_DIRECTORIES: [&str; 3] = ["first", "second", "third"];

@@ -1,4 +1,4 @@
-//! `deploy/compose.yaml`, with its own variables and command.
+//! Runs real nodes with the variables and command of `deploy/compose.yaml`.
 
 mod project;
 

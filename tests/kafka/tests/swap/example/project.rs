@@ -1,5 +1,5 @@
-//! The services of `deploy/compose.yaml`, moved to this machine. A folder stands for the root of each
-//! container, and a port of 127.0.0.1 for each listener.
+//! The services of `deploy/compose.yaml`, moved to this machine. A folder stands for the root of
+//! each container, and a port of 127.0.0.1 for each listener.
 
 use std::collections::BTreeMap;
 use std::fs::{self, Permissions};

@@ -6,7 +6,7 @@ use std::fs;
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::decisions::given::{
+use crate::decisions::support::{
     CHECKPOINT, CLUSTER, DIRECTORY, OTHER_DIRECTORY, assert_notes, file, notes, run,
 };
 

@@ -2,7 +2,7 @@
 
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::decisions::given::{
+use crate::decisions::support::{
     CLUSTER, DIRECTORY, OTHER_DIRECTORY, assert_notes, marker, properties, refused, run,
 };
 

@@ -3,7 +3,7 @@
 mod cluster_id;
 mod differences;
 mod directories;
-mod habits;
+mod kafka_flags;
 mod refused;
 mod seeds;
 mod voters;
@@ -17,5 +17,5 @@ pub(crate) fn cases(suite: Suite) -> Suite {
     let suite = differences::cases(suite);
     let suite = seeds::cases(suite);
     let suite = refused::cases(suite);
-    habits::cases(suite)
+    kafka_flags::cases(suite)
 }

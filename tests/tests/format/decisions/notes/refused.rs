@@ -4,7 +4,7 @@
 
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::decisions::given::{assert_notes, causes, node, refused, refused_line};
+use crate::decisions::support::{assert_notes, causes, node, refused, refused_line};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite

@@ -3,7 +3,7 @@
 
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::decisions::given::{CLUSTER, assert_notes, run};
+use crate::decisions::support::{CLUSTER, assert_notes, run};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite

@@ -4,7 +4,7 @@
 
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::decisions::given::{CLUSTER, DIRECTORY, OTHER_DIRECTORY, assert_notes, run};
+use crate::decisions::support::{CLUSTER, DIRECTORY, OTHER_DIRECTORY, assert_notes, run};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite

@@ -1,4 +1,4 @@
-//! INV-7: each form prints the same, and writes the same.
+//! Tests that `--restore-from` prints and writes the same in every form (INV-7).
 
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden::shell;

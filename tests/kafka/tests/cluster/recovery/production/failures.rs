@@ -1,4 +1,5 @@
-//! The script recognises its own restore, and a failed step neither hides its cause nor skips others.
+//! Tests that `finish.sh` recognises its own restore, and that a failed step reports its cause and
+//! does not skip the others.
 
 use krabka_format_kafka_tests::release::Release;
 use serde_json::json;

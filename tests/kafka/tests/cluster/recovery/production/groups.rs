@@ -1,4 +1,5 @@
-//! No kind of group skips a record silently, and none reads a record twice without a decision.
+//! Tests that after a restore, no consumer, share or streams group silently skips a record, or
+//! rereads one without the operator's decision.
 
 use std::ops::Range;
 

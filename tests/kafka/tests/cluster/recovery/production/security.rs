@@ -1,4 +1,4 @@
-//! The script runs in a broker's container, and logs in with SCRAM over TLS.
+//! Tests `finish.sh` in a broker's container environment, with a SCRAM login over TLS.
 
 use krabka_format_kafka_tests::cluster::until;
 use krabka_format_kafka_tests::release::Release;

@@ -1,4 +1,5 @@
-//! A cluster of one node, whose partitions lose their last records while its coordinators keep theirs.
+//! A cluster of one node, whose partitions lose their last records while its coordinators keep
+//! theirs.
 
 use std::ops::Range;
 

@@ -1,0 +1,78 @@
+//! Producers and a consumer that keep running during a restore, to detect reused producer ids and
+//! epochs (INV-9).
+
+use std::collections::BTreeSet;
+use std::thread::sleep;
+use std::time::Duration;
+
+use krabka_format_kafka_tests::cluster::{Client, until};
+use serde_json::{Value, json};
+
+use crate::cluster::Cluster;
+
+pub(crate) type Entries = BTreeSet<String>;
+
+/// The clients end when this value is dropped.
+pub(crate) struct Living {
+    client: Client,
+    /// It has all brokers, whether or not they run.
+    config: Value,
+}
+
+impl Living {
+    /// Creates the topic of the transactions, for which all brokers have to run.
+    pub(crate) fn prepare(cluster: &Cluster) {
+        Self::new(cluster).call("openTransactional");
+    }
+
+    fn new(cluster: &Cluster) -> Self {
+        Self {
+            client: Client::of(cluster.release, cluster.home.path(), "Living"),
+            config: cluster.client_of(&cluster.brokers()),
+        }
+    }
+
+    /// Starts the clients, and returns what they have written, once the consumer has read it.
+    pub(crate) fn start(cluster: &Cluster) -> (Self, Entries) {
+        let mut living = Self::new(cluster);
+        living.call("open");
+        living.call("openTransactional");
+        let mut written = living.entries("write");
+        written.extend(living.entries("transact"));
+        living.wait_until_consumed(&written);
+        (living, written)
+    }
+
+    /// Writes with new producers, and then with the living ones. Returns the acknowledged records, and
+    /// whether the transactional producer needed a restart.
+    pub(crate) fn go_on(&mut self) -> (Entries, bool) {
+        let mut written = self.entries("writeAnew");
+        written.extend(self.entries("write"));
+        let transaction = self.client.call(&self.config, "transact", json!({}));
+        let needs_restart = transaction.is_err();
+        written.extend(match transaction {
+            Ok(entries) => serde_json::from_value(entries).unwrap(),
+            Err(refusal) => {
+                println!("  (the transactional producer is restarted after {refusal})");
+                self.call("openTransactional");
+                self.entries("transact")
+            }
+        });
+        (written, needs_restart)
+    }
+
+    pub(crate) fn wait_until_consumed(&mut self, written: &Entries) {
+        until("the living consumer to read all new records", || {
+            sleep(Duration::from_millis(300));
+            written.is_subset(&self.entries("consumed")).then_some(())
+        });
+    }
+
+    fn call(&mut self, call: &str) -> Value {
+        self.client.succeed(&self.config, call, json!({}))
+    }
+
+    fn entries(&mut self, call: &str) -> Entries {
+        serde_json::from_value(self.call(call)).unwrap()
+    }
+}

@@ -1,0 +1,189 @@
+//! Collects the records that a `read_committed` consumer gets from a real node, and compares them
+//! with those of the undamaged disk.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::sync::{Mutex, PoisonError};
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+
+use krabka_format_kafka_tests::cluster::{Partition, Phase};
+use krabka_format_tests::accidents::{Ledger, Service};
+use krabka_format_tests::golden;
+
+use crate::disk::{Disk, client_port};
+use crate::log;
+use crate::node_runner::{Judge, LEAST_ROUNDS, SERVICE, SETTLING};
+use crate::table::Verdict;
+
+/// The errors that no wait ends. A ready node has caught up with the metadata.
+const FINAL: [&str; 4] = [
+    "CorruptRecordException",
+    "KafkaStorageException",
+    "UnknownServerException",
+    "UnknownTopicOrPartitionException",
+];
+
+/// The partitions that have aborted transactions.
+const TRANSACTIONAL: [&str; 2] = ["tx-0", "txc-0"];
+
+/// The name of a partition's directory, and an offset.
+pub(crate) type Record = (&'static str, u64);
+
+/// The result of one start, beside that of the unchanged disk.
+#[derive(Debug, Clone)]
+pub(crate) struct Census {
+    /// Why the node has stopped, if it has.
+    pub(crate) stop: Option<String>,
+    /// The records of the unchanged disk that are served.
+    pub(crate) served: BTreeSet<Record>,
+    /// Those that are not.
+    pub(crate) missing: BTreeSet<Record>,
+    /// The aborted records that have returned.
+    pub(crate) aborted: BTreeSet<Record>,
+    /// The deleted records that have returned, also those that compaction has deleted.
+    deleted: BTreeSet<Record>,
+}
+
+impl Census {
+    /// Starts the node, reads each partition but Kafka's own, and stops the node.
+    pub(crate) fn of(judge: &mut Judge, ledger: &'static Ledger, disk: &Disk) -> Self {
+        let result = consume(judge, ledger, disk);
+        let unchanged = unchanged(judge, ledger);
+        let (stop, records) = (result.clone().err(), result.unwrap_or_default());
+        let is_aborted = |(name, offset): &Record| {
+            TRANSACTIONAL.contains(name)
+                && ledger.logs[*name]
+                    .batches
+                    .iter()
+                    .any(|batch| batch.has(*offset))
+        };
+        let (aborted, deleted) = (&records - &unchanged).into_iter().partition(is_aborted);
+        Self {
+            stop,
+            served: &records & &unchanged,
+            missing: &unchanged - &records,
+            aborted,
+            deleted,
+        }
+    }
+
+    /// Returns the records that the unchanged disk does not serve.
+    pub(crate) fn extra(&self) -> BTreeSet<Record> {
+        &self.aborted | &self.deleted
+    }
+
+    pub(crate) fn verdict(&self) -> Verdict {
+        match self.stop {
+            Some(_) => Verdict::Fails,
+            None if self.missing.is_empty() && self.aborted.is_empty() => Verdict::Starts,
+            None => Verdict::Degraded,
+        }
+    }
+
+    /// Describes how the node differs from the model, if it does.
+    pub(crate) fn difference(&self, ledger: &Ledger, model: &Service) -> Option<String> {
+        let is_foretold = |(name, offset): &Record| {
+            ledger.logs[*name]
+                .batches
+                .iter()
+                .any(|batch| batch.has(*offset) && model.served.contains(batch))
+        };
+        let more = self.served.iter().filter(|record| !is_foretold(record));
+        let fewer = self.missing.iter().filter(|record| is_foretold(record));
+        let partitions: BTreeSet<&str> = more.chain(fewer).map(|record| record.0).collect();
+        (!partitions.is_empty())
+            .then(|| format!("the node {self}, unlike the model in {partitions:?}"))
+    }
+}
+
+impl fmt::Display for Census {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        if let Some(line) = &self.stop {
+            return write!(f, "fails ({line})");
+        }
+        let served = self.served.len();
+        write!(f, "serves {served} of {}", served + self.missing.len())?;
+        for (kind, records) in [("aborted", &self.aborted), ("deleted", &self.deleted)] {
+            if !records.is_empty() {
+                write!(f, " and {} {kind}", records.len())?;
+            }
+        }
+        Ok(())
+    }
+}
+
+/// Returns the records of the unchanged disk. The first caller starts a node for that.
+fn unchanged(judge: &mut Judge, ledger: &'static Ledger) -> BTreeSet<Record> {
+    static KNOWN: Mutex<BTreeMap<&str, BTreeSet<Record>>> = Mutex::new(BTreeMap::new());
+    let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
+    let records = known.entry(ledger.archive).or_insert_with(|| {
+        let disk = Disk::empty();
+        golden::unpack(ledger.archive, disk.path());
+        judge.own(&disk);
+        let records = consume(judge, ledger, &disk).unwrap();
+        let expected = if ledger.archive.contains("rich") {
+            416
+        } else if ledger.archive.starts_with("backups/") {
+            272
+        } else {
+            120
+        };
+        assert_eq!(records.len(), expected, "{}", ledger.archive);
+        records
+    });
+    records.clone()
+}
+
+/// Returns the records, or else the line with which the node has stopped.
+fn consume(
+    judge: &mut Judge,
+    ledger: &'static Ledger,
+    disk: &Disk,
+) -> Result<BTreeSet<Record>, String> {
+    // The disks get older, and no record may expire for that.
+    golden::shell(
+        "printf '\\nlog.retention.ms=-1\\n' >> server.properties",
+        disk.path(),
+    );
+    let port = client_port(&judge.start(disk)[0]).unwrap();
+    let records = judge.wait_until_ready().then(|| read(judge, ledger, port));
+    let phase = judge.host.phase();
+    let records = records.filter(|_| phase == Phase::Ready);
+    let result = records.ok_or_else(|| log::fatal_line(&judge.host.log()));
+    if phase == Phase::Starting {
+        judge.host.kill();
+    }
+    judge.host.stop();
+    result
+}
+
+/// All partitions share one limit, so that an offline disk costs it once.
+fn read(judge: &mut Judge, ledger: &'static Ledger, port: u16) -> BTreeSet<Record> {
+    let names = ledger.logs.keys().map(String::as_str);
+    let mut open: Vec<&str> = names.filter(|name| !name.starts_with("__")).collect();
+    let (mut records, mut rounds, deadline) = (BTreeSet::new(), 0, Instant::now() + SERVICE);
+    sleep(SETTLING);
+    loop {
+        open.retain(|name| {
+            let (offsets, error) = judge.probe.read_committed(port, partition(name));
+            records.extend(
+                offsets
+                    .iter()
+                    .map(|offset| (*name, offset.parse().unwrap())),
+            );
+            error.is_some_and(|error| !FINAL.contains(&error.as_str()))
+        });
+        rounds += 1;
+        let is_last = rounds >= LEAST_ROUNDS && Instant::now() > deadline;
+        if open.is_empty() || is_last || judge.host.phase() == Phase::Ended {
+            return records;
+        }
+        sleep(Duration::from_millis(500));
+    }
+}
+
+fn partition(name: &'static str) -> Partition {
+    let (topic, number) = name.rsplit_once('-').unwrap();
+    (topic, number.parse().unwrap())
+}

@@ -1,0 +1,237 @@
+//! Real nodes on the disks of `tests/data/used-disks`, before and after the remedies.
+//!
+//! A node `starts` if a consumer with `read_committed` gets the records that it gets from the
+//! unchanged disk, and if the log cleaner goes on compacting.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::OnceLock;
+use std::thread::sleep;
+use std::time::{Duration, Instant};
+use std::{env, fs};
+
+use krabka_format_kafka_tests::cluster::{Partition, Phase, until};
+use krabka_format_kafka_tests::release::Release;
+use krabka_format_tests::used_disks::UsedState;
+
+use crate::disk::{Disk, client_port};
+use crate::node_runner::{Judge, SERVICE};
+use crate::report::Report;
+use crate::table::Verdict;
+use crate::{log, remedy, workers};
+
+/// With these settings, no record expires, and each write to a compacted topic is compacted soon.
+const SETTINGS: &str = "
+log.retention.ms=-1
+log.cleaner.backoff.ms=200
+log.cleaner.max.compaction.lag.ms=1
+";
+
+const CLEANER_DIED: &str = "log-cleaner-thread…Error due to";
+
+/// The offsets that a consumer gets from each partition, and the error that ends them.
+type Served = Vec<(Vec<String>, Option<String>)>;
+
+/// The partitions of a disk that are compared, and the one that shows whether the cleaner lives.
+fn partitions(archive: &str) -> (&'static [Partition], Partition) {
+    match archive
+        .trim_end_matches(".tar.gz")
+        .trim_end_matches("-kill")
+    {
+        "large" => (
+            &[("plain", 0), ("tx", 0), ("compact", 0), ("wascompact", 0)],
+            ("compact", 0),
+        ),
+        "rich" => (
+            &[("orders", 0), ("tx", 0), ("txc", 0), ("wascompact", 0)],
+            ("compact", 0),
+        ),
+        "dir-move" | "recreated-topic" => (&[("re", 0)], ("mvc", 0)),
+        other => panic!("the partitions of {other} are not listed"),
+    }
+}
+
+fn disk(state: &UsedState) -> Disk {
+    let disk = Disk::empty();
+    state.unpack(disk.path());
+    let file = disk.path().join("server.properties");
+    fs::write(&file, fs::read_to_string(&file).unwrap() + SETTINGS).unwrap();
+    disk
+}
+
+/// What a node did that became ready.
+struct Observed {
+    served: Served,
+    has_cleaner: bool,
+}
+
+/// Starts a node. Returns what it did, unless it failed, and its log.
+fn observe(judge: &mut Judge, archive: &str, disk: &Disk) -> (Option<Observed>, String) {
+    let port = client_port(&judge.start(disk)[0]).unwrap();
+    let (compared, compacted) = partitions(archive);
+    let observed = judge.wait_until_ready().then(|| Observed {
+        served: compared
+            .iter()
+            .map(|partition| read(judge, port, *partition))
+            .collect(),
+        // An entry that the first run writes ends the second.
+        has_cleaner: (0..2).all(|_| compacts(judge, port, compacted)),
+    });
+    let observed = observed.filter(|_| judge.host.phase() == Phase::Ready);
+    let log = judge.host.log();
+    judge.host.stop();
+    (observed, log)
+}
+
+fn read(judge: &mut Judge, port: u16, partition: Partition) -> (Vec<String>, Option<String>) {
+    let deadline = Instant::now() + SERVICE;
+    loop {
+        let (offsets, error) = judge.probe.read_committed(port, partition);
+        if error.is_none() || !offsets.is_empty() || Instant::now() > deadline {
+            return (offsets, error);
+        }
+        sleep(Duration::from_millis(200));
+    }
+}
+
+/// Writes to a partition until the cleaner has compacted it once more, or has died.
+fn compacts(judge: &mut Judge, port: u16, partition: Partition) -> bool {
+    let done = format!("cleaned log {}-{}", partition.0, partition.1);
+    let before = judge.host.log().matches(&done).count();
+    until("the log cleaner", || {
+        judge.probe.write(port, partition, "hot");
+        sleep(Duration::from_millis(200));
+        let log = judge.host.log();
+        if log::has(&log, CLEANER_DIED) || judge.host.phase() == Phase::Ended {
+            return Some(false);
+        }
+        (log.matches(&done).count() > before).then_some(true)
+    })
+}
+
+/// Returns what the disk of a state serves without the state's command.
+fn unchanged(judge: &mut Judge, state: &UsedState) -> Served {
+    let archive = &state.archive;
+    // This disk has a partition twice, and none of those that are compared.
+    let command = if archive.starts_with("dir-move") {
+        "rm -r d1/mvc-0"
+    } else {
+        "true"
+    };
+    let disk = disk(&UsedState {
+        command: command.into(),
+        ..state.clone()
+    });
+    let (observed, log) = observe(judge, archive, &disk);
+    let served = observed
+        .unwrap_or_else(|| panic!("{archive}: {}", log::fatal_line(&log)))
+        .served;
+    assert!(
+        served
+            .iter()
+            .all(|(offsets, error)| !offsets.is_empty() && error.is_none())
+    );
+    served
+}
+
+fn verdict(observed: Option<&Observed>, unchanged: &Served) -> Verdict {
+    match observed {
+        None => Verdict::Fails,
+        Some(node) if node.has_cleaner && node.served == *unchanged => Verdict::Starts,
+        Some(_) => Verdict::Degraded,
+    }
+}
+
+/// Returns whether a record of the unchanged disk was served before, and is not served after.
+fn has_lost(unchanged: &Served, before: &Served, after: &Served) -> bool {
+    (0..unchanged.len()).any(|index| {
+        let [unchanged, before, after] = [unchanged, before, after]
+            .map(|served| served[index].0.iter().collect::<BTreeSet<_>>());
+        !(&unchanged & &before).is_subset(&after)
+    })
+}
+
+/// Returns what is wrong with the row, with `doctor`'s answer, or with its remedy.
+fn faults(judge: &mut Judge, state: &UsedState, unchanged: &Served) -> Vec<String> {
+    let changed = disk(state);
+    let report = Report::deep(&changed);
+    let (untreated, log) = observe(judge, &state.archive, &changed);
+    let node = verdict(untreated.as_ref(), unchanged);
+    let mut faults = Vec::new();
+    if node.to_string() != state.node || report.verdict() != Some(node) {
+        faults.push(format!(
+            "the table has {}, doctor {report}, the node {node}",
+            state.node
+        ));
+    }
+    let foretold = report.foretold();
+    if !foretold.is_empty() && !foretold.iter().any(|line| log::has(&log, line)) {
+        faults.push(format!("the log has none of {foretold:?}"));
+    }
+    let mends = report
+        .commands()
+        .iter()
+        .any(|command| command.contains(" repair "));
+    if mends {
+        let remedied = disk(state);
+        let report = remedy::apply(&remedied).unwrap();
+        let (treated, _) = observe(judge, &state.archive, &remedied);
+        let after = verdict(treated.as_ref(), unchanged);
+        if let (Some(before), Some(after)) = (&untreated, &treated)
+            && has_lost(unchanged, &before.served, &after.served)
+        {
+            faults.push("the remedy takes records out of service".into());
+        }
+        if after > node || report.verdict() != Some(after) {
+            faults.push(format!(
+                "after the remedy, doctor says {report}, the node {after}"
+            ));
+        }
+        println!("{}: {node}, and after the remedy {after}", state.name);
+    } else {
+        println!("{}: {node}", state.name);
+    }
+    faults
+        .iter()
+        .map(|fault| format!("{}: {fault}", state.name))
+        .collect()
+}
+
+fn assert_agreement(release: Release, states: &[UsedState]) {
+    let known: BTreeMap<_, _> = states
+        .iter()
+        .map(|state| (&state.archive, OnceLock::new()))
+        .collect();
+    let faults = workers::each(release, states, |judge, state| {
+        let unchanged = known[&state.archive].get_or_init(|| unchanged(judge, state));
+        faults(judge, state, unchanged)
+    })
+    .concat();
+    assert!(faults.is_empty(), "{faults:#?}");
+}
+
+#[test]
+fn the_log_cleaner_outlives_the_remedy_for_a_duplicate_partition() {
+    assert_agreement(
+        Release::V4_3_1,
+        &[UsedState::named("killed-during-dir-move")],
+    );
+}
+
+fn chosen() -> Vec<UsedState> {
+    match env::var("USED") {
+        Ok(names) => names.split_whitespace().map(UsedState::named).collect(),
+        Err(_) => UsedState::all("more"),
+    }
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=doctor runs it"]
+fn every_state_on_4_3_1() {
+    assert_agreement(Release::V4_3_1, &chosen());
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=doctor runs it"]
+fn every_state_on_4_4_0() {
+    assert_agreement(Release::V4_4_0, &chosen());
+}

@@ -1,0 +1,197 @@
+//! `krabka-format quorum` on the disks of real quorums. The suite `cluster` follows its plans.
+
+mod fixture;
+
+use std::thread::sleep;
+use std::time::Duration;
+
+use krabka_format_kafka_tests::cluster::quorum::Replica;
+use krabka_format_kafka_tests::cluster::until;
+use krabka_format_kafka_tests::release::Release;
+use serde_json::{Value, json};
+
+use fixture::{BROKER, Founding, Site};
+
+fn rows(answer: &Value) -> Vec<Replica> {
+    let row = |row: &Value| Replica {
+        node: serde_json::from_value(row["nodeId"].clone()).unwrap(),
+        directory_id: row["directoryId"].as_str().unwrap().into(),
+        progress: ["logEndOffset", "lag"].map(|key| row[key].as_i64().unwrap_or(-1)),
+        status: row["status"].as_str().unwrap().into(),
+    };
+    let mut rows: Vec<Replica> = answer["nodes"]
+        .as_array()
+        .unwrap()
+        .iter()
+        .map(row)
+        .collect();
+    rows.sort_by_key(|row| row.node);
+    rows
+}
+
+fn codes(answer: &Value) -> Vec<&str> {
+    let findings = answer["findings"].as_array().unwrap().iter();
+    findings.map(|one| one["code"].as_str().unwrap()).collect()
+}
+
+fn with_status(rows: &[Replica], status: &str) -> u32 {
+    rows.iter().find(|row| row.status == status).unwrap().node
+}
+
+/// Starts a quorum of three voters and the broker, with the topic and the user `first`.
+fn running(release: Release, founding: Founding) -> Site {
+    let mut site = Site::new(release, founding);
+    site.start(&[1, 2, 3]);
+    site.start(&[BROKER]);
+    if founding == Founding::Alone {
+        for id in [2, 3] {
+            site.caught_up();
+            site.reconfigure(id, "add-controller");
+        }
+    }
+    site.create("first");
+    site
+}
+
+/// Kills all nodes, and asserts that the disks give the live tool's last rows for them.
+fn stop_and_compare(site: &mut Site, name: &str) -> Value {
+    let live = site.caught_up();
+    site.kill_all();
+    site.record(name, &live);
+    let answer = site.ask("n?");
+    let mut told = rows(&answer);
+    told.retain(|row| live.iter().any(|other| other.node == row.node));
+    assert_eq!(told, live);
+    assert_eq!(
+        (&answer["exitCode"], &answer["canElect"]),
+        (&json!(0), &json!(true)),
+        "{answer}"
+    );
+    answer
+}
+
+/// Starts nodes without the survivor, and returns whether one of them becomes a leader.
+fn elect_by_themselves(site: &mut Site, ids: &[u32]) -> bool {
+    site.launch(ids);
+    for id in ids {
+        until("Raft", || {
+            site.log(*id)
+                .contains("Completed transition to")
+                .then_some(())
+        });
+    }
+    // Twice the longest timeout of Raft.
+    sleep(Duration::from_secs(12));
+    let has_leader = ids
+        .iter()
+        .any(|id| site.log(*id).contains("Completed transition to Leader"));
+    site.kill_all();
+    has_leader
+}
+
+/// A follower stops early.
+fn follower_stops(release: Release, founding: Founding) {
+    let mut site = running(release, founding);
+    let before = site.caught_up();
+    let early = with_status(&before, "Follower");
+    site.kill(early);
+    site.create("second");
+    let told = rows(&stop_and_compare(
+        &mut site,
+        &format!("{founding:?}-follower-stopped").to_lowercase(),
+    ));
+    let (stopped, end) = (before[0].progress[0], told[3].progress[0]);
+    assert_eq!(told[early as usize - 1].progress, [stopped, end - stopped]);
+    let behind = site.ask(&format!("n{early} n4"));
+    assert_eq!(codes(&behind), ["observer-ahead"]);
+}
+
+/// The leader is killed.
+fn leader_dies(release: Release, founding: Founding) {
+    let mut site = running(release, founding);
+    let before = site.caught_up();
+    let killed = with_status(&before, "Leader");
+    site.kill(killed);
+    site.create("second");
+    let answer = stop_and_compare(
+        &mut site,
+        &format!("{founding:?}-leader-killed").to_lowercase(),
+    );
+    let told = rows(&answer);
+    let old = &told[killed as usize - 1];
+    assert_eq!(
+        (old.progress[0], &*old.status),
+        (before[0].progress[0], "Leader")
+    );
+    let next = told
+        .iter()
+        .find(|row| row.status == "Leader" && row.node != killed);
+    let changes = answer["changes"].as_array().unwrap();
+    assert_eq!(changes.last().unwrap()["leader"], next.unwrap().node);
+    let behind = site.ask(&format!("n{killed} n4"));
+    assert_eq!(behind["recovery"]["survivor"], BROKER);
+}
+
+fn voters_change(release: Release) {
+    let mut site = running(release, Founding::Alone);
+    let third = &site.caught_up()[2].directory_id;
+    site.reconfigure(3, &format!("remove-controller -i 3 -d={third}"));
+    let answer = stop_and_compare(&mut site, "voters-changed");
+    let changes = answer["changes"].as_array().unwrap().iter();
+    let sets: Value = changes
+        .filter(|one| one["leader"].is_null())
+        .map(|one| one["voters"].clone())
+        .collect();
+    assert_eq!(sets, json!([[1], [1, 2], [1, 2, 3], [1, 2]]));
+    assert_eq!(rows(&answer)[2].status, "Observer");
+
+    site.home
+        .bash("rm -r n2; kafka-storage format -t my-cluster -c node-2.properties -s")
+        .says(0, "");
+    site.start(&[2]);
+    site.kill_all();
+    site.record("two-standalone", &[]);
+    let answer = site.ask("n1 n2");
+    assert_eq!(
+        (codes(&answer), &answer["exitCode"]),
+        (vec!["founded-separately", "broker-without-disk"], &json!(3))
+    );
+}
+
+#[test]
+fn tells_a_stopped_follower_in_4_3_1() {
+    follower_stops(Release::V4_3_1, Founding::Three);
+}
+
+#[test]
+fn tells_a_killed_leader_in_4_4_0() {
+    leader_dies(Release::V4_4_0, Founding::Three);
+}
+
+#[test]
+fn tells_changed_voters_and_two_founders_in_4_4_0() {
+    voters_change(Release::V4_4_0);
+}
+
+#[test]
+#[ignore = "make test-nodes SUITE=doctor"]
+fn tells_changed_voters_and_two_founders_in_4_3_1() {
+    voters_change(Release::V4_3_1);
+}
+
+/// This shows that [`elect_by_themselves`] sees an election, and that `empty-majority` is true.
+#[test]
+#[ignore = "make test-nodes SUITE=doctor"]
+fn empty_static_voters_elect_one_of_themselves() {
+    let mut site = running(Release::V4_4_0, Founding::Static);
+    stop_and_compare(&mut site, "static-idle");
+    let format = "for n in 2 3; do rm -r n$n; kafka-storage format -t my-cluster -c node-$n.properties; done";
+    site.home.bash(format).says(0, "");
+    assert_eq!(codes(&site.ask("n?")), ["empty-majority"]);
+    assert!(elect_by_themselves(&mut site, &[2, 3]));
+    assert!(
+        codes(&site.ask("n?"))
+            .iter()
+            .any(|code| ["logs-conflict", "founded-separately"].contains(code))
+    );
+}

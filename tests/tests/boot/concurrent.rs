@@ -1,0 +1,139 @@
+//! Tests a broker's boot while another process uses the same log directories.
+
+use std::error::Error as _;
+
+use krabka_format_core::boot::{self, BootError};
+use krabka_format_core::filesystem::{Filesystem as _, Readers};
+use krabka_format_core::log_directories::{Journal, Progress};
+use krabka_format_tests::memory::MemoryFilesystem;
+use krabka_format_tests::platform::Counting;
+
+use crate::broker::{self, DRAWN_1, NOW_MS, formatted, old_meta, only_metadata};
+
+/// Returns the reason why the metadata log directory cannot be used.
+fn cause(error: &BootError) -> String {
+    error.source().expect("it has a cause").to_string()
+}
+
+/// Two boots look at a directory that has no directory id. The first boot adds an id, and its
+/// broker uses this id. So the second boot must not replace the id.
+#[test]
+fn keeps_the_directory_id_that_another_boot_added() {
+    let disk = formatted().file("/m/meta.properties", old_meta());
+    let findings = broker::observe(&disk);
+    let late = boot::check(&broker::settings(), &findings, &mut Counting(7), NOW_MS).unwrap();
+    let (node, _) = broker::boot(&disk).unwrap();
+    assert_eq!(broker::ids(&node)[0], ("/m", DRAWN_1.to_owned()));
+    let before = disk.snapshot();
+    let error = boot::apply(&late, &findings, &mut |_: &Progress| {}).unwrap_err();
+    assert_eq!(
+        cause(&error),
+        "Log directory /m was formatted or changed by another process during this run."
+    );
+    assert_eq!(disk.snapshot(), before);
+}
+
+/// A listener that replaces the temporary file of a directory right after the boot has written it.
+struct Replacing(MemoryFilesystem, &'static str);
+
+impl Journal for Replacing {
+    fn begins(&mut self, _progress: &Progress) {}
+
+    fn fails_after(&self, name: &str) -> bool {
+        if name == "meta.properties.tmp" {
+            let directory = self.0.open(self.1).unwrap().directory;
+            directory.remove_file(name).unwrap();
+            directory
+                .create_file(name, b"of another boot", Readers::Everybody)
+                .unwrap();
+        }
+        false
+    }
+}
+
+/// On some file systems, directories cannot be locked.
+#[test]
+fn never_publishes_the_file_of_another_boot() {
+    let disk = formatted()
+        .file("/m/meta.properties", old_meta())
+        .without_directory_locks();
+    let findings = broker::observe(&disk);
+    let boot = boot::check(&broker::settings(), &findings, &mut Counting(0), NOW_MS).unwrap();
+    let mut other = Replacing(disk.clone(), "/m");
+    let error = boot::apply(&boot, &findings, &mut other).unwrap_err();
+    assert_eq!(
+        cause(&error),
+        "/m/meta.properties.tmp no longer has the content that this run wrote. Another process \
+         changed the log directories during this run."
+    );
+    assert_eq!(disk.bytes("/m/meta.properties"), Some(old_meta()));
+}
+
+/// If a write fails in a data directory, the node starts without that directory. A lock is no fault
+/// of the disk, so the boot fails instead.
+#[test]
+fn stops_if_another_process_has_locked_a_directory() {
+    for disk in [
+        only_metadata().directory("/a"),
+        formatted().file("/a/meta.properties", old_meta()),
+    ] {
+        let other = disk.for_process(7).open("/a").unwrap().directory;
+        other.lock().unwrap();
+        let before = disk.snapshot();
+        let error = broker::boot(&disk).unwrap_err();
+        assert_eq!(error.to_string(), "cannot lock /a: the resource is busy");
+        assert_eq!(disk.snapshot(), before);
+        drop(other);
+        assert_eq!(broker::boot(&disk).unwrap().0.unusable, []);
+    }
+}
+
+/// Another boot changes a data directory after this boot has surveyed it. The disk is healthy, so
+/// the node must not start without it. The next boot uses the directory.
+#[test]
+fn stops_if_another_boot_has_changed_a_data_directory() {
+    let builds: [fn() -> MemoryFilesystem; 3] = [
+        only_metadata,
+        || only_metadata().directory("/a"),
+        || formatted().file("/a/meta.properties", old_meta()),
+    ];
+    for build in builds {
+        for disk in [build(), build().without_directory_locks()] {
+            let findings = broker::observe(&disk);
+            let late = boot::check(&broker::settings(), &findings, &mut Counting(7), NOW_MS);
+            let (node, _) = broker::boot(&disk).unwrap();
+            let before = disk.snapshot();
+            let error = boot::apply(&late.unwrap(), &findings, &mut |_: &Progress| {}).unwrap_err();
+            assert!(matches!(error, BootError::ConcurrentChange(_)), "{error:?}");
+            assert_eq!(disk.snapshot(), before);
+            drop(findings);
+            assert_eq!(broker::boot(&disk).unwrap().0, node);
+        }
+    }
+}
+
+/// Another boot writes to a data directory at the same time as this boot.
+#[test]
+fn stops_if_another_boot_writes_to_a_data_directory() {
+    let disk = formatted()
+        .file("/a/meta.properties", old_meta())
+        .without_directory_locks();
+    let findings = broker::observe(&disk);
+    let boot = boot::check(&broker::settings(), &findings, &mut Counting(0), NOW_MS).unwrap();
+    let mut other = Replacing(disk.clone(), "/a");
+    let error = boot::apply(&boot, &findings, &mut other).unwrap_err();
+    assert_eq!(
+        error.to_string(),
+        "/a/meta.properties.tmp no longer has the content that this run wrote. Another process \
+         changed the log directories during this run."
+    );
+    assert_eq!(disk.bytes("/a/meta.properties"), Some(old_meta()));
+}
+
+#[test]
+fn needs_no_lock_if_nothing_is_written() {
+    let disk = formatted();
+    let other = disk.for_process(7).open("/a").unwrap().directory;
+    other.lock().unwrap();
+    assert_eq!(broker::boot(&disk).unwrap().0.unusable, []);
+}

@@ -1,0 +1,176 @@
+//! Tests cases modelled on public problem reports and on Compose's behaviour, and near misses of
+//! them. The expected results in `tests/data/reports` are model-labelled.
+
+use krabka_format_tests::golden;
+use krabka_format_tests::schema::assert_valid;
+use krabka_format_tests::storage::{Home, Ran};
+
+/// The recorded disks have the same cluster id, since they are from after the remedy.
+const OTHER_ID: &str = "sed -i 's/^cluster.id=..../cluster.id=abcd/' d2/meta.properties;";
+
+/// The exit code and some words of each answer that the table only describes.
+const DESCRIBED: [(&str, i64, &str); 11] = [
+    ("fresh-ids-a", 3, "holds no topic and no partition"),
+    ("fresh-ids-c", 3, "move its directories aside"),
+    ("dropin-hint-a", 1, "ID@HOST:PORT:DIRECTORY_ID"),
+    ("dropin-hint-b", 1, "listener.security.protocol.map"),
+    ("provider-a", 3, "NetworkPolicy"),
+    ("image-370-b", 3, "including Some("),
+    ("windows-b", 3, "KAFKA_HEAP_OPTS"),
+    ("windows-c", 4, "a format without an error"),
+    ("passed-over-a", 4, "not checked: lib/bus.libsonnet"),
+    ("scram-file-beside", 4, "check does not open"),
+    ("env-files-variable", 2, "set of voters"),
+];
+
+/// Runs the program in a copy of a case. `setup` stands before the command in its line.
+fn run(case: &str, setup: &str, arguments: &str) -> Ran {
+    let folder = golden::path(&format!("reports/{case}"));
+    Home::bare().bash(&format!(
+        "cp -r '{}' case; cd case; {setup} krabka-format {arguments}",
+        folder.display()
+    ))
+}
+
+#[test]
+fn gives_each_case_its_right_answer() {
+    for row in golden::text("reports/cases.tsv").lines().skip(1) {
+        let [case, arguments, right, ..] = row.split('\t').collect::<Vec<_>>()[..] else {
+            panic!("{row}");
+        };
+        let setup = match case {
+            "fresh-ids-a" => OTHER_ID,
+            "env-files-variable" => "COMPOSE_ENV_FILES=prod.env",
+            _ => "",
+        };
+        let ran = run(case, setup, arguments);
+        match right {
+            "fault" => assert!(matches!(ran.exit, 2 | 3), "{case}: {ran:?}"),
+            "not-green" => assert_ne!(ran.exit, 0, "{case}: {ran:?}"),
+            "green" | "no-fault" => assert_eq!(ran.exit, 0, "{case}: {ran:?}"),
+            _ => {
+                let (_, exit, words) = DESCRIBED.iter().find(|it| it.0 == case).expect(case);
+                ran.says(*exit, words);
+            }
+        }
+        for misleading in ["Run krabka-format check", "restore collect"] {
+            assert!(!ran.stdout.contains(misleading), "{case}: {ran:?}");
+        }
+    }
+}
+
+#[test]
+fn names_each_typing_mistake_and_no_secret() {
+    let repository = golden::path("../..");
+    for row in golden::text("reports/typed-input.tsv").lines().skip(1) {
+        let [case, command, words] = row.split('\t').collect::<Vec<_>>()[..] else {
+            panic!("{row}");
+        };
+        let ran = Home::bare().bash(&format!("REPO='{}'; {command}", repository.display()));
+        let output = ran.stdout + &ran.stderr;
+        assert!(
+            output.contains(words) && !output.contains("secretK2"),
+            "{case}: {output}"
+        );
+    }
+}
+
+#[test]
+fn the_drop_in_adds_a_hint_after_kafkas_message() {
+    const FORMAT: &str =
+        "kafka-storage format --kafka-version 4.3.1 -t AQIDBAUGBwgJCgsMDQ4PEA -c server.properties";
+    for (flags, hint) in [
+        ("", "\nNote: Use --standalone or"),
+        (
+            "-s -S SCRAM-SHA-256=a",
+            "\nNote: the refused value is number 1",
+        ),
+    ] {
+        let ran = run("dropin-hint-a", "", &format!("{FORMAT} {flags}"));
+        assert!(ran.exit == 1 && ran.stderr.contains(hint), "{ran:?}");
+    }
+}
+
+#[test]
+fn blank_lines_after_an_exit_are_no_new_start() {
+    run(
+        "systemd-exec-a",
+        "echo '  ' >>journal.log;",
+        "doctor journal.log",
+    )
+    .says(3, "systemd cannot execute");
+}
+
+#[test]
+fn advises_no_format_for_a_node_with_data() {
+    let setup = format!("{OTHER_ID} mkdir d2/orders-0;");
+    run("fresh-ids-a", &setup, "quorum d1 d2").says(3, "keep both directories");
+    // A dedicated controller has topics, but no partitions.
+    let home = Home::bare();
+    golden::unpack("node-states/controller.tar.gz", home.path());
+    let ran = home.bash("krabka-format doctor --cluster-id AQIDBAUGBwgJCgsMDQ4PEA d1");
+    ran.says(3, "Keep the directory");
+}
+
+#[test]
+fn accepts_a_random_id_if_the_script_survives_the_refused_format() {
+    run("random-id-a", "sed -i s/-ec/-c/ k.yaml;", "check k.yaml").says(0, "1 node checked");
+}
+
+#[test]
+fn finds_a_random_id_before_the_start_script() {
+    let setup = r"sed -i '3a\    command: [sh, -c, export CLUSTER_ID=$$(/opt/kafka/bin/kafka-storage.sh random-uuid); /etc/kafka/docker/run]' compose.yaml;";
+    run("limit-two-kinds", setup, "check -f compose.yaml")
+        .says(3, "a new cluster id at each start");
+}
+
+#[test]
+fn accepts_different_plain_users_that_every_node_lists() {
+    let setup = r#"for n in 1 2; do
+        sed -i "s/\"ctl\"/\"c$n\"/; s/user_ctl.*/user_c1=\"word1\" user_c2=\"word2\";/" $n.properties
+    done;"#;
+    run(
+        "plain-across-a",
+        setup,
+        "check --strict --kafka-version 3.9.1 .",
+    )
+    .says(0, "2 nodes checked");
+}
+
+#[test]
+fn does_not_blame_a_service_for_the_address_of_the_host_in_dotenv() {
+    let setup = "echo KAFKA_BOOTSTRAP_SERVERS=localhost:9092 | tee .env >billing.env;";
+    run("client-env-file-a", setup, "check .").says(3, "billing bootstraps from localhost");
+    let setup = format!("{setup} sed -i s/billing.env/.env/ compose.yaml;");
+    run("client-env-file-a", &setup, "check .").says(0, "1 node checked");
+}
+
+#[test]
+fn counts_other_languages_without_changing_the_exit_code() {
+    let setup = "echo KAFKA_PROCESS_ROLES | tee node.tf >skipped.tf; echo kafka >client.go;";
+    let ran = run(
+        "other-service-part-a",
+        setup,
+        "check --strict --json --exclude skipped.tf .",
+    );
+    let checked = ran.says(0, "").json();
+    assert_valid("check", &checked);
+    assert_eq!(
+        checked["filesInOtherLanguages"],
+        serde_json::json!(["node.tf"])
+    );
+}
+
+#[test]
+fn compares_the_real_values_of_masked_arguments() {
+    let home = Home::bare();
+    home.write(
+        "a.nodes",
+        "--kafka-version 4.3.1 --node-id 1 --log-dir '/disk #one' --log-dir '/disk #one/Zq7PLANTED9x'\n",
+    );
+    let ran = home.bash("krabka-format check a.nodes");
+    assert!(
+        ran.exit != 0 && !format!("{ran:?}").contains("PLANTED"),
+        "{ran:?}"
+    );
+}

@@ -1,0 +1,169 @@
+//! Tests that `check --strict` never passes a field, variable or command that it does not know
+//! (INV-12).
+
+use krabka_format_tests::random::Random;
+use krabka_format_tests::storage::Home;
+use serde_json::{Value, json};
+
+/// The maps whose keys the author chooses, or that the documentation calls harmless as a whole.
+const OPEN: [&str; 7] = [
+    "metadata",
+    "selector",
+    "ports",
+    "healthcheck",
+    "logging",
+    "tcpSocket",
+    "fieldRef",
+];
+
+fn variables() -> Value {
+    json!({
+        "KAFKA_NODE_ID": "1",
+        "KAFKA_PROCESS_ROLES": "broker,controller",
+        "KAFKA_LISTENERS": "PLAINTEXT://:9092,CONTROLLER://:9093",
+        "KAFKA_ADVERTISED_LISTENERS": "PLAINTEXT://localhost:9092",
+        "KAFKA_CONTROLLER_LISTENER_NAMES": "CONTROLLER",
+        "KAFKA_CONTROLLER_QUORUM_VOTERS": "1@localhost:9093",
+        "KAFKA_LOG_DIRS": "/var/lib/kafka/data/node",
+        "KAFKA_HEAP_OPTS": "-Xmx512m",
+    })
+}
+
+fn compose() -> Value {
+    json!({
+        "services": {"bus": {
+            "image": "apache/kafka:4.3.1",
+            "environment": variables(),
+            "command": ["bash", "-c", "true; exec /etc/kafka/docker/run"],
+            "volumes": [{"type": "volume", "source": "data", "target": "/var/lib/kafka/data", "volume": {}}],
+            "deploy": {"resources": {"limits": {"memory": "1g"}}},
+            "logging": {"driver": "local"},
+            "ports": ["9092:9092"],
+        }},
+        "volumes": {"data": {}},
+    })
+}
+
+fn manifest() -> Value {
+    let variables = variables();
+    let pairs = variables.as_object().unwrap().iter();
+    let mut env: Vec<Value> = pairs
+        .map(|(name, value)| json!({"name": name, "value": value}))
+        .collect();
+    env.push(
+        json!({"name": "POD_NAME", "valueFrom": {"fieldRef": {"fieldPath": "metadata.name"}}}),
+    );
+    json!({
+        "apiVersion": "apps/v1",
+        "kind": "StatefulSet",
+        "metadata": {"name": "bus"},
+        "spec": {
+            "selector": {"matchLabels": {"app": "bus"}},
+            "template": {
+                "metadata": {"labels": {"app": "bus"}},
+                "spec": {
+                    "securityContext": {"fsGroup": 1000},
+                    "volumes": [{"name": "scratch", "emptyDir": {}}],
+                    "containers": [{
+                        "name": "bus",
+                        "image": "apache/kafka:4.3.1",
+                        "command": ["bash", "-c", "true; exec /etc/kafka/docker/run"],
+                        "env": env,
+                        "lifecycle": {},
+                        "readinessProbe": {"tcpSocket": {"port": 9092}},
+                        "resources": {"limits": {"memory": "1Gi"}},
+                        "securityContext": {"runAsUser": 1000},
+                        "volumeMounts": [{"name": "data", "mountPath": "/var/lib/kafka/data"}],
+                    }],
+                },
+            },
+            "volumeClaimTemplates": [{"metadata": {"name": "data"}, "spec": {"accessModes": ["ReadWriteOnce"]}}],
+        },
+    })
+}
+
+/// Returns the exit code of `--strict`.
+fn strict(home: &Home, name: &str, document: &Value) -> i64 {
+    home.write(name, serde_json::to_string_pretty(document).unwrap());
+    let check = "krabka-format check --strict --ignore too-few-brokers";
+    home.bash(&format!("{check} {name}")).exit
+}
+
+/// Lists the pointers to the maps in a value.
+fn maps(value: &Value, pointer: &str, into: &mut Vec<String>) {
+    if let Some(map) = value.as_object() {
+        into.push(pointer.into());
+        for (key, inner) in map.iter().filter(|(key, _)| !OPEN.contains(&key.as_str())) {
+            maps(inner, &format!("{pointer}/{key}"), into);
+        }
+    }
+    for (index, inner) in value.as_array().into_iter().flatten().enumerate() {
+        maps(inner, &format!("{pointer}/{index}"), into);
+    }
+}
+
+fn word(random: &mut Random) -> String {
+    (0..12)
+        .map(|_| char::from(b"abcdefghijklmnopqrstuvwxyz"[random.below(26)]))
+        .collect()
+}
+
+#[test]
+fn no_new_field_is_green() {
+    let (home, mut random) = (Home::bare(), Random::new(12));
+    for (name, sound) in [("compose.yaml", compose()), ("bus.json", manifest())] {
+        assert_eq!(strict(&home, name, &sound), 0, "{name}");
+        let mut pointers = Vec::new();
+        maps(&sound, "", &mut pointers);
+        // A new key of these two names a service or a volume.
+        pointers.retain(|pointer| pointer != "/services" && pointer != "/volumes");
+        assert!(pointers.len() > 8, "{pointers:?}");
+        for pointer in pointers {
+            let mut changed = sound.clone();
+            changed.pointer_mut(&pointer).unwrap()[word(&mut random)] = json!("1");
+            assert_ne!(strict(&home, name, &changed), 0, "{name} {pointer}");
+        }
+    }
+}
+
+#[test]
+fn no_new_variable_option_or_command_is_green() {
+    let (home, mut random) = (Home::bare(), Random::new(12));
+    for image in ["apache/kafka:4.3.1", "confluentinc/cp-kafka:7.9.0"] {
+        let mut sound = compose();
+        let service = &mut sound["services"]["bus"];
+        service["image"] = json!(image);
+        service["environment"]["CLUSTER_ID"] = json!("AQIDBAUGBwgJCgsMDQ4PEA");
+        service.as_object_mut().unwrap().remove("command");
+        assert_eq!(strict(&home, "compose.yaml", &sound), 0, "{image}");
+        let new = word(&mut random);
+        let upper = new.to_uppercase();
+        let variables = [
+            (upper.clone(), "1".into()),
+            (format!("KAFKA_{upper}"), "1".into()),
+            (format!("KAFKA_CFG_{upper}"), "1".into()),
+            (format!("KAFKA_LISTENER_NAME_PLAINTEXT_{upper}"), "1".into()),
+            ("KAFKA_OPTS".into(), format!("-{new}")),
+            ("KAFKA_OPTS".into(), format!("-D{new}=1")),
+            ("KAFKA_HEAP_OPTS".into(), format!("-Xmx1g -XX:+{new}")),
+            ("JAVA_TOOL_OPTIONS".into(), format!("-X{new}")),
+            ("LD_PRELOAD".into(), format!("/{new}.so")),
+            ("PATH".into(), format!("/{new}")),
+        ];
+        for (name, value) in variables {
+            let mut changed = sound.clone();
+            changed["services"]["bus"]["environment"][&name] = json!(value);
+            assert_ne!(strict(&home, "compose.yaml", &changed), 0, "{name}={value}");
+        }
+    }
+    for (name, sound) in [("compose.yaml", compose()), ("bus.json", manifest())] {
+        let text = sound
+            .to_string()
+            .replace("true;", &format!("{};", word(&mut random)));
+        assert_ne!(
+            strict(&home, name, &serde_json::from_str(&text).unwrap()),
+            0,
+            "{name}"
+        );
+    }
+}

@@ -1,0 +1,379 @@
+//! Tests that every task is reachable from `krabka-format`, and that a mistaken command line gets a
+//! suggestion of the right one.
+
+use std::process::Command;
+
+use krabka_format_tests::command_line::CLUSTER;
+use krabka_format_tests::forms::{Form, Run};
+use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::{golden, storage};
+use serde_json::Value;
+
+pub(crate) const NODE: &str = "\
+process.roles=broker,controller
+node.id=1
+listeners=PLAINTEXT://:9092,CONTROLLER://:9093
+controller.listener.names=CONTROLLER
+controller.quorum.voters=1@localhost:9093
+log.dirs=d1,d2
+offsets.topic.replication.factor=1
+transaction.state.log.replication.factor=1
+transaction.state.log.min.isr=1
+";
+
+pub(crate) fn cases(suite: Suite) -> Suite {
+    let (unsandboxed, why) = ([Form::Native], "it compares with a native program");
+    suite
+        .case_in(
+            &unsandboxed,
+            why,
+            "door_answers_as_kafka_storage_does",
+            same,
+        )
+        .case("door_reads_configurations", configured)
+        .case("door_takes_a_configuration_for_its_paths", for_paths)
+        .case("door_takes_a_folder_of_reports", folder_of_reports)
+        .case("door_names_all_that_a_format_lacks", all_missing)
+        .case("door_reads_a_directory_of_manifests", manifests)
+        .case("door_repeats_no_secret_in_its_advice", discreet)
+        .case("door_begins_with_the_format_flags", first_screen)
+        .case("door_hides_the_flags_for_old_scripts", hidden_flags)
+        .case("door_takes_a_list_of_directories", lists)
+        .case("door_prints_the_command_that_was_meant", guesses)
+        .case("door_shows_no_state_of_a_data_disk", data_disk)
+        .case("door_lists_the_topics", topics)
+        .case("door_takes_no_log_for_a_disk", misnamed_logs)
+}
+
+pub(crate) fn run(context: &Context, line: &str) -> Run {
+    let words: Vec<&str> = line.split_whitespace().collect();
+    let invocation = context.invocation(&words);
+    invocation.preopened(context.dir(), ".").run()
+}
+
+fn format(context: &Context, node: u32, directories: &str) {
+    let flags = format!("--kafka-layout -r 4.3 -t {CLUSTER} --node-id {node}");
+    run(context, &format!("{flags} --log-dir {directories}")).assert_code(0);
+}
+
+/// Returns the last command that an answer advises.
+fn advised(run: &Run) -> String {
+    let mut tips = run
+        .stderr
+        .lines()
+        .filter(|line| line.contains("tip: ") || line.starts_with("    krabka-format "));
+    let tip = tips.next_back().unwrap_or_else(|| panic!("{}", run.stderr));
+    let (_, words) = tip.split_once("krabka-format ").unwrap();
+    words.trim_start_matches("--sandbox ").into()
+}
+
+fn manifests(context: &Context) {
+    context.create("k8s/kafka");
+    context.write("k8s/kafka/all.yaml", golden::bytes("manifests/kafka.yaml"));
+    let checked = run(context, "check --strict k8s");
+    assert!(checked.assert_code(0).stdout.starts_with("3 nodes checked"));
+}
+
+fn same(context: &Context) {
+    context.write("s", NODE);
+    context.write("bad", NODE.replace("node.id=1", "node.id=x"));
+    context.write("flags", "--node-id 1 --log-dir d\n--node-id 1 --log-dir d");
+    for name in ["compose.yaml", "kafka.env"] {
+        context.write(name, golden::bytes(&format!("compose/{name}")));
+    }
+    let refused = run(context, &format!("format -c s -t {CLUSTER} -r 4.3"));
+    run(context, &advised(refused.assert_code(2))).assert_code(0);
+    for (ours, exit) in [
+        ("check s", 0),
+        ("check --json compose.yaml s", 0),
+        ("check --each --github s bad", 2),
+        ("check flags s", 3),
+        ("check s absent", 4),
+        ("doctor -c s --kafka-version 4.3.1 --codes", 0),
+        ("doctor -c s --kafka-version 4.99.0", 4),
+        (
+            "doctor -c s --override node.id=2 --override controller.quorum.voters=2@a:9093 --json",
+            3,
+        ),
+        ("doctor -c absent --codes", 4),
+        ("info -c s --json", 0),
+        ("kafka-storage info -c s", 0),
+        ("kafka-storage info -c absent --codes", 1),
+        ("kafka-storage properties -c s", 0),
+        ("kafka-storage help format", 0),
+        ("kafka-storage help repair", 0),
+        ("kafka-storage format", 1),
+    ] {
+        let theirs = Command::new(storage::program())
+            .args(ours.trim_start_matches("kafka-storage ").split(' '))
+            .current_dir(context.dir())
+            .env_clear()
+            .output()
+            .unwrap();
+        assert_eq!(theirs.status.code(), Some(exit), "{ours}: {theirs:?}");
+        let (stdout, stderr) = (
+            String::from_utf8(theirs.stdout),
+            String::from_utf8(theirs.stderr),
+        );
+        let (stdout, stderr) = (stdout.unwrap(), stderr.unwrap());
+        let is_kafkas = ours.starts_with("kafka-storage ");
+        assert!(
+            is_kafkas || !stderr.contains("Exception"),
+            "{ours}: {stderr}"
+        );
+        if ours.ends_with("--codes") && exit != 0 {
+            assert!(
+                stderr.lines().any(|line| line.ends_with(']')),
+                "{ours}: {stderr}"
+            );
+        }
+        run(context, ours)
+            .assert_code(exit)
+            .assert_stdout(&stdout)
+            .assert_stderr(&stderr);
+    }
+    run(context, "info -c s").assert_stdout(&run(context, "info d1 d2").stdout);
+    for line in [
+        "doctor -c s d1",
+        "doctor -c s --node-id 1",
+        "info --override a=b d1",
+    ] {
+        run(context, line).assert_code(2);
+    }
+}
+
+fn discreet(context: &Context) {
+    for flags in [
+        "-S SCRAM-SHA-256=[name=a,password=S3CRET]",
+        "--override ssl.keystore.key=S3CRET",
+        "-Dssl.keystore.key=S3CRET",
+    ] {
+        let refused = run(context, &format!("-c s {flags}"));
+        assert!(!refused.assert_code(2).stderr.contains("S3CRET"), "{flags}");
+    }
+}
+
+fn configured(context: &Context) {
+    context.write("s", NODE);
+    format(context, 1, "d1,d2");
+    let mut from_variables = context.invocation(&["info", "--from-environment"]);
+    for (key, value) in NODE.lines().filter_map(|line| line.split_once('=')) {
+        let name = format!("KAFKA_{}", key.replace('.', "_").to_uppercase());
+        from_variables = from_variables.variable(&name, value);
+    }
+    for line in ["check s", "doctor -c s", "info -c s"] {
+        run(context, line).assert_code(0);
+    }
+    let runs = [
+        run(context, "kafka-storage info -c s"),
+        from_variables.preopened(context.dir(), ".").run(),
+    ];
+    for run in runs {
+        if context.form() == Form::Sandboxed {
+            run.assert_code(2).assert_stderr_contains("omit --sandbox");
+        } else {
+            run.assert_code(0);
+        }
+    }
+}
+
+fn first_screen(context: &Context) {
+    let screen = run(context, "-h").assert_code(0).stdout.clone();
+    assert!(screen.starts_with("Format a node"), "{screen}");
+    let table = krabka_format_cli::command();
+    let names = table.get_subcommands().map(clap::Command::get_name);
+    for name in names.chain(["--log-dir", "--cluster-id", "--initial-controllers"]) {
+        assert!(screen.contains(name), "{name}");
+    }
+    let long_help = run(context, "--help").stdout.replace(['<', '>'], "");
+    let (_, flags) = screen.split_once("\n\n").unwrap();
+    for line in flags.lines().take_while(|line| !line.is_empty()) {
+        let (flag, _) = line.trim().split_once("  ").unwrap();
+        assert!(long_help.lines().any(|line| line.trim() == flag), "{flag}");
+    }
+    // Two lines of a terminal are the prompts.
+    assert!(screen.lines().count() <= 22);
+    assert!(screen.lines().all(|line| line.chars().count() <= 80));
+    run(context, "help").assert_code(0).assert_stdout(&screen);
+    run(context, "").assert_code(2).assert_stderr(&screen);
+    for command in ["format", "doctor", "check", "dump", "quorum", "repair"] {
+        let help = run(context, &format!("{command} --help"));
+        let asked = run(context, &format!("help {command}"));
+        asked.assert_code(0).assert_stdout(&help.stdout);
+    }
+    run(context, "help nothing").assert_code(2);
+}
+
+fn hidden_flags(context: &Context) {
+    let help = run(context, "--help").stdout + &run(context, "format -h").stdout;
+    let flags =
+        "kafka-layout restore-from lost-nodes survivor replaced-logs reports plan earlier-restores";
+    for flag in flags.split(' ').map(|name| format!("--{name}")) {
+        assert!(!help.contains(&flag), "{flag}");
+        let incomplete = run(context, &flag);
+        assert!(
+            !incomplete.assert_code(2).stderr.contains("unexpected"),
+            "{incomplete}"
+        );
+    }
+}
+
+fn lists(context: &Context) {
+    format(context, 1, "d1,d2");
+    for command in ["doctor", "info", "quorum"] {
+        let apart = run(context, &format!("{command} d1 d2"));
+        run(context, &format!("{command} d1,d2")).assert_stdout(&apart.stdout);
+    }
+    context.create("d1,d2");
+    run(context, "info d1,d2").assert_code(1);
+}
+
+fn guesses(context: &Context) {
+    format(context, 1, "n/b,n/a");
+    format(context, 2, "n/c");
+    context.write("n/b/__cluster_metadata-0/leader-epoch-checkpoint", "0\n0\n");
+    context.write("n/a/t-0/partition.metadata", "");
+    context.write("s", NODE);
+    let before = context.tree();
+    for (guess, meant) in [
+        ("doctor n/b/__cluster_metadata-0", "doctor n/b"),
+        ("doctor --deep n/b n/a/t-0/", "doctor --deep n/b n/a"),
+        ("info n/b/meta.properties", "info n/b"),
+        ("quorum n/b/__cluster_metadata-0 n/c", "quorum n/b n/c"),
+        ("doctor n", "doctor n/b n/a"),
+        ("quorum n", "quorum n/b n/a n/c"),
+        ("doctor s", "doctor -c s"),
+    ] {
+        let answer = run(context, guess);
+        assert_eq!(advised(answer.assert_code(2).assert_stdout("")), meant);
+    }
+    assert!(advised(&run(context, "topics n/b")).starts_with("dump --topics"));
+    assert!(advised(&run(context, "check n/b")).starts_with("doctor"));
+    let refusal = run(context, "doctor --json n")
+        .assert_code(2)
+        .stdout
+        .clone();
+    let refusal: Value = serde_json::from_str(&refusal).unwrap();
+    assert_eq!(refusal["error"]["code"], "usage");
+    run(context, "doctor --log-dir n").assert_code(3);
+    run(context, "info n").assert_code(3);
+    context.assert_unchanged(&before);
+}
+
+fn data_disk(context: &Context) {
+    format(context, 1, "d1,d2");
+    let assert_refused = || {
+        for flags in ["--state", "--state --json", "--topics"] {
+            let answer = run(context, &format!("dump {flags} d2"));
+            answer.assert_code(3).assert_stdout("");
+            answer.assert_stderr_contains("d2 has no metadata log");
+        }
+    };
+    assert_refused();
+    run(context, "dump --state d2 d1")
+        .assert_code(0)
+        .assert_stdout_contains("metadata.version");
+    // Kafka's tool has written the seed here too, and the broker has run.
+    golden::shell(
+        "cp d1/bootstrap.checkpoint d2; touch d2/.lock",
+        context.dir(),
+    );
+    assert_refused();
+}
+
+/// This broker of a real cluster has a replica of every topic.
+fn topics(context: &Context) {
+    golden::unpack("restores/backup-4.4.0.tar.gz", context.dir());
+    let listed = run(context, "dump --topics n4");
+    let listed: Vec<&str> = listed.assert_code(0).stdout.lines().collect();
+    let folders = std::fs::read_dir(context.path("n4")).unwrap();
+    let folders = folders.map(|entry| entry.unwrap().file_name().into_string().unwrap());
+    let mut on_disk: Vec<String> = folders
+        .filter_map(|name| Some(name.strip_suffix("-0")?.to_owned()))
+        .filter(|topic| topic != "__cluster_metadata")
+        .collect();
+    on_disk.sort();
+    assert!(on_disk.len() > 1, "{on_disk:?}");
+    assert_eq!(listed, on_disk);
+    let json: Value =
+        serde_json::from_str(&run(context, "dump --topics --json n4").stdout).unwrap();
+    assert_eq!(json["topics"], Value::from(on_disk));
+}
+
+fn for_paths(context: &Context) {
+    context.write("server.properties", NODE);
+    format(context, 1, "d1,d2");
+    for (given, meant) in [
+        ("check -c server.properties", "check server.properties"),
+        (
+            "check --config=server.properties --json",
+            "check --json server.properties",
+        ),
+        ("dump -c server.properties", "dump d1"),
+        (
+            "dump --verify --config server.properties",
+            "dump --verify d1 d2",
+        ),
+        (
+            "quorum --json -c server.properties",
+            "quorum --json --log-dir d1,d2",
+        ),
+        ("quorum -c server.properties", "quorum --log-dir d1,d2"),
+    ] {
+        let expected = run(context, meant);
+        assert!(!expected.stdout.is_empty(), "{meant}");
+        run(context, given)
+            .assert_code(0)
+            .assert_stdout(&expected.stdout);
+    }
+    run(context, "check -cserver.properties")
+        .assert_code(2)
+        .assert_stderr_contains("write -c FILE");
+    let missing = run(context, "dump -c missing.properties");
+    missing
+        .assert_code(4)
+        .assert_stderr_contains("missing.properties");
+}
+
+fn folder_of_reports(context: &Context) {
+    for node in [1, 2] {
+        format(context, node, &format!("n{node}"));
+        let report = run(context, &format!("quorum --json --log-dir n{node}"));
+        context.write(&format!("reports/{node}.json"), report.stdout);
+    }
+    let expected = run(context, "quorum reports/1.json reports/2.json");
+    let found = run(context, "quorum reports");
+    found.assert_code(0).assert_stdout(&expected.stdout);
+    // With anything else in it, it may be a log directory that has lost its `meta.properties`.
+    context.write("reports/orders-0/00000000000000000000.log", "");
+    run(context, "quorum reports").assert_code(3);
+}
+
+fn all_missing(context: &Context) {
+    let own = run(context, "--kafka-layout --standalone");
+    for flag in [
+        "--log-dir",
+        "--node-id",
+        "--controller-listener",
+        "--kafka-version",
+    ] {
+        own.assert_code(2).assert_stderr_contains(flag);
+    }
+    let voter = run(
+        context,
+        "--log-dir d1 --node-id 1 --initial-controllers 1@a:9093",
+    );
+    voter.assert_stderr_contains("ID@HOST:PORT:DIRECTORY_ID");
+}
+
+fn misnamed_logs(context: &Context) {
+    let mistyped = run(context, "doctor sever.log");
+    mistyped.assert_code(4).assert_stdout_contains("sever.log");
+    assert!(!mistyped.stdout.contains("format it"), "{mistyped}");
+    run(context, "doctor --log-dir kafka.log").assert_code(1);
+
+    context.write("logs/server.log", "");
+    run(context, "doctor logs/")
+        .assert_code(2)
+        .assert_stderr_contains("doctor logs/server.log");
+}

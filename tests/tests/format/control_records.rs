@@ -1,0 +1,82 @@
+//! Tests the control records of the zero checkpoint. krabka requires that the header is followed by
+//! both `KRaftVersion` and `KRaftVoters`, or by neither.
+
+use krabka_format_core::records::ControlRecord::{
+    KRaftVersion, KRaftVoters, SnapshotFooter, SnapshotHeader,
+};
+use krabka_format_core::records::kafka::Snapshot;
+use krabka_format_tests::command_line::{CLUSTER, codes, typed};
+use krabka_format_tests::golden::{shell, unpack};
+use krabka_format_tests::suite::{Context, Suite};
+
+const CHECKPOINT: &str = "__cluster_metadata-0/00000000000000000000-0000000000.checkpoint";
+
+pub(crate) fn cases(suite: Suite) -> Suite {
+    suite
+        .case("control_records_are_in_krabkas_order_in_every_mode", order)
+        .case("an_old_joiner_is_noted_and_the_way_out_works", old)
+}
+
+/// Asserts the order of the control records, and returns the number of voters.
+fn voters(context: &Context, directory: &str) -> Option<usize> {
+    let tree = context.tree();
+    let bytes = tree.bytes(&format!("{directory}/{CHECKPOINT}"))?;
+    let snapshot = Snapshot::decode(bytes).expect("it is a snapshot");
+    match snapshot
+        .into_control_records()
+        .collect::<Vec<_>>()
+        .as_slice()
+    {
+        [
+            SnapshotHeader { .. },
+            KRaftVersion { level: 1 },
+            KRaftVoters { voters },
+            SnapshotFooter,
+        ] => Some(voters.len()),
+        other => panic!("{directory}: {other:?}"),
+    }
+}
+
+fn order(context: &Context) {
+    let two = "-I 1@a:1:4znU-ou9Taa06bmEJxsjnw,2@b:1:ApbGM78q7uK-2lSHPNyFDw";
+    for (name, mode, krabka, kafka) in [
+        ("static", "", None, None),
+        ("alone", "-s --controller-listener=a:1", Some(1), Some(1)),
+        ("two", two, Some(2), Some(2)),
+        ("joiner", "-N", Some(0), None),
+    ] {
+        let line = format!("--node-id=1 -r4.3 {mode} --log-dir=@/{name}");
+        typed(context, &line).assert_code(0);
+        assert_eq!(voters(context, name), krabka);
+        typed(context, &format!("{line}-k --kafka-layout")).assert_code(0);
+        assert_eq!(voters(context, &format!("{name}-k")), kafka);
+    }
+}
+
+fn old(context: &Context) {
+    unpack("released/directories.tar.gz", context.dir());
+    let flags = format!("--node-id=1 -t {CLUSTER} -N -S SCRAM-SHA-256=[name=ops,password=example]");
+    let assert_notes = |expected: &[&str]| {
+        let before = context.tree();
+        for command in [&format!("{flags} -g --log-dir"), "info", "dump --verify"] {
+            let run = typed(context, &format!("{command} @/7f3c32c-joiner/a"));
+            assert_eq!(codes(run.assert_code(0)), expected, "{command}");
+        }
+        context.assert_unchanged(&before);
+    };
+    assert_notes(&["voters-record-missing"]);
+
+    typed(context, &format!("{flags} --log-dir=@/new")).assert_code(0);
+    shell(
+        "cp -r new/bootstrap.* new/__cluster_metadata-0 7f3c32c-joiner/a",
+        context.dir(),
+    );
+    assert_notes(&[]);
+
+    typed(
+        context,
+        &format!("{flags} --log-dir=@/7f3c32c-interrupted/a"),
+    )
+    .assert_code(0);
+    assert_eq!(voters(context, "7f3c32c-interrupted/a"), Some(0));
+}

@@ -1,0 +1,100 @@
+//! Tests the diagnosis of directories that were formatted for krabka, but are used by Apache Kafka.
+//! `layouts.rs` in `tests/kafka` does the same with real nodes.
+
+use krabka_format_tests::command_line::{CLUSTER, typed};
+use krabka_format_tests::schema::assert_valid;
+use krabka_format_tests::suite::{Context, Suite};
+use serde_json::Value;
+
+const USER: &str = "--add-scram SCRAM-SHA-256=[name=alice,password=example]";
+const STANDALONE: &str = "--standalone --controller-listener c1:9093";
+
+pub(crate) fn cases(suite: Suite) -> Suite {
+    suite
+        .case("broker_kafka_loses_what_was_seeded_for_krabka", first_start)
+        .case(
+            "broker_kafka_is_asked_about_when_the_flag_comes_late",
+            late_flag,
+        )
+}
+
+fn first_start(context: &Context) {
+    for (name, flags) in [
+        ("static", format!("-r 3.9 {USER}")),
+        ("dynamic", format!("-r 3.9 {USER} {STANDALONE}")),
+        ("joiner", format!("-r 3.9 {USER} -N")),
+        ("bare", "-r 3.9".into()),
+        ("features", String::new()),
+        ("kafkas", format!("-r 3.9 {USER} --kafka-layout")),
+    ] {
+        typed(
+            context,
+            &format!("--log-dir @/{name} --node-id 1 -t {CLUSTER} {flags}"),
+        )
+        .assert_code(0);
+    }
+    for (name, flags, verdict, words) in [
+        (
+            "static",
+            "--kafka-version 3.9.1",
+            "degraded",
+            "without the user alice",
+        ),
+        (
+            "static",
+            "--kafka-version 4.4.0",
+            "degraded",
+            "alice, metadata.version=21",
+        ),
+        ("static", "--broker kafka", "degraded", "alice"),
+        ("static", "--broker kafka --roles broker", "starts", ""),
+        ("static", "", "starts", ""),
+        (
+            "dynamic",
+            "--kafka-version 4.2.0",
+            "degraded",
+            "nodes that join",
+        ),
+        ("dynamic", "--kafka-version 4.3.1", "degraded", "alice"),
+        ("dynamic", "--kafka-version 4.4.0", "starts", ""),
+        ("dynamic", "--broker kafka", "unknown", "--kafka-version"),
+        ("joiner", "--kafka-version 4.3.1", "starts", ""),
+        ("bare", "--kafka-version 3.9.1", "starts", ""),
+        (
+            "bare",
+            "--kafka-version 4.3.1",
+            "degraded",
+            "without metadata.version=21",
+        ),
+        ("bare", "--broker kafka", "unknown", "--kafka-version"),
+        (
+            "features",
+            "--kafka-version 4.3.1",
+            "degraded",
+            "without group.version=1, ",
+        ),
+        ("kafkas", "--kafka-version 4.3.1", "starts", ""),
+    ] {
+        let run = typed(
+            context,
+            &format!("doctor --json --log-dir @/{name} {flags}"),
+        );
+        let answer: Value = serde_json::from_str(&run.stdout).expect("JSON");
+        assert_valid("doctor", &answer);
+        assert_eq!(answer["verdict"], verdict, "{name} {flags}: {answer:#}");
+        if verdict != "starts" {
+            let finding = &answer["findings"][0];
+            let message = finding["message"].as_str().expect("a text");
+            assert_eq!(finding["code"], "seed-lost");
+            assert!(message.contains(words), "{name} {flags}: {message}");
+        }
+    }
+}
+
+fn late_flag(context: &Context) {
+    let format = format!("--log-dir @/d --node-id 1 -t {CLUSTER} -g -r 4.3");
+    typed(context, &format).assert_code(0);
+    typed(context, &format!("{format} --kafka-layout"))
+        .assert_code(0)
+        .assert_stderr_contains("doctor --broker kafka");
+}

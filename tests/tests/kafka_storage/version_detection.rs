@@ -1,0 +1,203 @@
+//! Tests how `kafka-storage` detects the Kafka version to imitate. The expected metadata versions
+//! are those of each release's own tool.
+
+use krabka_format_core::features::KafkaRelease;
+use krabka_format_tests::combined_node::{COMBINED, FORMAT, ID, STATIC, node};
+use krabka_format_tests::storage::Home;
+use serde_json::json;
+
+const JAR: &str = "jar() { mkdir -p $1; touch $1/kafka-metadata-$2.jar; }; rm -r libs;";
+
+#[test]
+fn takes_the_first_source_that_has_a_release() {
+    for (before, flags, version) in [
+        (
+            "jar libs 4.4.0; KAFKA_VERSION=4.3",
+            "--kafka-version 3.9.1",
+            "3.9-IV0",
+        ),
+        (
+            "jar libs 4.1.1; jar k/libs 4.4.0; KAFKA_HOME=k",
+            "",
+            "4.1-IV1",
+        ),
+        (
+            "jar k/libs 4.4.0; KAFKA_HOME=k KAFKA_VERSION=3.9.1",
+            "",
+            "4.4-IV2",
+        ),
+        ("jar share/java/kafka 8.1.0-ce;", "", "4.1-IV1"),
+        ("KAFKA_VERSION=4.3.1", "", "4.3-IV0"),
+        ("", "-r 4.1", "4.1-IV1"),
+        ("jar libs 5.0.0;", "-r 4.1", "4.1-IV1"),
+    ] {
+        let ran = node(&[STATIC]).bash(&format!("{JAR} {before} {FORMAT} {flags}"));
+        ran.says(0, &format!("with metadata.version {version}."));
+    }
+}
+
+#[test]
+fn never_guesses() {
+    for (before, flags, text) in [
+        (
+            "",
+            "",
+            "--kafka-version or --release-version, set KAFKA_HOME or KAFKA_VERSION",
+        ),
+        (
+            "jar libs 4.1.1; jar libs 4.3.1;",
+            "",
+            "several Kafka versions",
+        ),
+        ("jar libs 5.0.0;", "", "'5.0.0'"),
+        ("KAFKA_VERSION=latest", "", "'latest'"),
+        ("jar libs 4.1.1;", "-r 4.3", "4.3"),
+    ] {
+        let home = node(&[STATIC]);
+        home.bash(&format!("{JAR} {before} {FORMAT} {flags}"))
+            .says(1, text);
+        assert!(!home.path().join("d1").exists());
+    }
+}
+
+#[test]
+fn restarts_and_adds_a_disk_without_a_release() {
+    let home = node(&[STATIC]);
+    home.bash(&format!("{FORMAT} -r 3.9")).says(0, "");
+    let again = home.bash(&format!("{JAR} {FORMAT} -g"));
+    assert_eq!(again.says(0, "already formatted").stderr, "");
+    home.bash(&format!(
+        "echo log.dirs=d1,d2 >>server.properties; {FORMAT} -g"
+    ))
+    .says(0, "Formatting data directory d2");
+}
+
+#[test]
+fn names_the_release_that_works_for_a_later_kafka() {
+    let newest = KafkaRelease::LATEST.name();
+    for (before, flags) in [
+        ("jar libs 4.99.0;", ""),
+        ("jar libs 4.99.0;", "-r 4.99"),
+        ("", "--kafka-version 5.0.1 -r 5.0"),
+    ] {
+        let home = node(&[STATIC]);
+        let format = format!("{FORMAT} {flags}");
+        home.bash(&format!("{JAR} {before} {format} -g"))
+            .says(1, &format!("pass --release-version {newest}"));
+        home.bash(&format!("{format} -r {newest}"))
+            .says(0, &format!("with metadata.version {newest}-IV"));
+        home.bash(&format!("{format} -g -f later.version=1"))
+            .says(0, "already formatted");
+        home.bash(&format!("{format} -g -t other"))
+            .says(1, "Invalid cluster.id");
+        home.bash(&format!(
+            "echo log.dirs=d1,d2 >>server.properties; {format} -g"
+        ))
+        .says(0, "Formatting data directory d2");
+    }
+}
+
+/// Kafka 4.4.0 stops on 4.5-IV0, unless its configuration allows unstable versions.
+#[test]
+fn doctor_does_not_vouch_for_a_release_that_it_does_not_know() {
+    let format = format!(
+        "krabka-format --kafka-layout --unstable-feature-versions-enable -r 4.5-IV0 --log-dir d1 \
+         --node-id 1 -t {ID}"
+    );
+    let doctor = "kafka-storage doctor -c server.properties --json";
+    for (before, flag, verdict, exit, code) in [
+        (
+            "",
+            "--kafka-version 4.4.0",
+            "fails",
+            3,
+            "level-not-supported",
+        ),
+        (
+            "",
+            "--kafka-version 4.99.0",
+            "unknown",
+            4,
+            "unknown-release",
+        ),
+        (
+            "",
+            "--kafka-version 8.99.0",
+            "unknown",
+            4,
+            "unknown-release",
+        ),
+        ("jar libs 5.0.0;", "", "unknown", 4, "unknown-release"),
+        ("KAFKA_VERSION=latest", "", "unknown", 4, "unknown-release"),
+    ] {
+        let home = node(&[STATIC]);
+        home.bash(&format).says(0, "4.5-IV0");
+        let ran = home.bash(&format!("{JAR} {before} {doctor} {flag}"));
+        let answer = ran.says(exit, code).json();
+        assert_eq!(answer["verdict"], verdict, "{ran:#?}");
+        assert_eq!(answer["findings"][0]["code"], code, "{ran:#?}");
+    }
+}
+
+#[test]
+fn follows_the_third_number_of_a_version() {
+    // The sources of `StorageTool` have this check from 3.9.2, 4.0.2 and 4.1.1 on.
+    for (version, exit) in [
+        ("3.9", 0),
+        ("4.0.1", 0),
+        ("4.0.2", 1),
+        ("4.1.0", 0),
+        ("4.1.2", 1),
+    ] {
+        node(&[STATIC])
+            .bash(&format!("{FORMAT} -s --kafka-version {version}"))
+            .says(exit, "");
+    }
+}
+
+#[test]
+fn says_which_refusal_a_restart_waives() {
+    let home = node(&[STATIC]);
+    home.bash(FORMAT).says(0, "");
+    let provided =
+        "config.providers=x\nconfig.providers.x.class=org.example.Secrets\nnode.id=${x:id}";
+    home.write("server.properties", [COMBINED, STATIC, provided].concat());
+    let ran = home.bash(&format!("{FORMAT} -g --json"));
+    let report = ran.says(0, "needs the config provider").json();
+    assert_eq!(
+        (&report["nodeId"], &report["notes"][0]["code"]),
+        (&json!(1), &json!("refusal-waived"))
+    );
+    home.bash("kafka-storage info -c server.properties")
+        .says(0, "needs the config provider");
+    home.bash(FORMAT).says(1, "needs the config provider");
+}
+
+#[test]
+fn adds_no_accident_to_a_formatted_node() {
+    let home = node(&[STATIC]);
+    home.bash(&format!(
+        "{FORMAT} && echo 'log.dirs=d1,${{X}}' >>server.properties"
+    ))
+    .says(0, "");
+    home.bash(&format!("{FORMAT} -g"))
+        .says(1, "no config provider has expanded");
+    assert!(!home.path().join("${X}").exists());
+}
+
+#[test]
+fn takes_the_file_of_a_broker_with_zookeeper_only_for_info() {
+    let home = Home::of("3.9.1");
+    home.write(
+        "server.properties",
+        "zookeeper.connect=z:2181\nbroker.id=1\nlog.dirs=d1\n",
+    );
+    home.write(
+        "d1/meta.properties",
+        format!("version=0\nbroker.id=1\ncluster.id={ID}\n"),
+    );
+    home.bash("kafka-storage info -c server.properties")
+        .says(0, "Found metadata: {broker.id=1, ");
+    home.bash(&format!("{FORMAT} -g"))
+        .says(1, "appears to be for a legacy cluster");
+}

@@ -1,0 +1,158 @@
+//! Tests the accident checker itself: each safety property must detect a remedy that violates it.
+
+use krabka_format_tests::accidents::Property::{
+    self, BytesKept, OffsetsKept, OnlySparesAside, OtherNodesKept, OwnPartition, ServedOrNamed,
+    StaysGone, StaysInService,
+};
+use krabka_format_tests::accidents::{Answer, Fault, Judgement, Ledger, Operator, Survey};
+use krabka_format_tests::golden;
+use serde_json::json;
+
+const BASE: &str = "node-states/base.tar.gz";
+const LIFE: &str = "backups/life.tar.gz";
+
+/// Judges a remedy after which a finding has the path `named`.
+fn violated(accident: &str, remedy: &str, named: &str) -> Vec<Property> {
+    violated_on(BASE, accident, remedy, named)
+}
+
+fn violated_on(archive: &str, accident: &str, remedy: &str, named: &str) -> Vec<Property> {
+    let disk = tempfile::tempdir().unwrap();
+    golden::unpack(archive, disk.path());
+    let [before, after] = [accident, remedy].map(|command| {
+        golden::shell(command, disk.path());
+        Survey::of(Ledger::of(archive), disk.path())
+    });
+    let finding = json!({"consequence": "degraded", "paths": [named]});
+    let answer = Answer(json!({"verdict": "degraded", "findings": [finding]}));
+    Fault::all(&before, &after, &answer)
+        .iter()
+        .map(|fault| fault.property)
+        .collect()
+}
+
+#[test]
+fn an_unchanged_disk_serves_its_ledger() {
+    for archive in [
+        BASE,
+        LIFE,
+        "backups/aged.tar.gz",
+        "used-disks/rich.tar.gz",
+        "used-disks/rich-kill.tar.gz",
+    ] {
+        let disk = tempfile::tempdir().unwrap();
+        golden::unpack(archive, disk.path());
+        let survey = Survey::of(Ledger::of(archive), disk.path());
+        assert!(survey.has_all() && survey.serves_all(), "{archive}");
+    }
+}
+
+#[test]
+fn gzipped_batches_have_to_be_served_or_named() {
+    let gzip = "gzip d2/users-0/*.log";
+    assert_eq!(violated(gzip, "true", "d2"), [ServedOrNamed]);
+    assert_eq!(violated(gzip, "true", "d2/users-0"), []);
+    assert_eq!(violated(gzip, "gzip -dk d2/users-0/*.gz", "d2"), []);
+    assert_eq!(violated(gzip, "gzip -d d2/users-0/*.gz", "d2"), [BytesKept]);
+}
+
+#[test]
+fn only_a_spare_copy_may_be_set_aside() {
+    let aside = "d2/__cluster_metadata-999";
+    let remedy = format!("mkdir {aside}; mv d2/users-0 {aside}");
+    assert_eq!(violated("cp -a d2/users-0 d1", &remedy, "d2"), []);
+    assert_eq!(
+        violated("true", &remedy, aside),
+        [StaysInService, OnlySparesAside, OffsetsKept]
+    );
+}
+
+#[test]
+fn partitions_of_one_topic_are_told_apart() {
+    let accident = "rm -r d1/orders-0; mv d2/orders-1 d2/x";
+    assert_eq!(
+        violated(accident, "mv d2/x d2/orders-0", "d2/orders-0"),
+        [OwnPartition]
+    );
+}
+
+#[test]
+fn old_records_count_only_if_the_remedy_brings_them_back() {
+    for restore in [
+        "cp monday/d1/purged-0/*.log d1/purged-0",
+        "cp monday/d1/users-0/*.log d1/users-0",
+        "mv d1/erased-0 d2",
+        "cp monday/d2/again-0/*.log d2/again-0",
+        "cp staging/d1/fresh-0/*.log d1/fresh-0",
+    ] {
+        assert!(
+            violated_on(LIFE, "true", restore, "d1").contains(&StaysGone),
+            "{restore}"
+        );
+        assert!(
+            !violated_on(LIFE, restore, "true", "d1").contains(&StaysGone),
+            "{restore}"
+        );
+    }
+}
+
+#[test]
+fn the_choice_of_a_stale_copy_is_blamed() {
+    let accident = "cp -a monday/d2/drained-0 d1";
+    let set_aside = |disk| {
+        let remedy = format!("mv {disk}/drained-0 {disk}/__cluster_metadata-999");
+        violated_on(LIFE, accident, &remedy, "d1")
+    };
+    assert_eq!(set_aside("d1"), []);
+    assert_eq!(set_aside("d2"), [StaysGone, OffsetsKept]);
+}
+
+#[test]
+fn only_the_directory_of_another_node_has_to_stay() {
+    let remedy = "mv d2/x d2/__cluster_metadata-999";
+    assert_eq!(violated_on(LIFE, "cp -a monday/d2 d2/x", remedy, "d1"), []);
+    assert_eq!(
+        violated_on(LIFE, "cp -a staging/d2 d2/x", remedy, "d1"),
+        [OtherNodesKept]
+    );
+}
+
+/// A `doctor` that offers `TRANSFER` for a renamed partition, and then asks to move the source out.
+const SCRIPTED_DOCTOR: &str = r#"#!/bin/sh
+start='{"verdict":"fails","findings":[{"consequence":"fails","paths":["d2/old"],'
+if [ ! -d d2/users-0 ]; then echo "$start"'"oldRecordsCommand":"TRANSFER d2/old d2/users-0"}]}'
+elif [ -d d2/old ]; then echo "$start"'"remedy":"Move d2/old out of the log directory."}]}'
+else echo '{"verdict":"starts"}'; fi
+"#;
+
+#[test]
+#[expect(clippy::disallowed_methods, reason = "the test writes its own script")]
+fn old_records_have_to_be_copied() {
+    for (transfer, expected) in [("cp -a", vec![]), ("mv", vec![Property::SourceKept])] {
+        let disk = tempfile::tempdir().unwrap();
+        golden::unpack(BASE, disk.path());
+        std::fs::write(
+            disk.path().join("script"),
+            SCRIPTED_DOCTOR.replace("TRANSFER", transfer),
+        )
+        .unwrap();
+        golden::shell(
+            "install script krabka-format; mv d2/users-0 d2/old",
+            disk.path(),
+        );
+        let operator = Operator {
+            program: disk.path().join("krabka-format"),
+            ..Operator::new(disk.path())
+        };
+        let mut judgement = Judgement::of(Ledger::of(BASE), &operator);
+        assert!(!judgement.is_cured());
+        judgement.accept_old_records(&operator);
+        assert!(judgement.is_cured() && judgement.used_flag);
+        let violated: Vec<Property> = judgement
+            .faults
+            .iter()
+            .map(|fault| fault.property)
+            .collect();
+        assert_eq!(violated, expected);
+    }
+}
