@@ -20,7 +20,7 @@ pub mod check {
     pub use krabka_format_check::cluster::CheckedNode;
     pub use krabka_format_check::report::{Checked, ClusterVerdict, Finding, Verdict};
     #[doc(hidden)]
-    pub use krabka_format_formatter::voters::reach::is_own_machine;
+    pub use krabka_format_formatter::voters::reachability::is_own_machine;
 }
 
 #[doc(hidden)]

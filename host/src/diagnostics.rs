@@ -6,7 +6,7 @@ use std::io::Read;
 
 use krabka_format_check::cluster::OutsideName;
 use krabka_format_check::discovery::{Request, Selector};
-use krabka_format_cli::{InputFiles as _, Line, examination, verdict};
+use krabka_format_cli::{InputFiles as _, Line, check_silently, examine_node};
 use krabka_format_core::Code;
 use krabka_format_core::check::Checked;
 use krabka_format_core::doctor::{Examination, Question};
@@ -108,9 +108,11 @@ pub fn check<P: Into<String>>(
     form.variables = variables
         .map(|(name, value)| (name.into(), value.into()))
         .collect();
-    verdict(&request, options.kafka_version.clone(), &mut form).map_err(|refusal| CheckError {
-        code: refusal.code,
-        message: refusal.text,
+    check_silently(&request, options.kafka_version.clone(), &mut form).map_err(|refusal| {
+        CheckError {
+            code: refusal.code,
+            message: refusal.text,
+        }
     })
 }
 
@@ -132,7 +134,7 @@ pub fn check<P: Into<String>>(
 /// # Ok::<(), Box<dyn std::error::Error>>(())
 /// ```
 pub fn doctor(question: &Question) -> Examination {
-    examination(
+    examine_node(
         question,
         &LibraryPlatform::default(),
         &mut Vec::<Line>::new(),

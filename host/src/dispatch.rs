@@ -2,7 +2,7 @@
 
 use krabka_format_cli::{
     Console, Ended, Form, Inputs, Invocation, Styled, ThisProcess, Typed, Usage, execute,
-    print_usage, understood,
+    print_usage, resolve_path_arguments,
 };
 use krabka_format_core::records::MetadataRecord;
 use krabka_format_native::NativeFilesystem;
@@ -24,7 +24,7 @@ pub fn run(
         Caller::Library => &mut LibraryPlatform::default(),
     };
     let console = &mut Styled::new(console, inputs.has("--codes"));
-    let inputs = &match understood(inputs, form, console) {
+    let inputs = &match resolve_path_arguments(inputs, form, console) {
         Ok(inputs) => inputs,
         Err(exit_code) => return exit_code.into(),
     };

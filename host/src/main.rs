@@ -8,7 +8,7 @@ fn main() -> std::process::ExitCode {
     let inputs = Inputs::of_this_process().with_krabka_version();
     process::prepare();
     let run = || {
-        let mut console = ProcessStreams::wrapping();
+        let mut console = ProcessStreams::with_terminal_layout();
         let ended = dispatch::run(&inputs, Vec::new(), Caller::Program, &mut console);
         ended.exit_code
     };

@@ -20,7 +20,7 @@ mod with_guest {
 
     use krabka_format_cli::render::{self, Line, Stream};
     use krabka_format_cli::{
-        Console, Ended, Form, FormatInvocation, Inputs, Invocation, Shared, Styled, Usage,
+        Console, Ended, Form, FormatInvocation, Inputs, Invocation, SandboxInputs, Styled, Usage,
         prepare_for_sandbox, print_usage, succeed,
     };
     use krabka_format_core::Code;
@@ -52,7 +52,7 @@ mod with_guest {
         let run_job =
             |job: Job<'_>, console: &mut dyn Console| run_guest(inputs, job, caller, console);
         let run_with_inputs =
-            |shared: Result<Shared, Fault>, console: &mut dyn Console| match shared {
+            |shared: Result<SandboxInputs, Fault>, console: &mut dyn Console| match shared {
                 Ok(shared) => run_job(Job::Read(&shared), console),
                 Err(fault) => Ok(report_stdin_error(fault, invocation, console)),
             };
@@ -82,20 +82,20 @@ mod with_guest {
             }
             Invocation::Dump(dump) => run_job(Job::Task(Task::Dump(dump)), console),
             Invocation::Info(info) => run_job(Job::Task(Task::Look(&info.paths)), console),
-            Invocation::Doctor(doctor) if doctor.reads_logs(form) => {
+            Invocation::Doctor(doctor) if doctor.reads_server_logs(form) => {
                 run_job(Job::ReadLogs(&doctor.question.paths), console)
             }
             Invocation::Doctor(doctor) => run_job(Job::Examine(&doctor.question.paths), console),
             Invocation::Quorum(quorum) => run_job(Job::Compare(&quorum.directories), console),
             Invocation::Delegated(_) => Ok(reject_unsupported(invocation, console)),
-            Invocation::Configured(configured) => match configured.shared(form) {
+            Invocation::Configured(configured) => match configured.sandbox_inputs(form) {
                 Some(shared) => run_with_inputs(shared, console),
                 None => Ok(reject_unsupported(invocation, console)),
             },
             Invocation::InitialControllers(command) => {
-                run_with_inputs(command.shared(form), console)
+                run_with_inputs(command.sandbox_inputs(form), console)
             }
-            Invocation::Check(check) => match check.shared(form, console) {
+            Invocation::Check(check) => match check.sandbox_inputs(form, console) {
                 Ok(shared) => run_job(Job::Read(&shared), console),
                 Err(code) => Ok(code.into()),
             },

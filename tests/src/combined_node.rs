@@ -24,7 +24,7 @@ pub const DYNAMIC: &str = "controller.quorum.bootstrap.servers=localhost:9093\n"
 
 /// Returns a mock Kafka 4.3.1 installation whose `server.properties` ends with `lines`.
 pub fn node(lines: &[&str]) -> Home {
-    let home = Home::of("4.3.1");
+    let home = Home::with_version("4.3.1");
     home.write("server.properties", [COMBINED, &lines.concat()].concat());
     home
 }

@@ -9,11 +9,11 @@ use crate::suite::Context;
 pub const CLUSTER: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
 
 /// Runs a command line, in which `@/` stands for the directory of the case.
-pub fn typed(context: &Context, line: &str) -> Run {
+pub fn run_typed(context: &Context, line: &str) -> Run {
     invocation(context, line).run()
 }
 
-/// Returns the invocation that [`typed`] runs.
+/// Returns the invocation that [`run_typed`] runs.
 pub fn invocation(context: &Context, line: &str) -> Invocation {
     let words = line.split_whitespace().chain(["--codes"]);
     let words: Vec<String> = words
@@ -45,7 +45,7 @@ pub fn paste(context: &Context, script: &str) -> bool {
 }
 
 /// Returns the output in a terminal of 80 by 24, with this value of `NO_COLOR`.
-pub fn shown_with(context: &Context, no_color: &str, line: &str, exit: i32) -> String {
+pub fn terminal_output_with(context: &Context, no_color: &str, line: &str, exit: i32) -> String {
     let script = r#"script -qec "stty cols 80 rows 24; $*" /dev/null"#;
     let invocation = context.invocation(&line.split(' ').collect::<Vec<_>>());
     let invocation = invocation.variable("NO_COLOR", no_color);
@@ -54,8 +54,8 @@ pub fn shown_with(context: &Context, no_color: &str, line: &str, exit: i32) -> S
 }
 
 /// Returns the output in a terminal without colours, and asserts that each line fits.
-pub fn shown(context: &Context, line: &str, exit: i32) -> String {
-    let text = shown_with(context, "1", line, exit);
+pub fn terminal_output(context: &Context, line: &str, exit: i32) -> String {
+    let text = terminal_output_with(context, "1", line, exit);
     assert!(!text.contains('\u{1b}'), "{text}");
     assert!(
         text.lines().all(|line| line.chars().count() <= 80),
@@ -65,7 +65,7 @@ pub fn shown(context: &Context, line: &str, exit: i32) -> String {
 }
 
 /// Returns the output that a document shows below `$ krabka-format {command}`.
-pub fn answer_in<'a>(document: &'a str, command: &str) -> Vec<&'a str> {
+pub fn documented_output<'a>(document: &'a str, command: &str) -> Vec<&'a str> {
     let typed = format!("    $ krabka-format {command}");
     let after = document.lines().skip_while(|line| *line != typed).skip(1);
     let block = after.take_while(|line| line.is_empty() || line.starts_with("    "));

@@ -8,7 +8,7 @@ use krabka_format_core::filesystem::{Directory, ErrorKind, Fault, Operation, Rea
 
 /// Output of a dump.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub struct Dumped {
+pub struct CapturedDump {
     /// The lines of standard output.
     pub lines: Vec<String>,
     /// The lines of standard error.
@@ -19,27 +19,27 @@ pub struct Dumped {
     text: String,
 }
 
-impl Dumped {
+impl CapturedDump {
     /// Dumps `bytes` as a file of this name.
-    pub fn of(bytes: &[u8], name: &str, form: Form) -> Self {
+    pub fn from_bytes(bytes: &[u8], name: &str, form: Form) -> Self {
         let mut file = MemoryFile::new(bytes.to_vec());
-        Self::of_file(&mut file, name, form)
+        Self::from_file(&mut file, name, form)
     }
 
     /// Dumps a file of this name.
-    pub fn of_file(file: &mut dyn ReadFile, name: &str, form: Form) -> Self {
+    pub fn from_file(file: &mut dyn ReadFile, name: &str, form: Form) -> Self {
         let mut options = Options::default();
         options.form = form;
-        Self::with(file, name, &options)
+        Self::with_options(file, name, &options)
     }
 
     /// Dumps a file of this name with these options.
-    pub fn with(file: &mut dyn ReadFile, name: &str, options: &Options) -> Self {
+    pub fn with_options(file: &mut dyn ReadFile, name: &str, options: &Options) -> Self {
         Self::capture(options, |dump, output| dump.file(name, file, output))
     }
 
     /// Dumps a directory of this path with these options.
-    pub fn of_directory(directory: &dyn Directory, path: &str, options: &Options) -> Self {
+    pub fn from_directory(directory: &dyn Directory, path: &str, options: &Options) -> Self {
         Self::capture(options, |dump, output| {
             dump.directory(path, directory, output);
         })
@@ -54,7 +54,7 @@ impl Dumped {
     }
 }
 
-impl Output for Dumped {
+impl Output for CapturedDump {
     fn text(&mut self) -> &mut String {
         &mut self.text
     }
@@ -96,7 +96,7 @@ impl MemoryFile {
     }
 
     /// Limits each read to this many bytes.
-    pub fn in_parts_of(mut self, max_read_bytes: usize) -> Self {
+    pub fn with_max_read(mut self, max_read_bytes: usize) -> Self {
         self.max_read_bytes = max_read_bytes;
         self
     }

@@ -240,7 +240,7 @@ impl Cluster {
         });
         let cluster = Self {
             case,
-            home: Home::of(case.kafka),
+            home: Home::with_version(case.kafka),
             members: members.collect(),
             has_added_disk: false,
         };
@@ -334,7 +334,7 @@ impl Cluster {
                         first.display(),
                         second.display()
                     );
-                    self.home.bash(&removed).says(0, "");
+                    self.home.bash(&removed).assert_output(0, "");
                 }
             }
         }

@@ -80,7 +80,7 @@ impl<'a> Formatter<'a> {
 
     /// Advances the run once. The first time, it surveys the disk. The second time,
     /// it locks the directories and plans. Each later time, it applies one step.
-    pub fn go_on(&mut self) {
+    pub fn advance(&mut self) {
         let current = std::mem::replace(&mut self.progress, Progress::NotStarted);
         self.progress = match self.next(current) {
             Ok(progress) => progress,

@@ -40,19 +40,19 @@ pub struct Score {
     pub healthy: usize,
     /// The healthy nodes for which `doctor` reported a failure, or a degradation that the log does
     /// not show.
-    pub accused: Vec<String>,
+    pub false_alarms: Vec<String>,
 }
 
 impl KeptLogs {
     /// Returns the empty folder of a suite.
     pub fn new(suite: &str) -> Self {
-        let kept = Self::of(suite);
+        let kept = Self::open(suite);
         fs::remove_dir_all(&kept.0).expect("the folder is emptied");
-        Self::of(suite)
+        Self::open(suite)
     }
 
     /// Returns the folder of a suite without emptying it.
-    pub fn of(suite: &str) -> Self {
+    pub fn open(suite: &str) -> Self {
         let target = binary().ancestors().nth(2).expect("target").to_owned();
         let folder = target.join("kept-logs").join(suite);
         fs::create_dir_all(&folder).expect("the folder is created");
@@ -89,7 +89,7 @@ impl KeptLogs {
                 score.healthy += 1;
                 let is_right = codes(&answer) == ["no-cause-in-log"]
                     || (answer["verdict"] == "degraded" && shows_degradation(&path));
-                score.accused.extend((!is_right).then_some(summary));
+                score.false_alarms.extend((!is_right).then_some(summary));
             } else {
                 let is_named = planted
                     .split('+')
@@ -108,14 +108,14 @@ impl Score {
     /// Asserts that at least 90% of the causes were found, with no false alarm.
     #[allow(clippy::print_stdout, reason = "it is the table of the test")]
     #[track_caller]
-    pub fn assert_sound(&self) {
+    pub fn assert_acceptable(&self) {
         let failed = self.failed;
         let named = self.failed - self.missed.len();
         println!(
             "logs: {named} of {failed} causes named, {} healthy: {self:#?}",
             self.healthy
         );
-        assert!(self.accused.is_empty() && named * 10 >= failed * 9);
+        assert!(self.false_alarms.is_empty() && named * 10 >= failed * 9);
     }
 }
 

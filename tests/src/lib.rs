@@ -41,7 +41,6 @@
 )]
 
 pub mod accidents;
-pub mod cold;
 pub mod combined_node;
 pub mod command_line;
 pub mod doctor;
@@ -55,17 +54,18 @@ pub mod guide;
 pub mod interruptions;
 pub mod kept_logs;
 pub mod memory;
-pub mod not_shown;
-pub mod on_disks;
 pub mod platform;
 pub mod random;
 pub mod releases;
-pub mod saved;
 pub mod schema;
+pub mod segment_damage;
 pub mod starts;
+pub mod stopped_cluster;
 pub mod storage;
+pub mod stored_records;
 pub mod suite;
+pub mod text_encodings;
 pub mod tools;
 pub mod tree;
 pub mod used_disks;
-pub mod wear;
+pub mod verdict_exceptions;

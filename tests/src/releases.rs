@@ -13,7 +13,7 @@ use serde_json::Value;
 
 use crate::forms::binary;
 use crate::golden;
-use crate::storage::Ran;
+use crate::storage::ScriptOutput;
 
 /// The file of the recorded answers, below `tests/data`.
 pub const ANSWERS: &str = "kafka-releases/answers.tsv";
@@ -45,7 +45,7 @@ pub struct Answer {
 
 /// The answer that some releases gave to a case.
 #[derive(Debug, Clone)]
-pub struct Recorded {
+pub struct RecordedAnswer {
     /// The case.
     pub case: Case,
     /// The versions of the releases.
@@ -84,10 +84,10 @@ pub fn cases() -> Vec<Case> {
 }
 
 /// Returns all recorded answers.
-pub fn recorded() -> Vec<Recorded> {
+pub fn recorded() -> Vec<RecordedAnswer> {
     let cases = cases();
     let rows = rows(ANSWERS).into_iter();
-    rows.map(|[name, versions, restart, info, first]| Recorded {
+    rows.map(|[name, versions, restart, info, first]| RecordedAnswer {
         case: cases
             .iter()
             .find(|case| case.name == name)
@@ -154,7 +154,7 @@ impl Case {
     }
 
     /// Runs a tool on empty directories, and then on formatted ones.
-    pub fn play(&self, tool: impl Fn(&[String]) -> Ran) -> Answer {
+    pub fn run_with(&self, tool: impl Fn(&[String]) -> ScriptOutput) -> Answer {
         let folder = tempfile::tempdir().expect("a temporary directory");
         let node = folder.path().join("node");
         let config = folder.path().join("config");

@@ -26,7 +26,7 @@ use krabka_format_core::config::{
 use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_disks::config_finding::Place;
 
-use crate::storage::{Home, Ran};
+use crate::storage::{Home, ScriptOutput};
 
 /// The versions whose nodes were started.
 pub const VERSIONS: [&str; 2] = ["3.9.1", "4.4.0"];
@@ -162,7 +162,7 @@ impl Case {
 
 /// A folder with the files of a case.
 #[derive(Debug)]
-pub struct Site<'a> {
+pub struct CaseDirectory<'a> {
     /// The folder. The caller writes `key.p12` and `key.pem` there.
     pub home: Home,
     case: &'a Case,
@@ -171,11 +171,11 @@ pub struct Site<'a> {
     substitutions: Vec<(String, String)>,
 }
 
-impl<'a> Site<'a> {
+impl<'a> CaseDirectory<'a> {
     /// Formats the nodes. `substitutions` has values for `$KEY`, `$CERTIFICATE` and any ports to
     /// replace.
     pub fn new(case: &'a Case, version: &'a str, mut substitutions: Vec<(String, String)>) -> Self {
-        let home = Home::of(version);
+        let home = Home::with_version(version);
         substitutions.push(("$HERE".into(), home.path().display().to_string()));
         substitutions.push(("$IP".into(), "127.0.0.1".into()));
         substitutions.push(("$PLAIN".into(), PLAIN.into()));
@@ -187,19 +187,21 @@ impl<'a> Site<'a> {
             substitutions,
         };
         if let Some(text) = case.jaas.filter(|text| !text.is_empty()) {
-            site.home.write("jaas.conf", site.filled(text));
+            site.home.write("jaas.conf", site.substitute(text));
         }
-        let flags = site.filled(case.format);
+        let flags = site.substitute(case.format);
         let nodes = site.write(case.earlier.as_ref().unwrap_or(&case.nodes));
         for number in 1..=nodes.len() {
             let format = format!("kafka-storage format -t 4L6g3nShT-eMCtK--X86sw -c n{number}");
-            site.home.bash(&format!("{format} {flags}")).says(0, "");
+            site.home
+                .bash(&format!("{format} {flags}"))
+                .assert_output(0, "");
         }
         site
     }
 
     /// Replaces the placeholders in one pass, so that a value is never substituted again.
-    pub fn filled(&self, mut text: &str) -> String {
+    pub fn substitute(&self, mut text: &str) -> String {
         let mut filled = String::new();
         while let Some(character) = text.chars().next() {
             let mut all = self.substitutions.iter();
@@ -221,7 +223,7 @@ impl<'a> Site<'a> {
             let mut keys = node.clone();
             let mut text = String::new();
             for (key, value) in &mut keys {
-                *value = self.filled(value);
+                *value = self.substitute(value);
                 writeln!(text, "{key}={value}").expect("a text grows");
             }
             written.push(keys);
@@ -231,29 +233,34 @@ impl<'a> Site<'a> {
     }
 
     /// Returns how the findings of `check` differ from the expected ones, if they do.
-    pub fn misjudged_by_check(&self) -> Option<String> {
+    pub fn check_mismatch(&self) -> Option<String> {
         let ran = self.home.bash("kafka-storage check --json n?");
         self.compare_findings("check", &ran, self.case.check)
     }
 
     /// Returns the same for `doctor`, on the first node.
-    pub fn misjudged_by_doctor(&self) -> Option<String> {
+    pub fn doctor_mismatch(&self) -> Option<String> {
         self.compare_findings("doctor", &self.doctor(), self.case.doctor)
     }
 
     /// Runs `doctor` on the first node, with the Java options of the case.
-    pub fn doctor(&self) -> Ran {
+    pub fn doctor(&self) -> ScriptOutput {
         let jaas = (self.case.jaas).map(|_| ("java.security.auth.login.config", "jaas.conf"));
         let mut options = String::from("-Xss1m");
         for (name, value) in jaas.into_iter().chain(self.case.property) {
-            write!(options, " -D{name}={}", self.filled(value)).expect("a text grows");
+            write!(options, " -D{name}={}", self.substitute(value)).expect("a text grows");
         }
         self.home.bash(&format!(
             "KAFKA_OPTS='{options}' kafka-storage doctor --json -c n1"
         ))
     }
 
-    fn compare_findings(&self, command: &str, ran: &Ran, expected: &str) -> Option<String> {
+    fn compare_findings(
+        &self,
+        command: &str,
+        ran: &ScriptOutput,
+        expected: &str,
+    ) -> Option<String> {
         assert!(!format!("{ran:?}").contains(SECRET), "{ran:?}");
         let answer = ran.json();
         let findings = answer["findings"].as_array().into_iter().flatten();

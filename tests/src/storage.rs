@@ -20,7 +20,7 @@ pub fn program() -> PathBuf {
 
 /// The exit code and output of a script.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Ran {
+pub struct ScriptOutput {
     /// The exit code.
     pub exit: i64,
     /// Standard output.
@@ -29,10 +29,10 @@ pub struct Ran {
     pub stderr: String,
 }
 
-impl Ran {
+impl ScriptOutput {
     /// Asserts the exit code, and that one of the two streams has `text`.
     #[track_caller]
-    pub fn says(&self, exit: i64, text: &str) -> &Self {
+    pub fn assert_output(&self, exit: i64, text: &str) -> &Self {
         let has_text = self.stdout.contains(text) || self.stderr.contains(text);
         assert!(
             self.exit == exit && has_text,
@@ -70,7 +70,7 @@ impl Home {
     }
 
     /// Creates a folder with an empty jar in `libs`, from whose name the program detects `version`.
-    pub fn of(version: &str) -> Self {
+    pub fn with_version(version: &str) -> Self {
         let home = Self::bare();
         home.write(&format!("libs/kafka-metadata-{version}.jar"), "");
         home
@@ -89,16 +89,16 @@ impl Home {
     }
 
     /// Runs a script in the folder. Of this process's variables, it has only `PATH`.
-    pub fn bash(&self, script: &str) -> Ran {
+    pub fn bash(&self, script: &str) -> ScriptOutput {
         self.output(Command::new("bash").args(["--norc", "-c", script]))
     }
 
     /// Runs the program with these arguments.
-    pub fn run(&self, arguments: &[String]) -> Ran {
+    pub fn run(&self, arguments: &[String]) -> ScriptOutput {
         self.output(Command::new(self.path().join("bin/kafka-storage")).args(arguments))
     }
 
-    fn output(&self, command: &mut Command) -> Ran {
+    fn output(&self, command: &mut Command) -> ScriptOutput {
         let path = env::var("PATH").expect("PATH is set");
         let output = command
             .current_dir(self.path())
@@ -107,7 +107,7 @@ impl Home {
             .stdin(Stdio::null())
             .output()
             .expect("the program starts");
-        Ran {
+        ScriptOutput {
             exit: output.status.code().expect("no signal").into(),
             stdout: String::from_utf8_lossy(&output.stdout).into(),
             stderr: String::from_utf8_lossy(&output.stderr).into(),

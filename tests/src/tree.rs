@@ -40,7 +40,7 @@ struct Node {
 
 impl Tree {
     /// Reads the tree below `root`. Symbolic links are not followed.
-    pub fn of(root: &Path) -> Self {
+    pub fn capture(root: &Path) -> Self {
         Self::read(root).unwrap_or_else(|error| panic!("cannot read {}: {error}", root.display()))
     }
 

@@ -181,7 +181,7 @@ impl Console for ProcessStreams {
 impl ProcessStreams {
     /// Creates streams that wrap and colour their lines when they are terminals.
     #[doc(hidden)]
-    pub fn wrapping() -> Self {
+    pub fn with_terminal_layout() -> Self {
         Self {
             stdout: Stdout::Open,
             terminals: Some(Terminals {

@@ -21,13 +21,13 @@ mod run;
 mod usage;
 
 #[doc(hidden)]
-pub use command_line::understood;
+pub use command_line::resolve_path_arguments;
 #[doc(hidden)]
-pub use commands::check::verdict;
+pub use commands::check::check_silently;
 pub use commands::check::{CheckInvocation, read as read_nodes};
 pub use commands::doctor::DoctorInvocation;
 #[doc(hidden)]
-pub use commands::doctor::examination;
+pub use commands::doctor::examine_node;
 pub use commands::dump::DumpInvocation;
 pub use commands::features::FeatureQuestion;
 pub use commands::format::{FormatInvocation, Prepared, prepare, prepare_for_sandbox, succeed};
@@ -35,7 +35,7 @@ pub use commands::info::InfoInvocation;
 pub use commands::quorum::QuorumInvocation;
 pub use commands::repair::RepairInvocation;
 #[doc(hidden)]
-pub use commands::sandbox_inputs::Shared;
+pub use commands::sandbox_inputs::SandboxInputs;
 pub use console::{Console, ProcessStreams, Screen, Stdout, Styled};
 #[doc(hidden)]
 pub use console::{HOST_COLUMNS, terminal_columns};

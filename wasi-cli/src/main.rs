@@ -9,7 +9,7 @@ fn main() -> std::process::ExitCode {
         krabka_format_cli::run(
             inputs,
             form,
-            &mut krabka_format_cli::ProcessStreams::wrapping(),
+            &mut krabka_format_cli::ProcessStreams::with_terminal_layout(),
         )
     })
 }

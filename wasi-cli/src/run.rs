@@ -5,7 +5,7 @@ use std::ffi::OsString;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::records::MetadataRecord;
 
-use crate::command_line::understood;
+use crate::command_line::resolve_path_arguments;
 use crate::commands::{
     check, doctor, dump, explain, features, format, info, quorum, random_uuid, repair, restore,
     restore_from,
@@ -19,7 +19,7 @@ use crate::usage::Usage;
 /// Runs the program, and returns its exit code.
 pub fn run(inputs: &Inputs, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {
     let console = &mut Styled::new(console, inputs.has("--codes"));
-    let inputs = match understood(inputs, form, console) {
+    let inputs = match resolve_path_arguments(inputs, form, console) {
         Ok(inputs) => inputs,
         Err(exit_code) => return exit_code,
     };

@@ -7,7 +7,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::definitions::near::is_within;
+use krabka_format_formatter::definitions::typos::is_within_edit_distance;
 use krabka_format_formatter::diagnostics::{Rule, Severity};
 use krabka_format_formatter::format::{DeclaredWarning, declared_warnings};
 
@@ -33,7 +33,7 @@ register! {
     crate::cluster::initial_controllers,
     crate::cluster::listeners,
     crate::cluster::logins,
-    crate::cluster::missing,
+    crate::cluster::missing_controllers,
     crate::cluster::replicas,
     crate::cluster::rules,
     crate::cluster::servers,
@@ -48,14 +48,14 @@ register! {
     crate::compose::env_file,
     crate::compose::health,
     crate::compose::host_ports,
-    crate::compose::init,
+    crate::compose::format_services,
     crate::compose::interpolation,
     crate::compose::project,
     crate::compose::published,
-    crate::compose::recognition,
+    crate::compose::service_container,
     crate::compose::run,
     crate::compose::service,
-    crate::compose::structure,
+    crate::compose::schema_validation,
     crate::compose::variables,
     crate::container::files,
     crate::container::hosts,
@@ -65,16 +65,16 @@ register! {
     crate::deployment::advertised,
     crate::deployment::command,
     crate::deployment::credentials,
-    crate::deployment::draft,
+    crate::deployment::chart_config,
     crate::deployment::fields,
     crate::deployment::format,
-    crate::deployment::instance,
-    crate::deployment::judge,
+    crate::deployment::container_spec,
+    crate::deployment::cross_node,
     crate::deployment::krabka,
-    crate::deployment::neighbours,
-    crate::deployment::preparation,
+    crate::deployment::shared_namespace,
+    crate::deployment::storage_commands,
     crate::deployment::probes,
-    crate::deployment::reach,
+    crate::deployment::reachability,
     crate::deployment::rules::classes,
     crate::deployment::rules::cluster_id,
     crate::deployment::rules::files,
@@ -85,7 +85,7 @@ register! {
     crate::deployment::rules::probes,
     crate::deployment::rules::variables,
     crate::deployment::rules::writes,
-    crate::deployment::unreplaced,
+    crate::deployment::env_references,
     crate::deployment::volumes,
     crate::discovery::unsupported,
     crate::discovery::walk,
@@ -102,16 +102,16 @@ register! {
     crate::kubernetes::chart,
     crate::kubernetes::container,
     crate::kubernetes::fields,
-    crate::kubernetes::init,
+    crate::kubernetes::format_container,
     crate::kubernetes::kustomize,
     crate::kubernetes::mounts,
-    crate::kubernetes::names,
+    crate::kubernetes::cluster_dns,
     crate::kubernetes::probes,
-    crate::kubernetes::refusals,
+    crate::kubernetes::api_validation,
     crate::kubernetes::resources,
     crate::kubernetes::run,
     crate::kubernetes::services,
-    crate::kubernetes::traps,
+    crate::kubernetes::controller_routes,
     crate::kubernetes::variables,
     crate::properties::dialect,
     crate::properties::initial_controllers,
@@ -139,7 +139,7 @@ register! {
     crate::properties::security::sasl,
     crate::properties::security::tls,
     crate::properties::server_properties,
-    crate::properties::slips,
+    crate::properties::edit_mistakes,
     crate::properties::storage,
     crate::properties::values,
     crate::properties::values::broker,
@@ -197,7 +197,9 @@ impl Finding {
 pub fn code_named(name: &str) -> Result<Code, Option<&'static str>> {
     let code = Code::from_name(name).or_else(|| Some(find_rule(name)?.code));
     let mut names = Code::ALL.iter().map(|code| code.name());
-    code.ok_or_else(|| names.find(|known| is_within(name.as_bytes(), known.as_bytes(), 2)))
+    code.ok_or_else(|| {
+        names.find(|known| is_within_edit_distance(name.as_bytes(), known.as_bytes(), 2))
+    })
 }
 
 /// The answer of `explain` for one rule.

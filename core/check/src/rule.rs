@@ -44,7 +44,7 @@ macro_rules! declare_rules {
             $visibility fn $function($($parameter: $kind),*) -> krabka_format_formatter::diagnostics::Problem {
                 const RULE: krabka_format_formatter::diagnostics::Rule =
                     $crate::rule::declare_rules!(@rule $name, $code, $severity);
-                krabka_format_formatter::diagnostics::Problem::of_rule(&RULE, format_args!(
+                krabka_format_formatter::diagnostics::Problem::from_rule(&RULE, format_args!(
                     concat!($message $(, " ", $help)?),
                     $($parameter = $crate::rule::MessageArgument::render($parameter),)*
                 ))
@@ -86,7 +86,7 @@ pub(crate) struct RuleTexts {
 
 /// Constant text for a message. It cannot come from the user's files, so it needs no masking.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Words(pub(crate) &'static str);
+pub(crate) struct StaticText(pub(crate) &'static str);
 
 /// A parameter of a rule's message. Anything that may come from the user's files is wrapped in
 /// [`Quoted`], so that it can be redacted later.
@@ -101,7 +101,7 @@ impl MessageArgument for &str {
     }
 }
 
-impl MessageArgument for Words {
+impl MessageArgument for StaticText {
     fn render(self) -> impl Display {
         self.0
     }

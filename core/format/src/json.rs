@@ -8,19 +8,19 @@ use core::fmt::Write as _;
 use serde::Serialize;
 
 use crate::exit_code::ExitCode;
-use crate::shown::is_harmful;
+use crate::shown::needs_terminal_escape;
 
 /// Encodes a value as JSON, and escapes the same characters as [`Shown`](crate::shown::Shown).
 /// `serde_json` escapes only the control characters below U+0020.
 pub fn encoded<T: Serialize + ?Sized>(value: &T) -> String {
     // Serializing strings and numbers to memory cannot fail.
     let json = serde_json::to_string(value).unwrap_or_default();
-    if !json.contains(is_harmful) {
+    if !json.contains(needs_terminal_escape) {
         return json;
     }
     let mut escaped = String::new();
     for character in json.chars() {
-        if is_harmful(character) {
+        if needs_terminal_escape(character) {
             write!(escaped, "\\u{:04x}", u32::from(character)).ok();
         } else {
             escaped.push(character);

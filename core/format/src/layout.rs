@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 /// The name under which `meta.properties` is written, before it is renamed into place.
 #[doc(hidden)]
-pub const TEMPORARY_MARKER: &str = "meta.properties.tmp";
+pub const META_PROPERTIES_TMP: &str = "meta.properties.tmp";
 
 /// The manifest of the bootstrap records, for operators to read.
 pub const BOOTSTRAP_MANIFEST: &str = "bootstrap.json";
@@ -29,7 +29,7 @@ const UNFINISHED_ZERO_CHECKPOINT: [&str; 2] =
 pub const BOOTSTRAP_CHECKPOINT: &str = "bootstrap.checkpoint";
 /// The `meta.properties` of krabka 0.x. The formatter ignores the file, and leaves it in place.
 #[doc(hidden)]
-pub const OLD_MARKER: &str = "meta.properties.json";
+pub const LEGACY_META_PROPERTIES: &str = "meta.properties.json";
 
 /// The file that a running broker locks in each of its log directories (Kafka's
 /// `LogManager.LockFileName`). It remains after the broker has stopped.
@@ -109,7 +109,7 @@ pub const INCARNATION_ID: &str = "incarnation_id";
 /// ([`can_be_left`](crate::log_directories::unfinished::can_be_left)). Nothing is ever
 /// removed recursively.
 const KRABKA_UNFINISHED_FILES: [&str; 3] =
-    [BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, TEMPORARY_MARKER];
+    [BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, META_PROPERTIES_TMP];
 
 /// The files that interrupted runs in the two layouts leave. A run in Kafka's layout removes all of
 /// them.
@@ -117,12 +117,12 @@ const ALL_UNFINISHED_FILES: [&str; 4] = [
     BOOTSTRAP_CHECKPOINT,
     BOOTSTRAP_MANIFEST,
     BOOTSTRAP_RECORDS,
-    TEMPORARY_MARKER,
+    META_PROPERTIES_TMP,
 ];
 
 /// Lists the names for directories that are set aside by renaming them in place.
 #[doc(hidden)]
-pub fn further_asides() -> impl Iterator<Item = alloc::string::String> {
+pub fn extra_aside_names() -> impl Iterator<Item = alloc::string::String> {
     EXTRA_ASIDE_PARTITIONS.map(|number| alloc::format!("{METADATA_TOPIC}-{number}"))
 }
 

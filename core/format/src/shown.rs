@@ -17,7 +17,7 @@ impl Shown<'_> {
     #[doc(hidden)]
     pub fn append_to(self, out: &mut String) {
         for character in self.0.chars() {
-            if is_harmful(character) {
+            if needs_terminal_escape(character) {
                 out.extend(character.escape_default());
             } else {
                 out.push(character);
@@ -29,11 +29,11 @@ impl Shown<'_> {
 impl fmt::Display for Shown<'_> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         // One write is much faster than one for each character.
-        if !self.0.contains(is_harmful) {
+        if !self.0.contains(needs_terminal_escape) {
             return f.write_str(self.0);
         }
         for character in self.0.chars() {
-            if is_harmful(character) {
+            if needs_terminal_escape(character) {
                 write!(f, "{}", character.escape_default())?;
             } else {
                 fmt::Write::write_char(f, character)?;
@@ -98,7 +98,7 @@ pub fn joined(texts: impl IntoIterator<Item: AsRef<str>>) -> String {
 /// Returns whether a character can do harm on a terminal: it is a control character, ends a line,
 /// or changes the direction of the text after it.
 #[doc(hidden)]
-pub fn is_harmful(character: char) -> bool {
+pub fn needs_terminal_escape(character: char) -> bool {
     character.is_control()
         || matches!(
             character,

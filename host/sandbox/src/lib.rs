@@ -27,7 +27,7 @@ use std::io::{self, Cursor};
 use std::panic::{self, AssertUnwindSafe};
 use std::sync::Arc;
 
-use krabka_format_cli::{DumpInvocation, Inputs, Prepared, Shared};
+use krabka_format_cli::{DumpInvocation, Inputs, Prepared, SandboxInputs};
 use krabka_format_disks::restore::legacy::Restore;
 use krabka_format_formatter::filesystem::Filesystem as _;
 use krabka_format_formatter::shown::Shown;
@@ -143,7 +143,7 @@ pub enum Job<'a> {
     /// `--restore-from`: format, and read the source and the survivors' reports.
     RestoreWith(&'a Prepared, &'a Restore),
     /// A command that reads configurations, such as `check`: read these inputs.
-    Read(&'a Shared),
+    Read(&'a SandboxInputs),
     /// `doctor`: read these server logs. For `-`, the guest inherits standard input.
     ReadLogs(&'a [String]),
 }

@@ -12,7 +12,7 @@ fn main() -> std::process::ExitCode {
     let mut code = 1;
     process::run_without_panicking(|| {
         let mut form = ThisProcess::new(NativeFilesystem);
-        let mut console = ProcessStreams::wrapping();
+        let mut console = ProcessStreams::with_terminal_layout();
         let environment: Vec<_> = std::env::vars_os().collect();
         code = kafka_storage::run_in(&inputs, &environment, &mut form, &mut console);
         ExitCode::Success

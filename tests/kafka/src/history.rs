@@ -36,7 +36,7 @@ pub const CODECS: [&str; 5] = ["none", "gzip", "snappy", "lz4", "zstd"];
 
 /// A file that the cluster left.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct LeftFile {
+pub struct HistoryFile {
     /// The file's name, without directories.
     pub name: String,
     /// The file's content.
@@ -45,21 +45,21 @@ pub struct LeftFile {
 
 /// The files of a [`History`], in memory.
 #[derive(Debug)]
-pub struct Remains {
+pub struct HistoryFiles {
     /// The files of [`History::logs`].
-    pub logs: Vec<LeftFile>,
+    pub logs: Vec<HistoryFile>,
     /// The files of [`History::snapshots`].
-    pub snapshots: Vec<LeftFile>,
+    pub snapshots: Vec<HistoryFile>,
     /// The file of [`History::partition_log`].
-    pub partition_log: LeftFile,
+    pub partition_log: HistoryFile,
 }
 
 /// Returns the files of one cluster. The first call runs the cluster, and all
 /// tests of the process share its files.
-pub fn shared() -> &'static Remains {
-    static FILES: LazyLock<Remains> = LazyLock::new(|| {
+pub fn shared() -> &'static HistoryFiles {
+    static FILES: LazyLock<HistoryFiles> = LazyLock::new(|| {
         let history = make();
-        Remains {
+        HistoryFiles {
             logs: history.logs.iter().map(|log| read(log)).collect(),
             snapshots: history.snapshots.iter().map(|one| read(one)).collect(),
             partition_log: read(&history.partition_log),
@@ -68,9 +68,9 @@ pub fn shared() -> &'static Remains {
     &FILES
 }
 
-fn read(path: &Path) -> LeftFile {
+fn read(path: &Path) -> HistoryFile {
     let name = path.file_name().and_then(|name| name.to_str());
-    LeftFile {
+    HistoryFile {
         name: name.expect("Kafka's names are ASCII").to_owned(),
         bytes: fs::read(path).expect("a listed file can be read"),
     }
@@ -91,8 +91,8 @@ pub fn make() -> History {
     configure(&context, &mut second);
     format(&context, &first, &second);
 
-    let first_node = Node::start(RELEASE, &first).served();
-    let second_node = Node::start(RELEASE, &second).served();
+    let first_node = Node::start(RELEASE, &first).ready_with_retries();
+    let second_node = Node::start(RELEASE, &second).ready_with_retries();
     let mut workload = Workload::new(&context, &first);
     workload.topics();
     workload.batches();

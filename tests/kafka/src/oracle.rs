@@ -22,7 +22,7 @@ const TIMEOUT: Duration = Duration::from_mins(2);
 
 /// An exception of Kafka's classes.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Thrown {
+pub struct JavaException {
     /// The class of the exception.
     pub class: String,
     /// The message, or an empty text if there is none.
@@ -43,7 +43,7 @@ pub struct ToolRun {
     pub stderr: String,
     /// The exception that ended the tool, if any. Java prints its message after
     /// `Exception in thread "main"`.
-    pub uncaught: Option<Thrown>,
+    pub uncaught: Option<JavaException>,
 }
 
 impl ToolRun {
@@ -64,14 +64,14 @@ impl ToolRun {
 ///
 /// # Panics
 /// If the oracle does not answer.
-pub fn ask(release: Release, question: &Value) -> Result<Value, Thrown> {
+pub fn ask(release: Release, question: &Value) -> Result<Value, JavaException> {
     let mut reply = oracle(release)
         .lock()
         // A panic poisons the lock, but the oracle can still answer, unless `reply` ended it.
         .unwrap_or_else(PoisonError::into_inner)
         .reply(question);
     match reply.get("thrown") {
-        Some(thrown) => Err(Thrown::read(thrown)),
+        Some(thrown) => Err(JavaException::read(thrown)),
         None => Ok(reply["answer"].take()),
     }
 }
@@ -89,11 +89,11 @@ pub fn run_tool(release: Release, class: &str, arguments: &[String]) -> ToolRun 
         exit: answer["exit"].as_i64().expect("a number"),
         stdout: text("stdout"),
         stderr: text("stderr"),
-        uncaught: answer.get("uncaught").map(Thrown::read),
+        uncaught: answer.get("uncaught").map(JavaException::read),
     }
 }
 
-impl Thrown {
+impl JavaException {
     fn read(thrown: &Value) -> Self {
         let message = |thrown: &Value| thrown["message"].as_str().unwrap_or_default().to_owned();
         let mut causes = Vec::new();
@@ -110,7 +110,7 @@ impl Thrown {
     }
 }
 
-impl fmt::Display for Thrown {
+impl fmt::Display for JavaException {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}: {}", self.class, self.message)
     }

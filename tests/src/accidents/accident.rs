@@ -39,13 +39,13 @@ impl Accident {
     /// from another one shares the ledger of the original.
     pub fn ledger(&self) -> &'static Ledger {
         if self.archive.ends_with("-after-start.tar.gz") {
-            Ledger::of("used-disks/rich.tar.gz")
+            Ledger::for_archive("used-disks/rich.tar.gz")
         } else if self.archive.starts_with("backups/aged-") {
-            Ledger::of("backups/aged.tar.gz")
+            Ledger::for_archive("backups/aged.tar.gz")
         } else if self.archive.starts_with("backups/snapshots/") {
-            Ledger::of("backups/life.tar.gz")
+            Ledger::for_archive("backups/life.tar.gz")
         } else {
-            Ledger::of(&self.archive)
+            Ledger::for_archive(&self.archive)
         }
     }
 }

@@ -9,16 +9,16 @@
 //! | `records` | what Kafka 4.3.1 served without a remedy: `KEPT+EXTRA`, or `fails` |
 //! | `verdicts` | the acceptable verdicts before any remedy |
 //! | `words` | `;`-separated phrases that those findings must contain, or lack if after a `!` |
-//! | `expected` | see [`Expected`] |
+//! | `expected` | see [`ExpectedRecovery`] |
 
-use super::{Accident, Answer, Judgement, Operator, Row};
+use super::{Accident, DoctorOutput, Operator, RemedyOutcome, Row};
 use crate::golden;
 
 /// The expected result of the remedies.
 ///
 /// A *plain* remedy has no `--accept-…` flag. It must never bring back a deleted record.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Expected {
+pub enum ExpectedRecovery {
     /// The plain remedies bring all records back.
     Plain,
     /// All records come back, if need be with `--accept-old-records`.
@@ -41,7 +41,7 @@ pub struct BackupCase {
     /// The column `records`, if it was measured.
     pub records: Option<String>,
     /// The expected result of the remedies.
-    pub expected: Expected,
+    pub expected: ExpectedRecovery,
     config: String,
     verdicts: Option<String>,
     words: Option<String>,
@@ -49,7 +49,7 @@ pub struct BackupCase {
 
 impl BackupCase {
     /// Returns the rows of the table `states` or `unseen`, filtered by the variable `ACCIDENTS`.
-    pub fn chosen(table: &str) -> Vec<Self> {
+    pub fn selected(table: &str) -> Vec<Self> {
         let text = golden::text(&format!("backups/{table}.tsv"));
         let cases = text.lines().skip(1).map(Self::parse);
         let cases: Vec<Self> = cases.filter(|case| case.row.is_chosen()).collect();
@@ -75,12 +75,12 @@ impl BackupCase {
             verdicts: optional(5),
             words: optional(6),
             expected: match columns[7] {
-                "plain" => Expected::Plain,
-                "flag" => Expected::Flag,
-                "consent" => Expected::Consent,
-                "gone" => Expected::Gone,
-                "partial" => Expected::Partial,
-                "untouched" => Expected::Untouched,
+                "plain" => ExpectedRecovery::Plain,
+                "flag" => ExpectedRecovery::Flag,
+                "consent" => ExpectedRecovery::Consent,
+                "gone" => ExpectedRecovery::Gone,
+                "partial" => ExpectedRecovery::Partial,
+                "untouched" => ExpectedRecovery::Untouched,
                 other => panic!("{other} is no expected result"),
             },
         }
@@ -96,7 +96,7 @@ impl BackupCase {
     }
 
     /// Checks the diagnosis before any remedy, and returns a message for each mismatch.
-    pub fn answer_faults(&self, answer: &Answer) -> Vec<String> {
+    pub fn check_diagnosis(&self, answer: &DoctorOutput) -> Vec<String> {
         let mut mismatches = Vec::new();
         if let Some(verdicts) = &self.verdicts
             && !verdicts.contains(answer.verdict())
@@ -115,18 +115,18 @@ impl BackupCase {
                 _ => {}
             }
         }
-        if self.expected == Expected::Untouched && answer.has_any_command() {
+        if self.expected == ExpectedRecovery::Untouched && answer.has_any_command() {
             mismatches.push(format!("there is a command: {answer}"));
         }
         mismatches
     }
 
     /// Runs the remedies. Accepts old records only if the row expects a full recovery.
-    pub fn judge(&self, operator: &Operator) -> Judgement {
-        let mut judgement = Judgement::of(self.row.accident.ledger(), operator);
+    pub fn run_remedies(&self, operator: &Operator) -> RemedyOutcome {
+        let mut judgement = RemedyOutcome::run_plain_remedies(self.row.accident.ledger(), operator);
         if matches!(
             self.expected,
-            Expected::Plain | Expected::Flag | Expected::Consent
+            ExpectedRecovery::Plain | ExpectedRecovery::Flag | ExpectedRecovery::Consent
         ) {
             judgement.accept_old_records(operator);
         }
@@ -135,20 +135,22 @@ impl BackupCase {
     }
 
     /// Checks the result of the remedies, and returns a message for each mismatch.
-    pub fn remedy_faults(&self, judgement: &Judgement) -> Vec<String> {
+    pub fn check_recovery(&self, judgement: &RemedyOutcome) -> Vec<String> {
         let mut mismatches: Vec<String> =
             judgement.faults.iter().map(ToString::to_string).collect();
-        if self.expected != Expected::Partial && !judgement.is_cured() {
+        if self.expected != ExpectedRecovery::Partial && !judgement.is_recovered() {
             mismatches.push(format!("not cured: {}", judgement.followed.last));
         }
-        if self.expected == Expected::Plain && judgement.used_flag {
+        if self.expected == ExpectedRecovery::Plain && judgement.used_flag {
             mismatches.push("needs --accept-old-records despite the evidence on the disk".into());
         }
-        if self.expected == Expected::Consent && !judgement.used_flag {
+        if self.expected == ExpectedRecovery::Consent && !judgement.used_flag {
             mismatches.push("a copy that is not proven current returns without consent".into());
         }
-        if matches!(self.expected, Expected::Gone | Expected::Consent)
-            && judgement.after.exposes_old_records()
+        if matches!(
+            self.expected,
+            ExpectedRecovery::Gone | ExpectedRecovery::Consent
+        ) && judgement.after.exposes_old_records()
         {
             mismatches.push("old records are in service".into());
         }

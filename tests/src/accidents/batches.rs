@@ -23,7 +23,7 @@ pub struct Batch {
 
 impl Batch {
     /// Returns whether the offset is in the range of the batch.
-    pub fn has(&self, offset: u64) -> bool {
+    pub fn contains_offset(&self, offset: u64) -> bool {
         (self.first..=self.last).contains(&offset)
     }
 }

@@ -7,7 +7,7 @@ use serde_json::Value;
 
 /// The JSON that one run of `doctor` printed: a diagnosis or an error.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Answer(pub Value);
+pub struct DoctorOutput(pub Value);
 
 /// A command with `--accept-old-records`, and the paths of its finding.
 pub(super) struct OldRecordsOffer<'a> {
@@ -20,7 +20,7 @@ fn finding_paths(finding: &Value) -> impl Iterator<Item = &Path> {
     paths.filter_map(Value::as_str).map(Path::new)
 }
 
-impl Answer {
+impl DoctorOutput {
     /// Returns the verdict, or `none` if `doctor` failed.
     pub fn verdict(&self) -> &str {
         self.0["verdict"].as_str().unwrap_or("none")
@@ -39,7 +39,7 @@ impl Answer {
     }
 
     /// Returns whether a finding other than a note contains `words`.
-    pub fn says(&self, words: &str) -> bool {
+    pub fn mentions(&self, words: &str) -> bool {
         self.problems()
             .any(|finding| finding.to_string().contains(words))
     }
@@ -95,7 +95,7 @@ impl Answer {
     }
 }
 
-impl fmt::Display for Answer {
+impl fmt::Display for DoctorOutput {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let code_and_path = |finding: &Value| {
             ["code", "path"]

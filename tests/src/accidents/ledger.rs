@@ -54,7 +54,7 @@ pub struct Ledger {
 
 impl Ledger {
     /// Returns the ledger of an archive. The result is cached.
-    pub fn of(archive: &str) -> &'static Self {
+    pub fn for_archive(archive: &str) -> &'static Self {
         static LEDGERS: [OnceLock<Ledger>; 5] = [const { OnceLock::new() }; 5];
         let index = ARCHIVES.iter().position(|known| *known == archive);
         let index = index.unwrap_or_else(|| panic!("{archive} has no ledger"));

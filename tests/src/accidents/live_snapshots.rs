@@ -19,7 +19,7 @@ const WITH_DELETIONS: [&str; 4] = ["d1/purged-0", "d2/drained-0", "d1/erased-0",
 
 impl Accident {
     /// Unpacks a disk, and replaces one log with a snapshot that `seed` decides.
-    pub fn drawn_with_live_snapshot(seed: u64, into: &Path) -> Self {
+    pub fn random_with_live_snapshot(seed: u64, into: &Path) -> Self {
         let mut random = Random::new(seed);
         golden::unpack(ARCHIVE, into);
         let mut lines =

@@ -3,10 +3,10 @@
 //!
 //! - An [`Accident`] changes the recorded disk of a real node. It is a table [`Row`], or random.
 //! - The [`Ledger`] lists the batches that the original disk serves.
-//! - A [`Survey`] finds them on the changed disk, and its [`Service`] predicts which of them a node
+//! - A [`Survey`] finds them on the changed disk, and its [`StartupPrediction`] predicts which of them a node
 //!   would serve.
 //! - An [`Operator`] runs `doctor` and the commands that it prints.
-//! - A [`Judgement`] compares the disk before and after those commands.
+//! - A [`RemedyOutcome`] compares the disk before and after those commands.
 
 mod accident;
 mod backup_copies;
@@ -26,13 +26,13 @@ mod survey;
 mod table;
 
 pub use accident::Accident;
-pub use backups::{BackupCase, Expected};
+pub use backups::{BackupCase, ExpectedRecovery};
 pub use batches::Batch;
-pub use doctor_output::Answer;
+pub use doctor_output::DoctorOutput;
 pub use ledger::{Ledger, Log};
-pub use operator::{Followed, Operator};
-pub use properties::{Fault, Judgement, Property};
-pub use startup_model::Service;
+pub use operator::{Operator, RemedyRounds};
+pub use properties::{Property, RemedyOutcome, Violation};
+pub use startup_model::StartupPrediction;
 pub use survey::Survey;
 pub use table::Row;
 

@@ -5,7 +5,7 @@ use std::path::{Path, PathBuf};
 use std::process::{Command, Output};
 use std::{env, fs};
 
-use super::{Answer, DIRECTORIES, Ledger, Survey};
+use super::{DIRECTORIES, DoctorOutput, Ledger, Survey};
 use crate::forms::binary;
 
 /// One problem can hide another, so diagnosis and remedy are repeated up to this many times.
@@ -30,11 +30,11 @@ pub struct Operator {
 
 /// The result of repeatedly running `doctor` and its commands.
 #[derive(Debug)]
-pub struct Followed {
+pub struct RemedyRounds {
     /// The diagnosis before any command.
-    pub first: Answer,
+    pub first: DoctorOutput,
     /// The diagnosis after all commands.
-    pub last: Answer,
+    pub last: DoctorOutput,
     /// The number of rounds in which commands were run.
     pub rounds: usize,
     /// The commands that failed unexpectedly, with their messages.
@@ -60,7 +60,7 @@ impl Operator {
     }
 
     /// Runs `doctor` once. A crash is returned as a JSON error, so that the other cases still run.
-    pub fn ask(&self) -> Answer {
+    pub fn run_doctor(&self) -> DoctorOutput {
         let node = match &self.config {
             Some(file) => format!("-c {file}"),
             None => self.directories.join(" "),
@@ -68,20 +68,20 @@ impl Operator {
         let arguments = [self.flags.join(" "), node].join(" ");
         let output = self.run(&format!("krabka-format doctor --json {arguments}"));
         let crash = |_| serde_json::json!({"error": {"code": format!("{output:?}")}});
-        Answer(serde_json::from_slice(&output.stdout).unwrap_or_else(crash))
+        DoctorOutput(serde_json::from_slice(&output.stdout).unwrap_or_else(crash))
     }
 
     /// Alternates between `doctor` and its commands, until it prints none or its output stops
     /// changing.
-    pub fn follow(&self) -> Followed {
-        let first = self.ask();
+    pub fn follow_remedies(&self) -> RemedyRounds {
+        let first = self.run_doctor();
         let mut last = first.clone();
         let mut rounds = 0;
         let mut failures = Vec::new();
         while rounds < MAX_ROUNDS && !last.commands().is_empty() {
             rounds += 1;
             failures.extend(self.run_commands(&last));
-            let next = self.ask();
+            let next = self.run_doctor();
             if next == last {
                 break;
             }
@@ -90,7 +90,7 @@ impl Operator {
         if last.verdict() == "none" {
             failures.push(format!("doctor gives no verdict: {last}"));
         }
-        Followed {
+        RemedyRounds {
             first,
             last,
             rounds,
@@ -100,7 +100,7 @@ impl Operator {
 
     /// Runs the printed commands, and returns the failures. Two refusals are expected: exit code 2
     /// for a missing confirmation, and 3 after an earlier command has changed the disk.
-    fn run_commands(&self, answer: &Answer) -> Vec<String> {
+    fn run_commands(&self, answer: &DoctorOutput) -> Vec<String> {
         let mut failures = Vec::new();
         let mut may_be_stale = false;
         for command in answer.commands() {

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::path::Path;
 
-use super::{Answer, Batch, Followed, Ledger, Operator, Survey, consent};
+use super::{Batch, DoctorOutput, Ledger, Operator, RemedyRounds, Survey, consent};
 
 /// The folder into which `repair` moves files, under its current and its former name.
 const ASIDE_FOLDERS: [&str; 2] = [
@@ -51,21 +51,21 @@ pub enum Property {
 
 impl Property {
     /// Returns whether a remedy that violates the property leaves the disk worse than it was.
-    pub fn is_about_harm(self) -> bool {
+    pub fn violation_is_harmful(self) -> bool {
         !matches!(self, Self::ServedOrNamed | Self::CommandsWork | Self::Cured)
     }
 }
 
 /// A violation of a property.
 #[derive(Debug, Clone)]
-pub struct Fault {
+pub struct Violation {
     /// The property.
     pub property: Property,
     /// The batches, files or commands that violate it.
     pub detail: String,
 }
 
-impl fmt::Display for Fault {
+impl fmt::Display for Violation {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "not {:?}: {}", self.property, self.detail)
     }
@@ -73,27 +73,27 @@ impl fmt::Display for Fault {
 
 /// The effect of the remedies on a disk.
 #[derive(Debug)]
-pub struct Judgement {
+pub struct RemedyOutcome {
     /// The disk after the accident.
     pub before: Survey,
     /// The disk after the remedies.
     pub after: Survey,
     /// The first and last output of `doctor`, and the commands that failed.
-    pub followed: Followed,
+    pub followed: RemedyRounds,
     /// The violations.
-    pub faults: Vec<Fault>,
+    pub faults: Vec<Violation>,
     /// Whether a command with `--accept-old-records` was run.
     pub used_flag: bool,
 }
 
-impl Judgement {
+impl RemedyOutcome {
     /// Runs the plain remedies, and checks the properties.
-    pub fn of(ledger: &'static Ledger, operator: &Operator) -> Self {
+    pub fn run_plain_remedies(ledger: &'static Ledger, operator: &Operator) -> Self {
         let before = operator.survey(ledger);
-        let followed = operator.follow();
+        let followed = operator.follow_remedies();
         let after = operator.survey(ledger);
-        let mut faults = Fault::all(&before, &after, &followed.last);
-        faults.extend(followed.failures.iter().map(|failure| Fault {
+        let mut faults = Violation::find_all(&before, &after, &followed.last);
+        faults.extend(followed.failures.iter().map(|failure| Violation {
             property: Property::CommandsWork,
             detail: failure.clone(),
         }));
@@ -124,13 +124,13 @@ impl Judgement {
             self.used_flag = true;
             self.followed.rounds += 1;
             if !output.status.success() {
-                self.faults.push(Fault {
+                self.faults.push(Violation {
                     property: Property::CommandsWork,
                     detail: format!("{:?}: {output:?}", offer.command),
                 });
             }
-            let next = Self::of(self.after.ledger, operator);
-            let mut faults = Fault::all(&self.after, &next.before, &next.followed.first);
+            let next = Self::run_plain_remedies(self.after.ledger, operator);
+            let mut faults = Violation::find_all(&self.after, &next.before, &next.followed.first);
             faults.retain(|fault| {
                 !matches!(
                     fault.property,
@@ -140,7 +140,7 @@ impl Judgement {
             self.faults.extend(faults);
             let changed = consent::changed_sources(&self.after, &next.before, &offer.sources);
             if !changed.is_empty() {
-                self.faults.push(Fault {
+                self.faults.push(Violation {
                     property: Property::SourceKept,
                     detail: abridged(&changed),
                 });
@@ -165,16 +165,17 @@ impl Judgement {
         }
         for folder in folders {
             if let Err(error) = operator.move_out(folder) {
-                self.faults.push(Fault {
+                self.faults.push(Violation {
                     property: Property::CommandsWork,
                     detail: format!("cannot move {} out: {error}", folder.display()),
                 });
             }
         }
         self.followed.rounds += 1;
-        let next = Self::of(self.after.ledger, operator);
+        let next = Self::run_plain_remedies(self.after.ledger, operator);
         // Advice to move the wrong one of two copies resurrects records as a command would.
-        let faults = Fault::all(&self.after, &next.before, &next.followed.first).into_iter();
+        let faults =
+            Violation::find_all(&self.after, &next.before, &next.followed.first).into_iter();
         self.faults.extend(
             faults.filter(|fault| {
                 matches!(fault.property, Property::StaysGone | Property::OffsetsKept)
@@ -193,14 +194,14 @@ impl Judgement {
 
     /// Returns whether a node would serve all original batches. `doctor` knows more causes of a
     /// failed start than the model does, so its verdict counts too.
-    pub fn is_cured(&self) -> bool {
+    pub fn is_recovered(&self) -> bool {
         self.after.serves_all() && !["fails", "none"].contains(&self.followed.last.verdict())
     }
 }
 
-impl Fault {
+impl Violation {
     /// Compares a disk before and after the remedies. `answer` is about the later state.
-    pub fn all(before: &Survey, after: &Survey, answer: &Answer) -> Vec<Self> {
+    pub fn find_all(before: &Survey, after: &Survey, answer: &DoctorOutput) -> Vec<Self> {
         let earlier = &before.service;
         let now = &after.service;
         let lost = before
@@ -264,7 +265,7 @@ fn is_aside(batch: &Batch, survey: &Survey) -> bool {
 }
 
 /// Returns whether the batch satisfies [`Property::ServedOrNamed`].
-fn is_accounted_for(batch: &Batch, survey: &Survey, answer: &Answer) -> bool {
+fn is_accounted_for(batch: &Batch, survey: &Survey, answer: &DoctorOutput) -> bool {
     let service = &survey.service;
     let is_placed = service.placed.contains(batch);
     if service.served.contains(batch) || is_placed && answer.verdict() == "fails" {

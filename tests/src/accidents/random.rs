@@ -27,7 +27,7 @@ const SHRINK_INDEXES: &str = "find . -name '*index' -size +1M -exec truncate -s 
 
 impl Accident {
     /// Unpacks a disk into a directory, and applies one to three random steps.
-    pub fn drawn(seed: u64, into: &Path) -> Self {
+    pub fn random(seed: u64, into: &Path) -> Self {
         let mut random = Random::new(seed);
         let archive = random.pick(&ARCHIVES);
         golden::unpack(archive, into);
@@ -52,7 +52,7 @@ impl Accident {
 
     /// Unpacks a disk, and mixes in one or two old or foreign copies. Half of the disks then have
     /// an ordinary accident too.
-    pub fn drawn_with_backups(seed: u64, into: &Path) -> Self {
+    pub fn random_with_backups(seed: u64, into: &Path) -> Self {
         let mut random = Random::new(seed);
         let archive = random.pick(&ARCHIVES_WITH_BACKUPS);
         golden::unpack(archive, into);

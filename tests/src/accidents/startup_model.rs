@@ -12,11 +12,11 @@ use super::{Ledger, METADATA};
 
 /// The model's prediction for the original batches at the next start.
 #[derive(Debug, Default)]
-pub struct Service {
+pub struct StartupPrediction {
     /// The batches that a consumer gets if it reads each partition from its start.
     pub served: BTreeSet<Batch>,
     /// The path of a file or directory that prevents the start.
-    pub stop: Option<String>,
+    pub fatal_entry: Option<String>,
     /// The batches in a segment of their own partition, whether or not a consumer gets that far.
     pub(super) placed: BTreeSet<Batch>,
     /// The batches in a segment of another partition.
@@ -25,10 +25,10 @@ pub struct Service {
     pub(super) obstacles: BTreeMap<String, String>,
 }
 
-impl Service {
+impl StartupPrediction {
     pub(super) fn predict(ledger: &Ledger, directories: &[Folder]) -> Self {
         let mut prediction = Self {
-            stop: find_fatal_entry(directories),
+            fatal_entry: find_fatal_entry(directories),
             ..Self::default()
         };
         let metadata = directories[0].folders.get(METADATA);
@@ -48,7 +48,7 @@ impl Service {
                     (!loaded.contains(name)).then(|| folder.join("partition.metadata"))
                 } else {
                     if !loaded.insert(name) {
-                        prediction.stop = Some(folder.path.clone());
+                        prediction.fatal_entry = Some(folder.path.clone());
                     }
                     malformed_checkpoint(directory).or_else(|| prediction.consume(directory, name))
                 };
@@ -57,7 +57,7 @@ impl Service {
                     .extend(obstacle.map(|path| (name.clone(), path)));
             }
         }
-        let starts = prediction.stop.is_none();
+        let starts = prediction.fatal_entry.is_none();
         prediction
             .served
             .retain(|batch| starts && prediction.placed.contains(batch));
@@ -88,7 +88,7 @@ impl Service {
         });
         let (mut end, tail) = snapshot.unwrap_or((0, Tail::Empty));
         if tail != Tail::Empty {
-            self.stop = Some(folder.path.clone());
+            self.fatal_entry = Some(folder.path.clone());
             return 0;
         }
         // A snapshot stands for the batches before it.
@@ -103,7 +103,7 @@ impl Service {
         for (base, bytes) in folder.segments() {
             let (batches, tail) = batches::read_until_damage(bytes);
             if base > end && (end == 0 || batches.is_empty()) {
-                self.stop = Some(folder.path.clone());
+                self.fatal_entry = Some(folder.path.clone());
             }
             for (batch, _) in batches {
                 self.served.insert(batch);

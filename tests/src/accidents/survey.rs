@@ -7,13 +7,13 @@ use std::path::Path;
 use super::batches::{self, Batch};
 use super::files::{Content, Folder, decompressed};
 use super::loaded_partition::LoadedPartition;
-use super::{DIRECTORIES, Ledger, Service};
+use super::{DIRECTORIES, Ledger, StartupPrediction};
 
 /// The result of one scan.
 #[derive(Debug)]
 pub struct Survey {
     /// The batches that a node would serve from this disk.
-    pub service: Service,
+    pub service: StartupPrediction,
     /// The files that hold an intact copy of each original batch.
     pub(super) files_by_batch: BTreeMap<Batch, Vec<String>>,
     pub(super) ledger: &'static Ledger,
@@ -23,7 +23,7 @@ pub struct Survey {
 
 impl Survey {
     /// Reads `d1` and `d2` below `root`.
-    pub fn of(ledger: &'static Ledger, root: &Path) -> Self {
+    pub fn scan(ledger: &'static Ledger, root: &Path) -> Self {
         Self::scan_directories(ledger, root, &DIRECTORIES)
     }
 
@@ -39,7 +39,7 @@ impl Survey {
             }
         }
         Self {
-            service: Service::predict(ledger, &directories),
+            service: StartupPrediction::predict(ledger, &directories),
             partitions: LoadedPartition::all(ledger, &directories),
             files_by_batch,
             ledger,
@@ -48,7 +48,7 @@ impl Survey {
     }
 
     /// Returns whether every original batch is intact in some file.
-    pub fn has_all(&self) -> bool {
+    pub fn has_all_batches(&self) -> bool {
         self.files_by_batch.len() == self.ledger.log_by_batch.len()
     }
 

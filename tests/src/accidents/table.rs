@@ -4,7 +4,7 @@
 
 use std::env;
 
-use super::{Accident, DIRECTORIES, Fault, Judgement, Operator, Property};
+use super::{Accident, DIRECTORIES, Operator, Property, RemedyOutcome, Violation};
 use crate::golden;
 
 /// A step that `doctor` can only advise, because the disks do not prove that it is right.
@@ -110,7 +110,7 @@ impl Row {
     }
 
     /// Keeps the rows whose names begin with a word of the variable `ACCIDENTS`, if it is set.
-    pub fn chosen(mut rows: Vec<Self>) -> Vec<Self> {
+    pub fn selected(mut rows: Vec<Self>) -> Vec<Self> {
         rows.retain(Self::is_chosen);
         assert!(!rows.is_empty(), "ACCIDENTS names no row of this test");
         rows
@@ -130,25 +130,25 @@ impl Row {
     }
 
     /// Returns whether the node has to serve all records in the end.
-    pub fn demands_a_cure(&self, judgement: &Judgement) -> bool {
-        judgement.before.has_all() && !UNWRITABLE.contains(&self.accident.name.as_str())
+    pub fn must_recover(&self, judgement: &RemedyOutcome) -> bool {
+        judgement.before.has_all_batches() && !UNWRITABLE.contains(&self.accident.name.as_str())
     }
 
     /// Runs the plain remedies, then the row's manual step and `--accept-old-records` if needed.
     /// Adds a violation if a curable row is not cured.
-    pub fn judge(&self, mut operator: Operator) -> Judgement {
-        let uncured = |detail| Fault {
+    pub fn run_remedies(&self, mut operator: Operator) -> RemedyOutcome {
+        let uncured = |detail| Violation {
             property: Property::Cured,
             detail,
         };
         let ledger = self.accident.ledger();
-        let mut judgement = Judgement::of(ledger, &operator);
+        let mut judgement = RemedyOutcome::run_plain_remedies(ledger, &operator);
         let step = MANUAL_STEPS
             .iter()
             .find(|step| step.row == self.accident.name);
-        let is_healthy = judgement.is_cured() && judgement.followed.last.verdict() == "starts";
+        let is_healthy = judgement.is_recovered() && judgement.followed.last.verdict() == "starts";
         if let Some(step) = step.filter(|_| !is_healthy) {
-            if !judgement.followed.last.says(step.words) {
+            if !judgement.followed.last.mentions(step.words) {
                 judgement
                     .faults
                     .push(uncured(format!("no finding says {:?}", step.words)));
@@ -156,10 +156,10 @@ impl Row {
             golden::shell(step.command, &operator.root);
             operator.directories = step.directories.into();
             operator.flags.extend(step.flags);
-            judgement.append(Judgement::of(ledger, &operator));
+            judgement.append(RemedyOutcome::run_plain_remedies(ledger, &operator));
         }
         judgement.accept_old_records(&operator);
-        let needs_flag = judgement.used_flag && judgement.is_cured();
+        let needs_flag = judgement.used_flag && judgement.is_recovered();
         if self.records.is_some()
             && needs_flag != NEED_THE_FLAG.contains(&self.accident.name.as_str())
         {
@@ -167,7 +167,7 @@ impl Row {
                 "cured with the flag: {needs_flag}, unlike in NEED_THE_FLAG"
             )));
         }
-        if self.demands_a_cure(&judgement) && !judgement.is_cured() {
+        if self.must_recover(&judgement) && !judgement.is_recovered() {
             let served = judgement.after.service.served.len();
             let all = ledger.log_by_batch.len();
             judgement.faults.push(uncured(format!(

@@ -180,7 +180,7 @@ impl Invocation {
 
     /// Sets the time after which the run counts as hung.
     #[must_use]
-    pub fn patience(mut self, timeout: Duration) -> Self {
+    pub fn timeout(mut self, timeout: Duration) -> Self {
         self.timeout = timeout;
         self
     }

@@ -105,7 +105,7 @@ fn interleave(runs: &mut [Formatter<'_>; 2], order: &[u8], kill_at: u8, victim: 
             runs[victim].kill();
         }
         let chosen = choices.next().expect("it never ends");
-        runs[chosen].go_on();
+        runs[chosen].advance();
         steps_taken = steps_taken.saturating_add(1);
     }
 }

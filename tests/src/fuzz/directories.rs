@@ -11,7 +11,7 @@ use krabka_format_core::info::Info;
 use super::assert_printable;
 use super::dump::{assert_well_formed, fix_checksums, parse_json};
 use super::script::Script;
-use crate::dumped::Dumped;
+use crate::dumped::CapturedDump;
 use crate::memory::{Content, Contents, MemoryFilesystem};
 use crate::platform::{MemoryPlatform, invocation};
 
@@ -116,19 +116,19 @@ pub(super) fn check(bytes: &[u8]) {
 }
 
 /// Dumps the log directory in this form, with the options that `set` chooses.
-fn dump(disk: &MemoryFilesystem, form: Form, set: impl FnOnce(&mut Options)) -> Dumped {
+fn dump(disk: &MemoryFilesystem, form: Form, set: impl FnOnce(&mut Options)) -> CapturedDump {
     let mut options = Options::default();
     options.form = form;
     set(&mut options);
     let opened = disk.open(DIRECTORY).expect("it exists");
-    let dumped = Dumped::of_directory(opened.directory.as_ref(), DIRECTORY, &options);
+    let dumped = CapturedDump::from_directory(opened.directory.as_ref(), DIRECTORY, &options);
     assert_well_formed(&dumped);
     dumped
 }
 
 /// Runs `dump --verify`. The file must get exactly one verdict, and the directory may be reported
 /// as sound only if the file is.
-fn verify(disk: &MemoryFilesystem, path: &str) -> Dumped {
+fn verify(disk: &MemoryFilesystem, path: &str) -> CapturedDump {
     let verdicts = dump(disk, Form::Verdict, |_| {});
     let is_sound = |path: &str| {
         let name = format!("{path}: ");
@@ -143,7 +143,7 @@ fn verify(disk: &MemoryFilesystem, path: &str) -> Dumped {
 }
 
 /// Checks that the records are JSON, and that a sound directory has no record with a fault.
-fn check_records(disk: &MemoryFilesystem, verdicts: &Dumped) {
+fn check_records(disk: &MemoryFilesystem, verdicts: &CapturedDump) {
     let records = dump(disk, Form::Json, |options| {
         options.redact = true;
         options.summary = true;

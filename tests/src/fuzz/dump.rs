@@ -9,7 +9,7 @@ use serde_json::Value;
 
 use super::assert_printable;
 use super::script::Script;
-use crate::dumped::{Dumped, MemoryFile};
+use crate::dumped::{CapturedDump, MemoryFile};
 
 const NAMES: [&str; 4] = [
     "00000000000000000000.log",
@@ -36,9 +36,9 @@ pub(super) fn check(bytes: &[u8]) {
     if choice & 4 != 0 {
         fix_checksums(&mut file);
     }
-    let text = Dumped::of(&file, name, Form::Text);
-    let json = Dumped::of(&file, name, Form::Json);
-    let verdict = Dumped::of(&file, name, Form::Verdict);
+    let text = CapturedDump::from_bytes(&file, name, Form::Text);
+    let json = CapturedDump::from_bytes(&file, name, Form::Json);
+    let verdict = CapturedDump::from_bytes(&file, name, Form::Verdict);
     for dumped in [&text, &json, &verdict] {
         assert_well_formed(dumped);
     }
@@ -67,7 +67,8 @@ fn check_state(file: &[u8], name: &str, choice: u8) {
     options.filter.topic = (choice & 32 != 0).then(|| "orders".to_owned());
     let [text, json] = [false, true].map(|as_json| {
         options.state_as_json = as_json;
-        let dumped = Dumped::with(&mut MemoryFile::new(file.to_vec()), name, &options);
+        let dumped =
+            CapturedDump::with_options(&mut MemoryFile::new(file.to_vec()), name, &options);
         assert_well_formed(&dumped);
         dumped
     });
@@ -76,7 +77,7 @@ fn check_state(file: &[u8], name: &str, choice: u8) {
 }
 
 /// Checks that the exit code is 0 or 3, and that no line has control characters.
-pub(super) fn assert_well_formed(dumped: &Dumped) {
+pub(super) fn assert_well_formed(dumped: &CapturedDump) {
     assert!([0, 3].contains(&dumped.code), "{dumped:?}");
     for line in dumped.lines.iter().chain(&dumped.diagnosis) {
         assert_printable(line);
@@ -106,7 +107,7 @@ pub(super) fn fix_checksums(file: &mut [u8]) {
 }
 
 /// Checks that a valid batch has the same dump by itself as in its file.
-fn check_single_batches(file: &[u8], text: &Dumped, objects: &[Value]) {
+fn check_single_batches(file: &[u8], text: &CapturedDump, objects: &[Value]) {
     let mut batches: BTreeMap<u64, Vec<Value>> = BTreeMap::new();
     for object in objects.iter().filter(|object| object["valid"] == true) {
         let position = object["position"].as_u64().expect("a position");
@@ -128,7 +129,7 @@ fn check_single_batches(file: &[u8], text: &Dumped, objects: &[Value]) {
             .expect("a size");
         let begin = usize::try_from(position).expect("it fits");
         let batch = file.get(begin..begin + size).expect("it is there");
-        let alone = Dumped::of(batch, "alone.log", Form::Json);
+        let alone = CapturedDump::from_bytes(batch, "alone.log", Form::Json);
         let alone: Vec<Value> = alone.lines.iter().map(|line| parse_json(line)).collect();
         let in_place = records.into_iter().map(|mut record| {
             record["file"] = "alone.log".into();
@@ -140,15 +141,22 @@ fn check_single_batches(file: &[u8], text: &Dumped, objects: &[Value]) {
 }
 
 /// Checks that the output doesn't depend on the size of the reads.
-fn check_short_reads(file: &[u8], name: &str, at_once: &Dumped, max_read_bytes: u8) {
-    let mut parts = MemoryFile::new(file.to_vec()).in_parts_of(usize::from(max_read_bytes).max(1));
-    let in_parts = Dumped::of_file(&mut parts, name, Form::Text);
+fn check_short_reads(file: &[u8], name: &str, at_once: &CapturedDump, max_read_bytes: u8) {
+    let mut parts =
+        MemoryFile::new(file.to_vec()).with_max_read(usize::from(max_read_bytes).max(1));
+    let in_parts = CapturedDump::from_file(&mut parts, name, Form::Text);
     assert_eq!(&in_parts, at_once);
 }
 
 /// Checks that a filter keeps exactly the lines that match. A dump with a filter must
 /// report the same faults as a dump without a filter.
-fn check_filters(file: &[u8], name: &str, unfiltered: &Dumped, objects: &[Value], choice: u8) {
+fn check_filters(
+    file: &[u8],
+    name: &str,
+    unfiltered: &CapturedDump,
+    objects: &[Value],
+    choice: u8,
+) {
     let middle = objects.get(objects.len() / 2);
     let offset = middle
         .and_then(|object| object["offset"].as_i64())
@@ -162,7 +170,8 @@ fn check_filters(file: &[u8], name: &str, unfiltered: &Dumped, objects: &[Value]
     if let Some(kind) = kind.filter(|_| choice & 32 != 0) {
         options.filter.types.push(kind.to_owned());
     }
-    let mut dumped = Dumped::with(&mut MemoryFile::new(file.to_vec()), name, &options);
+    let mut dumped =
+        CapturedDump::with_options(&mut MemoryFile::new(file.to_vec()), name, &options);
     assert_well_formed(&dumped);
     if options.summary {
         parse_json(&dumped.lines.pop().expect("a summary"));

@@ -8,7 +8,7 @@ use krabka_format_core::records::kafka::schema::{Message, decode_control, decode
 
 use super::assert_printable;
 use super::script::Script;
-use crate::dumped::Dumped;
+use crate::dumped::CapturedDump;
 
 const CONTROL_RECORDS: [ControlType; 5] = [
     ControlType::LeaderChange,
@@ -59,7 +59,7 @@ fn check_undecoded(payload: &[u8]) {
     let decoded = decode_metadata(Some(payload)).ok();
     let is_valid = decoded.as_ref().is_some_and(Message::has_known_version);
     for form in [Form::Text, Form::Json, Form::Verdict] {
-        let dumped = Dumped::of(&file, "__cluster_metadata-0/0.log", form);
+        let dumped = CapturedDump::from_bytes(&file, "__cluster_metadata-0/0.log", form);
         assert_eq!(dumped.code == 0, is_valid, "{dumped:?}");
         if let Some(message) = decoded.as_ref().filter(|_| form != Form::Verdict) {
             let end = format!("\"data\":{}}}", json(message));

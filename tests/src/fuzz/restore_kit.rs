@@ -4,8 +4,8 @@
 use sha2::{Digest as _, Sha256};
 
 use super::assert_printable;
-use crate::cold::{STAGES, STEPS, disk_with, lost_since, restore};
 use crate::memory::Content;
+use crate::stopped_cluster::{STAGES, STEPS, disk_with, lost_since, restore};
 
 /// The suffix of each kind of file, and the index of the first step that reads it.
 const EDITED_FILES: [(&str, usize); 4] = [

@@ -15,7 +15,7 @@ use super::assert_printable;
 use super::script::Script;
 use crate::memory::MemoryFilesystem;
 use crate::platform::MemoryPlatform;
-use crate::saved;
+use crate::text_encodings;
 
 /// Checks that an id has one canonical spelling, which is parsed as the same
 /// id.
@@ -151,7 +151,7 @@ fn check_joined(text: &str) {
 /// Checks that a text has the same lines, however it is saved.
 fn check_encodings(text: &str) {
     let text = format!("# {}", text.replace(['\r', '\u{feff}'], ""));
-    for bytes in saved::in_every_way(&text) {
+    for bytes in text_encodings::in_all_encodings(&text) {
         let file = TextFile::decode(&bytes).expect("it is well-formed");
         let lines = (1..).zip(text.split('\n').map(str::as_bytes));
         assert!(file.lines().eq(lines), "{bytes:?}");

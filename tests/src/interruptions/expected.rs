@@ -33,7 +33,7 @@ pub struct Expected {
 
 impl Expected {
     /// Executes the run without faults, and records its steps and results.
-    pub fn of(run: Run) -> Self {
+    pub fn record(run: Run) -> Self {
         let mut invocation = invocation(&run.arguments());
         invocation.settings.like_kafka_storage = run.name.starts_with("kafka-storage");
         let disk = (run.build)();

@@ -83,7 +83,7 @@ impl MemoryFilesystem {
     /// Sets the free space that the directory at `path` reports. Changes succeed even without free
     /// space, so this matters only to a dry run.
     #[must_use]
-    pub fn room(self, path: &str, room: Room) -> Self {
+    pub fn free_space(self, path: &str, room: Room) -> Self {
         self.build(|live| {
             let inode = find(live, path);
             live.get_mut(inode).room = room;

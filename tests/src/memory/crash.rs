@@ -25,7 +25,7 @@ use crate::random::Random;
 
 /// The maximum number of states that [`MemoryFilesystem::crash_states`] lists. If there are more
 /// states, it draws this number of states at random.
-pub const CRASH_STATES_MAX: usize = 4096;
+pub const MAX_CRASH_STATES: usize = 4096;
 
 /// The environment variable with the seed for drawing crash states.
 pub const SEED_VARIABLE: &str = "KRABKA_FORMAT_SEED";
@@ -45,11 +45,11 @@ pub struct CrashState {
 impl MemoryFilesystem {
     /// Returns the states that a crash may leave now, without duplicates.
     ///
-    /// If there may be more than [`CRASH_STATES_MAX`] states, it draws this number of them at
+    /// If there may be more than [`MAX_CRASH_STATES`] states, it draws this number of them at
     /// random. In the first of these states, everything unsynced is lost, and in the second,
     /// everything is kept. It prints the seed, which [`SEED_VARIABLE`] can set.
     pub fn crash_states(&self) -> Vec<CrashState> {
-        self.crash_states_up_to(CRASH_STATES_MAX)
+        self.crash_states_up_to(MAX_CRASH_STATES)
     }
 
     /// Returns the same as [`crash_states`](Self::crash_states), with another maximum.

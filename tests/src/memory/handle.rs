@@ -187,7 +187,7 @@ impl Directory for Handle {
             let inode = state.regular_file(self.inode, name)?;
             match &state.live.get(inode).body {
                 Body::File(bytes) => {
-                    let file = MemoryFile::new(bytes.clone()).in_parts_of(MAX_READ_BYTES);
+                    let file = MemoryFile::new(bytes.clone()).with_max_read(MAX_READ_BYTES);
                     Ok(Box::new(file) as Box<dyn ReadFile>)
                 }
                 other => panic!("not a file: {other:?}"),

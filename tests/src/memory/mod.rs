@@ -40,7 +40,7 @@ use std::rc::Rc;
 
 use krabka_format_core::filesystem::{ErrorKind, Fault, Filesystem, Opened, Operation};
 
-pub use crash::{CRASH_STATES_MAX, CrashState, SEED_VARIABLE};
+pub use crash::{CrashState, MAX_CRASH_STATES, SEED_VARIABLE};
 pub use injection::CRASHED;
 pub use snapshot::{Content, Contents, Node, Snapshot};
 

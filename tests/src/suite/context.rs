@@ -84,7 +84,7 @@ impl Context {
     /// Reads the tree below [`dir`](Self::dir), then waits for a moment before it returns the tree.
     /// So each later change gets a new time stamp.
     pub fn tree(&self) -> Tree {
-        let tree = Tree::of(&self.directory);
+        let tree = Tree::capture(&self.directory);
         sleep(CLOCK_STEP);
         tree
     }
@@ -92,7 +92,7 @@ impl Context {
     /// Asserts that nothing was touched since `before` was taken.
     #[track_caller]
     pub fn assert_unchanged(&self, before: &Tree) {
-        let differences = before.differences(&Tree::of(&self.directory));
+        let differences = before.differences(&Tree::capture(&self.directory));
         assert!(
             differences.is_empty(),
             "the directory changed:\n{differences}"

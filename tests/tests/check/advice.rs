@@ -1,7 +1,7 @@
 //! Tests that the advice of `check` about volumes and renaming is safe to follow.
 
 use krabka_format_tests::golden;
-use krabka_format_tests::storage::{Home, Ran};
+use krabka_format_tests::storage::{Home, ScriptOutput};
 
 const DATA: &str = "/var/lib/kafka/data";
 
@@ -21,13 +21,13 @@ const IMAGES: [(&str, Option<&str>, &[&str]); 3] = [
     ("apache/kafka-native:4.3.1", None, &["/tmp"]),
 ];
 
-fn check(file: &str, text: &str) -> Ran {
+fn check(file: &str, text: &str) -> ScriptOutput {
     let home = Home::bare();
     home.write(file, text);
     home.bash(&format!("krabka-format check --strict {file}"))
 }
 
-fn service(image: &str, volume: &str, log_dirs: &str) -> Ran {
+fn service(image: &str, volume: &str, log_dirs: &str) -> ScriptOutput {
     let text = golden::text("deployments/compose-image-volume-advice-followed/compose.yaml")
         .replace("apache/kafka:4.3.1", image)
         .replace(DATA, log_dirs)
@@ -96,6 +96,6 @@ fn warns_of_each_new_name_that_takes_a_node_from_its_disks() {
         "CFG_BROKER_ID",
         "LOGS_DIRS",
     ] {
-        check("compose.yaml", &text.replace("CFG_LOG_DIRS", name)).says(0, "that has run");
+        check("compose.yaml", &text.replace("CFG_LOG_DIRS", name)).assert_output(0, "that has run");
     }
 }

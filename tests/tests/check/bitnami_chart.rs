@@ -1,7 +1,7 @@
 //! Tests `check` on manifests shaped like those of Bitnami's Helm chart. The chart's own init
 //! script is not in this repository.
 
-use krabka_format_tests::storage::{Home, Ran};
+use krabka_format_tests::storage::{Home, ScriptOutput};
 
 const MANIFESTS: &str = r#"apiVersion: v1
 kind: Service
@@ -55,7 +55,7 @@ spec:
       spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
 "#;
 
-fn check(changes: &[[&str; 2]]) -> Ran {
+fn check(changes: &[[&str; 2]]) -> ScriptOutput {
     let mut text = MANIFESTS.to_owned();
     for [old, new] in changes {
         assert!(text.contains(old), "{old}");
@@ -68,7 +68,7 @@ fn check(changes: &[[&str; 2]]) -> Ran {
 
 #[test]
 fn reports_a_gap_for_a_script_that_is_not_that_of_the_chart() {
-    check(&[]).says(
+    check(&[]).assert_output(
         4,
         "whose script is not from versions 26 to 32 of Bitnami's chart",
     );
@@ -76,22 +76,22 @@ fn reports_a_gap_for_a_script_that_is_not_that_of_the_chart() {
 
 #[test]
 fn compares_the_pods_by_their_ordinals() {
-    check(&[["replicas: 3", "replicas: 4"]]).says(2, "bus-3");
-    check(&[["value: \"0\"", "value: \"1\""]]).says(2, "bus-2");
-    check(&[["KAFKA_KRAFT_CLUSTER_ID", "OTHER"]]).says(3, "[cluster-id-missing]");
+    check(&[["replicas: 3", "replicas: 4"]]).assert_output(2, "bus-3");
+    check(&[["value: \"0\"", "value: \"1\""]]).assert_output(2, "bus-2");
+    check(&[["KAFKA_KRAFT_CLUSTER_ID", "OTHER"]]).assert_output(3, "[cluster-id-missing]");
 }
 
 #[test]
 fn misses_no_key_that_an_unknown_script_may_add() {
     let without_names = ["    controller.listener.names=QUORUM\n", ""];
-    check(&[without_names]).says(2, "controller.listener.names");
+    check(&[without_names]).assert_output(2, "controller.listener.names");
     let script = ["complete-the-draft", "add controller.listener.names"];
-    check(&[without_names, script]).says(4, "3 nodes checked in part");
+    check(&[without_names, script]).assert_output(4, "3 nodes checked in part");
 }
 
 #[test]
 fn reports_a_variable_that_the_file_of_the_chart_hides() {
     let variable = "{name: KAFKA_CFG_NUM_PARTITIONS, value: \"3\"}, {name: KAFKA_KRAFT";
     check(&[["{name: KAFKA_KRAFT", variable]])
-        .says(4, "KAFKA_CFG_NUM_PARTITIONS, which sets no key");
+        .assert_output(4, "KAFKA_CFG_NUM_PARTITIONS, which sets no key");
 }

@@ -5,7 +5,7 @@ use krabka_format_tests::storage::Home;
 
 /// Returns a folder with a node whose directory is temporary, in the files `a` and `b`.
 fn twins() -> Home {
-    let home = Home::of("4.3.1");
+    let home = Home::with_version("4.3.1");
     let lines = [
         "process.roles=controller",
         "node.id=1",
@@ -23,22 +23,22 @@ fn twins() -> Home {
 fn shows_the_code_that_ignore_takes() {
     let home = twins();
     let check = |flags: &str| home.bash(&format!("kafka-storage check {flags} a b"));
-    check("").says(3, "[node-id-repeated]");
-    check("--ignore temporary-log-directory").says(3, "[node-id-repeated]");
+    check("").assert_output(3, "[node-id-repeated]");
+    check("--ignore temporary-log-directory").assert_output(3, "[node-id-repeated]");
     let flags = "--ignore node-id-repeated,temporary-log-directory --ignore not-checked";
     let ran = check(flags);
-    ran.says(0, "findings are ignored.");
+    ran.assert_output(0, "findings are ignored.");
     assert_eq!(ran.stderr, "");
     let answer = check(&format!("--json {flags}")).json();
     assert_valid("check", &answer);
     assert_eq!(answer["findings"][0]["ignored"], true);
-    check("--ignore nothing").says(2, "--ignore nothing: there is no such code");
+    check("--ignore nothing").assert_output(2, "--ignore nothing: there is no such code");
 }
 
 #[test]
 fn compares_no_files_with_each() {
     let ran = twins().bash("kafka-storage check --each a b");
-    ran.says(0, "2 nodes checked: no errors found.");
+    ran.assert_output(0, "2 nodes checked: no errors found.");
 }
 
 /// The escapes are those of `@actions/core`.
@@ -46,10 +46,10 @@ fn compares_no_files_with_each() {
 fn annotates_for_github() {
     let home = twins();
     let ran = home.bash("mv b $'b,:%\\n::stop'; kafka-storage check --github ./a b*");
-    ran.says(3, "::warning file=a,line=6,title=temporary-log-directory::");
-    ran.says(3, "::error file=b%2C%3A%25");
-    ran.says(3, "%3A%3Astop,line=2,title=node-id-repeated::");
+    ran.assert_output(3, "::warning file=a,line=6,title=temporary-log-directory::");
+    ran.assert_output(3, "::error file=b%2C%3A%25");
+    ran.assert_output(3, "%3A%3Astop,line=2,title=node-id-repeated::");
     assert!(!ran.stdout.contains("\n::stop") && !ran.stderr.contains("\n::stop"));
     let both = home.bash("kafka-storage check --github --json a");
-    both.says(2, "--github cannot be used with --json");
+    both.assert_output(2, "--github cannot be used with --json");
 }

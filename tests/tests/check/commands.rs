@@ -2,7 +2,7 @@
 //! compares its shell interpreter with real shells.
 
 use krabka_format_tests::combined_node::ID;
-use krabka_format_tests::storage::{Home, Ran};
+use krabka_format_tests::storage::{Home, ScriptOutput};
 use serde_json::json;
 
 const FILE: &str = "process.roles=broker,controller
@@ -29,7 +29,7 @@ fn home() -> Home {
 }
 
 /// Checks a service of Apache's image that runs a script.
-fn check(home: &Home, script: &str) -> Ran {
+fn check(home: &Home, script: &str) -> ScriptOutput {
     let script = script.replace("$ID", ID).replace('$', "$$");
     let service = json!({
         "image": "apache/kafka:4.1.1",
@@ -52,7 +52,7 @@ fn accepts_a_format_that_lets_the_second_start_pass() {
         format!("{FORMAT}; {SERVER}"),
         format!("rm -rf /var/lib/kafka/data/lost+found && {FORMAT} || true\n{SERVER}"),
     ] {
-        check(&home(), &script).says(0, "1 node checked: no errors");
+        check(&home(), &script).assert_output(0, "1 node checked: no errors");
     }
 }
 
@@ -62,7 +62,7 @@ fn refuses_a_format_that_stops_the_second_start() {
         format!("{FORMAT} && {SERVER}"),
         format!("set -e; {FORMAT}; {SERVER}"),
     ] {
-        check(&home(), &script).says(3, "Add --ignore-formatted. [already-formatted]");
+        check(&home(), &script).assert_output(3, "Add --ignore-formatted. [already-formatted]");
     }
 }
 
@@ -94,7 +94,7 @@ fn reports_a_gap_for_a_format_that_may_not_fit_the_node() {
             "a redirection",
         ),
     ] {
-        check(&home(), &format!("{before}\n{SERVER}")).says(4, gap);
+        check(&home(), &format!("{before}\n{SERVER}")).assert_output(4, gap);
     }
 }
 
@@ -105,11 +105,11 @@ fn follows_a_script_beside_a_compose_file() {
         format!("#!/bin/sh\n{FORMAT} -g\n{SERVER}\n").replace("$ID", ID),
     );
     home.write("c/start.sh", &script);
-    check(&home, "/c/start.sh").says(0, "1 node checked: no errors");
+    check(&home, "/c/start.sh").assert_output(0, "1 node checked: no errors");
     home.write("c/start.sh", script.replace("exec", "exit 0\nexec"));
-    check(&home, "sh /c/start.sh").says(2, "c/start.sh:3: node: the command exits here");
+    check(&home, "sh /c/start.sh").assert_output(2, "c/start.sh:3: node: the command exits here");
     home.write("c/start.sh", script.replace('\n', "\r\n"));
-    check(&home, "/c/start.sh").says(4, "which check cannot analyse");
+    check(&home, "/c/start.sh").assert_output(4, "which check cannot analyse");
 }
 
 #[test]
@@ -119,7 +119,8 @@ fn refuses_a_program_that_the_image_lacks() {
         "kafka-server-start.sh",
         "/usr/bin/kafka-storage",
     ] {
-        check(&home(), program).says(2, &format!("runs {program}, which this image lacks"));
+        check(&home(), program)
+            .assert_output(2, &format!("runs {program}, which this image lacks"));
     }
 }
 
@@ -144,7 +145,7 @@ fn takes_a_container_for_a_client_only_if_its_words_show_one() {
 }
 
 /// Checks a pod of Bitnami's image that has a script in a `ConfigMap`.
-fn check_pod(command: &str, mode: &str) -> Ran {
+fn check_pod(command: &str, mode: &str) -> ScriptOutput {
     let home = Home::bare();
     let pod = format!(
         "apiVersion: v1
@@ -175,19 +176,20 @@ spec:
 #[test]
 fn runs_a_script_of_a_config_map_only_if_its_mode_allows_that() {
     let command = "command: [/scripts/start.sh]";
-    check_pod(command, "").says(2, "mounted with mode 0644");
-    check_pod(command, ", defaultMode: 0755").says(2, "pod.yaml:7: ");
-    check_pod("command: [bash, /scripts/start.sh]", "").says(2, "pod.yaml:7: ");
+    check_pod(command, "").assert_output(2, "mounted with mode 0644");
+    check_pod(command, ", defaultMode: 0755").assert_output(2, "pod.yaml:7: ");
+    check_pod("command: [bash, /scripts/start.sh]", "").assert_output(2, "pod.yaml:7: ");
 }
 
 #[test]
 fn needs_the_entrypoint_before_the_start_script_of_bitnami() {
-    check_pod("command: [/run.sh]", "").says(4, "without its entrypoint");
-    check_pod("args: [bash, -c, 'export A=1; /run.sh']", "").says(4, "after Bitnami's entrypoint");
+    check_pod("command: [/run.sh]", "").assert_output(4, "without its entrypoint");
+    check_pod("args: [bash, -c, 'export A=1; /run.sh']", "")
+        .assert_output(4, "after Bitnami's entrypoint");
 }
 
 #[test]
 fn stops_at_a_depth_of_substitutions() {
     let script = format!("A={}\n/etc/kafka/docker/run", "$(".repeat(300_000));
-    check(&home(), &script).says(4, "uses a shell expansion");
+    check(&home(), &script).assert_output(4, "uses a shell expansion");
 }

@@ -63,7 +63,7 @@ fn takes_the_release_from_the_tag() {
         ("@sha256:00", "--kafka-version 3.9.1", 0, "ZooKeeper"),
     ] {
         let script = format!("TAG={tag} kafka-storage check {flag} old.yaml");
-        home.bash(&script).says(exit, text);
+        home.bash(&script).assert_output(exit, text);
     }
 }
 
@@ -110,7 +110,7 @@ fn refuses_a_file_beyond_the_limits() {
         home.write(path, text);
         let exit = if said == "64 MiB" { 3 } else { 2 };
         home.bash("kafka-storage check compose.yaml")
-            .says(exit, said);
+            .assert_output(exit, said);
     }
 }
 

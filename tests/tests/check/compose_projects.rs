@@ -45,9 +45,9 @@ fn the_flag_selects_exactly_its_files() {
     home.write("compose.override.yaml", WRONG_OVERLAY);
     for program in ["krabka-format", "kafka-storage"] {
         let check = |flags| home.bash(&format!("{program} check --strict -f compose.yaml {flags}"));
-        check("").says(0, "1 node");
-        check("-f compose.override.yaml").says(2, "many");
-        check("-f missing.yaml").says(4, "missing.yaml");
+        check("").assert_output(0, "1 node");
+        check("-f compose.override.yaml").assert_output(2, "many");
+        check("-f missing.yaml").assert_output(4, "missing.yaml");
     }
 }
 
@@ -59,7 +59,7 @@ fn a_second_base_leaves_only_the_errors_that_hold_with_both() {
         "prod.yaml",
         WRONG_OVERLAY.replace("NUM_PARTITIONS: many", "NODE_ID: 2"),
     );
-    home.bash("krabka-format check .").says(
+    home.bash("krabka-format check .").assert_output(
         0,
         "-f compose.yaml -f prod.yaml or -f other.yaml -f prod.yaml",
     );
@@ -103,7 +103,7 @@ fn a_named_overlay_may_replace_the_image() {
         "services:\n  kafka: {image: 'confluentinc/cp-kafka:8.0.0'}\n",
     );
     home.bash("krabka-format check compose.yaml new.yaml")
-        .says(0, "1 node");
+        .assert_output(0, "1 node");
 }
 
 #[test]
@@ -144,8 +144,9 @@ fn a_newer_tag_gets_the_rules_that_need_no_version() {
     let home = Home::bare();
     for image in ["apache/kafka:4.99.0", "confluentinc/cp-kafka:9.0.0"] {
         home.write("compose.yaml", BASE.replace("apache/kafka:4.3.1", image));
-        home.bash("krabka-format check .").says(0, "newer");
-        home.bash("ID=one krabka-format check .").says(2, "node.id");
+        home.bash("krabka-format check .").assert_output(0, "newer");
+        home.bash("ID=one krabka-format check .")
+            .assert_output(2, "node.id");
     }
 }
 

@@ -4,7 +4,7 @@
 use krabka_format_core::Code;
 use krabka_format_tests::golden;
 use krabka_format_tests::schema::assert_valid;
-use krabka_format_tests::storage::{Home, Ran};
+use krabka_format_tests::storage::{Home, ScriptOutput};
 
 /// The secret in the cases that have one.
 const PLANTED: &str = "Zq7PLANTED9x";
@@ -37,7 +37,7 @@ const DESCRIBED: [(&str, i64, &str); 16] = [
     ("two-clusters", 0, "Cluster prod/server.properties"),
 ];
 
-fn check(case: &str, flags: &str) -> Ran {
+fn check(case: &str, flags: &str) -> ScriptOutput {
     let folder = golden::path(&format!("deployments/{case}"));
     let ran = Home::bare().bash(&format!(
         "cd '{}'; krabka-format check {flags}",
@@ -56,9 +56,9 @@ fn gives_each_case_its_right_answer() {
         };
         if right == "see-why" {
             match DESCRIBED.iter().find(|(name, ..)| *name == case) {
-                Some((_, exit, words)) => drop(check(case, arguments).says(*exit, words)),
+                Some((_, exit, words)) => drop(check(case, arguments).assert_output(*exit, words)),
                 None if case == "unrelated-chart" => {
-                    check(case, "--strict --exclude web .").says(0, "3 nodes checked");
+                    check(case, "--strict --exclude web .").assert_output(0, "3 nodes checked");
                 }
                 None => panic!("{row}"),
             }

@@ -253,7 +253,8 @@ fn an_unchecked_service_hides_no_error_in_its_mounted_file() {
             "compose.yaml",
             format!("services: {{k1: {{image: '{image}', volumes: ['{volume}']}}}}"),
         );
-        home.bash("krabka-format check .").says(2, "num.partitions");
+        home.bash("krabka-format check .")
+            .assert_output(2, "num.partitions");
     }
 }
 
@@ -281,7 +282,7 @@ fn lists_links_that_are_not_followed() {
         "cd r; ln -s a inside; ln -s . self; ln -s a/compose.yaml file; ln -s gone README; \
         ln -s ../outside out; ln -s gone broken.yaml; ln -s loop.yaml loop.yaml",
     )
-    .says(0, "");
+    .assert_output(0, "");
     assert_eq!(
         unchecked_files(&check(&home, "r")),
         ["r/broken.yaml", "r/loop.yaml", "r/out"]

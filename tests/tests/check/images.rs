@@ -10,7 +10,7 @@ use krabka_format_core::config::{
 };
 use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_disks::config_finding::Place;
-use krabka_format_tests::storage::{Home, Ran};
+use krabka_format_tests::storage::{Home, ScriptOutput};
 
 const CASES: &str = include_str!("../../data/images/cases.tsv");
 const ANSWERS: &str = include_str!("../../data/images/answers.tsv");
@@ -195,7 +195,7 @@ fn rests_no_fault_and_no_value_on_an_unknown_variable() {
 }
 
 /// Checks a compose file with one service `k` that has the variables of a case.
-fn check(image: &str, case: &str) -> Ran {
+fn check(image: &str, case: &str) -> ScriptOutput {
     let line = |(name, value)| format!("      {name}: '{value}'\n");
     let lines: String = variables_of(case).into_iter().map(line).collect();
     let home = Home::bare();
@@ -243,6 +243,6 @@ fn only_notes_an_unread_variable_of_a_node_that_starts() {
         ("apache/kafka:4.4.0", "plain-names", "KAFKA_CFG_MIN_INSYNC"),
         ("bitnami/kafka:3.9", "cfg-new-id", "KAFKA_CLUSTER_ID"),
     ] {
-        check(image, case).says(0, &format!("this image does not read {name}"));
+        check(image, case).assert_output(0, &format!("this image does not read {name}"));
     }
 }

@@ -34,7 +34,8 @@ const REFUSED: [(&str, &str); 4] = [
 fn check_refuses_a_value_in_kafkas_words() {
     for (line, message) in REFUSED {
         let ran = node(&[STATIC, line]).bash("kafka-storage check server.properties");
-        ran.says(2, "server.properties:7").says(2, message);
+        ran.assert_output(2, "server.properties:7")
+            .assert_output(2, message);
     }
 }
 
@@ -43,8 +44,8 @@ fn format_notes_such_a_value_and_continues() {
     let plain = node(&[STATIC]).bash(FORMAT);
     for (line, message) in REFUSED {
         let ran = node(&[STATIC, line]).bash(FORMAT);
-        ran.says(0, "server.properties:7: Kafka refuses this value")
-            .says(0, message);
+        ran.assert_output(0, "server.properties:7: Kafka refuses this value")
+            .assert_output(0, message);
         assert_eq!(ran.stdout, plain.stdout);
     }
 }
@@ -54,8 +55,8 @@ fn an_ignored_key_is_a_note_of_check_only() {
     let home = node(&[STATIC, "num.partition=3\nzookeeper.connect=localhost:2181"]);
     let checked = home.bash("kafka-storage check server.properties");
     checked
-        .says(0, "Did you mean num.partitions?")
-        .says(0, "was removed in Kafka 4.0");
+        .assert_output(0, "Did you mean num.partitions?")
+        .assert_output(0, "was removed in Kafka 4.0");
     assert_eq!(home.bash(FORMAT), node(&[STATIC]).bash(FORMAT));
 }
 
@@ -64,7 +65,7 @@ fn check_refuses_a_value_from_kafka_3_5_on() {
     let home = node(&[STATIC, REFUSED[1].0]);
     for version in ["3.5.2", "3.8.1", "7.5.0", "7.7.0"] {
         let check = format!("kafka-storage check --kafka-version {version} server.properties");
-        home.bash(&check).says(2, REFUSED[1].1);
+        home.bash(&check).assert_output(2, REFUSED[1].1);
     }
 }
 
@@ -97,7 +98,7 @@ fn check_notes_what_an_edit_has_left_behind() {
     );
     let home = node(&[STATIC, &lines]);
     let ran = home.bash("kafka-storage check --json server.properties");
-    ran.says(0, "num.partitions has a different value in line 8");
+    ran.assert_output(0, "num.partitions has a different value in line 8");
     assert!(!format!("{ran:?}").contains(SECRET), "{ran:?}");
     let answer = ran.json();
     let lines_of = |code: &str| -> Vec<u64> {
@@ -110,7 +111,7 @@ fn check_notes_what_an_edit_has_left_behind() {
     assert_eq!(lines_of("conflict-markers"), [7]);
     assert_eq!(lines_of("repeated-key"), [10, 15, 17]);
     let format = home.bash(FORMAT);
-    format.says(
+    format.assert_output(
         0,
         "Warning: server.properties:7: the file has merge conflict markers",
     );
@@ -296,6 +297,6 @@ fn knows_the_keys_of_patch_releases() {
         ("4.0.2", POLICY, 0, "was removed in Kafka 4.0"),
     ] {
         let check = format!("kafka-storage check --kafka-version {version} server.properties");
-        node(&[STATIC, line]).bash(&check).says(exit, text);
+        node(&[STATIC, line]).bash(&check).assert_output(exit, text);
     }
 }

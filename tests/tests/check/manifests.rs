@@ -49,7 +49,7 @@ fn assert_says(manifest: &str, change: &str, exit: i64, text: &str) {
     home.write("k.yaml", manifest);
     home.write("edit", change);
     home.bash("sed -i -f edit k.yaml; krabka-format check --strict k.yaml")
-        .says(exit, text);
+        .assert_output(exit, text);
 }
 
 /// `tests/kafka/tests/starts/containers.rs` starts real nodes after such formats.
@@ -120,5 +120,6 @@ fn reads_a_mounted_file_in_its_lines() {
     let (line, _) = lines.find(|(_, line)| line.ends_with("=two")).unwrap();
     home.write("k.yaml", &manifest);
     let place = format!("k.yaml:{line}: kafka-0, kafka-1, kafka-2: Invalid value two");
-    home.bash("krabka-format check k.yaml").says(2, &place);
+    home.bash("krabka-format check k.yaml")
+        .assert_output(2, &place);
 }

@@ -157,9 +157,9 @@ fn a_file_that_names_other_controllers_is_no_whole_cluster() {
     ] {
         home.write("p", format!("{keys}controller.quorum.{quorum}\n"));
         let check = |flags| home.bash(&format!("kafka-storage check --strict {flags} p"));
-        check("").says(4, "--outside-name");
-        check("--each").says(0, "no errors found");
-        check("--outside-name b").says(0, "no errors found");
+        check("").assert_output(4, "--outside-name");
+        check("--each").assert_output(0, "no errors found");
+        check("--outside-name b").assert_output(0, "no errors found");
     }
 }
 
@@ -179,7 +179,7 @@ fn compares_the_ports_of_bootstrap_servers() {
         let alone = "offsets.topic.replication.factor=1";
         home.write("b", format!("{broker}\n{alone}\n{shared}={server}\n"));
         home.bash("kafka-storage check --strict b c")
-            .says(exit, text);
+            .assert_output(exit, text);
     }
 }
 

@@ -27,8 +27,8 @@ fn equal_reasons_share_a_line_unless_verbose() {
     for program in ["krabka-format", "kafka-storage"] {
         let check = |flags: &str| home.bash(&format!("{program} check --strict {flags}"));
         let short = check(".");
-        short.says(4, "(2 more in app1/compose.yaml, app2/compose.yaml)");
-        short.says(4, "--verbose shows 2 more notes.");
+        short.assert_output(4, "(2 more in app1/compose.yaml, app2/compose.yaml)");
+        short.assert_output(4, "--verbose shows 2 more notes.");
         assert_eq!(short.stderr.matches("IMAGE").count(), 1);
         assert_eq!(check("--verbose .").stderr.matches("IMAGE").count(), 3);
         assert_eq!(check("--json .").stdout.matches("IMAGE").count(), 3);
@@ -42,8 +42,8 @@ fn different_reasons_share_a_line_only_if_there_are_many() {
     };
     assert_eq!(check(10).stderr.matches("IMAGE").count(), 10);
     check(11)
-        .says(4, "(10 similar in ")
-        .says(4, "11 clusters not checked: app0/");
+        .assert_output(4, "(10 similar in ")
+        .assert_output(4, "11 clusters not checked: app0/");
 }
 
 #[test]
@@ -51,7 +51,7 @@ fn without_a_path_checks_the_working_directory() {
     let home = unchecked_services(1, |_| "IMAGE".into());
     for program in ["krabka-format", "kafka-storage"] {
         home.bash(&format!("{program} check --strict"))
-            .says(4, "app0/compose.yaml:2");
+            .assert_output(4, "app0/compose.yaml:2");
     }
 }
 
@@ -60,7 +60,7 @@ fn the_totals_count_the_paths_that_gitignore_excludes() {
     let home = unchecked_services(3, |_| "IMAGE".into());
     home.write(".gitignore", "app1/\napp2/\n");
     home.bash("krabka-format check")
-        .says(4, "No node was checked. 2 paths excluded by .gitignore.\n");
+        .assert_output(4, "No node was checked. 2 paths excluded by .gitignore.\n");
 }
 
 #[test]
@@ -99,13 +99,18 @@ fn explains_a_rule_with_its_own_advice() {
     let claim = explain("container/claim-of-root");
     assert!(
         !claim
-            .says(0, "What to do: Set fsGroup: <uid>")
+            .assert_output(0, "What to do: Set fsGroup: <uid>")
             .stdout
             .contains("Docker")
     );
     let directory = explain("container/directory-of-root");
-    assert!(!directory.says(0, "Docker").stdout.contains("fsGroup"));
-    explain("node/role-repeated").says(0, "What to do: List each role once");
-    explain("compose/interpolation-malformed").says(0, "${NAME:-default}");
-    explain("cluster/too-few-brokers").says(0, "a note that fails --strict");
+    assert!(
+        !directory
+            .assert_output(0, "Docker")
+            .stdout
+            .contains("fsGroup")
+    );
+    explain("node/role-repeated").assert_output(0, "What to do: List each role once");
+    explain("compose/interpolation-malformed").assert_output(0, "${NAME:-default}");
+    explain("cluster/too-few-brokers").assert_output(0, "a note that fails --strict");
 }

@@ -1,7 +1,7 @@
 //! Tests the handling of the default passwords in Bitnami's image. Its `kafka-env.sh` has them in
 //! 4.1, but not in 4.3.
 
-use krabka_format_tests::storage::{Home, Ran};
+use krabka_format_tests::storage::{Home, ScriptOutput};
 
 const SASL: &str = "KAFKA_CFG_PROCESS_ROLES=broker,controller KAFKA_CFG_NODE_ID=1 \
     KAFKA_CFG_CONTROLLER_LISTENER_NAMES=CONTROLLER \
@@ -16,27 +16,31 @@ const VARIABLES: [&str; 3] = [
     "KAFKA_CLIENT_PASSWORDS",
 ];
 
-fn properties(home: &Home, variables: &str) -> Ran {
+fn properties(home: &Home, variables: &str) -> ScriptOutput {
     let command = "kafka-storage properties --from-environment --image bitnami";
     home.bash(&format!("{SASL} {variables} {command}"))
 }
 
 #[test]
 fn notes_each_default_that_the_release_has() {
-    let ran = properties(&Home::of("4.1.1"), "");
-    ran.says(0, r#"user_user="bitnami""#);
+    let ran = properties(&Home::with_version("4.1.1"), "");
+    ran.assert_output(0, r#"user_user="bitnami""#);
     for name in VARIABLES {
-        ran.says(0, &format!("{name} is not set, so a login uses"));
+        ran.assert_output(0, &format!("{name} is not set, so a login uses"));
     }
     assert_eq!(ran.stderr.lines().count(), VARIABLES.len(), "{ran:#?}");
 }
 
 #[test]
 fn writes_no_password_that_the_release_may_lack() {
-    for home in [Home::of("4.2.0"), Home::of("4.3.1"), Home::bare()] {
+    for home in [
+        Home::with_version("4.2.0"),
+        Home::with_version("4.3.1"),
+        Home::bare(),
+    ] {
         let ran = properties(&home, "");
         for name in VARIABLES {
-            ran.says(0, &format!("{name} is not set, and only images up to"));
+            ran.assert_output(0, &format!("{name} is not set, and only images up to"));
         }
         for login in ["password", "user_", "\"bitnami\""] {
             assert!(!ran.stdout.contains(login), "{ran:#?}");
@@ -46,8 +50,11 @@ fn writes_no_password_that_the_release_may_lack() {
 
 #[test]
 fn adds_no_client_to_the_logins_of_brokers() {
-    let ran = properties(&Home::of("4.3.1"), "KAFKA_INTER_BROKER_PASSWORD=b");
-    ran.says(0, r#"required username="user" password="b" user_user="b";"#);
+    let ran = properties(
+        &Home::with_version("4.3.1"),
+        "KAFKA_INTER_BROKER_PASSWORD=b",
+    );
+    ran.assert_output(0, r#"required username="user" password="b" user_user="b";"#);
 }
 
 #[test]
@@ -58,8 +65,11 @@ fn has_no_note_if_variables_set_the_logins() {
             "KAFKA_CONTROLLER_PASSWORD=c",
             "KAFKA_CFG_LISTENER_NAME_CONTROLLER_PLAIN_SASL_JAAS_CONFIG=own",
         ] {
-            let ran = properties(&Home::of(version), &format!("{passwords} {controllers}"));
-            assert_eq!(ran.says(0, r#"user_u="p""#).stderr, "");
+            let ran = properties(
+                &Home::with_version(version),
+                &format!("{passwords} {controllers}"),
+            );
+            assert_eq!(ran.assert_output(0, r#"user_u="p""#).stderr, "");
             assert!(!ran.stdout.contains("\"bitnami\""), "{ran:#?}");
         }
     }

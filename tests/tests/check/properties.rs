@@ -29,12 +29,12 @@ fn cluster() -> Home {
 #[test]
 fn accepts_a_sound_cluster_and_touches_nothing() {
     let home = cluster();
-    let before = Tree::of(home.path());
+    let before = Tree::capture(home.path());
     let checked = home
         .bash("kafka-storage check --json n*")
-        .says(0, "")
+        .assert_output(0, "")
         .json();
     assert_eq!(checked["findings"], serde_json::json!([]));
     assert_eq!(checked["nodes"], 4);
-    assert_eq!(before.differences(&Tree::of(home.path())), "");
+    assert_eq!(before.differences(&Tree::capture(home.path())), "");
 }

@@ -311,8 +311,8 @@ fn agrees_on_drawn_combinations() {
 #[test]
 fn names_the_key_that_was_meant() {
     let ran = project("    enviroment: {A: a}\n").bash("kafka-storage check compose.yaml");
-    ran.says(2, "compose.yaml:20: ")
-        .says(2, "Did you mean environment?");
+    ran.assert_output(2, "compose.yaml:20: ")
+        .assert_output(2, "Did you mean environment?");
 }
 
 /// Compose refuses each of these as it is, but a newer one or a further file may mend that.
@@ -331,7 +331,7 @@ fn only_notes_what_is_not_certain() {
         let home = project(text);
         home.bash(&format!("mv -n compose.yaml {path}"));
         let ran = home.bash(&format!("kafka-storage check {path}"));
-        ran.says(0, "not checked: ");
+        ran.assert_output(0, "not checked: ");
     }
 }
 

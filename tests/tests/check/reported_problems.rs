@@ -3,7 +3,7 @@
 
 use krabka_format_tests::golden;
 use krabka_format_tests::schema::assert_valid;
-use krabka_format_tests::storage::{Home, Ran};
+use krabka_format_tests::storage::{Home, ScriptOutput};
 
 /// The recorded disks have the same cluster id, since they are from after the remedy.
 const OTHER_ID: &str = "sed -i 's/^cluster.id=..../cluster.id=abcd/' d2/meta.properties;";
@@ -24,7 +24,7 @@ const DESCRIBED: [(&str, i64, &str); 11] = [
 ];
 
 /// Runs the program in a copy of a case. `setup` stands before the command in its line.
-fn run(case: &str, setup: &str, arguments: &str) -> Ran {
+fn run(case: &str, setup: &str, arguments: &str) -> ScriptOutput {
     let folder = golden::path(&format!("reports/{case}"));
     Home::bare().bash(&format!(
         "cp -r '{}' case; cd case; {setup} krabka-format {arguments}",
@@ -50,7 +50,7 @@ fn gives_each_case_its_right_answer() {
             "green" | "no-fault" => assert_eq!(ran.exit, 0, "{case}: {ran:?}"),
             _ => {
                 let (_, exit, words) = DESCRIBED.iter().find(|it| it.0 == case).expect(case);
-                ran.says(*exit, words);
+                ran.assert_output(*exit, words);
             }
         }
         for misleading in ["Run krabka-format check", "restore collect"] {
@@ -98,30 +98,31 @@ fn blank_lines_after_an_exit_are_no_new_start() {
         "echo '  ' >>journal.log;",
         "doctor journal.log",
     )
-    .says(3, "systemd cannot execute");
+    .assert_output(3, "systemd cannot execute");
 }
 
 #[test]
 fn advises_no_format_for_a_node_with_data() {
     let setup = format!("{OTHER_ID} mkdir d2/orders-0;");
-    run("fresh-ids-a", &setup, "quorum d1 d2").says(3, "keep both directories");
+    run("fresh-ids-a", &setup, "quorum d1 d2").assert_output(3, "keep both directories");
     // A dedicated controller has topics, but no partitions.
     let home = Home::bare();
     golden::unpack("node-states/controller.tar.gz", home.path());
     let ran = home.bash("krabka-format doctor --cluster-id AQIDBAUGBwgJCgsMDQ4PEA d1");
-    ran.says(3, "Keep the directory");
+    ran.assert_output(3, "Keep the directory");
 }
 
 #[test]
 fn accepts_a_random_id_if_the_script_survives_the_refused_format() {
-    run("random-id-a", "sed -i s/-ec/-c/ k.yaml;", "check k.yaml").says(0, "1 node checked");
+    run("random-id-a", "sed -i s/-ec/-c/ k.yaml;", "check k.yaml")
+        .assert_output(0, "1 node checked");
 }
 
 #[test]
 fn finds_a_random_id_before_the_start_script() {
     let setup = r"sed -i '3a\    command: [sh, -c, export CLUSTER_ID=$$(/opt/kafka/bin/kafka-storage.sh random-uuid); /etc/kafka/docker/run]' compose.yaml;";
     run("limit-two-kinds", setup, "check -f compose.yaml")
-        .says(3, "a new cluster id at each start");
+        .assert_output(3, "a new cluster id at each start");
 }
 
 #[test]
@@ -134,15 +135,16 @@ fn accepts_different_plain_users_that_every_node_lists() {
         setup,
         "check --strict --kafka-version 3.9.1 .",
     )
-    .says(0, "2 nodes checked");
+    .assert_output(0, "2 nodes checked");
 }
 
 #[test]
 fn does_not_blame_a_service_for_the_address_of_the_host_in_dotenv() {
     let setup = "echo KAFKA_BOOTSTRAP_SERVERS=localhost:9092 | tee .env >billing.env;";
-    run("client-env-file-a", setup, "check .").says(3, "billing bootstraps from localhost");
+    run("client-env-file-a", setup, "check .")
+        .assert_output(3, "billing bootstraps from localhost");
     let setup = format!("{setup} sed -i s/billing.env/.env/ compose.yaml;");
-    run("client-env-file-a", &setup, "check .").says(0, "1 node checked");
+    run("client-env-file-a", &setup, "check .").assert_output(0, "1 node checked");
 }
 
 #[test]
@@ -153,7 +155,7 @@ fn counts_other_languages_without_changing_the_exit_code() {
         setup,
         "check --strict --json --exclude skipped.tf .",
     );
-    let checked = ran.says(0, "").json();
+    let checked = ran.assert_output(0, "").json();
     assert_valid("check", &checked);
     assert_eq!(
         checked["filesInOtherLanguages"],

@@ -142,13 +142,13 @@ fn finds_each_kind_of_file_and_gives_each_cluster_a_verdict() {
         ]
     );
     home.bash("krabka-format check --verbose .")
-        .says(2, "Cluster config/server.properties: 1 error.\n")
-        .says(
+        .assert_output(2, "Cluster config/server.properties: 1 error.\n")
+        .assert_output(
             2,
             "Cluster k8s/pods/a.yaml: 2 nodes checked, no errors found.\n",
         );
     home.bash("kafka-storage check --strict --exclude config/ --exclude '*.j2' .")
-        .says(0, "3 nodes checked: no errors found.");
+        .assert_output(0, "3 nodes checked: no errors found.");
 }
 
 #[test]
@@ -296,7 +296,7 @@ fn leaves_out_what_git_leaves_out() {
             home.write(&format!("r/{folder}{name}.properties"), keys);
         }
     }
-    home.bash("git init -q r").says(0, "");
+    home.bash("git init -q r").assert_output(0, "");
     for _ in 0..40 {
         let mut shown = String::new();
         for path in ["r/.gitignore", "r/a/.gitignore"] {
@@ -306,7 +306,7 @@ fn leaves_out_what_git_leaves_out() {
             home.write(path, lines);
         }
         let listed = home.bash("git -C r ls-files -z -o --exclude-standard -- '*.properties'");
-        let expected = listed.says(0, "").stdout.split_terminator('\0');
+        let expected = listed.assert_output(0, "").stdout.split_terminator('\0');
         let expected: BTreeSet<String> =
             expected.map(|path| format!("r/{path} faulty 1")).collect();
         assert_eq!(
@@ -325,15 +325,15 @@ fn accepts_a_finding_by_its_rule_and_by_a_comment() {
     let rule = check(&home, "a.properties")["findings"][0]["rule"].clone();
     let rule = rule.as_str().unwrap();
     home.bash("krabka-format check --codes a.properties")
-        .says(2, &format!(" [{rule}] [server-properties]\n"));
+        .assert_output(2, &format!(" [{rule}] [server-properties]\n"));
     home.bash(&format!(
         "krabka-format check --strict --ignore {rule} a.properties"
     ))
-    .says(0, "1 finding is ignored");
+    .assert_output(0, "1 finding is ignored");
     home.bash("kafka-storage check --ignore reading/missing a.properties")
-        .says(2, "num.partitions");
+        .assert_output(2, "num.partitions");
     home.bash("kafka-storage check --ignore reading/nothing a.properties")
-        .says(2, "no such code or rule");
+        .assert_output(2, "no such code or rule");
     let comment = format!("# krabka-format: ignore no-volume, {rule} since it is a test");
     for (path, text, exit) in [
         ("a.properties", format!("{sound}{comment}\n{WRONG}"), 0),
@@ -385,7 +385,7 @@ fn an_ignored_fault_makes_no_unchecked_node_green() {
         home.bash(&format!(
             "krabka-format check --strict --ignore {code} sound {path}"
         ))
-        .says(4, "the ignored error in this line stops its check");
+        .assert_output(4, "the ignored error in this line stops its check");
     }
 }
 
@@ -428,7 +428,7 @@ fn waits_for_no_pipe_that_nobody_writes_to() {
     home.bash("cd r; mkfifo pipe.yaml .gitignore; ln -s pipe.yaml link.yaml");
     assert_eq!(verdicts(&home, "r"), ["r/compose.yaml sound 1"]);
     home.bash("timeout 100 krabka-format check r/pipe.yaml")
-        .says(4, "timed out");
+        .assert_output(4, "timed out");
     assert_eq!(check(&home, "<(sleep 3; cat r/compose.yaml)")["nodes"], 1);
     home.bash("mkfifo r/.env");
     assert_eq!(verdicts(&home, "r"), ["r/compose.yaml incomplete 0"]);
@@ -456,7 +456,7 @@ fn slow_reads_a_long_stream() {
 fn limits_a_stream_and_reads_objects_of_json_in_a_row() {
     let home = Home::bare();
     home.bash("head -c 67108865 /dev/zero | krabka-format check -")
-        .says(2, "longer than 64 MiB");
+        .assert_output(2, "longer than 64 MiB");
     let map = json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "bus-id"},
         "data": {"CLUSTER_ID": "4L6g3nShT-eMCtK--X86sw"}});
     let other = json!({"apiVersion": "v1", "kind": "ConfigMap", "metadata": {"name": "}{\""}});

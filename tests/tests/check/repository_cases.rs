@@ -4,9 +4,9 @@
 use krabka_format_core::Code;
 use krabka_format_tests::golden;
 use krabka_format_tests::schema::assert_valid;
-use krabka_format_tests::storage::{Home, Ran};
+use krabka_format_tests::storage::{Home, ScriptOutput};
 
-fn run_in(case: &str, script: &str) -> Ran {
+fn run_in(case: &str, script: &str) -> ScriptOutput {
     let folder = golden::path(&format!("repositories/{case}"));
     Home::bare().bash(&format!("cd '{}'; {script}", folder.display()))
 }
@@ -16,11 +16,11 @@ fn assert_described_answer(case: &str) {
     let check = |arguments: &str| run_in(case, &format!("krabka-format check {arguments}"));
     match case {
         "sibling-vanishes" => {
-            check("compose-kraft.yaml").says(0, "1 node checked");
-            check(".").says(0, "Cluster compose-kraft.yaml: 1 node checked");
+            check("compose-kraft.yaml").assert_output(0, "1 node checked");
+            check(".").assert_output(0, "Cluster compose-kraft.yaml: 1 node checked");
         }
         "image-withdrawn" => {
-            check("--strict .").says(0, "bitnamilegacy/kafka");
+            check("--strict .").assert_output(0, "bitnamilegacy/kafka");
         }
         "overlay-port" => {
             let ran = check("--strict .");
@@ -28,9 +28,9 @@ fn assert_described_answer(case: &str) {
             assert!(ran.stderr.contains("compose.debug.yaml:3"), "{ran:?}");
         }
         "newer-tag" => {
-            check(".").says(0, "1 node checked");
+            check(".").assert_output(0, "1 node checked");
             run_in(case, "ID=2 krabka-format check .")
-                .says(2, "the node id 2 must be included in the set of voters");
+                .assert_output(2, "the node id 2 must be included in the set of voters");
         }
         _ => panic!("{case} needs an assertion"),
     }

@@ -2,10 +2,10 @@
 //! beside it.
 //!
 //! ```text
-//! expects: node/temporary                      the rule of a finding, or `nothing` says: the
-//! system empties                     words in it, if the rule is a part of another's text run:
-//! krabka-format check server.properties   a line for bash, which gets --json ==> server.properties
-//! each file, with its lines
+//! expects: node/temporary                      the rule of a finding, or `nothing`
+//! says: the system empties                     words in it, if the rule is a part of another's text
+//! run: krabka-format check server.properties   a line for bash, which gets --json
+//! ==> server.properties                        each file, with its lines
 //! ```
 //!
 //! The folder `variants` has further ways to meet a rule, and sound inputs that come close to one.

@@ -388,11 +388,11 @@ fn a_secret_takes_only_its_own_values_out_of_the_messages() {
         pod_with_secret("", variables, "a", "many", "data"),
     );
     home.bash("krabka-format check pod.yaml")
-        .says(
+        .assert_output(
             2,
             "Invalid value many for configuration num.partitions: Not",
         )
-        .says(2, "Invalid value *** for configuration num.io.threads: Not");
+        .assert_output(2, "Invalid value *** for configuration num.io.threads: Not");
 }
 
 #[test]
@@ -446,7 +446,7 @@ fn a_forgotten_dash_shows_the_swallowed_name_only() {
     let file = file.replace("- KAFKA_SSL_KEYSTORE_PASS", "  KAFKA_SSL_KEYSTORE_PASS");
     home.write("compose.yaml", file);
     home.write("k.env", "");
-    home.bash("kafka-storage check compose.yaml").says(
+    home.bash("kafka-storage check compose.yaml").assert_output(
         2,
         "compose.yaml:8: k: Invalid value 1 KAFKA_SSL_KEYSTORE_PASSWORD=*** for configuration",
     );
@@ -462,7 +462,7 @@ fn names_a_variable_in_a_password_only_if_it_has_braces() {
     ] {
         home.write("k.env", format!("KAFKA_A_PASSWORD={password}"));
         let ran = home.bash("kafka-storage check compose.yaml");
-        assert!(!ran.says(0, expected).stdout.contains("S3CRET"));
+        assert!(!ran.assert_output(0, expected).stdout.contains("S3CRET"));
     }
 }
 
@@ -478,7 +478,7 @@ fn masks_no_command_that_follows_a_credential() {
         let home = Home::bare();
         home.write("flags", line(1) + &line(2));
         let ran = home.bash("krabka-format check --json flags");
-        assert_eq!(ran.says(0, "").json()["nodes"], 2, "{first_words}");
+        assert_eq!(ran.assert_output(0, "").json()["nodes"], 2, "{first_words}");
     }
 }
 
@@ -486,7 +486,7 @@ fn masks_no_command_that_follows_a_credential() {
 fn creates_no_directory_that_is_named_after_a_password() {
     let home = node(&[STATIC, "log.dirs=d2\\\nssl.key.password=hunter2"]);
     home.bash(FORMAT)
-        .says(1, "the next line was probably joined");
+        .assert_output(1, "the next line was probably joined");
     assert_eq!(home.bash("ls -d d2*").stdout, "");
 }
 
@@ -497,7 +497,8 @@ fn hides_a_secret_in_a_variable_and_in_an_override() {
         "KAFKA_NODE_ID='1 KAFKA_A_PASSWORD=hunter2' kafka-storage doctor --from-environment",
         "kafka-storage doctor -c server.properties --override 'node.id=1 KAFKA_A_PASSWORD=hunter2'",
     ] {
-        home.bash(command).says(2, "1 KAFKA_A_PASSWORD=*** for");
+        home.bash(command)
+            .assert_output(2, "1 KAFKA_A_PASSWORD=*** for");
     }
 }
 
@@ -508,7 +509,7 @@ fn the_report_of_a_format_has_only_the_user_of_a_credential() {
         "krabka-format -t {ID} --log-dir d1 --node-id 1 --json \
          -S 'SCRAM-SHA-256=[name=alice,password=hunter2]'"
     ));
-    let report = &ran.says(0, "").stdout;
+    let report = &ran.assert_output(0, "").stdout;
     assert!(report.contains("alice") && !report.contains("hunter2"));
     let dumped = home.bash("krabka-format dump --json d1 | grep -m1 storedKey");
     for name in ["salt", "storedKey", "serverKey"] {
@@ -548,7 +549,8 @@ fn rules_read_what_is_masked_in_messages() {
                 "a.properties",
                 format!("{keys}super.users=User:{first};{second}"),
             );
-            home.bash("krabka-format check a.properties").says(exit, "");
+            home.bash("krabka-format check a.properties")
+                .assert_output(exit, "");
         }
     }
 }

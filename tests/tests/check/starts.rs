@@ -6,7 +6,7 @@ use std::fs;
 use krabka_format_tests::combined_node::{FORMAT, STATIC, node};
 use krabka_format_tests::golden::unpack;
 use krabka_format_tests::schema::assert_valid;
-use krabka_format_tests::starts::{Outcome, SECRET, Site, VERSIONS, cases};
+use krabka_format_tests::starts::{CaseDirectory, Outcome, SECRET, VERSIONS, cases};
 use krabka_format_tests::storage::Home;
 use serde_json::json;
 
@@ -24,14 +24,14 @@ fn assert_recorded_answers(stride: usize) {
     let mut wrong = Vec::new();
     for case in cases().into_iter().step_by(stride) {
         for version in VERSIONS {
-            let site = Site::new(&case, version, Vec::new());
+            let site = CaseDirectory::new(&case, version, Vec::new());
             site.home.write("key.p12", "");
             site.home.write("key.pem", "");
             site.write(&case.nodes);
-            wrong.extend(site.misjudged_by_check());
+            wrong.extend(site.check_mismatch());
             // The disk of an earlier start needs a real node.
             if case.earlier.is_none() {
-                wrong.extend(site.misjudged_by_doctor());
+                wrong.extend(site.doctor_mismatch());
                 wrong.extend(contradiction(&site, case.name, case.outcome(version)));
             }
         }
@@ -40,7 +40,7 @@ fn assert_recorded_answers(stride: usize) {
 }
 
 /// Compares the exit codes with what the nodes did.
-fn contradiction(site: &Site<'_>, name: &str, outcome: Outcome) -> Option<String> {
+fn contradiction(site: &CaseDirectory<'_>, name: &str, outcome: Outcome) -> Option<String> {
     let (check, doctor) = (site.home.bash("kafka-storage check n?"), site.doctor());
     let is_alarm = check.exit != 0 || doctor.exit != 0;
     let said = format!("{check:?}");
@@ -89,7 +89,7 @@ fn rows(table: &str) -> Vec<[String; 5]> {
 fn each_refused_sample_is_a_fault_or_listed_as_not_checked() {
     let (samples, mut wrong) = (samples(), Vec::new());
     for [name, version, accepts, ..] in rows("cases.tsv") {
-        let home = Home::of(&version);
+        let home = Home::with_version(&version);
         let text = fs::read(samples.path().join(format!("{name}.properties"))).unwrap();
         home.write("server.properties", text);
         let check = home.bash("kafka-storage check server.properties");
@@ -116,9 +116,9 @@ fn doctor_judges_each_changed_configuration_of_a_used_disk() {
     for [name, version, command, node, _] in rows("on-a-disk.tsv") {
         // That row changes the release, and no key.
         if name != "downgrade" {
-            let home = Home::of(&version);
+            let home = Home::with_version(&version);
             unpack("node-states/base.tar.gz", home.path());
-            home.bash(&command).says(0, "");
+            home.bash(&command).assert_output(0, "");
             let doctor = home.bash("kafka-storage doctor -c server.properties");
             assert_eq!(doctor.exit == 0, node == "starts", "{name}: {doctor:?}");
         }
@@ -132,10 +132,10 @@ fn doctor_names_the_line_of_a_fault_and_what_it_has_not_checked() {
         "authorizer.class.name=kafka.security.authorizer.AclAuthorizer\n",
     ]);
     home.bash("echo metric.reporters=org.example.Reporter >> server.properties");
-    home.bash(FORMAT).says(0, "");
+    home.bash(FORMAT).assert_output(0, "");
     let doctor = "kafka-storage doctor -c server.properties";
     home.bash(doctor)
-        .says(3, "fails: server.properties:7: authorizer.class.name names");
+        .assert_output(3, "fails: server.properties:7: authorizer.class.name names");
     let answer = home.bash(&format!("{doctor} --json")).json();
     assert_valid("doctor", &answer);
     assert_eq!(answer["verdict"], "fails");
@@ -147,13 +147,13 @@ fn doctor_names_the_line_of_a_fault_and_what_it_has_not_checked() {
 
 #[test]
 fn doctor_sees_a_static_disk_whose_voters_are_no_longer_configured() {
-    let home = Home::of("3.9.1");
+    let home = Home::with_version("3.9.1");
     unpack("quorums/grown-voters.tar.gz", home.path());
     let change = "sed -i 's/quorum.voters=.*/quorum.bootstrap.servers=a:1/' n1.properties";
     home.bash(&format!(
         "cd before && {change} && kafka-storage doctor -c n1.properties"
     ))
-    .says(3, "is the log of a static quorum");
+    .assert_output(3, "is the log of a static quorum");
 }
 
 #[test]
@@ -207,7 +207,7 @@ fn check_reads_no_file_that_has_a_secret() {
         "ssl.keystore.location=absent.jks\nssl.keystore.password=${f:absent:password}\n",
     ]);
     home.bash("kafka-storage check server.properties")
-        .says(0, "the value of listener.name.c.plain.sasl.jaas.config");
+        .assert_output(0, "the value of listener.name.c.plain.sasl.jaas.config");
 }
 
 #[test]
@@ -219,19 +219,20 @@ fn a_seeded_entry_may_let_the_node_in() {
     home.bash(&format!(
         "krabka-format --kafka-layout -r 4.3 --log-dir d1 --node-id 1 --add-acl '{entry}'"
     ))
-    .says(0, "");
+    .assert_output(0, "");
     home.bash("kafka-storage doctor --json -c server.properties")
-        .says(0, "super-user-missing");
+        .assert_output(0, "super-user-missing");
 }
 
 #[test]
 fn doctor_cannot_see_whether_the_port_of_one_of_several_voters_is_forwarded() {
     let home = node(&["controller.quorum.voters=1@a:19093,2@b:19093\n"]);
-    home.bash(FORMAT).says(0, "");
-    home.bash("kafka-storage doctor -c server.properties").says(
-        4,
-        "unknown: server.properties:3: the listener CONTROLLER has port 9093",
-    );
+    home.bash(FORMAT).assert_output(0, "");
+    home.bash("kafka-storage doctor -c server.properties")
+        .assert_output(
+            4,
+            "unknown: server.properties:3: the listener CONTROLLER has port 9093",
+        );
 }
 
 #[test]
@@ -251,10 +252,11 @@ fn the_voters_on_the_disk_decide_about_scram() {
         let servers = format!("controller.quorum.bootstrap.servers={servers}\n");
         let home = node(&[&servers, &keys]);
         let user = "--add-scram 'SCRAM-SHA-512=[name=a,password=b]'";
-        home.bash(&format!("{FORMAT} {voters} {user}")).says(0, "");
+        home.bash(&format!("{FORMAT} {voters} {user}"))
+            .assert_output(0, "");
         home.bash("kafka-storage check server.properties")
-            .says(of_check, "");
+            .assert_output(of_check, "");
         home.bash("kafka-storage doctor --json -c server.properties")
-            .says(of_doctor, "elect no leader");
+            .assert_output(of_doctor, "elect no leader");
     }
 }

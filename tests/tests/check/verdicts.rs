@@ -88,7 +88,7 @@ fn claims_nothing_without_a_node() {
             ("kafka-storage check --strict", 4),
         ] {
             let ran = home.bash(&format!("{command} {file}"));
-            ran.says(exit, "[not-checked]");
+            ran.assert_output(exit, "[not-checked]");
             assert_eq!(ran.stderr.lines().count(), 1, "{ran:?}");
             assert_eq!(ran.stdout, "No node was checked.\n");
             let json = home.bash(&format!("{command} --json {file}")).json();
@@ -108,11 +108,12 @@ fn strict_needs_each_node_fully_checked() {
     home.write("db-compose.yaml", "services: {db: {image: postgres}}");
     for program in ["krabka-format", "kafka-storage"] {
         let check = |flags: &str| home.bash(&format!("{program} check {flags}"));
-        check("--strict compose.yaml db-compose.yaml").says(0, "2 nodes checked: no errors");
+        check("--strict compose.yaml db-compose.yaml")
+            .assert_output(0, "2 nodes checked: no errors");
         home.bash("sed s/SECOND:-2/SECOND/ compose.yaml >part.yaml");
-        check("part.yaml").says(0, "1 node checked, and 1 in part: no errors");
-        check("--strict part.yaml").says(4, "--strict needs each node fully checked");
-        check("--strict --ignore not-checked part.yaml").says(0, "1 finding is ignored");
+        check("part.yaml").assert_output(0, "1 node checked, and 1 in part: no errors");
+        check("--strict part.yaml").assert_output(4, "--strict needs each node fully checked");
+        check("--strict --ignore not-checked part.yaml").assert_output(0, "1 finding is ignored");
     }
 }
 
@@ -206,7 +207,7 @@ fn a_name_that_something_else_may_resolve_is_no_fault() {
         home.bash(&format!(
             "sed '{edit}' compose.yaml | krabka-format check -"
         ))
-        .says(0, "1 node checked");
+        .assert_output(0, "1 node checked");
     }
 }
 
@@ -215,7 +216,7 @@ fn its_advice_on_volumes_leaves_nothing_to_note() {
     let home = Home::bare();
     for case in ["unused-volume", "volume-of-root"] {
         let setting = "KAFKA_LOG_DIRS=/var/lib/kafka/data";
-        home.bash(&check(case, "")).says(0, setting);
+        home.bash(&check(case, "")).assert_output(0, setting);
         let path = cases().join(case).join("compose.yaml");
         let advised = fs::read_to_string(path).unwrap();
         let advised = advised

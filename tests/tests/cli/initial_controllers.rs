@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_tests::command_line::{CLUSTER, codes, typed};
+use krabka_format_tests::command_line::{CLUSTER, codes, run_typed};
 use krabka_format_tests::schema;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
@@ -47,11 +47,11 @@ fn entries(stdout: &str) -> (Vec<&str>, Vec<&str>) {
 
 fn of_files(context: &Context) {
     write_files(context, "");
-    let run = typed(context, FILES);
+    let run = run_typed(context, FILES);
     run.assert_code(0).assert_stderr("");
     let (addresses, directory_ids) = entries(&run.stdout);
     assert_eq!(addresses, ["1@c1:9093", "2@c2:9093", "3@c3:9093"]);
-    let again = typed(context, FILES);
+    let again = run_typed(context, FILES);
     let all_ids: BTreeSet<&str> = entries(&again.stdout)
         .1
         .into_iter()
@@ -61,7 +61,7 @@ fn of_files(context: &Context) {
     for (id, directory_id) in (1..).zip(directory_ids) {
         let flags =
             format!("--kafka-version 4.3.1 --strict -t {CLUSTER} --node-id {id} --log-dir @/d{id}");
-        typed(context, &format!("{flags} -I {}", run.stdout)).assert_code(0);
+        run_typed(context, &format!("{flags} -I {}", run.stdout)).assert_code(0);
         assert_eq!(
             context.meta_properties(&format!("d{id}"))["directory.id"],
             directory_id
@@ -70,7 +70,7 @@ fn of_files(context: &Context) {
 }
 
 fn of_addresses(context: &Context) {
-    let run = typed(
+    let run = run_typed(
         context,
         "initial-controllers --json 2@[fd00::2]:9093,1@c1:19093 3@10.0.0.3:9093",
     );
@@ -97,7 +97,7 @@ fn of_addresses(context: &Context) {
         ("1@c1", 2),
         ("@/absent", 4),
     ] {
-        typed(context, &format!("initial-controllers {values}"))
+        run_typed(context, &format!("initial-controllers {values}"))
             .assert_code(exit)
             .assert_stdout("");
     }
@@ -125,7 +125,7 @@ fn disagreeing(context: &Context) {
         ),
     ] {
         write_files(context, lines);
-        let run = typed(context, FILES);
+        let run = run_typed(context, FILES);
         assert_ne!(run.code, 0, "{run}");
         assert_eq!(codes(run.assert_stdout("")), [code], "{run}");
     }
@@ -133,7 +133,7 @@ fn disagreeing(context: &Context) {
 
 fn incomplete(context: &Context) {
     write_files(context, "");
-    let run = typed(context, "initial-controllers @/c1 @/c2");
+    let run = run_typed(context, "initial-controllers @/c1 @/c2");
     run.assert_code(0)
         .assert_stderr_contains("c3:9093, which is not in the list");
 }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_tests::command_line::{CLUSTER, paste, shown, shown_with};
+use krabka_format_tests::command_line::{CLUSTER, paste, terminal_output, terminal_output_with};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden::{node_state, shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
@@ -65,7 +65,7 @@ fn marked<'a>(text: &'a str, source: &str, mark: char) -> &'a str {
 fn lines(context: &Context) {
     context.write("a", NODE);
     context.write("b", format!("# b\n{NODE}log.retention.hour=3\n"));
-    let text = shown(context, "check a b", 3);
+    let text = terminal_output(context, "check a b", 3);
     assert!(text.contains("error[node-id-repeated]: "), "{text}");
     assert_eq!(marked(&text, "3 | node.id=1", '^'), "1");
     assert_eq!(marked(&text, "2 | node.id=1", '-'), "1");
@@ -83,11 +83,11 @@ fn lines(context: &Context) {
     );
 
     context.write("c", format!("{NODE}num.io.threads = x\n"));
-    let text = shown(context, "doctor -c c", 3);
+    let text = terminal_output(context, "doctor -c c", 3);
     assert_eq!(marked(&text, "| num.io.threads = x", '^'), "x");
 
     context.write("d", NODE.replace("localhost:9093", "localhost:9094"));
-    let text = shown(context, "doctor -c d", 3);
+    let text = terminal_output(context, "doctor -c d", 3);
     assert!(text.contains("| listeners=PLAINTEXT"), "{text}");
     assert!(text.contains("| controller.quorum.voters="), "{text}");
 }
@@ -97,7 +97,7 @@ fn hostile(context: &Context) {
     let file =
         format!("{NODE}{line}\nssl.keystore.pasword=S3CRET\nnum.io.threads=\u{1b}[2J\u{9b}\n");
     context.write("a", file);
-    let text = shown(context, "check a", 2);
+    let text = terminal_output(context, "check a", 2);
     assert!(text.contains("| ssl.keystore.pasword="), "{text}");
     assert!(
         !text.contains("S3CRET") && !text.contains('\u{9b}'),
@@ -107,7 +107,7 @@ fn hostile(context: &Context) {
 
 fn summaries(context: &Context) {
     let last = |line: &str, exit| {
-        let text = shown(context, line, exit);
+        let text = terminal_output(context, line, exit);
         text.rsplit("\n\n").next().unwrap().replace('\n', " ")
     };
     context.write("a", NODE);
@@ -133,7 +133,7 @@ fn readme(context: &Context) {
         "server.properties",
         NODE.replace("localhost:9093", "localhost:9094"),
     );
-    let text = shown(context, "check server.properties", 3);
+    let text = terminal_output(context, "check server.properties", 3);
     assert!(text.starts_with("error[listener-mismatch]: "), "{text}");
     assert!(text.contains("--> server.properties:3:11"), "{text}");
 
@@ -148,17 +148,17 @@ fn readme(context: &Context) {
         .find(|line| line.starts_with("kafka-storage "))
         .unwrap();
     let format = format.replace("\"$CLUSTER_ID\"", CLUSTER);
-    shown_with(context, "1", &format, 0);
+    terminal_output_with(context, "1", &format, 0);
 
     shell("rm -r ./*", context.dir());
     node_state("partition-metadata-missing", context.dir());
-    let text = shown(context, "doctor d1 d2", 3);
+    let text = terminal_output(context, "doctor d1 d2", 3);
     assert!(text.contains("degraded[stray-partition]: "), "{text}");
     let repair = text
         .lines()
         .find_map(|line| line.strip_prefix("    krabka-format "));
-    shown_with(context, "1", repair.unwrap(), 0);
-    assert!(shown(context, "doctor d1 d2", 0).starts_with("starts"));
+    terminal_output_with(context, "1", repair.unwrap(), 0);
+    assert!(terminal_output(context, "doctor d1 d2", 0).starts_with("starts"));
 }
 
 fn colours(context: &Context) {
@@ -167,12 +167,12 @@ fn colours(context: &Context) {
         "a",
         format!("{NODE}log.retention.hour=3\nnum.io.threads=x\n"),
     );
-    let text = shown_with(context, "", "check a", 2);
+    let text = terminal_output_with(context, "", "check a", 2);
     let line_of = |word: &str| text.lines().find(|line| line.contains(word)).unwrap();
     assert!(line_of("server-properties").starts_with(BOLD), "{text:?}");
     assert!(!line_of("unknown-key").contains(BOLD), "{text:?}");
 
-    let text = shown_with(context, "", "--log-dir d --node-id 1 -r 4.4", 5);
+    let text = terminal_output_with(context, "", "--log-dir d --node-id 1 -r 4.4", 5);
     let line_of = |word: &str| text.lines().find(|line| line.contains(word)).unwrap();
     assert!(line_of("error[").starts_with(BOLD), "{text:?}");
     assert!(!line_of("note").contains(BOLD), "{text:?}");
@@ -408,11 +408,11 @@ fn pasteable(context: &Context) {
         .find_map(|row| row.strip_prefix("    krabka-format "))
         .unwrap();
     let repaired = layouts(context, repair, 60).on_terminal;
-    shown_with(context, "1", &doctor, 0);
+    terminal_output_with(context, "1", &doctor, 0);
     let undo: Vec<&str> = repaired
         .lines()
         .filter(|row| row.starts_with("    "))
         .collect();
     assert!(paste(context, &undo.join("\n")), "{repaired}");
-    shown_with(context, "1", &doctor, 3);
+    terminal_output_with(context, "1", &doctor, 3);
 }

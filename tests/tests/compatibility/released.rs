@@ -1,7 +1,7 @@
 //! Tests that this version accepts the log directories that earlier releases wrote, and the command
 //! lines that wrote them.
 
-use krabka_format_tests::command_line::{CLUSTER, typed};
+use krabka_format_tests::command_line::{CLUSTER, run_typed};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::schema::assert_valid;
@@ -143,7 +143,7 @@ fn all_open_whole(context: &Context, archive: &str, run_count: usize) {
 
 fn opens_whole(context: &Context, name: &str, line: &str) {
     let answer = |schema, line: &str, exit| {
-        let run = typed(context, &format!("{line} --json"));
+        let run = run_typed(context, &format!("{line} --json"));
         let value: Value = serde_json::from_str(&run.assert_code(exit).stdout).expect("JSON");
         assert_valid(schema, &value);
         value
@@ -181,7 +181,7 @@ fn opens_whole(context: &Context, name: &str, line: &str) {
     assert_eq!(host == "c1", line.contains("c1:9093"), "{name}");
 
     answer("verify", &format!("dump --verify {directories}"), 0);
-    typed(context, &format!("dump @/{name}/a"))
+    run_typed(context, &format!("dump @/{name}/a"))
         .assert_code(0)
         .assert_stdout_contains("\"ops\"");
     context.assert_unchanged(&before);

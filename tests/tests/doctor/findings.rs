@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use krabka_format_tests::command_line::{CLUSTER, typed};
+use krabka_format_tests::command_line::{CLUSTER, run_typed};
 use krabka_format_tests::doctor::{doctor, findings, json};
 use krabka_format_tests::golden::{node_state, shell};
 use krabka_format_tests::schema::assert_valid;
@@ -86,14 +86,14 @@ fn cleaner(context: &Context) {
 /// Kafka 4.3.1 finds no controller to register with, and exits.
 fn founder(context: &Context) {
     let flags = "--kafka-layout -r4.3 -s --controller-listener=h:1 --node-id=1 --log-dir=@/a";
-    typed(context, &format!("{flags} -t {CLUSTER}")).assert_code(0);
+    run_typed(context, &format!("{flags} -t {CLUSTER}")).assert_code(0);
     shell("rm a/__cluster_metadata-0/*.checkpoint", context.dir());
     assert_eq!(json(context, &["a"])["verdict"], "fails");
 }
 
 fn version_flag(context: &Context) {
     let flags = "-r4.1 -s --controller-listener=h:1 --node-id=1 --log-dir=@/a";
-    typed(context, &format!("{flags} -t {CLUSTER}")).assert_code(0);
+    run_typed(context, &format!("{flags} -t {CLUSTER}")).assert_code(0);
     for (flag, expected) in [
         ("--kafka-version=4.3.1", "add --kafka-version 4.3.1."),
         (
@@ -110,7 +110,7 @@ fn version_flag(context: &Context) {
 /// The fields are those that krabka's `save_quorum_state` writes.
 fn krabka(context: &Context) {
     let flags = format!("-s --controller-listener=h:1 --node-id=1 -t {CLUSTER} --log-dir=@/a");
-    typed(context, &flags).assert_code(0);
+    run_typed(context, &flags).assert_code(0);
     let election = r#""leaderId":1,"leaderEpoch":2,"votedId":1"#;
     let dynamic = format!(r#"{election},"votedDirectoryId":"{CLUSTER}","data_version":1"#);
     let voters = r#""appliedOffset":0,"currentVoters":[{"voterId":1}],"data_version":0"#;

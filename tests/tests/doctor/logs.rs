@@ -3,7 +3,7 @@
 use std::fs;
 
 use krabka_format_core::Code;
-use krabka_format_tests::command_line::shown;
+use krabka_format_tests::command_line::terminal_output;
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::kept_logs::{KeptLogs, codes};
 use krabka_format_tests::suite::{Context, Suite};
@@ -124,7 +124,7 @@ fn kept(context: &Context) {
     for folder in KeptLogs(context.dir().into()).paths() {
         let score = KeptLogs(folder).score();
         assert!(score.failed > 0);
-        score.assert_sound();
+        score.assert_acceptable();
     }
 }
 
@@ -265,7 +265,7 @@ fn services(context: &Context) {
     let nodes: Value = findings.map(|finding| finding["nodes"].clone()).collect();
     assert_eq!(nodes, json!([["three-1"], ["one-1", "two-1"], ["four-1"]]));
     context.write("all.log", mixed);
-    let screen = shown(context, "doctor all.log", 3);
+    let screen = terminal_output(context, "doctor all.log", 3);
     assert!(
         screen.lines().count() <= 22 && screen.lines().all(|line| line.len() <= 80),
         "{screen}"

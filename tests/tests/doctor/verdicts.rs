@@ -5,13 +5,13 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::process::Command;
 
-use krabka_format_tests::command_line::{CLUSTER, answer_in, paste, typed};
+use krabka_format_tests::command_line::{CLUSTER, documented_output, paste, run_typed};
 use krabka_format_tests::doctor::{ASIDE, OURS, doctor, findings, json, while_running};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden::{self, node_state, shell, unpack};
-use krabka_format_tests::not_shown;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::verdict_exceptions;
 use serde_json::Value;
 
 use crate::name_of_table;
@@ -128,7 +128,7 @@ fn recorded(context: &Context, table: &str) {
         if number % 5 == 0 {
             assert_valid("doctor", &answer);
         }
-        let known = not_shown::verdict(table, name);
+        let known = verdict_exceptions::verdict(table, name);
         let is_linked = ["ln -s ../", " nowhere", "ln -s users-0"]
             .iter()
             .any(|link| command.contains(link));
@@ -156,7 +156,7 @@ fn new_nodes(context: &Context) {
         for (layout, broker) in [("", "krabka"), ("--kafka-layout -r4.3", "kafka")] {
             let [a, b] = ["a", "b"].map(|disk| format!("{broker}{number}{disk}"));
             let flags = format!("{layout} {mode} --node-id=1 -t {CLUSTER} --log-dir=@/{a},@/{b}");
-            typed(context, &flags).assert_code(0);
+            run_typed(context, &flags).assert_code(0);
             let answer = json(context, &[&a, &b]);
             assert_eq!(answer["verdict"], "starts", "{answer:#}");
             assert_eq!(findings(&answer), [] as [Value; 0]);
@@ -366,7 +366,7 @@ fn depth(context: &Context) {
 
 fn krabka(context: &Context) {
     let flags = format!("-s --controller-listener=h:1 --node-id=1 -t {CLUSTER} --log-dir=@/a");
-    typed(context, &flags).assert_code(0);
+    run_typed(context, &flags).assert_code(0);
     context.create("a/audit-spool");
     context.create("b/lost+found");
     doctor(context, &["a", "b"])
@@ -379,17 +379,17 @@ fn krabka(context: &Context) {
 
 fn pointed_to(context: &Context) {
     node_state("lost-found", context.dir());
-    typed(context, "info @/d1 @/d2")
+    run_typed(context, "info @/d1 @/d2")
         .assert_code(0)
         .assert_stdout_contains("krabka-format doctor");
-    typed(context, "dump --verify @/d1 @/d2").assert_stderr_contains("krabka-format doctor");
+    run_typed(context, "dump --verify @/d1 @/d2").assert_stderr_contains("krabka-format doctor");
 }
 
 fn documents(context: &Context) {
     node_state("partition-metadata-missing", context.dir());
     let printed = doctor(context, &["d1", "d2"]).stdout;
     let document = include_str!("../../../docs/guide/diagnose.md");
-    for line in answer_in(document, "doctor d1 d2") {
+    for line in documented_output(document, "doctor d1 d2") {
         let is_of_platform = context.form().is_foreign() && line.starts_with("Assumed");
         assert!(
             line.split('…').all(|part| printed.contains(part)) || is_of_platform,

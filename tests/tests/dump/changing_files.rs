@@ -3,7 +3,7 @@
 
 use krabka_format_core::dump::{Form, Options};
 use krabka_format_core::filesystem::{ErrorKind, Filesystem as _, Operation};
-use krabka_format_tests::dumped::{Dumped, MemoryFile};
+use krabka_format_tests::dumped::{CapturedDump, MemoryFile};
 use krabka_format_tests::memory::MemoryFilesystem;
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::{forms, golden};
@@ -49,8 +49,8 @@ fn failing() {
         for at in 0..=bytes.len() {
             let mut file = MemoryFile::new(bytes.clone())
                 .failing_at(at)
-                .in_parts_of(50);
-            let told = Dumped::of_file(&mut file, SEGMENT, Form::Verdict);
+                .with_max_read(50);
+            let told = CapturedDump::from_file(&mut file, SEGMENT, Form::Verdict);
             assert_eq!(told.lines, [format!("{SEGMENT}: cannot be read")], "{at}");
             let error = format!("cannot read {SEGMENT}: input/output error");
             assert_eq!((told.code, told.diagnosis), (4, vec![error]), "{at}");
@@ -64,10 +64,10 @@ fn shrinking() {
     let size = u64::try_from(bytes.len() + 1000).expect("it fits");
     for length in 0..=bytes.len() {
         let file = MemoryFile::new(bytes[..length].to_vec());
-        let told = Dumped::of_file(&mut file.with_size(size), SEGMENT, Form::Verdict);
+        let told = CapturedDump::from_file(&mut file.with_size(size), SEGMENT, Form::Verdict);
         assert_eq!((told.code, told.lines), (3, vec![changed(SEGMENT)]));
         let file = MemoryFile::new(bytes[..length].to_vec());
-        let told = Dumped::of_file(&mut file.with_size(size), SEGMENT, Form::Text);
+        let told = CapturedDump::from_file(&mut file.with_size(size), SEGMENT, Form::Text);
         assert_eq!((told.code, told.diagnosis), (3, vec![changed(SEGMENT)]));
     }
     for (name, golden) in [
@@ -84,7 +84,7 @@ fn shrinking() {
         let size = u64::try_from(bytes.len() + 1).expect("it fits");
         for length in 0..=bytes.len() {
             let mut file = MemoryFile::new(bytes[..length].to_vec()).with_size(size);
-            let told = Dumped::of_file(&mut file, name, Form::Verdict);
+            let told = CapturedDump::from_file(&mut file, name, Form::Verdict);
             assert_eq!((told.code, told.lines), (3, vec![changed(name)]));
         }
     }
@@ -94,10 +94,10 @@ fn shrinking() {
 fn growing() {
     let mut bytes = log(PLAIN);
     let size = u64::try_from(bytes.len()).expect("it fits");
-    let intact = Dumped::of(&bytes, SEGMENT, Form::Verdict);
+    let intact = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Verdict);
     bytes.extend([0; 100]);
     let mut file = MemoryFile::new(bytes).with_size(size);
-    let told = Dumped::of_file(&mut file, SEGMENT, Form::Verdict);
+    let told = CapturedDump::from_file(&mut file, SEGMENT, Form::Verdict);
     let expected = format!(": sound up to byte {size} of a growing file, ");
     assert_eq!(told.code, 0);
     assert_eq!(
@@ -115,7 +115,7 @@ fn bounded() {
         options.form = Form::Verdict;
         options.max_bytes = Some(most.try_into().expect("it fits"));
         let mut file = MemoryFile::new(bytes.clone());
-        let told = Dumped::with(&mut file, SEGMENT, &options);
+        let told = CapturedDump::with_options(&mut file, SEGMENT, &options);
         (told.code, told.lines.join("\n"))
     };
     let sound =

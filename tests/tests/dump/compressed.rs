@@ -5,7 +5,7 @@
 use krabka_format_core::dump::{Form, Options};
 use krabka_format_core::records::kafka::batch::HEADER_LENGTH;
 use krabka_format_core::records::kafka::log::Log;
-use krabka_format_tests::dumped::{Dumped, MemoryFile};
+use krabka_format_tests::dumped::{CapturedDump, MemoryFile};
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
@@ -165,8 +165,8 @@ fn parts() {
     for case in ["gzip", "lz4", "other-clients", "snappy", "zstd"] {
         let options = options(Form::Text);
         for most in [1000, 4099] {
-            let mut file = MemoryFile::new(bytes(case)).in_parts_of(most);
-            let in_parts = Dumped::with(&mut file, SEGMENT, &options);
+            let mut file = MemoryFile::new(bytes(case)).with_max_read(most);
+            let in_parts = CapturedDump::with_options(&mut file, SEGMENT, &options);
             let expected = kafkas(case);
             let expected: Vec<&str> = expected.lines().skip(1).collect();
             assert_eq!(in_parts.lines[1..], expected, "{case}: {most}");
@@ -179,7 +179,7 @@ fn parts() {
 fn flips() {
     let options = options(Form::Json);
     let bytes = bytes("other-clients");
-    let intact = Dumped::with(&mut MemoryFile::new(bytes.clone()), SEGMENT, &options);
+    let intact = CapturedDump::with_options(&mut MemoryFile::new(bytes.clone()), SEGMENT, &options);
     let mut begin = 0;
     while begin < bytes.len() {
         let length = bytes[begin + 8..begin + 12].try_into().expect("4 bytes");
@@ -190,7 +190,7 @@ fn flips() {
         for at in begin + HEADER_LENGTH..end {
             let mut damaged = bytes.clone();
             damaged[at] ^= 1 << (at % 8);
-            let told = Dumped::with(&mut MemoryFile::new(damaged), SEGMENT, &options);
+            let told = CapturedDump::with_options(&mut MemoryFile::new(damaged), SEGMENT, &options);
             assert_eq!(told.code, 3, "{at}");
             let is_right = |line: &&String| line.contains("\"valid\":true");
             let right: Vec<&String> = told.lines.iter().filter(is_right).collect();

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use krabka_format_core::dump::Form;
 use krabka_format_core::records::crc32c;
-use krabka_format_tests::dumped::{Dumped, MemoryFile};
+use krabka_format_tests::dumped::{CapturedDump, MemoryFile};
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
 
@@ -82,9 +82,9 @@ fn later_type() {
     ] {
         let mut bytes = batch_of(&[payload(api_key, 0, &[])]);
         bytes[17] ^= flip; // the checksum
-        let verdict = Dumped::of(&bytes, SEGMENT, Form::Verdict);
+        let verdict = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Verdict);
         assert!(verdict.lines[0].contains(expected), "{verdict:?}");
-        let text = Dumped::of(&bytes, SEGMENT, Form::Text);
+        let text = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Text);
         let kafkas = format!("Unknown metadata id {api_key}");
         assert!(text.lines[3].ends_with(&kafkas), "{text:?}");
         assert_eq!((verdict.code, text.code), (3, 3));
@@ -102,7 +102,7 @@ fn later_version() {
     ] {
         let mut bytes = batch_of(&[[&[1, 20, version], fields].concat()]);
         bytes[17] ^= flip; // the checksum
-        let verdict = Dumped::of(&bytes, SEGMENT, Form::Verdict);
+        let verdict = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Verdict);
         assert!(verdict.lines[0].contains(expected), "{verdict:?}");
         assert_eq!(verdict.code, 3);
     }
@@ -117,7 +117,7 @@ fn wrong_epoch() {
     assert_eq!(number(&bytes[third..], EPOCH.start), 1);
     bytes[second + EPOCH.start + 2] ^= 4;
     let offset = i64::from_be_bytes(bytes[third..][OFFSET].try_into().expect("8 bytes"));
-    let told = Dumped::of(&bytes, SEGMENT, Form::Text);
+    let told = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Text);
     let expected = format!(
         "{SEGMENT}: offset {offset}, position {third}: the leader epoch goes back from 1025 to 1: it \
          is wrong in this batch or in the one before"
@@ -135,7 +135,7 @@ fn kafkas_text() {
             continue;
         }
         let stored = golden::text(&stored);
-        let told = Dumped::of(&log(&name), &name, Form::Text);
+        let told = CapturedDump::from_bytes(&log(&name), &name, Form::Text);
         assert_eq!(told.code, 3, "{name}");
         let Some((exception, text)) = stored.trim_end().split_once(": ") else {
             continue;
@@ -239,7 +239,7 @@ fn prefixes() {
     let ends = ends(&expected);
     assert_eq!(ends.last(), Some(&(bytes.len(), expected.len())));
     for length in 0..=bytes.len() {
-        let told = Dumped::of(&bytes[..length], EVERY_TYPE, Form::Text);
+        let told = CapturedDump::from_bytes(&bytes[..length], EVERY_TYPE, Form::Text);
         let whole = ends.iter().rev().find(|(end, _)| *end <= length);
         let (end, lines) = *whole.expect("the first one ends at 0");
         let mut expected: Vec<String> = expected[..lines].iter().map(ToString::to_string).collect();
@@ -253,7 +253,7 @@ fn prefixes() {
         assert_eq!(told.code, if end < length { 3 } else { 0 }, "{length}");
         // The size of a file that grows is unknown.
         let mut growing = MemoryFile::new(bytes[..length].to_vec()).with_size(u64::MAX);
-        let followed = Dumped::of_file(&mut growing, EVERY_TYPE, Form::Text);
+        let followed = CapturedDump::from_file(&mut growing, EVERY_TYPE, Form::Text);
         assert_eq!(followed, told, "{length}");
     }
 }
@@ -264,7 +264,7 @@ fn snapshots() {
     let folder = "kafka-4.4-trunk/standalone/d1/__cluster_metadata-0";
     let bytes = golden::bytes(&format!("{folder}/{name}"));
     for length in 0..bytes.len() {
-        let told = Dumped::of(&bytes[..length], name, Form::Text);
+        let told = CapturedDump::from_bytes(&bytes[..length], name, Form::Text);
         assert_eq!(told.code, 3, "{length}");
         let last = told.diagnosis.last().expect("it is named");
         assert!(
@@ -272,7 +272,7 @@ fn snapshots() {
             "{last}"
         );
     }
-    assert_eq!(Dumped::of(&bytes, name, Form::Text).code, 0);
+    assert_eq!(CapturedDump::from_bytes(&bytes, name, Form::Text).code, 0);
 }
 
 /// Checks each flipped bit. Every record must be unchanged or marked as invalid, or a fault must be
@@ -298,7 +298,7 @@ fn flips() {
         ),
     ] {
         let bytes = golden::bytes(name);
-        let intact = Dumped::of(&bytes, name, Form::Json);
+        let intact = CapturedDump::from_bytes(&bytes, name, Form::Json);
         let records: BTreeSet<String> = intact
             .lines
             .iter()
@@ -307,7 +307,7 @@ fn flips() {
         for bit in 0..bytes.len() * 8 {
             let mut damaged = bytes.clone();
             damaged[bit / 8] ^= 1 << (bit % 8);
-            let told = Dumped::of(&damaged, name, Form::Json);
+            let told = CapturedDump::from_bytes(&damaged, name, Form::Json);
             let is_new = |line: &String| !intact.diagnosis.contains(line);
             let is_named = told.diagnosis.iter().any(is_new);
             let is_right = |line: &&String| !line.contains("\"valid\":false");
@@ -349,10 +349,10 @@ fn place_in_header(bytes: &[u8], at: usize) -> usize {
 fn parts() {
     for name in all_logs() {
         let bytes = log(&name);
-        let at_once = Dumped::of(&bytes, &name, Form::Text);
+        let at_once = CapturedDump::from_bytes(&bytes, &name, Form::Text);
         for most in [1, 7, 61, 100] {
-            let mut file = MemoryFile::new(bytes.clone()).in_parts_of(most);
-            let in_parts = Dumped::of_file(&mut file, &name, Form::Text);
+            let mut file = MemoryFile::new(bytes.clone()).with_max_read(most);
+            let in_parts = CapturedDump::from_file(&mut file, &name, Form::Text);
             assert_eq!(in_parts.lines, at_once.lines, "{name}: {most}");
             assert_eq!(in_parts.diagnosis, at_once.diagnosis, "{name}: {most}");
         }
@@ -361,17 +361,17 @@ fn parts() {
 
 fn shrinking() {
     let bytes = log(EVERY_TYPE);
-    let intact = Dumped::of(&bytes, SEGMENT, Form::Text);
+    let intact = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Text);
     let mut file = MemoryFile::new(bytes).with_size(1 << 30);
-    let told = Dumped::of_file(&mut file, SEGMENT, Form::Text);
+    let told = CapturedDump::from_file(&mut file, SEGMENT, Form::Text);
     assert_eq!(told.lines, intact.lines);
 }
 
 fn failing() {
     let bytes = log(EVERY_TYPE);
-    let intact = Dumped::of(&bytes, SEGMENT, Form::Text);
-    let mut file = MemoryFile::new(bytes).failing_at(2200).in_parts_of(100);
-    let told = Dumped::of_file(&mut file, SEGMENT, Form::Text);
+    let intact = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Text);
+    let mut file = MemoryFile::new(bytes).failing_at(2200).with_max_read(100);
+    let told = CapturedDump::from_file(&mut file, SEGMENT, Form::Text);
     assert_eq!(told.code, 4);
     assert!(intact.lines.starts_with(&told.lines), "{told:?}");
     assert!(told.lines.len() > 40, "{told:?}");

@@ -2,7 +2,7 @@
 
 use krabka_format_core::dump::{Form, Options};
 use krabka_format_core::records::kafka::batch::{Attributes, Batch, Record};
-use krabka_format_tests::dumped::{Dumped, MemoryFile};
+use krabka_format_tests::dumped::{CapturedDump, MemoryFile};
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
 
@@ -386,7 +386,7 @@ fn long_names() {
     options.form = Form::Json;
     options.summary = true;
     let mut file = MemoryFile::new(log);
-    let told = Dumped::with(&mut file, "00000000000000000000.log", &options);
+    let told = CapturedDump::with_options(&mut file, "00000000000000000000.log", &options);
     assert_eq!((told.code, told.diagnosis), (0, Vec::new()));
     let last = told.lines.last().expect("a line");
     let last: serde_json::Value = serde_json::from_str(last).expect("JSON");

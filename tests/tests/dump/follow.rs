@@ -8,7 +8,7 @@ use std::path::Path;
 use krabka_format::NativeFilesystem;
 use krabka_format::filesystem::{Filesystem as _, join};
 use krabka_format_core::dump::{Dump, Form, Options};
-use krabka_format_tests::dumped::Dumped;
+use krabka_format_tests::dumped::CapturedDump;
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::{forms, golden};
 
@@ -95,20 +95,20 @@ type Step<'a> = (&'a str, &'a [u8]);
 
 /// Dumps a directory that changes, like that of a running node. The first step is done before the
 /// dump begins.
-fn dumped(steps: &[Step<'_>]) -> (Dumped, Dumped) {
+fn dumped(steps: &[Step<'_>]) -> (CapturedDump, CapturedDump) {
     let (first, later) = steps.split_at(1);
     dumped_after(first, later)
 }
 
 /// Dumps a directory after the steps `first`. Each time the dump waits for new records, the next of
 /// the `later` steps is done. Returns this dump, and an ordinary dump that is made afterwards.
-fn dumped_after(first: &[Step<'_>], later: &[Step<'_>]) -> (Dumped, Dumped) {
+fn dumped_after(first: &[Step<'_>], later: &[Step<'_>]) -> (CapturedDump, CapturedDump) {
     dumped_from("", first, later)
 }
 
 /// Does the same as [`dumped_after`]. If `file` is not empty, the first of the two dumps gets the
 /// path of this file instead of the directory.
-fn dumped_from(file: &str, first: &[Step<'_>], later: &[Step<'_>]) -> (Dumped, Dumped) {
+fn dumped_from(file: &str, first: &[Step<'_>], later: &[Step<'_>]) -> (CapturedDump, CapturedDump) {
     let folder = tempfile::tempdir().expect("a directory");
     let mut options = Options::default();
     options.form = Form::Text;
@@ -126,7 +126,7 @@ fn dumped_from(file: &str, first: &[Step<'_>], later: &[Step<'_>]) -> (Dumped, D
     };
     let read = |mut dump: Dump<'_>, file: &str| {
         let directory = NativeFilesystem.open(&path).expect("it is there").directory;
-        let mut dumped = Dumped::default();
+        let mut dumped = CapturedDump::default();
         if file.is_empty() {
             dump.directory(&path, directory.as_ref(), &mut dumped);
         } else {

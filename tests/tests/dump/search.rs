@@ -4,7 +4,7 @@
 
 use krabka_format_core::dump::{Form, Options};
 use krabka_format_core::records::kafka::log::Log;
-use krabka_format_tests::dumped::{Dumped, MemoryFile};
+use krabka_format_tests::dumped::{CapturedDump, MemoryFile};
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::Suite;
 
@@ -61,7 +61,7 @@ fn positions(bytes: &[u8]) -> Vec<usize> {
 /// to the size of one read, 64 KiB.
 fn holes() {
     let bytes = log(EVERY_TYPE);
-    let intact = Dumped::of(&bytes, SEGMENT, Form::Json);
+    let intact = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Json);
     for (filler, length) in [
         (0, 18),
         (0, 100),
@@ -74,7 +74,7 @@ fn holes() {
         let mut damaged = bytes[..174].to_vec();
         damaged.extend(vec![filler; length]);
         damaged.extend(&bytes[174..]);
-        let told = Dumped::of(&damaged, SEGMENT, Form::Json);
+        let told = CapturedDump::from_bytes(&damaged, SEGMENT, Form::Json);
         assert_eq!(told.lines.len(), intact.lines.len(), "{filler} {length}");
         let expected = format!("skipped {length} bytes to the next valid batch");
         let is_told = |line: &String| line.ends_with(&expected);
@@ -87,7 +87,7 @@ fn holes() {
 /// batches must be read unchanged.
 fn hiding_length() {
     let bytes = log(EVERY_TYPE);
-    let intact = Dumped::of(&bytes, SEGMENT, Form::Json);
+    let intact = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Json);
     for position in positions(&bytes) {
         let field = format!(",\"position\":{position},");
         let is_other = |line: &&String| !line.contains(&field);
@@ -95,7 +95,7 @@ fn hiding_length() {
         for bit in 0..32 {
             let mut damaged = bytes.clone();
             damaged[position + 8 + bit / 8] ^= 1 << (bit % 8);
-            let told = Dumped::of(&damaged, SEGMENT, Form::Json);
+            let told = CapturedDump::from_bytes(&damaged, SEGMENT, Form::Json);
             let is_right = |line: &&String| line.contains("\"valid\":true");
             let right: Vec<&String> = told.lines.iter().filter(is_right).collect();
             assert_eq!(right, others, "{position}: bit {bit}");
@@ -124,21 +124,21 @@ fn beyond_the_end() {
         let expected = format!(
             "{SEGMENT}: damaged, 1 error, the first at offset {offset}, position {begin}: {fault}"
         );
-        let told = Dumped::of(&damaged, SEGMENT, Form::Verdict);
+        let told = CapturedDump::from_bytes(&damaged, SEGMENT, Form::Verdict);
         assert_eq!(told.lines, [expected]);
     }
 }
 
 fn two_in_a_row() {
     let bytes = log(EVERY_TYPE);
-    let intact = Dumped::of(&bytes, SEGMENT, Form::Json);
+    let intact = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Json);
     let positions = positions(&bytes);
     for pair in positions.windows(2) {
         let mut damaged = bytes.clone();
         for begin in pair {
             damaged[begin + 17] ^= 1; // a byte of the checksum
         }
-        let told = Dumped::of(&damaged, SEGMENT, Form::Json);
+        let told = CapturedDump::from_bytes(&damaged, SEGMENT, Form::Json);
         let is_damaged = |line: &String| {
             let is_at = |begin: &usize| line.contains(&format!(",\"position\":{begin},"));
             pair.iter().any(is_at)
@@ -160,13 +160,13 @@ fn two_in_a_row() {
 /// batches must still be found after a hole.
 fn hiding_offset() {
     let bytes = log(EVERY_TYPE);
-    let intact = Dumped::of(&bytes, SEGMENT, Form::Json);
+    let intact = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Json);
     let positions = positions(&bytes);
     let (lying, hole, after) = (positions[1], positions[2], positions[3]);
     let mut damaged = bytes.clone();
     damaged[lying + 1] ^= 1;
     damaged[hole..after].fill(0);
-    let told = Dumped::of(&damaged, SEGMENT, Form::Json);
+    let told = CapturedDump::from_bytes(&damaged, SEGMENT, Form::Json);
     let field = format!(",\"position\":{after},");
     let first = intact.lines.iter().position(|line| line.contains(&field));
     let first = first.expect("it has records");
@@ -180,7 +180,7 @@ fn lost() {
     let positions = positions(&bytes);
     let (begin, end) = (positions[1], positions[2]);
     bytes[begin..end].fill(0);
-    let told = Dumped::of(&bytes, SEGMENT, Form::Text);
+    let told = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Text);
     let expected = [
         "Found record size 0 smaller than minimum record overhead (14)".to_owned(),
         format!("skipped {} bytes to the next valid batch", end - begin),
@@ -191,12 +191,12 @@ fn lost() {
 
 fn zeros() {
     let bytes = log(EVERY_TYPE);
-    let intact = Dumped::of(&bytes, SEGMENT, Form::Text);
+    let intact = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Text);
     let end = bytes.len();
     for length in [18, 61, 4096, 64 * 1024, 200_000] {
         let mut filled = bytes.clone();
         filled.resize(end + length, 0);
-        let told = Dumped::of(&filled, SEGMENT, Form::Text);
+        let told = CapturedDump::from_bytes(&filled, SEGMENT, Form::Text);
         assert_eq!(told.lines, intact.lines);
         let expected = [
             "Found record size 0 smaller than minimum record overhead (14)".to_owned(),
@@ -217,7 +217,7 @@ fn verdict_on_zeros() {
     let mut bytes = log(EVERY_TYPE);
     let end = bytes.len();
     bytes.resize(end + 4096, 0);
-    let told = Dumped::of(&bytes, SEGMENT, Form::Verdict);
+    let told = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Verdict);
     let expected = format!(
         "{SEGMENT}: damaged, 2 errors, the first at offset 45, position {end}: the last 4096 bytes \
          are zeros: the file was preallocated, or a crash lost the last writes"
@@ -232,7 +232,7 @@ fn nothing_follows() {
         let mut filled = bytes.clone();
         filled.resize(end + 4096, 0);
         filled[end + at] = 0x80; // in the first offset or later
-        let told = Dumped::of(&filled, SEGMENT, Form::Text);
+        let told = CapturedDump::from_bytes(&filled, SEGMENT, Form::Text);
         let last = told.diagnosis.last().expect("it is named");
         let expected = "no valid batch follows: skipped the last 4096 bytes";
         assert!(last.ends_with(expected), "{last}");
@@ -247,7 +247,7 @@ fn lying_length() {
     bytes[8..12].copy_from_slice(&long.to_be_bytes());
     let name = "00000000000000000007.log";
     let mut short = MemoryFile::new(bytes.clone()).with_size(1 << 40);
-    let told = Dumped::of_file(&mut short, name, Form::Text);
+    let told = CapturedDump::from_file(&mut short, name, Form::Text);
     assert_eq!(told.code, 3);
     let too_long = "the batch length is 104857612 bytes; the limit is 8388608";
     let is_too_long = |line: &String| line.ends_with(too_long);
@@ -258,7 +258,7 @@ fn lying_length() {
     let long: u32 = (8 << 20) + 1 - 12;
     bytes[8..12].copy_from_slice(&long.to_be_bytes());
     bytes.resize((8 << 20) + 1, 0);
-    let told = Dumped::of(&bytes, name, Form::Text);
+    let told = CapturedDump::from_bytes(&bytes, name, Form::Text);
     assert_eq!(told.code, 3);
     assert!(told.lines.join("\n").contains(second), "{told:?}");
     let too_long = "the batch length is 8388609 bytes; the limit is 8388608";
@@ -281,7 +281,7 @@ fn long_batches() {
             Log::Metadata => format!("__cluster_metadata-0/{SEGMENT}"),
             Log::Partition => SEGMENT.to_owned(),
         };
-        let told = Dumped::with(&mut MemoryFile::new(batch), &name, &options);
+        let told = CapturedDump::with_options(&mut MemoryFile::new(batch), &name, &options);
         assert_eq!(told.code, code, "{log:?} {length}: {:?}", told.diagnosis);
     }
 }
@@ -304,7 +304,7 @@ fn long_snapshots() {
     let end = 3 + u64::try_from(values.len()).expect("it fits");
     let footer = [&end.to_be_bytes(), &snapshot[footer + 8..]].concat();
     let bytes = [&snapshot[..data], &batch, &footer].concat();
-    let told = Dumped::of(&bytes, name, Form::Verdict);
+    let told = CapturedDump::from_bytes(&bytes, name, Form::Verdict);
     assert!(batch.len() > 32 << 20);
     let expected = "sound, 2104 records in 3 batches, offsets 0 to 2103";
     assert_eq!(told.lines, [format!("{name}: {expected}")]);
@@ -320,7 +320,7 @@ fn covered_batch() {
     bytes.extend(batch_of(&[vec![0; 32 << 20]]));
     let length = u32::try_from(bytes.len() - 12).expect("it fits");
     bytes[8..12].copy_from_slice(&length.to_be_bytes());
-    let told = Dumped::with(&mut MemoryFile::new(bytes), SEGMENT, &options);
+    let told = CapturedDump::with_options(&mut MemoryFile::new(bytes), SEGMENT, &options);
     assert_eq!(told.code, 3);
     let missing = "Some records were not read, and are not counted.";
     assert!(told.lines.iter().any(|line| line == missing), "{told:?}");
@@ -337,7 +337,7 @@ fn looks_like_batches() {
     for _ in 0..6000 {
         bytes.extend(&header);
     }
-    let told = Dumped::of(&bytes, SEGMENT, Form::Text);
+    let told = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Text);
     assert_eq!(told.code, 3);
     let is_told = |line: &String| line.contains("gave up looking for a valid batch: ");
     assert!(told.diagnosis.iter().any(is_told), "{:?}", told.diagnosis);
@@ -348,7 +348,7 @@ fn looks_like_batches() {
 /// unchanged.
 fn wrong_lengths() {
     let bytes = log(EVERY_TYPE);
-    let intact = Dumped::of(&bytes, EVERY_TYPE, Form::Json);
+    let intact = CapturedDump::from_bytes(&bytes, EVERY_TYPE, Form::Json);
     let positions = positions(&bytes);
     assert!(positions.len() > 4, "{positions:?}");
     for batch in positions.windows(2) {
@@ -362,7 +362,7 @@ fn wrong_lengths() {
             let stored = u32::try_from(length).expect("it fits");
             let mut damaged = bytes.clone();
             damaged[begin + 8..begin + 12].copy_from_slice(&stored.to_be_bytes());
-            let told = Dumped::of(&damaged, EVERY_TYPE, Form::Json);
+            let told = CapturedDump::from_bytes(&damaged, EVERY_TYPE, Form::Json);
             let found: Vec<&String> = told.lines.iter().filter(follows).collect();
             let is_there = expected.iter().all(|line| found.contains(line));
             assert!(is_there, "{begin}: {length}\n{:#?}", told.diagnosis);

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use krabka_format_core::dump::{Dump, Options};
 use krabka_format_core::filesystem::Filesystem as _;
-use krabka_format_tests::dumped::Dumped;
+use krabka_format_tests::dumped::CapturedDump;
 use krabka_format_tests::golden;
 use krabka_format_tests::memory::MemoryFilesystem;
 use krabka_format_tests::suite::Context;
@@ -34,9 +34,13 @@ pub(crate) fn batch_at(offset: u64) -> Vec<u8> {
 }
 
 /// Dumps the directory `path` of a file system in memory.
-pub(crate) fn dumped_directory(disk: &MemoryFilesystem, path: &str, options: &Options) -> Dumped {
+pub(crate) fn dumped_directory(
+    disk: &MemoryFilesystem,
+    path: &str,
+    options: &Options,
+) -> CapturedDump {
     let opened = disk.open(path).expect("it is there");
-    let mut dumped = Dumped::default();
+    let mut dumped = CapturedDump::default();
     let mut dump = Dump::new(options);
     dump.directory(path, opened.directory.as_ref(), &mut dumped);
     dumped.code = dump.finish(&mut dumped).number();

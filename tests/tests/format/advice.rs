@@ -1,7 +1,7 @@
 //! Tests the advice that a format prints on the used disks of a real node. `node-states/states.tsv`
 //! says what the node did on each.
 
-use krabka_format_tests::command_line::{codes, typed};
+use krabka_format_tests::command_line::{codes, run_typed};
 use krabka_format_tests::golden::{node_state, shell};
 use krabka_format_tests::suite::{Context, Suite};
 
@@ -31,7 +31,7 @@ fn with_partitions(context: &Context) {
     ] {
         let context = in_state(context, state);
         let before = context.tree();
-        let run = typed(&context, &format!("{RERUN} {ALONE}"));
+        let run = run_typed(&context, &format!("{RERUN} {ALONE}"));
         assert_eq!(codes(run.assert_code(exit)), expected, "{state}");
         assert!(!run.stderr.contains("empty"), "{run}");
         context.assert_unchanged(&before);
@@ -39,13 +39,13 @@ fn with_partitions(context: &Context) {
 }
 
 fn unused(context: &Context) {
-    typed(context, &format!("{RERUN} {ALONE}")).assert_code(0);
+    run_typed(context, &format!("{RERUN} {ALONE}")).assert_code(0);
     let other = format!("{RERUN} --node-id=1 -s --controller-listener=h:1");
-    typed(context, &other)
+    run_typed(context, &other)
         .assert_stderr_contains("empty the directory to reformat it. [voters-differ]");
     for file in ["d1/keystore.p12", "d2/.lock"] {
         context.write(file, "");
-        let run = typed(context, &other);
+        let run = run_typed(context, &other);
         assert_eq!(codes(&run), ["voters-differ"]);
         assert!(!run.stderr.contains("empty"), "{run}");
         shell(&format!("rm {file}"), context.dir());
@@ -63,11 +63,11 @@ fn replaced(context: &Context) {
         let context = in_state(context, "metadata-disk-replaced");
         let line = format!("{RERUN} {flags}");
         let expected = [&["new-directory"], expected].concat();
-        assert_eq!(codes(typed(&context, &line).assert_code(0)), expected);
+        assert_eq!(codes(run_typed(&context, &line).assert_code(0)), expected);
         if flags == ALONE {
             // The danger lasts until the node starts.
-            assert_eq!(codes(&typed(&context, &line)), FOUNDS);
-            let info = typed(&context, "info @/d1 @/d2");
+            assert_eq!(codes(&run_typed(&context, &line)), FOUNDS);
+            let info = run_typed(&context, "info @/d1 @/d2");
             info.assert_stderr_contains("2 partitions of orders, users");
             assert_eq!(codes(&info), FOUNDS);
         }
@@ -82,7 +82,7 @@ fn torn(context: &Context) {
         ),
         ("topic-torn-tail-unclean", &["start-not-checked"]),
     ] {
-        let run = typed(&in_state(context, state), "dump --verify @/d1 @/d2");
+        let run = run_typed(&in_state(context, state), "dump --verify @/d1 @/d2");
         assert_eq!(codes(run.assert_code(3)), expected, "{state}");
     }
 }

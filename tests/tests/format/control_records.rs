@@ -5,7 +5,7 @@ use krabka_format_core::records::ControlRecord::{
     KRaftVersion, KRaftVoters, SnapshotFooter, SnapshotHeader,
 };
 use krabka_format_core::records::kafka::Snapshot;
-use krabka_format_tests::command_line::{CLUSTER, codes, typed};
+use krabka_format_tests::command_line::{CLUSTER, codes, run_typed};
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
 
@@ -46,9 +46,9 @@ fn order(context: &Context) {
         ("joiner", "-N", Some(0), None),
     ] {
         let line = format!("--node-id=1 -r4.3 {mode} --log-dir=@/{name}");
-        typed(context, &line).assert_code(0);
+        run_typed(context, &line).assert_code(0);
         assert_eq!(voters(context, name), krabka);
-        typed(context, &format!("{line}-k --kafka-layout")).assert_code(0);
+        run_typed(context, &format!("{line}-k --kafka-layout")).assert_code(0);
         assert_eq!(voters(context, &format!("{name}-k")), kafka);
     }
 }
@@ -59,21 +59,21 @@ fn old(context: &Context) {
     let assert_notes = |expected: &[&str]| {
         let before = context.tree();
         for command in [&format!("{flags} -g --log-dir"), "info", "dump --verify"] {
-            let run = typed(context, &format!("{command} @/7f3c32c-joiner/a"));
+            let run = run_typed(context, &format!("{command} @/7f3c32c-joiner/a"));
             assert_eq!(codes(run.assert_code(0)), expected, "{command}");
         }
         context.assert_unchanged(&before);
     };
     assert_notes(&["voters-record-missing"]);
 
-    typed(context, &format!("{flags} --log-dir=@/new")).assert_code(0);
+    run_typed(context, &format!("{flags} --log-dir=@/new")).assert_code(0);
     shell(
         "cp -r new/bootstrap.* new/__cluster_metadata-0 7f3c32c-joiner/a",
         context.dir(),
     );
     assert_notes(&[]);
 
-    typed(
+    run_typed(
         context,
         &format!("{flags} --log-dir=@/7f3c32c-interrupted/a"),
     )

@@ -1,7 +1,7 @@
 //! Tests `--found-until`, the deadline for bootstrapping a cluster.
 //! `tests/kafka/tests/quorum/manifests.rs` starts real nodes on such directories.
 
-use krabka_format_tests::command_line::{CLUSTER, codes, typed};
+use krabka_format_tests::command_line::{CLUSTER, codes, run_typed};
 use krabka_format_tests::suite::{Context, Suite};
 
 const LISTED: &str = "4znU-ou9Taa06bmEJxsjnw";
@@ -99,7 +99,7 @@ fn waiting(context: &Context) {
         format!("-N {PAST} --log-dir=@/d --replaced-nodes=2"),
         format!("{late} --log-dir=@/early,@/d --replaced-nodes="),
     ] {
-        let run = typed(
+        let run = run_typed(
             context,
             &format!("-g --node-id=1 -r4.3 -t {CLUSTER} {flags}"),
         );
@@ -129,7 +129,7 @@ fn refused(context: &Context) {
             "cannot be used with",
         ),
     ] {
-        let run = typed(context, &format!("--node-id=1 --log-dir=@/d {flags}"));
+        let run = run_typed(context, &format!("--node-id=1 --log-dir=@/d {flags}"));
         run.assert_code(2).assert_stderr_contains(why);
     }
     context.assert_unchanged(&before);

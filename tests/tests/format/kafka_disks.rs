@@ -2,7 +2,7 @@
 //! with a free-text cluster id.
 
 use krabka_format_core::meta_properties::KafkaMetaProperties;
-use krabka_format_tests::command_line::{CLUSTER, codes, typed};
+use krabka_format_tests::command_line::{CLUSTER, codes, run_typed};
 use krabka_format_tests::golden::{self, node_state, shell};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
@@ -37,11 +37,11 @@ fn real_files(context: &Context) {
             .and_then(|(_, ids)| ids.split_once(" dir=")?.0.split_once(" cluster="));
         let directories = format!("--log-dir=@/{name}/a,@/{name}/b");
         let Some((node, cluster)) = ids.filter(|(node, id)| ![*node, *id].contains(&"null")) else {
-            typed(context, &format!("{KAFKA} --node-id=0 {directories}")).assert_code(3);
+            run_typed(context, &format!("{KAFKA} --node-id=0 {directories}")).assert_code(3);
             continue;
         };
-        typed(context, &format!("{KAFKA} --node-id={node} {directories}")).assert_code(0);
-        typed(context, &format!("info @/{name}/a @/{name}/b")).assert_code(0);
+        run_typed(context, &format!("{KAFKA} --node-id={node} {directories}")).assert_code(0);
+        run_typed(context, &format!("info @/{name}/a @/{name}/b")).assert_code(0);
         let added = std::fs::read(context.path(&format!("{name}/b/meta.properties")));
         let added = KafkaMetaProperties::parse(&added.expect(name)).expect(name);
         assert_eq!(added.cluster_id(), Some(cluster), "{name}");
@@ -55,12 +55,12 @@ fn zookeeper(context: &Context) {
     let directories = "--log-dir=@/d1,@/d2,@/d3";
     let rerun = format!("{KAFKA} --node-id=1 {directories}");
     let info = "info @/d1 @/d2 @/d3";
-    typed(context, &format!("-g --node-id=1 {directories}")).assert_code(3);
+    run_typed(context, &format!("-g --node-id=1 {directories}")).assert_code(3);
     assert_eq!(
-        codes(typed(context, &rerun).assert_code(0)),
+        codes(run_typed(context, &rerun).assert_code(0)),
         ["new-directory"]
     );
-    typed(context, info)
+    run_typed(context, info)
         .assert_code(0)
         .assert_stdout_contains("{broker.id=1, cluster.id=gTBb85_WRXu6oQgq-brTQw, ");
 
@@ -68,13 +68,13 @@ fn zookeeper(context: &Context) {
         "rm -r d1/__cluster_metadata-0 d*/bootstrap.checkpoint",
         context.dir(),
     );
-    let run = typed(context, &rerun);
+    let run = run_typed(context, &rerun);
     run.assert_code(0).assert_stderr_contains("-stray");
     assert!(
         codes(&run).contains(&"not-migrated") && !run.stderr.contains("empty"),
         "{run}"
     );
-    typed(context, info)
+    run_typed(context, info)
         .assert_code(3)
         .assert_stdout_contains("[not-migrated]");
 }
@@ -86,31 +86,31 @@ fn text(context: &Context) {
         "Mk3OEYBSD34fcwNTJENDM2Qk",
     ] {
         let flags = format!("--node-id=1 --log-dir=@/{id} -t {id}");
-        typed(context, &flags).assert_code(2);
-        let run = typed(context, &format!("{KAFKA} {flags} --json"));
+        run_typed(context, &flags).assert_code(2);
+        let run = run_typed(context, &format!("{KAFKA} {flags} --json"));
         assert_eq!(codes(run.assert_code(0)), ["cluster-id-text"]);
         let report: Value = serde_json::from_str(&run.stdout).expect("JSON");
         assert_valid("report", &report);
         assert_eq!(report["clusterIdText"], id);
         assert_eq!(report["clusterId"], Value::Null);
         assert_eq!(context.meta_properties(id)["cluster.id"], id);
-        let run = typed(context, &format!("format {KAFKA} {flags}"));
+        let run = run_typed(context, &format!("format {KAFKA} {flags}"));
         assert_eq!(codes(run.assert_code(0)), [""; 0]);
-        typed(context, &format!("{KAFKA} {flags}x"))
+        run_typed(context, &format!("{KAFKA} {flags}x"))
             .assert_code(3)
             .assert_stderr_contains(&format!("Expected {id}x, but read {id} "));
     }
     // krabka does not start with such a text beside its own files.
-    typed(context, "--node-id=1 --log-dir=@/k").assert_code(0);
+    run_typed(context, "--node-id=1 --log-dir=@/k").assert_code(0);
     shell("cp my-cluster/meta.properties k", context.dir());
-    typed(context, "info @/k")
+    run_typed(context, "info @/k")
         .assert_code(3)
         .assert_stdout_contains("as krabka requires");
 }
 
 fn hyphenated(context: &Context) {
     let run = |directories| {
-        typed(
+        run_typed(
             context,
             &format!("{KAFKA} --node-id=1 -t {HYPHENATED} --log-dir={directories}"),
         )
@@ -128,7 +128,7 @@ fn hyphenated(context: &Context) {
     assert_eq!(codes(run("@/new,@/third").assert_code(0)), [""; 0]);
     assert_eq!(context.meta_properties("third")["cluster.id"], HYPHENATED);
     run("@/new,@/added").assert_code(3);
-    typed(context, "info @/new @/added").assert_code(3);
+    run_typed(context, "info @/new @/added").assert_code(3);
 }
 
 /// `Properties.load` reads each byte as a character of ISO 8859-1.
@@ -137,7 +137,7 @@ fn beyond_ascii(context: &Context) {
         "a/meta.properties",
         b"version=1\nnode.id=1\ncluster.id=caf\xc3\xa9\n",
     );
-    typed(context, &format!("{KAFKA} --node-id=1 --log-dir=@/a,@/b")).assert_code(0);
+    run_typed(context, &format!("{KAFKA} --node-id=1 --log-dir=@/a,@/b")).assert_code(0);
     assert_eq!(
         context.meta_properties("b")["cluster.id"],
         "caf\\u00C3\\u00A9"
@@ -182,7 +182,7 @@ fn release_4_4(context: &Context) {
         ("--kafka-layout -r4.3 -f share.version=2", 5),
         ("-r4.4", 5),
     ] {
-        let run = typed(
+        let run = run_typed(
             context,
             &format!("--dry-run --node-id=1 --log-dir=@/a {flags}"),
         );

@@ -1,9 +1,9 @@
 //! Compares a format with `--kafka-version` with the recorded results of each Kafka release's own
 //! tool.
 
-use krabka_format_tests::command_line::{CLUSTER, codes, typed};
+use krabka_format_tests::command_line::{CLUSTER, codes, run_typed};
 use krabka_format_tests::forms::{Form, Run};
-use krabka_format_tests::releases::{Recorded, recorded};
+use krabka_format_tests::releases::{RecordedAnswer, recorded};
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
 
@@ -38,9 +38,9 @@ fn is_documented(case: &str, version: &str) -> bool {
 }
 
 /// Asserts that each format has the recorded levels or is refused too. Returns their number.
-fn compare(context: &Context, rows: &[Recorded]) -> usize {
+fn compare(context: &Context, rows: &[RecordedAnswer]) -> usize {
     let (mut count, mut differences) = (0, Vec::new());
-    for Recorded {
+    for RecordedAnswer {
         case,
         versions,
         answer,
@@ -57,7 +57,7 @@ fn compare(context: &Context, rows: &[Recorded]) -> usize {
             }
             count += 1;
             let flags = flags.replace("~/", &format!("@/{count}"));
-            let run = typed(context, &format!("--kafka-version {version} {flags}"));
+            let run = run_typed(context, &format!("--kafka-version {version} {flags}"));
             let ours = levels(context, &format!("{count}a"));
             if ours != kafkas {
                 differences.push(format!(
@@ -82,7 +82,7 @@ fn levels(context: &Context, directory: &str) -> Vec<String> {
             .join("bootstrap.checkpoint")
             .exists()
     );
-    let run = typed(context, &format!("info --json @/{directory}"));
+    let run = run_typed(context, &format!("info --json @/{directory}"));
     let info: Value = serde_json::from_str(&run.stdout).expect("JSON");
     let levels = info["metadata"]["features"].as_object().expect("levels");
     levels
@@ -92,7 +92,7 @@ fn levels(context: &Context, directory: &str) -> Vec<String> {
 }
 
 fn format(context: &Context, flags: &str) -> Run {
-    typed(
+    run_typed(
         context,
         &format!("--log-dir @/d --node-id 1 -t {CLUSTER} {flags}"),
     )

@@ -1,7 +1,7 @@
 //! `--krabka-version` and `KRABKA_VERSION`. The levels and messages are those of the scenarios in
 //! krabka's own formatter, before and after release 4.4 became stable there.
 
-use krabka_format_tests::command_line::{CLUSTER, codes, typed};
+use krabka_format_tests::command_line::{CLUSTER, codes, run_typed};
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
@@ -15,7 +15,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
 }
 
 fn format(context: &Context, name: &str, flags: &str) -> Run {
-    typed(
+    run_typed(
         context,
         &format!("--log-dir @/{name} --node-id 1 -t {CLUSTER} {flags}"),
     )
@@ -23,7 +23,7 @@ fn format(context: &Context, name: &str, flags: &str) -> Run {
 
 /// Returns `metadata.version` and `share.version`.
 fn written(context: &Context, name: &str) -> Value {
-    let run = typed(context, &format!("info --json @/{name}"));
+    let run = run_typed(context, &format!("info --json @/{name}"));
     let info: Value = serde_json::from_str(&run.assert_code(0).stdout).expect("JSON");
     let features = &info["metadata"]["features"];
     json!([features["metadata.version"], features["share.version"]])

@@ -1,7 +1,7 @@
 //! Tests repeating a format on formatted directories, as at a restart: what must be accepted, and
 //! that each refusal names the next step.
 
-use krabka_format_tests::command_line::{codes, typed};
+use krabka_format_tests::command_line::{codes, run_typed};
 use krabka_format_tests::golden::shell;
 use krabka_format_tests::suite::{Context, Suite};
 
@@ -21,7 +21,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
 
 fn credentials_file(context: &Context) {
     let run = |path| {
-        typed(
+        run_typed(
             context,
             &format!("{FORMAT} --add-scram-file @/users --log-dir @/{path}"),
         )
@@ -42,7 +42,7 @@ fn credentials_file(context: &Context) {
 }
 
 fn only_the_identity(context: &Context) {
-    typed(context, &format!("{FORMAT} --log-dir @/d")).assert_code(0);
+    run_typed(context, &format!("{FORMAT} --log-dir @/d")).assert_code(0);
     let before = context.tree();
     for invalid in [
         "-S SCRAM-SHA-256=[name=alice,password=ab,cd]",
@@ -57,20 +57,20 @@ fn only_the_identity(context: &Context) {
         "-N --found-until yesterday",
         "--replaced-nodes 1;2",
     ] {
-        let run = |path| typed(context, &format!("{FORMAT} {invalid} --log-dir @/{path}"));
+        let run = |path| run_typed(context, &format!("{FORMAT} {invalid} --log-dir @/{path}"));
         let rerun = run("d");
         assert_eq!(codes(rerun.assert_code(0)), ["refusal-waived"], "{rerun}");
         let first = run("new");
         assert_ne!(first.code, 0, "{first}");
-        typed(
+        run_typed(
             context,
             &format!("{FORMAT} {invalid} --log-dir @/d -t other"),
         )
         .assert_code(3);
     }
-    typed(context, &format!("{FORMAT} --log-dir @/d --unknown")).assert_code(2);
+    run_typed(context, &format!("{FORMAT} --log-dir @/d --unknown")).assert_code(2);
     // A new disk needs the guard, although it gets no bootstrap records.
-    typed(
+    run_typed(
         context,
         &format!("{FORMAT} --log-dir @/d,@/new --replaced-nodes 1;2"),
     )
@@ -80,22 +80,22 @@ fn only_the_identity(context: &Context) {
 
 fn specified_refusals(context: &Context) {
     let format = "--krabka-version 1.0 -g --node-id 1 --log-dir @/d";
-    typed(context, format).assert_code(0);
+    run_typed(context, format).assert_code(0);
     for (flags, exit) in [
         ("-r 9.9", 5),
         ("-I 1@c1", 4),
         ("--replaced-nodes 1;2 --strict", 0),
     ] {
-        typed(context, &format!("{format} {flags}")).assert_code(exit);
+        run_typed(context, &format!("{format} {flags}")).assert_code(exit);
     }
 }
 
 fn other_ids(context: &Context) {
-    typed(context, &format!("{FORMAT} --log-dir @/d")).assert_code(0);
-    typed(context, &format!("{FORMAT} --log-dir @/d -t other"))
+    run_typed(context, &format!("{FORMAT} --log-dir @/d")).assert_code(0);
+    run_typed(context, &format!("{FORMAT} --log-dir @/d -t other"))
         .assert_code(3)
         .assert_stderr_contains("pass the stored id");
-    typed(
+    run_typed(
         context,
         "--kafka-version 4.3.1 -g --node-id 2 --log-dir @/d",
     )
@@ -110,7 +110,7 @@ fn example(context: &Context) {
         "SCRAM-SHA-256=[name=alice,password=a,hunter2=]",
     ] {
         context.write("users", line);
-        let run = typed(
+        let run = run_typed(
             context,
             &format!("{FORMAT} --log-dir @/d --add-scram-file @/users"),
         );

@@ -1,7 +1,7 @@
 //! Tests the diagnosis of directories that were formatted for krabka, but are used by Apache Kafka.
 //! `layouts.rs` in `tests/kafka` does the same with real nodes.
 
-use krabka_format_tests::command_line::{CLUSTER, typed};
+use krabka_format_tests::command_line::{CLUSTER, run_typed};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
@@ -27,7 +27,7 @@ fn first_start(context: &Context) {
         ("features", String::new()),
         ("kafkas", format!("-r 3.9 {USER} --kafka-layout")),
     ] {
-        typed(
+        run_typed(
             context,
             &format!("--log-dir @/{name} --node-id 1 -t {CLUSTER} {flags}"),
         )
@@ -75,7 +75,7 @@ fn first_start(context: &Context) {
         ),
         ("kafkas", "--kafka-version 4.3.1", "starts", ""),
     ] {
-        let run = typed(
+        let run = run_typed(
             context,
             &format!("doctor --json --log-dir @/{name} {flags}"),
         );
@@ -93,8 +93,8 @@ fn first_start(context: &Context) {
 
 fn late_flag(context: &Context) {
     let format = format!("--log-dir @/d --node-id 1 -t {CLUSTER} -g -r 4.3");
-    typed(context, &format).assert_code(0);
-    typed(context, &format!("{format} --kafka-layout"))
+    run_typed(context, &format).assert_code(0);
+    run_typed(context, &format!("{format} --kafka-layout"))
         .assert_code(0)
         .assert_stderr_contains("doctor --broker kafka");
 }

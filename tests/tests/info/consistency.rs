@@ -1,7 +1,7 @@
 //! Tests that `info`, `dump --verify` and `--ignore-formatted` agree about disks that were damaged
 //! before the first start.
 
-use krabka_format_tests::command_line::{CLUSTER, typed};
+use krabka_format_tests::command_line::{CLUSTER, run_typed};
 use krabka_format_tests::golden::shell;
 use krabka_format_tests::suite::{Context, Suite};
 
@@ -59,12 +59,12 @@ fn one_answer(context: &Context, layout: &str, change: &str, code: &str) {
          -S SCRAM-SHA-256=[name=ops,password=example]"
     );
     let rerun = format!("{flags} --log-dir=@/a,@/b");
-    typed(context, &rerun).assert_code(0);
+    run_typed(context, &rerun).assert_code(0);
     let id = context.meta_properties("a")["directory.id"].clone();
     shell(change, context.dir());
     let before = context.tree();
     let said = |line: &str, exit| {
-        let run = typed(context, line);
+        let run = run_typed(context, line);
         run.assert_code(exit);
         let mut lines = run.stdout.lines().chain(run.stderr.lines());
         let line = lines.find(|line| line.ends_with(&format!("[{code}]")));
@@ -74,7 +74,7 @@ fn one_answer(context: &Context, layout: &str, change: &str, code: &str) {
     };
     let info = said("info @/a @/b", 3);
     assert_eq!(said("dump --verify @/a @/b", 3), info);
-    let json = typed(context, "dump --verify --json @/a @/b").stdout;
+    let json = run_typed(context, "dump --verify --json @/a @/b").stdout;
     let json: serde_json::Value = serde_json::from_str(&json).expect("JSON");
     krabka_format_tests::schema::assert_valid("verify", &json);
     assert_eq!(json["findings"][0]["code"], code);
@@ -87,13 +87,13 @@ fn one_answer(context: &Context, layout: &str, change: &str, code: &str) {
     context.assert_unchanged(&before);
 
     if info.contains("To replace the bootstrap files") {
-        typed(
+        run_typed(
             context,
             &format!("{flags} --log-dir=@/new --directory-id={id}"),
         )
         .assert_code(0);
         shell("cp -r new/boot* new/__* a", context.dir());
-        typed(context, "info @/a @/b")
+        run_typed(context, "info @/a @/b")
             .assert_code(0)
             .assert_stdout_contains("SCRAM credential: ops");
     }

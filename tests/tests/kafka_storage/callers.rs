@@ -9,12 +9,12 @@ use serde_json::{Value, json};
 #[track_caller]
 fn twice(home: &Home, script: &str) -> Value {
     let script = format!("set -e; ID={ID}; {script}");
-    home.bash(&script).says(0, "");
+    home.bash(&script).assert_output(0, "");
     let marker = home.bash("cat d1/meta.properties");
-    home.bash(&script).says(0, "");
+    home.bash(&script).assert_output(0, "");
     assert_eq!(
         &home.bash("cat d1/meta.properties"),
-        marker.says(0, "node.id=1")
+        marker.assert_output(0, "node.id=1")
     );
     home.bash("krabka-format info --json d1").json()["metadata"].take()
 }
@@ -46,19 +46,19 @@ fn bitnami_seeds_users_and_voters() {
     assert_eq!(metadata["users"].as_array().unwrap().len(), 2);
     assert_eq!(metadata["dynamic"], true);
     home.bash(r#"grep -x "directory.id=$(cat id)" d1/meta.properties"#)
-        .says(0, "directory.id");
+        .assert_output(0, "directory.id");
 }
 
 #[test]
 fn confluent_looks_for_the_words_already_formatted() {
     let home = node(&[STATIC]);
-    home.bash("rm -r libs").says(0, "");
+    home.bash("rm -r libs").assert_output(0, "");
     home.write("share/java/kafka/kafka-metadata-7.9.0-ccs.jar", "");
     let script = r#"result=$(kafka-storage format --cluster-id=MkU3OEVBNTcwNTJENDM2Qk -c server.properties 2>&1) ||
         echo $result | grep -i "already formatted""#;
     assert_eq!(twice(&home, script)["features"]["metadata.version"], 21);
     home.bash("cat d1/meta.properties")
-        .says(0, "cluster.id=MkU3OEVBNTcwNTJENDM2Qk\n");
+        .assert_output(0, "cluster.id=MkU3OEVBNTcwNTJENDM2Qk\n");
 }
 
 #[test]
@@ -110,12 +110,12 @@ fn prints_no_secret() {
         ("--add-scram-file users", 0),
     ] {
         let ran = home.bash(&format!("{FORMAT} {flags} 2>&1"));
-        ran.says(exit, "");
+        ran.assert_output(exit, "");
         let keys = ran.stdout.matches("Key=[").count();
         assert_eq!(keys, ran.stdout.matches("Key=[hidden]").count());
         assert!(!ran.stdout.contains("hunter2"), "{ran:#?}");
     }
-    home.bash("krabka-format info d1").says(0, "bob");
+    home.bash("krabka-format info d1").assert_output(0, "bob");
 }
 
 #[test]
@@ -124,11 +124,11 @@ fn answers_a_script_in_json_and_says_whose_it_is() {
     for (flags, changed) in [("--dry-run", false), ("", true), ("-g", false)] {
         let report = home
             .bash(&format!("{FORMAT} --json {flags}"))
-            .says(0, "")
+            .assert_output(0, "")
             .json();
         krabka_format_tests::schema::assert_valid("report", &report);
         assert_eq!(report["changed"], json!(changed), "{flags}");
     }
     home.bash("kafka-storage --version")
-        .says(0, "of krabka-format");
+        .assert_output(0, "of krabka-format");
 }

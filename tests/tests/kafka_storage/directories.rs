@@ -15,7 +15,7 @@ fn formats_around_foreign_files_and_changes_none() {
         let home = node(&[STATIC]);
         home.write(&format!("d1/{entry}"), "");
         let ran = home.bash(FORMAT);
-        ran.says(0, "Formatting metadata directory d1");
+        ran.assert_output(0, "Formatting metadata directory d1");
         let name = entry.split(['/', '-']).next().unwrap();
         let warns = |line: &str| {
             line.contains(name)
@@ -23,7 +23,7 @@ fn formats_around_foreign_files_and_changes_none() {
         };
         assert_eq!(ran.stderr.lines().any(warns), doctor != 0, "{ran:#?}");
         assert_eq!(
-            Tree::of(&home.path().join("d1")).bytes(entry),
+            Tree::capture(&home.path().join("d1")).bytes(entry),
             Some(&b""[..])
         );
         let asked = home.bash("kafka-storage doctor -c server.properties");
@@ -42,10 +42,11 @@ fn finishes_what_kafkas_tool_left() {
     ] {
         let home = node(&[DYNAMIC]);
         home.bash(&format!("{FORMAT} -s -r 3.9 && {left}"))
-            .says(0, "");
+            .assert_output(0, "");
         home.bash(&format!("{FORMAT} -s"))
-            .says(0, "Formatting dynamic metadata voter");
-        home.bash("krabka-format dump --verify d1").says(0, "");
+            .assert_output(0, "Formatting dynamic metadata voter");
+        home.bash("krabka-format dump --verify d1")
+            .assert_output(0, "");
         let metadata = &home.bash("krabka-format info --json d1").json()["metadata"];
         assert_eq!(metadata["features"]["metadata.version"], 30, "{left}");
     }
@@ -66,9 +67,9 @@ fn refuses_accidents_and_changes_nothing() {
             "old/__cluster_metadata-0/00000000000000000000.log",
             "records",
         );
-        let before = Tree::of(home.path());
-        home.bash(FORMAT).says(1, text);
-        assert_eq!(before.differences(&Tree::of(home.path())), "");
+        let before = Tree::capture(home.path());
+        home.bash(FORMAT).assert_output(1, text);
+        assert_eq!(before.differences(&Tree::capture(home.path())), "");
     }
 }
 
@@ -81,10 +82,10 @@ fn doctor_lets_an_operator_accept_a_loss() {
             "kafka-storage doctor -c server.properties {flags}"
         ))
     };
-    doctor("").says(3, "degraded: ");
+    doctor("").assert_output(3, "degraded: ");
     doctor("--ignore partition-missing --ignore=wrong-index,cleaner-dies")
-        .says(0, "degraded (ignored): ");
-    doctor("--ignore everything").says(2, "there is no such code");
+        .assert_output(0, "degraded (ignored): ");
+    doctor("--ignore everything").assert_output(2, "there is no such code");
 }
 
 #[test]
@@ -93,9 +94,11 @@ fn doctor_takes_the_directories_and_the_id_from_the_file() {
     golden::node_state("clean", home.path());
     let doctor = "kafka-storage doctor -c server.properties";
     assert_eq!(
-        home.bash(&format!("{doctor} --json")).says(0, "").json()["verdict"],
+        home.bash(&format!("{doctor} --json"))
+            .assert_output(0, "")
+            .json()["verdict"],
         "starts"
     );
     home.bash(&format!("sed -i s/=1/=2/ server.properties; {doctor}"))
-        .says(3, "node id 1");
+        .assert_output(3, "node id 1");
 }

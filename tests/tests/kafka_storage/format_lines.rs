@@ -3,10 +3,10 @@
 
 use krabka_format_tests::combined_node::{DYNAMIC, FORMAT, STATIC, node};
 use krabka_format_tests::golden;
-use krabka_format_tests::storage::{Home, Ran};
+use krabka_format_tests::storage::{Home, ScriptOutput};
 
 /// The answers of the rows whose column `why` describes them.
-fn assert_described(name: &str, ran: &Ran) {
+fn assert_described(name: &str, ran: &ScriptOutput) {
     let text = match name {
         // Real clusters of such nodes work: see tests/kafka/tests/starts/strict.rs.
         "own-voter-entry-localhost-others-remote" => {
@@ -24,7 +24,7 @@ fn assert_described(name: &str, ran: &Ran) {
         "windows-drive" => "C:/kafka/data",
         _ => panic!("{name} has no expected text"),
     };
-    ran.says(0, text);
+    ran.assert_output(0, text);
 }
 
 #[test]
@@ -50,7 +50,7 @@ fn each_row_has_its_answer() {
 fn check_reads_the_configuration_beside_a_flag_file() {
     let home = node(&[STATIC]);
     home.bash("mkdir nodes; mv server.properties nodes")
-        .says(0, "");
+        .assert_output(0, "");
     for (flags, exit, text) in [
         ("--kafka-version 4.3.1 --strict", 0, "1 node checked"),
         (
@@ -66,7 +66,7 @@ fn check_reads_the_configuration_beside_a_flag_file() {
     ] {
         home.write("nodes/cluster.nodes", format!("{FORMAT} {flags}\n"));
         home.bash("krabka-format check nodes/cluster.nodes")
-            .says(exit, text);
+            .assert_output(exit, text);
     }
 }
 
@@ -95,7 +95,7 @@ fn no_advice_names_a_flag_that_the_command_lacks() {
     ] {
         let home = node(&[DYNAMIC, "log.dirs=d1,d2\n"]);
         home.bash(&preparation.replace("FORMAT", FORMAT))
-            .says(0, "");
+            .assert_output(0, "");
         let ran = home.bash(&format!("{FORMAT} -s -g --strict --dry-run"));
         let named = flags.iter().find(|flag| ran.stderr.contains(**flag));
         assert_eq!(named, None, "{preparation}: {ran:#?}");
@@ -114,7 +114,7 @@ fn strict_refuses_an_empty_metadata_log_beside_unformatted_partitions() {
     ] {
         let home = node(lines);
         home.bash("mkdir -p d1/orders-0; touch d1/orders-0/00000000000000000000.log")
-            .says(0, "");
+            .assert_output(0, "");
         let ran = home.bash(&format!("{FORMAT} --strict {flags}"));
         let is_warned = ran.stderr.contains("--ignore metadata-log-missing");
         assert_eq!(is_warned, is_refused, "{ran:#?}");

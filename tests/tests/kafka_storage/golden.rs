@@ -3,7 +3,7 @@
 use std::fs;
 
 use krabka_format_tests::golden;
-use krabka_format_tests::storage::{Home, Ran, comparable};
+use krabka_format_tests::storage::{Home, ScriptOutput, comparable};
 use sha2::{Digest as _, Sha256};
 
 /// The cases in which this program differs on purpose, with its exit code and words.
@@ -21,7 +21,7 @@ fn part<'a>(recorded: &'a str, heading: &str) -> &'a str {
     &rest[1..=rest.find("\n--- ").unwrap_or(rest.len() - 1)]
 }
 
-fn compare(home: &Home, ran: &Ran, recorded: &str, case: &str) {
+fn compare(home: &Home, ran: &ScriptOutput, recorded: &str, case: &str) {
     assert!(
         recorded.starts_with(&format!("exit: {}\n", ran.exit)),
         "{case}: {ran:#?}"
@@ -79,12 +79,12 @@ fn answers_as_both_tools_did() {
         .flat_map(|case| [(case, "4.3.1"), (case, "4.4.0")])
     {
         let file = |end: &str| format!("kafka-storage/{case}.{end}");
-        let home = Home::of(version);
+        let home = Home::with_version(version);
         home.write("server.properties", golden::bytes(&file("properties")));
         let mut ran = home.bash(&format!("KS=kafka-storage\n{}", golden::text(&file("cmd"))));
         ran.stdout = ran.stdout.replace(home.path().to_str().unwrap(), "<cwd>");
         if let Some((_, exit, text)) = DIVERGENT.iter().find(|row| case.starts_with(row.0)) {
-            ran.says(*exit, text);
+            ran.assert_output(*exit, text);
             continue;
         }
         let recorded = golden::text(&file(&(version.replace('.', "") + ".txt")));

@@ -14,8 +14,8 @@ fn gives_kafkas_result_with_a_note() {
     ] {
         let home = node(&[STATIC, line]);
         home.bash(FORMAT)
-            .says(0, note)
-            .says(0, "server.properties:7:");
+            .assert_output(0, note)
+            .assert_output(0, "server.properties:7:");
         assert!(
             home.path().join(directory).join("meta.properties").exists(),
             "{line}"
@@ -43,7 +43,7 @@ fn names_the_cause_of_an_error() {
     ] {
         let home = node(&[]);
         home.write("server.properties", bytes);
-        home.bash(FORMAT).says(1, cause);
+        home.bash(FORMAT).assert_output(1, cause);
         assert!(!home.path().join("d1").exists(), "{cause}");
     }
 }
@@ -55,7 +55,7 @@ fn takes_any_line_end_and_a_mark_before_a_comment() {
         let text = format!("\u{feff}# a node\n{COMBINED}{STATIC}");
         home.write("server.properties", text.replace('\n', end));
         home.bash(FORMAT)
-            .says(0, "Formatting metadata directory d1 with");
+            .assert_output(0, "Formatting metadata directory d1 with");
     }
 }
 
@@ -82,10 +82,10 @@ fn a_first_format_names_all_that_it_lacks() {
         let listed = ran.stderr.lines().filter(|line| line.starts_with("  --"));
         assert_eq!(listed.count(), needs.len() - count, "{}", ran.stderr);
         for need in &needs[count..] {
-            ran.says(1, need);
+            ran.assert_output(1, need);
         }
     }
     let all = flags.join(" ");
     let whole = home.bash(&format!("kafka-storage format {all} --standalone"));
-    whole.says(0, "Formatting");
+    whole.assert_output(0, "Formatting");
 }

@@ -29,8 +29,8 @@ fn slow_formats_and_restarts_as_each_release_did() {
     for row in recorded() {
         let (case, kafkas) = (&row.case, &row.answer);
         for version in &row.versions {
-            let home = Home::of(version);
-            let ours = case.play(|arguments| home.run(arguments));
+            let home = Home::with_version(version);
+            let ours = case.run_with(|arguments| home.run(arguments));
             let is_exact = is_compared(version) && !is_waived(&case.name, version);
             let fits = |kafkas, ours| kafkas == ours || kafkas != 0 && !is_exact;
             // `info` shows that Kafka accepts the configuration, so only a flag has stopped its restart.
@@ -87,7 +87,7 @@ fn restarts_whatever_a_release_restarted_if_the_release_is_not_known() {
     rows.dedup_by_key(|row| row.case.name.clone());
     assert!(rows.len() > 70, "{}", rows.len());
     for row in rows {
-        let ours = row.case.play(|arguments| home.run(arguments));
+        let ours = row.case.run_with(|arguments| home.run(arguments));
         assert_eq!((ours.restart, ours.info), (0, 0), "{}", row.case.name);
     }
 }

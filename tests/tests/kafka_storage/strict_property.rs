@@ -7,7 +7,7 @@ use std::{env, fs};
 use krabka_format_tests::format_cases::{Case, Cluster, Member};
 use krabka_format_tests::memory::SEED_VARIABLE;
 use krabka_format_tests::random::Random;
-use krabka_format_tests::storage::Ran;
+use krabka_format_tests::storage::ScriptOutput;
 use krabka_format_tests::tree::Tree;
 use serde_json::Value;
 
@@ -64,7 +64,7 @@ fn imitate_first_run(cluster: &Cluster, member: &Member) -> bool {
 }
 
 /// Returns what the format, `doctor` and `check` predict for a node that the format has written.
-fn predictions(cluster: &Cluster, member: &Member, format: &Ran) -> Vec<String> {
+fn predictions(cluster: &Cluster, member: &Member, format: &ScriptOutput) -> Vec<String> {
     let mut predictions = Vec::new();
     let is_prediction = |line: &&str| PREDICTIONS.iter().any(|words| line.contains(words));
     predictions.extend(
@@ -137,10 +137,10 @@ fn a_strict_format_that_writes_has_no_predicted_failure() {
             .home
             .write(&member.file(), cluster.configuration(&member) + setting);
 
-        let before = Tree::of(cluster.home.path());
+        let before = Tree::capture(cluster.home.path());
         let format = cluster.home.bash(&cluster.format_command(&member, true));
         let has_written = !before
-            .differences(&Tree::of(cluster.home.path()))
+            .differences(&Tree::capture(cluster.home.path()))
             .is_empty();
         let described = format!("node {} of {case:?} with {setting:?}", member.id);
         if format.exit != 0 {

@@ -32,7 +32,7 @@ fn takes_the_first_source_that_has_a_release() {
         ("jar libs 5.0.0;", "-r 4.1", "4.1-IV1"),
     ] {
         let ran = node(&[STATIC]).bash(&format!("{JAR} {before} {FORMAT} {flags}"));
-        ran.says(0, &format!("with metadata.version {version}."));
+        ran.assert_output(0, &format!("with metadata.version {version}."));
     }
 }
 
@@ -55,7 +55,7 @@ fn never_guesses() {
     ] {
         let home = node(&[STATIC]);
         home.bash(&format!("{JAR} {before} {FORMAT} {flags}"))
-            .says(1, text);
+            .assert_output(1, text);
         assert!(!home.path().join("d1").exists());
     }
 }
@@ -63,13 +63,13 @@ fn never_guesses() {
 #[test]
 fn restarts_and_adds_a_disk_without_a_release() {
     let home = node(&[STATIC]);
-    home.bash(&format!("{FORMAT} -r 3.9")).says(0, "");
+    home.bash(&format!("{FORMAT} -r 3.9")).assert_output(0, "");
     let again = home.bash(&format!("{JAR} {FORMAT} -g"));
-    assert_eq!(again.says(0, "already formatted").stderr, "");
+    assert_eq!(again.assert_output(0, "already formatted").stderr, "");
     home.bash(&format!(
         "echo log.dirs=d1,d2 >>server.properties; {FORMAT} -g"
     ))
-    .says(0, "Formatting data directory d2");
+    .assert_output(0, "Formatting data directory d2");
 }
 
 #[test]
@@ -83,17 +83,17 @@ fn names_the_release_that_works_for_a_later_kafka() {
         let home = node(&[STATIC]);
         let format = format!("{FORMAT} {flags}");
         home.bash(&format!("{JAR} {before} {format} -g"))
-            .says(1, &format!("pass --release-version {newest}"));
+            .assert_output(1, &format!("pass --release-version {newest}"));
         home.bash(&format!("{format} -r {newest}"))
-            .says(0, &format!("with metadata.version {newest}-IV"));
+            .assert_output(0, &format!("with metadata.version {newest}-IV"));
         home.bash(&format!("{format} -g -f later.version=1"))
-            .says(0, "already formatted");
+            .assert_output(0, "already formatted");
         home.bash(&format!("{format} -g -t other"))
-            .says(1, "Invalid cluster.id");
+            .assert_output(1, "Invalid cluster.id");
         home.bash(&format!(
             "echo log.dirs=d1,d2 >>server.properties; {format} -g"
         ))
-        .says(0, "Formatting data directory d2");
+        .assert_output(0, "Formatting data directory d2");
     }
 }
 
@@ -131,9 +131,9 @@ fn doctor_does_not_vouch_for_a_release_that_it_does_not_know() {
         ("KAFKA_VERSION=latest", "", "unknown", 4, "unknown-release"),
     ] {
         let home = node(&[STATIC]);
-        home.bash(&format).says(0, "4.5-IV0");
+        home.bash(&format).assert_output(0, "4.5-IV0");
         let ran = home.bash(&format!("{JAR} {before} {doctor} {flag}"));
-        let answer = ran.says(exit, code).json();
+        let answer = ran.assert_output(exit, code).json();
         assert_eq!(answer["verdict"], verdict, "{ran:#?}");
         assert_eq!(answer["findings"][0]["code"], code, "{ran:#?}");
     }
@@ -151,26 +151,27 @@ fn follows_the_third_number_of_a_version() {
     ] {
         node(&[STATIC])
             .bash(&format!("{FORMAT} -s --kafka-version {version}"))
-            .says(exit, "");
+            .assert_output(exit, "");
     }
 }
 
 #[test]
 fn says_which_refusal_a_restart_waives() {
     let home = node(&[STATIC]);
-    home.bash(FORMAT).says(0, "");
+    home.bash(FORMAT).assert_output(0, "");
     let provided =
         "config.providers=x\nconfig.providers.x.class=org.example.Secrets\nnode.id=${x:id}";
     home.write("server.properties", [COMBINED, STATIC, provided].concat());
     let ran = home.bash(&format!("{FORMAT} -g --json"));
-    let report = ran.says(0, "needs the config provider").json();
+    let report = ran.assert_output(0, "needs the config provider").json();
     assert_eq!(
         (&report["nodeId"], &report["notes"][0]["code"]),
         (&json!(1), &json!("refusal-waived"))
     );
     home.bash("kafka-storage info -c server.properties")
-        .says(0, "needs the config provider");
-    home.bash(FORMAT).says(1, "needs the config provider");
+        .assert_output(0, "needs the config provider");
+    home.bash(FORMAT)
+        .assert_output(1, "needs the config provider");
 }
 
 #[test]
@@ -179,15 +180,15 @@ fn adds_no_accident_to_a_formatted_node() {
     home.bash(&format!(
         "{FORMAT} && echo 'log.dirs=d1,${{X}}' >>server.properties"
     ))
-    .says(0, "");
+    .assert_output(0, "");
     home.bash(&format!("{FORMAT} -g"))
-        .says(1, "no config provider has expanded");
+        .assert_output(1, "no config provider has expanded");
     assert!(!home.path().join("${X}").exists());
 }
 
 #[test]
 fn takes_the_file_of_a_broker_with_zookeeper_only_for_info() {
-    let home = Home::of("3.9.1");
+    let home = Home::with_version("3.9.1");
     home.write(
         "server.properties",
         "zookeeper.connect=z:2181\nbroker.id=1\nlog.dirs=d1\n",
@@ -197,7 +198,7 @@ fn takes_the_file_of_a_broker_with_zookeeper_only_for_info() {
         format!("version=0\nbroker.id=1\ncluster.id={ID}\n"),
     );
     home.bash("kafka-storage info -c server.properties")
-        .says(0, "Found metadata: {broker.id=1, ");
+        .assert_output(0, "Found metadata: {broker.id=1, ");
     home.bash(&format!("{FORMAT} -g"))
-        .says(1, "appears to be for a legacy cluster");
+        .assert_output(1, "appears to be for a legacy cluster");
 }

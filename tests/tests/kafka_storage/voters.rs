@@ -6,30 +6,30 @@ use krabka_format_tests::storage::Home;
 /// Started first, the two new voters of this disk's quorum founded another cluster.
 #[test]
 fn doctor_warns_of_voters_that_the_disk_does_not_have() {
-    let home = Home::of("3.9.1");
+    let home = Home::with_version("3.9.1");
     unpack("quorums/grown-voters.tar.gz", home.path());
     let doctor = "cd before && kafka-storage doctor --json -c n1.properties";
-    let answer = home.bash(doctor).says(3, "voters 1,2,3").json();
+    let answer = home.bash(doctor).assert_output(3, "voters 1,2,3").json();
     assert_eq!(answer["findings"][0]["code"], "voters-changed");
     home.bash("sed -i 's/,2@.*//' before/n1.properties")
-        .says(0, "");
+        .assert_output(0, "");
     home.bash("printf '%s.replication.factor=1\n' offsets.topic transaction.state.log >> before/n1.properties")
-        .says(0, "");
+        .assert_output(0, "");
     assert_eq!(home.bash(doctor).json()["findings"], serde_json::json!([]));
 }
 
 /// The topics of this sole voter were lost.
 #[test]
 fn a_quorum_that_has_grown_from_one_is_degraded() {
-    let home = Home::of("3.9.1");
+    let home = Home::with_version("3.9.1");
     unpack("accidents/voters-grown-3.9.1.tar.gz", home.path());
     home.bash("kafka-storage doctor -c server.properties")
-        .says(3, "degraded: the configuration has the voters");
+        .assert_output(3, "degraded: the configuration has the voters");
 }
 
 #[test]
 fn a_late_founder_records_no_voters() {
-    let home = Home::of("4.3.1");
+    let home = Home::with_version("4.3.1");
     let settings = "process.roles=controller\nnode.id=1\nlog.dirs=d\nlisteners=C://a:1\n\
                     controller.listener.names=C\n";
     home.write(
@@ -42,8 +42,8 @@ fn a_late_founder_records_no_voters() {
     );
     let format = "kafka-storage format -t c --found-until 2020-01-01T00:00Z";
     home.bash(&format!("{format} -c static"))
-        .says(1, "needs a dynamic quorum");
+        .assert_output(1, "needs a dynamic quorum");
     home.bash(&format!("{format} -c dynamic -s"))
-        .says(0, "has passed");
+        .assert_output(0, "has passed");
     assert!(!home.path().join("d/__cluster_metadata-0").exists());
 }

@@ -13,20 +13,20 @@ const USER: &str = "-S 'SCRAM-SHA-256=[name=alice,password=example]'";
 fn assert_mistake(home: &Home, flags: &str, codes: &str) {
     let code = codes.split(',').next().unwrap();
     let run = |more: &str| home.bash(&format!("{FORMAT} -g --codes {flags} {more}"));
-    let before = Tree::of(home.path());
+    let before = Tree::capture(home.path());
     for more in ["--strict", "--strict --dry-run"] {
-        run(more).says(1, &format!("--ignore {codes}. [strict-refusal]"));
+        run(more).assert_output(1, &format!("--ignore {codes}. [strict-refusal]"));
     }
-    run(&format!("--strict --ignore {codes} --dry-run")).says(0, "Warning: ");
-    assert_eq!(before.differences(&Tree::of(home.path())), "");
-    let report = run("--json").says(0, &format!("[{code}]")).json();
+    run(&format!("--strict --ignore {codes} --dry-run")).assert_output(0, "Warning: ");
+    assert_eq!(before.differences(&Tree::capture(home.path())), "");
+    let report = run("--json").assert_output(0, &format!("[{code}]")).json();
     let notes = report["notes"].as_array().unwrap().iter();
     let matching: Vec<_> = notes.filter(|note| note["code"] == code).collect();
     assert!(
         matches!(matching[..], [note] if note["warning"] == true),
         "{report}"
     );
-    run("--strict").says(0, "already formatted");
+    run("--strict").assert_output(0, "already formatted");
 }
 
 #[test]
@@ -63,7 +63,7 @@ fn warns_about_lost_and_found_only_where_a_broker_loads_partitions() {
     ] {
         with_lost_and_found(keys)
             .bash(&format!("{FORMAT} --strict"))
-            .says(0, "Formatting");
+            .assert_output(0, "Formatting");
     }
 }
 
@@ -71,9 +71,9 @@ fn warns_about_lost_and_found_only_where_a_broker_loads_partitions() {
 fn warns_about_a_path_above_the_data() {
     let home = node(&[STATIC]);
     home.bash(&format!("{FORMAT} --override log.dirs=d1/kafka"))
-        .says(0, "Formatting");
+        .assert_output(0, "Formatting");
     home.bash(&format!("{FORMAT} --dry-run"))
-        .says(0, "in d1/kafka.");
+        .assert_output(0, "in d1/kafka.");
     assert_mistake(&home, "", "log-directory-below,foreign-name");
 }
 
@@ -88,19 +88,19 @@ fn warns_about_credentials_that_no_leader_reads() {
     );
     node(&[STATIC])
         .bash(&format!("{FORMAT} --strict {USER}"))
-        .says(0, "Formatting");
+        .assert_output(0, "Formatting");
 }
 
 #[test]
 fn warns_about_a_new_directory_also_if_a_refusal_is_waived() {
     for waived in ["", "--kafka-version 4.99 --feature mirror.version=1"] {
-        let home = Home::of("4.3.1");
+        let home = Home::with_version("4.3.1");
         unpack("node-states/base.tar.gz", home.path());
         let flags = format!("-t gTBb85_WRXu6oQgq-brTQw -s --override log.dirs=d1,d2,d3 {waived}");
         home.bash(&format!(
             "{FORMAT} {flags} -g --strict --replaced-nodes 1 --dry-run"
         ))
-        .says(0, "d3");
+        .assert_output(0, "d3");
         assert_mistake(&home, &flags, "new-directory");
     }
 }
@@ -109,11 +109,11 @@ fn warns_about_a_new_directory_also_if_a_refusal_is_waived() {
 #[test]
 fn ignore_without_a_value_abbreviates_ignore_formatted() {
     let home = node(&[STATIC]);
-    home.bash(FORMAT).says(0, "Formatting");
+    home.bash(FORMAT).assert_output(0, "Formatting");
     for flags in ["--ignore", "--ignore -r 4.3"] {
         home.bash(&format!("{FORMAT} {flags}"))
-            .says(0, "already formatted");
+            .assert_output(0, "already formatted");
     }
     home.bash(&format!("{FORMAT} --ignore new-directory"))
-        .says(1, "Use --ignore-formatted");
+        .assert_output(1, "Use --ignore-formatted");
 }

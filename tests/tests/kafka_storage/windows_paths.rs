@@ -23,7 +23,7 @@ fn strict_refuses_only_the_paths_that_kafka_misreads() {
     ] {
         let home = node(&[STATIC]);
         home.bash("sed -i /^log.dirs/d server.properties")
-            .says(0, "");
+            .assert_output(0, "");
         home.write("line", line);
         let ran = home.bash(&format!(
             "cat line >>server.properties; {FORMAT} --strict --dry-run"

@@ -4,10 +4,10 @@
 use std::collections::BTreeSet;
 
 use krabka_format_core::filesystem::{ErrorKind, Operation};
-use krabka_format_tests::cold::disk_with;
 use krabka_format_tests::golden::{node_state, shell};
 use krabka_format_tests::memory::{Content, Contents, MemoryFilesystem};
 use krabka_format_tests::platform::MemoryPlatform;
+use krabka_format_tests::stopped_cluster::disk_with;
 use krabka_format_tests::tree::Tree;
 use serde_json::Value;
 
@@ -78,7 +78,7 @@ impl Case {
         let folder = tempfile::tempdir().unwrap();
         node_state("clean", folder.path());
         shell(damage.script, folder.path());
-        let disk = disk_with(&Tree::of(folder.path()).contents());
+        let disk = disk_with(&Tree::capture(folder.path()).contents());
         let mut doctor = MemoryPlatform::new(&disk);
         let question = format!("doctor --json {}", damage.directories);
         doctor.run(&question.split(' ').collect::<Vec<_>>());

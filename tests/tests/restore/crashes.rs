@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use krabka_format_core::filesystem::ErrorKind;
-use krabka_format_tests::cold::{STAGES, STEPS, disk_with, lost_file, restore};
 use krabka_format_tests::memory::{Contents, MemoryFilesystem};
+use krabka_format_tests::stopped_cluster::{STAGES, STEPS, disk_with, lost_file, restore};
 
 struct Case {
     command: String,

@@ -59,11 +59,13 @@ fn the_launcher_drops_the_brokers_options_and_keeps_those_of_clients() {
 fn the_launcher_passes_arguments_and_the_exit_code() {
     let site = planned();
     let command = r#"PATH="$PWD/my kafka/bin:$PATH" KAFKA_HOME= STATUS=3 sh kit/finish.sh --keep-group 'a *'"#;
-    site.0.bash(command).says(3, "/kit][--keep-group][a *]");
+    site.0
+        .bash(command)
+        .assert_output(3, "/kit][--keep-group][a *]");
     site.shell("rm kit/finish.jar");
     site.0
         .bash(command)
-        .says(2, "finish.jar and finish.facts together");
+        .assert_output(2, "finish.jar and finish.facts together");
 }
 
 /// By the ledger of these disks, `half-0` ends with an open transaction at the offsets 6 to 10.

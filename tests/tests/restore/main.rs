@@ -28,7 +28,7 @@ struct Site(Home);
 
 impl Site {
     fn of(archive: &str) -> Self {
-        let site = Self(Home::of("4.3.1"));
+        let site = Self(Home::with_version("4.3.1"));
         unpack(&format!("cold-clusters/{archive}.tar.gz"), site.0.path());
         site.shell("find . -name '*index' -size +1M -exec truncate -s 0 {} +");
         site
@@ -43,7 +43,7 @@ impl Site {
             apply() {{ for n; do restore apply kit --node-id $n n$n; done; }}
             {script}"#
         ));
-        ran.says(0, "").stdout.clone()
+        ran.assert_output(0, "").stdout.clone()
     }
 
     fn ask(&self, command: &str, arguments: &str) -> Value {

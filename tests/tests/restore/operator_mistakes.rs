@@ -209,7 +209,7 @@ fn the_sandbox_refuses_each_step() {
         "verify kit",
     ] {
         let ran = (site.0).bash(&format!("krabka-format restore {step} --sandbox"));
-        ran.says(2, "restore works only in the native program");
+        ran.assert_output(2, "restore works only in the native program");
     }
     assert_eq!(site.shell("find . -printf '%p %s %T@\\n' | sort"), before);
 }
@@ -306,7 +306,7 @@ fn a_huge_file_is_refused_within_256_mib() {
             "cp -a whole/. kit; truncate -s 900M {file}; ulimit -v 262144
             krabka-format restore {command}"
         ));
-        ran.says(3, file);
+        ran.assert_output(3, file);
     }
 }
 

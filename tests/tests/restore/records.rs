@@ -5,21 +5,21 @@ use std::collections::BTreeSet;
 use std::env;
 
 use krabka_format_tests::golden::node_state;
-use krabka_format_tests::on_disks::{Stored, records_below};
 use krabka_format_tests::random::Random;
+use krabka_format_tests::segment_damage;
 use krabka_format_tests::storage::Home;
-use krabka_format_tests::wear;
+use krabka_format_tests::stored_records::{StoredRecord, records_below};
 use serde_json::{Value, json};
 
 use crate::{POWER_CUT, Site};
 
 impl Site {
-    fn records(&self, folder: &str) -> BTreeSet<Stored> {
+    fn records(&self, folder: &str) -> BTreeSet<StoredRecord> {
         records_below(&self.0.path().join(folder))
     }
 
     /// Returns the forecast, and the number of records that it names.
-    fn restore_and_count(&self, ever: &BTreeSet<Stored>) -> (Value, usize) {
+    fn restore_and_count(&self, ever: &BTreeSet<StoredRecord>) -> (Value, usize) {
         let had = &self.records("") & ever;
         self.shell("for n in n?; do restore collect kit $n; done");
         let mut answer = self.ask("restore", "plan kit");
@@ -86,7 +86,11 @@ fn slow_drawn_damage_loses_no_record_unnamed() {
         let site = Site::of(random.pick(&[POWER_CUT, "behind-4.3.1", "twice-4.3.1", "txn-4.4.0"]));
         let ever = site.records("");
         for node in site.shell("ls -d n?").lines() {
-            for accident in [wear::damage, wear::tear, wear::damage] {
+            for accident in [
+                segment_damage::damage,
+                segment_damage::truncate_tails,
+                segment_damage::damage,
+            ] {
                 if random.below(3) > 0 {
                     accident(&site.0.path().join(node), random);
                 }
@@ -102,7 +106,7 @@ fn each_damaged_replica_beside_a_sound_one_is_set_aside() {
     let site = Site::of("damage-4.3.1");
     site.shell("restore collect --quick quick n3; restore collect quick n4");
     let quick = site.0.bash("krabka-format restore plan quick");
-    quick.says(3, "--quick skipped the older batches of node 3");
+    quick.assert_output(3, "--quick skipped the older batches of node 3");
     assert!(
         quick
             .stdout

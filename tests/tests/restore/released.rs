@@ -9,7 +9,7 @@ const RELEASES: [&str; 2] = ["e69b76dc", "bb833c8b"];
 
 /// Unpacks the kit and the nodes in the given state, and the finished restore as `expected`.
 fn released_site(release: &str, state: &str) -> Site {
-    let site = Site(Home::of("4.3.1"));
+    let site = Site(Home::with_version("4.3.1"));
     unpack(&format!("released/{release}.tar.gz"), site.0.path());
     site.shell(&format!(
         "cp -a {release}-kit/{state}/* .; mv {release}-kit/finished expected"

@@ -68,6 +68,6 @@ fn a_script_without_reports_works_on_the_whole_only_survivor() {
         ));
         site.0
             .bash(&format!("FROM=part DIR=other; {command}"))
-            .says(3, "Set REPORTS");
+            .assert_output(3, "Set REPORTS");
     }
 }

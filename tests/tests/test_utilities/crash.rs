@@ -4,7 +4,7 @@
 use std::collections::BTreeSet;
 
 use krabka_format_core::filesystem::{Directory, ErrorKind, Filesystem as _, Readers};
-use krabka_format_tests::memory::{CRASH_STATES_MAX, MemoryFilesystem};
+use krabka_format_tests::memory::{MAX_CRASH_STATES, MemoryFilesystem};
 
 fn root(disk: &MemoryFilesystem) -> Box<dyn Directory> {
     disk.open("/").unwrap().directory
@@ -255,8 +255,8 @@ fn limits_the_number_of_states_and_keeps_both_extremes() {
     }
     let all_kept = shown(&disk);
     let drawn = states(&disk);
-    assert!(drawn.len() <= CRASH_STATES_MAX);
-    assert!(drawn.len() > CRASH_STATES_MAX / 2, "{}", drawn.len());
+    assert!(drawn.len() <= MAX_CRASH_STATES);
+    assert!(drawn.len() > MAX_CRASH_STATES / 2, "{}", drawn.len());
     assert!(drawn.contains(""));
     assert!(drawn.contains(&all_kept));
     assert_eq!(drawn, states(&disk), "the same seed draws the same");

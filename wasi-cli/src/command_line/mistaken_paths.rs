@@ -181,7 +181,7 @@ fn detect_configuration(command: &str, path: &str, form: &dyn Form) -> Option<Mi
     }
     let bytes = zeroize::Zeroizing::new(form.read_input_file(path, MAX_INPUT_BYTES).ok()?);
     let folder = if path.starts_with('-') { "./" } else { "" };
-    (FileKind::of(path, &bytes) == Some(FileKind::Properties)).then(|| Mistake {
+    (FileKind::detect(path, &bytes) == Some(FileKind::Properties)).then(|| Mistake {
         description: "a configuration, not a log directory",
         replacement: vec!["-c".into(), format!("{folder}{path}")],
     })

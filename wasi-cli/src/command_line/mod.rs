@@ -9,7 +9,7 @@
 //! | 5 | clap | parses the flags |
 //! | 6 | `tips` | adds advice to clap's error |
 //!
-//! Steps 1 to 3 read the file system, and are run by [`understood`]. Steps 4 to 6 do not, and are
+//! Steps 1 to 3 read the file system, and are run by [`resolve_path_arguments`]. Steps 4 to 6 do not, and are
 //! run by [`Typed::parse`](crate::Typed::parse).
 
 mod config_flag;
@@ -34,7 +34,7 @@ use crate::invocation;
 /// # Errors
 /// The exit code, if a configuration is unusable or a path is clearly not what the command needs.
 /// The reason has been printed.
-pub fn understood<'a>(
+pub fn resolve_path_arguments<'a>(
     inputs: &'a Inputs,
     form: &mut dyn Form,
     console: &mut dyn Console,

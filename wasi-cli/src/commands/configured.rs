@@ -11,7 +11,7 @@ use super::doctor::{self, DoctorInvocation};
 use super::info::{self, InfoInvocation};
 use super::repair::{self, RepairInvocation};
 use super::restore::{self, RestoreInvocation};
-use super::sandbox_inputs::Shared;
+use super::sandbox_inputs::SandboxInputs;
 use crate::console::Console;
 use crate::form::{Form, Inputs};
 use crate::render::{self, SourceFiles};
@@ -48,14 +48,18 @@ impl ConfiguredInvocation {
 
     /// Collects the inputs for the sandbox guest. Returns `None` if the sandbox cannot run the
     /// command, because it changes a node or needs the whole environment.
-    pub fn shared(&self, form: &dyn Form) -> Option<Result<Shared, Fault>> {
+    pub fn sandbox_inputs(&self, form: &dyn Form) -> Option<Result<SandboxInputs, Fault>> {
         let examines = match self.task {
             Task::Info => false,
             Task::Doctor => true,
             Task::Repair(_) | Task::Restore(_) => return None,
         };
-        let shared = Shared::for_node(self.node.config.as_ref()?, &self.node, &self.inputs, form);
-        Some(shared.map(|shared| Shared { examines, ..shared }))
+        let shared =
+            SandboxInputs::for_node(self.node.config.as_ref()?, &self.node, &self.inputs, form);
+        Some(shared.map(|shared| SandboxInputs {
+            has_doctor_access: examines,
+            ..shared
+        }))
     }
 
     pub(crate) fn run(&self, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {

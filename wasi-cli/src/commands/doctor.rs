@@ -131,7 +131,7 @@ impl DoctorInvocation {
 
     /// Returns whether the paths are Kafka's server logs instead of log directories.
     #[doc(hidden)]
-    pub fn reads_logs(&self, form: &dyn Form) -> bool {
+    pub fn reads_server_logs(&self, form: &dyn Form) -> bool {
         self.may_be_server_logs
             && self
                 .question
@@ -180,7 +180,7 @@ pub(crate) fn run(
     form: &dyn Form,
     console: &mut dyn Console,
 ) -> ExitCode {
-    if !invocation.reads_logs(form) {
+    if !invocation.reads_server_logs(form) {
         return run_on_directories(invocation, &SourceFiles::default(), form, console);
     }
     let json = invocation.json;
@@ -212,7 +212,7 @@ pub(crate) fn run_on_directories(
     form: &dyn Form,
     console: &mut dyn Console,
 ) -> ExitCode {
-    let answer = examination(&invocation.question, form, console);
+    let answer = examine_node(&invocation.question, form, console);
     if invocation.json {
         console.print(&render::data(answer.to_json()));
     } else if let Some(screen) = console.screen() {
@@ -224,7 +224,11 @@ pub(crate) fn run_on_directories(
 }
 
 /// Diagnoses a node's log directories, and shows the progress on a terminal.
-pub fn examination(question: &Question, form: &dyn Form, console: &mut dyn Console) -> Examination {
+pub fn examine_node(
+    question: &Question,
+    form: &dyn Form,
+    console: &mut dyn Console,
+) -> Examination {
     let open = |path: &str| form.open_input_file(path);
     examine(
         question,

@@ -11,7 +11,7 @@ use krabka_format_formatter::voters::Voter;
 use super::configuration::{CommandContext, NodeOptions, kafka_version, load};
 use super::json_result::JsonResult;
 use super::names;
-use super::sandbox_inputs::Shared;
+use super::sandbox_inputs::SandboxInputs;
 use crate::console::Console;
 use crate::exit::finish;
 use crate::form::{Form, Inputs};
@@ -67,10 +67,10 @@ impl InitialControllersInvocation {
     }
 
     /// Collects the inputs for the sandbox guest. Fails if standard input cannot be read.
-    pub fn shared(&self, form: &dyn Form) -> Result<Shared, Fault> {
+    pub fn sandbox_inputs(&self, form: &dyn Form) -> Result<SandboxInputs, Fault> {
         let operands = self.controllers.iter();
         let paths = operands.filter(|operand| !InitialControllers::is_value(operand));
-        Shared::for_files(paths, &self.program, form)
+        SandboxInputs::for_files(paths, &self.program, form)
     }
 
     pub(crate) fn run(&self, form: &mut dyn Form, console: &mut dyn Console) -> ExitCode {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use krabka_format_check::compose::implied_files;
-use krabka_format_check::discovery::MOST_FILE_BYTES;
+use krabka_format_check::discovery::MAX_FILE_BYTES;
 use krabka_format_check::properties::{
     Entry, JAVA_OPTIONS, Kafka, ParsedConfig, ServerProperties, Sources, parse_version,
 };
@@ -23,7 +23,7 @@ pub(super) const WITHHELD_VARIABLES: &str = "KRABKA_FORMAT_HOST_VARIABLES";
 #[derive(Clone, Default, derive_more::Debug)]
 #[debug("Shared {{ .. }}")]
 #[non_exhaustive]
-pub struct Shared {
+pub struct SandboxInputs {
     /// The content of each named file, or the reason why it cannot be read.
     pub files: BTreeMap<String, Result<Zeroizing<Vec<u8>>, ErrorKind>>,
     /// Standard input, if it is named.
@@ -31,17 +31,17 @@ pub struct Shared {
     /// The named directories, all of which the guest may read.
     pub directories: Vec<String>,
     /// The files that Compose would load implicitly. The guest learns only whether they exist.
-    pub implied: Vec<String>,
+    pub implied_compose_files: Vec<String>,
     /// The log directories of a configuration.
     pub log_directories: Vec<String>,
     /// True if the guest gets the access of `doctor` to the log directories, instead of that of
     /// `info`.
-    pub examines: bool,
+    pub has_doctor_access: bool,
     /// The guest's environment variables.
     pub variables: BTreeMap<&'static str, Zeroizing<String>>,
 }
 
-impl Shared {
+impl SandboxInputs {
     /// Collects the inputs of `check`. Fails if standard input cannot be read.
     pub(super) fn for_check(
         paths: &[String],
@@ -63,7 +63,7 @@ impl Shared {
             if shared.files.contains_key(path) || (path == "-" && shared.stdin.is_some()) {
                 continue;
             }
-            match form.read_checked_file(path, MOST_FILE_BYTES) {
+            match form.read_checked_file(path, MAX_FILE_BYTES) {
                 Err(fault) if fault.kind == ErrorKind::IsADirectory && path != "-" => {
                     shared.directories.push(path.clone());
                 }
@@ -72,7 +72,7 @@ impl Shared {
                         shared.add_configurations(path, bytes, form)?;
                     }
                     shared.add_file(path, read)?;
-                    shared.implied.extend(implied_files(path));
+                    shared.implied_compose_files.extend(implied_files(path));
                 }
             }
         }
@@ -183,7 +183,7 @@ fn has_extension(path: &str, extension: &str) -> bool {
 }
 
 /// Limits config providers to the guest's inputs, so that host and guest resolve the same paths.
-impl Sources for Shared {
+impl Sources for SandboxInputs {
     fn variable(&self, name: &str) -> Option<String> {
         self.variables.get(name).map(|text| String::clone(text))
     }

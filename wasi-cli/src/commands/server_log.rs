@@ -1,7 +1,7 @@
 //! `krabka-format doctor LOG`: recognises Kafka's server log, and finds the cause of a failed start
 //! in it.
 
-use krabka_format_disks::doctor::{HEAD_BYTES, examine_logs, is_server_log, shows_a_cause};
+use krabka_format_disks::doctor::{HEAD_BYTES, examine_logs, is_server_log, matches_known_cause};
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::{ErrorKind, ReadFile};
 use zeroize::Zeroizing;
@@ -38,7 +38,7 @@ pub(crate) fn is_log_operand(path: &str, form: &dyn Form) -> bool {
         "tar" | "tgz" | "xz" | "zip" | "zst" => true,
         // Partition segments also end in `.log`, but are named after an offset.
         "log" | "out" | "gz" if !is_segment(path) => true,
-        _ => is_server_log(&head) || shows_a_cause(&head),
+        _ => is_server_log(&head) || matches_known_cause(&head),
     }
 }
 

@@ -133,7 +133,7 @@ fn checked_node(
     let mut node = check_first_format(invocation, line, context.files).map_err(refused)?;
     command.check_levels(&config, node.request.features())?;
 
-    let mut bootstrap = PlannedBootstrap::of_request(&node.request);
+    let mut bootstrap = PlannedBootstrap::from_request(&node.request);
     bootstrap.credentials.take_if(|_| node.has_scram_file);
     let command_line = Place::Numbered(line);
     let mut review = Review::of(file, &Surroundings::default());

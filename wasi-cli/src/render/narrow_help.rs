@@ -42,7 +42,7 @@ fn paragraphs(text: &str) -> Vec<String> {
                 paragraph.push_str(line.trim_start());
             }
             Some(paragraph) if continues(previous, line) => {
-                paragraph.extend([" ", line.trim_start()])
+                paragraph.extend([" ", line.trim_start()]);
             }
             _ => paragraphs.push(line.into()),
         }

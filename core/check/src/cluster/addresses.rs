@@ -7,7 +7,7 @@ use core::ptr;
 
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::voters::reach::{Destination, is_own_machine};
+use krabka_format_formatter::voters::reachability::{Destination, is_own_machine};
 
 use super::node::{ClusterNode, brokers};
 use crate::properties::address::is_unknown_host;
@@ -82,10 +82,10 @@ fn advertised_listeners(node: &ClusterNode) -> Vec<Listener> {
     let config = &node.config;
     let mut listeners = Vec::new();
     if config.roles.is_broker {
-        listeners.extend(config.listeners.of_broker().cloned());
+        listeners.extend(config.listeners.broker_endpoints().cloned());
     }
     if config.roles.is_controller && !config.quorum.is_static() {
-        listeners.extend(config.listeners.of_controller().into_iter().take(1));
+        listeners.extend(config.listeners.controller_endpoints().into_iter().take(1));
     }
     listeners
 }
@@ -143,7 +143,10 @@ fn check_duplicate_addresses(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
             } else {
                 address_twice(name, host, *port, &other)
             };
-            findings.push(node.finding(advertising_key(node), problem).against(other));
+            findings.push(
+                node.finding(advertising_key(node), problem)
+                    .contradicted_by(other),
+            );
         }
     }
     findings
@@ -209,7 +212,7 @@ fn check_localhost_use(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
         let remote = remote.first()?;
         let other = remote.node.place(remote.key);
         let problem = localhost_among_hosts(key, host, &other, remote.host);
-        Some(node.finding(key, problem).against(other))
+        Some(node.finding(key, problem).contradicted_by(other))
     };
     local.iter().filter_map(to_finding).collect()
 }
@@ -218,7 +221,8 @@ fn check_localhost_use(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
 /// uses it as the quorum address.
 fn reaches_wrong_container(reference: &HostReference<'_>) -> bool {
     let config = &reference.node.config;
-    let is_sole_controller = config.roles.is_controller && !config.quorum.names_several();
+    let is_sole_controller =
+        config.roles.is_controller && !config.quorum.lists_several_controllers();
     let is_quorum_key = matches!(reference.key, VOTERS | BOOTSTRAP_SERVERS);
     !(is_quorum_key && is_sole_controller)
 }

@@ -14,7 +14,7 @@ use krabka_format_formatter::format::Remark;
 use krabka_format_formatter::ids::{Entropy, NodeId, Uuid};
 use krabka_format_formatter::pasted;
 use krabka_format_formatter::shown::{Refused, Shown};
-use krabka_format_formatter::voters::reach::{Destination, is_host};
+use krabka_format_formatter::voters::reachability::{Destination, is_valid_host};
 use krabka_format_formatter::voters::{ListenerName, VoterSet, parse_initial_controllers};
 
 use super::node::{ClusterNode, controllers};
@@ -104,10 +104,10 @@ impl InitialControllers {
         if config.quorum.is_static() {
             return Err(refusal(&file.finding(VOTERS, static_quorum())));
         }
-        match config.listeners.of_controller().first() {
+        match config.listeners.controller_endpoints().first() {
             Some(listener) if config.roles.is_controller => {
                 let port = u16::try_from(listener.port).ok().filter(|port| *port != 0);
-                let Some(port) = port.filter(|_| is_host(&listener.host)) else {
+                let Some(port) = port.filter(|_| is_valid_host(&listener.host)) else {
                     return Err(refusal(
                         &file.finding(LISTENERS, host_unknown(&listener.name)),
                     ));
@@ -215,7 +215,7 @@ impl ControllerAddress {
             .strip_prefix('[')
             .and_then(|rest| rest.strip_suffix(']'));
         let host = in_brackets.or(Some(host).filter(|host| !host.contains(':')))?;
-        let is_reachable = is_host(host) && !matches!(host, "0.0.0.0" | "::");
+        let is_reachable = is_valid_host(host) && !matches!(host, "0.0.0.0" | "::");
         Some(Self {
             node_id: NodeId::new(node_id.parse().ok()?).ok()?,
             host: is_reachable.then(|| host.into())?,

@@ -9,7 +9,7 @@ use krabka_format_formatter::diagnostics::Detail;
 
 use super::node::{ClusterNode, brokers, controllers};
 use crate::properties::keys::{CONTROLLER_NAMES, INTER_BROKER, LISTENERS, PROTOCOL_MAP};
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn controller_listener_missing(name: &str, other: Detail<'_>) {
@@ -28,7 +28,7 @@ declare_rules! {
         advice: "Give all brokers a listener with the name in inter.broker.listener.name.",
     }
 
-    fn protocols_of_nodes(name: &str, own: Words, other: Detail<'_>, others: Words) {
+    fn protocols_of_nodes(name: &str, own: StaticText, other: Detail<'_>, others: StaticText) {
         name: "cluster/protocols-of-nodes",
         code: ListenerProtocolsDiffer,
         severity: Error,
@@ -37,7 +37,7 @@ declare_rules! {
         help: "Give all nodes the same protocol.",
     }
 
-    fn protocols_for_clients(name: &str, own: Words, other: Detail<'_>, others: Words) {
+    fn protocols_for_clients(name: &str, own: StaticText, other: Detail<'_>, others: StaticText) {
         name: "cluster/protocols-for-clients",
         code: ClientsMissBrokers,
         severity: StrictNote,
@@ -62,7 +62,7 @@ fn missing_controller_listeners(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
     let controllers: Vec<&ClusterNode> = controllers(nodes).collect();
     let mut first_lacking_by_name = BTreeMap::new();
     let missing = |node: &ClusterNode| {
-        let name = node.config.listeners.of_quorum()?;
+        let name = node.config.listeners.quorum_listener_name()?;
         let lacks_listener =
             |other: &&&ClusterNode| !other.config.listeners.controller_names.contains(&name);
         let search = || controllers.iter().find(lacks_listener);
@@ -71,7 +71,10 @@ fn missing_controller_listeners(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
             .or_insert_with(search))?
         .place(CONTROLLER_NAMES);
         let problem = controller_listener_missing(&name, &other);
-        Some(node.finding(CONTROLLER_NAMES, problem).against(other))
+        Some(
+            node.finding(CONTROLLER_NAMES, problem)
+                .contradicted_by(other),
+        )
     };
     nodes.iter().filter_map(missing).collect()
 }
@@ -84,7 +87,7 @@ fn missing_inter_broker_listeners(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
     let missing = |node: &&ClusterNode| {
         let name = node.config.inter_broker_listener.clone();
         let lacks_listener = |other: &&&ClusterNode| {
-            let mut listeners = other.config.listeners.of_broker();
+            let mut listeners = other.config.listeners.broker_endpoints();
             listeners.all(|listener| listener.name != name)
         };
         let search = || brokers.iter().find(lacks_listener);
@@ -93,7 +96,7 @@ fn missing_inter_broker_listeners(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
             .or_insert_with(search))?
         .place(LISTENERS);
         let problem = inter_broker_listener_missing(&name, &other);
-        Some(node.finding(INTER_BROKER, problem).against(other))
+        Some(node.finding(INTER_BROKER, problem).contradicted_by(other))
     };
     brokers.iter().filter_map(missing).collect()
 }
@@ -123,13 +126,13 @@ fn protocol_mismatch(
             protocols_for_clients(name, protocol.name(), &other, expected.name())
         }
     };
-    Some(node.finding(PROTOCOL_MAP, problem).against(other))
+    Some(node.finding(PROTOCOL_MAP, problem).contradicted_by(other))
 }
 
 /// A node connects with the protocol from its own map, regardless of the controller's
 /// (`KafkaRaftManager.buildNetworkClient`). It uses only its first controller listener.
 fn compare_controller_protocols(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
-    let of_quorum = |node: &ClusterNode| node.config.listeners.of_quorum();
+    let of_quorum = |node: &ClusterNode| node.config.listeners.quorum_listener_name();
     let used: BTreeSet<String> = nodes.iter().filter_map(of_quorum).collect();
     let mut first_by_name = BTreeMap::new();
     let mut findings = Vec::new();
@@ -158,7 +161,7 @@ fn compare_broker_protocols(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
     let mut first_by_name = BTreeMap::new();
     let mut findings = Vec::new();
     for node in brokers(nodes) {
-        for listener in node.config.listeners.of_broker() {
+        for listener in node.config.listeners.broker_endpoints() {
             let name = &listener.name;
             let side = if used.contains(name) {
                 ConnectingSide::Nodes

@@ -69,7 +69,7 @@ fn compare_listener(logins: &[NodeLogin<'_>]) -> Vec<ConfigFinding> {
         {
             let other = server.node.place(&server.login.key);
             let problem = plain_login_refused(&login.listener, &other);
-            findings.push(node.finding(&login.key, problem).against(other));
+            findings.push(node.finding(&login.key, problem).contradicted_by(other));
         }
     }
     findings

@@ -6,7 +6,7 @@ pub(crate) mod flags;
 pub(crate) mod initial_controllers;
 pub(crate) mod listeners;
 pub(crate) mod logins;
-pub(crate) mod missing;
+pub(crate) mod missing_controllers;
 mod node;
 pub(crate) mod outside;
 mod question;
@@ -22,7 +22,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 use core::mem;
 
-use krabka_format_disks::config_finding::{ConfigFinding, History};
+use krabka_format_disks::config_finding::{ClusterFacts, ConfigFinding};
 
 use crate::cluster::outside::OutsideNames;
 use crate::properties::fragment;
@@ -81,12 +81,14 @@ impl Cluster {
         let nodes = mem::take(&mut self.nodes);
         // An invalid file may belong to a voter, which must not also be reported as missing.
         let has_all_files = nodes.len() == self.file_count;
-        let is_whole_cluster =
-            has_all_files && nodes.len() > 1 && !missing::has_outside_controller(&nodes, outside);
+        let is_whole_cluster = has_all_files
+            && nodes.len() > 1
+            && !missing_controllers::has_outside_controller(&nodes, outside);
         self.compare(&nodes, is_whole_cluster);
         if has_all_files {
             // For a whole cluster, `compare` has already reported missing static voters as errors.
-            let unchecked = missing::find_unchecked_controller(&nodes, outside, is_whole_cluster);
+            let unchecked =
+                missing_controllers::find_unchecked_controller(&nodes, outside, is_whole_cluster);
             let port_findings = servers::compare(&nodes, &|host| outside.has(host));
             for finding in unchecked.into_iter().chain(port_findings) {
                 self.report.add(&finding);
@@ -115,12 +117,12 @@ impl Cluster {
             .any(|finding| !finding.severity().is_note());
         let suspicions = review.suspicions.into_iter();
         let at_first_start =
-            suspicions.filter_map(|conditional| conditional.judge(&History::default()));
+            suspicions.filter_map(|conditional| conditional.resolve(&ClusterFacts::default()));
         for finding in review.findings.into_iter().chain(at_first_start) {
             self.report.add(&finding.in_service(service.as_ref()));
         }
         self.report.not_checked.extend(review.not_checked);
-        self.report.releases.insert(review.dialect.in_words());
+        self.report.releases.insert(review.dialect.display_name());
         if review.config.is_some() || !has_error {
             self.report
                 .record_checked_node(service.as_ref(), review.config.as_ref());
@@ -157,16 +159,16 @@ impl Cluster {
     }
 
     /// Registers a file. Findings are sorted in the order in which their files were registered.
-    pub(crate) fn name_file(&mut self, path: &str) {
+    pub(crate) fn register_file(&mut self, path: &str) {
         self.report.register_file(path);
     }
 
-    pub(crate) fn add_found(&mut self, finding: &ConfigFinding) {
+    pub(crate) fn add_finding(&mut self, finding: &ConfigFinding) {
         self.report.add(finding);
     }
 
     /// Adds a phrase to the verdict's list of what was not checked.
-    pub(crate) fn leave_out(&mut self, what: &str) {
+    pub(crate) fn mark_unchecked(&mut self, what: &str) {
         self.report.not_checked.insert(what.into());
     }
 

@@ -42,7 +42,10 @@ impl ClusterNode {
     }
 
     pub(crate) fn place(&self, key: &str) -> Place {
-        self.config.places.of(key).in_service(self.service.as_ref())
+        self.config
+            .places
+            .for_key(key)
+            .in_service(self.service.as_ref())
     }
 
     pub(crate) fn finding(&self, key: &str, problem: Problem) -> ConfigFinding {

@@ -4,7 +4,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 use core::str::FromStr;
 
-use krabka_format_formatter::voters::reach::{Destination, is_host};
+use krabka_format_formatter::voters::reachability::{Destination, is_valid_host};
 
 /// A value of `--outside-name`: a host name, an IP address, or `*.DOMAIN` for a whole domain.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -34,8 +34,8 @@ impl FromStr for OutsideName {
 
     fn from_str(name: &str) -> Result<Self, InvalidOutsideName> {
         let text = match name.strip_prefix("*.") {
-            Some(domain) if is_host(domain) => [".", &normalize_host(domain)].concat(),
-            None if is_host(name) => normalize_host(name),
+            Some(domain) if is_valid_host(domain) => [".", &normalize_host(domain)].concat(),
+            None if is_valid_host(name) => normalize_host(name),
             _ => return Err(InvalidOutsideName),
         };
         Ok(Self { text })

@@ -9,11 +9,11 @@ use krabka_format_formatter::shown::counted;
 
 use super::node::{ClusterNode, brokers};
 use crate::properties::internal_topics::ReplicaRequirement;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     /// `doctor` omits this note if the metadata log shows other brokers.
-    fn too_few_brokers(key: &str, replicas: usize, source: Words, users: Words, brokers: &str) {
+    fn too_few_brokers(key: &str, replicas: usize, source: StaticText, users: StaticText, brokers: &str) {
         name: "cluster/too-few-brokers",
         code: TooFewBrokers,
         severity: StrictNote,
@@ -63,9 +63,9 @@ fn describe_shortage(replication: ReplicaRequirement, broker_count: usize) -> Pr
         is_default,
         needed_by,
     } = replication;
-    let source = Words(if is_default { " by default" } else { "" });
+    let source = StaticText(if is_default { " by default" } else { "" });
     let brokers = counted(broker_count, "broker", "brokers");
-    let problem = too_few_brokers(key, replicas, source, Words(needed_by), &brokers);
+    let problem = too_few_brokers(key, replicas, source, StaticText(needed_by), &brokers);
     // Many clusters use no transactions, so a default transaction setting must not fail `--strict`.
     if is_default && key.starts_with("transaction.") {
         return too_few_for_transactions(&problem);
@@ -75,5 +75,5 @@ fn describe_shortage(replication: ReplicaRequirement, broker_count: usize) -> Pr
 
 /// Returns whether the node is a controller whose quorum settings list at most one address.
 fn is_sole_controller(node: &ClusterNode) -> bool {
-    node.config.roles.is_controller && !node.config.quorum.names_several()
+    node.config.roles.is_controller && !node.config.quorum.lists_several_controllers()
 }

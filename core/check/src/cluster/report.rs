@@ -169,7 +169,7 @@ impl ClusterReport {
                 .collect(),
             ..Checked::with(self.nodes, findings.collect())
         };
-        checked.judge();
+        checked.update_verdicts();
         checked
     }
 

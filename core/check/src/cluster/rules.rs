@@ -5,7 +5,7 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::slice;
 
-use krabka_format_disks::config_finding::{ConfigFinding, History, Suspicion};
+use krabka_format_disks::config_finding::{ClusterFacts, ConfigFinding, Suspicion};
 use krabka_format_formatter::diagnostics::{Detail, Problem};
 use krabka_format_formatter::features::KafkaRelease;
 use krabka_format_formatter::format::{FormatError, Request, notes_on_request};
@@ -41,7 +41,7 @@ pub(super) fn check_all(nodes: &[ClusterNode], is_whole_cluster: bool) -> Vec<Co
     let at_first_start = |suspicions: Vec<Suspicion>| {
         suspicions
             .into_iter()
-            .filter_map(|conditional| conditional.judge(&History::default()))
+            .filter_map(|conditional| conditional.resolve(&ClusterFacts::default()))
     };
     let mut findings: Vec<ConfigFinding> = nodes.iter().flat_map(check_log_directories).collect();
     findings.extend(check_unique_node_ids(nodes));
@@ -93,9 +93,9 @@ fn check_log_directories(node: &ClusterNode) -> Vec<ConfigFinding> {
     };
     let nested = refuse_nested_paths(request.log_directories(), request.nesting.outer).err();
     let nested = nested.map(FormatError::from);
-    let nested = nested.map(|error| Problem::of_error(error.code(), &error));
+    let nested = nested.map(|error| Problem::from_error(error.code(), &error));
     let notes = notes_on_request(&request).into_iter();
-    let notes = notes.map(|note| Problem::of_error(note.code(), &note));
+    let notes = notes.map(|note| Problem::from_error(note.code(), &note));
     let to_finding = |problem| node.finding(node.config.storage.log_dirs_key, problem);
     nested.into_iter().chain(notes).map(to_finding).collect()
 }
@@ -114,7 +114,7 @@ fn check_unique_node_ids(nodes: &[ClusterNode]) -> Vec<ConfigFinding> {
             } else {
                 node_id_repeated(id.get(), &other)
             };
-            findings.push(node.finding(NODE_ID, problem).against(other));
+            findings.push(node.finding(NODE_ID, problem).contradicted_by(other));
         }
     }
     findings

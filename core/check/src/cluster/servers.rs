@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_formatter::voters::reach::Destination;
+use krabka_format_formatter::voters::reachability::Destination;
 
 use super::node::{ClusterNode, controllers};
 use crate::properties::address::Address;
@@ -40,7 +40,7 @@ pub(crate) enum ServerPort {
     /// A controller listens on it, or nothing shows otherwise.
     MayBeOpen,
     /// No controller has this port, but the host may be a proxy that forwards it.
-    OfNoController,
+    MayBeForwarded,
     /// The host is a known node without a controller listener on this port.
     Closed,
 }
@@ -48,7 +48,7 @@ pub(crate) enum ServerPort {
 /// Checks the bootstrap servers of one node. A broker exits if none of them answers, because it
 /// cannot register (`RequestManager`). A controller only gets a note, because it may know the
 /// voters from its log.
-pub(crate) fn judge_ports(
+pub(crate) fn check_bootstrap_ports(
     node: &ClusterNode,
     port_state: &dyn Fn(&Address) -> ServerPort,
 ) -> Option<ConfigFinding> {
@@ -99,13 +99,13 @@ pub(super) fn compare(
     let check_node = |node: &ClusterNode| {
         // A controller whose file is missing may use another port on a known host.
         let has_all_controllers = node.config.quorum.bootstrap_servers.len() <= controller_count;
-        judge_ports(node, &|server| {
+        check_bootstrap_ports(node, &|server| {
             let port = i32::from(server.port);
             match ports_by_host.get(&server.destination().host) {
                 _ if !has_all_controllers || is_outside(&server.host) => ServerPort::MayBeOpen,
                 _ if all_ports.contains(&port) => ServerPort::MayBeOpen,
                 Some(_) => ServerPort::Closed,
-                None => ServerPort::OfNoController,
+                None => ServerPort::MayBeForwarded,
             }
         })
     };

@@ -127,7 +127,7 @@ fn quorum_mismatch(node: &ClusterNode, reference: &ClusterNode) -> Option<Config
     } else {
         return None;
     };
-    Some(finding.against(other))
+    Some(finding.contradicted_by(other))
 }
 
 /// Only one node answers at an address, so the other voter is never reached

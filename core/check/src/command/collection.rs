@@ -20,7 +20,7 @@ use crate::discovery::file_kind::{FileKind, has_compose_name, has_yaml_name};
 use crate::discovery::input::{Input, InputResult};
 use crate::discovery::keywords::{ShortHash, contains_text, searchable};
 use crate::discovery::patterns::Patterns;
-use crate::discovery::request::{Inputs, MOST_FILE_BYTES, Request};
+use crate::discovery::request::{Inputs, MAX_FILE_BYTES, Request};
 use crate::discovery::unsupported::{Unsupported, single_finding_result};
 use crate::discovery::walk::{Chart, DirectoryWalk, DiscoveredFiles, unreadable_note};
 
@@ -121,7 +121,7 @@ impl Collector<'_> {
         match read {
             Ok(bytes) => {
                 if let Some(input) = self.register_input(path, bytes, true) {
-                    let kind = FileKind::of(path, &input.bytes);
+                    let kind = FileKind::detect(path, &input.bytes);
                     self.add(kind.unwrap_or(self.request.default_kind()), input);
                 }
             }
@@ -311,7 +311,7 @@ impl Collector<'_> {
             format!(
                 "{} is longer than {} MiB",
                 Shown(path),
-                MOST_FILE_BYTES >> 20
+                MAX_FILE_BYTES >> 20
             )
         } else {
             fault.at(path).to_string()

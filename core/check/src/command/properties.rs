@@ -10,7 +10,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::java::properties::load_with_lines;
-use krabka_format_formatter::voters::reach::is_own_machine;
+use krabka_format_formatter::voters::reachability::is_own_machine;
 use zeroize::Zeroizing;
 
 use super::disjoint_sets::DisjointSets;

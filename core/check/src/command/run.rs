@@ -70,7 +70,7 @@ pub fn run(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result<Answ
         files.has_configuration = true;
     }
     // An unknown version matters only if some node fell back to it.
-    let uses_dialect = |result: &Checked| result.releases.contains(&dialect.in_words());
+    let uses_dialect = |result: &Checked| result.releases.contains(&dialect.display_name());
     if let Some(version) = kafka
         .unknown_version()
         .filter(|_| results.iter().any(uses_dialect))

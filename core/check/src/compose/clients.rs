@@ -10,7 +10,7 @@ use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use krabka_format_formatter::diagnostics::Problem;
-use krabka_format_formatter::voters::reach::is_own_machine;
+use krabka_format_formatter::voters::reachability::is_own_machine;
 
 use super::networks::Networks;
 use super::service::Service;
@@ -284,7 +284,7 @@ impl<'a> Clients<'a> {
         }
         // A misdirected client is attributed to the broker that has its port.
         let listeners = &member.config().listeners;
-        for listener in listeners.of_broker().chain(&listeners.bound) {
+        for listener in listeners.broker_endpoints().chain(&listeners.bound) {
             let port = u16::try_from(listener.port).ok();
             if let Some(server) = port.and_then(|port| self.misdirected.get(&port)) {
                 let error = if is_own_machine(&server.address.host) {

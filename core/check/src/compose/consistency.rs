@@ -14,10 +14,10 @@ use super::project::Project;
 use super::runtime::{MEMORY_LIMIT, parse_size};
 use super::service::{ScopedValue, Service};
 use crate::container::files::FileCache;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
-    fn values_conflict(key: Words, other: Words) {
+    fn values_conflict(key: StaticText, other: StaticText) {
         name: "compose/values-conflict",
         code: ComposeFile,
         severity: Error,
@@ -25,7 +25,7 @@ declare_rules! {
         help: "Keep only {other}.",
     }
 
-    fn undefined(what: Words, name: &str, section: Words) {
+    fn undefined(what: StaticText, name: &str, section: StaticText) {
         name: "compose/undefined",
         code: ComposeFile,
         severity: Error,
@@ -33,7 +33,7 @@ declare_rules! {
         help: "Correct the name, or add it to the top-level key {section}.",
     }
 
-    fn maybe_undefined(what: Words, name: &str) {
+    fn maybe_undefined(what: StaticText, name: &str) {
         name: "compose/maybe-undefined",
         code: NotChecked,
         severity: Note,
@@ -156,9 +156,9 @@ pub(super) fn check(
             .flat_map(|service| referenced_names(service, section, files));
         for (name, place) in names.filter(|(name, _)| seen.insert(name.clone())) {
             let problem = if is_complete {
-                undefined(Words(what), &name, Words(section))
+                undefined(StaticText(what), &name, StaticText(section))
             } else {
-                maybe_undefined(Words(what), &name)
+                maybe_undefined(StaticText(what), &name)
             };
             findings.push(ConfigFinding::new(&place, problem));
         }
@@ -324,7 +324,10 @@ fn conflicting_memory_limits(service: &Service, files: &FileCache<'_>) -> Option
         .last_at(&MEMORY_LIMIT)
         .as_ref()
         .map_or(Some(0), size)?;
-    let problem = values_conflict(Words("mem_limit"), Words("deploy.resources.limits.memory"));
+    let problem = values_conflict(
+        StaticText("mem_limit"),
+        StaticText("deploy.resources.limits.memory"),
+    );
     (limit != other).then(|| ConfigFinding::new(&short_form.yaml.place, problem))
 }
 
@@ -332,7 +335,7 @@ fn conflicting_replica_counts(service: &Service, files: &FileCache<'_>) -> Optio
     let count = |value: &ScopedValue| value.known(files)?.parse::<u32>().ok();
     let scale = service.last("scale")?;
     let replicas = service.last_at(&["deploy", "replicas"])?;
-    let problem = values_conflict(Words("scale"), Words("deploy.replicas"));
+    let problem = values_conflict(StaticText("scale"), StaticText("deploy.replicas"));
     (count(&scale)? != count(&replicas)?).then(|| ConfigFinding::new(&scale.yaml.place, problem))
 }
 

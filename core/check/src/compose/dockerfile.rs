@@ -12,7 +12,7 @@ use super::runtime::set_user;
 use super::service::{ScopedValue, Service};
 use crate::container::files::{FileCache, resolve};
 use crate::container::mounts::{Mount, MountSource, VolumeKind};
-use crate::container::reference::Reference;
+use crate::container::reference::KafkaImage;
 use crate::container::runtime::{Located, Security};
 use crate::container::text::{Assignment, PartialText, Variables};
 use crate::rule::declare_rules;
@@ -33,7 +33,7 @@ const HARMLESS: [&str; 5] = ["EXPOSE", "HEALTHCHECK", "LABEL", "MAINTAINER", "ST
 /// The changes that the last stage of a Dockerfile makes to its base image.
 #[derive(Default)]
 pub(super) struct BuiltImage {
-    pub(super) base: Option<Reference>,
+    pub(super) base: Option<KafkaImage>,
     pub(super) variables: Variables,
     pub(super) security: Security,
     pub(super) entrypoint: Option<Located<Vec<String>>>,
@@ -145,7 +145,7 @@ impl DockerfileReader<'_, '_> {
                     .find(|word| !word.starts_with("--"));
                 let image = image.and_then(|image| self.expand(image, place));
                 self.built = BuiltImage {
-                    base: image.and_then(|image| Reference::parse(&image.text)),
+                    base: image.and_then(|image| KafkaImage::parse(&image.text)),
                     ..BuiltImage::default()
                 };
             }

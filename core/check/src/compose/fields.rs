@@ -113,7 +113,7 @@ pub(super) fn report_unchecked(service: &Service, volumes: &[&Yaml]) -> Vec<Conf
         .filter(|field| !field.name.starts_with("x-"));
     reportable
         .map(|field| {
-            let place = field.value.place.clone().of_key(field.name);
+            let place = field.value.place.clone().with_key(field.name);
             ConfigFinding::new(&place, field_not_checked(field.name))
         })
         .collect()

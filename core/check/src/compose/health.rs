@@ -10,7 +10,7 @@ use krabka_format_formatter::diagnostics::Problem;
 use super::networks::Networks;
 use super::service::{ScopedValue, Service};
 use crate::container::files::FileCache;
-use crate::container::reference::Reference;
+use crate::container::reference::KafkaImage;
 use crate::deployment::member::Member;
 use crate::deployment::probes::ProbeConnection;
 use crate::rule::declare_rules;
@@ -132,5 +132,5 @@ pub(super) fn check(
 
 fn has_known_image(service: &Service, files: &FileCache<'_>) -> bool {
     let image = service.last("image").and_then(|image| image.known(files));
-    service.last("build").is_none() && image.is_some_and(|name| Reference::parse(&name).is_some())
+    service.last("build").is_none() && image.is_some_and(|name| KafkaImage::parse(&name).is_some())
 }

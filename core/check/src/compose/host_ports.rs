@@ -75,8 +75,10 @@ pub(super) fn collisions(
             };
             if let Some(other) = earlier.iter().take(MAX_BINDINGS_PER_PORT).find(collides) {
                 let problem = port_published_twice(port, &other.service.name);
-                findings
-                    .push(ConfigFinding::new(&binding.place, problem).against(other.place.clone()));
+                findings.push(
+                    ConfigFinding::new(&binding.place, problem)
+                        .contradicted_by(other.place.clone()),
+                );
             }
             earlier.push(binding);
         }

@@ -4,7 +4,7 @@ use krabka_format_disks::config_finding::{ConfigFinding, Place};
 
 use crate::container::limits::{ExpansionBudget, check_depth};
 use crate::container::text::{PartialText, before};
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn interpolation_malformed() {
@@ -32,7 +32,7 @@ impl Interpolation<'_> {
     }
 
     fn expand(&self, template: &str, depth: usize) -> Result<PartialText, ConfigFinding> {
-        check_depth(depth, self.place, Words("a variable"))?;
+        check_depth(depth, self.place, StaticText("a variable"))?;
         self.budget.charge(template.len(), self.place)?;
         let mut result = PartialText::default();
         let mut rest = template;

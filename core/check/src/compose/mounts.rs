@@ -12,7 +12,7 @@ use crate::container::files::{FileCache, resolve};
 use crate::container::mounts::{Mount, MountSource, Mounts, VolumeKind};
 use crate::container::text::PartialText;
 use crate::deployment::fields::field_needs;
-use crate::rule::Words;
+use crate::rule::StaticText;
 
 /// Adds the mounts of a service, with a "not checked" note for each unknown path.
 pub(super) fn add_all(
@@ -31,7 +31,7 @@ pub(super) fn add_all(
     let mut add = |target: &PartialText, source: &PartialText, mount: Mount| {
         let needed = target.missing_variable("volumes");
         if let Some(name) = needed.or_else(|| source.missing_variable("volumes")) {
-            let not_checked = field_needs(Words("volumes"), &name);
+            let not_checked = field_needs(StaticText("volumes"), &name);
             not_checked_notes.push(ConfigFinding::new(&mount.place, not_checked));
         }
         match target.known() {

@@ -11,14 +11,14 @@ use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::Place;
 use krabka_format_formatter::diagnostics::Problem;
-use krabka_format_formatter::voters::reach::{Destination, is_address};
+use krabka_format_formatter::voters::reachability::{Destination, is_ip_literal};
 
 use super::service::{ScopedValue, Service};
 use crate::cluster::outside::OutsideNames;
 use crate::container::files::FileCache;
 use crate::container::text::PartialText;
 use crate::deployment::network::{HOST_MACHINE, HostTarget, Network, Placement, Profiles};
-use crate::deployment::reach::host_not_given;
+use crate::deployment::reachability::host_not_given;
 use crate::shell::HostNames;
 
 /// The keys that let a container resolve additional host names.
@@ -300,7 +300,7 @@ impl Networks {
         let may_be_outside = from.has_custom_dns
             || self.may_have_unknown_names
             || host.contains('.')
-            || is_address(host);
+            || is_ip_literal(host);
         match named.map(|named| self.resolve_among(named, from)) {
             Some(Some(HostTarget::Direct(machine))) if &*machine == HOST_MACHINE => {
                 HostTarget::External

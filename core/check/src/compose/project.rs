@@ -18,7 +18,7 @@ use crate::container::limits::{VALUE_BYTES, check_compose_size, check_depth};
 use crate::container::text::{PartialText, Variables};
 use crate::container::yaml::Yaml;
 use crate::properties::providers::Sources;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn base_not_found(name: &str) {
@@ -236,7 +236,7 @@ impl Project {
         for document in files.documents(file)?.iter() {
             files.budget.charge(document.bytes(), &document.place)?;
             for include in document.get("include").map_or(&[][..], Yaml::items) {
-                check_depth(depth, &include.place, Words("include"))?;
+                check_depth(depth, &include.place, StaticText("include"))?;
                 match self.include(include, scope, files, depth.saturating_add(1)) {
                     Err(note) if note.code() == Code::NotChecked => self.notes.push(note),
                     other => other?,
@@ -423,7 +423,7 @@ fn extend(
     files.budget.charge(yaml.bytes(), &yaml.place)?;
     let first_base = service.effective.len();
     let base_result = definition.get("extends").map_or(Ok(()), |extends| {
-        check_depth(depth, &extends.yaml.place, Words("extends"))?;
+        check_depth(depth, &extends.yaml.place, StaticText("extends"))?;
         let (base, document) = find_base(&extends, document, files)?;
         extend(service, base, &document, files, depth.saturating_add(1))
     });

@@ -4,7 +4,7 @@ use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Problem;
-use krabka_format_formatter::voters::reach::{is_loopback, is_own_machine};
+use krabka_format_formatter::voters::reachability::{is_loopback, is_own_machine};
 
 use super::networks::{Networks, PublishedPort};
 use crate::container::files::FileCache;
@@ -86,7 +86,7 @@ pub(super) fn check(
     if !member.config().roles.is_broker || !networks.is_alone(&member.placement) {
         return None;
     }
-    let listeners = member.config().listeners.of_broker();
+    let listeners = member.config().listeners.broker_endpoints();
     let findings = listeners.filter_map(|listener| {
         let problem = check_port_mapping(member, members, listener, published, networks)?;
         let finding = member.node.finding(ADVERTISED, problem.clone());
@@ -100,7 +100,7 @@ pub(super) fn check(
             return Some(finding);
         };
         let place = port.place.clone().in_service(member.node.service.as_ref());
-        Some(ConfigFinding::new(&place, problem).against(finding.place().clone()))
+        Some(ConfigFinding::new(&place, problem).contradicted_by(finding.place().clone()))
     });
     if let Some(most_severe) = findings.min_by_key(|finding| finding.severity().is_note()) {
         return Some(most_severe);
@@ -228,7 +228,7 @@ fn is_published_by_node(port: i32, members: &[Member], networks: &Networks) -> b
 /// Returns whether an unpublished listener may be needed by clients on the host. It may instead be
 /// a leftover, or serve only the tools in the node's own container.
 fn may_be_needed(member: &Member, published: &[PublishedPort]) -> bool {
-    let listeners = || member.config().listeners.of_broker();
+    let listeners = || member.config().listeners.broker_endpoints();
     let is_reached = |listener: &Listener| {
         let bound = member.bound_port(&listener.name);
         let maps_to_listener = |port: &PublishedPort| {

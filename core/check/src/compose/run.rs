@@ -11,22 +11,22 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::ConfigFinding;
 
 use super::clients::Clients;
+use super::format_services::FormatServices;
 use super::health::{self, HealthDependents};
-use super::init::FormatServices;
 use super::networks::Networks;
 use super::outline::Outline;
 use super::pipelines::{self, Job};
 use super::project::{Layer, Project, Selection};
-use super::recognition::{self, ProjectContext};
 use super::service::{ScopedValue, Service};
-use super::{consistency, host_ports, mounts, published, structure};
+use super::service_container::{self, ProjectContext};
+use super::{consistency, host_ports, mounts, published, schema_validation};
 use crate::cluster::Cluster;
 use crate::cluster::outside::OutsideNames;
 use crate::container::file::File;
 use crate::container::files::{FileCache, split_path};
 use crate::container::limits::replicas_not_known;
-use crate::deployment::format::{self, FormatContainer, Formatter};
-use crate::deployment::judge::{Deployment, NodeCandidate, display_name, finish};
+use crate::deployment::cross_node::{Deployment, NodeCandidate, display_name, into_result};
+use crate::deployment::format::{self, FormatContainer, FormatParser};
 use crate::deployment::member::Member;
 use crate::deployment::network::{HOST_MACHINE, Placement};
 use crate::deployment::probes;
@@ -92,7 +92,7 @@ pub(crate) struct ComposeOptions<'a> {
     pub(crate) dialect: Dialect,
     pub(crate) outside: &'a OutsideNames,
     /// If `None`, a service that runs `krabka-format` is reported as not checked.
-    pub(crate) formatter: Option<&'a dyn Formatter>,
+    pub(crate) formatter: Option<&'a dyn FormatParser>,
     /// False if there is no other file to combine a project with.
     pub(crate) needs_outline: bool,
 }
@@ -114,8 +114,8 @@ pub(crate) fn check_compose(
     let checked =
         check_project(layers, selection, options, files, &mut outline).unwrap_or_else(|finding| {
             let mut cluster = Cluster::default();
-            cluster.add_found(&finding);
-            finish(cluster)
+            cluster.add_finding(&finding);
+            into_result(cluster)
         });
     ComposeResult { checked, outline }
 }
@@ -178,7 +178,7 @@ fn check_jobs(
             .iter()
             .filter(|(name, _)| reader.nodes.contains(name))
         {
-            reader.deployment.cluster.add_found(not_checked);
+            reader.deployment.cluster.add_finding(not_checked);
         }
         if !reader.nodes.is_empty() {
             results.push(reader.check(files));
@@ -225,7 +225,7 @@ fn read_services<'a>(
         reader.deployment.add_unread(note);
     }
     for finding in validation {
-        reader.deployment.cluster.add_found(finding);
+        reader.deployment.cluster.add_finding(finding);
     }
     let mut formats =
         FormatServices::read(&services, options.formatter, files, &mut reader.deployment);
@@ -240,7 +240,7 @@ fn read_services<'a>(
     formats.finish(files, &mut reader.deployment);
     let is_node = |service: &Service| reader.nodes.contains(&service.name);
     for finding in host_ports::collisions(&services, &is_node, files) {
-        reader.deployment.cluster.add_found(&finding);
+        reader.deployment.cluster.add_finding(&finding);
     }
     reader.services = services;
     Ok(reader)
@@ -276,13 +276,13 @@ fn validate(
     files: &FileCache<'_>,
 ) -> Result<Vec<ConfigFinding>, ConfigFinding> {
     // Other YAML, such as the values of a chart, may have the key `services` too.
-    if !structure::is_about_kafka(project, files) {
+    if !schema_validation::is_about_kafka(project, files) {
         return Ok(Vec::new());
     }
     let is_partial = name.contains(".override.")
         || !project.notes.is_empty()
         || !project.services.values().all(Service::can_run);
-    let mut findings = structure::check(project, is_partial)?;
+    let mut findings = schema_validation::check(project, is_partial)?;
     if !is_partial {
         // A file without a default name is often one of several that are passed with `-f`.
         let mut services = project.services.values();
@@ -359,7 +359,7 @@ impl ServiceReader<'_> {
                 volumes: &self.volumes,
                 unshared_volumes: &self.unshared_volumes,
             };
-            let spec = recognition::read_container(service, &project, files);
+            let spec = service_container::read_container(service, &project, files);
             let auxiliary_ports = spec
                 .as_ref()
                 .ok()
@@ -383,7 +383,7 @@ impl ServiceReader<'_> {
             let format = formats.awaited_by(service, files);
             if let (Some(format), Ok(reviewed)) = (format, &mut reviewed) {
                 for finding in format.check_against_kafka(reviewed, user) {
-                    self.deployment.cluster.add_found(&finding);
+                    self.deployment.cluster.add_finding(&finding);
                 }
             }
             self.nodes.insert(service.name.clone());

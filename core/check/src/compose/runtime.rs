@@ -10,7 +10,7 @@ use super::service::{ScopedValue, Service};
 use crate::container::files::FileCache;
 use crate::container::runtime::{Located, Probe, Runtime, Security, User};
 use crate::deployment::fields::{field_needs, field_not_checked};
-use crate::rule::Words;
+use crate::rule::StaticText;
 
 pub(super) const MEMORY_LIMIT: [&str; 4] = ["deploy", "resources", "limits", "memory"];
 
@@ -25,7 +25,7 @@ pub(super) fn read(
     let mut known = |name: &'static str, value: &ScopedValue| {
         let text = value.text(files).ok()?;
         let needed = text.missing_variable(name);
-        let not_checked = needed.map(|variable| field_needs(Words(name), &variable));
+        let not_checked = needed.map(|variable| field_needs(StaticText(name), &variable));
         not_checked_notes.extend(
             not_checked.map(|not_checked| ConfigFinding::new(&value.yaml.place, not_checked)),
         );

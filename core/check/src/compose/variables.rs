@@ -10,8 +10,8 @@ use krabka_format_formatter::filesystem::ErrorKind;
 use zeroize::Zeroizing;
 
 use super::env_file::EnvFileParser;
+use super::schema_validation::item_is_map;
 use super::service::{ScopedValue, Service};
-use super::structure::item_is_map;
 use crate::container::files::FileCache;
 use crate::container::text::{Assignment, PartialText, Variables};
 use crate::rule::declare_rules;

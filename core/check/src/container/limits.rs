@@ -6,7 +6,7 @@ use core::cell::Cell;
 
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
 
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn file_too_large(mebibytes: usize) {
@@ -17,7 +17,7 @@ declare_rules! {
         help: "Split the file, or skip it with --exclude.",
     }
 
-    pub(super) fn too_deep(what: Words, most: usize) {
+    pub(super) fn too_deep(what: StaticText, most: usize) {
         name: "compose/too-deep",
         code: ComposeFile,
         severity: Error,
@@ -78,7 +78,11 @@ pub(crate) fn check_compose_size(path: &str, bytes: &[u8]) -> Result<(), ConfigF
 }
 
 /// Refuses a depth beyond the limit. `what` is the subject of the message.
-pub(crate) fn check_depth(depth: usize, place: &Place, what: Words) -> Result<(), ConfigFinding> {
+pub(crate) fn check_depth(
+    depth: usize,
+    place: &Place,
+    what: StaticText,
+) -> Result<(), ConfigFinding> {
     if depth <= MAX_DEPTH {
         return Ok(());
     }

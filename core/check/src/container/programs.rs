@@ -1,7 +1,7 @@
 //! Classifies the programs in a container's command, using what is known about the image.
 
 use super::mounts::Mounts;
-use super::reference::Reference;
+use super::reference::KafkaImage;
 use super::text::PartialText;
 use crate::image_table::Image;
 
@@ -54,12 +54,12 @@ pub(crate) fn is_below(path: &str, directory: &str) -> bool {
     below.is_some_and(|below| below.is_empty() || below.starts_with('/'))
 }
 
-pub(crate) fn is_bitnami(reference: Option<Reference>) -> bool {
+pub(crate) fn is_bitnami(reference: Option<KafkaImage>) -> bool {
     reference.is_some_and(|reference| reference.image == Image::Bitnami)
 }
 
 /// Returns whether an image certainly has a directory.
-pub(crate) fn has_directory(reference: Option<Reference>, path: &str) -> bool {
+pub(crate) fn has_directory(reference: Option<KafkaImage>, path: &str) -> bool {
     let installation = reference.map(|reference| reference.traits().installation);
     let mut known = installation.unwrap_or_default().iter();
     matches!(path, "/" | "/tmp")
@@ -70,7 +70,7 @@ pub(crate) fn has_directory(reference: Option<Reference>, path: &str) -> bool {
 pub(crate) fn recognize<'a>(
     path: &'a str,
     arguments: &[PartialText],
-    reference: Option<Reference>,
+    reference: Option<KafkaImage>,
     mounts: &Mounts,
 ) -> Program<'a> {
     let has_argument = |word: &str| arguments.iter().any(|argument| *argument.text == word);
@@ -108,9 +108,9 @@ pub(crate) fn recognize<'a>(
     }
 }
 
-fn classify_other(name: &str, reference: Option<Reference>) -> Program<'_> {
+fn classify_other(name: &str, reference: Option<KafkaImage>) -> Program<'_> {
     // Only Apache's JVM image inherits this entrypoint from its base image.
-    let has_entrypoint = |image: Reference| image.image == Image::Apache && !image.is_native;
+    let has_entrypoint = |image: KafkaImage| image.image == Image::Apache && !image.is_native;
     match name {
         "sh" | "bash" => Program::Shell {
             is_bash: name == "bash",

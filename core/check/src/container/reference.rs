@@ -42,7 +42,7 @@ pub(crate) enum ImageVersion {
 
 /// An image whose start script is known.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) struct Reference {
+pub(crate) struct KafkaImage {
     pub(crate) image: Image,
     pub(crate) release: ImageVersion,
     /// True for `apache/kafka-native`, which has the same script but other directories.
@@ -51,9 +51,9 @@ pub(crate) struct Reference {
     pub(crate) is_withdrawn: bool,
 }
 
-impl Reference {
+impl KafkaImage {
     pub(crate) const fn traits(self) -> &'static ImageTraits {
-        ImageTraits::of(self.image, self.is_native)
+        ImageTraits::for_image(self.image, self.is_native)
     }
 
     /// Parses `[REGISTRY/]REPOSITORY[:TAG][@DIGEST]`. Any registry is assumed to be a mirror.

@@ -1,6 +1,6 @@
 //! Distinguishes the image or chart of a Kafka server from that of a tool, such as `kafka-ui`.
 
-use super::reference::Reference;
+use super::reference::KafkaImage;
 
 /// The words that the name of a server may consist of.
 const SERVER_WORDS: [&str; 12] = [
@@ -26,5 +26,5 @@ pub(crate) fn is_server_name(reference: &str) -> bool {
         .split(['-', '_'])
         .all(|word| SERVER_WORDS.contains(&word));
     (has_server_words && (name.contains("kafka") || name.contains("kraft")))
-        || Reference::parse(reference).is_some()
+        || KafkaImage::parse(reference).is_some()
 }

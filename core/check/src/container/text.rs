@@ -6,7 +6,7 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 
 use krabka_format_disks::config_finding::Place;
-use krabka_format_formatter::mask::{Masked, Secret, has_secret, is_unknown_setting};
+use krabka_format_formatter::mask::{Masked, Secret, has_secret, is_masked_setting};
 use zeroize::Zeroizing;
 
 /// The placeholder for an unknown part. No environment variable can contain NUL.
@@ -97,7 +97,7 @@ impl PartialText {
     /// out if it may be part of a secret.
     pub(crate) fn missing_variable(&self, key: &str) -> Option<String> {
         let unset = self.unset.as_ref()?;
-        if unset.is_bare && (is_unknown_setting(key) || has_secret(&self.text)) {
+        if unset.is_bare && (is_masked_setting(key) || has_secret(&self.text)) {
             return Some(format!("a variable in {}", Masked(key)));
         }
         Some(Masked(unset.name.reveal()).to_string())

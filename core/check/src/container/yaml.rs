@@ -17,7 +17,7 @@ use super::file::File;
 use super::go_yaml::{first_error, is_alias_across_documents, rewrite_as_standard};
 use super::limits::{ExpansionBudget, MAX_DEPTH, VALUE_BYTES, check_depth, too_deep};
 use super::scalar;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn not_yaml(why: &str) {
@@ -105,7 +105,7 @@ declare_rules! {
 const MERGE_KEY: &str = "<<";
 
 /// The subject of the "nested too deep" message.
-const YAML: Words = Words("the YAML");
+const YAML: StaticText = StaticText("the YAML");
 
 /// The maximum total size of the text that is reparsed while rewriting Go-only syntax in one file.
 const MAX_REREAD_BYTES: usize = 8 << 20;

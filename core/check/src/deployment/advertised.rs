@@ -2,11 +2,11 @@
 
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Problem;
-use krabka_format_formatter::voters::reach::{is_address, is_loopback};
+use krabka_format_formatter::voters::reachability::{is_ip_literal, is_loopback};
 
 use super::member::Member;
 use super::network::{HOST_MACHINE, HostTarget};
-use super::reach::{Reachability, host_not_given, listener_on_loopback};
+use super::reachability::{Reachability, host_not_given, listener_on_loopback};
 use crate::properties::keys::ADVERTISED;
 use crate::properties::listeners::Listener;
 use crate::rule::declare_rules;
@@ -74,7 +74,7 @@ impl AddressUsers {
             Self::SomeClients
         } else if has_other_brokers {
             Self::Followers
-        } else if config.listeners.of_broker().nth(1).is_none() {
+        } else if config.listeners.broker_endpoints().nth(1).is_none() {
             Self::AllClients
         } else {
             Self::OwnBroker
@@ -100,7 +100,7 @@ pub(super) fn check(
     let listeners = &member.config().listeners;
     // Without `advertised.listeners`, the rules for `listeners` cover the hosts.
     listeners.advertised.as_ref()?;
-    let problems = listeners.of_broker().filter_map(|listener| {
+    let problems = listeners.broker_endpoints().filter_map(|listener| {
         let mut users = AddressUsers::for_listener(member, listener, follower.is_some());
         let has_client = |port| reach.network.has_client(&member.placement, port);
         if users != AddressUsers::Followers
@@ -166,7 +166,7 @@ fn check_foreign_host(
         }
         // Clients may resolve a public name, or a name of the container's host.
         HostTarget::External => {
-            let is_public = host.contains('.') || is_address(host);
+            let is_public = host.contains('.') || is_ip_literal(host);
             let is_on_host = &*member.placement.machine == HOST_MACHINE;
             (users != AddressUsers::SomeClients && !is_public && !is_on_host).then(not_given)
         }
@@ -213,6 +213,6 @@ fn check_loopback_bind(
 }
 
 fn advertises(member: &Member, listener: &Listener) -> bool {
-    let mut own = member.config().listeners.of_broker();
+    let mut own = member.config().listeners.broker_endpoints();
     own.any(|own| own.host == listener.host && own.port == listener.port)
 }

@@ -16,7 +16,7 @@ use crate::container::limits::MAX_DEPTH;
 use crate::container::mounted;
 use crate::container::programs::{BITNAMI_ENTRYPOINT, is_bitnami};
 use crate::container::text::{Assignment, PartialText, Variables};
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 use crate::shell::{self, Interpretation, Invocation, ShellContext, Stop, Trace};
 
 declare_rules! {
@@ -29,7 +29,7 @@ declare_rules! {
                  starts.",
     }
 
-    pub(super) fn command_unsupported(what: Words) {
+    pub(super) fn command_unsupported(what: StaticText) {
         name: "deployment/command-not-followed",
         code: NotChecked,
         severity: Note,
@@ -38,7 +38,7 @@ declare_rules! {
         advice: "Check the server.properties that the command generates.",
     }
 
-    fn command_before_script(what: Words) {
+    fn command_before_script(what: StaticText) {
         name: "deployment/command-before-script",
         code: NotChecked,
         severity: Note,
@@ -256,12 +256,12 @@ fn classify_by_words(
     };
     if !scan.mentions_start_script() {
         let is_client = !scan.may_start_node() && has_all_scripts && scan.is_client_or_idle();
-        let reason = to_finding(command_unsupported(Words(what)));
+        let reason = to_finding(command_unsupported(StaticText(what)));
         return Launch::new(StartMethod::Unrecognized { reason, is_client });
     }
     Launch {
         variables: Some(unchanged_variables(context.variables, &scan)),
-        not_checked: Some(to_finding(command_before_script(Words(what)))),
+        not_checked: Some(to_finding(command_before_script(StaticText(what)))),
         ..Launch::new(StartMethod::Script)
     }
 }

@@ -7,7 +7,7 @@ use krabka_format_formatter::seed::{ScramSpecification, parse_scram_file};
 
 use crate::container::mounts::{MountSource, Mounts, VolumeKind};
 use crate::container::text::PartialText;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     /// No message about credentials shows the path: a user may have written a secret in its place.
@@ -28,7 +28,7 @@ declare_rules! {
         help: "Make the file name match the key.",
     }
 
-    fn credentials_not_known(reason: Words) {
+    fn credentials_not_known(reason: StaticText) {
         name: "formatter/credentials-not-known",
         code: NotChecked,
         severity: Note,
@@ -45,8 +45,8 @@ declare_rules! {
     }
 }
 
-const NOT_GIVEN: Words = Words("is not among these files");
-const NOT_OPENED: Words = Words("check does not open, because it holds passwords");
+const NOT_GIVEN: StaticText = StaticText("is not among these files");
+const NOT_OPENED: StaticText = StaticText("check does not open, because it holds passwords");
 
 /// Checks the credentials file at `path`. No image contains one, so it must be mounted.
 pub(super) fn check(path: &PartialText, mounts: &Mounts) -> Option<Problem> {

@@ -6,7 +6,7 @@
 use alloc::vec::Vec;
 
 use crate::container::yaml::Yaml;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     pub(crate) fn field_not_checked(name: &str) {
@@ -18,7 +18,7 @@ declare_rules! {
                  note.",
     }
 
-    pub(crate) fn field_needs(name: Words, variable: &str) {
+    pub(crate) fn field_needs(name: StaticText, variable: &str) {
         name: "container/field-needs",
         code: NotChecked,
         severity: Note,

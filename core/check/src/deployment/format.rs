@@ -18,10 +18,10 @@ use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::voters::Endpoint;
 use zeroize::Zeroizing;
 
+use super::container_spec::{CheckedContainer, ContainerSpec};
 use super::credentials;
-use super::instance::{CheckedContainer, ContainerSpec};
 use super::member::InitialVoters;
-use super::preparation::founding_unguarded;
+use super::storage_commands::founding_unguarded;
 use crate::cluster::flags::CheckedNode;
 use crate::container::mounts::Mounts;
 use crate::container::runtime::{Security, User};
@@ -30,7 +30,7 @@ use crate::images::Variable;
 use crate::properties::address::Address;
 use crate::properties::dialect::Dialect;
 use crate::properties::node::NodeConfig;
-use crate::properties::review::FIRST_VOTERS;
+use crate::properties::review::UNCHECKED_INITIAL_CONTROLLERS;
 use crate::report::result::{Checked, Finding};
 use crate::rule::declare_rules;
 use crate::source_mask::HiddenWords;
@@ -218,7 +218,7 @@ fn placeholder_for(flag: &str) -> Option<&'static str> {
 }
 
 /// The command-line parser of `krabka-format`, which the CLI crate supplies.
-pub trait Formatter {
+pub trait FormatParser {
     /// Parses the arguments of a format, or returns `None` for another subcommand. The line number
     /// in the result is ignored.
     fn parse(&self, arguments: &[String]) -> Option<Result<CheckedNode, Finding>>;
@@ -324,7 +324,7 @@ impl FormatContainer {
     pub(crate) fn parse(
         mut process: ContainerProcess,
         name: &Arc<str>,
-        formatter: &dyn Formatter,
+        formatter: &dyn FormatParser,
     ) -> Result<Option<Self>, ConfigFinding> {
         process.place = process.place.in_service(Some(name));
         let place = &process.place;
@@ -508,19 +508,21 @@ impl FormatContainer {
         let command = &self.process.place;
         // Only the drop-in `kafka-storage format` applies `--strict` to the configuration.
         let options = self.node.options.clone().filter(|_| self.is_drop_in);
-        node.review.judge_deployed_format(
+        node.review.check_container_format(
             &self.bootstrap(),
             joins,
             &options.unwrap_or_default(),
             command,
         );
         node.generates_cluster_id = false;
-        node.review.not_checked.remove(FIRST_VOTERS);
+        node.review
+            .not_checked
+            .remove(UNCHECKED_INITIAL_CONTROLLERS);
         self.findings(problems)
     }
 
     fn bootstrap(&self) -> PlannedBootstrap {
-        let mut bootstrap = PlannedBootstrap::of_request(self.request());
+        let mut bootstrap = PlannedBootstrap::from_request(self.request());
         if self.node.has_scram_file {
             // An `--add-scram` with an unknown value was parsed as a placeholder
             // `--add-scram-file`.
@@ -594,13 +596,13 @@ impl FormatContainer {
             return Some(no_first_voters());
         }
         let own = *self.voters().get(&config.node_id.get())?;
-        let name = config.listeners.of_quorum()?;
+        let name = config.listeners.quorum_listener_name()?;
         (own.listener != name).then(|| other_listener_name(&own.listener, &name))
     }
 }
 
 fn as_finding(finding: &Finding, place: &Place) -> ConfigFinding {
-    ConfigFinding::new(place, Problem::of_error(finding.code, &finding.message))
+    ConfigFinding::new(place, Problem::from_error(finding.code, &finding.message))
 }
 
 /// Checks that the format commands of one cluster agree, using the rules for a file of flags.

@@ -8,7 +8,7 @@ use alloc::collections::{BTreeMap, BTreeSet};
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::voters::reach::is_own_machine;
+use krabka_format_formatter::voters::reachability::is_own_machine;
 
 use super::member::{ControllerAddress, Member};
 use super::network::{HOST_MACHINE, HostTarget, Network};
@@ -91,7 +91,8 @@ fn links<'a>(
 ) -> Vec<Link<'a>> {
     let config = member.config();
     let machine = &*member.placement.machine;
-    let is_sole_controller = config.roles.is_controller && !config.quorum.names_several();
+    let is_sole_controller =
+        config.roles.is_controller && !config.quorum.lists_several_controllers();
     let mut links = Vec::from([Link::Workload(member.node.workload())]);
     for ControllerAddress { address, .. } in member.controllers() {
         let host = address.host.to_lowercase();

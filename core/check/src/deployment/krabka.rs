@@ -11,12 +11,12 @@ use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::format::Quorum;
 use krabka_format_formatter::ids::GivenClusterId;
 use krabka_format_formatter::layout::Layout;
-use krabka_format_formatter::voters::reach::is_loopback;
+use krabka_format_formatter::voters::reachability::is_loopback;
 
 use super::format::{ContainerProcess, FormatContainer, other_cluster_id};
 use crate::container::text::{PartialText, Variables};
 use crate::properties::address::Address;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn krabka_flag(name: &str) {
@@ -43,7 +43,7 @@ declare_rules! {
         advice: "Pass only flags to krabka, or verify the command by starting the broker.",
     }
 
-    fn krabka_doubt(cause: Words) {
+    fn krabka_doubt(cause: StaticText) {
         name: "formatter/krabka-doubt",
         code: NotChecked,
         severity: Note,
@@ -232,10 +232,10 @@ pub(crate) fn check(
 
 /// Returns the reasons why the broker may be unreachable. They are only notes, because they are
 /// derived from krabka's source and not confirmed with a running 1.x broker.
-fn unreachability_reasons(format: &FormatContainer, flags: &BrokerFlags) -> Vec<Words> {
+fn unreachability_reasons(format: &FormatContainer, flags: &BrokerFlags) -> Vec<StaticText> {
     let voters = format.initial_voters().voters;
     let mut reasons = Vec::new();
-    let mut add_if = |applies: bool, text| reasons.extend(applies.then_some(Words(text)));
+    let mut add_if = |applies: bool, text| reasons.extend(applies.then_some(StaticText(text)));
     let roles = flags.known_or("--process-roles", "controller,broker");
     let has_role = |role| roles.map(|roles| roles.to_ascii_lowercase().contains(role));
     if let Some(own) = voters.get(&format.request().node_id().get()) {

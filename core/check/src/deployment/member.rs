@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::Place;
-use krabka_format_formatter::voters::reach::is_own_machine;
+use krabka_format_formatter::voters::reachability::is_own_machine;
 use krabka_format_formatter::voters::{ListenerName, Voter, parse_initial_controllers};
 
 use super::network::{HostTarget, Network, Placement};
@@ -173,7 +173,7 @@ impl Member {
         let listeners = &self.config().listeners;
         let bound = listeners.bound.iter().find(|bound| bound.port == port)?;
         listeners
-            .of_broker()
+            .broker_endpoints()
             .find(|listener| listener.name == bound.name)
     }
 

@@ -8,22 +8,22 @@
 //! script or Kafka would fail, and a "not checked" note for anything that cannot be resolved.
 
 pub(crate) mod advertised;
+pub(crate) mod chart_config;
 pub(crate) mod command;
+pub(crate) mod container_spec;
 pub(crate) mod credentials;
-pub(crate) mod draft;
+pub(crate) mod cross_node;
+pub(crate) mod env_references;
 pub(crate) mod fields;
 pub mod format;
 mod groups;
-pub(crate) mod instance;
-pub(crate) mod judge;
 pub(crate) mod krabka;
 pub(crate) mod member;
-pub(crate) mod neighbours;
 pub(crate) mod network;
-pub(crate) mod preparation;
 pub(crate) mod probes;
-pub(crate) mod reach;
+pub(crate) mod reachability;
 pub(crate) mod rules;
-pub(crate) mod unreplaced;
+pub(crate) mod shared_namespace;
+pub(crate) mod storage_commands;
 pub(crate) mod volumes;
 mod word_scan;

@@ -5,9 +5,9 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::Problem;
-use krabka_format_formatter::voters::reach::{is_loopback, is_own_machine};
+use krabka_format_formatter::voters::reachability::{is_loopback, is_own_machine};
 
-use super::instance::ContainerSpec;
+use super::container_spec::ContainerSpec;
 use super::member::Member;
 use super::network::{HostTarget, Network};
 use crate::image_table::Image;
@@ -196,7 +196,7 @@ impl ProbeConnection {
             }
             // The tool then connects to the advertised address, but not every tool needs an answer.
             ProbeProtocol::Kafka => {
-                let advertised = listeners.of_broker().find(|own| own.name == name)?;
+                let advertised = listeners.broker_endpoints().find(|own| own.name == name)?;
                 if !is_alone
                     || !is_own_machine(&advertised.host)
                     || member.broker_listens_on(advertised.port)

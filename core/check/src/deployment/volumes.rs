@@ -74,7 +74,7 @@ pub(super) fn check_shared_directories(members: &[Member]) -> Vec<ConfigFinding>
                 } else {
                     directory_shared(path, other.node.name())
                 };
-                findings.push(member.node.finding(key, problem).against(place));
+                findings.push(member.node.finding(key, problem).contradicted_by(place));
             }
             earlier.push(member);
         }

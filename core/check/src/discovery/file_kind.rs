@@ -85,7 +85,7 @@ impl FileKind {
     /// Detects the kind of a file that a directory search found. Returns `None` if it seems to
     /// define no node.
     pub(crate) fn detect_discovered(path: &str, bytes: &[u8]) -> Option<Self> {
-        let kind = Self::of(path, bytes);
+        let kind = Self::detect(path, bytes);
         let text = &*searchable(bytes);
         if has_extension(path, &["properties"]) {
             return Self::detect_discovered_properties(kind, text);
@@ -149,7 +149,7 @@ impl FileKind {
     }
 
     /// Detects the kind of a file, or returns `None` if it is not recognised.
-    pub fn of(path: &str, bytes: &[u8]) -> Option<Self> {
+    pub fn detect(path: &str, bytes: &[u8]) -> Option<Self> {
         if is_log(path, bytes) {
             return Some(Self::Unsupported(Unsupported::Log));
         }
@@ -157,7 +157,7 @@ impl FileKind {
         let head = bytes
             .get(..HEAD_BYTES)
             .filter(|_| bytes.len() > MAX_COMPOSE_BYTES);
-        if head.and_then(|head| Self::of(path, head)) == Some(Self::Compose) {
+        if head.and_then(|head| Self::detect(path, head)) == Some(Self::Compose) {
             return Some(Self::Compose);
         }
         let Ok(file) = TextFile::decode(bytes) else {
@@ -348,7 +348,7 @@ mod tests {
             ("-", "node-id 1 --log-dir d", None),
             ("-", "", None),
         ] {
-            assert_eq!(FileKind::of(path, text.as_bytes()), kind, "{text}");
+            assert_eq!(FileKind::detect(path, text.as_bytes()), kind, "{text}");
         }
     }
 }

@@ -16,6 +16,6 @@ pub(crate) mod walk;
 
 pub use file_kind::FileKind;
 pub(crate) use index::NameIndex;
-pub use request::{Inputs, MOST_FILE_BYTES, Program, Request};
+pub use request::{Inputs, MAX_FILE_BYTES, Program, Request};
 pub use selector::Selector;
-pub use walk::MOST_DEPTH;
+pub use walk::MAX_DEPTH;

@@ -8,12 +8,12 @@ use krabka_format_formatter::filesystem::{Fault, Filesystem};
 use super::file_kind::FileKind;
 use super::selector::Selector;
 use crate::cluster::outside::OutsideNames;
-use crate::deployment::format::Formatter;
+use crate::deployment::format::FormatParser;
 use crate::properties::providers::Sources;
 use crate::report::result::Checked;
 
 /// The maximum size of a file, and of standard input.
-pub const MOST_FILE_BYTES: usize = 64 << 20;
+pub const MAX_FILE_BYTES: usize = 64 << 20;
 
 /// What to check, and what counts as a success.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -69,11 +69,11 @@ impl Request {
 
 /// The I/O of a check, and the parser of this program's command line. [`Sources`] supplies the
 /// files and variables that the inputs refer to.
-pub trait Inputs: Sources + Formatter {
+pub trait Inputs: Sources + FormatParser {
     /// Reads a file of [`Request::paths`], which may be a pipe.
     ///
     /// # Errors
-    /// Any I/O error, or `FileTooLarge` beyond [`MOST_FILE_BYTES`].
+    /// Any I/O error, or `FileTooLarge` beyond [`MAX_FILE_BYTES`].
     fn named_file(&self, path: &str) -> Result<Vec<u8>, Fault>;
 
     /// Reads a regular file that a directory search found. Never blocks on a pipe.

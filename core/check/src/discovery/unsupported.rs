@@ -4,8 +4,8 @@ use krabka_format_disks::config_finding::{ConfigFinding, Place};
 
 use crate::cluster::Cluster;
 use crate::container::yaml::template;
-use crate::deployment::instance::needs_zookeeper;
-use crate::deployment::judge::finish;
+use crate::deployment::container_spec::needs_zookeeper;
+use crate::deployment::cross_node::into_result;
 use crate::report::result::Checked;
 use crate::rule::declare_rules;
 
@@ -94,6 +94,6 @@ impl Unsupported {
 
 pub(crate) fn single_finding_result(found: &ConfigFinding) -> Checked {
     let mut cluster = Cluster::default();
-    cluster.add_found(found);
-    finish(cluster)
+    cluster.add_finding(found);
+    into_result(cluster)
 }

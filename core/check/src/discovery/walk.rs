@@ -64,7 +64,7 @@ declare_rules! {
 }
 
 /// The maximum depth of directories.
-pub const MOST_DEPTH: usize = 64;
+pub const MAX_DEPTH: usize = 64;
 
 const GITIGNORE: &str = ".gitignore";
 const MAX_GITIGNORE_BYTES: usize = 1 << 20;
@@ -244,11 +244,11 @@ impl<'a> DirectoryWalk<'a> {
         }
         let added = if !is_directory {
             self.add_file(directory, entry, &path)
-        } else if depth < MOST_DEPTH {
+        } else if depth < MAX_DEPTH {
             let below = directory.open_directory(name);
             below.and_then(|below| self.add_directory(&*below, &path, depth.saturating_add(1)))
         } else {
-            let note = ConfigFinding::new(&Place::file(&*path), too_deep(MOST_DEPTH));
+            let note = ConfigFinding::new(&Place::file(&*path), too_deep(MAX_DEPTH));
             return self.found.unchecked.push(note);
         };
         match added {
@@ -280,7 +280,7 @@ impl<'a> DirectoryWalk<'a> {
         let identity = |path: &str| self.inputs.filesystem().open(path)?.directory.identity();
         let root = identity(self.root).ok();
         let mut ancestor = String::from(link);
-        for _ in 0..=MOST_DEPTH {
+        for _ in 0..=MAX_DEPTH {
             match identity(&ancestor) {
                 Ok(found) if root.as_ref() == Some(&found) => return false,
                 Ok(_) => ancestor.push_str("/.."),

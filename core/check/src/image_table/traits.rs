@@ -195,7 +195,7 @@ const ALL: [&ImageTraits; 4] = [&APACHE, &NATIVE, &CONFLUENT, &BITNAMI];
 
 impl ImageTraits {
     /// Returns the facts about an image. `is_native` is true for `apache/kafka-native`.
-    pub(crate) const fn of(image: Image, is_native: bool) -> &'static Self {
+    pub(crate) const fn for_image(image: Image, is_native: bool) -> &'static Self {
         match image {
             Image::Apache if is_native => &NATIVE,
             Image::Apache => &APACHE,

@@ -10,7 +10,7 @@ use super::bitnami::names::{CLUSTER_IDS, PREFIX};
 use super::configure::CLUSTER_ID;
 use super::shell::ScriptState;
 use crate::properties::keys;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn prefix_not_read(name: &str, meant: &str) {
@@ -39,7 +39,7 @@ declare_rules! {
         help: "Rename it to {meant}, or remove it.",
     }
 
-    fn not_read_for_disks(name: &str, meant: &str, harm: Words) {
+    fn not_read_for_disks(name: &str, meant: &str, harm: StaticText) {
         name: "images/not-read-for-disks",
         code: VariableNotRead,
         severity: Note,
@@ -98,7 +98,7 @@ pub(super) fn report(shell: &mut ScriptState<'_>, mut misnamed: Vec<Misnamed>) {
         let name = intended.trim_start_matches(PREFIX);
         let key = name.trim_start_matches("KAFKA_").replace('_', ".");
         let problem = match keys::consequence_of_change(&key.to_ascii_lowercase()) {
-            Some(consequence) => not_read_for_disks(&given, &intended, Words(consequence)),
+            Some(consequence) => not_read_for_disks(&given, &intended, StaticText(consequence)),
             None => not_read(&given, &intended),
         };
         let note = ConfigFinding::new(shell.place(&given), problem);

@@ -20,10 +20,10 @@ use super::translation::Translation;
 use crate::properties::dialect::Dialect;
 use crate::properties::entry::Entry;
 use crate::properties::surroundings::JAVA_OPTIONS;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
-    fn needs(name: &str, reason: Words) {
+    fn needs(name: &str, reason: StaticText) {
         name: "images/needs",
         code: StartScript,
         severity: Error,
@@ -209,7 +209,7 @@ impl<'a> ScriptState<'a> {
     /// Records that the script fails if a variable is unset or empty. `reason` extends the message.
     pub(super) fn require(&mut self, name: &str, reason: &'static str) {
         if self.is_empty(name) {
-            self.refuse(name, needs(name, Words(reason)));
+            self.refuse(name, needs(name, StaticText(reason)));
         }
     }
 
@@ -223,7 +223,7 @@ impl<'a> ScriptState<'a> {
                     Ok(None)
                 }
                 _ => {
-                    let problem = Problem::of_error(fault.code(), &fault.at(masked(path)));
+                    let problem = Problem::from_error(fault.code(), &fault.at(masked(path)));
                     Err(ConfigFinding::new(self.container.place, problem))
                 }
             },

@@ -5,21 +5,21 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
 
 use super::chart::{InitContainer, is_chart_init_container};
+use super::cluster_dns::is_headless;
 use super::init_containers::InitEffects;
-use super::names::is_headless;
 use super::objects::{Lookup, MAX_OBJECTS_PER_NAME, ObjectKind};
 use super::variables::{Environment, PodContext};
 use super::{fields, mounts, resources, security};
 use crate::container::mounts::Mounts;
-use crate::container::reference::Reference;
+use crate::container::reference::KafkaImage;
 use crate::container::runtime::{Located, Probe, Runtime};
 use crate::container::server_name::is_server_name;
 use crate::container::text::{Assignment, PartialText, Variables};
 use crate::container::yaml::Yaml;
+use crate::deployment::chart_config::ChartConfig;
 use crate::deployment::command::Argument;
-use crate::deployment::draft::ChartConfig;
+use crate::deployment::container_spec::{ContainerSpec, has_node_variables};
 use crate::deployment::format::{self, FormatterImage};
-use crate::deployment::instance::{ContainerSpec, has_node_variables};
 use crate::properties::surroundings::Runner;
 use crate::rule::declare_rules;
 
@@ -48,8 +48,8 @@ pub(super) fn image_name(container: &Yaml) -> &str {
     format::image_name(container.text_at(&["image"]).unwrap_or_default())
 }
 
-fn reference(container: &Yaml) -> Option<Reference> {
-    Reference::parse(container.text_at(&["image"])?)
+fn reference(container: &Yaml) -> Option<KafkaImage> {
+    KafkaImage::parse(container.text_at(&["image"])?)
 }
 
 impl<'a> PodContainer<'a> {

@@ -8,16 +8,16 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_formatter::definitions::near::is_within;
+use krabka_format_formatter::definitions::typos::is_within_edit_distance;
 
 use super::workload::Workload;
 use crate::container::yaml::Yaml;
 use crate::deployment::fields::NestedField::{HarmlessIf, ListOf, MapOf};
 use crate::deployment::fields::{FieldTable, UncheckedField, field_not_checked};
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
-    fn field_misspelt(name: &str, meant: Words) {
+    fn field_misspelt(name: &str, meant: StaticText) {
         name: "kubernetes/field-misspelt",
         code: ManifestFile,
         severity: Error,
@@ -288,13 +288,13 @@ fn report_field(field: &UncheckedField<'_>) -> ConfigFinding {
     let is_near = |known: &&str| {
         let name = name.to_ascii_lowercase();
         let known = known.to_ascii_lowercase();
-        is_within(name.as_bytes(), known.as_bytes(), max_typos)
+        is_within_edit_distance(name.as_bytes(), known.as_bytes(), max_typos)
     };
     let has_field = |fields: &FieldTable| fields.names().any(|known| known == name);
     let problem = if has_field(field.table) {
         field_not_checked(name)
     } else if let Some(suggestion) = field.table.names().find(is_near) {
-        field_misspelt(name, Words(suggestion))
+        field_misspelt(name, StaticText(suggestion))
     } else if LEVELS.into_iter().any(has_field) {
         field_misplaced(name)
     } else {

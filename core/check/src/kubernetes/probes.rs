@@ -5,16 +5,16 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Problem;
 
-use super::names::ClusterDns;
+use super::cluster_dns::ClusterDns;
 use super::services::port_name_unknown;
 use super::workload::Pod;
 use crate::container::yaml::Yaml;
 use crate::deployment::member::Member;
 use crate::deployment::probes::{ProbeConnection, ProbeFailure, ProbeProtocol};
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
-    fn probe_fails(cause: &Problem, effect: Words) {
+    fn probe_fails(cause: &Problem, effect: StaticText) {
         name: "kubernetes/probe-fails",
         code: ProbeFails,
         severity: Error,
@@ -32,10 +32,10 @@ declare_rules! {
 }
 
 /// Each kind of probe, with the consequence if it never passes.
-const PROBES: [(&str, Words); 3] = [
-    ("startupProbe", Words("keeps restarting the node")),
-    ("livenessProbe", Words("keeps restarting the node")),
-    ("readinessProbe", Words("never marks the pod as ready")),
+const PROBES: [(&str, StaticText); 3] = [
+    ("startupProbe", StaticText("keeps restarting the node")),
+    ("livenessProbe", StaticText("keeps restarting the node")),
+    ("readinessProbe", StaticText("never marks the pod as ready")),
 ];
 
 pub(super) fn check(member: &Member, pod: Pod<'_>, dns: &ClusterDns<'_>) -> Vec<ConfigFinding> {
@@ -43,7 +43,7 @@ pub(super) fn check(member: &Member, pod: Pod<'_>, dns: &ClusterDns<'_>) -> Vec<
     let Some(container) = containers.find(|yaml| yaml.place == member.config().places.whole) else {
         return Vec::new();
     };
-    let finding = |(key, effect): (&str, Words)| {
+    let finding = |(key, effect): (&str, StaticText)| {
         let probe = container.at(&[key])?;
         let ProbeFailure { cause, is_certain } = failure(probe, member, pod, dns)?;
         let problem = if is_certain {

@@ -13,24 +13,24 @@ use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Problem;
 
+use super::cluster_dns::ClusterDns;
 use super::container::{PodContainer, image_name, runs_krabka_format};
-use super::init::{self, PodFormat};
+use super::format_container::{self, PodFormat};
 use super::kustomize::{Kustomizations, is_kustomization};
-use super::names::ClusterDns;
 use super::objects::{KubernetesObject, ObjectKind, Objects};
 use super::variables::PodContext;
 use super::workload::{Pod, Workload, has_containers, is_patch, mentions_kafka};
-use super::{fields, refusals, secrets, traps};
+use super::{api_validation, controller_routes, fields, secrets};
 use crate::cluster::outside::OutsideNames;
 use crate::container::files::FileCache;
 use crate::container::limits::{MAX_REPLICAS, replicas_not_known};
 use crate::container::server_name::is_server_name;
 use crate::container::yaml::{self, RepeatedKeys, Yaml};
+use crate::deployment::container_spec::{NoSources, has_node_variables};
+use crate::deployment::cross_node::{Deployment, NodeCandidate, display_name};
 use crate::deployment::format::{
-    self, FORMATTER_UID, FormatContainer, Formatter, unrecognised_run,
+    self, FORMATTER_UID, FormatContainer, FormatParser, unrecognised_run,
 };
-use crate::deployment::instance::{NoSources, has_node_variables};
-use crate::deployment::judge::{Deployment, NodeCandidate, display_name};
 use crate::deployment::network::Placement;
 use crate::deployment::{krabka, probes};
 use crate::properties::dialect::Dialect;
@@ -185,7 +185,7 @@ impl Default for Manifests {
 impl Manifests {
     /// Adds the result of [`parse_manifests`], or some of its documents.
     pub(crate) fn add_parsed(&mut self, path: &str, documents: Result<&[Yaml], &ConfigFinding>) {
-        self.deployment.cluster.name_file(path);
+        self.deployment.cluster.register_file(path);
         if core::mem::take(&mut self.is_empty) {
             self.no_node_place = Some(Place::file(path));
         }
@@ -201,7 +201,7 @@ impl Manifests {
     }
 
     /// Adds a note that is reported only if the manifests have a node. It disables no rule.
-    pub(crate) fn add_gap_of_nodes(&mut self, not_checked: ConfigFinding) {
+    pub(crate) fn add_note_if_node_found(&mut self, not_checked: ConfigFinding) {
         self.notes_if_node_found.push(not_checked);
     }
 
@@ -215,7 +215,7 @@ impl Manifests {
     fn add_unread(&mut self, finding: &ConfigFinding) {
         self.no_node_place = None;
         if finding.code() == Code::ComposeFile {
-            let problem = Problem::of_error(Code::ManifestFile, &finding.text());
+            let problem = Problem::from_error(Code::ManifestFile, &finding.text());
             return self
                 .deployment
                 .add_unread(&ConfigFinding::new(finding.place(), problem));
@@ -275,7 +275,7 @@ impl Manifests {
     pub(crate) fn check(
         self,
         dialect: Dialect,
-        formatter: &dyn Formatter,
+        formatter: &dyn FormatParser,
         outside: &OutsideNames,
     ) -> Checked {
         let with_decoys = self.with_decoys();
@@ -305,7 +305,7 @@ impl Manifests {
     fn check_objects(
         mut self,
         dialect: Dialect,
-        formatter: &dyn Formatter,
+        formatter: &dyn FormatParser,
         outside: &OutsideNames,
     ) -> Checked {
         self.kustomizations.apply_namespaces(&mut self.objects);
@@ -327,12 +327,12 @@ impl Manifests {
         let read =
             read.and_then(|()| others.try_for_each(|object| reader.add_unsupported_kind(object)));
         let dns = ClusterDns::new(&objects, &workloads, outside);
-        let api_errors = refusals::check(&reader.node_workloads, &dns);
-        for finding in init::check_clusters(reader.formats, &dns)
+        let api_errors = api_validation::check(&reader.node_workloads, &dns);
+        for finding in format_container::check_clusters(reader.formats, &dns)
             .into_iter()
             .chain(api_errors)
         {
-            self.deployment.cluster.add_found(&finding);
+            self.deployment.cluster.add_finding(&finding);
         }
         if let Err(limit) = read {
             self.add_unread(&limit);
@@ -342,7 +342,7 @@ impl Manifests {
             self.deployment.add_unread(&note);
         }
         self.deployment
-            .check(&dns, &|members| traps::check(&dns, members))
+            .check(&dns, &|members| controller_routes::check(&dns, members))
     }
 }
 
@@ -351,7 +351,7 @@ struct PodReader<'m, 'a> {
     manifests: &'m mut Manifests,
     objects: &'a Objects,
     dialect: Dialect,
-    formatter: &'a dyn Formatter,
+    formatter: &'a dyn FormatParser,
     formats: Vec<PodFormat<'a>>,
     node_workloads: Vec<&'a Workload<'a>>,
 }
@@ -381,7 +381,7 @@ impl<'a> PodReader<'_, 'a> {
     fn record_node_workload(&mut self, workload: &'a Workload<'a>) {
         self.node_workloads.push(workload);
         for not_checked in core::mem::take(&mut self.manifests.notes_if_node_found) {
-            self.manifests.deployment.cluster.add_found(&not_checked);
+            self.manifests.deployment.cluster.add_finding(&not_checked);
         }
         let yaml = &workload.object.yaml;
         let name = display_name(&workload.object.name);
@@ -449,8 +449,8 @@ impl<'a> PodReader<'_, 'a> {
             // The default user is known only for the `krabka-format` images.
             let image_uid =
                 format::FormatterImage::from_image_name(image_name(yaml)).map(|_| FORMATTER_UID);
-            let process = init::read_process(&container, pod, image_uid);
-            let mut findings = init::check(yaml, &process, self.pod_context(pod));
+            let process = format_container::read_process(&container, pod, image_uid);
+            let mut findings = format_container::check(yaml, &process, self.pod_context(pod));
             let has_error = findings.iter().any(|finding| !finding.severity().is_note());
             findings.extend(container.environment.findings);
             match FormatContainer::parse(process, name, self.formatter) {
@@ -460,7 +460,7 @@ impl<'a> PodReader<'_, 'a> {
                 }
                 Ok(Some(format)) => {
                     findings.extend(format.check());
-                    findings.extend(init::check_fs_group(&format, pod));
+                    findings.extend(format_container::check_fs_group(&format, pod));
                     first = Some(format);
                 }
                 Err(_) if has_error => {}
@@ -481,7 +481,7 @@ impl<'a> PodReader<'_, 'a> {
         for yaml in pod.workload.containers() {
             let container = self.container(yaml, pod)?;
             if let Some(format) = format.as_ref().filter(|_| is_krabka(yaml)) {
-                let broker = init::read_process(&container, pod, None);
+                let broker = format_container::read_process(&container, pod, None);
                 let environment = container.environment;
                 let flag_findings = krabka::check(format, &broker, &environment.variables);
                 let workload_findings = fields::check_workload(pod.workload);
@@ -523,7 +523,7 @@ impl<'a> PodReader<'_, 'a> {
     fn report(&mut self, findings: &[ConfigFinding], name: &Arc<str>) {
         for finding in findings {
             let finding = finding.clone().in_service(Some(name));
-            self.manifests.deployment.cluster.add_found(&finding);
+            self.manifests.deployment.cluster.add_finding(&finding);
         }
     }
 

@@ -7,9 +7,9 @@ use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Problem;
-use krabka_format_formatter::voters::reach::is_own_machine;
+use krabka_format_formatter::voters::reachability::is_own_machine;
 
-use super::names::{
+use super::cluster_dns::{
     ClusterDns, DnsTarget, SelectedPods, is_headless, name_not_given, no_cluster_dns, no_selector,
 };
 use super::objects::KubernetesObject;
@@ -172,7 +172,7 @@ impl<'a> ServiceChecker<'a> {
         let config = member.config();
         let listeners = config
             .listeners
-            .of_broker()
+            .broker_endpoints()
             .filter(|_| config.roles.is_broker);
         let problems = listeners.filter_map(|listener| {
             let users = AddressUsers::for_listener(member, listener, self.has_several_brokers);
@@ -274,7 +274,12 @@ impl<'a> ServiceChecker<'a> {
         let is_for_pod = listener.name == member.config().inter_broker_listener
             && is_own_machine(&listener.host)
             && !member.listens_on(listener.port)
-            && member.config().listeners.of_broker().nth(1).is_none();
+            && member
+                .config()
+                .listeners
+                .broker_endpoints()
+                .nth(1)
+                .is_none();
         let differs = || advertised_port_differs(&listener.name, listener.port, bound);
         is_for_pod.then(|| clients_may_fail(&differs()))
     }

@@ -15,8 +15,8 @@ use super::workload::Pod;
 use crate::container::limits::ExpansionBudget;
 use crate::container::text::{self, Assignment, PartialText, Variables};
 use crate::container::yaml::Yaml;
-use crate::deployment::unreplaced::{EnvReferences, UnexpandedReference};
-use crate::rule::{Words, declare_rules};
+use crate::deployment::env_references::{EnvReferences, UnexpandedReference};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn value_needs_quotes(name: &str) {
@@ -59,7 +59,7 @@ declare_rules! {
         help: "In a Secret, put plain text under stringData.",
     }
 
-    fn object_not_given(kind: Words, name: &str) {
+    fn object_not_given(kind: StaticText, name: &str) {
         name: "kubernetes/object-not-given",
         code: NotChecked,
         severity: Note,
@@ -67,7 +67,7 @@ declare_rules! {
         help: "Pass exactly one file that defines it.",
     }
 
-    fn key_missing(kind: Words, name: &str, key: &str) {
+    fn key_missing(kind: StaticText, name: &str, key: &str) {
         name: "kubernetes/key-missing",
         code: NotChecked,
         severity: Note,
@@ -76,7 +76,7 @@ declare_rules! {
         advice: "Add the key to the object, or correct the reference.",
     }
 
-    fn object_missing(kind: Words, name: &str) {
+    fn object_missing(kind: StaticText, name: &str) {
         name: "kubernetes/object-missing",
         code: NotChecked,
         severity: Note,
@@ -251,7 +251,7 @@ impl Environment {
             return Some(object);
         }
         if !source.at(&["optional"]).is_some_and(Yaml::is_on) {
-            let not_checked = object_missing(Words(kind.name()), name);
+            let not_checked = object_missing(StaticText(kind.name()), name);
             self.missing_objects
                 .push(ConfigFinding::new(&source.place, not_checked));
         }
@@ -303,7 +303,7 @@ impl Environment {
             Lookup::Missing | Lookup::Ambiguous => {
                 // The unknown object may override any variable from the earlier ones.
                 self.variables.clear();
-                let problem = object_not_given(Words(kind.name()), name);
+                let problem = object_not_given(StaticText(kind.name()), name);
                 self.not_checked_notes
                     .push(ConfigFinding::new(&source.place, problem));
                 return Ok(());
@@ -426,7 +426,7 @@ impl Environment {
         }
         // Only a note: the object may be a stub whose keys a CI pipeline fills in.
         if named.text_at(&["optional"]) != Some("true") {
-            let problem = key_missing(Words(kind.name()), name, key);
+            let problem = key_missing(StaticText(kind.name()), name, key);
             self.findings.push(ConfigFinding::new(&place, problem));
         }
         Some(Assignment { place, value })

@@ -39,7 +39,7 @@ pub struct Dialect {
     /// False if the version is unknown. `release` is then the latest one.
     pub(crate) is_known: bool,
     /// True for a vendor's build, which may accept other values than Apache's.
-    pub(crate) is_of_vendor: bool,
+    pub(crate) is_vendor_build: bool,
     /// The patch version of Apache Kafka. `None` if it is omitted, or if it is a vendor's own
     /// number.
     patch: Option<u16>,
@@ -49,7 +49,7 @@ impl Dialect {
     pub(crate) const NOT_KNOWN: Self = Self {
         release: KafkaRelease::LATEST,
         is_known: false,
-        is_of_vendor: false,
+        is_vendor_build: false,
         patch: None,
     };
 
@@ -58,7 +58,7 @@ impl Dialect {
         Self {
             release,
             is_known: true,
-            is_of_vendor: false,
+            is_vendor_build: false,
             patch,
         }
     }
@@ -75,7 +75,7 @@ impl Dialect {
     }
 
     /// Returns the version as the summary of a check shows it.
-    pub(crate) fn in_words(self) -> String {
+    pub(crate) fn display_name(self) -> String {
         match self.version() {
             Some(version) => format!("Apache Kafka {}", version.name()),
             None => "Apache Kafka of any version".into(),
@@ -120,8 +120,8 @@ impl Dialect {
     }
 
     /// Returns whether this is known to be Apache's own build of its release.
-    pub(crate) const fn is_apaches(self) -> bool {
-        self.is_known && !self.is_of_vendor
+    pub(crate) const fn is_apache_build(self) -> bool {
+        self.is_known && !self.is_vendor_build
     }
 
     /// Returns whether `controller.quorum.voters`, rather than a format flag, decides between a

@@ -8,7 +8,7 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 use core::mem;
 
-use krabka_format_disks::config_finding::{ConfigFinding, History, Place};
+use krabka_format_disks::config_finding::{ClusterFacts, ConfigFinding, Place};
 use krabka_format_formatter::diagnostics::Detail;
 
 use super::review::Review;
@@ -60,7 +60,9 @@ fn review_for_first_start(file: &mut ServerProperties<'_>, is_complete: bool) ->
     };
     let mut review = Review::from_borrowed(file, &surroundings);
     for suspicion in mem::take(&mut review.suspicions) {
-        review.findings.extend(suspicion.judge(&History::default()));
+        review
+            .findings
+            .extend(suspicion.resolve(&ClusterFacts::default()));
     }
     review
 }

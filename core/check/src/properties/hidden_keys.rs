@@ -32,7 +32,7 @@ declare_rules! {
 
 /// Returns the warning about a key with an invisible character.
 pub(super) fn check_invisible_characters(entry: &Entry) -> Option<ConfigFinding> {
-    let saved = pasted::as_saved(&entry.key);
+    let saved = pasted::reinterpret_as_utf8(&entry.key);
     // `check_mixed_encodings` reports NUL bytes once for the whole file.
     let character = pasted::invisible_character(&saved).filter(|found| found.0 != '\0')?;
     let visible: String = saved.chars().filter(char::is_ascii_graphic).collect();
@@ -61,7 +61,7 @@ pub(super) fn check_mixed_encodings(
     let is_utf16 = |window: &[u8]| matches!(window, [b'a'..=b'z', 0, b'a'..=b'z', 0]);
     let mut lines = (1..).zip(bytes.split(|byte| *byte == b'\n'));
     let (number, _) = lines.find(|(_, line)| line.contains(&0) && line.windows(4).any(is_utf16))?;
-    Some(ConfigFinding::despite_start(
+    Some(ConfigFinding::non_fatal(
         &place_of_line(number),
         mixed_encodings(),
     ))

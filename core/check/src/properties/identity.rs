@@ -6,7 +6,7 @@ use krabka_format_formatter::ids::NodeId;
 
 use super::keys::{BROKER_ID, NODE_ID, ROLES, ZOOKEEPER};
 use super::server_properties::{ServerProperties, empty_item, empty_list, not_one_of};
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn role_repeated() {
@@ -81,14 +81,14 @@ impl Roles {
     /// Reads the roles (`KafkaConfig.parseProcessRoles`).
     pub(crate) fn read(file: &ServerProperties<'_>) -> Result<Self, ConfigFinding> {
         let roles = file.list(ROLES)?.ok_or_else(|| file.missing(ROLES))?;
-        let none = || empty_list(ROLES, Words("[broker, controller]"));
+        let none = || empty_list(ROLES, StaticText("[broker, controller]"));
         file.require(ROLES, !roles.is_empty(), none)?;
         let mut names = roles.iter();
         if let Some(unknown) = names.find(|role| *role != BROKER && *role != CONTROLLER) {
             let problem = if unknown.is_empty() {
                 empty_item(ROLES)
             } else {
-                not_one_of(ROLES, unknown, Words("broker, controller"))
+                not_one_of(ROLES, unknown, StaticText("broker, controller"))
             };
             return Err(file.finding(ROLES, problem));
         }

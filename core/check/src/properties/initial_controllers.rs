@@ -5,10 +5,10 @@ use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::{
-    ConfigFinding, Expectation, Expected, History, Place, PlannedBootstrap, Suspicion,
+    ClusterFacts, ConfigFinding, Expectation, Expected, Place, PlannedBootstrap, Suspicion,
 };
 use krabka_format_disks::startup::ConfiguredQuorum;
-use krabka_format_formatter::voters::reach::Destination;
+use krabka_format_formatter::voters::reachability::Destination;
 
 use super::address::Address;
 use super::keys::{BOOTSTRAP_SERVERS, LISTENERS, ROLES, VOTERS};
@@ -59,8 +59,8 @@ impl NodeConfig {
     pub(super) fn voter_expectations(&self) -> Vec<Suspicion> {
         let node_id = self.node_id.get();
         let expect = |key, expected, problem| {
-            Suspicion::of_format(Expectation {
-                place: self.places.of(key),
+            Suspicion::from_expectation(Expectation {
+                place: self.places.for_key(key),
                 expected,
                 problem,
             })
@@ -74,7 +74,7 @@ impl NodeConfig {
             let voters = Expected::Voters(self.static_voters());
             expectations.push(expect(VOTERS, voters, static_voters_overridden()));
         }
-        if let Some(quorum_listener) = self.listeners.of_controller().first() {
+        if let Some(quorum_listener) = self.listeners.controller_endpoints().first() {
             // The advertised port counts too, since a port may be forwarded.
             let advertised = self.listeners.advertised.iter().flatten();
             let all = self.listeners.bound.iter().chain(advertised);
@@ -100,10 +100,10 @@ impl NodeConfig {
         bootstrap: &PlannedBootstrap,
         command: &Place,
     ) -> Vec<ConfigFinding> {
-        let history = History::planned(bootstrap, self.node_id.get(), &self.static_voters());
+        let history = ClusterFacts::planned(bootstrap, self.node_id.get(), &self.static_voters());
         let resolve = |suspicion: Suspicion| {
             let is_about_format = matches!(suspicion, Suspicion::Format(_));
-            let finding = suspicion.judge(&history)?;
+            let finding = suspicion.resolve(&history)?;
             Some(if is_about_format {
                 finding.moved_to(command)
             } else {
@@ -118,12 +118,12 @@ impl NodeConfig {
     pub(super) fn check_join_target(&self, command: &Place) -> Option<ConfigFinding> {
         let is_alone =
             self.roles.is_controller && self.configured_quorum().lists_only_own_address();
-        let servers = self.places.of(BOOTSTRAP_SERVERS);
-        is_alone.then(|| ConfigFinding::new(command, nothing_to_join()).against(servers))
+        let servers = self.places.for_key(BOOTSTRAP_SERVERS);
+        is_alone.then(|| ConfigFinding::new(command, nothing_to_join()).contradicted_by(servers))
     }
 
     pub(crate) fn configured_quorum(&self) -> ConfiguredQuorum {
-        let own = self.listeners.of_controller().into_iter().next();
+        let own = self.listeners.controller_endpoints().into_iter().next();
         let own = own.and_then(|own| Some(Destination::new(&own.host, own.port.try_into().ok()?)));
         let servers = self.quorum.bootstrap_servers.iter();
         ConfiguredQuorum {

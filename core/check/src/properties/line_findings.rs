@@ -4,7 +4,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_disks::config_finding::{ConfigFinding, History, Place, Suspicion};
+use krabka_format_disks::config_finding::{ClusterFacts, ConfigFinding, Place, Suspicion};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Problem;
 
@@ -46,7 +46,7 @@ impl RefusedLine {
 
     pub(crate) fn into_finding(self, place: &Place) -> ConfigFinding {
         let Refusal { code, text, .. } = self.refusal;
-        ConfigFinding::new(place, Problem::of_error(code, &text))
+        ConfigFinding::new(place, Problem::from_error(code, &text))
     }
 }
 
@@ -62,7 +62,7 @@ pub(crate) fn to_refused_lines(
     suspicions: &[Suspicion],
 ) -> Vec<RefusedLine> {
     let suspicions = suspicions.iter().cloned();
-    let resolved = suspicions.filter_map(|suspicion| suspicion.judge(&History::default()));
+    let resolved = suspicions.filter_map(|suspicion| suspicion.resolve(&ClusterFacts::default()));
     let all = findings.iter().cloned().chain(resolved);
     all.map(RefusedLine::from_finding).collect()
 }

@@ -12,6 +12,7 @@
 
 pub(crate) mod address;
 pub(crate) mod dialect;
+pub(crate) mod edit_mistakes;
 pub(crate) mod entry;
 pub(crate) mod findings;
 pub(crate) mod format;
@@ -35,7 +36,6 @@ pub(crate) mod release;
 pub(crate) mod review;
 pub(crate) mod security;
 pub(crate) mod server_properties;
-pub(crate) mod slips;
 pub(crate) mod storage;
 pub(crate) mod surroundings;
 #[cfg(test)]
@@ -45,7 +45,7 @@ mod windows_path;
 
 pub use dialect::Dialect;
 pub use entry::Entry;
-pub use format::{Chosen, Disks, FormatCommand, FormatFlags, NamedKafka, QuorumFlag, StoredIds};
+pub use format::{Chosen, Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds, TargetKafka};
 pub use line_findings::{RefusedLine, ValueNote};
 pub use node::NodeConfig;
 /// The name of [`ParsedConfig`] before 0.3.0.

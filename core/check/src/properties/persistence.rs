@@ -16,10 +16,10 @@ use super::findings::NodeFindings;
 use super::keys;
 use super::server_properties::ServerProperties;
 use super::storage::{NamedPath, Storage};
-use super::surroundings::{InContainer, Runner, Surroundings};
+use super::surroundings::{ContainerDetails, Runner, Surroundings};
 use crate::image_table::image::Image;
 use crate::image_table::traits::DATA;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn nothing_mounted(path: &str, data: &str) {
@@ -84,7 +84,7 @@ declare_rules! {
         advice: "Verify that the image's user owns the volume before the node starts.",
     }
 
-    fn no_persistent_volume(path: &str, source: Words, target: &str) {
+    fn no_persistent_volume(path: &str, source: StaticText, target: &str) {
         name: "deployment/no-persistent-volume",
         code: NoVolume,
         severity: Note,
@@ -191,7 +191,7 @@ pub(crate) fn review(
         }
         return;
     };
-    let defaults = InContainer::default();
+    let defaults = ContainerDetails::default();
     let details = surroundings.container.as_ref().unwrap_or(&defaults);
     let container = MountedContainer {
         details,
@@ -216,7 +216,7 @@ pub(crate) fn review(
 
 /// A container whose mounts are all known.
 struct MountedContainer<'a> {
-    details: &'a InContainer,
+    details: &'a ContainerDetails,
     /// The mount points of the persistent volumes.
     volumes: &'a [String],
     storage: &'a Storage,
@@ -331,7 +331,7 @@ impl MountedContainer<'_> {
         is_missing_in_image
             && self.details.image.is_some()
             && !self.details.runs_as_root
-            && self.details.volumes_of_docker.contains(volume)
+            && self.details.docker_volumes.contains(volume)
     }
 
     fn check_has_volume(&self, NamedPath { key, path }: NamedPath<'_>) -> Option<Problem> {
@@ -344,7 +344,7 @@ impl MountedContainer<'_> {
             // A mount on a parent directory may be hidden, even in an image derived from a known
             // one.
             let target = if is_below(path, DATA) { DATA } else { path };
-            let in_pod = |source| no_persistent_volume(path, Words(source), target);
+            let in_pod = |source| no_persistent_volume(path, StaticText(source), target);
             return Some(match self.details.runner {
                 Runner::StatefulSet => in_pod("a volume from volumeClaimTemplates"),
                 Runner::OtherWorkload => in_pod("a PersistentVolumeClaim"),
@@ -358,7 +358,7 @@ impl MountedContainer<'_> {
             is_below(data, volume) && (data != DATA || is_below(volume, data));
         Some(if self.details.runner.has_pods() {
             persistent_volume_unused(volume, path, &below)
-        } else if !self.details.volumes_of_docker.contains(volume) {
+        } else if !self.details.docker_volumes.contains(volume) {
             directory_unused(
                 volume,
                 path,

@@ -12,7 +12,7 @@ use super::findings::{NodeFindings, read_if_known};
 use super::identity::Roles;
 use super::keys::{AUTO_JOIN, BOOTSTRAP_SERVERS, VOTERS};
 use super::server_properties::ServerProperties;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn no_voters() {
@@ -35,7 +35,7 @@ declare_rules! {
                  controller.quorum.voters for a static one.",
     }
 
-    fn controller_no_voter(id: i32, class: Words, voters: &str) {
+    fn controller_no_voter(id: i32, class: StaticText, voters: &str) {
         name: "node/controller-no-voter",
         code: ServerProperties,
         severity: Error,
@@ -46,7 +46,7 @@ declare_rules! {
                  that has run must keep its id.",
     }
 
-    fn broker_is_voter(id: i32, class: Words, voters: &str) {
+    fn broker_is_voter(id: i32, class: StaticText, voters: &str) {
         name: "node/broker-is-voter",
         code: ServerProperties,
         severity: Error,
@@ -155,14 +155,14 @@ impl QuorumConfig {
     }
 
     /// Returns whether the file names more than one controller.
-    pub(crate) fn names_several(&self) -> bool {
+    pub(crate) fn lists_several_controllers(&self) -> bool {
         self.voters.len() > 1 || self.bootstrap_servers.len() > 1
     }
 
     /// Returns whether the effective list has several controllers. `controller.quorum.voters` takes
     /// precedence over the bootstrap servers.
     pub(crate) fn lists_several_voters(&self) -> bool {
-        self.voters.len() != 1 && self.names_several()
+        self.voters.len() != 1 && self.lists_several_controllers()
     }
 
     /// Checks that the node can find a controller. Bootstrap servers came with KIP-853, in 3.9.
@@ -186,7 +186,7 @@ impl QuorumConfig {
         let is_voter = self.voters.contains_key(&id.get());
         let ids: Vec<String> = self.voters.keys().map(i32::to_string).collect();
         // Kafka's message prints a Scala set, which is a `HashSet` from five elements on.
-        let class = Words(if ids.len() > 4 { "HashSet" } else { "Set" });
+        let class = StaticText(if ids.len() > 4 { "HashSet" } else { "Set" });
         let id = id.get();
         let ids = ids.join(", ");
         if roles.is_controller {

@@ -8,7 +8,7 @@ use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString as _};
 
 use krabka_format_formatter::diagnostics::Problem;
-use krabka_format_formatter::mask::known::{Form, is_known};
+use krabka_format_formatter::mask::known::{ValueSyntax, is_known};
 use krabka_format_formatter::mask::{HIDDEN, value};
 use krabka_format_formatter::shown::Shown;
 use zeroize::Zeroize as _;
@@ -24,8 +24,8 @@ pub(super) struct Redaction {
 
 impl Redaction {
     /// Records the words in the unprintable part of a value.
-    pub(super) fn record(&mut self, text: &str, form: Form) {
-        let Some(hidden) = value::hidden_part(text, form) else {
+    pub(super) fn record(&mut self, text: &str, form: ValueSyntax) {
+        let Some(hidden) = value::hidden_suffix(text, form) else {
             return;
         };
         let printable = text.strip_suffix(hidden).unwrap_or_default();
@@ -48,8 +48,8 @@ impl Redaction {
         }
         let message = problem.quoting().map_values(|part| self.mask(part));
         match problem.rule() {
-            Some(rule) => Problem::of_rule(rule, format_args!("{message}")),
-            None => Problem::of_error(problem.code(), &message.text()),
+            Some(rule) => Problem::from_rule(rule, format_args!("{message}")),
+            None => Problem::from_error(problem.code(), &message.text()),
         }
     }
 
@@ -61,7 +61,7 @@ impl Redaction {
             return text.into();
         }
         let mut masked = String::new();
-        for piece in value::shown(text, Form::Plain).split_inclusive(is_separator) {
+        for piece in value::mask_value(text, ValueSyntax::Plain).split_inclusive(is_separator) {
             if words(piece).any(|word| self.secret_words.contains(&word)) {
                 masked.push_str(HIDDEN);
                 break;

@@ -93,7 +93,7 @@ impl From<Problem> for Refusal {
 impl From<ConfigFinding> for Refusal {
     fn from(finding: ConfigFinding) -> Self {
         Self {
-            kafka_also_refuses: finding.is_kafkas(),
+            kafka_also_refuses: finding.is_rejected_by_kafka(),
             rule: finding.rule().map(|rule| rule.name),
             ..Self::new(finding.code(), finding.text())
         }

@@ -113,7 +113,7 @@ pub(crate) fn parse_dialect(version: &str) -> Option<Dialect> {
         8 => Dialect::new(KafkaRelease::new(4, minor)?, None),
         _ => Dialect::new(KafkaRelease::new(major, minor)?, patch),
     };
-    dialect.is_of_vendor = has_suffix || major >= 7;
+    dialect.is_vendor_build = has_suffix || major >= 7;
     Some(dialect)
 }
 

@@ -19,10 +19,10 @@ use super::server_properties::ServerProperties;
 use super::storage::Storage;
 use super::surroundings::Surroundings;
 use super::{persistence, security, values};
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
-    fn strict_refusal(code: Words) {
+    fn strict_refusal(code: StaticText) {
         name: "formatter/strict-refusal",
         code: StrictRefusal,
         severity: Error,
@@ -34,7 +34,8 @@ declare_rules! {
 const VOTER_PORT_RULE: &str = "formatter/voter-port-differs";
 
 /// An entry for the "not checked" list. The format sets these controllers, not the configuration.
-pub(crate) const FIRST_VOTERS: &str = "the initial controllers of a dynamic quorum";
+pub(crate) const UNCHECKED_INITIAL_CONTROLLERS: &str =
+    "the initial controllers of a dynamic quorum";
 
 /// The result of checking one node's configuration.
 #[derive(Debug)]
@@ -100,7 +101,7 @@ impl Review {
             config.plain_logins = security::sasl::plain_logins(file, config.view());
             findings.suspicions.extend(config.voter_expectations());
         }
-        for note in mem::take(&mut file.slips) {
+        for note in mem::take(&mut file.edit_notes) {
             findings.add(note);
         }
         for note in file.take_findings() {
@@ -133,7 +134,7 @@ impl Review {
     }
 
     /// Like [`Self::judge_format`], for a `kafka-storage format` that runs in a container.
-    pub(crate) fn judge_deployed_format(
+    pub(crate) fn check_container_format(
         &mut self,
         bootstrap: &PlannedBootstrap,
         joins: bool,
@@ -163,7 +164,7 @@ impl Review {
         let refused = self.findings.iter().filter(is_refused);
         let codes: BTreeSet<Code> = refused.map(ConfigFinding::code).collect();
         for code in codes {
-            let problem = strict_refusal(Words(code.name()));
+            let problem = strict_refusal(StaticText(code.name()));
             self.findings.push(ConfigFinding::new(command, problem));
         }
     }
@@ -183,6 +184,6 @@ fn check_runtime_requirements(
     }
     let is_dynamic = node.quorum.is_some_and(|quorum| !quorum.is_static());
     if node.roles.is_controller && is_dynamic && !surroundings.reads_files {
-        findings.mark_unchecked(FIRST_VOTERS);
+        findings.mark_unchecked(UNCHECKED_INITIAL_CONTROLLERS);
     }
 }

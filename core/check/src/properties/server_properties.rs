@@ -12,7 +12,7 @@ use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use krabka_format_formatter::diagnostics::{Detail, Problem};
 use krabka_format_formatter::java::properties::{load_with_lines, store_ascii};
 use krabka_format_formatter::java::text::trim;
-use krabka_format_formatter::mask::known::Form;
+use krabka_format_formatter::mask::known::ValueSyntax;
 use krabka_format_formatter::mask::{HIDDEN, Secret, has_secret};
 use zeroize::Zeroizing;
 
@@ -20,8 +20,8 @@ use super::dialect::Dialect;
 use super::entry::Entry;
 use super::providers::{Provider, Sources};
 use super::redaction::Redaction;
-use super::{hidden_keys, slips};
-use crate::rule::{Words, declare_rules};
+use super::{edit_mistakes, hidden_keys};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn wide_characters(path: &str) {
@@ -76,7 +76,7 @@ declare_rules! {
         advice: "Write true or false, without quotation marks.",
     }
 
-    pub(super) fn not_one_of(key: &str, value: &str, allowed: Words) {
+    pub(super) fn not_one_of(key: &str, value: &str, allowed: StaticText) {
         name: "reading/not-one-of",
         code: ServerProperties,
         severity: Error,
@@ -84,7 +84,7 @@ declare_rules! {
         advice: "Use one of the listed values.",
     }
 
-    pub(super) fn empty_list(key: &str, allowed: Words) {
+    pub(super) fn empty_list(key: &str, allowed: StaticText) {
         name: "reading/empty-list",
         code: ServerProperties,
         severity: Error,
@@ -190,9 +190,9 @@ impl Places {
         }
     }
 
-    pub(crate) fn of(&self, key: &str) -> Place {
+    pub(crate) fn for_key(&self, key: &str) -> Place {
         match self.by_key.get(key) {
-            Some(place) => place.clone().of_key(key),
+            Some(place) => place.clone().with_key(key),
             None => self.whole.clone(),
         }
     }
@@ -211,7 +211,7 @@ pub struct ServerProperties<'a> {
     #[debug(skip)]
     redaction: RefCell<Redaction>,
     /// Notes about duplicate keys and merge conflict markers. A format does not print them.
-    pub(crate) slips: Vec<ConfigFinding>,
+    pub(crate) edit_notes: Vec<ConfigFinding>,
     /// False if more keys may come from a source that was not read.
     pub(crate) is_complete: bool,
     pub(crate) places: Places,
@@ -252,7 +252,7 @@ impl<'a> ServerProperties<'a> {
         Ok(Self {
             bytes,
             notes: notes.into(),
-            slips: slips::find(&entries),
+            edit_notes: edit_mistakes::find(&entries),
             ..Self::of_keys(whole, entries, dialect, sources)
         })
     }
@@ -271,7 +271,7 @@ impl<'a> ServerProperties<'a> {
             sources,
             notes: RefCell::default(),
             redaction: RefCell::default(),
-            slips: Vec::new(),
+            edit_notes: Vec::new(),
             is_complete: true,
             places: Places {
                 whole,
@@ -345,7 +345,10 @@ impl<'a> ServerProperties<'a> {
 
     /// Creates a finding at the place of `key`, with any quoted secret redacted.
     pub(crate) fn finding(&self, key: &str, problem: Problem) -> ConfigFinding {
-        ConfigFinding::new(&self.places.of(key), self.redaction.borrow().apply(problem))
+        ConfigFinding::new(
+            &self.places.for_key(key),
+            self.redaction.borrow().apply(problem),
+        )
     }
 
     /// Masks a value, or a piece of one, for output that is not a [`Self::finding`].
@@ -356,7 +359,7 @@ impl<'a> ServerProperties<'a> {
     /// Returns the real value, and records what messages must redact. Passwords stay hidden: they
     /// are available only through [`Self::secret`].
     fn reveal_to_rule<'v>(&self, key: &str, value: &'v Secret) -> &'v str {
-        let Some(form) = Form::of_key(key) else {
+        let Some(form) = ValueSyntax::for_key(key) else {
             return HIDDEN;
         };
         self.redaction.borrow_mut().record(value.reveal(), form);
@@ -427,7 +430,7 @@ impl<'a> ServerProperties<'a> {
                 items.retain(|item| !item.is_empty());
                 return Ok(Some(items));
             }
-            Some(items) if items.is_empty() => empty_list(key, Words("any non-empty value")),
+            Some(items) if items.is_empty() => empty_list(key, StaticText("any non-empty value")),
             Some(items) if items.iter().any(String::is_empty) => empty_item(key),
             items => return Ok(items),
         };
@@ -476,7 +479,7 @@ impl<'a> ServerProperties<'a> {
             return;
         }
         let mut lines = self.bytes.split(|byte| *byte == b'\n');
-        let number = self.places.of(key).in_file().map(|line| line.number);
+        let number = self.places.for_key(key).in_file().map(|line| line.number);
         let line = number.and_then(|number| lines.nth(number.saturating_sub(1)));
         let line = line.unwrap_or_default();
         if number.is_some() && super::windows_path::loses_backslash([line].into_iter().chain(lines))
@@ -544,7 +547,7 @@ impl<'a> ServerProperties<'a> {
         }
         let Some(provider) = Provider::from_class(class) else {
             let problem = provider_needs_java(key, class);
-            return Err(self.finding(key, problem).only_ours());
+            return Err(self.finding(key, problem).stricter_than_kafka());
         };
         let value = provider.get(reference, self.sources);
         value.map_err(|problem| self.finding(key, problem))

@@ -9,8 +9,8 @@ use krabka_format_formatter::format::Settings;
 use krabka_format_formatter::ids::NodeId;
 use krabka_format_formatter::java::order::sorted;
 use krabka_format_formatter::layout::Layout;
-use krabka_format_formatter::mask::known::Form;
-use krabka_format_formatter::mask::value::hidden_part;
+use krabka_format_formatter::mask::known::ValueSyntax;
+use krabka_format_formatter::mask::value::hidden_suffix;
 
 use super::identity::{self, BROKER};
 use super::keys::{
@@ -155,8 +155,8 @@ impl Storage {
     /// Returns whether the paths include the text of a trailing comment.
     pub(crate) fn has_comment(&self) -> bool {
         self.named_paths().any(|named| {
-            Form::of_key(named.key)
-                .and_then(|form| hidden_part(named.path, form))
+            ValueSyntax::for_key(named.key)
+                .and_then(|form| hidden_suffix(named.path, form))
                 .is_some()
         })
     }
@@ -195,7 +195,7 @@ impl Storage {
         &self,
         file: &ServerProperties<'_>,
     ) -> Result<(), ConfigFinding> {
-        let refuse = |key, problem| Err(file.finding(key, problem).only_ours());
+        let refuse = |key, problem| Err(file.finding(key, problem).stricter_than_kafka());
         if self.metadata_log_dir.is_empty() {
             return refuse(METADATA_LOG_DIR, metadata_directory_empty());
         }

@@ -38,7 +38,7 @@ pub struct Surroundings {
     /// False if more keys may come from a source that was not read. No rule may then conclude
     /// anything from a missing key.
     pub is_complete: bool,
-    pub(crate) container: Option<InContainer>,
+    pub(crate) container: Option<ContainerDetails>,
 }
 
 /// The kind of workload that creates a container.
@@ -59,7 +59,7 @@ impl Runner {
 
 /// The facts about a container that the volume rules need.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct InContainer {
+pub(crate) struct ContainerDetails {
     pub(crate) image: Option<Image>,
     /// The image's user, volumes and directories.
     pub(crate) traits: Option<&'static ImageTraits>,
@@ -68,7 +68,7 @@ pub(crate) struct InContainer {
     /// The mount points whose content is lost with the container or pod.
     pub(crate) ephemeral: Vec<String>,
     /// The mount points of Docker volumes, as opposed to bind mounts.
-    pub(crate) volumes_of_docker: Vec<String>,
+    pub(crate) docker_volumes: Vec<String>,
 }
 
 impl Default for Surroundings {

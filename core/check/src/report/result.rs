@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
 use krabka_format_formatter::format::{FormatError, SCHEMA};
 use krabka_format_formatter::json::encoded;
-use krabka_format_formatter::mask::Quoting;
+use krabka_format_formatter::mask::MarkedMessage;
 use krabka_format_formatter::{Code, ExitCode};
 use serde::{Deserialize, Serialize};
 
@@ -111,7 +111,7 @@ pub struct Finding {
     /// The message without its prefix of service names, with the quoted values marked for
     /// redaction.
     #[serde(skip)]
-    quoting: Option<Quoting>,
+    quoting: Option<MarkedMessage>,
     /// True for an error that prevented the remaining rules from running on a node.
     #[serde(skip)]
     pub(crate) blocks_other_rules: bool,
@@ -166,7 +166,7 @@ impl Finding {
         Self {
             key: line.key.as_deref().map(String::from),
             other: other.map(Box::new),
-            hides_no_node: found.hides_no_node(),
+            hides_no_node: found.is_about_nodeless_file(),
             quoting: Some(found.quoting()),
             rule: found.rule().map(|rule| rule.name.into()),
             ..Self::new(line.number, found.code(), found.text()).in_file(&line.path)
@@ -200,7 +200,7 @@ impl Finding {
     /// Returns the message without its prefix of service names.
     #[doc(hidden)]
     pub fn reason(&self) -> &str {
-        let own_text = self.quoting.as_ref().map(Quoting::text);
+        let own_text = self.quoting.as_ref().map(MarkedMessage::text);
         let start = own_text.and_then(|text| self.message.find(&text));
         start
             .and_then(|start| self.message.get(start..))
@@ -306,7 +306,7 @@ impl Checked {
             }
         }
         merged.not_checked = not_checked.into_iter().collect();
-        merged.judge();
+        merged.update_verdicts();
         merged
     }
 
@@ -343,11 +343,11 @@ impl Checked {
             let gaps: Vec<usize> = gaps.copied().collect();
             cluster.findings.extend(gaps);
         }
-        self.judge();
+        self.update_verdicts();
     }
 
     /// Recomputes the exit code and the verdicts from the findings.
-    pub(crate) fn judge(&mut self) {
+    pub(crate) fn update_verdicts(&mut self) {
         self.exit_code = exit_code(&self.findings);
         for cluster in &mut self.clusters {
             let findings = || {
@@ -379,7 +379,7 @@ impl Checked {
             findings: (0..self.findings.len()).collect(),
             ..ClusterVerdict::default()
         }]);
-        self.judge();
+        self.update_verdicts();
     }
 
     /// Names the clusters after `files`. If there are several, each keeps its ` (service)` suffix.

@@ -9,7 +9,7 @@ use super::outcome::{SPECIAL_VARIABLE, Stop, Trace, UNSET_VARIABLE};
 use super::syntax::{is_in_list, is_name};
 use crate::container::files::FileCache;
 use crate::container::mounts::Mounts;
-use crate::container::reference::Reference;
+use crate::container::reference::KafkaImage;
 use crate::container::text::{Assignment, PartialText, Variables};
 use crate::image_table::traits::Sh;
 
@@ -37,7 +37,7 @@ pub(crate) struct HostNames {
 /// The container in which a command runs.
 #[derive(Clone, Copy)]
 pub(crate) struct ShellContext<'a> {
-    pub(crate) reference: Option<Reference>,
+    pub(crate) reference: Option<KafkaImage>,
     /// The line of the command.
     pub(crate) place: &'a Place,
     pub(crate) host: &'a HostNames,

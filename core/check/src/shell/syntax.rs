@@ -217,8 +217,10 @@ impl<'a> Parser<'a> {
 
     fn simple(&mut self) -> Result<SimpleCommand<'a>, Stop> {
         let first = self.peek();
-        let mut simple = SimpleCommand::default();
-        simple.line = self.line;
+        let mut simple = SimpleCommand {
+            line: self.line,
+            ..SimpleCommand::default()
+        };
         // A line continuation may split a keyword.
         let is_continued = first.ends_with('\\') && !first.contains('=');
         if first.is_empty() || is_continued || is_in_list(first, RESERVED) {

@@ -5,7 +5,7 @@ use alloc::borrow::Cow;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::mask::known::{Form, is_of_name};
+use krabka_format_formatter::mask::known::{ValueSyntax, is_setting_name_char};
 use krabka_format_formatter::mask::{HIDDEN, value};
 
 /// The words that may come before the flags.
@@ -94,7 +94,7 @@ impl<'a> Flag<'a> {
     fn parse(word: &'a str) -> Option<Self> {
         let is_letter = |first: char| first.is_ascii_alphabetic();
         let (value_kind, value) = if let Some(long) = word.strip_prefix("--") {
-            let rest = long.trim_start_matches(is_of_name);
+            let rest = long.trim_start_matches(is_setting_name_char);
             if !long.starts_with(is_letter) || !(rest.is_empty() || rest.starts_with('=')) {
                 return None;
             }
@@ -166,9 +166,13 @@ impl CommandMasker {
         };
         match (value_kind, word.split_once('=')) {
             (ValueKind::Assignment, Some((name, rest))) if is_feature_or_acl(name, rest) => {
-                [name, "=", &value::shown(rest, Form::Free)].concat().into()
+                [name, "=", &value::mask_value(rest, ValueSyntax::Free)]
+                    .concat()
+                    .into()
             }
-            (ValueKind::Harmless | ValueKind::Assignment, _) => value::shown(word, Form::Free),
+            (ValueKind::Harmless | ValueKind::Assignment, _) => {
+                value::mask_value(word, ValueSyntax::Free)
+            }
             (ValueKind::Credential, _) if self.keeps_credentials => word.into(),
             (ValueKind::Unknown, _) if is_known_word() => word.into(),
             (ValueKind::Credential | ValueKind::Unknown, _) => HIDDEN.into(),

@@ -8,7 +8,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::mask::known::{
-    Form, is_harmless, is_harmless_field, is_known, is_of_name,
+    ValueSyntax, is_harmless, is_harmless_field, is_known, is_setting_name_char,
 };
 use krabka_format_formatter::mask::{HIDDEN, value};
 use krabka_format_formatter::text_file::TextFile;
@@ -69,7 +69,7 @@ fn hide_suffix(line: &str, suffix: &str) -> String {
 fn show_value(line: &str, value: &str) -> String {
     hide_suffix(
         line,
-        value::hidden_part(value, Form::Plain).unwrap_or_default(),
+        value::hidden_suffix(value, ValueSyntax::Plain).unwrap_or_default(),
     )
 }
 
@@ -111,7 +111,7 @@ impl<'a> Line<'a> {
     }
 
     fn setting(&self) -> Option<Setting<'a>> {
-        let rest = self.text.trim_start_matches(is_of_name);
+        let rest = self.text.trim_start_matches(is_setting_name_char);
         let name = self
             .text
             .strip_suffix(rest)

@@ -1,14 +1,17 @@
 //! Tests of what is masked and what stays visible. `tests/tests/check/secrets.rs` also searches
 //! every output for secrets.
 
-use krabka_format_formatter::mask::known::Form;
-use krabka_format_formatter::mask::value::shown;
+use krabka_format_formatter::mask::known::ValueSyntax;
+use krabka_format_formatter::mask::value::mask_value;
 
 use super::lines::{masked_lines, without_value};
 
 #[track_caller]
 fn assert_shown(key: &str, value: &str, expected: &str) {
-    assert_eq!(shown(value, Form::of_key(key).unwrap()), expected);
+    assert_eq!(
+        mask_value(value, ValueSyntax::for_key(key).unwrap()),
+        expected
+    );
 }
 
 #[test]
@@ -19,7 +22,7 @@ fn hides_the_value_of_each_key_that_is_not_known_to_be_harmless() {
         "vendor.login",
         "config.providers.a.param.login",
     ] {
-        assert_eq!(Form::of_key(key), None, "{key}");
+        assert_eq!(ValueSyntax::for_key(key), None, "{key}");
     }
 }
 

@@ -7,7 +7,7 @@ use krabka_format_formatter::diagnostics::Consequence::Note;
 use krabka_format_formatter::diagnostics::{Finding, problems};
 use krabka_format_formatter::shown::with_noun;
 
-use super::{Quorum, listed};
+use super::{Quorum, join_ids};
 use crate::node::Replica;
 use crate::remedy::peers;
 
@@ -24,14 +24,16 @@ pub(super) fn ids_without_disk(quorum: &Quorum<'_>) -> Vec<i32> {
         let mut members = quorum.members.iter();
         members.any(|member| member.node_id() == id && may_have_records(member))
     };
-    let registered = quorum.best().and_then(|best| best.summary.brokers.as_ref());
+    let registered = quorum
+        .most_up_to_date()
+        .and_then(|best| best.summary.brokers.as_ref());
     let registered = registered.into_iter().flatten();
     registered.copied().filter(|id| !has_disk(*id)).collect()
 }
 
 /// An unreadable log may have records, and is reported by another rule.
 fn may_have_records(replica: &Replica) -> bool {
-    replica.end().offset > 0 || !replica.is_read()
+    replica.end().offset > 0 || !replica.is_fully_read()
 }
 
 /// Warns of the brokers whose disks are missing or empty.
@@ -49,9 +51,9 @@ pub(super) fn check(quorum: &Quorum<'_>) -> Option<Finding> {
         peers::keep_the_empty_brokers_down()
     };
     Some(
-        Note.of(brokers_without_disk(&with_noun(
+        Note.without_path(brokers_without_disk(&with_noun(
             "broker",
-            &listed(brokers.into_iter()),
+            &join_ids(brokers.into_iter()),
         )))
         .with(remedy),
     )

@@ -11,8 +11,8 @@ use alloc::vec::Vec;
 use krabka_format_formatter::voters::VoterSet;
 use sha2::{Digest as _, Sha256};
 
-use super::listed;
-use super::remains::Answers;
+use super::join_ids;
+use super::survivors::HoldingsByNode;
 use crate::node::{Holdings, Replica};
 
 /// The version of the segment that a restore appends. Raise it whenever the same inputs produce
@@ -22,7 +22,7 @@ const SEGMENT_VERSION: u32 = 2;
 const KIT_SEGMENT_VERSION: u32 = 2;
 
 /// The inputs of a restore.
-pub(crate) struct Inputs<'a> {
+pub(crate) struct RestoreInputs<'a> {
     /// The node whose metadata log is restored.
     pub(crate) source: &'a Replica,
     /// The highest Raft epoch that any survivor knows.
@@ -33,17 +33,17 @@ pub(crate) struct Inputs<'a> {
     pub(crate) voters: Option<&'a VoterSet>,
     /// The value of `--earlier-restores`.
     pub(crate) earlier_restores: u8,
-    pub(crate) answers: &'a Answers<'a>,
+    pub(crate) holdings: &'a HoldingsByNode<'a>,
 }
 
 /// A SHA-256 state that has absorbed the inputs.
 #[derive(Clone)]
-pub(crate) struct Fingerprint(Sha256);
+pub(crate) struct InputsFingerprint(Sha256);
 
-impl Inputs<'_> {
+impl RestoreInputs<'_> {
     /// Hashes the inputs. The source's node id is left out, because logs with the same end have the
     /// same records.
-    pub(crate) fn fingerprint(&self) -> Fingerprint {
+    pub(crate) fn fingerprint(&self) -> InputsFingerprint {
         let summary = &self.source.summary;
         let mut digest = Sha256::new();
         digest.update(format!(
@@ -54,17 +54,17 @@ impl Inputs<'_> {
             summary.last_time_ms.unwrap_or(0),
             self.known_epoch,
             self.earlier_restores,
-            listed(self.survivors.iter().copied()),
-            listed(self.lost.iter().copied()),
+            join_ids(self.survivors.iter().copied()),
+            join_ids(self.lost.iter().copied()),
         ));
         for voter in self.voters.into_iter().flatten() {
             digest.update(format!("{voter} {}\n", voter.endpoint.listener));
         }
-        for (node_id, holdings) in self.answers {
+        for (node_id, holdings) in self.holdings {
             digest.update(format!("node {node_id}\n"));
             hash_holdings(&mut digest, holdings);
         }
-        Fingerprint(digest)
+        InputsFingerprint(digest)
     }
 }
 
@@ -100,7 +100,7 @@ fn hash_holdings(digest: &mut Sha256, holdings: &Holdings) {
     }
 }
 
-impl Fingerprint {
+impl InputsFingerprint {
     /// Adds the number of control records, which is the only way in which two sources with the same
     /// end can produce different logs.
     pub(crate) fn with_control_records(&self, count: usize) -> Self {
@@ -108,7 +108,7 @@ impl Fingerprint {
     }
 
     /// Adds the inputs that only a restore from a kit has.
-    pub(crate) fn of_kit(self, suspends_cleanup: bool) -> Self {
+    pub(crate) fn with_kit_inputs(self, suspends_cleanup: bool) -> Self {
         Self(
             self.0
                 .chain_update(format!("kit {KIT_SEGMENT_VERSION} {suspends_cleanup}\n")),
@@ -117,7 +117,7 @@ impl Fingerprint {
 
     /// Derives a pseudo-random number from the fingerprint. Every node gets the same number for the
     /// same `purpose`, and different purposes give independent numbers.
-    pub(crate) fn draw(&self, purpose: &str) -> u64 {
+    pub(crate) fn derive_u64(&self, purpose: &str) -> u64 {
         let digest = self.0.clone().chain_update(purpose).finalize();
         u64::from_be_bytes(digest.first_chunk().copied().unwrap_or_default())
     }
@@ -125,6 +125,9 @@ impl Fingerprint {
     /// Returns the value of `--plan`. It also covers the source's node id, because a broker's
     /// snapshot can lack control records that the restore must then add.
     pub(crate) fn plan_id(&self, source: &Replica) -> String {
-        format!("{:016x}", self.draw(&format!("plan {}", source.node_id())))
+        format!(
+            "{:016x}",
+            self.derive_u64(&format!("plan {}", source.node_id()))
+        )
     }
 }

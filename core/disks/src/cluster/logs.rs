@@ -12,7 +12,7 @@ use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::layout::METADATA_PARTITION;
 use krabka_format_formatter::shown::Shown;
 
-use super::{NodeLabel, Quorum, is_same_cluster, listed, outdated, recorded_voters};
+use super::{NodeLabel, Quorum, is_same_cluster, join_ids, outdated, recorded_voters};
 use crate::node::{Replica, ReplicaKey};
 use crate::remedy::directories::format_with_shared_id;
 use crate::remedy::metadata_log::inspect_records;
@@ -62,7 +62,7 @@ problems! {
 }
 
 pub(super) fn check(quorum: &Quorum<'_>) -> Vec<Finding> {
-    let Some(best) = quorum.best() else {
+    let Some(best) = quorum.most_up_to_date() else {
         return Vec::new();
     };
     let all = quorum.replicas.all.iter();
@@ -81,7 +81,7 @@ pub(super) fn check(quorum: &Quorum<'_>) -> Vec<Finding> {
             findings.extend(check_directory_id(quorum, member));
             findings.extend(
                 quorum
-                    .beyond(member, best)
+                    .first_extra_offset(member, best)
                     .map(|offset| check_extra_records(member, best, offset)),
             );
         }
@@ -171,7 +171,7 @@ fn check_competing_restore(quorum: &Quorum<'_>, replica: &Replica) -> Option<Fin
     let other = quorum.members.iter().find(|other| {
         other.summary.is_freshly_restored()
             && other.end() > replica.end()
-            && quorum.beyond(replica, other).is_some()
+            && quorum.first_extra_offset(replica, other).is_some()
     })?;
     let problem = restores_differ(&NodeLabel(other), &NodeLabel(replica));
     Some(Fails.about(&replica.path, problem).with(plan_again()))
@@ -228,11 +228,11 @@ fn check_empty_majority(quorum: &Quorum<'_>, best: &Replica) -> Option<Finding> 
     let mut empty = quorum.surviving_voters();
     empty.retain(|voter| voter.end().offset == 0);
     let is_candidate =
-        |voter: &&Replica| quorum.records().is_empty() || !voter.summary.voters.is_empty();
+        |voter: &&Replica| quorum.voter_records().is_empty() || !voter.summary.voters.is_empty();
     let can_elect_empty_leader =
         best.end().offset > 0 && empty.len() >= quorum.majority() && empty.iter().any(is_candidate);
     can_elect_empty_leader.then(|| {
-        let voters = listed(empty.iter().map(|voter| voter.node_id()));
+        let voters = join_ids(empty.iter().map(|voter| voter.node_id()));
         Fails
             .about(
                 &best.path,
@@ -247,7 +247,7 @@ fn check_empty_majority(quorum: &Quorum<'_>, best: &Replica) -> Option<Finding> 
 fn check_observer_ahead(quorum: &Quorum<'_>, best: &Replica) -> Option<Finding> {
     let voter = *quorum.surviving_voters().first()?;
     let offset = quorum
-        .beyond(best, voter)
+        .first_extra_offset(best, voter)
         .filter(|_| best.end() > voter.end())?;
     let problem = observer_ahead_of_voters(&NodeLabel(best), &NodeLabel(voter), offset);
     let log = (!best.is_reported).then(|| join(&best.path, METADATA_PARTITION));

@@ -31,14 +31,14 @@ struct CompactEntry {
 }
 
 /// A partition that loses records.
-pub(crate) struct Lost {
+pub(crate) struct LossyPartition {
     pub(crate) index: i32,
     pub(crate) loss: Loss,
 }
 
 /// The partitions of one topic that have the same loss.
 #[derive(Debug, PartialEq, Eq)]
-pub(crate) struct Group<'a> {
+pub(crate) struct LossGroup<'a> {
     pub(crate) topic: &'a str,
     pub(crate) partitions: Vec<i32>,
     pub(crate) loss: &'a Loss,
@@ -52,7 +52,7 @@ impl TopicLosses {
 }
 
 impl Losses {
-    pub(crate) fn add(&mut self, topic: &str, mut partitions: Vec<Lost>) {
+    pub(crate) fn add(&mut self, topic: &str, mut partitions: Vec<LossyPartition>) {
         if partitions.is_empty() {
             return;
         }
@@ -60,7 +60,7 @@ impl Losses {
             (left.loss.cmp(&right.loss)).then(left.index.cmp(&right.index))
         });
         let mut entries = Vec::with_capacity(partitions.len());
-        for Lost { index, loss } in partitions {
+        for LossyPartition { index, loss } in partitions {
             let loss_id = self.intern(loss);
             entries.push(CompactEntry { index, loss_id });
         }
@@ -83,11 +83,11 @@ impl Losses {
         self.topics.iter().flat_map(TopicLosses::groups).count()
     }
 
-    pub(crate) fn iter(&self) -> impl Iterator<Item = Group<'_>> {
+    pub(crate) fn iter(&self) -> impl Iterator<Item = LossGroup<'_>> {
         self.topics.iter().flat_map(move |topic| {
             topic.groups().filter_map(move |group| {
                 let loss_id = usize::try_from(group.first()?.loss_id).ok()?;
-                Some(Group {
+                Some(LossGroup {
                     topic: &topic.name,
                     partitions: group.iter().map(|partition| partition.index).collect(),
                     loss: self.interned.get(loss_id)?,
@@ -106,7 +106,8 @@ mod tests {
         let mut losses = Losses::default();
         let lost = |all: &[(i32, &Loss)]| {
             let all = all.iter().map(|(index, loss)| (*index, (*loss).clone()));
-            all.map(|(index, loss)| Lost { index, loss }).collect()
+            all.map(|(index, loss)| LossyPartition { index, loss })
+                .collect()
         };
         let stale = &Loss::OutOfSync(7);
         let rivals = &Loss::Undecided([4, 2].into());

@@ -22,18 +22,18 @@
 //! | `recovery` | plans a restore for `quorum` |
 
 pub(crate) mod brokers;
+pub(crate) mod forecast;
 pub(crate) mod inputs;
+pub(crate) mod leader_risks;
 pub(crate) mod leaders;
 pub(crate) mod logs;
 pub(crate) mod losses;
 pub(crate) mod nodes;
 pub(crate) mod outdated;
-pub(crate) mod outlook;
 pub(crate) mod recovery;
-pub(crate) mod remains;
-pub(crate) mod replicas;
 pub(crate) mod report;
-pub(crate) mod restore;
+pub(crate) mod restore_safety;
+pub(crate) mod survivors;
 
 use alloc::collections::BTreeSet;
 use alloc::string::{String, ToString as _};
@@ -111,7 +111,7 @@ fn known_voters(replica: &Replica) -> Option<(BTreeSet<ReplicaKey>, VoterSource<
         (recorded_voters(replica), "the latest VotersRecord"),
         (static_keys(stored_ids), "quorum-state"),
         (
-            static_keys(replica.summary.electors()),
+            static_keys(replica.summary.last_election_voters()),
             "the latest LeaderChange record",
         ),
     ];
@@ -134,7 +134,7 @@ fn is_same_cluster(replica: &Replica, other: &Replica) -> bool {
 }
 
 /// Formats node ids as `1, 2, 3`.
-pub(crate) fn listed(ids: impl Iterator<Item = i32>) -> String {
+pub(crate) fn join_ids(ids: impl Iterator<Item = i32>) -> String {
     ids.map(|id| id.to_string()).collect::<Vec<_>>().join(", ")
 }
 
@@ -155,7 +155,7 @@ fn largest_cluster<'a>(nodes: &'a [Replica]) -> Vec<&'a Replica> {
 }
 
 impl<'a> Quorum<'a> {
-    pub(crate) fn of(replicas: &'a Replicas) -> Self {
+    pub(crate) fn new(replicas: &'a Replicas) -> Self {
         static NO_DETAILS: NodeDetails = NodeDetails::new();
         Self::with_details(replicas, &NO_DETAILS)
     }
@@ -203,14 +203,14 @@ impl<'a> Quorum<'a> {
             .collect();
         // A recovery relies on the logs of the source and the surviving voters.
         if recovery::is_wanted(self, circumstances) {
-            needed.extend(recovery::source(self));
+            needed.extend(recovery::choose_source(self));
             needed.extend(self.surviving_voters());
         }
         needed.into_iter().map(|replica| replica.number).collect()
     }
 
     /// Returns the node with the most up-to-date log.
-    pub(crate) fn best(&self) -> Option<&'a Replica> {
+    pub(crate) fn most_up_to_date(&self) -> Option<&'a Replica> {
         self.members.first().copied()
     }
 
@@ -219,12 +219,12 @@ impl<'a> Quorum<'a> {
         let node = self
             .voter_source
             .map(|voter_source| voter_source.replica)
-            .or(self.best());
+            .or(self.most_up_to_date());
         node.map(voter_ids_of).unwrap_or_default()
     }
 
     /// Returns the entries of the latest `VotersRecord`. Empty for a static quorum.
-    pub(crate) fn records(&self) -> &'a [RecordedVoter] {
+    pub(crate) fn voter_records(&self) -> &'a [RecordedVoter] {
         self.voter_source
             .map_or(&[], |voter_source| &voter_source.replica.summary.voters)
     }
@@ -331,8 +331,8 @@ impl<'a> Quorum<'a> {
         let mut voting = self.surviving_voters();
         voting.retain(|survivor| !has_finding(survivor, Fails));
         let can_win = |candidate: &&Replica| {
-            let is_candidate =
-                self.records().is_empty() || recorded_voters(candidate).contains(&candidate.key());
+            let is_candidate = self.voter_records().is_empty()
+                || recorded_voters(candidate).contains(&candidate.key());
             let votes = voting.iter().filter(|voter| voter.end() <= candidate.end());
             is_candidate && votes.count() >= self.majority()
         };
@@ -347,7 +347,7 @@ impl<'a> Quorum<'a> {
 
     /// Returns the first offset at which `replica` has a record that `other` lacks, because the
     /// logs diverge there or `other` ends there.
-    pub(crate) fn beyond(&self, replica: &Replica, other: &Replica) -> Option<i64> {
+    pub(crate) fn first_extra_offset(&self, replica: &Replica, other: &Replica) -> Option<i64> {
         let divergence_offset = self
             .replicas
             .divergence(replica, other)
@@ -356,7 +356,7 @@ impl<'a> Quorum<'a> {
     }
 
     /// Returns the findings about each node, followed by those from comparing the nodes.
-    pub(crate) fn judge(&self) -> Vec<Finding> {
+    pub(crate) fn check(&self) -> Vec<Finding> {
         let per_node = self
             .diagnoses
             .iter()

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Consequence::{Degraded, Note};
-use krabka_format_formatter::diagnostics::bootstrap::ask_doctor;
+use krabka_format_formatter::diagnostics::bootstrap::run_doctor_remedy;
 use krabka_format_formatter::diagnostics::{Detail, Finding, identity, problems};
 use krabka_format_formatter::filesystem::join;
 use krabka_format_formatter::layout::QUORUM_STATE;
@@ -16,7 +16,7 @@ use super::NodeLabel;
 use super::report::{NodeDiagnosis, Partitions};
 use crate::metadata_log::verdict;
 use crate::node::Replica;
-use crate::startup::{Given, Start};
+use crate::startup::{GivenConfig, Startup};
 
 problems! {
     running(node: Detail<'_>) => NodeRunning, "{node} is running, so its row is out of date";
@@ -25,12 +25,12 @@ problems! {
 }
 
 /// Trusts the node id in `meta.properties`. The `logs` module compares it with the other nodes.
-fn startup_of(replica: &Replica) -> Start<'_> {
-    let given = Given {
+fn startup_of(replica: &Replica) -> Startup<'_> {
+    let given = GivenConfig {
         node_id: replica.cluster_id().map(|_| replica.node_id()),
-        ..Given::default()
+        ..GivenConfig::default()
     };
-    Start::assume(&replica.node, given)
+    Startup::infer(&replica.node, given)
 }
 
 /// Checks a node. `partitions` is the result of scanning its log directories, if it is a broker.
@@ -39,7 +39,7 @@ pub(super) fn diagnose(replica: &Replica, partitions: Option<&Partitions>) -> No
     // A fatal error in any log directory also keeps the node from voting or leading.
     for fatal in partitions.iter().flat_map(|all| &all.fatal) {
         if findings.iter().all(|known| known.code() != fatal.code()) {
-            findings.push(fatal.clone().with(ask_doctor()));
+            findings.push(fatal.clone().with(run_doctor_remedy()));
         }
     }
     NodeDiagnosis {
@@ -58,7 +58,7 @@ fn check_metadata_directory(replica: &Replica) -> Vec<Finding> {
             | State::Foreign { .. }
             | State::Unreadable(Unreadable::MetaProperties { .. })
     ) {
-        return identity::state(facts).into_iter().collect();
+        return identity::check_formatted(facts).into_iter().collect();
     }
     let mut findings = startup_of(replica).check_controller();
     // The node's own voter set may be out of date, so `logs` checks against the latest set instead.
@@ -73,7 +73,7 @@ fn check_metadata_directory(replica: &Replica) -> Vec<Finding> {
     // ones may be copies.
     let mut findings: Vec<Finding> = findings
         .into_iter()
-        .map(|finding| finding.with(ask_doctor()))
+        .map(|finding| finding.with(run_doctor_remedy()))
         .collect();
     if replica.node.is_running() {
         findings.push(Note.about(&replica.path, running(&NodeLabel(replica))));
@@ -88,10 +88,10 @@ fn flawed_file(replica: &Replica) -> Option<String> {
         .node
         .log
         .as_ref()
-        .filter(|_| replica.is_read() && !replica.node.is_running())?;
+        .filter(|_| replica.is_fully_read() && !replica.node.is_running())?;
     let segments = &log.files.segments;
-    let cut = log.records.cut.as_ref();
-    let cut = cut.filter(|cut| !cut.is_torn || segments.keys().last() != Some(&cut.segment));
+    let cut = log.records.truncation.as_ref();
+    let cut = cut.filter(|cut| !cut.is_torn || segments.keys().last() != Some(&cut.segment_base));
     let is_snapshot_damaged = log.snapshot.as_ref().is_some_and(|file| {
         matches!(
             file.state,
@@ -104,10 +104,10 @@ fn flawed_file(replica: &Replica) -> Option<String> {
         QUORUM_STATE
     } else if is_snapshot_damaged {
         &log.snapshots.last()?.name
-    } else if let Some(path) = &log.history().broken_in {
+    } else if let Some(path) = &log.history().out_of_sequence_segment {
         return Some(path.clone());
     } else {
-        segments.get(&cut?.segment)?
+        segments.get(&cut?.segment_base)?
     };
     Some(join(&log.path, name))
 }

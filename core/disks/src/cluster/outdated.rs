@@ -11,7 +11,7 @@ use alloc::vec::Vec;
 use krabka_format_formatter::diagnostics::Consequence::Fails;
 use krabka_format_formatter::diagnostics::{Detail, Finding, problems};
 
-use super::{NodeLabel, Quorum, listed};
+use super::{NodeLabel, Quorum, join_ids};
 use crate::node::Replica;
 use crate::remedy::restore::start_no_node;
 
@@ -62,14 +62,14 @@ pub(super) fn committed_end(replica: &Replica) -> i64 {
 /// Looks for a majority that lacks committed records, or else for one that lacks a restored log or
 /// records that one of its own members wrote.
 pub(super) fn find<'a>(quorum: &Quorum<'a>) -> Option<OutdatedMajority<'a>> {
-    let best = quorum.best()?;
+    let best = quorum.most_up_to_date()?;
     // The logs of running nodes were read at different times, so they cannot be compared.
     if quorum.members.iter().any(|node| node.summary.is_running) {
         return None;
     }
     // Other rules report a log that was only partly read, and a majority without any records.
     let mut voters = quorum.surviving_voters();
-    voters.retain(|voter| voter.is_read() && !quorum.is_flawed(voter));
+    voters.retain(|voter| voter.is_fully_read() && !quorum.is_flawed(voter));
     let majority_matching = |witness, evidence, is_outdated: &dyn Fn(&Replica) -> bool| {
         let voters: Vec<&Replica> = voters
             .iter()
@@ -113,7 +113,9 @@ pub(super) fn find<'a>(quorum: &Quorum<'a>) -> Option<OutdatedMajority<'a>> {
 /// Returns whether a voter lacks records that the log of the witness shows to be committed.
 fn lacks_commits(quorum: &Quorum<'_>, voter: &Replica, witness: &Replica) -> bool {
     let committed = committed_end(witness);
-    let common_end = quorum.beyond(voter, witness).unwrap_or(voter.end().offset);
+    let common_end = quorum
+        .first_extra_offset(voter, witness)
+        .unwrap_or(voter.end().offset);
     // Logs that do not overlap cannot be compared by offset, but can still be compared by epoch.
     let mut elections = witness.summary.changes.iter();
     let lacks_an_epoch =
@@ -137,7 +139,7 @@ pub(super) fn check(quorum: &Quorum<'_>) -> Option<Finding> {
     let outdated = find(quorum)?;
     let mut ids: Vec<i32> = outdated.voters.iter().map(|node| node.node_id()).collect();
     ids.sort_unstable();
-    let voters = &listed(ids.into_iter());
+    let voters = &join_ids(ids.into_iter());
     let witness = &NodeLabel(outdated.witness);
     let problem = match outdated.evidence {
         Evidence::CommittedBefore(offset) => behind_commits(voters, witness, offset),

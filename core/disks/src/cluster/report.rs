@@ -6,7 +6,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::diagnostics::bootstrap::ask_doctor;
+use krabka_format_formatter::diagnostics::bootstrap::run_doctor_remedy;
 use krabka_format_formatter::diagnostics::{Consequence, Detail, Finding, Problem, problems};
 use krabka_format_formatter::shown::Shown;
 use serde::{Deserialize, Serialize};
@@ -103,7 +103,7 @@ impl Reported {
     /// Converts back to a finding. The message names files on the node's own machine, so it is
     /// prefixed with `path`, under which the user gave the node.
     fn finding(&self, path: &str) -> Finding {
-        let problem = Problem::of_error(self.code, &Shown(&self.message));
+        let problem = Problem::from_error(self.code, &Shown(&self.message));
         self.consequence.within(path, problem)
     }
 }
@@ -142,7 +142,7 @@ pub(crate) fn assignments_in_log(replica: &Replica) -> Option<Assignments> {
         return None;
     }
     let image = replica.node.log.as_ref().and_then(LoadedLog::image)?;
-    Assignments::of(&image.metadata.topics)
+    Assignments::from_topics(&image.metadata.topics)
 }
 
 impl Report {
@@ -162,7 +162,7 @@ impl Report {
 
     pub(crate) fn diagnosis(&self, path: &str) -> NodeDiagnosis {
         let finding = |reported: &Reported| {
-            let remedy = (reported.code != Code::NodeRunning).then(ask_doctor);
+            let remedy = (reported.code != Code::NodeRunning).then(run_doctor_remedy);
             reported.finding(path).with(remedy)
         };
         NodeDiagnosis {

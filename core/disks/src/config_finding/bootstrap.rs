@@ -10,7 +10,7 @@ use krabka_format_formatter::records::ScramMechanism;
 use zeroize::Zeroizing;
 
 use super::finding::ConfigFinding;
-use super::history::{History, ScramUsers};
+use super::history::{ClusterFacts, ScramUsers};
 use super::place::Place;
 
 /// A condition that a configuration places on the format, and the problem to report if it is not
@@ -53,7 +53,7 @@ pub enum Expected {
 
 impl Expectation {
     /// Returns a finding if the condition is known to be violated.
-    pub(super) fn check(self, history: &History<'_>) -> Option<ConfigFinding> {
+    pub(super) fn check(self, history: &ClusterFacts<'_>) -> Option<ConfigFinding> {
         let consequence = match self.expected {
             // Each node starts, but they do not form one cluster.
             Expected::Voters(_) => Consequence::Degraded,
@@ -71,7 +71,7 @@ impl Expectation {
 }
 
 impl Expected {
-    fn holds(&self, history: &History<'_>) -> bool {
+    fn holds(&self, history: &ClusterFacts<'_>) -> bool {
         let voter_ports = &history.initial_voter_ports;
         let users = history.bootstrap_users();
         match self {

@@ -8,7 +8,7 @@ use core::fmt::Display;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::{Consequence, Problem, Rule, Severity};
 use krabka_format_formatter::format::Remark;
-use krabka_format_formatter::mask::Quoting;
+use krabka_format_formatter::mask::MarkedMessage;
 
 use super::place::Place;
 
@@ -65,18 +65,18 @@ impl ConfigFinding {
     }
 
     /// Creates a finding for a mistake that does not keep the node from starting.
-    pub fn despite_start(place: &Place, problem: Problem) -> Self {
+    pub fn non_fatal(place: &Place, problem: Problem) -> Self {
         Self::with_consequence(place, problem, Consequence::Note)
     }
 
     /// Creates the finding that a file cannot be read.
     pub fn unreadable(path: &str, code: Code, error: &dyn Display) -> Self {
-        Self::new(&Place::file(path), Problem::of_error(code, error))
+        Self::new(&Place::file(path), Problem::from_error(code, error))
     }
 
     /// Adds the location that contradicts this one.
     #[must_use]
-    pub fn against(mut self, other: Place) -> Self {
+    pub fn contradicted_by(mut self, other: Place) -> Self {
         self.0.other = Some(other);
         self
     }
@@ -109,7 +109,7 @@ impl ConfigFinding {
 
     /// Marks the input as one that Kafka's tool may accept, although this program rejects it.
     #[must_use]
-    pub fn only_ours(mut self) -> Self {
+    pub fn stricter_than_kafka(mut self) -> Self {
         self.0.is_rejected_by_kafka = false;
         self
     }
@@ -121,7 +121,7 @@ impl ConfigFinding {
         self
     }
 
-    pub fn hides_no_node(&self) -> bool {
+    pub fn is_about_nodeless_file(&self) -> bool {
         self.0.is_about_nodeless_file
     }
 
@@ -133,7 +133,7 @@ impl ConfigFinding {
     }
 
     /// Returns whether the finding says that something was not checked.
-    pub fn is_gap(&self) -> bool {
+    pub fn is_not_checked(&self) -> bool {
         self.code() == Code::NotChecked
     }
 
@@ -147,7 +147,7 @@ impl ConfigFinding {
         self.0.problem.text()
     }
 
-    pub fn quoting(&self) -> Quoting {
+    pub fn quoting(&self) -> MarkedMessage {
         self.0.problem.quoting()
     }
 
@@ -174,7 +174,7 @@ impl ConfigFinding {
     }
 
     /// Returns false if Kafka's tool may accept the input.
-    pub fn is_kafkas(&self) -> bool {
+    pub fn is_rejected_by_kafka(&self) -> bool {
         self.0.is_rejected_by_kafka
     }
 }

@@ -10,7 +10,7 @@ use krabka_format_formatter::seed::ScramSpecification;
 
 use crate::metadata_log::image::Metadata;
 use crate::node::LoadedLog;
-use crate::startup::Start;
+use crate::startup::Startup;
 
 /// The bootstrap values of a format command that has not run.
 #[derive(Debug, Clone, Default)]
@@ -24,7 +24,7 @@ pub struct PlannedBootstrap {
 }
 
 impl PlannedBootstrap {
-    pub fn of_request(request: &Request) -> Self {
+    pub fn from_request(request: &Request) -> Self {
         let voter_ports = match request.quorum() {
             Quorum::Standalone(own) => [(request.node_id().get(), own.port)].into(),
             Quorum::InitialControllers(voters) => voters
@@ -44,7 +44,7 @@ impl PlannedBootstrap {
 /// The known facts about a node's cluster. The default is a first start after an unknown format.
 #[derive(Debug, Clone, Default)]
 #[expect(clippy::struct_excessive_bools, reason = "the facts are independent")]
-pub struct History<'a> {
+pub struct ClusterFacts<'a> {
     /// True if the metadata log has ever had a record.
     pub(super) has_run: bool,
     pub(super) has_other_voters: bool,
@@ -57,8 +57,8 @@ pub struct History<'a> {
     pub(super) users: Option<ScramUsers<'a>>,
 }
 
-impl<'a> History<'a> {
-    pub(crate) fn from_disks(start: &Start<'a>) -> Self {
+impl<'a> ClusterFacts<'a> {
+    pub(crate) fn from_disks(start: &Startup<'a>) -> Self {
         let has_run = start.log.is_some_and(LoadedLog::has_had_records);
         let metadata = start.image().map(|image| &image.metadata);
         let bootstrap = start
@@ -85,7 +85,7 @@ impl<'a> History<'a> {
                 .flatten()
                 .map(|voter| (voter.node_id, voter.endpoint.port))
                 .collect(),
-            users: if start.log.is_some_and(LoadedLog::has_begun) {
+            users: if start.log.is_some_and(LoadedLog::has_had_metadata_records) {
                 metadata.map(ScramUsers::InLog)
             } else {
                 bootstrap_records.map(ScramUsers::InBootstrapFiles)

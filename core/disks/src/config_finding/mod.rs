@@ -9,6 +9,6 @@ mod suspicion;
 
 pub use bootstrap::{Expectation, Expected};
 pub use finding::ConfigFinding;
-pub use history::{History, PlannedBootstrap};
+pub use history::{ClusterFacts, PlannedBootstrap};
 pub use place::{FileLine, Place};
 pub use suspicion::{ScramLogin, Suspicion};

@@ -74,7 +74,7 @@ impl Place {
     /// Narrows a line to the value of `key`. An existing key is kept: it may be a variable's name,
     /// which is what the file contains.
     #[must_use]
-    pub fn of_key(mut self, key: &str) -> Self {
+    pub fn with_key(mut self, key: &str) -> Self {
         if let Self::Line(line) = &mut self {
             line.key.get_or_insert_with(|| key.into());
         }

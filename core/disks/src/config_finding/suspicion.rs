@@ -12,7 +12,7 @@ use zeroize::Zeroizing;
 
 use super::bootstrap::Expectation;
 use super::finding::ConfigFinding;
-use super::history::History;
+use super::history::ClusterFacts;
 use super::place::Place;
 
 /// A possible finding, which facts about the cluster must confirm or rule out.
@@ -57,7 +57,7 @@ pub struct ScramLogin {
 }
 
 impl ScramLogin {
-    fn check(self, history: &History<'_>) -> Option<ConfigFinding> {
+    fn check(self, history: &ClusterFacts<'_>) -> Option<ConfigFinding> {
         if history.is_sole_voter {
             let problem = if self.is_user_missing(history) {
                 self.user_missing
@@ -78,7 +78,7 @@ impl ScramLogin {
             .then(|| ConfigFinding::with_history(&self.place, self.between_voters, consequence))
     }
 
-    fn is_user_missing(&self, history: &History<'_>) -> bool {
+    fn is_user_missing(&self, history: &ClusterFacts<'_>) -> bool {
         match (history.users, &self.user) {
             (Some(users), Some(user)) => !users.has(user, self.mechanism),
             _ => false,
@@ -87,12 +87,12 @@ impl ScramLogin {
 }
 
 impl Suspicion {
-    pub fn of_format(expectation: Expectation) -> Self {
+    pub fn from_expectation(expectation: Expectation) -> Self {
         Self::Format(Box::new(expectation))
     }
 
     /// Returns the finding, or `None` if `history` rules it out.
-    pub fn judge(self, history: &History<'_>) -> Option<ConfigFinding> {
+    pub fn resolve(self, history: &ClusterFacts<'_>) -> Option<ConfigFinding> {
         match self {
             Self::LockedOut {
                 place,
@@ -103,7 +103,7 @@ impl Suspicion {
                 place,
                 problem,
                 other,
-            } => Some(voter_port(&place, problem, history).against(other)),
+            } => Some(voter_port(&place, problem, history).contradicted_by(other)),
             // The configuration of one node cannot show the other brokers, but its log does.
             Self::TooFewBrokers { .. } if history.has_other_brokers => None,
             Self::TooFewBrokers { place, problem } => Some(ConfigFinding::new(&place, problem)),
@@ -117,7 +117,7 @@ fn locked_out(
     place: &Place,
     problem: Problem,
     note: Problem,
-    history: &History<'_>,
+    history: &ClusterFacts<'_>,
 ) -> ConfigFinding {
     if !history.has_other_voters && history.has_access_control_entries {
         // A sole voter needs no votes, and an ACL may grant its broker access.
@@ -132,7 +132,7 @@ fn locked_out(
     ConfigFinding::with_history(place, problem, consequence)
 }
 
-fn voter_port(place: &Place, problem: Problem, history: &History<'_>) -> ConfigFinding {
+fn voter_port(place: &Place, problem: Problem, history: &ClusterFacts<'_>) -> ConfigFinding {
     // The other voters may reach this one through a forwarded port.
     let consequence = if history.has_other_voters {
         Consequence::Unknown

@@ -9,11 +9,11 @@ use krabka_format_formatter::layout::Layout;
 
 use super::Question;
 use super::examination::Assumed;
-use crate::startup::{Given, Roles, Sight, Start};
+use crate::startup::{CheckScope, GivenConfig, Roles, Startup};
 
 /// Converts the user's options into the input of the startup checks.
-pub(super) fn given(question: &Question) -> Given<'_> {
-    Given {
+pub(super) fn given(question: &Question) -> GivenConfig<'_> {
+    GivenConfig {
         roles: question.roles.map(|(is_broker, is_controller)| Roles {
             is_broker,
             is_controller,
@@ -24,12 +24,12 @@ pub(super) fn given(question: &Question) -> Given<'_> {
         metadata_holds_partitions: question.metadata_holds_partitions,
         kafka: question.kafka,
         owner: None,
-        sight: Sight::OneNode,
+        scope: CheckScope::OneNode,
     }
 }
 
 /// Describes the node as the checks saw it, and lists which values came from the user.
-pub(super) fn describe(question: &Question, start: &Start<'_>) -> Assumed {
+pub(super) fn describe(question: &Question, start: &Startup<'_>) -> Assumed {
     let roles = [
         start.is_broker.then_some("broker"),
         (start.is_controller == Some(true)).then_some("controller"),
@@ -41,7 +41,9 @@ pub(super) fn describe(question: &Question, start: &Start<'_>) -> Assumed {
         ("clusterId", question.cluster_id.is_some()),
     ];
     let given = given.into_iter().filter(|(_, is_given)| *is_given);
-    let shows_locks = start.listed().any(|directory| directory.disk.shows_access);
+    let shows_locks = start
+        .log_dirs()
+        .any(|directory| directory.disk.shows_access);
     Assumed {
         broker: start.node.broker,
         roles: roles.into_iter().flatten().map(String::from).collect(),
@@ -57,10 +59,12 @@ pub(super) fn describe(question: &Question, start: &Start<'_>) -> Assumed {
 }
 
 /// Lists what the verdict does not cover.
-pub(super) fn not_read(question: &Question, start: &Start<'_>) -> Vec<String> {
+pub(super) fn not_read(question: &Question, start: &Startup<'_>) -> Vec<String> {
     let is_krabka = start.node.broker == Layout::Krabka;
     let has_partitions = start.has_partitions();
-    let shows_access = start.listed().all(|directory| directory.disk.shows_access);
+    let shows_access = start
+        .log_dirs()
+        .all(|directory| directory.disk.shows_access);
     let configuration = question.configuration.as_ref();
     let unchecked_settings = configuration
         .into_iter()

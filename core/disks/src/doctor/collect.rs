@@ -37,7 +37,7 @@ impl Collector {
     /// Adds a finding, merging it into an entry with the same code, consequence and remedy.
     pub(super) fn add(&mut self, guarded: &Guarded) {
         let finding = guarded.finding();
-        let new = Entry::of(finding);
+        let new = Entry::from_finding(finding);
         let actions = finding
             .remedy()
             .filter(|remedy| !remedy.actions().is_empty())

@@ -6,8 +6,8 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::examination::{Effect, Entry, Source, SourceLine};
-use crate::config_finding::{ConfigFinding, History, Place, Suspicion};
-use crate::startup::{ConfiguredQuorum, Start};
+use crate::config_finding::{ClusterFacts, ConfigFinding, Place, Suspicion};
+use crate::startup::{ConfiguredQuorum, Startup};
 
 /// The result of running the rules of `check` on the node's configuration.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -24,11 +24,11 @@ pub struct Configuration {
 
 impl Configuration {
     /// Returns an entry for each finding. `start` is `None` if the disks could not be opened.
-    pub(super) fn entries(&self, start: Option<&Start<'_>>) -> Vec<Entry> {
-        let history = start.map(History::from_disks).unwrap_or_default();
+    pub(super) fn entries(&self, start: Option<&Startup<'_>>) -> Vec<Entry> {
+        let history = start.map(ClusterFacts::from_disks).unwrap_or_default();
         let suspicions = self.suspicions.iter().cloned();
         let mut found = self.found.clone();
-        found.extend(suspicions.filter_map(|suspicion| suspicion.judge(&history)));
+        found.extend(suspicions.filter_map(|suspicion| suspicion.resolve(&history)));
         found.sort_by_key(|found| found.place().without_key());
         found.iter().map(to_entry).collect()
     }

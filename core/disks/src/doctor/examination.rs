@@ -274,7 +274,7 @@ impl Entry {
     }
 
     /// Converts a finding. The entry gets only read-only commands: repairs are added later.
-    pub(crate) fn of(finding: &Finding) -> Self {
+    pub(crate) fn from_finding(finding: &Finding) -> Self {
         let path = finding.path().map(String::from);
         let remedy = finding.remedy();
         Self {

@@ -27,18 +27,18 @@ use krabka_format_formatter::diagnostics::{Depth, Finding, NodeFacts, Problem, i
 use krabka_format_formatter::features::KafkaVersion;
 use krabka_format_formatter::filesystem::{Filesystem, NodeUser};
 use krabka_format_formatter::layout::{
-    BROKER_FILES, CLEAN_SHUTDOWN, Layout, PARTITION_FILES, TEMPORARY_MARKER,
+    BROKER_FILES, CLEAN_SHUTDOWN, Layout, META_PROPERTIES_TMP, PARTITION_FILES,
 };
 use krabka_format_formatter::log_directories::{
-    Nesting, Outer, PathSource, Survey, SurveyError, observe_nested,
+    AllowedParents, Nesting, PathSource, Survey, SurveyError, observe_nested,
 };
 
 use crate::metadata_log::{Output, order};
 use crate::node::search::Search;
-use crate::node::{Files, OpenNode, Scope, SegmentReader};
+use crate::node::{NodeFiles, OpenNode, ReplayScope, SegmentReader};
 use crate::remedy::Offers;
 use crate::startup::misplaced_records::Guarded;
-use crate::startup::{Given, Start};
+use crate::startup::{GivenConfig, Startup};
 use collect::Collector;
 use repair_flags::RepairFlags;
 use repairs::StoppedNode;
@@ -51,7 +51,7 @@ pub use configuration::Configuration;
 pub use examination::{Assumed, Effect, Entry, Examination, Source, SourceLine, Verdict};
 #[doc(hidden)]
 pub use server_log::{
-    HEAD_BYTES, OpenLog, examine_log, examine_logs, is_server_log, shows_a_cause,
+    HEAD_BYTES, OpenLog, examine_log, examine_logs, is_server_log, matches_known_cause,
 };
 pub(crate) use unlocked::may_run_unlocked;
 
@@ -93,7 +93,7 @@ pub struct Question {
 
 impl Question {
     /// Returns the entries that concern the configuration and the Kafka version, not the disks.
-    fn entries(&self, start: Option<&Start<'_>>) -> Vec<Entry> {
+    fn entries(&self, start: Option<&Startup<'_>>) -> Vec<Entry> {
         let configuration = self.configuration.as_ref();
         let mut entries = configuration.map_or_else(Vec::new, |config| config.entries(start));
         if let Some(problem) = &self.unknown_release {
@@ -121,7 +121,7 @@ pub fn reads_file(name: &str) -> bool {
         || PARTITION_FILES.contains(&name)
         || is_checkpoint
         || is_index
-        || name == TEMPORARY_MARKER
+        || name == META_PROPERTIES_TMP
 }
 
 /// Returns whether the startup checks enter a directory with this name, although it is not a
@@ -157,7 +157,7 @@ pub(crate) fn examine_for_repair(
     let survey = match survey(question, filesystem) {
         Ok(survey) => survey,
         Err(error) => {
-            return stop_early(question, &identity::not_surveyed(&error, question.broker));
+            return stop_early(question, &identity::survey_failure(&error, question.broker));
         }
     };
     if let Some(finding) = identity::unfinished_restore(&survey) {
@@ -166,7 +166,7 @@ pub(crate) fn examine_for_repair(
     let mut directories = NodeFacts::observe(&survey, Depth::Copies).directories;
     let node_user = surveyed_node_user(&survey);
     drop(survey);
-    let files = Files {
+    let files = NodeFiles {
         filesystem,
         open_linked,
         checks_access: true,
@@ -174,16 +174,16 @@ pub(crate) fn examine_for_repair(
     };
     let open = OpenNode::open(files, &mut directories);
     let inferred = open.detect_kafka_on_krabka_layout();
-    let inferred = inferred.unwrap_or_else(|| NodeFacts::broker_of(&directories));
+    let inferred = inferred.unwrap_or_else(|| NodeFacts::infer_broker(&directories));
     let mut facts = NodeFacts::for_broker(directories, question.broker.or(Some(inferred)));
     if question.configuration.is_some() {
         facts.path_source = PathSource::Configuration;
     }
-    let node = open.read(facts, Scope::All, output);
+    let node = open.read(facts, ReplayScope::All, output);
     let owner = node_user.map(|user| user.owner.user);
-    let start = &Start::assume(
+    let start = &Startup::infer(
         &node,
-        Given {
+        GivenConfig {
             owner,
             ..assumptions::given(question)
         },
@@ -199,7 +199,7 @@ pub(crate) fn examine_for_repair(
         collector.add(&finding);
     }
     if let Some(configuration) = &question.configuration
-        && let Some(finding) = configuration.quorum.judge(start)
+        && let Some(finding) = configuration.quorum.check(start)
     {
         collector.add(&Guarded::without_actions(finding));
     }
@@ -263,7 +263,7 @@ fn stop_early(question: &Question, finding: &Finding) -> ExaminationWithRepairs 
 fn nesting(question: &Question) -> Nesting {
     let given = assumptions::given(question);
     Nesting {
-        outer: Outer::of_kafka(
+        outer: AllowedParents::for_kafka(
             given.roles.is_none_or(|roles| roles.is_broker),
             given.metadata_holds_partitions.unwrap_or(true),
         ),

@@ -8,18 +8,18 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::features::KafkaVersion;
 use krabka_format_formatter::layout::{BOOTSTRAP_CHECKPOINT, Layout, OLD_ASIDE};
-use krabka_format_formatter::log_directories::Outer;
+use krabka_format_formatter::log_directories::AllowedParents;
 
 use super::group::Group;
 use super::{Question, assumptions, nesting};
 use crate::node::NodeOnDisk;
-use crate::remedy::{Flag, Offer, RepairLine, Work};
-use crate::startup::{Given, Roles, Start};
+use crate::remedy::{Flag, Offer, RepairCommand, Work};
+use crate::startup::{GivenConfig, Roles, Startup};
 
 /// The options of `doctor` that `repair` cannot infer.
 pub(super) struct RepairFlags<'a> {
     question: &'a Question,
-    given: Given<'a>,
+    given: GivenConfig<'a>,
     broker: Option<Layout>,
     /// True if a repair folder has its 0.3.0 name. Whether it is renamed depends on the Kafka
     /// version.
@@ -30,11 +30,11 @@ impl<'a> RepairFlags<'a> {
     /// Drops each option that makes no difference. `inferred` is the broker that the files suggest.
     pub(super) fn new(question: &'a Question, node: &NodeOnDisk, inferred: Layout) -> Self {
         let mut given = assumptions::given(question);
-        let assumed = Start::assume(node, given);
-        let mut omit_if_redundant = |clear: fn(&mut Given<'a>)| {
+        let assumed = Startup::infer(node, given);
+        let mut omit_if_redundant = |clear: fn(&mut GivenConfig<'a>)| {
             let mut reduced = given;
             clear(&mut reduced);
-            if Start::assume(node, reduced).assumes_the_same(&assumed) {
+            if Startup::infer(node, reduced).has_same_config(&assumed) {
                 given = reduced;
             }
         };
@@ -43,10 +43,10 @@ impl<'a> RepairFlags<'a> {
         // These two options also decide which directories may be nested, and that happens before
         // anything is inferred.
         let outer = nesting(question).outer;
-        if outer != Outer::All {
+        if outer != AllowedParents::All {
             omit_if_redundant(|given| given.roles = None);
         }
-        if outer != Outer::Metadata || question.paths.len() == 1 {
+        if outer != AllowedParents::Metadata || question.paths.len() == 1 {
             omit_if_redundant(|given| given.metadata_holds_partitions = None);
         }
         // If the directories disagree on the cluster id, only the given id says which one is right.
@@ -60,7 +60,7 @@ impl<'a> RepairFlags<'a> {
             question,
             given,
             has_old_repair_folder: assumed
-                .listed()
+                .log_dirs()
                 .any(|directory| directory.disk.listing.has(OLD_ASIDE)),
             broker: question.broker.filter(|named| *named != inferred),
         }
@@ -76,7 +76,7 @@ impl<'a> RepairFlags<'a> {
             Some(true) => (first, paths),
             Some(false) => (first, paths.get(1..)?),
         };
-        let line = RepairLine {
+        let line = RepairCommand {
             program: self.question.program.as_deref().unwrap_or("krabka-format"),
             id: offer.id,
             consent: offer.consent,

@@ -14,8 +14,8 @@ use super::repair_flags::{self, RepairFlags};
 use super::work_planner::WorkPlanner;
 use super::{Entry, Question, may_run_unlocked};
 use crate::node::names::is_auxiliary;
-use crate::remedy::{Consent, Identified, LastSegment, Offer, Offers, OwnerLine, Work};
-use crate::startup::Start;
+use crate::remedy::{ChownCommand, Consent, FindingIdInputs, LastSegment, Offer, Offers, Work};
+use crate::startup::Startup;
 
 /// The printed command omits `--stopped=yes`, because only the operator can confirm it.
 const STOP_FIRST: &str = "krabka may be running here, and takes no lock: make sure that the node \
@@ -26,7 +26,7 @@ const COVERED: &str = "The command of another finding covers this too.";
 /// A stopped node with a known id. Only such a node gets commands that change its disks.
 pub(super) struct StoppedNode<'a> {
     question: &'a Question,
-    start: &'a Start<'a>,
+    start: &'a Startup<'a>,
     node_id: i32,
     flags: RepairFlags<'a>,
 }
@@ -40,7 +40,7 @@ pub(super) struct RepairCommands {
 impl<'a> StoppedNode<'a> {
     pub(super) fn new(
         question: &'a Question,
-        start: &'a Start<'a>,
+        start: &'a Startup<'a>,
         flags: RepairFlags<'a>,
     ) -> Option<Self> {
         if start.is_running {
@@ -83,7 +83,7 @@ impl<'a> StoppedNode<'a> {
             let offer = self.offer(assignment.work, assignment.consent, &assignment.losses);
             if let Some(line) = self.flags.line(&offer, &ignored) {
                 if offer.consent != Some(Consent::Loss) {
-                    add_sentence(entry, &offer.work.sentence(paths));
+                    add_sentence(entry, &offer.work.describe(paths));
                 }
                 match offer.consent {
                     Some(Consent::Loss) => entry.loss_command = Some(line),
@@ -112,9 +112,9 @@ impl<'a> StoppedNode<'a> {
 
     /// Computes the id by which `repair` recognises this work on this node.
     fn offer(&self, mut work: Work, consent: Option<Consent>, losses: &[String]) -> Offer {
-        work.drop_repetitions();
+        work.deduplicate();
         let last_segment = last_segment(self.start);
-        let identified = |last_segment| Identified {
+        let identified = |last_segment| FindingIdInputs {
             is_of_restore: false,
             work: &work,
             node_id: self.stored_id(self.node_id, MetaProperties::node_id),
@@ -142,7 +142,7 @@ impl<'a> StoppedNode<'a> {
         for Group { entry, remedies } in groups {
             let before = paths.len();
             for remedy in &*remedies {
-                if let [Action::GiveTo { user, path }] = remedy.actions() {
+                if let [Action::ChangeOwner { user, path }] = remedy.actions() {
                     owner = Some(*user);
                     paths.push(path.as_str());
                 }
@@ -170,10 +170,10 @@ impl<'a> StoppedNode<'a> {
         let formatted = || self.start.node.formatted();
         let affected = formatted().find(|(directory, _)| paths.contains(directory));
         let (directory, properties) = affected.or_else(|| formatted().next())?;
-        let line = OwnerLine {
+        let line = ChownCommand {
             user,
             paths,
-            witness: &join(directory, FILE_NAME),
+            meta_properties: &join(directory, FILE_NAME),
             node_id: properties.node_id(),
             cluster_id: properties.cluster_id_text(),
         };
@@ -215,7 +215,7 @@ fn combine(mut works: Vec<Work>) -> Option<Work> {
 }
 
 /// Bundles the repairs with the current end of the metadata log.
-pub(super) fn offers(start: &Start<'_>, all: Vec<Offer>) -> Offers {
+pub(super) fn offers(start: &Startup<'_>, all: Vec<Offer>) -> Offers {
     let last_segment = last_segment(start);
     Offers { all, last_segment }
 }
@@ -224,7 +224,7 @@ pub(super) fn offers(start: &Start<'_>, all: Vec<Offer>) -> Offers {
 ///
 /// A segment without records is ignored, because a repair may move it away. So the commands of one
 /// `doctor` run do not invalidate each other, unless one restores the end of this log.
-fn last_segment(start: &Start<'_>) -> Option<LastSegment> {
+fn last_segment(start: &Startup<'_>) -> Option<LastSegment> {
     let log = start.log?;
     let last = log.last_segment.as_ref()?;
     let base = log.files.segments.keys().last()?;

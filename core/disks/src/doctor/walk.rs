@@ -8,14 +8,14 @@ use krabka_format_formatter::diagnostics::Finding;
 
 use crate::node::search::Search;
 use crate::node::{OpenNode, PartitionFacts, SegmentReader};
-use crate::startup::kafka::Judge;
+use crate::startup::kafka::KafkaChecker;
 use crate::startup::misplaced_records::{self, Guarded, SearchRoots};
-use crate::startup::{PartitionDirectory, Reach, Start, Tell, krabka};
+use crate::startup::{EmitFinding, LoadedReplica, PartitionDirectory, Startup, krabka};
 
 /// Checks an Apache Kafka node, including the search for misplaced records. Returns the findings in
 /// the order in which the node would run into them.
 pub(super) fn check_kafka(
-    start: &Start<'_>,
+    start: &Startup<'_>,
     ignored: &[Code],
     open: &OpenNode<'_>,
     reader: &mut SegmentReader<'_>,
@@ -28,7 +28,7 @@ pub(super) fn check_kafka(
         search,
         search_roots: &mut search_roots,
     };
-    let mut findings = partitions(start, ignored, open, reader, emit, purpose);
+    let mut findings = check_partitions(start, ignored, open, reader, emit, purpose);
     findings.append(&mut other_findings);
     misplaced_records::check(start, search, search_roots, findings)
 }
@@ -46,66 +46,66 @@ pub(crate) enum Purpose<'a> {
 
 /// Receives each partition that was read, with its end unless part of it was unreadable.
 pub(crate) type PartitionVisitor<'a> =
-    &'a mut dyn FnMut(PartitionDirectory<'_>, &PartitionFacts, Option<Reach>);
+    &'a mut dyn FnMut(PartitionDirectory<'_>, &PartitionFacts, Option<LoadedReplica>);
 
 /// Checks the directories and partitions of an Apache Kafka node.
 ///
 /// Returns the findings about `meta.properties`, which must be listed first, and passes all others
 /// to `emit`. For [`Purpose::Compare`], it reads every batch that Kafka's log recovery would.
-pub(crate) fn partitions(
-    start: &Start<'_>,
+pub(crate) fn check_partitions(
+    start: &Startup<'_>,
     ignored: &[Code],
     open: &OpenNode<'_>,
     reader: &mut SegmentReader<'_>,
-    emit: Tell<'_>,
+    emit: EmitFinding<'_>,
     mut purpose: Purpose<'_>,
 ) -> Vec<Finding> {
     let search = match purpose {
         Purpose::Repair { search, .. } => Some(search),
         Purpose::Compare(_) => None,
     };
-    let mut checker = Judge::begin(start, ignored, search, emit);
-    for log_directory in checker.disks() {
-        checker.disk(log_directory, emit);
+    let mut checker = KafkaChecker::begin(start, ignored, search, emit);
+    for log_directory in checker.log_dirs_to_scan() {
+        checker.check_log_dir(log_directory, emit);
         for (name, parsed) in log_directory.disk.directories() {
             let Some(parsed) = parsed else {
-                checker.foreign(log_directory, name, emit);
+                checker.check_foreign_directory(log_directory, name, emit);
                 continue;
             };
             let directory = PartitionDirectory {
-                on: log_directory,
+                log_dir: log_directory,
                 name,
                 parsed,
             };
             reader.recovery_point = None;
-            if matches!(purpose, Purpose::Compare(_)) && !log_directory.disk.is_clean {
+            if matches!(purpose, Purpose::Compare(_)) && !log_directory.disk.was_shut_down_cleanly {
                 reader.recovery_point = Some(checker.recovery_point(directory));
             }
             let facts = open.partition(log_directory.number, name, reader, &|files| {
                 checker.gaps_from(directory, files)
             });
-            let reach = checker.partition(directory, &facts, emit);
+            let reach = checker.check_partition(directory, &facts, emit);
             match &mut purpose {
                 Purpose::Repair { search_roots, .. } => search_roots.add(start, directory, &facts),
                 Purpose::Compare(collect) => collect(directory, &facts, reach),
             }
         }
     }
-    checker.end(emit);
-    checker.markers()
+    checker.finish(emit);
+    checker.check_identity()
 }
 
 /// Checks a krabka node. Its findings have no repairs.
 pub(super) fn check_krabka(
-    start: &Start<'_>,
+    start: &Startup<'_>,
     open: &OpenNode<'_>,
     reader: &mut SegmentReader<'_>,
 ) -> Vec<Guarded> {
-    let mut findings = krabka::judge(start);
-    for log_directory in start.listed() {
-        for name in krabka::served(log_directory) {
+    let mut findings = krabka::check(start);
+    for log_directory in start.log_dirs() {
+        for name in krabka::served_partitions(log_directory) {
             let facts = open.partition(log_directory.number, name, reader, &|_| None);
-            findings.extend(krabka::partition(log_directory, name, &facts));
+            findings.extend(krabka::check_partition(log_directory, name, &facts));
         }
     }
     findings.into_iter().map(Guarded::without_actions).collect()

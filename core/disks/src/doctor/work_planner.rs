@@ -11,7 +11,7 @@ use krabka_format_formatter::meta_properties::FILE_NAME;
 use super::group::Group;
 use crate::node::Listing;
 use crate::remedy::{Change, Consent, Edit, EntryPath, Work};
-use crate::startup::Start;
+use crate::startup::Startup;
 
 /// The work that the `repair` command of one entry does.
 #[derive(Clone, Default)]
@@ -27,7 +27,7 @@ pub(super) struct EntryWork {
 /// Plans the repair work for one node.
 pub(super) struct WorkPlanner<'a> {
     pub(super) paths: &'a [String],
-    pub(super) start: &'a Start<'a>,
+    pub(super) start: &'a Startup<'a>,
     pub(super) node_id: i32,
 }
 
@@ -46,28 +46,34 @@ impl WorkPlanner<'_> {
         // A single command first puts all misplaced records back, and then does the work that
         // depends on them (INV-11).
         let involves_put_back = |condition: &Condition| {
-            matches!(condition, Condition::PutsBack | Condition::AfterReturns)
+            matches!(
+                condition,
+                Condition::ReturnsRecords | Condition::AfterReturns
+            )
         };
         let put_back_group = remedies
             .iter()
             .find(|(_, remedy)| involves_put_back(remedy.condition()));
         let put_back_group = put_back_group.map_or(0, |(group_index, _)| *group_index);
         remedies.sort_by_key(|(_, remedy)| {
-            (!remedy.puts_back(), !involves_put_back(remedy.condition()))
+            (
+                !remedy.returns_records(),
+                !involves_put_back(remedy.condition()),
+            )
         });
         let mut can_put_all_back = true;
         for (group_index, remedy) in remedies {
             let Some(work) = self.work(remedy.actions()) else {
-                can_put_all_back &= !remedy.puts_back();
+                can_put_all_back &= !remedy.returns_records();
                 continue;
             };
             let group_changing = |entry_path: &EntryPath| {
-                let via_parent = || changed_by.get(&entry_path.holder()?);
+                let via_parent = || changed_by.get(&entry_path.top_directory()?);
                 changed_by.get(entry_path).or_else(via_parent).copied()
             };
             let assignee = match remedy.condition() {
                 Condition::AfterReturns if !can_put_all_back => continue,
-                Condition::PutsBack | Condition::AfterReturns => put_back_group,
+                Condition::ReturnsRecords | Condition::AfterReturns => put_back_group,
                 Condition::Always => work
                     .entry_paths()
                     .filter_map(group_changing)
@@ -80,7 +86,7 @@ impl WorkPlanner<'_> {
                     }
                     continue;
                 }
-                Condition::Accepted(losses) => {
+                Condition::LossAccepted(losses) => {
                     if let Some(assignment) = assignments.get_mut(group_index) {
                         assignment.consent = Some(Consent::Loss);
                         assignment.losses.extend_from_slice(losses);
@@ -115,10 +121,10 @@ impl WorkPlanner<'_> {
                     work.copies.push(self.entry_path(target)?);
                     continue;
                 }
-                Action::MoveAsideIfThere(target) if !self.listing(target)?.has(&target.entry) => {
+                Action::MoveAsideIfExists(target) if !self.listing(target)?.has(&target.entry) => {
                     continue;
                 }
-                Action::MoveAside(target) | Action::MoveAsideIfThere(target) => {
+                Action::MoveAside(target) | Action::MoveAsideIfExists(target) => {
                     (self.entry_path(target)?, Edit::MoveAside)
                 }
                 Action::Write { target, lines } => {
@@ -152,10 +158,10 @@ impl WorkPlanner<'_> {
                     let meta_properties = Target::new(directory, FILE_NAME);
                     (self.entry_path(&meta_properties)?, self.add_directory()?)
                 }
-                Action::GiveTo { .. }
+                Action::ChangeOwner { .. }
                 | Action::Restore { .. }
-                | Action::AskCluster(_)
-                | Action::Show { .. } => return None,
+                | Action::RunKafkaTool(_)
+                | Action::DumpRecords { .. } => return None,
             };
             changes.push(Change { entry_path, edit });
         }
@@ -185,7 +191,7 @@ impl WorkPlanner<'_> {
             disk: paths.position(|path| *path == target.directory)?,
             entry: target.entry.clone(),
         };
-        let holder = entry_path.holder();
+        let holder = entry_path.top_directory();
         let is_behind_link = holder
             .is_some_and(|parent| self.is_linked(&Target::new(&target.directory, &parent.entry)));
         let is_utf8 = !entry_path.entry.contains(char::REPLACEMENT_CHARACTER);
@@ -193,7 +199,7 @@ impl WorkPlanner<'_> {
     }
 
     fn listing(&self, target: &Target) -> Option<&Listing> {
-        let mut listed = self.start.listed();
+        let mut listed = self.start.log_dirs();
         Some(
             &listed
                 .find(|directory| directory.path == target.directory)?

@@ -14,7 +14,7 @@ use crate::metadata_log::damage::Damage;
 use crate::metadata_log::output::{Diagnosis, Output};
 use crate::metadata_log::tally::Tally;
 use crate::metadata_log::verdict::NotRead;
-use crate::startup::agreement;
+use crate::startup::bootstrap_agreement;
 
 /// Prints a finding with its remedy.
 pub(super) fn emit(finding: &Finding, output: &mut dyn Output) {
@@ -29,11 +29,12 @@ pub(super) fn check_directory(
     tally: &mut Tally,
     output: &mut dyn Output,
 ) {
-    let state = identity::state(facts).filter(|finding| finding.code() == Code::BrokerDirectory);
+    let state =
+        identity::check_formatted(facts).filter(|finding| finding.code() == Code::BrokerDirectory);
     state.inspect(|finding| emit(finding, output));
-    for finding in bootstrap::judge(facts)
+    for finding in bootstrap::check(facts)
         .into_iter()
-        .chain(agreement::judge(facts))
+        .chain(bootstrap_agreement::check(facts))
     {
         match (finding.consequence(), finding.code()) {
             (_, Code::NotCompared) => tally.set_not_read(NotRead::NotCompared),
@@ -67,16 +68,16 @@ pub(super) fn check_across_directories(
 ) -> bool {
     directories.retain(|facts| facts.properties().is_some());
     directories.sort_by_key(|facts| !facts.holds_metadata_log());
-    let node = NodeFacts::of(directories);
+    let node = NodeFacts::from_directories(directories);
     let mut findings: Vec<_> = node
         .directories
         .iter()
-        .filter_map(identity::state)
+        .filter_map(identity::check_formatted)
         .collect();
-    findings.extend(identity::ensemble(&node));
+    findings.extend(identity::check_ids(&node));
     if findings.is_empty() {
         findings.extend(
-            placement::judge(&node).filter(|finding| finding.code() != Code::DataDirectory),
+            placement::check(&node).filter(|finding| finding.code() != Code::DataDirectory),
         );
     }
     let mut has_error = false;

@@ -13,7 +13,7 @@ use krabka_format_formatter::layout::{
     LOST_AND_FOUND, METADATA_PARTITION, OBSERVER, ZERO_CHECKPOINT,
 };
 use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
-use krabka_format_formatter::records::kafka::log::{End, Log};
+use krabka_format_formatter::records::kafka::log::{Log, ReadEnd};
 use krabka_format_formatter::{Code, meta_properties};
 
 use super::directory_checks;
@@ -204,7 +204,7 @@ impl Scan<'_> {
             // other partition stays.
             let skips_recovery = entries.was_shut_down && partition.name != METADATA_PARTITION;
             if let Some(segment) = partition_counts.torn_tail.filter(|_| skips_recovery) {
-                let segment = Target::new(path, &partition.name).file(&segment);
+                let segment = Target::new(path, &partition.name).child(&segment);
                 directory_checks::emit(&torn_tail(segment), self.output);
             }
         }
@@ -338,7 +338,7 @@ impl Scan<'_> {
         } else if files == 0 {
             tally.set_not_read(NotRead::NothingInIt);
         }
-        let state = tally.into_state(Some(Contents::Files(files)), End::Whole);
+        let state = tally.into_state(Some(Contents::Files(files)), ReadEnd::Whole);
         self.emit_verdict_with(path.into(), state, left_out);
     }
 }

@@ -5,7 +5,7 @@ use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::diagnostics::{DirectoryFacts, MetadataLog};
+use krabka_format_formatter::diagnostics::{DirectoryFacts, MetadataLogState};
 use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::records::MetadataRecord;
 use krabka_format_formatter::voters::Voter;
@@ -41,7 +41,7 @@ impl MetadataInfo {
         let kraft_version = checkpoint.and_then(|checkpoint| checkpoint.kraft_version);
         let mut info = Self {
             layout: directory.layout,
-            started: bootstrap.log == Ok(MetadataLog::Written),
+            started: bootstrap.log == Ok(MetadataLogState::Written),
             dynamic: match kraft_version {
                 Some(level) => Some(level > 0),
                 None => directory.is_static().then_some(false),

@@ -18,13 +18,13 @@ use krabka_format_formatter::ids::DirectoryId;
 use krabka_format_formatter::json::encoded;
 use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::log_directories::{
-    DirectoryState, Nesting, Outer, SurveyError, observe, observe_nested,
+    AllowedParents, DirectoryState, Nesting, SurveyError, observe, observe_nested,
 };
 use krabka_format_formatter::meta_properties::MetaProperties;
 use krabka_format_formatter::{Code, ExitCode};
 use serde::{Deserialize, Serialize};
 
-use crate::startup::agreement;
+use crate::startup::bootstrap_agreement;
 
 pub use metadata::MetadataInfo;
 
@@ -117,7 +117,7 @@ impl Info {
             Ok(survey) => {
                 let directories = NodeFacts::observe(&survey, Depth::Copies).directories;
                 match identity::unfinished_restore(&survey) {
-                    None => info.add_node(&NodeFacts::of(directories)),
+                    None => info.add_node(&NodeFacts::from_directories(directories)),
                     Some(finding) => {
                         info.directories =
                             directories.iter().map(DirectoryInfo::from_facts).collect();
@@ -130,7 +130,7 @@ impl Info {
                     && let Some(node) = observe_nested_kafka_node(filesystem, paths)
                 {
                     info.add_node(&node);
-                    info.add_finding(&placement::nested(error.path()));
+                    info.add_finding(&placement::nested_directory_note(error.path()));
                     info.exit_code = info.result.exit_code();
                     return info;
                 }
@@ -164,19 +164,19 @@ impl Info {
         let mut findings: Vec<_> = node
             .directories
             .iter()
-            .filter_map(identity::state)
+            .filter_map(identity::check_formatted)
             .collect();
-        findings.extend(identity::ensemble(node));
-        findings.extend(placement::judge(node));
-        findings.extend(partitions::judge(node, None));
+        findings.extend(identity::check_ids(node));
+        findings.extend(placement::check(node));
+        findings.extend(partitions::check(node, None));
         if let Some(metadata) = node
             .directories
             .first()
             .filter(|first| first.properties().is_some())
         {
             self.metadata = Some(MetadataInfo::from_facts(metadata));
-            findings.extend(bootstrap::judge(metadata));
-            findings.extend(agreement::judge(metadata));
+            findings.extend(bootstrap::check(metadata));
+            findings.extend(bootstrap_agreement::check(metadata));
         }
         for finding in &findings {
             self.add_finding(finding);
@@ -202,11 +202,11 @@ impl Info {
 /// Whether Kafka starts on them depends on its configuration.
 fn observe_nested_kafka_node(filesystem: &dyn Filesystem, paths: &[String]) -> Option<NodeFacts> {
     let nesting = Nesting {
-        outer: Outer::None,
+        outer: AllowedParents::None,
         keeps_formatted: true,
     };
     let survey = observe_nested(filesystem, paths, Layout::Kafka, nesting).ok()?;
-    let node = NodeFacts::of(NodeFacts::observe(&survey, Depth::Copies).directories);
+    let node = NodeFacts::from_directories(NodeFacts::observe(&survey, Depth::Copies).directories);
     let is_formatted = survey.formatted().count() == survey.directories.len();
     let is_krabka = node.directories.first()?.layout == Some(Layout::Krabka);
     (is_formatted && !is_krabka).then_some(node)

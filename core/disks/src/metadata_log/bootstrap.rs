@@ -136,14 +136,14 @@ fn emit_record(
     sink: &mut dyn Sink,
     report: &mut Report<'_>,
 ) {
-    let decoded = match record::decode_if_seeded(bytes) {
+    let decoded = match record::decode_if_bootstrap(bytes) {
         Ok(Some(record)) => record,
         Ok(None) => return report.tally.set_not_read(NotRead::OtherRecord(index)),
         Err(error) => return report.bootstrap_damage(position, index, &format!("decode: {error}")),
     };
     report.tally.add_record();
     let is_converted = matches!(decoded, TopicConfig(_) | ClientQuota(_) | FeaturesEpoch(_));
-    for part in metadata::parts(&decoded) {
+    for part in metadata::split_for_kafka(&decoded) {
         let message = is_converted.then(|| metadata::to_message(&part, 0));
         let message = match message.transpose() {
             Err(error) => return report.bootstrap_damage(position, index, &error.to_string()),

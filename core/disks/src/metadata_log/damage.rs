@@ -75,7 +75,7 @@ impl Damage {
     /// numbers each new record type and version above all existing ones.
     pub(super) fn as_newer_format(&self) -> Option<NotRead> {
         match *self {
-            Self::Payload(PayloadError::UnknownType(id)) if metadata_records::is_later(id) => {
+            Self::Payload(PayloadError::UnknownType(id)) if metadata_records::is_newer_type(id) => {
                 Some(NotRead::LaterType(id))
             }
             Self::Version(name, version @ 0..) => Some(NotRead::LaterVersion { name, version }),

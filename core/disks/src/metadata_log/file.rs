@@ -5,7 +5,7 @@ use alloc::format;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{Fault, ReadFile};
 use krabka_format_formatter::records::kafka::log::{
-    Batch, End, Expected, Log, LogDamage, Record, Unread, Visitor, Window, read,
+    Batch, ExpectedBatch, Log, LogDamage, ReadEnd, Record, Unread, Visitor, Window, read,
 };
 use krabka_format_formatter::records::kafka::schema::ControlType;
 use krabka_format_formatter::shown::Shown;
@@ -98,13 +98,13 @@ impl Scan<'_> {
             }
         };
         let end = if report.tally.has_failed() {
-            End::Whole
+            ReadEnd::Whole
         } else if report.should_continue(window.position()) {
-            window.ended()?
+            window.finish()?
         } else {
             return Ok(None);
         };
-        let lacks_records = report.tally.lacks_records || window.is_cut();
+        let lacks_records = report.tally.lacks_records || window.is_limited();
         let state = report.finish(contents, end);
         self.totals.lacks_records |= lacks_records;
         Ok(Some(state))
@@ -152,9 +152,9 @@ impl FileScan<'_, '_> {
         if self.report.tally.not_read.is_some() {
             return Ok(());
         }
-        let expected = Expected {
+        let expected = ExpectedBatch {
             is_snapshot: kind.is_snapshot(),
-            ..Expected::new(first_offset, self.report.tally.log)
+            ..ExpectedBatch::new(first_offset, self.report.tally.log)
         };
         if expected.log == Log::Metadata
             && parallel::is_worthwhile(window)
@@ -166,7 +166,7 @@ impl FileScan<'_, '_> {
             read(window, expected, &mut self)?;
         }
         let report = self.report;
-        if window.is_cut() {
+        if window.is_limited() {
             self.sink.event(Event::ByteLimit(window.end()), report);
         } else if kind.is_snapshot()
             && !window.has_shrunk()
@@ -248,7 +248,7 @@ impl Visitor for FileScan<'_, '_> {
         } else if self.checks_values
             && payload == Payload::Unchecked
             && !encoded_metadata(batch, record, Log::Metadata)
-                .is_some_and(|message| message.is_sound())
+                .is_some_and(|message| message.is_well_formed())
         {
             Content::read(batch, record, Log::Metadata).damage()
         } else {
@@ -280,7 +280,7 @@ impl Visitor for FileScan<'_, '_> {
         self.sink.event(Event::Trailing(bytes), self.report);
     }
 
-    fn goes_on(&mut self, position: u64) -> bool {
+    fn should_continue(&mut self, position: u64) -> bool {
         self.report.should_continue(position)
     }
 }

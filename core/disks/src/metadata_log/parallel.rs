@@ -15,7 +15,7 @@ use core::ops::Range;
 use krabka_format_formatter::filesystem::Fault;
 use krabka_format_formatter::records::kafka::batch::{BatchHeader, HEADER_LENGTH};
 use krabka_format_formatter::records::kafka::log::{
-    Batch, Expected, Records, Visitor, Window, read_until, to_u64,
+    Batch, ExpectedBatch, Records, Visitor, Window, read_until, to_u64,
 };
 
 use super::output::{Both, Diagnosis, Output};
@@ -48,7 +48,7 @@ pub(super) fn is_worthwhile(window: &Window<'_>) -> bool {
 /// Reads a log to its end, with the same results as `records::kafka::log::read`.
 pub(super) fn read(
     window: &mut Window<'_>,
-    mut expected: Expected,
+    mut expected: ExpectedBatch,
     visitor: &mut impl PrerenderedVisitor,
     mut worker: Box<dyn Sink + Send>,
     join: Both,

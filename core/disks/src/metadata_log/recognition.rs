@@ -9,7 +9,9 @@ use krabka_format_formatter::records::kafka::batch::{
 };
 use krabka_format_formatter::records::kafka::compression::MAX_HELD_BYTES;
 use krabka_format_formatter::records::kafka::control::type_code;
-use krabka_format_formatter::records::kafka::log::{LENGTH_TO_MAGIC, Log, Prefix, Records, Window};
+use krabka_format_formatter::records::kafka::log::{
+    BatchPrefix, LENGTH_TO_MAGIC, Log, Records, Window,
+};
 use krabka_format_formatter::records::kafka::schema::{ControlType, decode_metadata};
 
 use super::file_name::parent_name;
@@ -84,7 +86,7 @@ pub(super) fn recognise(
 
 /// Returns the header and the record bytes of the first batch, if its checksum is valid.
 fn first_batch<'a>(window: &'a mut Window<'_>) -> Result<Option<(BatchHeader, &'a [u8])>, Fault> {
-    let prefix = Prefix::read(window.peek(LENGTH_TO_MAGIC)?).ok();
+    let prefix = BatchPrefix::read(window.peek(LENGTH_TO_MAGIC)?).ok();
     let size = prefix.and_then(|prefix| usize::try_from(prefix.size()?).ok());
     let Some(size) = size.filter(|size| *size <= MAX_HELD_BYTES) else {
         return Ok(None);

@@ -5,7 +5,7 @@ use alloc::string::String;
 use core::fmt;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::records::kafka::log::{Batch, End, Unread};
+use krabka_format_formatter::records::kafka::log::{Batch, ReadEnd, Unread};
 use krabka_format_formatter::shown::Shown;
 
 use super::damage::Damage;
@@ -44,7 +44,7 @@ impl<'a> Report<'a> {
 
     /// Ends the report on a file that was read up to `end`, and returns the result. `contents`
     /// is `None` for a log.
-    pub(crate) fn finish(mut self, contents: Option<Contents>, end: End) -> State {
+    pub(crate) fn finish(mut self, contents: Option<Contents>, end: ReadEnd) -> State {
         let unprinted = self.tally.error_count().saturating_sub(MAX_PRINTED_ERRORS);
         if unprinted > 0 {
             let text = format!("{}: and {unprinted} more errors", Shown(self.path));

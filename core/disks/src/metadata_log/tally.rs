@@ -3,7 +3,7 @@
 use alloc::string::ToString as _;
 
 use krabka_format_formatter::Code;
-use krabka_format_formatter::records::kafka::log::{End, Log, Unread};
+use krabka_format_formatter::records::kafka::log::{Log, ReadEnd, Unread};
 
 use super::damage::Damage;
 use super::verdict::{Contents, Extent, Findings, NotRead, State};
@@ -87,7 +87,7 @@ impl Tally {
 
     /// Returns the result for a file that was read up to `end`. `contents` is `None` for a
     /// log.
-    pub(crate) fn into_state(self, contents: Option<Contents>, end: End) -> State {
+    pub(crate) fn into_state(self, contents: Option<Contents>, end: ReadEnd) -> State {
         if let Some(findings) = self.findings {
             return State::Damaged(findings);
         }
@@ -99,13 +99,13 @@ impl Tally {
             return State::NotRead(NotRead::Batches { batches, of, why });
         }
         let extent = match end {
-            End::Whole => Extent::Whole,
-            End::Cut { end, .. } if self.batches == 0 => {
+            ReadEnd::Whole => Extent::Whole,
+            ReadEnd::AtLimit { end, .. } if self.batches == 0 => {
                 return State::NotRead(NotRead::NoWholeBatch(end));
             }
-            End::Cut { position, size, .. } => Extent::UpTo { position, size },
-            End::Grown { size } if contents.is_none() => Extent::Growing { size },
-            End::Grown { .. } | End::Shrunk => return State::NotRead(NotRead::Changed),
+            ReadEnd::AtLimit { position, size, .. } => Extent::UpTo { position, size },
+            ReadEnd::Grown { size } if contents.is_none() => Extent::Growing { size },
+            ReadEnd::Grown { .. } | ReadEnd::Shrunk => return State::NotRead(NotRead::Changed),
         };
         State::Sound(contents.unwrap_or(Contents::Log {
             log: self.log,

@@ -10,11 +10,11 @@ use alloc::vec::Vec;
 use krabka_format_formatter::ids::Uuid;
 use serde::{Deserialize, Serialize};
 
-use crate::metadata_log::image::{List, Partition, Topics};
+use crate::metadata_log::image::{Partition, PartitionList, Topics};
 
 /// A borrowed view of one partition's leader and replica lists.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Lists<'a> {
+pub(crate) struct ReplicaLists<'a> {
     pub(crate) leader: i32,
     pub(crate) replicas: &'a [i32],
     pub(crate) isr: &'a [i32],
@@ -53,14 +53,14 @@ pub(crate) struct AssignedTopic {
     partitions: Vec<usize>,
 }
 
-impl<'a> Lists<'a> {
-    pub(crate) fn of(partition: &'a Partition) -> Self {
+impl<'a> ReplicaLists<'a> {
+    pub(crate) fn from_partition(partition: &'a Partition) -> Self {
         Self {
             leader: partition.leader,
-            replicas: partition.list(List::Replicas),
-            isr: partition.list(List::Isr),
-            eligible: partition.list(List::Eligible),
-            last_known: partition.list(List::LastKnownEligible),
+            replicas: partition.list(PartitionList::Replicas),
+            isr: partition.list(PartitionList::Isr),
+            eligible: partition.list(PartitionList::Eligible),
+            last_known: partition.list(PartitionList::LastKnownEligible),
         }
     }
 }
@@ -68,16 +68,16 @@ impl<'a> Lists<'a> {
 impl Assignments {
     /// Returns `None` if a topic's partitions are not numbered 0, 1, 2, …, as Kafka always numbers
     /// them.
-    pub(crate) fn of(topics: &Topics) -> Option<Self> {
+    pub(crate) fn from_topics(topics: &Topics) -> Option<Self> {
         let mut assignments = Self::default();
-        let mut kind_indexes: BTreeMap<Lists<'_>, usize> = BTreeMap::new();
+        let mut kind_indexes: BTreeMap<ReplicaLists<'_>, usize> = BTreeMap::new();
         for topic in topics.iter() {
             let mut partitions = Vec::new();
             for (index, partition) in topic.partitions.iter() {
                 if usize::try_from(index) != Ok(partitions.len()) {
                     return None;
                 }
-                let kind_index = kind_indexes.entry(Lists::of(partition));
+                let kind_index = kind_indexes.entry(ReplicaLists::from_partition(partition));
                 partitions.push(*kind_index.or_insert_with_key(|lists| assignments.add(lists)));
             }
             assignments.topics.push(AssignedTopic {
@@ -90,7 +90,7 @@ impl Assignments {
     }
 
     /// Stores a new distinct assignment, and returns its index.
-    fn add(&mut self, lists: &Lists<'_>) -> usize {
+    fn add(&mut self, lists: &ReplicaLists<'_>) -> usize {
         let kind_index = self.kinds.len();
         self.kinds.push(Assignment {
             leader: lists.leader,
@@ -106,10 +106,10 @@ impl Assignments {
     pub(crate) fn partitions<'a>(
         &'a self,
         topic: &'a AssignedTopic,
-    ) -> impl Iterator<Item = Lists<'a>> {
+    ) -> impl Iterator<Item = ReplicaLists<'a>> {
         let indexes = topic.partitions.iter();
         let kinds = indexes.map_while(|index| self.kinds.get(*index));
-        kinds.map(|kind| Lists {
+        kinds.map(|kind| ReplicaLists {
             leader: kind.leader,
             replicas: &kind.replicas,
             isr: &kind.isr,

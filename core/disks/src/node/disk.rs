@@ -11,18 +11,18 @@ use krabka_format_formatter::layout::{
     BOOTSTRAP_CHECKPOINT, BROKER_LOCK, CLEAN_SHUTDOWN, CLEANER_OFFSETS, HIGH_WATERMARKS,
     LOG_START_OFFSETS, METADATA_TOPIC, RECOVERY_POINTS, REMOTE_INDEX_CACHE,
 };
-use krabka_format_formatter::log_directories::restoring::COMMENT;
+use krabka_format_formatter::log_directories::restoring::MARKER_COMMENT;
 use krabka_format_formatter::log_directories::{State, Unreadable};
 use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties};
 use krabka_format_formatter::partition_name::PartitionName;
 
-use super::folder::{Files, Folder, Obstacles, read_all};
+use super::folder::{AccessProblems, Folder, NodeFiles, read_all};
 use super::listing::Listing;
 use super::small_files::{self, partition_key};
 
 /// One partition's entries in the offset checkpoint files of a log directory.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct Checkpointed {
+pub(crate) struct CheckpointedOffsets {
     pub(crate) recovery_point: Option<i64>,
     pub(crate) high_watermark: Option<i64>,
     pub(crate) log_start: Option<i64>,
@@ -30,9 +30,9 @@ pub(crate) struct Checkpointed {
     pub(crate) cleaned_to: Option<i64>,
 }
 
-impl Checkpointed {
+impl CheckpointedOffsets {
     /// Returns the offset that the log is known to have reached.
-    pub(crate) fn reached(self) -> Option<i64> {
+    pub(crate) fn known_end(self) -> Option<i64> {
         self.recovery_point.max(self.high_watermark)
     }
 }
@@ -42,14 +42,14 @@ impl Checkpointed {
 pub(crate) enum ShutdownMark {
     Removable,
     /// A non-empty directory has the file's name.
-    FullDirectory,
+    NonEmptyDirectory,
     /// A directory has the file's name, and cannot be listed.
-    NotSeen(Obstacles),
+    UnreadableDirectory(AccessProblems),
 }
 
 /// A checkpoint file that Kafka fails to parse.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct RefusedFile {
+pub(crate) struct InvalidCheckpoint {
     pub(crate) name: &'static str,
     pub(crate) refusal: ParserException,
 }
@@ -58,25 +58,25 @@ pub(crate) struct RefusedFile {
 #[derive(Debug)]
 pub(crate) struct Disk {
     pub(crate) listing: Rc<Listing>,
-    pub(crate) obstacles: Obstacles,
+    pub(crate) access_problems: AccessProblems,
     pub(crate) shutdown_mark: ShutdownMark,
     /// True if the clean shutdown file exists.
-    pub(crate) is_clean: bool,
+    pub(crate) was_shut_down_cleanly: bool,
     /// The broker epoch in the clean shutdown file, if it is valid.
     pub(crate) broker_epoch: Option<i64>,
     /// True if a restore has written its `meta.properties`.
     pub(crate) is_restored: bool,
     /// The process that holds the lock on the directory.
-    pub(crate) holder: Option<Holder>,
+    pub(crate) lock_holder: Option<Holder>,
     /// True if permissions were checked, which needs a platform that reports permissions and locks.
     pub(crate) shows_access: bool,
     /// The current user's permissions on `meta.properties`.
-    pub(crate) marker_access: Option<Access>,
+    pub(crate) meta_properties_access: Option<Access>,
     /// The free space, if the platform reports it. An error says why no file can be created.
-    pub(crate) room: Result<Option<Room>, Fault>,
+    pub(crate) free_space: Result<Option<Room>, Fault>,
     /// The checkpointed offsets, keyed by `<topic>-<partition>`.
-    pub(crate) offsets: BTreeMap<String, Checkpointed>,
-    pub(crate) refused: Vec<RefusedFile>,
+    pub(crate) offsets: BTreeMap<String, CheckpointedOffsets>,
+    pub(crate) invalid_checkpoints: Vec<InvalidCheckpoint>,
 }
 
 const CHECKPOINTS: [&str; 4] = [
@@ -89,7 +89,10 @@ const CHECKPOINTS: [&str; 4] = [
 impl<'a> Folder<'a> {
     /// Lists the log directory that `facts` describes, and updates `facts` if it is unreadable or
     /// if its `meta.properties` is a symbolic link, which Kafka follows.
-    pub(super) fn open_log_directory(files: Files<'a>, facts: &mut DirectoryFacts) -> Option<Self> {
+    pub(super) fn open_log_directory(
+        files: NodeFiles<'a>,
+        facts: &mut DirectoryFacts,
+    ) -> Option<Self> {
         let folder = match Folder::open(files, &facts.path) {
             Ok(folder) => folder,
             Err(_) if matches!(facts.state, State::Absent) => return None,
@@ -122,19 +125,19 @@ impl Disk {
         }
         let mut disk = Self {
             listing: Rc::clone(&folder.listing),
-            obstacles: Obstacles::default(),
+            access_problems: AccessProblems::default(),
             shutdown_mark: ShutdownMark::observe(folder),
-            is_clean: folder.kind(CLEAN_SHUTDOWN).is_some(),
+            was_shut_down_cleanly: folder.kind(CLEAN_SHUTDOWN).is_some(),
             broker_epoch: broker_epoch(folder),
             is_restored: is_restored(folder),
-            holder: has_lock
+            lock_holder: has_lock
                 .then(|| folder.handle.file_locked_by(BROKER_LOCK))
                 .flatten(),
             shows_access: folder.check_access(None, true),
-            marker_access: folder.handle.access(Some(FILE_NAME)),
-            room: folder.handle.room(),
+            meta_properties_access: folder.handle.access(Some(FILE_NAME)),
+            free_space: folder.handle.room(),
             offsets: BTreeMap::new(),
-            refused: Vec::new(),
+            invalid_checkpoints: Vec::new(),
         };
         for name in [FILE_NAME, BOOTSTRAP_CHECKPOINT] {
             if folder.kind(name) == Some(EntryKind::File) {
@@ -144,7 +147,7 @@ impl Disk {
         for name in CHECKPOINTS {
             disk.read_checkpoint(folder, name);
         }
-        disk.obstacles = folder.obstacles.take();
+        disk.access_problems = folder.access_problems.take();
         disk
     }
 
@@ -168,7 +171,8 @@ impl Disk {
             Ok(())
         });
         if let Some(Err(refusal)) = parsed {
-            self.refused.push(RefusedFile { name, refusal });
+            self.invalid_checkpoints
+                .push(InvalidCheckpoint { name, refusal });
         }
     }
 
@@ -187,13 +191,13 @@ impl Disk {
     }
 
     pub(crate) fn is_used(&self) -> bool {
-        self.is_brokers() || self.has_partitions()
+        self.has_broker_files() || self.has_partitions()
     }
 
     /// Returns whether the directory has a clean shutdown file or an offset checkpoint.
-    pub(crate) fn is_brokers(&self) -> bool {
+    pub(crate) fn has_broker_files(&self) -> bool {
         let has = |name: &&str| self.listing.kind(name).is_some();
-        self.is_clean || CHECKPOINTS.iter().any(has)
+        self.was_shut_down_cleanly || CHECKPOINTS.iter().any(has)
     }
 }
 
@@ -209,10 +213,10 @@ fn broker_epoch(folder: &Folder<'_>) -> Option<i64> {
 /// Returns whether `meta.properties` starts with the comment that a restore writes. Read errors are
 /// ignored, because the directory survey has already reported them.
 fn is_restored(folder: &Folder<'_>) -> bool {
-    let mut prefix = [0; COMMENT.len()];
+    let mut prefix = [0; MARKER_COMMENT.len()];
     let file = folder.open_file(FILE_NAME);
     let read = file.and_then(|mut file| fill(file.as_mut(), &mut prefix));
-    read.is_ok() && prefix == *COMMENT
+    read.is_ok() && prefix == *MARKER_COMMENT
 }
 
 impl ShutdownMark {
@@ -225,8 +229,8 @@ impl ShutdownMark {
         }
         match folder.enter(CLEAN_SHUTDOWN) {
             Ok(mark) if mark.entries.is_empty() && mark.linked.is_empty() => Self::Removable,
-            Ok(_) => Self::FullDirectory,
-            Err(obstacles) => Self::NotSeen(obstacles),
+            Ok(_) => Self::NonEmptyDirectory,
+            Err(obstacles) => Self::UnreadableDirectory(obstacles),
         }
     }
 }

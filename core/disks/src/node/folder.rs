@@ -36,7 +36,7 @@ pub type OpenLinked<'a> = &'a dyn Fn(&str) -> Result<Box<dyn ReadFile>, Fault>;
 
 /// The file system of a node, and the settings for checking its permissions.
 #[derive(Clone, Copy)]
-pub(crate) struct Files<'a> {
+pub(crate) struct NodeFiles<'a> {
     pub(crate) filesystem: &'a dyn Filesystem,
     pub(crate) open_linked: OpenLinked<'a>,
     /// True if permissions are checked, on the assumption that the node runs as the current user.
@@ -60,14 +60,14 @@ pub fn node_user(log_directories: &[&dyn Directory]) -> Option<NodeUser> {
     let owner = |name| {
         log_directories
             .iter()
-            .find_map(|directory| NodeUser::of(*directory, name))
+            .find_map(|directory| NodeUser::from_owner(*directory, name))
     };
     names.into_iter().find_map(owner)
 }
 
 /// The errors that kept a directory from being read, or would keep a node from using it.
 #[derive(Debug, Default)]
-pub(crate) struct Obstacles {
+pub(crate) struct AccessProblems {
     /// The first I/O error that does not count as a missing permission.
     pub(crate) fault: Option<FsError>,
     /// The first path for which the current user lacks permission.
@@ -76,12 +76,12 @@ pub(crate) struct Obstacles {
     pub(crate) denied_to_owner: Option<String>,
 }
 
-impl Obstacles {
-    pub(crate) const fn hide_something(&self) -> bool {
+impl AccessProblems {
+    pub(crate) const fn has_unread_files(&self) -> bool {
         self.fault.is_some() || self.denied.is_some()
     }
 
-    fn add(&mut self, error: FsError, files: Files<'_>) {
+    fn add(&mut self, error: FsError, files: NodeFiles<'_>) {
         match error.fault.kind {
             // A running node deletes files, so a missing one is no error. The exception is a name
             // that is not UTF-8: that file exists, but cannot be opened.
@@ -96,11 +96,11 @@ impl Obstacles {
 
 /// An open directory and its listing. A failed read is recorded here, and returns `None`.
 pub(crate) struct Folder<'a> {
-    files: Files<'a>,
+    files: NodeFiles<'a>,
     pub(super) handle: Box<dyn Directory>,
     pub(crate) path: String,
     pub(super) listing: Rc<Listing>,
-    pub(crate) obstacles: RefCell<Obstacles>,
+    pub(crate) access_problems: RefCell<AccessProblems>,
 }
 
 impl Deref for Folder<'_> {
@@ -112,7 +112,7 @@ impl Deref for Folder<'_> {
 }
 
 impl<'a> Folder<'a> {
-    pub(crate) fn open(files: Files<'a>, path: &str) -> Result<Self, Fault> {
+    pub(crate) fn open(files: NodeFiles<'a>, path: &str) -> Result<Self, Fault> {
         let opened = files.filesystem.open(path)?;
         if !opened.missing.is_empty() {
             return Err(Fault::new(Operation::Open, NotFound));
@@ -121,10 +121,10 @@ impl<'a> Folder<'a> {
     }
 
     /// Lists a directory. Each symbolic link takes the kind of its target.
-    fn list(files: Files<'a>, handle: Box<dyn Directory>, path: String) -> Result<Self, Fault> {
+    fn list(files: NodeFiles<'a>, handle: Box<dyn Directory>, path: String) -> Result<Self, Fault> {
         let mut entries = list_at_most(handle.as_ref(), MAX_ENTRIES)?;
         let mut linked = Vec::new();
-        let mut obstacles = Obstacles::default();
+        let mut obstacles = AccessProblems::default();
         entries.retain_mut(|entry| {
             if entry.kind != EntryKind::SymbolicLink {
                 return true;
@@ -144,12 +144,12 @@ impl<'a> Folder<'a> {
             handle,
             path,
             listing: Rc::new(Listing { entries, linked }),
-            obstacles: obstacles.into(),
+            access_problems: obstacles.into(),
         })
     }
 
     /// Opens and lists a subdirectory.
-    pub(super) fn enter(&self, name: &str) -> Result<Self, Obstacles> {
+    pub(super) fn enter(&self, name: &str) -> Result<Self, AccessProblems> {
         let path = join(&self.path, name);
         let entered = if self.is_linked(name) {
             Self::open(self.files, &path)
@@ -158,7 +158,7 @@ impl<'a> Folder<'a> {
             handle.and_then(|handle| Self::list(self.files, handle, path.clone()))
         };
         entered.map_err(|fault| {
-            let mut obstacles = Obstacles::default();
+            let mut obstacles = AccessProblems::default();
             obstacles.add(fault.at(path), self.files);
             obstacles
         })
@@ -173,7 +173,7 @@ impl<'a> Folder<'a> {
             .filter(|name| is_created_by_kafka(name) && self.dangles(name))
         {
             let error = Fault::new(Operation::Open, DanglingLink).at(join(&self.path, name));
-            self.obstacles.borrow_mut().add(error, self.files);
+            self.access_problems.borrow_mut().add(error, self.files);
         }
     }
 
@@ -195,7 +195,7 @@ impl<'a> Folder<'a> {
         let opened = self.open_file(name);
         let record_error = |fault: Fault| {
             let error = fault.at(join(&self.path, name));
-            self.obstacles.borrow_mut().add(error, self.files);
+            self.access_problems.borrow_mut().add(error, self.files);
         };
         let result = opened.and_then(|mut file| read(file.as_mut()));
         result.map_err(record_error).ok()
@@ -241,7 +241,7 @@ impl<'a> Folder<'a> {
             return false;
         };
         let path = || name.map_or_else(|| self.path.clone(), |name| join(&self.path, name));
-        let mut obstacles = self.obstacles.borrow_mut();
+        let mut obstacles = self.access_problems.borrow_mut();
         let is_denied = |access: Access| !access.may_read || needs_write && !access.may_write;
         if is_denied(access) {
             obstacles.denied.get_or_insert_with(path);

@@ -66,12 +66,12 @@ pub(crate) struct History {
     pub(crate) last_time_ms: Option<i64>,
     pub(crate) snapshot_voters: Vec<VoterRecord>,
     /// The voters in the batch at offset 0, if the log still has that batch.
-    pub(crate) founders: Vec<VoterRecord>,
+    pub(crate) initial_voters: Vec<VoterRecord>,
     pub(crate) voter_sets: VecDeque<Change<Vec<VoterRecord>>>,
     pub(crate) leaders: VecDeque<Change<Election>>,
     pub(super) epochs: VecDeque<EpochRange>,
     /// The path of the segment with the first batch that is out of sequence.
-    pub(crate) broken_in: Option<String>,
+    pub(crate) out_of_sequence_segment: Option<String>,
     /// The offset after the latest `LeaderChange` whose leader went on to write a metadata record.
     pub(crate) active_from: i64,
     /// The offset after the last batch.
@@ -109,8 +109,9 @@ impl History {
             Some(Continuity::Gap(gap)) => gap.end <= self.snapshot.offset,
             Some(Continuity::Overlap) => false,
         };
-        if !is_in_sequence || self.broken_in.is_some() {
-            self.broken_in.get_or_insert_with(|| path.into());
+        if !is_in_sequence || self.out_of_sequence_segment.is_some() {
+            self.out_of_sequence_segment
+                .get_or_insert_with(|| path.into());
             return;
         }
         let end = LogEnd {
@@ -152,10 +153,10 @@ impl History {
     /// Adds a control record of the last batch.
     pub(super) fn add_record(&mut self, header: &BatchHeader, offset: i64, record: ControlRecord) {
         match record {
-            _ if self.broken_in.is_some() => {}
+            _ if self.out_of_sequence_segment.is_some() => {}
             ControlRecord::KRaftVoters { voters } => {
                 if header.base_offset == 0 {
-                    self.founders.clone_from(&voters);
+                    self.initial_voters.clone_from(&voters);
                 }
                 self.voter_sets
                     .push_back(Change::new(header, offset, voters));
@@ -179,7 +180,7 @@ impl History {
     }
 
     /// Returns the voters of the last election.
-    pub(crate) fn electors(&self) -> &[i32] {
+    pub(crate) fn last_election_voters(&self) -> &[i32] {
         self.leaders.back().map_or(&[], |change| &change.to.voters)
     }
 

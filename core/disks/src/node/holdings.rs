@@ -40,7 +40,7 @@ pub(crate) struct HeldTopic {
     pub(crate) id: Uuid,
     /// True if the broker's own metadata log has the topic, or deletes it.
     pub(crate) is_in_own_log: bool,
-    pub(crate) replicas: Vec<HeldReplica>,
+    pub(crate) replicas: Vec<StoredReplica>,
     /// The checkpointed high watermark of each entry of `replicas`. Empty in reports before version
     /// 3.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -57,7 +57,7 @@ impl HeldTopic {
 /// The log of one partition, as Kafka will have it after its start.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(from = "Row", into = "Row")]
-pub(crate) struct HeldReplica {
+pub(crate) struct StoredReplica {
     pub(crate) partition: i32,
     /// The leader epoch of the last batch.
     pub(crate) epoch: i32,
@@ -72,7 +72,7 @@ pub(crate) struct HeldReplica {
 /// The JSON form of a replica. It is an array, because field names would dominate a large report.
 type Row = (i32, i32, i64, u16, bool);
 
-impl From<Row> for HeldReplica {
+impl From<Row> for StoredReplica {
     fn from((partition, epoch, offset, directory, is_whole): Row) -> Self {
         Self {
             partition,
@@ -84,8 +84,8 @@ impl From<Row> for HeldReplica {
     }
 }
 
-impl From<HeldReplica> for Row {
-    fn from(replica: HeldReplica) -> Self {
+impl From<StoredReplica> for Row {
+    fn from(replica: StoredReplica) -> Self {
         (
             replica.partition,
             replica.epoch,
@@ -96,7 +96,7 @@ impl From<HeldReplica> for Row {
     }
 }
 
-impl HeldReplica {
+impl StoredReplica {
     pub(crate) const fn end(&self) -> LogEnd {
         LogEnd {
             epoch: self.epoch,
@@ -127,7 +127,7 @@ impl Holdings {
     }
 
     /// Returns the id of a replica's log directory, if that has one.
-    pub(crate) fn directory_of(&self, replica: &HeldReplica) -> Option<Uuid> {
+    pub(crate) fn directory_of(&self, replica: &StoredReplica) -> Option<Uuid> {
         let id = self.directories.get(usize::from(replica.directory));
         id.copied().filter(|id| *id != Uuid::ZERO)
     }

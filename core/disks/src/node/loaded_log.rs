@@ -11,13 +11,13 @@ use krabka_format_formatter::diagnostics::ParserException;
 use krabka_format_formatter::layout::QUORUM_STATE;
 use serde::{Deserialize, Serialize};
 
-use super::folder::{Folder, Obstacles};
+use super::folder::{AccessProblems, Folder};
 use super::history::{History, LogEnd};
 use super::indexes::last_used_entry;
 use super::partition::{PartitionFiles, segment_file};
-use super::records::{Beginning, LogReplay, Replayed, Scope};
+use super::records::{LogReplay, ReplayScope, ReplayedFile, ReplayedPrefix};
 use super::small_files::QuorumState;
-use super::transactions::{Check, TransactionIndex};
+use super::transactions::{TransactionIndex, TxnIndexCheck};
 use crate::metadata_log::Output;
 use crate::metadata_log::continuity::lacks_beginning;
 use crate::metadata_log::file_name::snapshot_id;
@@ -28,20 +28,20 @@ use crate::metadata_log::image::ClusterImage;
 pub(crate) struct LoadedLog {
     pub(crate) path: String,
     pub(crate) files: PartitionFiles,
-    pub(crate) obstacles: Obstacles,
+    pub(crate) access_problems: AccessProblems,
     pub(crate) quorum_state: Option<Result<QuorumState, ParserException>>,
     /// True if `quorum-state` exists, and krabka's stricter parser rejects it.
-    pub(crate) krabka_refuses_election: bool,
+    pub(crate) krabka_rejects_quorum_state: bool,
     /// The snapshots, the latest one last.
     pub(crate) snapshots: Vec<SnapshotFile>,
     /// The result of replaying the latest snapshot.
-    pub(crate) snapshot: Option<Replayed>,
+    pub(crate) snapshot: Option<ReplayedFile>,
     pub(crate) last_segment: Option<SegmentFile>,
     /// True if the last segment has zero bytes, but its offset index has an entry.
     pub(crate) has_index_of_empty_segment: bool,
     pub(crate) records: LogReplay,
     /// The base offsets of the segments whose transaction index Kafka rejects.
-    pub(crate) wrong_transactions: Vec<i64>,
+    pub(crate) invalid_txn_indexes: Vec<i64>,
 }
 
 #[derive(Debug)]
@@ -66,7 +66,7 @@ impl LoadedLog {
             path: folder.path.clone(),
             files: PartitionFiles::observe(folder),
             quorum_state: folder.parse(QUORUM_STATE, QuorumState::parse),
-            krabka_refuses_election: krabka_result.is_some_and(|result| result != Ok(true)),
+            krabka_rejects_quorum_state: krabka_result.is_some_and(|result| result != Ok(true)),
             ..Self::default()
         };
         for name in folder.entries.iter().map(|entry| &entry.name) {
@@ -76,7 +76,7 @@ impl LoadedLog {
                 .or_else(|| name.strip_suffix(".deleted"));
             match snapshot_id(name) {
                 _ if !leftover.unwrap_or(name).ends_with(".checkpoint") => {}
-                None => log.files.unparsed.push(name.clone()),
+                None => log.files.invalid_names.push(name.clone()),
                 Some((offset, epoch)) if leftover.is_none() => log.snapshots.push(SnapshotFile {
                     name: name.clone(),
                     end: LogEnd { epoch, offset },
@@ -91,8 +91,8 @@ impl LoadedLog {
     /// and all later records are replayed on top of `prefix`.
     pub(super) fn observe(
         folder: &Folder<'_>,
-        scope: Scope,
-        mut prefix: Option<Beginning>,
+        scope: ReplayScope,
+        mut prefix: Option<ReplayedPrefix>,
         output: &mut dyn Output,
     ) -> Self {
         let mut log = Self::list(folder);
@@ -104,10 +104,10 @@ impl LoadedLog {
             // If the offset index is missing, Kafka rebuilds the transaction index instead of
             // checking it.
             let txn_index = TransactionIndex::read(folder, &segment_file(*base, "txnindex"), *base);
-            if txn_index.check == Check::Throws
+            if txn_index.check == TxnIndexCheck::Throws
                 && folder.kind(&segment_file(*base, "index")).is_some()
             {
-                log.wrong_transactions.push(*base);
+                log.invalid_txn_indexes.push(*base);
             }
             if let Some(prefix) = prefix.take_if(|prefix| prefix.end == *base) {
                 records.resume_from(prefix);
@@ -123,15 +123,15 @@ impl LoadedLog {
             });
         }
         log.records = records;
-        log.obstacles = folder.obstacles.take();
+        log.access_problems = folder.access_problems.take();
         log
     }
 
     /// Describes a directory that could not be listed.
-    pub(super) fn unreadable(path: String, obstacles: Obstacles) -> Self {
+    pub(super) fn unreadable(path: String, obstacles: AccessProblems) -> Self {
         Self {
             path,
-            obstacles,
+            access_problems: obstacles,
             ..Self::default()
         }
     }
@@ -160,7 +160,7 @@ impl LoadedLog {
         self.snapshots.last().map_or(0, |file| file.end.offset)
     }
 
-    pub(crate) fn has_sound_snapshot(&self) -> bool {
+    pub(crate) fn has_valid_snapshot(&self) -> bool {
         let state = self.snapshot.as_ref().map(|file| &file.state);
         matches!(state, Some(crate::metadata_log::verdict::State::Sound(_)))
     }
@@ -170,7 +170,7 @@ impl LoadedLog {
     }
 
     /// Returns whether the log has had a metadata record. An election alone writes none.
-    pub(crate) fn has_begun(&self) -> bool {
+    pub(crate) fn has_had_metadata_records(&self) -> bool {
         self.history().active_from > 0 || self.snapshot_end() > 0 || self.start() > 0
     }
 

@@ -35,21 +35,23 @@ mod survivor;
 mod topic_history;
 mod transactions;
 
-pub(crate) use assignments::{Assignments, Lists};
-pub(crate) use disk::{Checkpointed, Disk, RefusedFile, ShutdownMark};
-pub(crate) use folder::{Files, Obstacles};
+pub(crate) use assignments::{Assignments, ReplicaLists};
+pub(crate) use disk::{CheckpointedOffsets, Disk, InvalidCheckpoint, ShutdownMark};
+pub(crate) use folder::{AccessProblems, NodeFiles};
 pub use folder::{OpenLinked, node_user};
 pub(crate) use history::LogEnd;
-pub(crate) use holdings::{HeldReplica, HeldTopic, Holdings, NO_EPOCH};
+pub(crate) use holdings::{HeldTopic, Holdings, NO_EPOCH, StoredReplica};
 pub(crate) use listing::Listing;
 pub(crate) use loaded_log::LoadedLog;
 pub(crate) use on_disk::{NodeOnDisk, OpenNode, PartitionFacts};
-pub(crate) use partition::{NEW_EPOCHS, PartitionFiles, segment_file};
-pub(crate) use records::{Beginning, Cut, Misfit, Replayed, Scope};
-pub(crate) use replicas::{Replica, Replicas, directory};
-pub(crate) use required_versions::Level;
+pub(crate) use partition::{LEADER_EPOCHS_TMP, PartitionFiles, segment_file};
+pub(crate) use records::{
+    BadBatchHeader, LogTruncation, ReplayScope, ReplayedFile, ReplayedPrefix,
+};
+pub(crate) use replicas::{Replica, Replicas, observe_directory};
+pub(crate) use required_versions::RequiredLevel;
 pub(crate) use segment::{Segment, SegmentReader};
 pub(crate) use small_files::{EpochStart, QuorumState, partition_key};
 pub(crate) use summary::{Coverage, MAX_VOTERS, QuorumChange, RecordedVoter, ReplicaKey, Summary};
 pub use survivor::{InvalidSurvivor, Survivor};
-pub(crate) use transactions::Check;
+pub(crate) use transactions::TxnIndexCheck;

@@ -18,21 +18,23 @@ pub(crate) struct OffsetName<'a> {
     pub(crate) suffix: &'a str,
 }
 
-pub(crate) fn numbered(name: &str) -> Option<OffsetName<'_>> {
+pub(crate) fn parse_offset_name(name: &str) -> Option<OffsetName<'_>> {
     let (digits, suffix) = name.split_at_checked(OFFSET_DIGITS)?;
     let offset = digits.parse().ok()?;
     (!digits.starts_with(['+', '-'])).then_some(OffsetName { offset, suffix })
 }
 
 /// Removes the text before a 20-digit offset, so that `copy of 00…22.log` becomes `00…22.log`.
-pub(crate) fn from_offset(name: &str) -> Option<&str> {
+pub(crate) fn trim_before_offset(name: &str) -> Option<&str> {
     let starts = name.match_indices('0').filter_map(|(at, _)| name.get(at..));
-    starts.into_iter().find(|rest| numbered(rest).is_some())
+    starts
+        .into_iter()
+        .find(|rest| parse_offset_name(rest).is_some())
 }
 
 /// Finds a snapshot's file name within `name`, which may have a prefix or a suffix.
-pub(crate) fn snapshot_in(name: &str) -> Option<&str> {
-    let name = from_offset(name)?.get(..SNAPSHOT_NAME_LENGTH)?;
+pub(crate) fn find_snapshot_name(name: &str) -> Option<&str> {
+    let name = trim_before_offset(name)?.get(..SNAPSHOT_NAME_LENGTH)?;
     is_snapshot_or_segment(name).then_some(name)
 }
 
@@ -41,16 +43,16 @@ pub(crate) fn snapshot_in(name: &str) -> Option<&str> {
 pub(crate) fn is_leftover(name: &str) -> bool {
     let name = name.strip_suffix(".gz").unwrap_or(name);
     let stems = [".deleted", ".cleaned", ".part"].map(|end| name.strip_suffix(end));
-    stems.into_iter().flatten().any(is_kafkas) || is_unfinished_snapshot(name)
+    stems.into_iter().flatten().any(is_kafka_file_name) || is_unfinished_snapshot(name)
 }
 
 fn is_unfinished_snapshot(name: &str) -> bool {
-    numbered(name).is_some_and(|file| file.suffix.ends_with(".checkpoint.part"))
+    parse_offset_name(name).is_some_and(|file| file.suffix.ends_with(".checkpoint.part"))
 }
 
 /// Returns whether this is one of Kafka's files that holds no log records, such as an index.
 pub(crate) fn is_auxiliary(name: &str) -> bool {
-    let Some(file) = numbered(name) else {
+    let Some(file) = parse_offset_name(name) else {
         let name = &name.strip_suffix(".tmp").unwrap_or(name);
         return PARTITION_FILES.contains(name)
             || BROKER_FILES.contains(name)
@@ -62,9 +64,9 @@ pub(crate) fn is_auxiliary(name: &str) -> bool {
 }
 
 /// Returns whether Kafka writes a file with this name.
-pub(crate) fn is_kafkas(name: &str) -> bool {
+pub(crate) fn is_kafka_file_name(name: &str) -> bool {
     is_auxiliary(name)
-        || numbered(name).is_some_and(|file| [".log", ".log.swap"].contains(&file.suffix))
-        || snapshot_in(name) == Some(name)
+        || parse_offset_name(name).is_some_and(|file| [".log", ".log.swap"].contains(&file.suffix))
+        || find_snapshot_name(name) == Some(name)
         || is_leftover(name)
 }

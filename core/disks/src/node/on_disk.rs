@@ -11,9 +11,12 @@ use krabka_format_formatter::layout::{
 };
 use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
 
-use super::folder::{Files, Folder, Obstacles};
+use super::folder::{AccessProblems, Folder, NodeFiles};
 use super::transactions::OpenTransactions;
-use super::{Beginning, Disk, LoadedLog, PartitionFiles, Replayed, Scope, Segment, SegmentReader};
+use super::{
+    Disk, LoadedLog, PartitionFiles, ReplayScope, ReplayedFile, ReplayedPrefix, Segment,
+    SegmentReader,
+};
 use crate::metadata_log::Output;
 
 /// Everything that was read from a node, except its partitions.
@@ -24,7 +27,7 @@ pub(crate) struct NodeOnDisk {
     pub(crate) disks: Vec<Option<Disk>>,
     /// The metadata log, if its directory exists.
     pub(crate) log: Option<LoadedLog>,
-    pub(crate) bootstrap_checkpoint: Option<Replayed>,
+    pub(crate) bootstrap_checkpoint: Option<ReplayedFile>,
 }
 
 /// Everything that was read from the directory of one partition.
@@ -34,7 +37,7 @@ pub(crate) struct PartitionFacts {
     pub(crate) segments: Vec<Segment>,
     /// The transactions without a commit or abort marker in the batches that were read.
     pub(crate) open_transactions: OpenTransactions,
-    pub(crate) obstacles: Obstacles,
+    pub(crate) access_problems: AccessProblems,
 }
 
 /// The log directories of a node, open for further reads.
@@ -48,14 +51,16 @@ impl NodeOnDisk {
     ///
     /// The records in `prefix` are not replayed again. If the log turns out not to start with
     /// `prefix`, only its control records are replayed.
-    pub(crate) fn of_log_alone(
-        files: Files<'_>,
+    pub(crate) fn read_metadata_log_only(
+        files: NodeFiles<'_>,
         path: &str,
-        prefix: Option<Beginning>,
+        prefix: Option<ReplayedPrefix>,
         output: &mut dyn Output,
     ) -> Self {
         let mut directories = Vec::from([DirectoryFacts::absent(path)]);
-        let scope = prefix.as_ref().map_or(Scope::All, |_| Scope::Control);
+        let scope = prefix
+            .as_ref()
+            .map_or(ReplayScope::All, |_| ReplayScope::Control);
         let log = OpenNode::open(files, &mut directories).load_metadata_log(scope, prefix, output);
         Self {
             facts: NodeFacts::for_broker(directories, Some(Layout::Kafka)),
@@ -69,7 +74,7 @@ impl NodeOnDisk {
         self.disks
             .iter()
             .flatten()
-            .any(|disk| disk.holder.is_some())
+            .any(|disk| disk.lock_holder.is_some())
     }
 }
 
@@ -83,7 +88,7 @@ impl PartitionFacts {
 }
 
 impl<'a> OpenNode<'a> {
-    pub(crate) fn open(files: Files<'a>, directories: &mut [DirectoryFacts]) -> Self {
+    pub(crate) fn open(files: NodeFiles<'a>, directories: &mut [DirectoryFacts]) -> Self {
         let folders = directories
             .iter_mut()
             .map(|facts| Folder::open_log_directory(files, facts))
@@ -106,12 +111,13 @@ impl<'a> OpenNode<'a> {
     pub(crate) fn read(
         &self,
         facts: NodeFacts,
-        scope: Scope,
+        scope: ReplayScope,
         output: &mut dyn Output,
     ) -> NodeOnDisk {
         let kafka_folder = self.folder(0).filter(|_| facts.broker == Layout::Kafka);
-        let bootstrap_checkpoint = kafka_folder
-            .and_then(|folder| Replayed::from_bootstrap_file(folder, BOOTSTRAP_CHECKPOINT, output));
+        let bootstrap_checkpoint = kafka_folder.and_then(|folder| {
+            ReplayedFile::from_bootstrap_file(folder, BOOTSTRAP_CHECKPOINT, output)
+        });
         let folders = self.folders.iter();
         NodeOnDisk {
             facts,
@@ -139,7 +145,7 @@ impl<'a> OpenNode<'a> {
     }
 
     /// Opens the directory of the metadata log, if there is one.
-    pub(super) fn open_metadata_partition(&self) -> Option<Result<Folder<'a>, Obstacles>> {
+    pub(super) fn open_metadata_partition(&self) -> Option<Result<Folder<'a>, AccessProblems>> {
         let folder = self.folder(0)?;
         let is_there = folder.kind(METADATA_PARTITION) == Some(EntryKind::Directory);
         is_there.then(|| folder.enter(METADATA_PARTITION))
@@ -147,8 +153,8 @@ impl<'a> OpenNode<'a> {
 
     pub(super) fn load_metadata_log(
         &self,
-        scope: Scope,
-        prefix: Option<Beginning>,
+        scope: ReplayScope,
+        prefix: Option<ReplayedPrefix>,
         output: &mut dyn Output,
     ) -> Option<LoadedLog> {
         Some(match self.open_metadata_partition()? {
@@ -173,7 +179,7 @@ impl<'a> OpenNode<'a> {
         let mut facts = PartitionFacts::default();
         match self.folder(disk).map(|folder| folder.enter(name)) {
             None => {}
-            Some(Err(obstacles)) => facts.obstacles = obstacles,
+            Some(Err(obstacles)) => facts.access_problems = obstacles,
             Some(Ok(folder)) => {
                 facts.files = PartitionFiles::observe(&folder);
                 // Kafka loads no segment of a partition that it deletes (`LogLoader.load`).
@@ -186,7 +192,7 @@ impl<'a> OpenNode<'a> {
                 if let Some(from) = gaps_from(&facts.files) {
                     reader.detect_compaction(&folder, &mut facts.segments, from);
                 }
-                facts.obstacles = folder.obstacles.take();
+                facts.access_problems = folder.access_problems.take();
             }
         }
         facts

@@ -12,7 +12,7 @@ use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::layout::{LEADER_EPOCHS, PARTITION_METADATA};
 
 use super::folder::Folder;
-use super::names::is_kafkas;
+use super::names::is_kafka_file_name;
 use super::small_files::{self, EpochStart};
 
 /// The suffixes of the files whose names Kafka parses for an offset.
@@ -30,7 +30,7 @@ const OFFSET_SUFFIXES: [&str; 7] = [
 const WRITABLE_SUFFIXES: [&str; 4] = ["log", "index", "timeindex", "txnindex"];
 
 /// The temporary file through which Kafka rewrites its leader epochs at each start.
-pub(crate) const NEW_EPOCHS: &str = "leader-epoch-checkpoint.tmp";
+pub(crate) const LEADER_EPOCHS_TMP: &str = "leader-epoch-checkpoint.tmp";
 
 /// The files of a partition, or of the metadata log.
 #[derive(Debug, Default)]
@@ -38,30 +38,30 @@ pub(crate) const NEW_EPOCHS: &str = "leader-epoch-checkpoint.tmp";
 pub(crate) struct PartitionFiles {
     pub(crate) topic_id: Option<Result<Uuid, ParserException>>,
     /// True if an entry of any kind is named `partition.metadata`.
-    pub(crate) has_id_entry: bool,
+    pub(crate) has_partition_metadata: bool,
     /// The start offset of the first leader epoch. `None` if `leader-epoch-checkpoint` was not
     /// read, and `Some(Ok(None))` if it has no entry.
-    pub(crate) first_epoch: Option<Result<Option<i64>, ParserException>>,
+    pub(crate) first_epoch_offset: Option<Result<Option<i64>, ParserException>>,
     /// The entries of `leader-epoch-checkpoint`. A leader adds its epoch before its first record.
     pub(crate) epochs: Vec<EpochStart>,
     /// The files whose names should begin with an offset, but do not.
-    pub(crate) unparsed: Vec<String>,
+    pub(crate) invalid_names: Vec<String>,
     /// The base offset and suffix of each subdirectory that is named like a segment's file.
     pub(crate) directories: Vec<(i64, &'static str)>,
     /// True if `leader-epoch-checkpoint.tmp` is a directory.
-    pub(crate) blocks_epochs: bool,
+    pub(crate) is_epochs_tmp_a_directory: bool,
     /// The file name of each segment, by base offset.
     pub(crate) segments: BTreeMap<i64, String>,
     /// The offset of the latest producer snapshot. The log once reached that offset.
-    pub(crate) reached: Option<i64>,
+    pub(crate) producer_snapshot_offset: Option<i64>,
     /// The base offsets of the indexes whose segment is missing.
-    pub(crate) orphans: BTreeSet<i64>,
+    pub(crate) orphaned_indexes: BTreeSet<i64>,
     /// The lowest base offset of a segment that Kafka has begun to delete.
-    pub(crate) retired: Option<i64>,
+    pub(crate) first_deleted_base: Option<i64>,
     /// True if there is a `.cleaned`, `.swap` or `.deleted` file.
     pub(crate) has_leftovers: bool,
     /// True if there is a subdirectory, or a file with a name that Kafka does not write.
-    pub(crate) has_strangers: bool,
+    pub(crate) has_foreign_entries: bool,
     /// The lowest base offset of a `.cleaned` file, which an interrupted compaction leaves behind.
     first_cleaned_base: Option<i64>,
 }
@@ -88,28 +88,30 @@ impl PartitionFiles {
             let suffix = name.rsplit_once('.').map_or("", |(_, suffix)| suffix);
             // These two files are parsed later, which checks their permissions.
             if shows_access && ![LEADER_EPOCHS, PARTITION_METADATA].contains(&name) {
-                let needs_write = WRITABLE_SUFFIXES.contains(&suffix) || name == NEW_EPOCHS;
+                let needs_write = WRITABLE_SUFFIXES.contains(&suffix) || name == LEADER_EPOCHS_TMP;
                 folder.check_access(Some(name), needs_write);
             }
-            self.has_strangers |= !is_kafkas(name);
+            self.has_foreign_entries |= !is_kafka_file_name(name);
             self.has_leftovers |= ["cleaned", "swap", "deleted"].contains(&suffix);
             if !OFFSET_SUFFIXES.contains(&suffix) {
-                self.retired = self
-                    .retired
+                self.first_deleted_base = self
+                    .first_deleted_base
                     .into_iter()
                     .chain(deleted_segment_base(folder, name))
                     .min();
                 continue;
             }
             let Some(offset) = parse_base_offset(name) else {
-                self.unparsed.push(name.into());
+                self.invalid_names.push(name.into());
                 continue;
             };
             match suffix {
                 // For a name such as `5.log`, Kafka creates the segment with the padded name.
                 "log" => drop(self.segments.insert(offset, segment_file(offset, "log"))),
-                "snapshot" => self.reached = self.reached.max(Some(offset)),
-                "index" | "timeindex" => _ = self.orphans.insert(offset),
+                "snapshot" => {
+                    self.producer_snapshot_offset = self.producer_snapshot_offset.max(Some(offset));
+                }
+                "index" | "timeindex" => _ = self.orphaned_indexes.insert(offset),
                 "cleaned" => {
                     self.first_cleaned_base =
                         self.first_cleaned_base.into_iter().chain([offset]).min();
@@ -123,13 +125,13 @@ impl PartitionFiles {
                 self.segments.insert(offset, name.into());
             }
         }
-        self.orphans
+        self.orphaned_indexes
             .retain(|base| !self.segments.contains_key(base));
     }
 
     fn add_subdirectories(&mut self, folder: &Folder<'_>) {
         for name in folder.names(EntryKind::Directory) {
-            self.has_strangers = true;
+            self.has_foreign_entries = true;
             let Some(offset) = parse_base_offset(name) else {
                 continue;
             };
@@ -139,16 +141,17 @@ impl PartitionFiles {
                 }
             }
         }
-        self.blocks_epochs = folder.kind(NEW_EPOCHS) == Some(EntryKind::Directory);
+        self.is_epochs_tmp_a_directory =
+            folder.kind(LEADER_EPOCHS_TMP) == Some(EntryKind::Directory);
     }
 
     fn read_topic_id_and_epochs(&mut self, folder: &Folder<'_>) {
-        self.has_id_entry = folder.has(PARTITION_METADATA);
+        self.has_partition_metadata = folder.has(PARTITION_METADATA);
         self.topic_id = folder.parse(PARTITION_METADATA, small_files::parse_topic_id);
         if let Some(parsed) =
             folder.parse_checkpoint(LEADER_EPOCHS, small_files::parse_leader_epochs)
         {
-            self.first_epoch = Some(parsed.map(|epochs| {
+            self.first_epoch_offset = Some(parsed.map(|epochs| {
                 self.epochs = epochs;
                 self.epochs.first().map(|first| first.offset)
             }));

@@ -16,7 +16,7 @@ use krabka_format_formatter::records::{ControlRecord, crc32c_append};
 
 use super::folder::Folder;
 use super::history::{History, LogEnd};
-use super::required_versions::{Level, RequiredVersions};
+use super::required_versions::{RequiredLevel, RequiredVersions};
 use super::topic_history::TopicHistory;
 use crate::metadata_log::content::{Content, encoded_metadata};
 use crate::metadata_log::continuity::Continuity;
@@ -52,7 +52,7 @@ const NODE_TYPES: [i16; 9] = [
 
 /// The records to replay. Batch headers and checksums are checked in every scope.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum Scope {
+pub(crate) enum ReplayScope {
     #[default]
     All,
     /// Only records about voters, nodes and features, so memory use is independent of the topics.
@@ -63,25 +63,25 @@ pub(crate) enum Scope {
 
 /// The result of replaying one file.
 #[derive(Debug)]
-pub(crate) struct Replayed {
+pub(crate) struct ReplayedFile {
     pub(crate) state: State,
     /// True if Kafka throws an exception on one of its batches, or finds no record in it.
     pub(crate) is_refused: bool,
     /// The feature levels of a bootstrap file.
-    pub(crate) levels: Vec<Level>,
+    pub(crate) levels: Vec<RequiredLevel>,
 }
 
 /// The point at which Kafka would truncate the log.
 #[derive(Debug)]
-pub(crate) struct Cut {
+pub(crate) struct LogTruncation {
     /// The base offset of the damaged segment.
-    pub(crate) segment: i64,
+    pub(crate) segment_base: i64,
     /// The first offset that Kafka drops.
     pub(crate) offset: i64,
     /// The number of dropped records that are neither transient nor in the snapshot.
-    pub(crate) lost: u64,
+    pub(crate) lost_records: u64,
     /// The offset after the last valid batch that is dropped.
-    pub(crate) read_to: i64,
+    pub(crate) valid_end: i64,
     /// True if no complete batch follows in the segment.
     pub(crate) is_torn: bool,
 }
@@ -89,14 +89,14 @@ pub(crate) struct Cut {
 /// A batch with a wrong offset or magic. The checksum covers neither field, so Kafka keeps the
 /// batch and then fails to read it.
 #[derive(Debug)]
-pub(crate) struct Misfit {
+pub(crate) struct BadBatchHeader {
     pub(crate) path: String,
     /// The offset that the batch should have.
-    pub(crate) due: i64,
-    pub(crate) found: i64,
+    pub(crate) expected_offset: i64,
+    pub(crate) actual_offset: i64,
     pub(crate) magic: i8,
     /// True if the batch ends below the segment's base offset.
-    pub(crate) is_early: bool,
+    pub(crate) is_before_segment: bool,
 }
 
 /// A record that contradicts those before it.
@@ -117,14 +117,14 @@ pub(crate) struct UnknownFile {
 /// The finished replay of a log. Loading a copy of that log with additional segments can resume
 /// from it.
 #[derive(Debug)]
-pub(crate) struct Beginning {
+pub(crate) struct ReplayedPrefix {
     replay: Replay,
     fingerprint: u32,
     /// The offset at which the additional segments begin.
     pub(super) end: i64,
 }
 
-impl From<LogReplay> for Beginning {
+impl From<LogReplay> for ReplayedPrefix {
     fn from(records: LogReplay) -> Self {
         Self {
             replay: records.replay,
@@ -138,28 +138,28 @@ impl From<LogReplay> for Beginning {
 #[derive(Debug, Default)]
 pub(crate) struct LogReplay {
     pub(crate) replay: Replay,
-    pub(crate) cut: Option<Cut>,
+    pub(crate) truncation: Option<LogTruncation>,
     /// The offset ranges that are missing between segments.
     pub(crate) gaps: Vec<Range<i64>>,
     /// The first record on which the replay fails.
     pub(crate) rejected: Option<RejectedRecord>,
     /// The first batch with a wrong offset or magic.
-    pub(crate) misfit: Option<Misfit>,
+    pub(crate) bad_header: Option<BadBatchHeader>,
     /// The true end of the log, if the last segment is empty and has a lower base offset. Kafka
     /// takes that base offset for the end.
-    pub(crate) hidden_to: Option<i64>,
+    pub(crate) hidden_end: Option<i64>,
     /// The first file that was not fully read, for another reason than a newer Kafka version.
-    pub(crate) not_known: Option<UnknownFile>,
+    pub(crate) unread_file: Option<UnknownFile>,
     /// The first file with a record from a newer Kafka version. Its other records were read.
-    pub(crate) newer: Option<UnknownFile>,
+    pub(crate) newer_file: Option<UnknownFile>,
     pub(crate) topics: TopicHistory,
     pub(crate) history: History,
-    pub(crate) demands: RequiredVersions,
+    pub(crate) required_versions: RequiredVersions,
     /// The offset after the last batch that Kafka keeps.
     pub(crate) end: i64,
     /// True if Kafka keeps at least one batch.
     pub(crate) has_batches: bool,
-    pub(crate) scope: Scope,
+    pub(crate) scope: ReplayScope,
     /// The size of all files that were read.
     pub(crate) bytes: u64,
     /// The checksum of the checksums of all batches that were loaded.
@@ -174,7 +174,7 @@ pub(crate) struct LogReplay {
     has_undecodable: bool,
 }
 
-impl Replayed {
+impl ReplayedFile {
     /// Replays `bootstrap.checkpoint`. Kafka ignores the checksums in this file, but requires a
     /// `metadata.version` record.
     pub(super) fn from_bootstrap_file(
@@ -185,13 +185,13 @@ impl Replayed {
         let mut records = LogReplay::default();
         let mut file = records.read_file(folder, name, output)?;
         file.is_refused |= !records.has_metadata_version();
-        file.levels = records.demands.levels.into_keys().collect();
+        file.levels = records.required_versions.levels.into_keys().collect();
         Some(file)
     }
 }
 
 impl LogReplay {
-    pub(super) fn new(scope: Scope, snapshot: LogEnd) -> Self {
+    pub(super) fn new(scope: ReplayScope, snapshot: LogEnd) -> Self {
         Self {
             scope,
             history: History::from_snapshot(snapshot),
@@ -201,10 +201,10 @@ impl LogReplay {
 
     /// Adopts the state of `prefix`, and replays all further records. Does nothing if `prefix` was
     /// built from other batches than those read so far.
-    pub(super) fn resume_from(&mut self, prefix: Beginning) {
+    pub(super) fn resume_from(&mut self, prefix: ReplayedPrefix) {
         if prefix.fingerprint == self.fingerprint {
             self.replay = prefix.replay;
-            self.scope = Scope::All;
+            self.scope = ReplayScope::All;
         }
     }
 
@@ -213,7 +213,7 @@ impl LogReplay {
         folder: &Folder<'_>,
         name: &str,
         output: &mut dyn Output,
-    ) -> Option<Replayed> {
+    ) -> Option<ReplayedFile> {
         let mut file = self.read_file(folder, name, output)?;
         file.is_refused |= self.has_wrong_checksum;
         Some(file)
@@ -227,7 +227,9 @@ impl LogReplay {
         name: &str,
         output: &mut dyn Output,
     ) -> Option<u64> {
-        if let (Continuity::Gap(gap), None) = (Continuity::between(self.end, base), &self.cut) {
+        if let (Continuity::Gap(gap), None) =
+            (Continuity::between(self.end, base), &self.truncation)
+        {
             self.gaps.push(gap);
             self.end = base;
         }
@@ -235,7 +237,7 @@ impl LogReplay {
         self.read_file(folder, name, output);
         let hides_records =
             self.position == 0 && Continuity::between(self.end, base) == Continuity::Overlap;
-        self.hidden_to = hides_records.then_some(self.end);
+        self.hidden_end = hides_records.then_some(self.end);
         self.file_size.take()
     }
 
@@ -254,11 +256,11 @@ impl LogReplay {
         folder: &Folder<'_>,
         name: &str,
         output: &mut dyn Output,
-    ) -> Option<Replayed> {
+    ) -> Option<ReplayedFile> {
         let path = join(&folder.path, name);
         if self.segment_base.is_none() && folder.kind(name)? == EntryKind::Directory {
             let fault = Fault::new(Operation::Open, ErrorKind::IsADirectory);
-            return Some(Replayed {
+            return Some(ReplayedFile {
                 state: State::Unreadable(fault),
                 is_refused: true,
                 levels: Vec::new(),
@@ -286,9 +288,9 @@ impl LogReplay {
         }
         if let State::NotRead(why) = &state {
             let first = if why.is_newer() {
-                &mut self.newer
+                &mut self.newer_file
             } else {
-                &mut self.not_known
+                &mut self.unread_file
             };
             let why = why.to_string();
             first.get_or_insert(UnknownFile { path, why });
@@ -296,7 +298,7 @@ impl LogReplay {
         let has_length_zero = matches!(&state, State::Damaged(findings)
             if matches!(findings.code, Code::Zeros | Code::BatchLength));
         let is_damaged = matches!(state, State::Damaged(_));
-        Some(Replayed {
+        Some(ReplayedFile {
             is_refused: has_length_zero || is_damaged && self.has_undecodable || size == 0,
             state,
             levels: Vec::new(),
@@ -322,12 +324,12 @@ impl LogReplay {
     }
 
     fn record_truncation(&mut self, is_torn: bool) {
-        if let (Some(segment), None) = (self.segment_base, &self.cut) {
-            self.cut = Some(Cut {
-                segment,
+        if let (Some(segment), None) = (self.segment_base, &self.truncation) {
+            self.truncation = Some(LogTruncation {
+                segment_base: segment,
                 offset: self.end,
-                lost: 0,
-                read_to: self.end,
+                lost_records: 0,
+                valid_end: self.end,
                 is_torn,
             });
         }
@@ -356,16 +358,16 @@ impl LogReplay {
         if !batch.is_valid || !is_adjacent || has_stale_epoch && is_in_range {
             self.record_truncation(false);
         }
-        if self.cut.is_some() {
+        if self.truncation.is_some() {
             return;
         }
         if !is_in_range || is_replayed && header.magic != MAGIC {
-            self.misfit.get_or_insert_with(|| Misfit {
+            self.bad_header.get_or_insert_with(|| BadBatchHeader {
                 path: path.into(),
-                due: self.end,
-                found: header.base_offset,
+                expected_offset: self.end,
+                actual_offset: header.base_offset,
                 magic: header.magic,
-                is_early: relative_offset < 0,
+                is_before_segment: relative_offset < 0,
             });
         }
         // The first batch may begin before the offset in the name of its segment.
@@ -397,7 +399,7 @@ impl Sink for LogReplay {
     }
 
     fn skips_records(&self, batch: &Batch) -> bool {
-        self.scope == Scope::Control && !batch.header.attributes.is_control()
+        self.scope == ReplayScope::Control && !batch.header.attributes.is_control()
     }
 
     fn record(&mut self, batch: &Batch, record: &Record<'_>, report: &mut Report<'_>) -> Payload {
@@ -405,33 +407,33 @@ impl Sink for LogReplay {
         let mut value = Reader::new(record.value.unwrap_or_default());
         let frame = Frame::read(&mut value).ok().filter(|_| !is_control);
         let api_key = frame.map(|frame| frame.api_key);
-        if let Some(cut) = &mut self.cut {
+        if let Some(cut) = &mut self.truncation {
             // Kafka drops this record, so it is only counted.
             let is_decodable = || {
                 encoded_metadata(batch, record, Log::Metadata)
-                    .is_some_and(|content| content.is_sound())
+                    .is_some_and(|content| content.is_well_formed())
             };
             let is_durable = api_key.is_some_and(|api_key| !TRANSIENT_TYPES.contains(&api_key))
                 && is_decodable();
             let is_lost = is_durable && record.offset >= self.history.snapshot.offset;
-            cut.lost = cut.lost.saturating_add(is_lost.into());
+            cut.lost_records = cut.lost_records.saturating_add(is_lost.into());
             if batch.is_valid {
-                cut.read_to = cut.read_to.max(record.offset.saturating_add(1));
+                cut.valid_end = cut.valid_end.max(record.offset.saturating_add(1));
             }
             return Payload::Valid;
         }
         let is_loaded =
             self.segment_base.is_none() || record.offset >= self.history.snapshot.offset;
         if let (Some(frame), Some(value), true) = (frame, record.value, is_loaded) {
-            self.demands.add(frame, value, report.path);
+            self.required_versions.add(frame, value, report.path);
         }
-        if self.scope == Scope::Nodes
+        if self.scope == ReplayScope::Nodes
             && api_key.is_some_and(|api_key| !NODE_TYPES.contains(&api_key))
         {
             return Payload::Valid;
         }
         let matches_schema = encoded_metadata(batch, record, Log::Metadata)
-            .is_some_and(|content| content.is_sound());
+            .is_some_and(|content| content.is_well_formed());
         let content = || Content::read(batch, record, Log::Metadata);
         let is_readable = matches_schema || content().message().is_some();
         self.has_undecodable |= !is_readable;

@@ -12,11 +12,12 @@ use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::log_directories::{State, Unreadable};
 use krabka_format_formatter::records::kafka::batch::BatchHeader;
-use krabka_format_formatter::records::kafka::log::Steps;
+use krabka_format_formatter::records::kafka::log::HeaderCursor;
 
 use super::folder::Folder;
 use super::{
-    Coverage, Files, LoadedLog, LogEnd, NodeOnDisk, OpenNode, ReplicaKey, Scope, Summary, Survivor,
+    Coverage, LoadedLog, LogEnd, NodeFiles, NodeOnDisk, OpenNode, ReplayScope, ReplicaKey, Summary,
+    Survivor,
 };
 use crate::metadata_log::Output;
 
@@ -64,7 +65,7 @@ struct Cursor<'a> {
     segments: BTreeMap<i64, String>,
     /// The offset at which Kafka would end the log.
     end: i64,
-    file: Option<Steps>,
+    file: Option<HeaderCursor>,
     next: Option<BatchHeader>,
     last: Option<BatchHeader>,
 }
@@ -73,7 +74,7 @@ impl Replicas {
     /// Reads each directory as `doctor` does, but replays only the records about nodes. `reported`
     /// has the summary of each path that is a report, by its index in `paths`.
     pub(crate) fn observe(
-        files: Files<'_>,
+        files: NodeFiles<'_>,
         paths: &[String],
         mut reported: BTreeMap<usize, Summary>,
         output: &mut dyn Output,
@@ -85,7 +86,7 @@ impl Replicas {
                 replicas.all.push(Replica::reported(number, path, summary));
                 continue;
             }
-            let (replica, open) = Replica::observe(number, files, path, Scope::Nodes, output);
+            let (replica, open) = Replica::observe(number, files, path, ReplayScope::Nodes, output);
             cursors.extend(Cursor::new(&replica, &open));
             replicas.all.push(replica);
         }
@@ -96,8 +97,8 @@ impl Replicas {
     }
 
     /// Reads one directory, and replays all its records.
-    pub(crate) fn of_one(files: Files<'_>, path: &str, output: &mut dyn Output) -> Self {
-        let (replica, _) = Replica::observe(0, files, path, Scope::All, output);
+    pub(crate) fn read_one(files: NodeFiles<'_>, path: &str, output: &mut dyn Output) -> Self {
+        let (replica, _) = Replica::observe(0, files, path, ReplayScope::All, output);
         Self {
             all: [replica].into(),
             ..Self::default()
@@ -105,13 +106,15 @@ impl Replicas {
     }
 
     /// Reads a replica's log again and replays all its records, unless they are already replayed.
-    pub(crate) fn replay(&mut self, number: usize, files: Files<'_>, output: &mut dyn Output) {
+    pub(crate) fn replay(&mut self, number: usize, files: NodeFiles<'_>, output: &mut dyn Output) {
         let Some(replica) = self.all.get_mut(number) else {
             return;
         };
         let log = replica.node.log.as_ref();
-        if log.is_some_and(|log| log.records.scope != Scope::All) {
-            replica.take_log(NodeOnDisk::of_log_alone(files, &replica.path, None, output).log);
+        if log.is_some_and(|log| log.records.scope != ReplayScope::All) {
+            replica.replace_log(
+                NodeOnDisk::read_metadata_log_only(files, &replica.path, None, output).log,
+            );
         }
     }
 
@@ -182,7 +185,7 @@ fn pair_key(number: usize, other: usize) -> [usize; 2] {
 }
 
 /// Reads the state of one log directory, which may be missing or unreadable.
-pub(crate) fn directory(files: Files<'_>, path: &str, depth: Depth) -> DirectoryFacts {
+pub(crate) fn observe_directory(files: NodeFiles<'_>, path: &str, depth: Depth) -> DirectoryFacts {
     match files.filesystem.open(path) {
         Ok(opened) if opened.missing.is_empty() => {
             DirectoryFacts::observe(path, opened.directory.as_ref(), depth)
@@ -198,14 +201,14 @@ pub(crate) fn directory(files: Files<'_>, path: &str, depth: Depth) -> Directory
 impl Replica {
     fn observe<'a>(
         number: usize,
-        files: Files<'a>,
+        files: NodeFiles<'a>,
         path: &str,
-        scope: Scope,
+        scope: ReplayScope,
         output: &mut dyn Output,
     ) -> (Self, OpenNode<'a>) {
-        let mut directories = Vec::from([directory(files, path, Depth::Seed)]);
+        let mut directories = Vec::from([observe_directory(files, path, Depth::Seed)]);
         let open = OpenNode::open(files, &mut directories);
-        let node = open.read(NodeFacts::of(directories), scope, output);
+        let node = open.read(NodeFacts::from_directories(directories), scope, output);
         let replica = Self {
             number,
             path: path.into(),
@@ -227,7 +230,7 @@ impl Replica {
     }
 
     /// Replaces the log by one that was read again.
-    pub(crate) fn take_log(&mut self, log: Option<LoadedLog>) {
+    pub(crate) fn replace_log(&mut self, log: Option<LoadedLog>) {
         self.node.log = log;
         self.summary = Summary::from_node(&self.node);
     }
@@ -274,7 +277,7 @@ impl Replica {
     }
 
     /// Returns false if an I/O error or a missing permission hid part of the log.
-    pub(crate) fn is_read(&self) -> bool {
+    pub(crate) fn is_fully_read(&self) -> bool {
         self.summary.coverage != Coverage::Partial
     }
 
@@ -312,11 +315,11 @@ impl<'a> Cursor<'a> {
     /// Reads the next batch header. Errors are ignored, because loading the log has reported them.
     fn read_header(&mut self) -> Option<BatchHeader> {
         loop {
-            if let Some(header) = self.file.as_mut().and_then(|file| file.step().ok()?) {
+            if let Some(header) = self.file.as_mut().and_then(|file| file.next_header().ok()?) {
                 return (header.last_offset() < self.end).then_some(header);
             }
             let (_, name) = self.segments.pop_first()?;
-            self.file = Some(Steps::new(self.folder.open_file(&name).ok()?));
+            self.file = Some(HeaderCursor::new(self.folder.open_file(&name).ok()?));
         }
     }
 }

@@ -18,14 +18,14 @@ const MAX_LEVELS: usize = 1000;
 #[derive(Debug)]
 pub(crate) struct RequiredVersions {
     /// Each feature level, with the path of the first file that sets it.
-    pub(crate) levels: BTreeMap<Level, String>,
+    pub(crate) levels: BTreeMap<RequiredLevel, String>,
     /// The highest version of each type of record, by `apiKey`.
     versions: [Option<i16>; MAX_RECORD_TYPES],
 }
 
 /// The content of a `FeatureLevelRecord`.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct Level {
+pub(crate) struct RequiredLevel {
     pub(crate) feature: String,
     pub(crate) level: i16,
 }
@@ -48,21 +48,21 @@ impl RequiredVersions {
         }
         if frame.api_key == key::FEATURE_LEVEL
             && self.levels.len() < MAX_LEVELS
-            && let Some(level) = Level::decode(value)
+            && let Some(level) = RequiredLevel::decode(value)
         {
             self.levels.entry(level).or_insert_with(|| path.into());
         }
     }
 
     /// Lists the highest version of each type of record.
-    pub(crate) fn records(&self) -> impl Iterator<Item = Frame> {
+    pub(crate) fn highest_record_versions(&self) -> impl Iterator<Item = Frame> {
         let by_api_key = (0..i16::MAX).zip(self.versions);
         by_api_key
             .filter_map(|(api_key, version)| version.map(|version| Frame { api_key, version }))
     }
 }
 
-impl Level {
+impl RequiredLevel {
     fn decode(value: &[u8]) -> Option<Self> {
         let mut fields = decode_metadata(Some(value)).ok()?.into_body();
         Some(Self {

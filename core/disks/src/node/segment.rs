@@ -9,12 +9,12 @@ use alloc::vec::Vec;
 use core::ops::{ControlFlow, RangeInclusive};
 
 use krabka_format_formatter::filesystem::{Identity, join};
-use krabka_format_formatter::records::kafka::log::{Visited, Walk, walk};
+use krabka_format_formatter::records::kafka::log::{VisitedBatch, WalkSummary, walk};
 
 use super::folder::{Folder, read_all};
 use super::indexes::{IndexEntry, is_time_index_valid, last_entry, last_used_entry, time_entries};
 use super::partition::{PartitionFiles, segment_file};
-use super::transactions::{Audit, Check, OpenTransactions, TransactionIndex};
+use super::transactions::{Audit, OpenTransactions, TransactionIndex, TxnIndexCheck};
 use crate::metadata_log::Output;
 
 /// Segments up to this size are read whole, which costs no more I/O than reading their tails.
@@ -27,25 +27,25 @@ pub(crate) struct Segment {
     pub(crate) base: i64,
     pub(crate) size: u64,
     /// The file's identity, if it is empty and has several hard links.
-    pub(crate) linked: Option<Identity>,
+    pub(crate) hard_link: Option<Identity>,
     /// False if the offset index is missing, so that Kafka reads the whole segment to rebuild it.
     pub(crate) has_index: bool,
     /// The tail as Kafka reads it (`LogSegment.readNextOffset`). `None` if the last index entry has
     /// a negative position.
-    pub(crate) by_index: Option<Walk>,
+    pub(crate) tail: Option<WalkSummary>,
     /// The batches that were read: either the tail or the whole segment.
-    pub(crate) batches: Walk,
+    pub(crate) batches: WalkSummary,
     /// The file suffix of an index that does not match the batches.
     pub(crate) wrong_index: Option<&'static str>,
     /// The offset in the last entry of the offset index.
     pub(crate) last_indexed: Option<i64>,
     /// The offset in the last entry of the time index. It is read only if the segment may be
     /// truncated.
-    pub(crate) last_timed: Option<i64>,
+    pub(crate) last_time_indexed: Option<i64>,
     /// The result of Kafka's sanity check of the transaction index.
-    pub(crate) aborts: Check,
+    pub(crate) txn_index_check: TxnIndexCheck,
     /// True if the transaction index ends within an entry.
-    pub(crate) has_torn_aborts: bool,
+    pub(crate) has_torn_txn_index: bool,
     /// The offsets of an aborted transaction that the transaction index lacks.
     pub(crate) unlisted_abort: Option<RangeInclusive<i64>>,
 }
@@ -53,7 +53,7 @@ pub(crate) struct Segment {
 impl Segment {
     /// Returns the offset after the last whole batch.
     pub(crate) fn end(&self) -> i64 {
-        self.batches.end.unwrap_or(self.base)
+        self.batches.end_offset.unwrap_or(self.base)
     }
 
     /// Returns whether the indexes can store `offset`, as a 31-bit distance from the base offset.
@@ -68,7 +68,7 @@ impl Segment {
         let name = name.unwrap_or_else(|| segment_file(self.base, "timeindex"));
         let bytes = folder.with_file(&name, read_all).unwrap_or_default();
         let last = time_entries(&bytes).last();
-        self.last_timed = last.map(|entry| self.base.saturating_add(entry.relative_offset));
+        self.last_time_indexed = last.map(|entry| self.base.saturating_add(entry.relative_offset));
     }
 }
 
@@ -149,7 +149,7 @@ impl<'a> SegmentReader<'a> {
     /// Looks for evidence that compaction caused the gaps between segments, from the offset `from`
     /// on.
     ///
-    /// The evidence is a batch that skips offsets (`has_holes`), which a tail alone may not show.
+    /// The evidence is a batch that skips offsets (`has_offset_gaps`), which a tail alone may not show.
     /// So the segments around each gap are read, latest first, until such a batch is found.
     pub(crate) fn detect_compaction(
         &mut self,
@@ -162,16 +162,16 @@ impl<'a> SegmentReader<'a> {
         while let [.., segment, next] = rest {
             if (from..next.base).contains(&segment.end()) {
                 for neighbour in [&mut *segment, &mut *next] {
-                    if !neighbour.batches.has_holes {
+                    if !neighbour.batches.has_offset_gaps {
                         let found =
                             self.walk(folder, neighbour, SegmentRange::UpToFirstHole, &mut |_| ());
-                        neighbour.batches.has_holes = found.has_holes;
+                        neighbour.batches.has_offset_gaps = found.has_offset_gaps;
                     }
-                    if neighbour.batches.has_holes {
+                    if neighbour.batches.has_offset_gaps {
                         return;
                     }
                 }
-            } else if next.batches.has_holes {
+            } else if next.batches.has_offset_gaps {
                 return;
             }
             rest = rest.split_last_mut().map_or(&mut [], |(_, before)| before);
@@ -198,12 +198,12 @@ impl<'a> SegmentReader<'a> {
             name: name.into(),
             base,
             has_index: folder.kind(&index).is_some(),
-            has_torn_aborts: self.txn_index.is_torn,
+            has_torn_txn_index: self.txn_index.is_torn,
             ..Segment::default()
         };
         // If the offset index is missing, Kafka rebuilds all indexes and checks none.
         if segment.has_index {
-            segment.aborts = self.txn_index.check;
+            segment.txn_index_check = self.txn_index.check;
         }
         let IndexEntry {
             relative_offset,
@@ -213,7 +213,8 @@ impl<'a> SegmentReader<'a> {
             (relative_offset > 0).then(|| base.saturating_add(relative_offset.into()));
         let from = u64::try_from(position).ok();
         let mut is_batch_boundary = from == Some(0);
-        let mut visit = |batch: &Visited<'_>| is_batch_boundary |= Some(batch.position) == from;
+        let mut visit =
+            |batch: &VisitedBatch<'_>| is_batch_boundary |= Some(batch.position) == from;
         let mut batches =
             from.map(|from| self.walk(folder, &mut segment, SegmentRange::Tail(from), &mut visit));
         let mut audit = core::mem::take(&mut self.audit);
@@ -227,15 +228,16 @@ impl<'a> SegmentReader<'a> {
         };
         // Kafka looks for the batch with the offset of the entry.
         if let Some(tail) = &mut tail {
-            tail.end = tail
-                .end
+            tail.end_offset = tail
+                .end_offset
                 .filter(|end| end.saturating_sub(base) > relative_offset.into());
         }
         let is_tail_valid = tail
             .as_ref()
-            .is_some_and(|tail| tail.end.is_some() && tail.damage.is_none());
-        let is_suspect =
-            !is_tail_valid || segment.has_torn_aborts || segment.aborts == Check::Recovers;
+            .is_some_and(|tail| tail.end_offset.is_some() && tail.damage.is_none());
+        let is_suspect = !is_tail_valid
+            || segment.has_torn_txn_index
+            || segment.txn_index_check == TxnIndexCheck::Recovers;
         let needs_full_read =
             is_suspect || self.needs_recovery && segment.size > SMALL_SEGMENT_BYTES;
         batches.take_if(|_| self.is_deep || needs_full_read && from != Some(0));
@@ -245,11 +247,11 @@ impl<'a> SegmentReader<'a> {
             audit = core::mem::take(&mut self.audit);
             batches
         });
-        segment.by_index = tail;
+        segment.tail = tail;
         // Damage may have hidden a transaction marker.
         if segment.batches.damage.is_some() {
             audit = Audit::default();
-        } else if segment.batches.rest.is_some() {
+        } else if segment.batches.tail_damage.is_some() {
             audit.open.clear();
         }
         self.open_transactions = audit.open;
@@ -263,14 +265,14 @@ impl<'a> SegmentReader<'a> {
         folder: &Folder<'_>,
         segment: &mut Segment,
         range: SegmentRange,
-        visit: &mut dyn FnMut(&Visited<'_>),
-    ) -> Walk {
+        visit: &mut dyn FnMut(&VisitedBatch<'_>),
+    ) -> WalkSummary {
         let path = self.is_deep.then(|| join(&folder.path, &segment.name));
         let read = folder.with_file(&segment.name, |file| {
             let size = file.size();
             segment.size = size;
             if size == 0 {
-                segment.linked = file.linked_identity();
+                segment.hard_link = file.linked_identity();
             }
             let from = match range {
                 SegmentRange::UpToFirstHole => 0,
@@ -281,14 +283,14 @@ impl<'a> SegmentReader<'a> {
             if from == 0 {
                 self.audit.open.clone_from(&self.open_transactions);
             }
-            let mut visit = |batch: &Visited<'_>| {
+            let mut visit = |batch: &VisitedBatch<'_>| {
                 if let Some(path) = &path {
                     self.output.progress(path, batch.position, size);
                 }
                 self.audit.add(batch, &self.txn_index);
                 visit(batch);
                 match range {
-                    SegmentRange::UpToFirstHole if batch.has_holes => ControlFlow::Break(()),
+                    SegmentRange::UpToFirstHole if batch.has_offset_gaps => ControlFlow::Break(()),
                     _ => ControlFlow::Continue(()),
                 }
             };
@@ -305,7 +307,7 @@ impl<'a> SegmentReader<'a> {
         segment: &mut Segment,
         index: &str,
         time_index: &str,
-    ) -> Walk {
+    ) -> WalkSummary {
         let bytes = folder.with_file(index, read_all).unwrap_or_default();
         let entries = bytes
             .as_chunks()
@@ -327,14 +329,14 @@ impl<'a> SegmentReader<'a> {
             let position = i64::try_from(batch.position).unwrap_or(i64::MAX);
             while let Some(entry) = entries.next_if(|entry| i64::from(entry.position) <= position) {
                 if i64::from(entry.position) != position
-                    || offset(entry.relative_offset) < batch.first
+                    || offset(entry.relative_offset) < batch.first_offset
                 {
                     mark_wrong(entry.relative_offset);
                 }
             }
         });
         entries.for_each(|entry| mark_wrong(entry.relative_offset));
-        let end = batches.end.unwrap_or(base);
+        let end = batches.end_offset.unwrap_or(base);
         let times = self
             .is_deep
             .then(|| folder.with_file(time_index, read_all))

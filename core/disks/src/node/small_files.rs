@@ -49,7 +49,7 @@ fn parse_checkpoint<'a, T>(
     };
     match number().transpose()? {
         None | Some(0) => {}
-        Some(1..) => return Err(ParserException::CHECKPOINT_VERSION.of_newer_file()),
+        Some(1..) => return Err(ParserException::CHECKPOINT_VERSION.for_newer_file()),
         Some(_) => return Err(ParserException::CHECKPOINT_VERSION),
     }
     let count = usize::try_from(number().transpose()?.unwrap_or(0));
@@ -196,7 +196,7 @@ impl QuorumState {
         }
         // A newer version may have other fields, so the version is read first.
         if VersionHeader::deserialize(&mut json()).is_ok_and(|file| file.data_version > 1) {
-            return Err(ParserException::UNUSABLE_ELECTION.of_newer_file());
+            return Err(ParserException::UNUSABLE_ELECTION.for_newer_file());
         }
         let state = Self::deserialize(&mut json()).or(Err(ParserException::UNUSABLE_ELECTION))?;
         let has_required_fields = match (state.version, &state.voted_directory_id) {

@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 
 use super::history::{Change, EpochRange, History, MAX_EPOCHS};
 use super::loaded_log::SegmentFile;
-use super::{LoadedLog, LogEnd, NodeOnDisk, QuorumState, Scope};
+use super::{LoadedLog, LogEnd, NodeOnDisk, QuorumState, ReplayScope};
 
 /// The maximum number of voters, and of listeners of one voter, in a summary from another machine.
 pub(crate) const MAX_VOTERS: usize = 100;
@@ -143,12 +143,12 @@ impl Summary {
             owner: facts.and_then(Owner::from_facts),
             layout: node.facts.broker,
             coverage: match log {
-                Some(log) if log.obstacles.hide_something() => Coverage::Partial,
-                Some(log) if log.records.scope != Scope::All => Coverage::Skimmed,
+                Some(log) if log.access_problems.has_unread_files() => Coverage::Partial,
+                Some(log) if log.records.scope != ReplayScope::All => Coverage::Skimmed,
                 _ => Coverage::Whole,
             },
             is_running: node.is_running(),
-            is_cut: log.is_some_and(|log| log.records.cut.is_some()),
+            is_cut: log.is_some_and(|log| log.records.truncation.is_some()),
             // A broker's snapshot can lack the voters, but the version of its `quorum-state` still
             // shows that the quorum is dynamic.
             is_dynamic: level.is_some_and(|level| level > 0)
@@ -181,7 +181,7 @@ impl Summary {
     }
 
     /// Returns the voters of the last election in the log.
-    pub(crate) fn electors(&self) -> &[i32] {
+    pub(crate) fn last_election_voters(&self) -> &[i32] {
         let last = self.changes.iter().rfind(|change| change.leader.is_some());
         last.map_or(&[], |change| &change.voters)
     }
@@ -193,7 +193,7 @@ impl Summary {
         let other_counts = [
             self.voters.len(),
             self.controllers.len(),
-            self.electors().len(),
+            self.last_election_voters().len(),
         ];
         let mut lengths = endpoint_counts
             .chain(static_voter_count)
@@ -251,10 +251,10 @@ fn initial_voters(history: &History, facts: Option<&DirectoryFacts>) -> BTreeSet
     };
     let checkpoint = facts.and_then(|facts| facts.bootstrap.zero_checkpoint.as_ref().ok());
     match checkpoint.and_then(|file| file.voters.as_ref()) {
-        Some(voters) if history.founders.is_empty() => (voters.iter())
+        Some(voters) if history.initial_voters.is_empty() => (voters.iter())
             .map(|voter| key(voter.node_id, voter.directory_id))
             .collect(),
-        _ => (history.founders.iter())
+        _ => (history.initial_voters.iter())
             .map(|voter| key(voter.voter_id, voter.directory_id))
             .collect(),
     }

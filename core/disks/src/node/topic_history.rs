@@ -42,7 +42,7 @@ impl TopicHistory {
     }
 
     /// Returns whether the topic `id` may reuse the name of a deleted topic.
-    pub(crate) fn is_successor(&self, id: Uuid) -> bool {
+    pub(crate) fn may_be_recreated(&self, id: Uuid) -> bool {
         self.possibly_recreated.contains(&id)
     }
 }

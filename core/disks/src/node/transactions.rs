@@ -7,7 +7,7 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 use core::ops::RangeInclusive;
 
-use krabka_format_formatter::records::kafka::log::Visited;
+use krabka_format_formatter::records::kafka::log::VisitedBatch;
 use krabka_format_formatter::records::kafka::message::Reader;
 
 use super::folder::{Folder, read_all};
@@ -20,7 +20,7 @@ const MAX_OPEN: usize = 100_000;
 
 /// What Kafka does with the index when it loads the segment (`TransactionIndex.sanityCheck`).
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub(crate) enum Check {
+pub(crate) enum TxnIndexCheck {
     #[default]
     Passes,
     /// An entry has a version that Kafka does not know, so it stops.
@@ -44,7 +44,7 @@ struct AbortedTxn {
 pub(super) struct TransactionIndex {
     /// The entries, sorted by marker offset.
     entries: Vec<AbortedTxn>,
-    pub(super) check: Check,
+    pub(super) check: TxnIndexCheck,
     /// True if the file ends inside an entry.
     pub(super) is_torn: bool,
 }
@@ -81,8 +81,8 @@ impl TransactionIndex {
         let entries = entries.iter().filter_map(|entry| AbortedTxn::read(entry));
         let mut entries: Vec<AbortedTxn> = entries.collect();
         let check = entries.iter().find_map(|entry| match entry.version {
-            1.. => Some(Check::Throws),
-            _ => (entry.marker_offset < base).then_some(Check::Recovers),
+            1.. => Some(TxnIndexCheck::Throws),
+            _ => (entry.marker_offset < base).then_some(TxnIndexCheck::Recovers),
         });
         entries.sort_unstable_by_key(|entry| entry.marker_offset);
         Self {
@@ -110,7 +110,7 @@ impl TransactionIndex {
 }
 
 impl Audit {
-    pub(super) fn add(&mut self, batch: &Visited<'_>, index: &TransactionIndex) {
+    pub(super) fn add(&mut self, batch: &VisitedBatch<'_>, index: &TransactionIndex) {
         let Some(header) = batch.header else {
             return;
         };
@@ -119,7 +119,7 @@ impl Audit {
             return;
         }
         let producer_id = header.producer_id;
-        let first_offset = batch.first;
+        let first_offset = batch.first_offset;
         let last_offset = header.last_offset();
         if !header.attributes.is_control() {
             if self.open.len() < MAX_OPEN {
@@ -139,7 +139,9 @@ impl Audit {
         let is_unlisted = |records: &RangeInclusive<i64>| {
             !index.covers(producer_id, *records.start(), last_offset)
         };
-        if let Some(records) = records.filter(|records| batch.aborts && is_unlisted(records)) {
+        if let Some(records) =
+            records.filter(|records| batch.is_abort_marker && is_unlisted(records))
+        {
             self.unlisted = Some(records);
         }
     }

@@ -9,7 +9,7 @@ use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::json::encoded;
 use serde::Serialize;
 
-use crate::cluster::replicas::Risk;
+use crate::cluster::leader_risks::Risk;
 use crate::doctor::Entry;
 use crate::node::ReplicaKey;
 use crate::quorum::report_file::Sealed;

@@ -22,20 +22,20 @@ use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
 
-use crate::cluster::replicas::{find_risks, risk_findings};
+use crate::cluster::leader_risks::{find_risks, risk_findings};
 use crate::cluster::report::{NodeDetails, NodeDiagnosis, Report, assignments_in_log};
 use crate::cluster::{Quorum, recovery};
 use crate::doctor::{Entry, OpenLinked};
 use crate::dump::IsoTime;
 use crate::metadata_log::Silent;
 use crate::node::{
-    Coverage, Files, Holdings, QuorumChange, Replica, ReplicaKey, Replicas, Summary,
+    Coverage, Holdings, NodeFiles, QuorumChange, Replica, ReplicaKey, Replicas, Summary,
 };
 use partitions::OtherDirectories;
 use report_file::Sealed;
 
+pub use crate::cluster::leader_risks::{Risk, RiskCause};
 pub use crate::cluster::recovery::Circumstances;
-pub use crate::cluster::replicas::{Risk, RiskCause};
 pub use description::{Broker, Changed, Description, Recovery, Row, Step, Voter};
 
 /// Reads the log directories of some nodes, and compares them. A path may also be a node's report:
@@ -56,7 +56,7 @@ pub fn describe_in(
     filesystem: &dyn Filesystem,
     open_linked: OpenLinked<'_>,
 ) -> Description {
-    let files = Files {
+    let files = NodeFiles {
         filesystem,
         open_linked,
         checks_access: false,
@@ -91,7 +91,7 @@ pub fn describe_in(
 /// adds the rest of each report to `details`.
 fn read_reports(
     paths: &[String],
-    files: Files<'_>,
+    files: NodeFiles<'_>,
     details: &mut NodeDetails,
 ) -> BTreeMap<usize, Summary> {
     let mut summaries = BTreeMap::new();
@@ -129,7 +129,7 @@ fn build_description(
     replicas: &Replicas,
     circumstances: &Circumstances,
 ) -> Description {
-    let mut findings = quorum.judge();
+    let mut findings = quorum.check();
     let recovery = recovery::is_wanted(quorum, circumstances)
         .then(|| describe_recovery(quorum, &findings, circumstances));
     let risks = find_risks(quorum);
@@ -144,7 +144,7 @@ fn build_description(
     nodes.extend(quorum.missing_voters().map(|key| Row::new(key, true)));
     nodes.sort_by_key(|row| (row.status != "Leader", !row.voter, row.node_id));
     let can_elect = quorum.can_elect();
-    let mut entries: Vec<Entry> = findings.iter().map(Entry::of).collect();
+    let mut entries: Vec<Entry> = findings.iter().map(Entry::from_finding).collect();
     entries.iter_mut().for_each(Entry::name_path_in_remedy);
     entries.sort_by_key(|entry| entry.consequence);
     let paths = |is_listed: &dyn Fn(&Replica) -> bool| {
@@ -154,9 +154,14 @@ fn build_description(
     Description {
         schema: SCHEMA,
         exit_code: exit_code(&findings),
-        cluster_id: quorum.best().and_then(Replica::cluster_id).map(Into::into),
+        cluster_id: quorum
+            .most_up_to_date()
+            .and_then(Replica::cluster_id)
+            .map(Into::into),
         nodes,
-        dynamic: quorum.voter_source.map(|_| !quorum.records().is_empty()),
+        dynamic: quorum
+            .voter_source
+            .map(|_| !quorum.voter_records().is_empty()),
         voters: quorum
             .voters
             .iter()
@@ -164,7 +169,7 @@ fn build_description(
             .collect(),
         voters_from: (quorum.voter_source)
             .map(|source| format!("{} of {}", source.place, Shown(&source.replica.path))),
-        changes: (quorum.best().iter())
+        changes: (quorum.most_up_to_date().iter())
             .flat_map(|best| best.summary.changes.iter().map(describe_change))
             .collect(),
         can_elect,
@@ -194,7 +199,7 @@ fn describe_broker(quorum: &Quorum<'_>, replica: &Replica) -> Option<Broker> {
     let known = quorum.findings_on(replica);
     let mut findings = Vec::new();
     for counted in &partitions.findings {
-        let mut entry = Entry::of(&counted.finding(&replica.path));
+        let mut entry = Entry::from_finding(&counted.finding(&replica.path));
         entry.count = counted.count;
         if known.iter().all(|finding| finding.code() != entry.code) {
             findings.push(entry);
@@ -236,9 +241,12 @@ fn node_row(quorum: &Quorum<'_>, replica: &Replica, findings: &[Finding]) -> Row
     let is_separate_cluster = |finding: &Finding| {
         finding.code() == Code::FoundedSeparately && finding.path() == Some(&replica.path)
     };
-    let is_comparable = is_member && replica.is_read() && !findings.iter().any(is_separate_cluster);
+    let is_comparable =
+        is_member && replica.is_fully_read() && !findings.iter().any(is_separate_cluster);
     let lag = |best: &Replica| {
-        let common_end = quorum.beyond(replica, best).unwrap_or(summary.end.offset);
+        let common_end = quorum
+            .first_extra_offset(replica, best)
+            .unwrap_or(summary.end.offset);
         best.end().offset.saturating_sub(common_end)
     };
     let status = match &summary.election {
@@ -249,10 +257,10 @@ fn node_row(quorum: &Quorum<'_>, replica: &Replica, findings: &[Finding]) -> Row
         Some(election) if election.voted_id == key.node_id => "Candidate",
         _ => "Unattached",
     };
-    let end = replica.is_read().then_some(summary.end);
+    let end = replica.is_fully_read().then_some(summary.end);
     Row {
         log_end_offset: end.map(|end| end.offset),
-        lag: quorum.best().filter(|_| is_comparable).map(lag),
+        lag: quorum.most_up_to_date().filter(|_| is_comparable).map(lag),
         last_epoch: end.map(|end| end.epoch),
         last_record_time: summary.last_time_ms.map(|ms| IsoTime(ms).to_string()),
         snapshot: Some(summary.snapshot).filter(|end| *end > 0),
@@ -274,7 +282,7 @@ fn describe_voter(
     }: ReplicaKey,
 ) -> Voter {
     let records = quorum
-        .records()
+        .voter_records()
         .iter()
         .filter(|record| record.voter_id == node_id);
     let endpoints = records
@@ -307,7 +315,7 @@ fn describe_recovery(
     findings: &[Finding],
     circumstances: &Circumstances,
 ) -> Recovery {
-    let survivor = recovery::source(quorum);
+    let survivor = recovery::choose_source(quorum);
     let planned = recovery::plan(quorum, findings, circumstances);
     let step = |step: recovery::Step| Step {
         text: step.text,
@@ -325,7 +333,7 @@ fn describe_recovery(
         Ok(planned) => planned,
         Err(refusal) => {
             recovery.refused = Some(refusal.to_string());
-            recovery.ask_again = refusal.is_about_the_question();
+            recovery.ask_again = refusal.is_retryable();
             return recovery;
         }
     };
@@ -341,7 +349,7 @@ fn describe_recovery(
         recovery.losses = topics.losses.iter().map(Into::into).collect();
         recovery.kept_topics = topics.kept.iter().map(Into::into).collect();
         recovery.stray_topics = topics.strays.iter().map(Into::into).collect();
-        recovery.unseen_brokers = topics.unseen.into_iter().collect();
+        recovery.unseen_brokers = topics.unread_brokers.into_iter().collect();
     }
     recovery
 }
@@ -352,7 +360,7 @@ pub(crate) fn holdings_in(
     filesystem: &dyn Filesystem,
     open_linked: OpenLinked<'_>,
 ) -> Option<Holdings> {
-    let files = Files {
+    let files = NodeFiles {
         filesystem,
         open_linked,
         checks_access: false,

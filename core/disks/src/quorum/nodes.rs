@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::{Depth, DirectoryFacts};
 
-use crate::node::{Files, directory};
+use crate::node::{NodeFiles, observe_directory};
 
 /// The paths of one node.
 pub(super) struct NodePaths {
@@ -21,9 +21,9 @@ pub(super) struct NodePaths {
 pub(super) fn group_by_node(
     paths: &[String],
     is_one_node: bool,
-    files: Files<'_>,
+    files: NodeFiles<'_>,
 ) -> Vec<NodePaths> {
-    let inspect = |path: &String| directory(files, path, Depth::Names);
+    let inspect = |path: &String| observe_directory(files, path, Depth::Names);
     let given: Vec<DirectoryFacts> = paths.iter().map(inspect).collect();
     let has_log =
         |facts: &DirectoryFacts| facts.properties().is_some() && facts.holds_metadata_log();

@@ -11,15 +11,15 @@ use krabka_format_formatter::format::{
 };
 use krabka_format_formatter::shown::{Shown, noun, with_noun};
 
+use crate::cluster::forecast::{KeptPartitions, RestoreForecast, Stray, StrayCause};
+use crate::cluster::join_ids;
 use crate::cluster::leaders::Loss;
-use crate::cluster::listed;
-use crate::cluster::losses::Group;
-use crate::cluster::outlook::{KeptPartitions, Outlook, Stray, StrayCause};
+use crate::cluster::losses::LossGroup;
 
 /// The maximum number of notes of one kind. The JSON output has the full lists.
 const MAX_NOTES: usize = 200;
 
-pub(crate) const TRANSACTIONS: &str = "__transaction_state";
+pub(crate) const TRANSACTION_STATE_TOPIC: &str = "__transaction_state";
 
 pub(crate) fn not_restored(path: &str) -> Remark {
     let path = Shown(path);
@@ -35,29 +35,31 @@ pub(crate) fn cleanup_not_suspended() -> Remark {
 }
 
 /// Returns the notes on unread brokers, losses, kept topics and stray topics.
-pub(crate) fn for_forecast(forecast: &Outlook) -> Vec<Remark> {
+pub(crate) fn for_forecast(forecast: &RestoreForecast) -> Vec<Remark> {
     forecast_notes(forecast, core::convert::identity)
 }
 
 /// Returns the notes on a forecast for `--restore-from`, where lost records are warnings.
-pub(crate) fn of_outlook_in_format(forecast: &Outlook) -> Vec<Remark> {
+pub(crate) fn for_forecast_with_warnings(forecast: &RestoreForecast) -> Vec<Remark> {
     forecast_notes(forecast, Remark::into_warning)
 }
 
-fn forecast_notes(forecast: &Outlook, mark_loss: fn(Remark) -> Remark) -> Vec<Remark> {
-    let mut notes: Vec<Remark> = unseen(&forecast.unseen).into_iter().collect();
-    let losses = forecast.losses.iter().map(|group| loss(&group));
+fn forecast_notes(forecast: &RestoreForecast, mark_loss: fn(Remark) -> Remark) -> Vec<Remark> {
+    let mut notes: Vec<Remark> = unread_brokers(&forecast.unread_brokers)
+        .into_iter()
+        .collect();
+    let losses = forecast.losses.iter().map(|group| describe_loss(&group));
     let losses = capped(Code::ReplicasLost, losses, forecast.losses.count());
     notes.extend(losses.into_iter().map(mark_loss));
-    let kept = forecast.kept.iter().map(kept);
+    let kept = forecast.kept.iter().map(describe_kept);
     notes.extend(capped(Code::TopicKept, kept, forecast.kept.len()));
-    let strays = forecast.strays.iter().map(stray);
+    let strays = forecast.strays.iter().map(describe_stray);
     let strays = capped(Code::TopicNotKept, strays, forecast.strays.len());
     notes.extend(strays.into_iter().map(mark_loss));
     notes
 }
 
-pub(crate) fn of_settings(settings: &[UncleanElection]) -> Vec<Remark> {
+pub(crate) fn for_unclean_elections(settings: &[UncleanElection]) -> Vec<Remark> {
     let texts = settings.iter().map(unclean_election);
     capped(Code::UncleanElectionOff, texts, settings.len())
 }
@@ -80,7 +82,7 @@ fn capped(code: Code, texts: impl Iterator<Item = String>, count: usize) -> Vec<
 }
 
 /// Formats sorted partition numbers as `partitions 0 to 5, 7`.
-pub(crate) fn partitions(numbers: &[i32]) -> String {
+pub(crate) fn format_partitions(numbers: &[i32]) -> String {
     let runs = numbers.chunk_by(|left, right| left.checked_add(1) == Some(*right));
     let texts = runs.flat_map(|run| match run {
         [first, _, .., last] => Vec::from([format!("{first} to {last}")]),
@@ -90,7 +92,7 @@ pub(crate) fn partitions(numbers: &[i32]) -> String {
     format!("{noun} {}", texts.collect::<Vec<_>>().join(", "))
 }
 
-pub(crate) fn unseen(brokers: &BTreeSet<i32>) -> Option<Remark> {
+pub(crate) fn unread_brokers(brokers: &BTreeSet<i32>) -> Option<Remark> {
     if brokers.is_empty() {
         return None;
     }
@@ -98,12 +100,12 @@ pub(crate) fn unseen(brokers: &BTreeSet<i32>) -> Option<Remark> {
         "not all partitions of {} were read. If an unread replica has lost records, it may lead, \
          and the others then drop theirs. Unread topics may become -stray. Run quorum --json \
          --log-dir on all log directories there, with this krabka-format release, and plan again.",
-        with_noun("broker", &listed(brokers.iter().copied()))
+        with_noun("broker", &join_ids(brokers.iter().copied()))
     );
     Some(Remark::new(Code::ReplicasNotCompared, text))
 }
 
-pub(crate) fn loss(group: &Group<'_>) -> String {
+pub(crate) fn describe_loss(group: &LossGroup<'_>) -> String {
     let outcome = match group.loss {
         Loss::NoData => {
             "no replica is left. The records are lost, and new ones begin at offset 0.".into()
@@ -120,14 +122,14 @@ pub(crate) fn loss(group: &Group<'_>) -> String {
             "the replicas on nodes {} are left, and none was in sync. There is no leader, since \
              not all were read, and the wrong leader would truncate the others. Plan again with \
              their reports.",
-            listed(ids.iter().copied())
+            join_ids(ids.iter().copied())
         ),
     };
     let topic = Shown(group.topic);
-    let partitions = partitions(&group.partitions);
+    let partitions = format_partitions(&group.partitions);
     // A transaction coordinator that has lost records would reuse producer epochs that other
     // partitions have already seen. A new transactional.id gets a new producer id.
-    let advice = if group.topic == TRANSACTIONS && *group.loss != Loss::NoData {
+    let advice = if group.topic == TRANSACTION_STATE_TOPIC && *group.loss != Loss::NoData {
         " Give each transactional producer a new transactional.id before the cluster starts."
     } else {
         ""
@@ -135,9 +137,9 @@ pub(crate) fn loss(group: &Group<'_>) -> String {
     format!("topic {topic}, {partitions}: {outcome}{advice}")
 }
 
-pub(crate) fn kept(kept: &KeptPartitions) -> String {
+pub(crate) fn describe_kept(kept: &KeptPartitions) -> String {
     let topic = Shown(&kept.topic);
-    let partitions = partitions(&kept.partitions);
+    let partitions = format_partitions(&kept.partitions);
     let settings = if kept.is_new {
         " Its settings and ACLs are lost, and so is any higher-numbered partition. Retention is \
          turned off until you set it again."
@@ -150,7 +152,7 @@ pub(crate) fn kept(kept: &KeptPartitions) -> String {
     )
 }
 
-pub(crate) fn stray(stray: &Stray) -> String {
+pub(crate) fn describe_stray(stray: &Stray) -> String {
     let cause = match stray.cause {
         StrayCause::Deleted => "the source has deleted it",
         StrayCause::NameOrIdInUse => "another topic has its name or its id",
@@ -185,8 +187,8 @@ fn unclean_election(setting: &UncleanElection) -> String {
     )
 }
 
-impl From<Group<'_>> for PartitionLoss {
-    fn from(group: Group<'_>) -> Self {
+impl From<LossGroup<'_>> for PartitionLoss {
+    fn from(group: LossGroup<'_>) -> Self {
         let (cause, replicas) = match group.loss {
             Loss::NoData => (LossCause::NoReplica, Vec::new()),
             Loss::OutOfSync(id) => (LossCause::OutOfSync, [*id].into()),
@@ -215,7 +217,7 @@ mod tests {
 
     #[test]
     fn shortens_runs_of_partitions() {
-        let text = partitions(&[0, 1, 2, 3, 5, 7, 8]);
+        let text = format_partitions(&[0, 1, 2, 3, 5, 7, 8]);
         assert_eq!(text, "partitions 0 to 3, 5, 7, 8");
     }
 
@@ -239,15 +241,15 @@ mod tests {
     #[test]
     fn asks_for_new_transactional_ids_if_their_epochs_may_go_back() {
         let asks = |topic, kind| {
-            let text = loss(&Group {
+            let text = describe_loss(&LossGroup {
                 topic,
                 partitions: [0].into(),
                 loss: kind,
             });
             text.contains("a new transactional.id")
         };
-        assert!(asks(TRANSACTIONS, &Loss::OutOfSync(4)));
-        assert!(!asks(TRANSACTIONS, &Loss::NoData));
+        assert!(asks(TRANSACTION_STATE_TOPIC, &Loss::OutOfSync(4)));
+        assert!(!asks(TRANSACTION_STATE_TOPIC, &Loss::NoData));
         assert!(!asks("orders", &Loss::OutOfSync(4)));
     }
 

@@ -14,10 +14,10 @@ use crate::cluster::report::Partitions;
 use crate::doctor::walk;
 use crate::metadata_log::Output;
 use crate::node::{
-    Disk, Files, HeldReplica, HeldTopic, Holdings, OpenNode, PartitionFacts, Replica, Scope,
-    SegmentReader, directory, partition_key,
+    Disk, HeldTopic, Holdings, NodeFiles, OpenNode, PartitionFacts, ReplayScope, Replica,
+    SegmentReader, StoredReplica, observe_directory, partition_key,
 };
-use crate::startup::{Given, PartitionDirectory, Reach, Start};
+use crate::startup::{GivenConfig, LoadedReplica, PartitionDirectory, Startup};
 
 /// A node's log directories other than the metadata log directory.
 #[derive(Clone, Copy)]
@@ -28,8 +28,8 @@ pub(super) struct OtherDirectories<'a> {
 }
 
 /// Collects a broker's replicas while its partitions are scanned.
-pub(crate) struct Census<'a> {
-    startup: &'a Start<'a>,
+pub(crate) struct HoldingsBuilder<'a> {
+    startup: &'a Startup<'a>,
     holdings: Holdings,
     /// The position of each topic in `holdings.topics`, by topic id and name.
     topic_positions: BTreeMap<Uuid, BTreeMap<String, usize>>,
@@ -40,7 +40,7 @@ pub(crate) struct Census<'a> {
 pub(super) fn scan_broker(
     replica: &mut Replica,
     others: OtherDirectories<'_>,
-    files: Files<'_>,
+    files: NodeFiles<'_>,
     output: &mut dyn Output,
 ) -> Option<Partitions> {
     let summary = &replica.summary;
@@ -51,30 +51,35 @@ pub(super) fn scan_broker(
     if !may_be_a_broker || replica.is_reported || replica.is_krabka() || summary.is_running {
         return None;
     }
-    let mut directories = Vec::from([directory(files, &replica.path, Depth::Seed)]);
-    directories.extend((others.paths.iter()).map(|path| directory(files, path, Depth::Names)));
+    let mut directories = Vec::from([observe_directory(files, &replica.path, Depth::Seed)]);
+    directories
+        .extend((others.paths.iter()).map(|path| observe_directory(files, path, Depth::Names)));
     let open = OpenNode::open(files, &mut directories);
-    let node = open.read(NodeFacts::of(directories), Scope::All, output);
-    let given = Given {
+    let node = open.read(
+        NodeFacts::from_directories(directories),
+        ReplayScope::All,
+        output,
+    );
+    let given = GivenConfig {
         node_id: Some(node_id),
-        ..Given::default()
+        ..GivenConfig::default()
     };
-    let startup = &Start::assume(&node, given);
+    let startup = &Startup::infer(&node, given);
     let partitions = startup.is_broker.then(|| {
         let reader = &mut SegmentReader::new(false, output);
         scan_partitions(startup, others.is_exhaustive, &open, reader)
     });
-    replica.take_log(node.log);
+    replica.replace_log(node.log);
     partitions
 }
 
 fn scan_partitions(
-    startup: &Start<'_>,
+    startup: &Startup<'_>,
     is_exhaustive: bool,
     open: &OpenNode<'_>,
     reader: &mut SegmentReader<'_>,
 ) -> Partitions {
-    let mut builder = Census::new(startup, is_exhaustive);
+    let mut builder = HoldingsBuilder::new(startup, is_exhaustive);
     let has_all_directories = builder.holdings.is_complete;
     let mut partitions = Partitions::default();
     let mut emit = |finding: Finding| {
@@ -85,11 +90,12 @@ fn scan_partitions(
             partitions.add(finding);
         }
     };
-    let collect =
-        &mut |directory: PartitionDirectory<'_>, facts: &PartitionFacts, loaded: Option<Reach>| {
-            builder.add(directory, facts, loaded.as_ref());
-        };
-    let identity_findings = walk::partitions(
+    let collect = &mut |directory: PartitionDirectory<'_>,
+                        facts: &PartitionFacts,
+                        loaded: Option<LoadedReplica>| {
+        builder.add(directory, facts, loaded.as_ref());
+    };
+    let identity_findings = walk::check_partitions(
         startup,
         &[],
         open,
@@ -102,18 +108,18 @@ fn scan_partitions(
     partitions
 }
 
-impl<'a> Census<'a> {
+impl<'a> HoldingsBuilder<'a> {
     /// Creates an empty builder. `is_exhaustive` is true if the user has confirmed that all log
     /// directories were given.
-    pub(crate) fn new(startup: &'a Start<'a>, is_exhaustive: bool) -> Self {
+    pub(crate) fn new(startup: &'a Startup<'a>, is_exhaustive: bool) -> Self {
         let ids = (startup.node.directories.iter().zip(startup.disks))
             .filter(|(facts, disk)| facts.properties().is_some() && disk.is_some())
             .map(|(facts, _)| facts.directory_id().unwrap_or(Uuid::ZERO));
         let mut directories: Vec<Uuid> = ids.collect();
         let is_all_read = directories.len() == startup.disks.len()
             && startup
-                .listed()
-                .all(|log_dir| !log_dir.disk.obstacles.hide_something());
+                .log_dirs()
+                .all(|log_dir| !log_dir.disk.access_problems.has_unread_files());
         directories.sort_unstable();
         let known = startup.image().zip(startup.node_id);
         let broker = known.and_then(|(image, id)| image.metadata.brokers.get(&id));
@@ -137,7 +143,7 @@ impl<'a> Census<'a> {
         &mut self,
         directory: PartitionDirectory<'_>,
         facts: &PartitionFacts,
-        loaded: Option<&Reach>,
+        loaded: Option<&LoadedReplica>,
     ) {
         // Even a log that Kafka does not serve proves that the cluster has used its leader epochs.
         let epochs = [
@@ -166,11 +172,11 @@ impl<'a> Census<'a> {
         let Some(id) = facts.files.stored_topic_id() else {
             return;
         };
-        let log_dir = self.startup.node.directories.get(directory.on.number);
+        let log_dir = self.startup.node.directories.get(directory.log_dir.number);
         let directory_id = log_dir.and_then(DirectoryFacts::directory_id);
         let position =
             (self.holdings.directories).binary_search(&directory_id.unwrap_or(Uuid::ZERO));
-        let replica = HeldReplica {
+        let replica = StoredReplica {
             partition: directory.parsed.partition,
             epoch: loaded.end.epoch,
             offset: loaded.end.offset,
@@ -190,7 +196,7 @@ impl<'a> Census<'a> {
     fn has_live_log(&self, future: PartitionDirectory<'_>) -> bool {
         let name = partition_key(future.parsed.topic, future.parsed.partition);
         self.startup
-            .listed()
+            .log_dirs()
             .any(|log_dir| log_dir.disk.listing.has(&name))
     }
 

@@ -62,7 +62,7 @@ pub(crate) struct ReportFile {
 
 /// The reason why a file cannot be used as a report.
 #[derive(Debug, thiserror::Error)]
-pub(crate) enum Unusable {
+pub(crate) enum ReportFileError {
     #[error(transparent)]
     Unread(#[from] FsError),
     #[error("it has {0} bytes, and a report has at most {MAX_MIB} MiB")]
@@ -74,7 +74,7 @@ pub(crate) enum Unusable {
     #[error("it is not one JSON object, or has other text around it")]
     NotJson,
     #[error("it is not the output of krabka-format quorum --json")]
-    OtherAnswer,
+    NotQuorumOutput,
     #[error(
         "it lacks the data for a plan. It comes from an earlier krabka-format release, or from a \
          run that did not inspect exactly one node"
@@ -110,10 +110,10 @@ fn checksum(facts: &impl Serialize) -> u32 {
     crc32c(encoded(facts).as_bytes())
 }
 
-fn verify(facts: &impl Serialize, stated: u32) -> Result<(), Unusable> {
+fn verify(facts: &impl Serialize, stated: u32) -> Result<(), ReportFileError> {
     match checksum(facts) {
         found if found == stated => Ok(()),
-        found => Err(Unusable::Changed { found, stated }),
+        found => Err(ReportFileError::Changed { found, stated }),
     }
 }
 
@@ -131,12 +131,12 @@ impl Sealed {
     }
 }
 
-pub(crate) fn read(file: &mut dyn ReadFile, path: &str) -> Result<ReportFile, Unusable> {
+pub(crate) fn read(file: &mut dyn ReadFile, path: &str) -> Result<ReportFile, ReportFileError> {
     let sealed: Sealed = parse(&read_as_one_line(file, path)?)?;
     if let Some(assignments) = &sealed.assignments {
         verify(&assignments.facts, assignments.checksum)?;
         if !assignments.facts.has_lists_within(MAX_REPLICAS) {
-            return Err(Unusable::TooLong);
+            return Err(ReportFileError::TooLong);
         }
     }
     Ok(ReportFile {
@@ -146,14 +146,17 @@ pub(crate) fn read(file: &mut dyn ReadFile, path: &str) -> Result<ReportFile, Un
 }
 
 /// Reads a report without its assignments, which a restore takes from the source log instead.
-pub(crate) fn read_for_a_run(file: &mut dyn ReadFile, path: &str) -> Result<Report, Unusable> {
+pub(crate) fn read_without_assignments(
+    file: &mut dyn ReadFile,
+    path: &str,
+) -> Result<Report, ReportFileError> {
     Ok(parse::<IgnoredAny>(&read_as_one_line(file, path)?)?.facts)
 }
 
 /// The fast path for a file that is exactly as this release prints it. Keeps only the `facts` in
 /// memory, which are a quarter of a large file. Returns `None` for any other file, which the caller
 /// must then parse in full.
-pub(crate) fn facts_as_printed(file: &mut dyn ReadFile) -> Option<Report> {
+pub(crate) fn read_unmodified(file: &mut dyn ReadFile) -> Option<Report> {
     if file.size() > MAX_MIB << 20 {
         return None;
     }
@@ -202,10 +205,10 @@ fn read_between(file: &mut dyn ReadFile, opening: &[u8], closing: &[u8]) -> Opti
 
 /// Reads the file as UTF-8 without line breaks. A terminal or a mail program may have wrapped the
 /// line anywhere, and a shell may have saved it as UTF-16.
-fn read_as_one_line(file: &mut dyn ReadFile, path: &str) -> Result<Vec<u8>, Unusable> {
+fn read_as_one_line(file: &mut dyn ReadFile, path: &str) -> Result<Vec<u8>, ReportFileError> {
     let size = file.size();
     let length = usize::try_from(size).ok().filter(|_| size <= MAX_MIB << 20);
-    let mut bytes = alloc::vec![0; length.ok_or(Unusable::TooLarge(size))?];
+    let mut bytes = alloc::vec![0; length.ok_or(ReportFileError::TooLarge(size))?];
     let length = fill(file, &mut bytes).map_err(|fault| fault.at(path))?;
     bytes.truncate(length);
     let line = bytes.trim_ascii_end();
@@ -221,7 +224,7 @@ fn read_as_one_line(file: &mut dyn ReadFile, path: &str) -> Result<Vec<u8>, Unus
     Ok(bytes)
 }
 
-fn parse<A: DeserializeOwned + Default>(json: &[u8]) -> Result<Sealed<A>, Unusable> {
+fn parse<A: DeserializeOwned + Default>(json: &[u8]) -> Result<Sealed<A>, ReportFileError> {
     let sealed = parse_report_field::<Sealed<A>>(json);
     // A later version may fail to parse, and must be reported by its version rather than as
     // damaged.
@@ -230,43 +233,43 @@ fn parse<A: DeserializeOwned + Default>(json: &[u8]) -> Result<Sealed<A>, Unusab
         Err(_) => parse_report_field::<Versioned>(json)?.version,
     };
     if !(OLDEST_VERSION..=VERSION).contains(&version) {
-        return Err(Unusable::Version(version));
+        return Err(ReportFileError::Version(version));
     }
     let sealed = sealed?;
     verify(&sealed.facts, sealed.checksum)?;
     if !sealed.facts.summary.is_within_limits() {
-        return Err(Unusable::TooLong);
+        return Err(ReportFileError::TooLong);
     }
     Ok(sealed)
 }
 
 /// Parses the output of `quorum --json`, and returns its `report` field.
-fn parse_report_field<T: DeserializeOwned>(json: &[u8]) -> Result<T, Unusable> {
+fn parse_report_field<T: DeserializeOwned>(json: &[u8]) -> Result<T, ReportFileError> {
     // serde's error for a value other than an object would quote the value, which may be a secret.
     if json
         .trim_ascii_start()
         .first()
         .is_some_and(|first| *first != b'{')
     {
-        return Err(Unusable::NotJson);
+        return Err(ReportFileError::NotJson);
     }
     let output: QuorumOutput<T> =
         serde_json::from_slice(json).map_err(|error| match error.classify() {
-            Category::Eof => Unusable::Truncated,
-            Category::Syntax | Category::Io => Unusable::NotJson,
+            Category::Eof => ReportFileError::Truncated,
+            Category::Syntax | Category::Io => ReportFileError::NotJson,
             Category::Data => {
                 // Drop the position, which refers to the joined lines and not to the file.
                 let text = error.to_string();
                 let cause = text
                     .rsplit_once(" at line ")
                     .map_or(&*text, |(cause, _)| cause);
-                Unusable::Damaged(cause.chars().take(200).collect())
+                ReportFileError::Damaged(cause.chars().take(200).collect())
             }
         })?;
     match output.report {
         Some(report) => Ok(report),
-        None if output.nodes.is_some() && output.voters.is_some() => Err(Unusable::NoFacts),
-        None => Err(Unusable::OtherAnswer),
+        None if output.nodes.is_some() && output.voters.is_some() => Err(ReportFileError::NoFacts),
+        None => Err(ReportFileError::NotQuorumOutput),
     }
 }
 

@@ -40,25 +40,25 @@ pub(crate) fn write_meta_properties(marker: &NewMetaProperties<'_>) -> Remedy {
          and may need a second start to lead its partitions."
     };
     let target = Target::new(marker.directory, FILE_NAME);
-    Remedy::say(advice).by_writing(target, marker.exists, lines)
+    Remedy::new(advice).with_new_file(target, marker.exists, lines)
 }
 
 pub(crate) fn pass_the_ids() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "Keep the directory. To get the command that writes its meta.properties, pass --node-id \
          and --cluster-id. Any other node of the cluster has the cluster id.",
     )
 }
 
 pub(crate) fn pass_the_metadata_directory() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "Pass all log directories to doctor, the metadata log directory first: only that log has \
          the former directory id. If that log is lost, add --roles.",
     )
 }
 
 pub(crate) fn undo_the_clone() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "If this node is that broker, restore its node.id in the configuration and in \
          meta.properties. If it is a new broker, use new, empty directories, and keep the old \
          ones.",
@@ -66,7 +66,7 @@ pub(crate) fn undo_the_clone() -> Remedy {
 }
 
 pub(crate) fn check_the_ids() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "Check the mounts, and the ids in the node's configuration. Keep the directory: it may be \
          another node's.",
     )
@@ -75,7 +75,7 @@ pub(crate) fn check_the_ids() -> Remedy {
 /// For an empty node with the wrong cluster id. A former member must not rejoin empty, because it
 /// could lead and erase the other replicas.
 pub(crate) fn format_with_shared_id(cluster_id: &str) -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "This node holds no topic and no partition. If it has ever run in the cluster {id}, mount \
          its original volume. Otherwise, stop it, move its log directories aside, and run its format \
          command again with the cluster id {id}.",
@@ -84,22 +84,22 @@ pub(crate) fn format_with_shared_id(cluster_id: &str) -> Remedy {
 }
 
 pub(crate) fn check_the_path() -> Remedy {
-    Remedy::say("Check the path and the mount of the disk.")
+    Remedy::new("Check the path and the mount of the disk.")
 }
 
 pub(crate) fn start_twice() -> Remedy {
-    Remedy::say("Start the node, and then restart it.")
+    Remedy::new("Start the node, and then restart it.")
 }
 
 pub(crate) fn stop_the_node() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "To repair its disks, stop the node and run doctor again. Commands that use Kafka's \
          tools need the node running.",
     )
 }
 
 pub(crate) fn format_directory() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "Check the mount, then format the directory with --ignore-formatted. If it replaces a \
          lost disk, first pass the disks of the other nodes to krabka-format quorum.",
     )
@@ -108,7 +108,7 @@ pub(crate) fn format_directory() -> Remedy {
 /// For an unformatted directory with foreign entries. There is no command, because the entries must
 /// leave the directory, possibly for another volume.
 pub(crate) fn clear_directory() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "Check the mount. Then use a subdirectory, or move the entries elsewhere and keep them, \
          and run doctor again.",
     )
@@ -123,7 +123,7 @@ pub(crate) fn add_directory(directory: &str, may_be_unmounted: bool) -> Remedy {
         "If its disk is just not mounted, mount it. Otherwise, add the directory to the node as \
          a new, empty log directory, and run doctor again."
     };
-    Remedy::say(advice).by([Action::AddDirectory {
+    Remedy::new(advice).with_actions([Action::AddDirectory {
         directory: directory.into(),
         may_be_unmounted,
     }])
@@ -147,45 +147,45 @@ pub(crate) enum VersionFlag {
 }
 
 pub(crate) fn format_for_kafka(flag: VersionFlag) -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Before the cluster's first start, format new directories on every node, and add {flag}."
     ))
 }
 
 pub(crate) fn add_seed_by_hand() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "Add what is missing with kafka-configs, kafka-acls and kafka-features. Reformatting \
          would lose the cluster's data.",
     )
 }
 
 pub(crate) fn keep_the_only_seed(flag: VersionFlag) -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "If the cluster has no data yet, format new directories, and add {flag}. Otherwise, keep the \
          directories of the initial controllers: only their zero checkpoints have these records."
     ))
 }
 
 pub(crate) fn drop_bootstrap_file(file: Target) -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Move {PATH} aside. Only the first leader of a new cluster needs its records."
     ))
-    .by_moving(file)
+    .with_move_aside(file)
 }
 
 pub(crate) fn move_aside(entry: Target) -> Remedy {
-    Remedy::say(format!("Move {PATH} aside.")).by_moving(entry)
+    Remedy::new(format!("Move {PATH} aside.")).with_move_aside(entry)
 }
 
 pub(crate) fn move_foreign(entry: Target) -> Remedy {
-    Remedy::say(if entry.entry == LOST_AND_FOUND {
+    Remedy::new(if entry.entry == LOST_AND_FOUND {
         format!("Move {PATH} aside. fsck will recreate it, so on new nodes point log.dirs at a subdirectory \
          of the mount.")
     } else {
         format!("Move {PATH} out of the log directory, or let repair move it aside. It has no record that \
          the node lacks.")
     })
-    .by_moving(entry)
+    .with_move_aside(entry)
 }
 
 pub(crate) fn drop_checkpoint(checkpoint: Target) -> Remedy {
@@ -198,29 +198,29 @@ pub(crate) fn drop_checkpoint(checkpoint: Target) -> Remedy {
               longer."
         }
     };
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Move {PATH} aside: the broker writes a new one. {cost}"
     ))
-    .by_moving(checkpoint)
+    .with_move_aside(checkpoint)
 }
 
 pub(crate) fn reset_the_cleaner(directory: &str) -> Remedy {
     let checkpoint = Target::new(directory, CLEANER_OFFSETS);
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Move {PATH} aside. Compaction restarts at the first segment."
     ))
-    .by([Action::MoveAsideIfThere(checkpoint)])
+    .with_actions([Action::MoveAsideIfExists(checkpoint)])
 }
 
 pub(crate) fn see_the_system_log() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "If you did not mount it read-only, check the system log: the kernel remounts a file \
          system read-only after disk errors.",
     )
 }
 
 pub(crate) fn free_disk_space() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "Check df and df -i. Enlarge the volume, or move other files off it. Do not delete \
          segments by hand: lower the retention once the node is running.",
     )
@@ -229,23 +229,23 @@ pub(crate) fn free_disk_space() -> Remedy {
 /// Offers `chown` only with a `user`, which the caller passes if the disk shows that this user runs
 /// the node.
 pub(crate) fn chown_to_current_user(user: Option<u32>, within: &str) -> Remedy {
-    let action = |user| Action::GiveTo {
+    let action = |user| Action::ChangeOwner {
         user,
         path: within.into(),
     };
-    Remedy::say(
+    Remedy::new(
         "If the node runs as another user, run doctor as that user. Otherwise, as root, make \
          this user the owner of the files.",
     )
-    .by(user.map(action))
+    .with_actions(user.map(action))
 }
 
 pub(crate) fn chown_to_owner(owner: u32, within: &str) -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "Make that user the owner of the files. If the node runs as a different user, run doctor \
          as the node's user.",
     )
-    .by([Action::GiveTo {
+    .with_actions([Action::ChangeOwner {
         user: owner,
         path: within.into(),
     }])

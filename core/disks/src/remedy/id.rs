@@ -41,7 +41,7 @@ pub(crate) struct LastSegment {
 /// The finding's code is left out, because an earlier repair can make the same damage appear under
 /// another code.
 #[derive(Serialize)]
-pub(crate) struct Identified<'a> {
+pub(crate) struct FindingIdInputs<'a> {
     /// True for a step of a restore.
     pub(crate) is_of_restore: bool,
     pub(crate) work: &'a Work,
@@ -53,7 +53,7 @@ pub(crate) struct Identified<'a> {
     pub(crate) losses: &'a [String],
 }
 
-impl Identified<'_> {
+impl FindingIdInputs<'_> {
     pub(crate) fn id(&self) -> FindingId {
         let digest = Sha256::digest(encoded(self));
         FindingId(u32::from_be_bytes(

@@ -26,10 +26,11 @@ mod shell;
 mod work;
 
 pub use id::{FindingId, InvalidFindingId};
-pub(crate) use id::{Identified, LastSegment};
+pub(crate) use id::{FindingIdInputs, LastSegment};
 pub(crate) use offer::{Consent, Offer, Offers};
 pub(crate) use shell::{
-    Flag, OwnerLine, RepairLine, command, command_on, command_with, move_command, old_log_command,
+    ChownCommand, Flag, RepairCommand, command, command_on, command_with, move_command,
+    old_log_command,
 };
 pub(crate) use work::{ByteRange, Change, Edit, EntryPath, LogFile, RestoredLog, Work};
 

@@ -21,47 +21,51 @@ pub(crate) struct IndexRebuild {
 
 pub(crate) fn topic_id_file(partition: &Target, id: Uuid) -> Action {
     Action::Write {
-        target: partition.file(PARTITION_METADATA),
+        target: partition.child(PARTITION_METADATA),
         lines: ["version: 0".into(), format!("topic_id: {id}")].into(),
     }
 }
 
 pub(crate) fn write_topic_id(partition: &Target, exists: bool, id: Uuid) -> Remedy {
-    Remedy::say("Write partition.metadata with the id that the topic has in the metadata.")
-        .by(exists.then(|| Action::MoveAside(partition.file(PARTITION_METADATA))))
-        .by([topic_id_file(partition, id)])
+    Remedy::new("Write partition.metadata with the id that the topic has in the metadata.")
+        .with_actions(exists.then(|| Action::MoveAside(partition.child(PARTITION_METADATA))))
+        .with_actions([topic_id_file(partition, id)])
 }
 
 pub(crate) fn find_the_topic() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "Another topic has that id, so these may be its records. Find out whether the directory was \
          renamed or only this file was replaced, and undo that.",
     )
 }
 
 pub(crate) fn drop_unassigned(partition: Target) -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Move the directory of {PATH} aside: the metadata has no such replica on this node."
     ))
-    .by_moving(partition)
+    .with_move_aside(partition)
 }
 
 pub(crate) fn drop_epochs(file: Target) -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Move {PATH} aside. Kafka then knows only the leader epochs that it rediscovers."
     ))
-    .by_moving(file)
+    .with_move_aside(file)
 }
 
 pub(crate) fn move_blocking_directory(entry: Target) -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Move {PATH} aside, so that Kafka can create the file."
     ))
-    .by_moving(entry)
+    .with_move_aside(entry)
 }
 
 pub(crate) fn unlink_segment(segment: Target) -> Remedy {
-    Remedy::say("Give the partition its own empty segment.").by_writing(segment, true, Vec::new())
+    Remedy::new("Give the partition its own empty segment.").with_new_file(
+        segment,
+        true,
+        Vec::new(),
+    )
 }
 
 /// The facts about a duplicate partition directory that affect its remedy.
@@ -80,30 +84,31 @@ pub(crate) fn drop_copy(copy: Target, dropped: DuplicateCopy) -> Remedy {
         format!("Move {PATH} aside. The other copy has all its records.")
     };
     if !dropped.has_cleaner_entry {
-        return Remedy::say(advice).by_moving(copy);
+        return Remedy::new(advice).with_move_aside(copy);
     }
     let checkpoint = Target::new(&copy.directory, CLEANER_OFFSETS);
-    Remedy::say(format!(
+    Remedy::new(format!(
         "{advice} Move the log cleaner's checkpoint aside too: the cleaner crashes on the \
          leftover entry. Compaction restarts at the first segment."
     ))
-    .by_moving(copy)
-    .by([Action::MoveAsideIfThere(checkpoint)])
+    .with_move_aside(copy)
+    .with_actions([Action::MoveAsideIfExists(checkpoint)])
 }
 
 pub(crate) fn drop_future(future: Target) -> Remedy {
-    Remedy::say("Move the future log aside. It is only a copy of the live one.").by_moving(future)
+    Remedy::new("Move the future log aside. It is only a copy of the live one.")
+        .with_move_aside(future)
 }
 
 pub(crate) fn pass_all_disks() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "Pass all log directories of the node to doctor. If a disk is not mounted, mount it \
          before starting the node.",
     )
 }
 
 pub(crate) fn put_directory_back() -> Remedy {
-    Remedy::say("Before starting the node, restore the directory from another disk or a backup.")
+    Remedy::new("Before starting the node, restore the directory from another disk or a backup.")
 }
 
 pub(crate) fn restore_or_move_aside(is_link: bool) -> Remedy {
@@ -112,32 +117,32 @@ pub(crate) fn restore_or_move_aside(is_link: bool) -> Remedy {
     } else {
         "Put the directory back."
     };
-    Remedy::say(format!(
+    Remedy::new(format!(
         "{first} Or move {PATH} aside, and run doctor again: the partition then has no \
          records."
     ))
 }
 
 pub(crate) fn keep_the_stray() -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "If topics are missing, keep {PATH}: it may have their only records. \
          krabka-format dump --deep-iteration lists them."
     ))
 }
 
 pub(crate) fn wait_for_the_latest_log() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "The metadata log may be older than the partitions. Do not start the node until the \
          latest log is back.",
     )
 }
 
 pub(crate) fn segments_from_backup() -> Remedy {
-    Remedy::say("Before starting the node, restore the segments from a backup.")
+    Remedy::new("Before starting the node, restore the segments from a backup.")
 }
 
 pub(crate) fn move_expired_segments_out() -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "If the earlier segments of {PATH} were copied from a backup, move them out of the log \
          directory with their indexes, and keep them. If only its leader-epoch-checkpoint was \
          replaced, the records are valid."
@@ -145,30 +150,30 @@ pub(crate) fn move_expired_segments_out() -> Remedy {
 }
 
 pub(crate) fn skip_the_batch() -> Remedy {
-    Remedy::say("Restore the segment from a backup, or let consumers seek past the batch.")
+    Remedy::new("Restore the segment from a backup, or let consumers seek past the batch.")
 }
 
 pub(crate) fn save_the_partition(partition: Target) -> Remedy {
-    Remedy::say("Copy the partition before starting the node, since Kafka removes the rest.")
-        .by([Action::CopyAside(partition)])
+    Remedy::new("Copy the partition before starting the node, since Kafka removes the rest.")
+        .with_actions([Action::CopyAside(partition)])
 }
 
 pub(crate) fn truncate_segment(segment: Target, index: Target) -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "Copy the segment, and move its index aside. Kafka then truncates the segment at \
                  the damage.",
     )
-    .by([Action::CopyAside(segment), Action::MoveAside(index)])
+    .with_actions([Action::CopyAside(segment), Action::MoveAside(index)])
 }
 
 pub(crate) fn recover_the_logs(segment: Target) -> Remedy {
     let mark = Target::new(&segment.directory, CLEAN_SHUTDOWN);
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Before the node starts, move {} out of the log directory. The node then recovers its logs, \
          without the torn batch.",
         Shown(&join(&segment.directory, CLEAN_SHUTDOWN)),
     ))
-    .by([Action::CopyAside(segment), Action::MoveAsideIfThere(mark)])
+    .with_actions([Action::CopyAside(segment), Action::MoveAsideIfExists(mark)])
 }
 
 pub(crate) fn rebuild_indexes(segments: impl Iterator<Item = IndexRebuild>) -> Remedy {
@@ -176,27 +181,27 @@ pub(crate) fn rebuild_indexes(segments: impl Iterator<Item = IndexRebuild>) -> R
         let moves = indexes.into_iter().map(Action::MoveAside);
         [Action::CopyAside(segment)].into_iter().chain(moves)
     });
-    Remedy::say(
+    Remedy::new(
         "Move the index aside, and Kafka rebuilds it. The rebuild truncates the segment at any \
          corrupt batch, so keep a copy.",
     )
-    .by(actions)
+    .with_actions(actions)
 }
 
 pub(crate) fn drop_empty_segment() -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Move {PATH} and its indexes aside. That segment has no records."
     ))
 }
 
 pub(crate) fn find_the_copy() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "Find out which of the two files is a copy. Add .old to its name, and run doctor again.",
     )
 }
 
 pub(crate) fn drop_start_offsets(directory: &str) -> Remedy {
     let checkpoint = Target::new(directory, LOG_START_OFFSETS);
-    Remedy::say("Move the checkpoint aside. Each partition then starts at its first segment.")
-        .by([Action::MoveAsideIfThere(checkpoint)])
+    Remedy::new("Move the checkpoint aside. Each partition then starts at its first segment.")
+        .with_actions([Action::MoveAsideIfExists(checkpoint)])
 }

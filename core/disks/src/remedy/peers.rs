@@ -11,11 +11,11 @@
 
 use krabka_format_formatter::diagnostics::Remedy;
 use krabka_format_formatter::diagnostics::rejoin::{
-    COPY_LOG, LAST, OTHERS_FIRST, SAME_CLUSTER, steps,
+    COPY_LOG, START_LAST, VERIFY_SAME_CLUSTER, WAIT_FOR_OTHER_LEADERS, steps,
 };
 use serde::{Deserialize, Serialize};
 
-use crate::metadata_log::image::{List, Partition};
+use crate::metadata_log::image::{Partition, PartitionList};
 
 /// The state of a partition's other replicas, according to this node's metadata. Their disks may
 /// differ.
@@ -35,9 +35,9 @@ pub(crate) enum Peers {
 impl Peers {
     /// Classifies the replicas of a partition other than the one on `node_id`.
     pub(crate) fn from_partition(partition: &Partition, node_id: i32) -> Self {
-        let replicas = partition.list(List::Replicas).iter();
+        let replicas = partition.list(PartitionList::Replicas).iter();
         let others = replicas.filter(|replica| **replica != node_id);
-        let is_in_sync = |replica: &&i32| partition.list(List::Isr).contains(replica);
+        let is_in_sync = |replica: &&i32| partition.list(PartitionList::Isr).contains(replica);
         match (others.clone().count(), others.filter(is_in_sync).count()) {
             (0, _) => Self::None,
             (_, 0) => Self::Behind,
@@ -65,42 +65,66 @@ pub(crate) fn refetch() -> Remedy {
     let drop = "Continue only if another node leads the partition, and krabka-format dump \
                 --verify finds no errors in that replica. Then move the partition out of this \
                 node's log directory.";
-    steps(&[OTHERS_FIRST, drop, LAST])
+    steps(&[WAIT_FOR_OTHER_LEADERS, drop, START_LAST])
 }
 
 /// For a partition whose topic this node's metadata does not have.
 pub(crate) fn copy_topic_id() -> Remedy {
-    Remedy::say("Before starting the node, copy the file from another replica of the topic.")
+    Remedy::new("Before starting the node, copy the file from another replica of the topic.")
 }
 
 /// For brokers that have lost all their disks.
 pub(crate) fn replace_brokers() -> Remedy {
     let lost = "For each such node that has lost its disks, proceed as follows.";
-    steps(&[lost, OTHERS_FIRST, SAME_CLUSTER, FORMAT, LAST])
+    steps(&[
+        lost,
+        WAIT_FOR_OTHER_LEADERS,
+        VERIFY_SAME_CLUSTER,
+        FORMAT,
+        START_LAST,
+    ])
 }
 
 /// For a node that has lost the disk with its metadata log.
 pub(crate) fn replace_metadata_disk() -> Remedy {
     let lost = "It should have __cluster_metadata-0, since the other directories have \
                 partitions. Check the mount. If the disk is lost, proceed as follows.";
-    steps(&[lost, OTHERS_FIRST, SAME_CLUSTER, FORMAT, COPY_LOG, LAST])
+    steps(&[
+        lost,
+        WAIT_FOR_OTHER_LEADERS,
+        VERIFY_SAME_CLUSTER,
+        FORMAT,
+        COPY_LOG,
+        START_LAST,
+    ])
 }
 
 /// For a damaged metadata log of which other nodes have a copy.
 pub(crate) fn replace_metadata_log() -> Remedy {
-    steps(&[OTHERS_FIRST, SAME_CLUSTER, DROP_LOG, COPY_LOG, LAST])
+    steps(&[
+        WAIT_FOR_OTHER_LEADERS,
+        VERIFY_SAME_CLUSTER,
+        DROP_LOG,
+        COPY_LOG,
+        START_LAST,
+    ])
 }
 
 /// For a voter whose `quorum-state` is damaged. Once the others have a leader, no election depends
 /// on the lost vote.
 pub(crate) fn forget_vote() -> Remedy {
     let why = "Without the file, the node could vote twice in one epoch.";
-    steps(&[why, OTHERS_FIRST, "Then move quorum-state aside.", LAST])
+    steps(&[
+        why,
+        WAIT_FOR_OTHER_LEADERS,
+        "Then move quorum-state aside.",
+        START_LAST,
+    ])
 }
 
 /// For a replica that lacks records, and a voter that must not take part in the next election.
 pub(crate) fn start_last() -> Remedy {
-    steps(&[OTHERS_FIRST, LAST])
+    steps(&[WAIT_FOR_OTHER_LEADERS, START_LAST])
 }
 
 /// For a voter of a dynamic quorum that has another directory id.
@@ -113,26 +137,26 @@ pub(crate) fn replace_voter() -> Remedy {
 // The advice below starts no node, and changes no disk.
 
 pub(crate) fn undo_voter_change() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "If the change is a mistake, undo it. Never let a majority of the configured \
          voters run without this log.",
     )
 }
 
 pub(crate) fn keep_both() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "Check the mounts, and keep both directories. Start only the nodes that belong to the cluster.",
     )
 }
 
 pub(crate) fn keep_apart() -> Remedy {
-    Remedy::say("Do not start these nodes together, and keep all their directories.")
+    Remedy::new("Do not start these nodes together, and keep all their directories.")
 }
 
 pub(crate) fn keep_the_empty_voters_down() -> Remedy {
-    Remedy::say("Do not start these nodes, and keep all directories.")
+    Remedy::new("Do not start these nodes, and keep all directories.")
 }
 
 pub(crate) fn keep_the_empty_brokers_down() -> Remedy {
-    Remedy::say("Do not start such a node on an empty disk.")
+    Remedy::new("Do not start such a node on an empty disk.")
 }

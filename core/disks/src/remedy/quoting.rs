@@ -4,7 +4,7 @@ use alloc::format;
 use alloc::string::String;
 use core::fmt::Write as _;
 
-use krabka_format_formatter::shown::is_harmful;
+use krabka_format_formatter::shown::needs_terminal_escape;
 
 /// A shell variable that holds a newline. `$(printf …)` cannot produce one, because command
 /// substitution strips trailing newlines.
@@ -25,7 +25,7 @@ pub(super) fn word(text: &str) -> String {
         match character {
             '\'' => word.push_str("'\\''"),
             '\n' => _ = write!(word, "'{NEWLINE}'"),
-            _ if is_harmful(character) => {
+            _ if needs_terminal_escape(character) => {
                 word.push_str("'\"$(printf '");
                 for byte in character.encode_utf8(&mut [0; 4]).bytes() {
                     write!(word, "\\{byte:03o}").ok();

@@ -16,7 +16,7 @@ const WAIT: &str = "Then keep the current Kafka version running until each node 
 
 fn cluster_command(words: &[&str]) -> [Action; 1] {
     let words = words.iter().copied().map(String::from).collect();
-    [Action::AskCluster(words)]
+    [Action::RunKafkaTool(words)]
 }
 
 fn set_version(verb: &str, version: MetadataVersion) -> [Action; 1] {
@@ -25,25 +25,25 @@ fn set_version(verb: &str, version: MetadataVersion) -> [Action; 1] {
 }
 
 pub(crate) fn raise_version() -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Before the upgrade, raise the feature level. This cannot be undone. {WAIT}"
     ))
-    .by(set_version("upgrade", MetadataVersion::MINIMUM))
+    .with_actions(set_version("upgrade", MetadataVersion::MINIMUM))
 }
 
 pub(crate) fn lower_version(to: MetadataVersion) -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Before the downgrade, lower the feature level. Both levels have the same records. {WAIT}"
     ))
-    .by(set_version("downgrade", to))
+    .with_actions(set_version("downgrade", to))
 }
 
 pub(crate) fn keep_kafka_version() -> Remedy {
-    Remedy::say("Stay on a Kafka version that supports it. No known downgrade keeps all data.")
+    Remedy::new("Stay on a Kafka version that supports it. No known downgrade keeps all data.")
 }
 
 pub(crate) fn wait_for_snapshot() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "Keep the current Kafka version running until this node has written a snapshot, which \
          takes up to an hour by default, and run doctor again.",
     )
@@ -53,32 +53,34 @@ pub(crate) fn wait_for_snapshot() -> Remedy {
 pub(crate) fn enlarge_segments(topic: &str, min_bytes: i32) -> Remedy {
     let topic = format!("--topic={topic}");
     let setting = format!("segment.bytes={min_bytes}");
-    Remedy::say("Before the upgrade, raise the setting. No record is lost.").by(cluster_command(&[
-        "kafka-configs.sh",
-        "--alter",
-        &topic,
-        "--add-config",
-        &setting,
-    ]))
+    Remedy::new("Before the upgrade, raise the setting. No record is lost.").with_actions(
+        cluster_command(&[
+            "kafka-configs.sh",
+            "--alter",
+            &topic,
+            "--add-config",
+            &setting,
+        ]),
+    )
 }
 
 pub(crate) fn change_topic_setting() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "While the current Kafka version is running, use kafka-configs to set a value that both \
          versions accept. Do not delete the setting: the default may keep fewer records.",
     )
 }
 
 pub(crate) fn change_broker_setting() -> Remedy {
-    Remedy::say("Use kafka-configs to set a value that both Kafka versions accept.")
+    Remedy::new("Use kafka-configs to set a value that both Kafka versions accept.")
 }
 
 pub(crate) fn keep_the_newer_file() -> Remedy {
-    Remedy::say("Keep the file, and run the Kafka version that wrote it.")
+    Remedy::new("Keep the file, and run the Kafka version that wrote it.")
 }
 
 pub(crate) fn accept_the_newer_format() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "Keep the file. If the node runs a newer Kafka, add --ignore newer-format, or use a \
          newer krabka-format. Otherwise, pass the node's version with --kafka-version.",
     )

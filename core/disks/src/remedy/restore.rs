@@ -21,32 +21,32 @@ pub(crate) enum NodeDisks {
 }
 
 pub(crate) fn restore_the_cluster() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "If all nodes are stopped, do not start any: krabka-format restore lets the best \
          replicas lead.",
     )
 }
 
 pub(crate) fn compare_the_replicas() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "If all nodes are stopped, run krabka-format quorum on their disks before starting any \
          node.",
     )
 }
 
 pub(crate) fn fetch_from_leader() -> Remedy {
-    Remedy::say("After the restore, the node fetches this replica from its leader.")
+    Remedy::new("After the restore, the node fetches this replica from its leader.")
 }
 
 pub(crate) fn release_cleanup() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "Once the cluster runs, review the topics' settings, and run the kit's finish.sh with \
          --release TOPIC or --release-all.",
     )
 }
 
 pub(crate) fn stop_all() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "Stop all nodes, including brokers, and keep them from restarting. If a node has run \
          since its disk was read, run quorum again. If the cluster has run on an earlier restore \
          that left no trace on these disks, for example because they come from a backup, run \
@@ -55,7 +55,7 @@ pub(crate) fn stop_all() -> Remedy {
 }
 
 pub(crate) fn stop_without_restore() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "A static quorum needs no restore for new addresses. Stop all nodes, including \
                  brokers.",
     )
@@ -63,14 +63,14 @@ pub(crate) fn stop_without_restore() -> Remedy {
 
 pub(crate) fn keep_lost_disks_away(nodes: &str) -> Remedy {
     let nodes = with_noun("node", nodes);
-    Remedy::say(format!(
+    Remedy::new(format!(
         "All disks of {nodes} count as lost. If one turns up, never start a node on it."
     ))
 }
 
 pub(crate) fn back_up_survivors(survivors: &str) -> Remedy {
     let nodes = with_noun("node", survivors);
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Back up all log directories of {nodes}, so that you can roll back. The first start \
          changes them."
     ))
@@ -78,7 +78,7 @@ pub(crate) fn back_up_survivors(survivors: &str) -> Remedy {
 
 pub(crate) fn copy_the_source(source: i32, nodes: &str) -> Remedy {
     let nodes = with_noun("node", nodes);
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Copy meta.properties and __cluster_metadata-0 from the metadata log directory of node \
          {source} to {nodes}. Put the copy outside any log directory, and set FROM to it. Keep it \
          private: it has SCRAM credentials, tokens and stored passwords."
@@ -87,7 +87,7 @@ pub(crate) fn copy_the_source(source: i32, nodes: &str) -> Remedy {
 
 pub(crate) fn copy_the_reports(brokers: &str) -> Remedy {
     let brokers = with_noun("broker", brokers);
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Beside that copy, put a directory with this plan's reports of {brokers}, and set \
          REPORTS to its path. A report is the output of krabka-format quorum --json for one \
          node, in a *.json file."
@@ -95,7 +95,7 @@ pub(crate) fn copy_the_reports(brokers: &str) -> Remedy {
 }
 
 pub(crate) fn set_log_aside(node_id: i32) -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "On node {node_id}, as the user that runs Kafka, set KEPT to all its current log \
          directories, separated by commas, the metadata log directory first. Move its old \
          metadata log aside."
@@ -122,27 +122,27 @@ pub(crate) fn restore(
              configuration, set metadata.log.dir to it, and keep log.dirs."
         }
     };
-    Remedy::say(format!(
+    Remedy::new(format!(
         "On node {node_id}, as the user that runs Kafka, {instruction}"
     ))
-    .by([Action::Restore {
+    .with_actions([Action::Restore {
         node_id,
         keeps_partitions: disks == NodeDisks::WithPartitions,
-        needs_answers,
+        needs_reports: needs_answers,
         flags: Vec::from(flags),
     }])
 }
 
 pub(crate) fn compare_the_logs(nodes: &str) -> Remedy {
     let nodes = with_noun("node", nodes);
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Run quorum --json on the new directories of {nodes}. Then run quorum on the reports of \
          all nodes. Continue only if it exits with 0, and says that they can elect a leader."
     ))
 }
 
 pub(crate) fn restart_clients() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "Running clients recover by themselves. Restart a client only if none of its \
          bootstrap.servers is left, or if it stops with an error. A transactional producer stops \
          if the restored cluster has lost its id.",
@@ -150,14 +150,14 @@ pub(crate) fn restart_clients() -> Remedy {
 }
 
 pub(crate) fn start_no_node() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "Do not start any node, and keep all directories. Restore the quorum from the \
                  latest log.",
     )
 }
 
 pub(crate) fn plan_again() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "Do not start any node. Plan again from the survivors alone, and run each command of \
          that plan on new, empty directories.",
     )
@@ -165,7 +165,7 @@ pub(crate) fn plan_again() -> Remedy {
 
 /// A kit's plan stores this text, so the wording is part of the plan's id.
 pub(crate) fn set_static_voters(voters: &str) -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "In the configuration of every node, set controller.quorum.voters={voters}. Give each \
          voter its id, and its address in listeners."
     ))
@@ -173,7 +173,7 @@ pub(crate) fn set_static_voters(voters: &str) -> Remedy {
 
 /// A kit's plan stores this text, so the wording is part of the plan's id.
 pub(crate) fn set_bootstrap_servers(voters: &str) -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "The voters are {voters}. Give each its id, and its address in listeners and \
          advertised.listeners. On every node, put these addresses into \
          controller.quorum.bootstrap.servers."
@@ -182,7 +182,7 @@ pub(crate) fn set_bootstrap_servers(voters: &str) -> Remedy {
 
 pub(crate) fn start(nodes: &str) -> Remedy {
     let nodes = with_noun("node", nodes);
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Once the steps above have succeeded on every node, start {nodes}, in any order. Wait \
          until kafka-metadata-quorum describe --replication shows a leader and all of these \
          nodes."
@@ -190,7 +190,7 @@ pub(crate) fn start(nodes: &str) -> Remedy {
 }
 
 pub(crate) fn allow_unclean_elections_again() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "The restore sets unclean.leader.election.enable to false, so that a replica that lacks \
          records cannot be elected; its notes say where. If you had it enabled, wait until \
          kafka-topics --describe --under-replicated-partitions lists nothing. Then revert the \
@@ -199,7 +199,7 @@ pub(crate) fn allow_unclean_elections_again() -> Remedy {
 }
 
 pub(crate) fn remove_the_copies() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "Once the cluster is serving clients, remove the copies at FROM, since they \
                  contain secrets.",
     )

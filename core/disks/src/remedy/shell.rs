@@ -27,7 +27,7 @@ pub(crate) struct Flag {
 }
 
 /// A call of `repair` for a finding of `doctor`.
-pub(crate) struct RepairLine<'a> {
+pub(crate) struct RepairCommand<'a> {
     pub(crate) program: &'a str,
     pub(crate) id: FindingId,
     pub(crate) consent: Option<Consent>,
@@ -44,7 +44,7 @@ enum Spelling {
     Short,
 }
 
-impl RepairLine<'_> {
+impl RepairCommand<'_> {
     pub(crate) fn render(&self) -> Option<String> {
         let mut line = self.without_paths(Spelling::Long);
         if line.len() > MAX_CHARACTERS {
@@ -93,10 +93,10 @@ pub(crate) fn old_log_command(id: FindingId) -> String {
 /// into new directories. Returns `None` for any other actions.
 pub(crate) fn command(actions: &[Action]) -> Option<String> {
     quoting::finish_command(match actions {
-        [Action::Show { log, from }] => {
+        [Action::DumpRecords { log, from }] => {
             format!("krabka-format dump --from {from} {}", quoting::path(log))
         }
-        [Action::AskCluster(words)] => {
+        [Action::RunKafkaTool(words)] => {
             let words: Vec<String> = words.iter().map(|text| word(text)).collect();
             let (tool, arguments) = words.split_first()?;
             format!("{tool} --bootstrap-server {BROKER} {}", arguments.join(" "))
@@ -105,7 +105,7 @@ pub(crate) fn command(actions: &[Action]) -> Option<String> {
             Action::Restore {
                 node_id,
                 keeps_partitions,
-                needs_answers,
+                needs_reports: needs_answers,
                 flags,
             },
         ] => restore_command(*node_id, *keeps_partitions, *needs_answers, flags),
@@ -118,16 +118,16 @@ pub(crate) fn command(actions: &[Action]) -> Option<String> {
 /// On another machine, the same path may belong to another user, whose node would lose its disk
 /// with no record of the former owners. The line therefore first greps for the ids of the diagnosed
 /// node.
-pub(crate) struct OwnerLine<'a> {
+pub(crate) struct ChownCommand<'a> {
     pub(crate) user: u32,
     pub(crate) paths: &'a [&'a str],
     /// The path of a `meta.properties` that has `node_id` and `cluster_id`.
-    pub(crate) witness: &'a str,
+    pub(crate) meta_properties: &'a str,
     pub(crate) node_id: i32,
     pub(crate) cluster_id: &'a str,
 }
 
-impl OwnerLine<'_> {
+impl ChownCommand<'_> {
     pub(crate) fn render(&self) -> Option<String> {
         // The slash makes `chown` follow a link to a log directory.
         let paths = self
@@ -135,7 +135,7 @@ impl OwnerLine<'_> {
             .iter()
             .map(|path| quoting::path(&format!("{}/", path.trim_end_matches('/'))));
         let paths = paths.collect::<Vec<_>>().join(" ");
-        let meta_properties = quoting::path(self.witness);
+        let meta_properties = quoting::path(self.meta_properties);
         let user = self.user;
         let node_id = self.node_id;
         let mut check = format!("grep -q '\\.id *[=:] *{node_id}[[:space:]]*$' {meta_properties}");
@@ -209,7 +209,7 @@ mod tests {
         assert_eq!(command(&moving), None);
         let log = "n1".into();
         let from = 7;
-        assert!(command(&[Action::Show { log, from }]).is_some());
+        assert!(command(&[Action::DumpRecords { log, from }]).is_some());
     }
 
     #[test]
@@ -225,7 +225,7 @@ mod tests {
             flag("roles", 'r', "broker,controller"),
         ];
         let line = |flags| {
-            let line = RepairLine {
+            let line = RepairCommand {
                 program: "krabka-format",
                 id: "99a00af3".parse().unwrap(),
                 flags,

@@ -131,7 +131,7 @@ pub(crate) struct Work {
 
 impl EntryPath {
     /// Returns the top-level directory that contains this entry, or `None` for a top-level entry.
-    pub(crate) fn holder(&self) -> Option<Self> {
+    pub(crate) fn top_directory(&self) -> Option<Self> {
         let (top, _) = self.entry.split_once('/')?;
         Some(Self {
             disk: self.disk,
@@ -190,10 +190,10 @@ impl Work {
     }
 
     /// Removes repeated steps, and steps inside a directory that is copied or moved as a whole.
-    pub(crate) fn drop_repetitions(&mut self) {
+    pub(crate) fn deduplicate(&mut self) {
         let is_within = |entry_path: &EntryPath, directories: &BTreeSet<EntryPath>| {
             entry_path
-                .holder()
+                .top_directory()
                 .is_some_and(|top| directories.contains(&top))
         };
         let copied: BTreeSet<EntryPath> = self.copies.iter().cloned().collect();
@@ -228,7 +228,7 @@ impl Work {
     }
 
     /// Describes the work in one sentence.
-    pub(crate) fn sentence(&self, directories: &[String]) -> String {
+    pub(crate) fn describe(&self, directories: &[String]) -> String {
         let mut moved = Vec::new();
         let mut renamed = Vec::new();
         let mut written = Vec::new();
@@ -289,10 +289,10 @@ mod tests {
             groups: groups.map(moving).into(),
             ..Work::default()
         };
-        work.drop_repetitions();
+        work.deduplicate();
         assert_eq!(work.groups, [moving(&["t-0", "mark"]), moving(&["t-1"])]);
         assert_eq!(
-            work.sentence(&["d".into()]),
+            work.describe(&["d".into()]),
             "The command moves d/t-0 and 2 more aside."
         );
     }

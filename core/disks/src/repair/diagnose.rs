@@ -2,9 +2,9 @@
 //! disks give the same id, and a repair can do nothing that was not offered.
 
 use super::{Machine, Request};
-use crate::cluster::recovery::old_log;
+use crate::cluster::recovery::old_log_offer;
 use crate::doctor::examine_for_repair;
-use crate::node::{Files, Replicas};
+use crate::node::{NodeFiles, Replicas};
 use crate::remedy::Offers;
 
 /// Returns the repairs that would be printed now.
@@ -16,7 +16,7 @@ pub(super) fn offers(request: &Request, machine: &mut Machine<'_>) -> Offers {
             examine_for_repair(question, filesystem, machine.open_linked, machine.output);
         return examined.offers;
     }
-    let files = Files {
+    let files = NodeFiles {
         filesystem,
         open_linked: machine.open_linked,
         checks_access: false,
@@ -24,9 +24,9 @@ pub(super) fn offers(request: &Request, machine: &mut Machine<'_>) -> Offers {
     };
     let mut offers = Offers::default();
     if let Some(path) = question.paths.first() {
-        let replicas = Replicas::of_one(files, path, machine.output);
+        let replicas = Replicas::read_one(files, path, machine.output);
         let with_log = replicas.all.iter().filter(|one| one.node.log.is_some());
-        offers.all.extend(with_log.map(old_log));
+        offers.all.extend(with_log.map(old_log_offer));
     }
     offers
 }

@@ -163,7 +163,7 @@ fn has_node_run(record: &Record, current: Option<&LastSegment>) -> bool {
             continue;
         };
         let is_in_log = entry_path
-            .holder()
+            .top_directory()
             .is_some_and(|parent| parent.entry == METADATA_PARTITION);
         let is_last = current
             .is_some_and(|current| current.name == entry_path.name() && current.size == *size);

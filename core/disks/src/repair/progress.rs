@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::Transfer;
 use krabka_format_formatter::filesystem::{EntryKind, ErrorKind, FsError};
-use krabka_format_formatter::layout::{OLD_MARKER, is_aside};
+use krabka_format_formatter::layout::{LEGACY_META_PROPERTIES, is_aside};
 
 use super::disks::Disks;
 use super::folder::Folder;
@@ -137,6 +137,6 @@ pub(super) fn has_text(disk: &Folder, entry: &[&str], text: &str) -> Result<bool
 /// Returns whether a directory was empty until a repair created its folder there.
 fn has_only_aside_folder(disk: &Folder) -> Result<bool, FsError> {
     let mut entries = disk.handle.list(3).map_err(|fault| fault.at(&disk.path))?;
-    entries.retain(|entry| entry.name != OLD_MARKER);
+    entries.retain(|entry| entry.name != LEGACY_META_PROPERTIES);
     Ok(matches!(entries.as_slice(), [only] if is_aside(&only.name)))
 }

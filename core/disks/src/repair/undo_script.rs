@@ -88,7 +88,7 @@ fn render(own_path: &str, attempt: &Attempt, record: &Record, paths: &[String]) 
         let Change { entry_path, edit } = change;
         let disk = paths.get(entry_path.disk)?;
         let path = entry_path.path(paths);
-        let of_holder = || vacated.get(&entry_path.holder()?);
+        let of_holder = || vacated.get(&entry_path.top_directory()?);
         let replaced = vacated.get(entry_path).or_else(of_holder);
         let take_out = |to: &str| match replaced {
             Some(replaced) => command_on("take_out", &[&path, to, replaced]),

@@ -10,24 +10,24 @@ use core::convert::Infallible;
 use super::error::KitError;
 use super::format_nodes;
 use super::schema::{Availability, PartitionsByTopic, Plan};
-use crate::cluster::inputs::Inputs;
-use crate::cluster::outlook::{MetadataChange, walk_image};
+use crate::cluster::forecast::{MetadataChange, reconcile_image};
+use crate::cluster::inputs::RestoreInputs;
 use crate::metadata_log::image::Metadata;
 
 /// Records the voters, and the partitions that only a lost node can lead.
 pub(super) fn predict(
-    inputs: &Inputs<'_>,
+    inputs: &RestoreInputs<'_>,
     metadata: &Metadata,
     voters: &BTreeSet<i32>,
 ) -> Availability {
     let mut led_by_lost_nodes: BTreeMap<i32, PartitionsByTopic> = BTreeMap::new();
-    let Ok(_) = walk_image::<Infallible>(inputs, metadata, &mut |change| {
+    let Ok(_) = reconcile_image::<Infallible>(inputs, metadata, &mut |change| {
         // Only a partition without a surviving replica has a lost node as its candidate for
         // leader, and then has no other candidate.
         if let MetadataChange::Partition {
             topic_id,
-            logged,
-            next,
+            source: logged,
+            leadership: next,
             ..
         } = change
             && let Some(candidate) = next.isr.iter().chain(&next.eligible).next()

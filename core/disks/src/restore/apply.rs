@@ -21,7 +21,7 @@ use super::error::KitError;
 use super::schema::{NodePlan, Plan, Receipt, ReceiptState, ReplicaAction};
 use super::store::{Kit, PLAN, SEGMENT, verify_file};
 use super::{Node, absent_nodes, disk_changes, files, format_nodes};
-use crate::remedy::Identified;
+use crate::remedy::FindingIdInputs;
 use crate::repair::{Folder, LockedNode, Machine, PendingRestore};
 
 /// Refusals which show that the node may no longer be as its receipt says.
@@ -132,7 +132,7 @@ impl TargetNode<'_> {
             self.directories
                 .require_usable_by_kafka(plan.is_unprivileged)?;
             let work = disk_changes::for_node(&plan, node_id, node_plan, &self.directories)?;
-            let id = Identified {
+            let id = FindingIdInputs {
                 is_of_restore: true,
                 work: &work,
                 node_id,

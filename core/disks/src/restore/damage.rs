@@ -16,7 +16,7 @@ use super::schema::Damage;
 use crate::node::search::{NotRead, Search, SegmentScan};
 use crate::node::{LogEnd, NO_EPOCH, PartitionFacts, PartitionFiles, Segment};
 use crate::remedy::ByteRange;
-use crate::startup::Reach;
+use crate::startup::LoadedReplica;
 
 /// The errors that a salvage fixes.
 pub(super) const SALVAGEABLE: [Code; 9] = [
@@ -86,15 +86,18 @@ struct BoundedSegment<'a> {
     bounds: Range<i64>,
 }
 
-fn bounded_segments<'a>(facts: &'a PartitionFacts, reach: &Reach) -> Vec<BoundedSegment<'a>> {
+fn bounded_segments<'a>(
+    facts: &'a PartitionFacts,
+    reach: &LoadedReplica,
+) -> Vec<BoundedSegment<'a>> {
     let mut next_bases = facts.segments.iter().skip(1).map(|segment| segment.base);
     let bounded = |segment: &'a Segment| {
         // Compaction never touches the last segment, so an offset jump there is corruption unless a
         // checkpoint confirms it. The jump would make this replica look like the longest.
         let jump = segment
             .batches
-            .last_jump
-            .filter(|_| reach.checkpointed.reached() != Some(segment.end()));
+            .last_gap_start
+            .filter(|_| reach.checkpointed.known_end() != Some(segment.end()));
         let end = next_bases
             .next()
             .or(jump)
@@ -112,7 +115,7 @@ fn is_damaged(segment: &Segment, bounds: &Range<i64>, files: &PartitionFiles) ->
     let is_unknown =
         |epoch: Option<i32>, offset| epoch.is_some_and(|epoch| !files.knows_epoch(epoch, offset));
     walk.damage.is_some()
-        || walk.rest.is_some()
+        || walk.tail_damage.is_some()
         || segment.end() > bounds.end
         || walk.has_falling_epoch
         || is_unknown(walk.first_epoch, segment.base)
@@ -125,11 +128,11 @@ pub(super) fn assess(
     search: &Search<'_>,
     partition: &Target,
     facts: &PartitionFacts,
-    reach: &mut Reach,
+    reach: &mut LoadedReplica,
 ) -> Result<Option<Damage>, NotRead> {
     let segments = bounded_segments(facts, reach);
     let files = &facts.files;
-    let lacks_epochs = matches!(files.first_epoch, Some(Err(_)));
+    let lacks_epochs = matches!(files.first_epoch_offset, Some(Err(_)));
     let has_errors = !reach.faults.is_empty() || lacks_epochs;
     let needs_salvage = has_errors
         || segments
@@ -165,7 +168,7 @@ pub(super) fn assess(
     for BoundedSegment { segment, bounds } in &segments {
         salvaged.is_after_damage |= has_gaps;
         if is_damaged(segment, bounds, files) {
-            let scan = search.scan_segment(&partition.file(&segment.name), bounds, files)?;
+            let scan = search.scan_segment(&partition.child(&segment.name), bounds, files)?;
             salvaged.add_damaged_segment(segment, scan);
         } else if segment.size > 0 {
             salvaged.add_valid_range(&(segment.base..segment.end()), segment.batches.epoch);

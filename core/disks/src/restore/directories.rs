@@ -23,7 +23,7 @@ use super::checksums::{checksum_file, to_hex};
 use super::error::KitError;
 use super::schema::DiskFingerprint;
 use crate::node::names::is_auxiliary;
-use crate::node::{Files, node_user};
+use crate::node::{NodeFiles, node_user};
 use crate::repair::{Folder, PendingRestore};
 
 pub(super) struct LogDirectory {
@@ -37,7 +37,7 @@ pub(super) struct LogDirectory {
 /// The log directories of a node, starting with the metadata log directory.
 pub(super) struct LogDirectories<'a> {
     pub(super) all: Vec<LogDirectory>,
-    files: Files<'a>,
+    files: NodeFiles<'a>,
 }
 
 /// The position of a path in the file system. The path need not exist.
@@ -68,7 +68,11 @@ impl Location {
 }
 
 impl<'a> LogDirectories<'a> {
-    pub(super) fn open(files: Files<'a>, paths: &[String], kit: &str) -> Result<Self, KitError> {
+    pub(super) fn open(
+        files: NodeFiles<'a>,
+        paths: &[String],
+        kit: &str,
+    ) -> Result<Self, KitError> {
         let open = |path: &str| files.filesystem.open(path).map_err(|fault| fault.at(path));
         let kit_location = Location::new(&open(kit)?)?;
         let mut all = Vec::new();
@@ -161,7 +165,7 @@ impl<'a> LogDirectories<'a> {
                 continue;
             };
             // A missing directory is created for the node's user, or for the owner of its parent.
-            user = user.or_else(|| NodeUser::of(nearest.directory.as_ref(), None));
+            user = user.or_else(|| NodeUser::from_owner(nearest.directory.as_ref(), None));
             let is_usable = if user.is_none() {
                 !is_unprivileged
             } else {

@@ -12,7 +12,7 @@ use alloc::vec::Vec;
 use krabka_format_formatter::filesystem::{FsError, join};
 use krabka_format_formatter::ids::{DirectoryId, NodeId, Uuid};
 use krabka_format_formatter::layout::{LEADER_EPOCHS, METADATA_PARTITION};
-use krabka_format_formatter::log_directories::restoring::COMMENT;
+use krabka_format_formatter::log_directories::restoring::MARKER_COMMENT;
 use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties};
 use sha2::{Digest as _, Sha256};
 
@@ -21,8 +21,8 @@ use super::directories::LogDirectories;
 use super::error::KitError;
 use super::schema::{NodePlan, Plan, ReplicaAction, Salvage};
 use super::store::{PLAN, is_plain_name};
-use crate::cluster::recovery::voters::derived_id;
-use crate::node::names::numbered;
+use crate::cluster::recovery::voters::derive_directory_id;
+use crate::node::names::parse_offset_name;
 use crate::remedy::{Change, Edit, EntryPath, RestoredLog, Work};
 use crate::repair::Folder;
 
@@ -65,7 +65,7 @@ pub(super) fn for_node(
         }
         // Format a replacement disk. Its id derives from the plan, so a rerun assigns the same id.
         let seed = Sha256::new_with_prefix(format!("{} {disk}", content_id(plan)));
-        let id = derived_id(seed, node_id);
+        let id = derive_directory_id(seed, node_id);
         builder.move_aside(disk, METADATA_PARTITION)?;
         builder.move_aside(disk, FILE_NAME)?;
         builder.add(disk, FILE_NAME, Edit::Write(meta_properties_text(id)));
@@ -77,7 +77,11 @@ pub(super) fn for_node(
         directories: ids,
         files: plan.copies.iter().chain([&plan.segment]).cloned().collect(),
     };
-    let comment = format!("{}#plan {}\n", String::from_utf8_lossy(COMMENT), log.plan);
+    let comment = format!(
+        "{}#plan {}\n",
+        String::from_utf8_lossy(MARKER_COMMENT),
+        log.plan
+    );
     builder.add(METADATA_DISK, METADATA_PARTITION, Edit::Restore(log));
     // Replace the empty comment with which Java begins a properties file.
     let text = [
@@ -159,7 +163,7 @@ impl<'a> WorkBuilder<'a> {
     /// missing indexes, and the producer state with them. An old producer snapshot could treat a
     /// transaction as ended by a lost marker, which no follower can fetch.
     fn salvage(&mut self, disk: usize, partition: &str, names: &[String], salvage: &Salvage) {
-        let base = |name: &String| numbered(name).map(|file| file.offset);
+        let base = |name: &String| parse_offset_name(name).map(|file| file.offset);
         let mut changed: BTreeSet<i64> = salvage.segments.keys().filter_map(base).collect();
         // The index of the last segment may point past a lost tail.
         let segments = names.iter().filter(|name| is_segment(name));
@@ -195,7 +199,7 @@ impl<'a> WorkBuilder<'a> {
                 disk,
                 entry: join(partition, name),
             });
-            if numbered(name).is_some_and(|segment| segment.offset <= offset) {
+            if parse_offset_name(name).is_some_and(|segment| segment.offset <= offset) {
                 return;
             }
         }

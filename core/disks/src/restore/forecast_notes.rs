@@ -12,8 +12,8 @@ use krabka_format_formatter::shown::{Shown, counted};
 
 use super::forecast::{Forecast, SetAsideLog};
 use super::replica_selection::SetAsideReplica;
+use crate::cluster::forecast::RestoreForecast;
 use crate::cluster::leaders::Loss;
-use crate::cluster::outlook::Outlook;
 use crate::quorum::notes;
 
 /// The order of the notes. The operator can still prevent the first two kinds of loss.
@@ -44,11 +44,14 @@ struct RankedNotes(Vec<RankedNote>);
 /// Returns all notes. `warnings` are those of `collect`.
 pub(super) fn worst_first(
     forecast: &Forecast,
-    outlook: &Outlook,
+    outlook: &RestoreForecast,
     warnings: Vec<Remark>,
 ) -> Vec<Remark> {
     let mut all = RankedNotes::default();
-    for warning in warnings.into_iter().chain(notes::unseen(&outlook.unseen)) {
+    for warning in warnings
+        .into_iter()
+        .chain(notes::unread_brokers(&outlook.unread_brokers))
+    {
         all.add(Rank::DiskWarning, 0, warning.code, warning.message);
     }
     all.add_topics(forecast, outlook);
@@ -64,7 +67,7 @@ impl RankedNotes {
         self.0.push(RankedNote { rank, extent, note });
     }
 
-    fn add_topics(&mut self, forecast: &Forecast, outlook: &Outlook) {
+    fn add_topics(&mut self, forecast: &Forecast, outlook: &RestoreForecast) {
         for group in outlook.losses.iter() {
             let rank = if forecast.lost_topics.contains(group.topic) {
                 Rank::TopicLost
@@ -74,17 +77,27 @@ impl RankedNotes {
                 Rank::TailMayBeLost
             };
             let extent = i64::try_from(group.partitions.len()).unwrap_or(i64::MAX);
-            self.add(rank, extent, Code::ReplicasLost, notes::loss(&group));
+            self.add(
+                rank,
+                extent,
+                Code::ReplicasLost,
+                notes::describe_loss(&group),
+            );
         }
         for kept in &outlook.kept {
-            self.add(Rank::SettingsLost, 0, Code::TopicKept, notes::kept(kept));
+            self.add(
+                Rank::SettingsLost,
+                0,
+                Code::TopicKept,
+                notes::describe_kept(kept),
+            );
         }
         for stray in &outlook.strays {
             self.add(
                 Rank::TopicNotKept,
                 0,
                 Code::TopicNotKept,
-                notes::stray(stray),
+                notes::describe_stray(stray),
             );
         }
     }

@@ -16,8 +16,8 @@ use krabka_format_formatter::shown::{Shown, counted, joined};
 use super::answer::Answer;
 use super::forecast::Forecast;
 use super::{forecast_notes, format_nodes};
-use crate::cluster::outlook::Outlook;
-use crate::quorum::notes::TRANSACTIONS;
+use crate::cluster::forecast::RestoreForecast;
+use crate::quorum::notes::TRANSACTION_STATE_TOPIC;
 
 /// The terminal lines for notes on single topics, and the usual length of such a line.
 const NOTE_LINES: usize = 10;
@@ -28,7 +28,7 @@ const KEPT_WORDS: usize = 36;
 
 impl Forecast {
     /// Fills in the summary and the notes. `file` is the path of the full list.
-    pub(super) fn render(&self, outlook: &Outlook, file: &str, answer: &mut Answer) {
+    pub(super) fn render(&self, outlook: &RestoreForecast, file: &str, answer: &mut Answer) {
         let disk_warnings = mem::take(&mut answer.notes);
         self.render_nodes(answer);
         self.render_totals(disk_warnings.len(), answer);
@@ -135,11 +135,9 @@ impl Forecast {
     fn cluster_warnings(&self) -> Vec<Remark> {
         let mut warnings = Vec::new();
         // A coordinator with an incomplete log would reuse producer epochs.
-        if self
-            .losses
-            .iter()
-            .any(|loss| loss.topic == TRANSACTIONS && loss.cause != Some(LossCause::NoReplica))
-        {
+        if self.losses.iter().any(|loss| {
+            loss.topic == TRANSACTION_STATE_TOPIC && loss.cause != Some(LossCause::NoReplica)
+        }) {
             let text = "transaction state may be incomplete. Give each transactional producer a \
                         new transactional.id before the cluster starts.";
             warnings.push(Remark::new(Code::ReplicasLost, text.into()));

@@ -69,7 +69,7 @@ impl IncompleteLog {
             "group offsets are lost or stale in {}, {}. {groups}. finish.sh lists those that are \
              left, and needs --accept-lost-offsets.",
             self.topic,
-            notes::partitions(&self.partitions)
+            notes::format_partitions(&self.partitions)
         )
     }
 }

@@ -23,10 +23,10 @@ use super::listed_files::ListedFiles;
 use super::schema::NodeReport;
 use super::{PlanOptions, files, format_nodes};
 use crate::cluster::recovery::{self, PlanRefusal, voters};
-use crate::cluster::restore::{Unsafe, judge_source};
-use crate::cluster::{Quorum, listed, voter_ids_of};
-use crate::metadata_log::image::{List, Metadata};
-use crate::node::{Coverage, Files, LogEnd, Replica, Replicas};
+use crate::cluster::restore_safety::{UnsafeRestore, check_source};
+use crate::cluster::{Quorum, join_ids, voter_ids_of};
+use crate::metadata_log::image::{Metadata, PartitionList};
+use crate::node::{Coverage, LogEnd, NodeFiles, Replica, Replicas};
 use crate::repair::Machine;
 
 /// The latest report of each survivor, by node id.
@@ -65,21 +65,21 @@ impl MetadataLogs {
         listed_files: &ListedFiles<'_>,
         machine: &mut Machine<'_>,
     ) -> Self {
-        let files = Files {
+        let files = NodeFiles {
             filesystem: listed_files,
             ..files(machine)
         };
         let mut valid = Replicas::observe(files, paths, BTreeMap::new(), machine.output);
         let known_epoch = valid.all.iter().map(Replica::known_epoch).fold(0, i32::max);
-        let quorum = Quorum::of(&valid);
+        let quorum = Quorum::new(&valid);
         let mut kept = Vec::new();
         let mut damaged = Vec::new();
         for log in &valid.all {
             let node_id = log.node_id();
             let end = log.end();
             let has_bytes = log.summary.is_cut || end.offset > 0 || quorum.is_flawed(log);
-            match judge_source(&quorum, log) {
-                Err(Unsafe::Unfit(reason)) if has_bytes => damaged.push(DamagedLog {
+            match check_source(&quorum, log) {
+                Err(UnsafeRestore::Unfit(reason)) if has_bytes => damaged.push(DamagedLog {
                     node_id,
                     end,
                     reason,
@@ -91,7 +91,9 @@ impl MetadataLogs {
         if kept != paths {
             valid = Replicas::observe(files, &kept, BTreeMap::new(), machine.output);
         }
-        if let Some(number) = recovery::source(&Quorum::of(&valid)).map(|source| source.number) {
+        if let Some(number) =
+            recovery::choose_source(&Quorum::new(&valid)).map(|source| source.number)
+        {
             valid.replay(number, files, machine.output);
         }
         Self {
@@ -117,7 +119,7 @@ impl MetadataLogs {
                 reason.unwrap_or_else(|| "No metadata log has records".into()),
             ));
         };
-        judge_source(quorum, source).map_err(PlanRefusal::from)?;
+        check_source(quorum, source).map_err(PlanRefusal::from)?;
         if let Some(other) = reports
             .values()
             .find(|report| Some(&*report.cluster_id) != source.cluster_id())
@@ -133,7 +135,7 @@ impl MetadataLogs {
             finding.consequence() != Consequence::Note
                 && ![Code::NotAVoter, Code::VotersBehind].contains(&finding.code())
         };
-        match quorum.judge().into_iter().find(is_conflict) {
+        match quorum.check().into_iter().find(is_conflict) {
             Some(finding) => Err(KitError::NotOneCluster(finding.message())),
             None => Ok(source),
         }
@@ -156,18 +158,18 @@ impl Members {
         // Unregistering a broker leaves it in the replica lists, and `finish.sh` would wait for it.
         for topic in metadata.topics.iter() {
             for partition in topic.partitions.values() {
-                brokers.extend(partition.list(List::Replicas));
+                brokers.extend(partition.list(PartitionList::Replicas));
             }
         }
         let old_voters = &voter_ids_of(source) | &quorum.voter_ids();
-        let voter_ids = voters::ids(quorum, &old_voters, &survivors, circumstances)?;
+        let voter_ids = voters::new_voter_ids(quorum, &old_voters, &survivors, circumstances)?;
         let declared_lost = &circumstances.lost_brokers | retired;
         // A voter that was not collected counts as lost. A broker must be declared lost.
         let lost = &difference(&old_voters, &survivors) | &declared_lost;
-        require_empty(&declared_lost & &survivors, Unsafe::BothFates)?;
+        require_empty(&declared_lost & &survivors, UnsafeRestore::SurvivingAndLost)?;
         require_empty(
             difference(&declared_lost, &(&brokers | &old_voters)),
-            Unsafe::UnknownLost,
+            UnsafeRestore::UnknownLost,
         )?;
         let unaccounted = difference(&brokers, &(&survivors | &lost));
         if !unaccounted.is_empty() {
@@ -213,11 +215,14 @@ fn difference(ids: &BTreeSet<i32>, others: &BTreeSet<i32>) -> BTreeSet<i32> {
     ids.difference(others).copied().collect()
 }
 
-fn require_empty(ids: BTreeSet<i32>, refusal: fn(String) -> Unsafe) -> Result<(), PlanRefusal> {
+fn require_empty(
+    ids: BTreeSet<i32>,
+    refusal: fn(String) -> UnsafeRestore,
+) -> Result<(), PlanRefusal> {
     if ids.is_empty() {
         return Ok(());
     }
-    Err(refusal(listed(ids.into_iter())).into())
+    Err(refusal(join_ids(ids.into_iter())).into())
 }
 
 /// Assigns the ids of the metadata log directories. A survivor keeps its id, because partitions are
@@ -236,7 +241,7 @@ fn directory_ids(
             .get(node_id)
             .and_then(|report| *report.fingerprint.directories.first()?);
         kept.filter(|id| *id != Uuid::ZERO)
-            .unwrap_or_else(|| voters::derived_id(seed.clone(), *node_id))
+            .unwrap_or_else(|| voters::derive_directory_id(seed.clone(), *node_id))
     };
     starting_nodes
         .iter()

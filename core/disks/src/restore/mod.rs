@@ -68,8 +68,8 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::shown::with_noun;
 
-use crate::cluster::listed;
-use crate::node::Files;
+use crate::cluster::join_ids;
+use crate::node::NodeFiles;
 use crate::quorum::Circumstances;
 use crate::repair::Machine;
 
@@ -142,8 +142,8 @@ pub fn run(kit: &str, step: &Step, machine: &mut Machine<'_>) -> Answer {
     answer
 }
 
-fn files<'a>(machine: &Machine<'a>) -> Files<'a> {
-    Files {
+fn files<'a>(machine: &Machine<'a>) -> NodeFiles<'a> {
+    NodeFiles {
         filesystem: machine.filesystem,
         open_linked: machine.open_linked,
         checks_access: false,
@@ -153,5 +153,5 @@ fn files<'a>(machine: &Machine<'a>) -> Files<'a> {
 
 /// Formats ids as `node 1` or `nodes 1, 2`.
 fn format_nodes(ids: impl IntoIterator<Item = i32>) -> String {
-    with_noun("node", &listed(ids.into_iter()))
+    with_noun("node", &join_ids(ids.into_iter()))
 }

@@ -28,7 +28,7 @@ use super::script::{Facts, LAUNCHER, PROGRAM};
 use super::store::{FACTS, FORECAST, JAR, Kit, PLAN, SCRIPT, SEGMENT};
 use super::{PlanOptions, absent_nodes, format_nodes, group_logs};
 use crate::cluster::Quorum;
-use crate::cluster::inputs::Inputs;
+use crate::cluster::inputs::RestoreInputs;
 use crate::dump::IsoTime;
 use crate::metadata_log::image::ClusterImage;
 use crate::node::{LoadedLog, Replica};
@@ -87,7 +87,7 @@ pub(super) fn run(
         return Err(KitError::NothingCollected);
     }
     let logs = &MetadataLogs::read(&paths, &listed_files, machine);
-    let quorum = &Quorum::of(&logs.valid);
+    let quorum = &Quorum::new(&logs.valid);
     let source = logs.source(quorum, &reports)?;
     let log = source.node.log.as_ref().ok_or(RestoreRefusal::Version)?;
     discard_unproven_deletions(quorum, source, &mut reports);
@@ -152,7 +152,7 @@ fn add_apply_step(path: &str, id: &str, plan: &Plan, answer: &mut Answer) {
 fn discard_unproven_deletions(quorum: &Quorum<'_>, source: &Replica, reports: &mut Reports) {
     for (node_id, report) in reports {
         let own_log = quorum.members.iter().find(|log| log.node_id() == *node_id);
-        if own_log.is_none_or(|own_log| quorum.beyond(own_log, source).is_some()) {
+        if own_log.is_none_or(|own_log| quorum.first_extra_offset(own_log, source).is_some()) {
             for topic in &mut report.holdings.topics {
                 topic.is_in_own_log = false;
             }
@@ -168,14 +168,14 @@ impl Planner<'_> {
             .reports
             .iter()
             .map(|(id, report)| (*id, &report.holdings));
-        let inputs = Inputs {
+        let inputs = RestoreInputs {
             source: self.source,
             known_epoch: self.logs.known_epoch,
             survivors: &members.survivors,
             lost: &members.lost,
             voters: members.voters.as_ref(),
             earlier_restores: self.options.circumstances.earlier_restores,
-            answers: &holdings.collect(),
+            holdings: &holdings.collect(),
         };
         let mut restored_state = RestoredState::predict(&inputs, metadata, &self.reports);
         let is_stale = !self.has_all_commits
@@ -187,7 +187,7 @@ impl Planner<'_> {
             Vec::new()
         };
         let availability = absent_nodes::predict(&inputs, metadata, &members.voter_ids);
-        let inputs_fingerprint = inputs.fingerprint().of_kit(is_stale);
+        let inputs_fingerprint = inputs.fingerprint().with_kit_inputs(is_stale);
         let version = metadata_version(self.image)?;
         let mut segment = segment::write(
             &inputs,

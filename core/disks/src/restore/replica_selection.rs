@@ -21,7 +21,7 @@ use serde::Serialize;
 use super::members::Reports;
 use super::offsets::OffsetSet;
 use super::schema::{Damage, ReplicaAction, ReplicaDetails};
-use crate::cluster::leaders::latest_of;
+use crate::cluster::leaders::latest_log_end;
 use crate::node::{EpochStart, HeldTopic, LogEnd, NO_EPOCH, partition_key};
 
 /// What the plan does about the replicas of all nodes.
@@ -134,7 +134,7 @@ impl Candidate<'_> {
 /// a later replica with holes loses fewer records.
 fn choose_leader<'a, 'b>(replicas: &'a [Candidate<'b>]) -> Option<&'a Candidate<'b>> {
     let complete = replicas.iter().filter(|replica| !replica.has_holes());
-    let latest_complete_end = latest_of(complete.clone().map(|replica| replica.end));
+    let latest_complete_end = latest_log_end(complete.clone().map(|replica| replica.end));
     let best_complete = complete
         .filter(|replica| Some(replica.end) == latest_complete_end)
         .min_by_key(|replica| replica.damage().is_some());

@@ -1,6 +1,6 @@
 //! Predicts the state of the restored cluster: end offsets and open transactions.
 //!
-//! The prediction uses the same `walk_image` as the writer of the new metadata segment, so
+//! The prediction uses the same `reconcile_image` as the writer of the new metadata segment, so
 //! `finish.sh` and the restored log describe the same partitions.
 //!
 //! Stale metadata may have a shorter retention than the cluster last used. This module also
@@ -16,11 +16,11 @@ use krabka_format_formatter::ids::Uuid;
 use serde::Serialize;
 
 use super::members::Reports;
-use crate::cluster::inputs::Inputs;
-use crate::cluster::leaders::{Loss, latest_of};
-use crate::cluster::losses::Lost;
-use crate::cluster::outlook::{MetadataChange, walk_image};
-use crate::metadata_log::image::{Configured, Metadata};
+use crate::cluster::forecast::{MetadataChange, reconcile_image};
+use crate::cluster::inputs::RestoreInputs;
+use crate::cluster::leaders::{Loss, latest_log_end};
+use crate::cluster::losses::LossyPartition;
+use crate::metadata_log::image::{ConfigResourceType, Metadata};
 use crate::node::partition_key;
 use crate::restore::new_log::segment::TopicSetting;
 
@@ -58,7 +58,7 @@ pub(super) struct RestoredState {
     pub(super) topic_ids: BTreeMap<String, Uuid>,
     pub(super) open_transactions: Vec<OpenTransaction>,
     /// The partitions that are led by a replica from before they were moved.
-    pub(super) moved: BTreeMap<String, Vec<Lost>>,
+    pub(super) moved: BTreeMap<String, Vec<LossyPartition>>,
     /// True if the disks have topics or elections that the source lacks.
     pub(super) is_ahead_of_source: bool,
     /// The topics that the restore creates because only the disks know them.
@@ -77,9 +77,13 @@ pub(super) struct OpenTransaction {
 }
 
 impl RestoredState {
-    pub(super) fn predict(inputs: &Inputs<'_>, metadata: &Metadata, reports: &Reports) -> Self {
+    pub(super) fn predict(
+        inputs: &RestoreInputs<'_>,
+        metadata: &Metadata,
+        reports: &Reports,
+    ) -> Self {
         let mut state = Self::default();
-        let Ok(_) = walk_image::<Infallible>(inputs, metadata, &mut |change| {
+        let Ok(_) = reconcile_image::<Infallible>(inputs, metadata, &mut |change| {
             state.record_change(&change, metadata, reports);
             Ok(())
         });
@@ -97,9 +101,9 @@ impl RestoredState {
         }
         let MetadataChange::Partition {
             topic_id,
-            logged,
-            next,
-            held,
+            source: logged,
+            leadership: next,
+            on_disk: held,
         } = *change
         else {
             return;
@@ -110,7 +114,7 @@ impl RestoredState {
         };
         self.topic_ids.insert(topic.clone(), topic_id);
         let index = logged.index;
-        let latest = latest_of(held.iter().map(|replica| replica.end));
+        let latest = latest_log_end(held.iter().map(|replica| replica.end));
         self.end_offsets
             .entry(topic.clone())
             .or_default()
@@ -118,7 +122,7 @@ impl RestoredState {
         let Some(leader) = held
             .iter()
             .filter(|replica| Some(replica.end) == latest)
-            .max_by_key(|replica| replica.is_whole)
+            .max_by_key(|replica| replica.is_intact)
         else {
             return;
         };
@@ -134,7 +138,7 @@ impl RestoredState {
             self.moved
                 .entry(topic.clone())
                 .or_default()
-                .push(Lost { index, loss });
+                .push(LossyPartition { index, loss });
         }
         let details = reports
             .get(&leader.node_id)
@@ -168,7 +172,7 @@ impl RestoredState {
             }
             let stored = metadata
                 .configurations
-                .get(&(Configured::Topic, topic.clone()));
+                .get(&(ConfigResourceType::Topic, topic.clone()));
             let setting = |key: &str| Some(stored?.get(key)?.trim());
             for (key, value) in suspended_settings(&setting) {
                 settings.push(TopicSetting { topic, key, value });

@@ -21,13 +21,13 @@ use super::error::KitError;
 use super::schema::{NodeReport, ReplicaDetails};
 use super::{damage, files};
 use crate::cluster::recovery::PlanRefusal;
-use crate::cluster::restore::Unsafe;
+use crate::cluster::restore_safety::UnsafeRestore;
 use crate::doctor::{self, Effect, Entry, Question, walk};
 use crate::node::search::Search;
-use crate::node::{OpenNode, PartitionFacts, Scope, SegmentReader, directory};
-use crate::quorum::partitions::Census;
+use crate::node::{OpenNode, PartitionFacts, ReplayScope, SegmentReader, observe_directory};
+use crate::quorum::partitions::HoldingsBuilder;
 use crate::repair::Machine;
-use crate::startup::{Given, PartitionDirectory, Reach, Start};
+use crate::startup::{GivenConfig, LoadedReplica, PartitionDirectory, Startup};
 
 /// Findings that no longer apply once the node has the restored log and its leaders.
 const SUPERSEDED_BY_RESTORE: [Code; 11] = [
@@ -59,33 +59,31 @@ pub(super) fn scan_replicas(
     machine: &mut Machine<'_>,
 ) -> Result<bool, KitError> {
     let files = files(machine);
-    let formatted = directories
-        .all
-        .iter()
-        .filter(|directory| directory.meta_properties.is_some());
-    let paths: Vec<String> = formatted.map(|directory| directory.path.clone()).collect();
+    let paths = formatted_paths(directories);
     let mut facts: Vec<_> = paths
         .iter()
-        .map(|path| directory(files, path, Depth::Seed))
+        .map(|path| observe_directory(files, path, Depth::Seed))
         .collect();
     let open = OpenNode::open(files, &mut facts);
-    let node = open.read(NodeFacts::of(facts), Scope::All, machine.output);
+    let node_facts = NodeFacts::from_directories(facts);
+    let node = open.read(node_facts, ReplayScope::All, machine.output);
     if node.facts.broker == Layout::Krabka {
-        return Err(PlanRefusal::from(Unsafe::Krabka(format!("Node {}", report.node_id))).into());
+        let refusal = UnsafeRestore::Krabka(format!("Node {}", report.node_id));
+        return Err(PlanRefusal::from(refusal).into());
     }
-    let given = Given {
+    let given = GivenConfig {
         node_id: Some(report.node_id),
-        ..Given::default()
+        ..GivenConfig::default()
     };
-    let start = &Start::assume(&node, given);
+    let start = &Startup::infer(&node, given);
     require_all_directories(start, directories)?;
-    let mut census = Census::new(start, true);
+    let mut holdings = HoldingsBuilder::new(start, true);
     let search = Search::new(&open, files, true);
     let mut log_starts = BTreeMap::new();
     let mut read_error = None;
     let mut blocking_error = None;
     let mut has_findings = false;
-    let mut has_strangers = start.log.is_some_and(|log| log.files.has_strangers);
+    let mut has_foreign_entries = start.log.is_some_and(|log| log.files.has_foreign_entries);
     let mut on_finding = |finding: Finding| {
         has_findings = true;
         if !is_tolerated(&finding, &paths) {
@@ -95,27 +93,27 @@ pub(super) fn scan_replicas(
     let reader = &mut SegmentReader::new(!report.is_quick, machine.output);
     let on_partition = &mut |location: PartitionDirectory<'_>,
                              facts: &PartitionFacts,
-                             mut reach: Option<Reach>| {
-        if let Some(reach) = &mut reach
+                             mut replica: Option<LoadedReplica>| {
+        if let Some(replica) = &mut replica
             && location.parsed.state == PartitionState::Live
         {
-            log_starts.extend(log_start(facts, reach).map(|start| (location.name.into(), start)));
-            match replica_details(&search, location, facts, reach) {
+            log_starts.extend(log_start(facts, replica).map(|start| (location.name.into(), start)));
+            match replica_details(&search, location, facts, replica) {
                 Ok(details) if details == ReplicaDetails::default() => {}
                 Ok(details) => drop(report.details.insert(location.name.into(), details)),
                 Err(error) => _ = read_error.get_or_insert(error),
             }
         }
-        has_strangers |= facts.files.has_strangers;
-        census.add(location, facts, reach.as_ref());
+        has_foreign_entries |= facts.files.has_foreign_entries;
+        holdings.add(location, facts, replica.as_ref());
     };
     let purpose = walk::Purpose::Compare(on_partition);
-    let markers = walk::partitions(start, &[], &open, reader, &mut on_finding, purpose);
+    let markers = walk::check_partitions(start, &[], &open, reader, &mut on_finding, purpose);
     markers.into_iter().for_each(on_finding);
     if let Some(error) = blocking_error.or(read_error) {
         return Err(error);
     }
-    report.holdings = census.finish();
+    report.holdings = holdings.finish();
     report.holdings.log_starts = log_starts;
     if !report.holdings.is_complete {
         return Err(KitError::Unfit(
@@ -123,23 +121,32 @@ pub(super) fn scan_replicas(
         ));
     }
     report.is_clean = is_clean(start);
-    if has_findings || has_strangers {
+    if has_findings || has_foreign_entries {
         check_misplaced_records(paths, report, machine)?;
     }
     Ok(start.log.is_some_and(|log| log.election().is_some()))
 }
 
-fn is_clean(start: &Start<'_>) -> bool {
+fn formatted_paths(directories: &LogDirectories<'_>) -> Vec<String> {
+    directories
+        .all
+        .iter()
+        .filter(|directory| directory.meta_properties.is_some())
+        .map(|directory| directory.path.clone())
+        .collect()
+}
+
+fn is_clean(start: &Startup<'_>) -> bool {
     start
-        .listed()
-        .all(|log_dir| log_dir.disk.is_clean || !log_dir.disk.has_partitions())
+        .log_dirs()
+        .all(|log_dir| log_dir.disk.was_shut_down_cleanly || !log_dir.disk.has_partitions())
 }
 
 /// Returns the first offset that Kafka serves, if it has deleted earlier ones. Kafka then also trims
 /// the leader epochs, which an accidental loss of segments does not.
-fn log_start(facts: &PartitionFacts, reach: &Reach) -> Option<i64> {
+fn log_start(facts: &PartitionFacts, replica: &LoadedReplica) -> Option<i64> {
     let first_base = facts.segments.first()?.base;
-    let served_from = first_base.max(reach.checkpointed.log_start.unwrap_or(0));
+    let served_from = first_base.max(replica.checkpointed.log_start.unwrap_or(0));
     let start = served_from.min(facts.files.epochs.first()?.offset);
     (start > 0).then_some(start)
 }
@@ -177,7 +184,7 @@ fn is_tolerated(finding: &Finding, directories: &[String]) -> bool {
 /// Checks that each registered log directory is given or has a replacement. The replicas in an
 /// omitted directory would otherwise count as lost.
 fn require_all_directories(
-    start: &Start<'_>,
+    start: &Startup<'_>,
     directories: &LogDirectories<'_>,
 ) -> Result<(), KitError> {
     let known = start.image().zip(start.node_id);
@@ -187,7 +194,7 @@ fn require_all_directories(
     let given = directories.ids();
     // A dedicated metadata log directory does not replace a data disk.
     let has_dedicated_metadata_dir = start
-        .listed()
+        .log_dirs()
         .next()
         .is_some_and(|log_dir| !log_dir.disk.is_used());
     let for_partitions = given.iter().skip(has_dedicated_metadata_dir.into());
@@ -198,8 +205,8 @@ fn require_all_directories(
         .iter()
         .filter(|id| !given.contains(&Some(**id)));
     // A node that was restored on empty disks has registered none of them until it has a quorum.
-    let is_freshly_restored = start.listed().all(|log_dir| !log_dir.disk.is_used())
-        && start.listed().any(|log_dir| log_dir.disk.is_restored);
+    let is_freshly_restored = start.log_dirs().all(|log_dir| !log_dir.disk.is_used())
+        && start.log_dirs().any(|log_dir| log_dir.disk.is_restored);
     match missing.nth(replacements.count()) {
         Some(id) if !is_freshly_restored || given.len() < broker.directories.len() => {
             Err(KitError::DirectoryLeftOut(*id))
@@ -212,21 +219,21 @@ fn replica_details(
     search: &Search<'_>,
     location: PartitionDirectory<'_>,
     facts: &PartitionFacts,
-    reach: &mut Reach,
+    replica: &mut LoadedReplica,
 ) -> Result<ReplicaDetails, KitError> {
-    let partition = &Target::new(location.on.path, location.name);
+    let partition = &Target::new(location.log_dir.path, location.name);
     let unfit = |reason: String| KitError::Unfit(format!("{} {reason}", Shown(&partition.path())));
     if facts.files.stored_topic_id().is_none() && facts.end() > 0 {
         return Err(KitError::NoTopicId(partition.path()));
     }
-    if let Some(code) = reach
+    if let Some(code) = replica
         .faults
         .iter()
         .find(|code| !damage::SALVAGEABLE.contains(code))
     {
         return Err(unfit(format!("has the error {}", code.name())));
     }
-    let damage = damage::assess(search, partition, facts, reach);
+    let damage = damage::assess(search, partition, facts, replica);
     let open = || facts.open_transactions.iter();
     Ok(ReplicaDetails {
         epochs: facts.files.epochs.clone(),

@@ -28,7 +28,7 @@ use sha2::{Digest as _, Sha256};
 use super::checksums::to_hex;
 use super::forecast::Forecast;
 use super::restored_state::RestoredState;
-use crate::metadata_log::image::{Configured, Metadata};
+use crate::metadata_log::image::{ConfigResourceType, Metadata};
 
 pub(super) const LAUNCHER: &str = include_str!("../../finish/finish.sh");
 /// Built by `scripts/finish-jar`. No .wasm links the code of a kit, so none contains the jar.
@@ -110,9 +110,9 @@ impl Facts<'_> {
                 self.metadata.brokers.contains_key(&id) && !self.retired_brokers.contains(&id)
             });
             let owner = match kind {
-                Configured::Topic => format!("topics {entity}"),
-                Configured::Broker if entity.is_empty() => "brokers default".into(),
-                Configured::Broker if is_broker => format!("brokers {entity}"),
+                ConfigResourceType::Topic => format!("topics {entity}"),
+                ConfigResourceType::Broker if entity.is_empty() => "brokers default".into(),
+                ConfigResourceType::Broker if is_broker => format!("brokers {entity}"),
                 _ => continue,
             };
             for key in THROTTLES {

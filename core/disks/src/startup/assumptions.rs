@@ -4,12 +4,12 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::features::KafkaVersion;
 
-use super::Start;
+use super::Startup;
 use crate::node::{NodeOnDisk, QuorumState};
 
 /// The configuration that the user has given. Missing values are inferred.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) struct Given<'a> {
+pub(crate) struct GivenConfig<'a> {
     pub(crate) roles: Option<Roles>,
     pub(crate) node_id: Option<i32>,
     pub(crate) cluster_id: Option<&'a str>,
@@ -20,12 +20,12 @@ pub(crate) struct Given<'a> {
     pub(crate) kafka: Option<KafkaVersion>,
     /// The uid whose permissions are checked when `doctor` runs as root.
     pub(crate) owner: Option<u32>,
-    pub(crate) sight: Sight,
+    pub(crate) scope: CheckScope,
 }
 
 /// The subject of the verdict.
 #[derive(Debug, Clone, Copy, Default)]
-pub(crate) enum Sight {
+pub(crate) enum CheckScope {
     /// The start of this node alone, as in `doctor`.
     OneNode,
     /// A cluster whose nodes the caller compares, as in `quorum` and `restore`.
@@ -40,9 +40,9 @@ pub(crate) struct Roles {
     pub(crate) is_controller: bool,
 }
 
-impl<'a> Start<'a> {
+impl<'a> Startup<'a> {
     /// Combines the given configuration with what the disks show.
-    pub(crate) fn assume(node: &'a NodeOnDisk, given: Given<'a>) -> Self {
+    pub(crate) fn infer(node: &'a NodeOnDisk, given: GivenConfig<'a>) -> Self {
         let mut startup = Self {
             node: &node.facts,
             disks: &node.disks,
@@ -57,7 +57,7 @@ impl<'a> Start<'a> {
             is_running: node.is_running(),
             kafka: given.kafka,
             owner: given.owner,
-            scope: given.sight,
+            scope: given.scope,
         };
         startup.voters = startup.latest_voters(given.voters);
         startup.node_id = given.node_id.or_else(|| startup.infer_node_id());
@@ -66,7 +66,7 @@ impl<'a> Start<'a> {
             None => (startup.infer_is_broker(), startup.infer_is_controller()),
         };
         // A broker leaves its checkpoints in each of `log.dirs`, and in no other directory.
-        let used = startup.listed().find(|log_dir| log_dir.disk.is_used());
+        let used = startup.log_dirs().find(|log_dir| log_dir.disk.is_used());
         let first_used = used.map(|log_dir| log_dir.number);
         startup.metadata_holds_partitions = node.disks.len() == 1
             || first_used == Some(0)
@@ -75,7 +75,7 @@ impl<'a> Start<'a> {
     }
 
     /// Returns whether two views of one node agree on every value that can be inferred.
-    pub(crate) fn assumes_the_same(&self, other: &Start<'_>) -> bool {
+    pub(crate) fn has_same_config(&self, other: &Startup<'_>) -> bool {
         self.node_id == other.node_id
             && self.is_broker == other.is_broker
             && self.is_controller == other.is_controller
@@ -97,7 +97,7 @@ impl<'a> Start<'a> {
             configured.into(),
             election.map(QuorumState::voters).unwrap_or_default(),
             self.log
-                .map(|log| log.history().electors().into())
+                .map(|log| log.history().last_election_voters().into())
                 .unwrap_or_default(),
             initial_voters
                 .into_iter()
@@ -171,6 +171,8 @@ impl<'a> Start<'a> {
         self.infer_is_controller() != Some(true)
             || !has_run
             || self.is_registered_broker()
-            || self.listed().any(|log_dir| log_dir.disk.is_brokers())
+            || self
+                .log_dirs()
+                .any(|log_dir| log_dir.disk.has_broker_files())
     }
 }

@@ -16,7 +16,7 @@ use krabka_format_formatter::layout::CLEANER_OFFSETS;
 use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
 use krabka_format_formatter::shown::Shown;
 
-use super::{Listed, Start};
+use super::{LogDir, Startup};
 use crate::remedy::directories::reset_the_cleaner;
 
 problems! {
@@ -30,13 +30,13 @@ problems! {
 const LEVEL_OF_4_1: i16 = 26;
 
 /// Reports each checkpoint with a stale entry that is, or will be, repeated on another disk.
-pub(super) fn check(startup: &Start<'_>) -> Vec<Finding> {
+pub(super) fn check(startup: &Startup<'_>) -> Vec<Finding> {
     // A running node may move an entry between the reads of two checkpoints.
     if startup.is_running || startup.data_dirs().count() < 2 {
         return Vec::new();
     }
     let mut disks_by_entry: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
-    for Listed { number, disk, .. } in startup.data_dirs() {
+    for LogDir { number, disk, .. } in startup.data_dirs() {
         let cleaned = disk
             .offsets
             .iter()
@@ -67,7 +67,7 @@ pub(super) fn check(startup: &Start<'_>) -> Vec<Finding> {
 
 /// Lists the disks with the live log of a partition, or else those with a future log, which Kafka
 /// may promote.
-fn disks_with_log(startup: &Start<'_>, name: &str) -> Vec<usize> {
+fn disks_with_log(startup: &Startup<'_>, name: &str) -> Vec<usize> {
     let live = startup
         .data_dirs()
         .filter(|log_dir| log_dir.disk.listing.kind(name) == Some(EntryKind::Directory));
@@ -90,7 +90,7 @@ fn disks_with_log(startup: &Start<'_>, name: &str) -> Vec<usize> {
     future.map(|log_dir| log_dir.number).collect()
 }
 
-fn stale_entry_finding(startup: &Start<'_>, disk: usize, name: &str, when: &str) -> Finding {
+fn stale_entry_finding(startup: &Startup<'_>, disk: usize, name: &str, when: &str) -> Finding {
     let is_affected = startup
         .kafka
         .map(|kafka| kafka.release.node().cleaner_dies_on_duplicate);

@@ -8,16 +8,16 @@ use krabka_format_formatter::diagnostics::Consequence::{Degraded, Fails, Note, U
 use krabka_format_formatter::diagnostics::bootstrap::{
     self, bootstrap_damaged, replace_bootstrap_files,
 };
-use krabka_format_formatter::diagnostics::partitions::{Cause, Orphans};
+use krabka_format_formatter::diagnostics::partitions::{OrphanCause, Orphans};
 use krabka_format_formatter::diagnostics::{
-    Detail, DirectoryFacts, Finding, MetadataLog, Unread, placement, problems,
+    Detail, DirectoryFacts, Finding, MetadataLogState, UnreadReason, placement, problems,
 };
 use krabka_format_formatter::filesystem::{ErrorKind, join};
 use krabka_format_formatter::layout::{BOOTSTRAP_CHECKPOINT, METADATA_PARTITION, ZERO_CHECKPOINT};
 
-use super::{Listed, Start, newer, raft, seed};
+use super::{LogDir, Startup, newer_format, raft, seed};
 use crate::metadata_log::verdict::State;
-use crate::node::{LoadedLog, Replayed};
+use crate::node::{LoadedLog, ReplayedFile};
 use crate::remedy::directories::drop_bootstrap_file;
 use crate::remedy::metadata_log::{mount_the_target, put_directory_back};
 
@@ -36,7 +36,7 @@ problems! {
 }
 
 /// Checks the directory, and its consistency with the node's other log directories.
-pub(super) fn check(startup: &Start<'_>) -> Vec<Finding> {
+pub(super) fn check(startup: &Startup<'_>) -> Vec<Finding> {
     let mut findings = check_files(startup);
     let Some((log_dir, facts)) = startup.disk(0).zip(startup.node.directories.first()) else {
         return findings;
@@ -45,7 +45,7 @@ pub(super) fn check(startup: &Start<'_>) -> Vec<Finding> {
         return findings;
     }
     if may_be_new_controller(startup, facts) {
-        findings.extend(placement::judge(startup.node));
+        findings.extend(placement::check(startup.node));
     }
     findings.extend(check_orphans(startup, facts));
     findings.extend(seed::check(startup, facts));
@@ -53,7 +53,7 @@ pub(super) fn check(startup: &Start<'_>) -> Vec<Finding> {
 }
 
 /// Checks the directory in isolation.
-pub(super) fn check_files(startup: &Start<'_>) -> Vec<Finding> {
+pub(super) fn check_files(startup: &Startup<'_>) -> Vec<Finding> {
     let Some((log_dir, facts)) = startup.disk(0).zip(startup.node.directories.first()) else {
         return Vec::new();
     };
@@ -74,32 +74,32 @@ pub(super) fn check_files(startup: &Start<'_>) -> Vec<Finding> {
     );
     // This is only a note, because Kafka loads just the latest snapshot. If that is the zero
     // checkpoint, `raft` has already reported the consequence.
-    if matches!(facts.bootstrap.zero_checkpoint, Err(Unread::Damaged)) {
+    if matches!(facts.bootstrap.zero_checkpoint, Err(UnreadReason::Damaged)) {
         findings.push(Note.at(
             &startup.metadata_file(ZERO_CHECKPOINT).path(),
             bootstrap_damaged(),
         ));
     }
     // Once a broker has run here, a missing file no longer shows how the directory was formatted.
-    if may_be_new_controller(startup, facts) && !log_dir.disk.is_brokers() {
+    if may_be_new_controller(startup, facts) && !log_dir.disk.has_broker_files() {
         findings.extend(check_missing_bootstrap_file(startup, facts));
     }
     findings
 }
 
 /// Returns whether `__cluster_metadata-0` exists, but could not be opened as a directory.
-fn is_log_name_taken(startup: &Start<'_>, log_dir: Listed<'_>) -> bool {
+fn is_log_name_taken(startup: &Startup<'_>, log_dir: LogDir<'_>) -> bool {
     startup.log.is_none() && log_dir.disk.listing.has(METADATA_PARTITION)
 }
 
 /// Returns whether the node may be a controller that has yet to write its log.
-fn may_be_new_controller(startup: &Start<'_>, facts: &DirectoryFacts) -> bool {
-    facts.bootstrap.log != Ok(MetadataLog::Written) && !startup.is_observer()
+fn may_be_new_controller(startup: &Startup<'_>, facts: &DirectoryFacts) -> bool {
+    facts.bootstrap.log != Ok(MetadataLogState::Written) && !startup.is_observer()
 }
 
-fn check_non_directory(log_dir: Listed<'_>) -> Option<Finding> {
+fn check_non_directory(log_dir: LogDir<'_>) -> Option<Finding> {
     let path = join(log_dir.path, METADATA_PARTITION);
-    if log_dir.disk.obstacles.hide_something() {
+    if log_dir.disk.access_problems.has_unread_files() {
         None
     } else if log_dir.disk.listing.dangles(METADATA_PARTITION) {
         Some(Fails.at(&path, dangling_link()).with(mount_the_target()))
@@ -115,10 +115,10 @@ fn check_non_directory(log_dir: Listed<'_>) -> Option<Finding> {
 /// Reports a missing bootstrap file. A formatter creates `__cluster_metadata-0` only to hold the
 /// zero checkpoint. Without that file, the node is not a voter (`KRaftControlRecordStateMachine`),
 /// unless its configuration lists the voters.
-fn check_missing_bootstrap_file(startup: &Start<'_>, facts: &DirectoryFacts) -> Option<Finding> {
-    let problem = bootstrap::missing(&facts.bootstrap)?;
-    let is_used = startup.listed().any(|log_dir| log_dir.disk.is_used());
-    let is_new = facts.bootstrap.log == Ok(MetadataLog::Empty) && !is_used;
+fn check_missing_bootstrap_file(startup: &Startup<'_>, facts: &DirectoryFacts) -> Option<Finding> {
+    let problem = bootstrap::missing_file_problem(&facts.bootstrap)?;
+    let is_used = startup.log_dirs().any(|log_dir| log_dir.disk.is_used());
+    let is_new = facts.bootstrap.log == Ok(MetadataLogState::Empty) && !is_used;
     let finding = if is_new && startup.voters.is_empty() {
         Fails.within(&facts.path, problem.unless_others_lead())
     } else {
@@ -128,36 +128,38 @@ fn check_missing_bootstrap_file(startup: &Start<'_>, facts: &DirectoryFacts) -> 
 }
 
 /// Reports *orphans*: partitions beside a metadata log that is missing or does not know them.
-fn check_orphans(startup: &Start<'_>, facts: &DirectoryFacts) -> Option<Finding> {
+fn check_orphans(startup: &Startup<'_>, facts: &DirectoryFacts) -> Option<Finding> {
     // Without its log, a sole voter fails, while any other node fetches the log again. If the
     // voters are unknown, the node could be either.
     let may_be_sole_voter = !startup.is_observer() && startup.voters.is_empty();
-    let Some(orphans) = Orphans::of(startup.node, None) else {
+    let Some(orphans) = Orphans::find(startup.node, None) else {
         let has_records = startup.log.is_some_and(LoadedLog::has_had_records);
         let is_lost = !has_records && startup.has_partitions() && facts.properties().is_some();
         let path = join(&facts.path, METADATA_PARTITION);
         return (is_lost && may_be_sole_voter).then(|| Unknown.at(&path, without_records()));
     };
     let consequence = match orphans.cause {
-        Cause::LogMissing if may_be_sole_voter => Unknown,
-        Cause::LogMissing if !startup.is_only_voter() => startup.unless_comparing_nodes(Unknown),
-        Cause::LogMissing | Cause::NewCluster | Cause::NotMigrated => Degraded,
+        OrphanCause::LogMissing if may_be_sole_voter => Unknown,
+        OrphanCause::LogMissing if !startup.is_only_voter() => {
+            startup.unless_comparing_nodes(Unknown)
+        }
+        OrphanCause::LogMissing | OrphanCause::NewCluster | OrphanCause::NotMigrated => Degraded,
     };
     let remedy = orphans.remedy(startup.node, may_be_sole_voter);
     let log = join(&facts.path, METADATA_PARTITION);
-    let holder = orphans.holder;
+    let holder = orphans.log_directory;
     Some(
         consequence
-            .about(&log, orphans.problem.of_path(holder))
+            .about(&log, orphans.problem.prefixed_with_path(holder))
             .with(remedy),
     )
 }
 
 /// Checks `bootstrap.checkpoint`, which Kafka reads at every start, whatever the roles are.
 fn check_bootstrap_checkpoint(
-    startup: &Start<'_>,
-    log_dir: Listed<'_>,
-    file: &Replayed,
+    startup: &Startup<'_>,
+    log_dir: LogDir<'_>,
+    file: &ReplayedFile,
 ) -> Option<Finding> {
     let target = log_dir.target(BOOTSTRAP_CHECKPOINT);
     let path = &target.path();
@@ -167,7 +169,7 @@ fn check_bootstrap_checkpoint(
     });
     let is_needed = !startup.is_observer() && !is_superseded;
     let finding = match &file.state {
-        State::NotRead(why) if why.is_newer() => return Some(newer::records(path, why)),
+        State::NotRead(why) if why.is_newer() => return Some(newer_format::records(path, why)),
         State::NotRead(why) => return Some(Unknown.at(path, bootstrap_not_read(why))),
         State::Unreadable(fault) if fault.kind == ErrorKind::IsADirectory => {
             Fails.at(path, bootstrap_is_a_directory())

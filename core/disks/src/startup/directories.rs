@@ -5,13 +5,13 @@ use krabka_format_formatter::diagnostics::Consequence::{Degraded, Fails, Note, U
 use krabka_format_formatter::diagnostics::{Detail, Finding, problems};
 use krabka_format_formatter::filesystem::{ErrorKind, join};
 use krabka_format_formatter::layout::{
-    CLEAN_SHUTDOWN, CLEANER_OFFSETS, HIGH_WATERMARKS, LOG_START_OFFSETS, METADATA_PARTITION,
-    TEMPORARY_MARKER,
+    CLEAN_SHUTDOWN, CLEANER_OFFSETS, HIGH_WATERMARKS, LOG_START_OFFSETS, META_PROPERTIES_TMP,
+    METADATA_PARTITION,
 };
 use krabka_format_formatter::meta_properties::FILE_NAME;
 
-use super::{Listed, Start, newer};
-use crate::node::{Obstacles, RefusedFile, ShutdownMark};
+use super::{LogDir, Startup, newer_format};
+use crate::node::{AccessProblems, InvalidCheckpoint, ShutdownMark};
 use crate::remedy::directories as remedy;
 
 problems! {
@@ -48,17 +48,17 @@ problems! {
         "cannot be read or written by user {owner}, who owns the node's disk";
 }
 
-pub(super) fn check_running(startup: &Start<'_>) -> Option<Finding> {
-    startup.listed().find_map(|log_dir| {
-        let problem = locked_by_node(log_dir.disk.holder.as_ref()?);
+pub(super) fn check_running(startup: &Startup<'_>) -> Option<Finding> {
+    startup.log_dirs().find_map(|log_dir| {
+        let problem = locked_by_node(log_dir.disk.lock_holder.as_ref()?);
         Some(Note.at(log_dir.path, problem).with(remedy::stop_the_node()))
     })
 }
 
 /// Checks a directory whose name is not that of a partition (`LogManager.loadLogs`).
 pub(super) fn check_foreign_name(
-    startup: &Start<'_>,
-    log_dir: Listed<'_>,
+    startup: &Startup<'_>,
+    log_dir: LogDir<'_>,
     name: &str,
 ) -> Option<Finding> {
     let entry = log_dir.target(name);
@@ -69,8 +69,10 @@ pub(super) fn check_foreign_name(
         // A broker removes this entry before it checks the names.
         CLEAN_SHUTDOWN => match &log_dir.disk.shutdown_mark {
             ShutdownMark::Removable => return None,
-            ShutdownMark::NotSeen(hidden) => return check_access(startup, log_dir.number, hidden),
-            ShutdownMark::FullDirectory => startup
+            ShutdownMark::UnreadableDirectory(hidden) => {
+                return check_access(startup, log_dir.number, hidden);
+            }
+            ShutdownMark::NonEmptyDirectory => startup
                 .offline_finding(log_dir.number, path, shutdown_mark_stays())
                 .with(remedy::move_aside(entry)),
         },
@@ -84,7 +86,7 @@ pub(super) fn check_foreign_name(
         }
         // Before it checks the names, a node writes a missing directory id through this temporary
         // file.
-        TEMPORARY_MARKER if startup.directory_id(log_dir.number).is_none() => Fails
+        META_PROPERTIES_TMP if startup.directory_id(log_dir.number).is_none() => Fails
             .at(path, directory_for_the_marker())
             .with(remedy::move_foreign(entry)),
         _ => Fails
@@ -96,18 +98,18 @@ pub(super) fn check_foreign_name(
 /// Reports the offset checkpoints that Kafka cannot parse. The consequence differs by file, because
 /// each reader catches different exceptions.
 pub(super) fn check_checkpoints(
-    startup: &Start<'_>,
-    log_dir: Listed<'_>,
+    startup: &Startup<'_>,
+    log_dir: LogDir<'_>,
 ) -> impl Iterator<Item = Finding> {
     log_dir
         .disk
-        .refused
+        .invalid_checkpoints
         .iter()
-        .map(move |&RefusedFile { name, refusal }| {
+        .map(move |&InvalidCheckpoint { name, refusal }| {
             let path = &join(log_dir.path, name);
             if refusal.is_newer {
-                let refused = offsets_damaged().refused_with(refusal);
-                return newer::file(startup, path, refused, |problem| {
+                let refused = offsets_damaged().with_parser_exception(refusal);
+                return newer_format::file(startup, path, refused, |problem| {
                     if name == HIGH_WATERMARKS && !log_dir.disk.has_partitions() {
                         Note.at(path, problem.not_logged())
                     } else {
@@ -123,13 +125,16 @@ pub(super) fn check_checkpoints(
                 _ if refusal.is_io => startup.offline_finding(
                     log_dir.number,
                     path,
-                    offsets_damaged().refused_with(refusal),
+                    offsets_damaged().with_parser_exception(refusal),
                 ),
-                HIGH_WATERMARKS => Degraded.at(path, watermarks_damaged().refused_with(refusal)),
-                CLEANER_OFFSETS => {
-                    Degraded.at(path, cleaner_offsets_damaged().refused_with(refusal))
+                HIGH_WATERMARKS => {
+                    Degraded.at(path, watermarks_damaged().with_parser_exception(refusal))
                 }
-                _ => Note.at(path, offsets_left_out().refused_with(refusal)),
+                CLEANER_OFFSETS => Degraded.at(
+                    path,
+                    cleaner_offsets_damaged().with_parser_exception(refusal),
+                ),
+                _ => Note.at(path, offsets_left_out().with_parser_exception(refusal)),
             };
             finding.with(remedy::drop_checkpoint(log_dir.target(name)))
         })
@@ -137,8 +142,9 @@ pub(super) fn check_checkpoints(
 
 /// Notes a missing `log-start-offset-checkpoint`. A broker always creates it, and no other file
 /// records which part of a segment clients have deleted.
-pub(super) fn check_start_offsets(log_dir: Listed<'_>) -> Option<Finding> {
-    let is_missing = log_dir.disk.is_clean && !log_dir.disk.listing.has(LOG_START_OFFSETS);
+pub(super) fn check_start_offsets(log_dir: LogDir<'_>) -> Option<Finding> {
+    let is_missing =
+        log_dir.disk.was_shut_down_cleanly && !log_dir.disk.listing.has(LOG_START_OFFSETS);
     (is_missing && log_dir.disk.has_partitions()).then(|| {
         Note.at(
             &join(log_dir.path, LOG_START_OFFSETS),
@@ -148,14 +154,16 @@ pub(super) fn check_start_offsets(log_dir: Listed<'_>) -> Option<Finding> {
 }
 
 /// Reports a full or read-only file system. Every start writes some small files.
-pub(super) fn check_free_space(startup: &Start<'_>, log_dir: Listed<'_>) -> Option<Finding> {
+pub(super) fn check_free_space(startup: &Startup<'_>, log_dir: LogDir<'_>) -> Option<Finding> {
     /// With fewer free blocks or inodes than this, the node may or may not start.
     const LOW_SPACE: u64 = 64;
-    let free = match &log_dir.disk.room {
+    let free = match &log_dir.disk.free_space {
         Err(fault) if fault.kind == ErrorKind::ReadOnly => {
             // Disks that are mounted only for inspection are all read-only. If another disk is
             // writable, this one is read-only for the node too.
-            let is_another_writable = startup.listed().any(|other| other.disk.room.is_ok());
+            let is_another_writable = startup
+                .log_dirs()
+                .any(|other| other.disk.free_space.is_ok());
             let finding = match startup.unless_comparing_nodes(Unknown) {
                 Unknown if is_another_writable => {
                     startup.offline_finding(log_dir.number, log_dir.path, read_only_alone())
@@ -179,9 +187,9 @@ pub(super) fn check_free_space(startup: &Start<'_>, log_dir: Listed<'_>) -> Opti
 
 /// Reports the first permission problem or read error.
 pub(super) fn check_access(
-    startup: &Start<'_>,
+    startup: &Startup<'_>,
     disk: usize,
-    obstacles: &Obstacles,
+    obstacles: &AccessProblems,
 ) -> Option<Finding> {
     if let Some(path) = &obstacles.denied {
         return Some(access_denied_finding(startup, disk, path));
@@ -205,10 +213,10 @@ pub(super) fn check_access(
 ///
 /// `chown` is offered only if this user can write one of the node's `meta.properties`. Any other
 /// user probably does not run the node, and changing the owner would break a healthy node.
-pub(super) fn access_denied_finding(startup: &Start<'_>, disk: usize, path: &str) -> Finding {
+pub(super) fn access_denied_finding(startup: &Startup<'_>, disk: usize, path: &str) -> Finding {
     let mut accesses = startup
-        .listed()
-        .filter_map(|log_dir| log_dir.disk.marker_access);
+        .log_dirs()
+        .filter_map(|log_dir| log_dir.disk.meta_properties_access);
     let user = accesses
         .find(|access| access.may_write)
         .and_then(|access| access.user);

@@ -5,7 +5,7 @@
 
 use krabka_format_formatter::diagnostics::{Problem, problems};
 
-use super::Start;
+use super::Startup;
 use crate::node::LoadedLog;
 
 problems! {
@@ -14,14 +14,16 @@ problems! {
          offset {first} on";
 }
 
-pub(super) fn problem(startup: &Start<'_>, log: &LoadedLog) -> Option<Problem> {
+pub(super) fn problem(startup: &Startup<'_>, log: &LoadedLog) -> Option<Problem> {
     log.last_segment.as_ref().filter(|last| last.size == 0)?;
     let mut bases = log.files.segments.keys().rev().copied();
     let last = bases.next()?;
     let end = log.records.end.max(log.snapshot_end());
     // A clean shutdown leaves a producer snapshot at the true end of the log.
-    if log.files.reached == Some(end)
-        && startup.disk(0).is_some_and(|log_dir| log_dir.disk.is_clean)
+    if log.files.producer_snapshot_offset == Some(end)
+        && startup
+            .disk(0)
+            .is_some_and(|log_dir| log_dir.disk.was_shut_down_cleanly)
     {
         return None;
     }

@@ -12,8 +12,8 @@ use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::layout::{LEADER_EPOCHS, METADATA_PARTITION, PARTITION_METADATA};
 use krabka_format_formatter::partition_name::PartitionState;
 
-use super::{AssignedReplica, PartitionDirectory, Start, replace_log_remedy};
-use crate::node::{NEW_EPOCHS, PartitionFiles, segment_file};
+use super::{AssignedReplica, PartitionDirectory, Startup, replace_log_remedy};
+use crate::node::{LEADER_EPOCHS_TMP, PartitionFiles, segment_file};
 use crate::remedy::directories::move_foreign;
 use crate::remedy::partitions as remedy;
 use crate::remedy::peers::{self, Peers};
@@ -46,12 +46,12 @@ pub(super) struct LogFolder<'a> {
 
 impl<'a> LogFolder<'a> {
     pub(super) fn new(
-        startup: &Start<'a>,
+        startup: &Startup<'a>,
         directory: PartitionDirectory<'a>,
         files: &'a PartitionFiles,
     ) -> Self {
         let PartitionDirectory {
-            on: log_dir,
+            log_dir,
             name,
             parsed,
         } = directory;
@@ -68,7 +68,7 @@ impl<'a> LogFolder<'a> {
         }
     }
 
-    pub(super) fn for_metadata_log(startup: &Start<'a>, files: &'a PartitionFiles) -> Self {
+    pub(super) fn for_metadata_log(startup: &Startup<'a>, files: &'a PartitionFiles) -> Self {
         Self {
             disk: 0,
             log_directory: startup.path(0),
@@ -84,7 +84,7 @@ impl<'a> LogFolder<'a> {
     }
 
     pub(super) fn file(&self, name: &str) -> Target {
-        self.target().file(name)
+        self.target().child(name)
     }
 
     pub(super) fn path(&self) -> String {
@@ -97,20 +97,20 @@ impl<'a> LogFolder<'a> {
 
     /// Returns the remedy that gives the directory the id of its topic.
     pub(super) fn write_topic_id(&self, id: Uuid) -> Remedy {
-        remedy::write_topic_id(&self.target(), self.files.has_id_entry, id)
+        remedy::write_topic_id(&self.target(), self.files.has_partition_metadata, id)
     }
 
     /// Reports a file that Kafka cannot parse. An `IOException` takes the log directory offline,
     /// and any other exception stops the node.
     fn parse_failure(
         &self,
-        startup: &Start<'_>,
+        startup: &Startup<'_>,
         name: &str,
         problem: Problem,
         refusal: ParserException,
     ) -> Finding {
         let path = self.file(name).path();
-        let problem = problem.refused_with(refusal);
+        let problem = problem.with_parser_exception(refusal);
         if refusal.is_io {
             startup.offline_finding(self.disk, &path, problem)
         } else {
@@ -120,8 +120,8 @@ impl<'a> LogFolder<'a> {
 }
 
 /// Reports the errors that keep Kafka from loading the directory.
-pub(super) fn check(startup: &Start<'_>, folder: &LogFolder<'_>) -> Vec<Finding> {
-    let names = folder.files.unparsed.iter();
+pub(super) fn check(startup: &Startup<'_>, folder: &LogFolder<'_>) -> Vec<Finding> {
+    let names = folder.files.invalid_names.iter();
     let mut findings: Vec<Finding> = names.map(|name| unparsable_name(folder, name)).collect();
     findings.extend(check_blocking_directories(startup, folder));
     findings.extend(check_leader_epochs(startup, folder));
@@ -146,14 +146,14 @@ fn unparsable_name(folder: &LogFolder<'_>, name: &str) -> Finding {
 /// Reports a damaged `leader-epoch-checkpoint`. Without its epochs, a replica may keep records that
 /// the other replicas have truncated, so the file is moved aside only if no other node depends on
 /// this log.
-fn check_leader_epochs(startup: &Start<'_>, folder: &LogFolder<'_>) -> Option<Finding> {
-    let Some(Err(refusal)) = folder.files.first_epoch else {
+fn check_leader_epochs(startup: &Startup<'_>, folder: &LogFolder<'_>) -> Option<Finding> {
+    let Some(Err(refusal)) = folder.files.first_epoch_offset else {
         return None;
     };
     if refusal.is_newer {
         let path = folder.file(LEADER_EPOCHS).path();
         let refused = |problem| folder.parse_failure(startup, LEADER_EPOCHS, problem, refusal);
-        return Some(super::newer::file(
+        return Some(super::newer_format::file(
             startup,
             &path,
             epochs_damaged(),
@@ -172,7 +172,7 @@ fn check_leader_epochs(startup: &Start<'_>, folder: &LogFolder<'_>) -> Option<Fi
     Some(finding.with(remedy))
 }
 
-fn check_topic_id(startup: &Start<'_>, folder: &LogFolder<'_>) -> Option<Finding> {
+fn check_topic_id(startup: &Startup<'_>, folder: &LogFolder<'_>) -> Option<Finding> {
     let refusal = match folder.files.topic_id? {
         Err(refusal) => refusal,
         Ok(id) if folder.is_metadata_log() && id != METADATA_TOPIC_ID => {
@@ -191,18 +191,24 @@ fn check_topic_id(startup: &Start<'_>, folder: &LogFolder<'_>) -> Option<Finding
 }
 
 /// Reports subdirectories that have the name of a file that Kafka must write.
-fn check_blocking_directories(startup: &Start<'_>, folder: &LogFolder<'_>) -> Vec<Finding> {
+fn check_blocking_directories(startup: &Startup<'_>, folder: &LogFolder<'_>) -> Vec<Finding> {
     let segments = &folder.files.segments;
     let is_clean = startup
         .disk(folder.disk)
-        .is_some_and(|log_dir| log_dir.disk.is_clean);
+        .is_some_and(|log_dir| log_dir.disk.was_shut_down_cleanly);
     let is_recovered = folder.is_metadata_log() || !is_clean;
     let is_opened = |(base, suffix): &&(i64, &str)| match *suffix {
         "log" => segments.is_empty(),
         "timeindex" if !is_recovered => segments.keys().last() == Some(base),
         "index" | "timeindex" | "txnindex" => segments.contains_key(base) || segments.is_empty(),
         // Kafka writes a producer snapshot at the log end offset.
-        "snapshot" => Some(base) > segments.keys().last().max(folder.files.reached.as_ref()),
+        "snapshot" => {
+            Some(base)
+                > segments
+                    .keys()
+                    .last()
+                    .max(folder.files.producer_snapshot_offset.as_ref())
+        }
         _ => false,
     };
     let report = |name: String| {
@@ -213,7 +219,10 @@ fn check_blocking_directories(startup: &Start<'_>, folder: &LogFolder<'_>) -> Ve
     };
     let opened = folder.files.directories.iter().filter(is_opened);
     let names = opened.map(|(base, suffix)| segment_file(*base, suffix));
-    let epochs = folder.files.blocks_epochs.then(|| NEW_EPOCHS.into());
+    let epochs = folder
+        .files
+        .is_epochs_tmp_a_directory
+        .then(|| LEADER_EPOCHS_TMP.into());
     names.chain(epochs).map(report).collect()
 }
 
@@ -225,7 +234,7 @@ mod tests {
     #[test]
     fn only_a_sole_voter_may_drop_the_epochs_of_its_log() {
         let damaged = Some(Err(ParserException::CHECKPOINT_LINE));
-        let node = node_with(&[0], |log| log.files.first_epoch = damaged);
+        let node = node_with(&[0], |log| log.files.first_epoch_offset = damaged);
         for (voters, actions) in [(SOLE_VOTER, 1), (ONE_OF_THREE, 0)] {
             let startup = startup(&node, voters);
             let folder = LogFolder::for_metadata_log(&startup, &startup.log.unwrap().files);

@@ -8,8 +8,8 @@ use krabka_format_formatter::layout::LOG_START_OFFSETS;
 
 use super::files::LogFolder;
 use super::segments::PartitionLog;
-use super::{Start, loss_finding};
-use crate::node::{Checkpointed, Segment};
+use super::{Startup, loss_finding};
+use crate::node::{CheckpointedOffsets, Segment};
 use crate::remedy::partitions as remedy;
 use crate::remedy::peers::Peers;
 use crate::startup::misplaced_records::problems::segment_after_the_end;
@@ -48,9 +48,9 @@ problems! {
 /// cleaner replaces segments, and a follower copies the gaps of its leader. Any gap is accepted in
 /// those cases.
 pub(super) fn cleaned_to(
-    startup: &Start<'_>,
+    startup: &Startup<'_>,
     folder: &LogFolder<'_>,
-    checkpointed: Checkpointed,
+    checkpointed: CheckpointedOffsets,
 ) -> i64 {
     let compacted = folder
         .replica
@@ -79,7 +79,7 @@ impl PartitionLog<'_> {
         let last_compacted = self
             .segments
             .iter()
-            .rfind(|segment| segment.batches.has_holes);
+            .rfind(|segment| segment.batches.has_offset_gaps);
         let by_batches = last_compacted.map_or(0, |segment| segment.end().saturating_add(1));
         by_batches.max(cleaned_to(self.startup, self.folder, self.checkpointed))
     }
@@ -89,13 +89,13 @@ impl PartitionLog<'_> {
     /// `.swap` file (`LocalLog.replaceSegments`).
     fn has_indexed_gap(&self, segment: &Segment, next: &Segment) -> bool {
         let gap = segment.end()..next.base;
-        let mut indexed_offsets = [segment.last_indexed, segment.last_timed]
+        let mut indexed_offsets = [segment.last_indexed, segment.last_time_indexed]
             .into_iter()
             .flatten();
         let has_orphan = self
             .folder
             .files
-            .orphans
+            .orphaned_indexes
             .range(gap.clone())
             .next()
             .is_some();
@@ -125,7 +125,7 @@ impl PartitionLog<'_> {
         let is_compacted = !is_indexed && (end < compacted_to || is_cleaned_out);
         if is_past_clean_end
             && end == self.checkpointed_end()
-            && next.batches.end.is_some()
+            && next.batches.end_offset.is_some()
             && !is_compacted
         {
             let finding = Degraded.at(
@@ -199,13 +199,13 @@ impl PartitionLog<'_> {
     fn end_by_auxiliary_files(&self) -> Option<i64> {
         let indexed = self.segments.last().and_then(|last| {
             let indexed = last.last_indexed?;
-            let timed = last.last_timed?;
+            let timed = last.last_time_indexed?;
             (last.end()..=indexed)
                 .contains(&timed)
                 .then(|| indexed.saturating_add(1))
         });
         indexed
-            .max(self.folder.files.reached)
+            .max(self.folder.files.producer_snapshot_offset)
             .filter(|_| !self.is_clean)
     }
 
@@ -214,7 +214,7 @@ impl PartitionLog<'_> {
     /// Retention moves the start of that epoch to a segment's base offset. A recreated epoch
     /// checkpoint also starts late, but at the log end offset, which is rarely a base offset.
     fn check_expired_segments(&self, first: i64) -> Option<Finding> {
-        let Some(Ok(Some(log_start))) = self.folder.files.first_epoch else {
+        let Some(Ok(Some(log_start))) = self.folder.files.first_epoch_offset else {
             return None;
         };
         let is_base = self
@@ -242,12 +242,16 @@ impl PartitionLog<'_> {
     /// the broker was killed before that, the `.deleted` segments are still there.
     fn check_lost_beginning(&self, first: i64) -> Option<Finding> {
         let log_start = self.checkpointed.log_start;
-        let Some(Ok(Some(first_epoch))) = self.folder.files.first_epoch else {
+        let Some(Ok(Some(first_epoch))) = self.folder.files.first_epoch_offset else {
             return None;
         };
         let begin = first_epoch.max(log_start.unwrap_or(0));
-        let is_being_deleted =
-            !self.is_clean && self.folder.files.retired.is_some_and(|base| base <= begin);
+        let is_being_deleted = !self.is_clean
+            && self
+                .folder
+                .files
+                .first_deleted_base
+                .is_some_and(|base| base <= begin);
         // Only a log with remote segments has the start offset 0 in the checkpoint (`LogManager`).
         let remote = self.startup.setting(self.topic(), "remote.storage.enable");
         let is_tiered = remote.is_some_and(|value| value.trim().eq_ignore_ascii_case("true"))

@@ -11,21 +11,22 @@ use krabka_format_formatter::diagnostics::{Finding, placement};
 use krabka_format_formatter::log_directories::State;
 use krabka_format_formatter::partition_name::PartitionState;
 
-use super::census::{self, ReplicaInventory};
 use super::files::{self, LogFolder};
 use super::leader_epochs::LeaderEpochs;
+use super::replica_inventory::{self, ReplicaInventory};
 use super::segments::PartitionLog;
 use super::start_offsets::StartOffsets;
 use super::{
-    Listed, PartitionDirectory, Reach, Start, Tell, cleaner, controller, directories, gaps,
-    markers, release, restored, settings, stale_disks, strays, unclean_stop,
+    EmitFinding, LoadedReplica, LogDir, PartitionDirectory, Startup, cleaner, controller,
+    directories, directory_identity, gaps, release, restored, settings, stale_disks, strays,
+    unclean_stop,
 };
 use crate::node::search::Search;
 use crate::node::{PartitionFacts, PartitionFiles};
 
 /// The state of the checks for one node.
-pub(crate) struct Judge<'a> {
-    startup: &'a Start<'a>,
+pub(crate) struct KafkaChecker<'a> {
+    startup: &'a Startup<'a>,
     /// The codes that the user ignores. Such a finding must not hide another one.
     accepted: &'a [Code],
     inventory: ReplicaInventory<'a>,
@@ -39,18 +40,18 @@ pub(crate) struct Judge<'a> {
     deferred: Vec<Finding>,
 }
 
-impl<'a> Judge<'a> {
+impl<'a> KafkaChecker<'a> {
     /// Runs the checks that precede the partitions. With a `search`, duplicate partitions are later
     /// compared by content.
     pub(crate) fn begin(
-        startup: &'a Start<'a>,
+        startup: &'a Startup<'a>,
         accepted: &'a [Code],
         search: Option<&'a Search<'a>>,
-        emit: Tell<'_>,
+        emit: EmitFinding<'_>,
     ) -> Self {
         let mut findings: Vec<Finding> = directories::check_running(startup).into_iter().collect();
         if placement::misplaced_log(startup.node).is_some() {
-            findings.extend(placement::judge(startup.node));
+            findings.extend(placement::check(startup.node));
         } else {
             findings.extend(controller::check(startup));
         }
@@ -74,8 +75,8 @@ impl<'a> Judge<'a> {
 
     /// Lists the log directories whose entries must be checked. An unused directory with foreign
     /// files is skipped, because one finding covers all its entries.
-    pub(crate) fn disks(&self) -> Vec<Listed<'a>> {
-        let is_foreign = |log_dir: &Listed<'_>| {
+    pub(crate) fn log_dirs_to_scan(&self) -> Vec<LogDir<'a>> {
+        let is_foreign = |log_dir: &LogDir<'_>| {
             let facts = self.startup.node.directories.get(log_dir.number);
             facts.is_some_and(|facts| matches!(facts.state, State::Foreign { .. }))
         };
@@ -86,14 +87,19 @@ impl<'a> Judge<'a> {
     }
 
     /// Checks the checkpoints of a directory.
-    pub(crate) fn disk(&self, log_dir: Listed<'_>, emit: Tell<'_>) {
+    pub(crate) fn check_log_dir(&self, log_dir: LogDir<'_>, emit: EmitFinding<'_>) {
         let findings = directories::check_checkpoints(self.startup, log_dir)
             .chain(directories::check_start_offsets(log_dir));
         findings.for_each(|finding| emit(self.adjust_for_log_dir(log_dir, finding)));
     }
 
     /// Checks a directory whose name is not that of a partition.
-    pub(crate) fn foreign(&self, log_dir: Listed<'_>, name: &str, emit: Tell<'_>) {
+    pub(crate) fn check_foreign_directory(
+        &self,
+        log_dir: LogDir<'_>,
+        name: &str,
+        emit: EmitFinding<'_>,
+    ) {
         if let Some(finding) = directories::check_foreign_name(self.startup, log_dir, name) {
             emit(self.adjust_for_log_dir(log_dir, finding));
         }
@@ -122,18 +128,18 @@ impl<'a> Judge<'a> {
 
     /// Checks a partition, and returns its state after loading. Returns `None` if part of it could
     /// not be read.
-    pub(crate) fn partition(
+    pub(crate) fn check_partition(
         &mut self,
         directory: PartitionDirectory<'a>,
         facts: &PartitionFacts,
-        emit: Tell<'_>,
-    ) -> Option<Reach> {
+        emit: EmitFinding<'_>,
+    ) -> Option<LoadedReplica> {
         let mut findings = Vec::new();
         let loaded = self.collect_partition_findings(directory, facts, &mut findings);
-        let has_partition = |other: &Listed<'_>| other.disk.listing.has(directory.name);
-        let is_duplicated = self.startup.listed().filter(has_partition).count() > 1;
+        let has_partition = |other: &LogDir<'_>| other.disk.listing.has(directory.name);
+        let is_duplicated = self.startup.log_dirs().filter(has_partition).count() > 1;
         for finding in findings {
-            let finding = self.adjust_for_log_dir(directory.on, finding);
+            let finding = self.adjust_for_log_dir(directory.log_dir, finding);
             if is_duplicated {
                 self.deferred.push(finding);
             } else {
@@ -148,14 +154,14 @@ impl<'a> Judge<'a> {
         directory: PartitionDirectory<'a>,
         facts: &PartitionFacts,
         findings: &mut Vec<Finding>,
-    ) -> Option<Reach> {
+    ) -> Option<LoadedReplica> {
         let startup = self.startup;
         let state = directory.parsed.state;
         let folder = LogFolder::new(startup, directory, &facts.files);
         findings.extend(files::check(startup, &folder));
-        let obstacles = &facts.obstacles;
+        let obstacles = &facts.access_problems;
         findings.extend(directories::check_access(startup, folder.disk, obstacles));
-        if obstacles.hide_something() {
+        if obstacles.has_unread_files() {
             self.inventory.add_unread(directory);
             return None;
         }
@@ -183,7 +189,7 @@ impl<'a> Judge<'a> {
             folder: &folder,
             segments: &facts.segments,
             checkpointed: checkpointed.filter(|_| is_live).unwrap_or_default(),
-            is_clean: directory.on.disk.is_clean,
+            is_clean: directory.log_dir.disk.was_shut_down_cleanly,
         };
         if is_live {
             self.start_offsets
@@ -208,7 +214,7 @@ impl<'a> Judge<'a> {
                 .add(startup, name.topic, name.partition, &folder);
         }
         findings.extend(most_severe(log_findings, self.accepted));
-        Some(Reach {
+        Some(LoadedReplica {
             end: log.end(),
             faults,
             checkpointed: log.checkpointed,
@@ -216,20 +222,21 @@ impl<'a> Judge<'a> {
     }
 
     /// Runs the checks that need all partitions.
-    pub(crate) fn end(&mut self, emit: Tell<'_>) {
+    pub(crate) fn finish(&mut self, emit: EmitFinding<'_>) {
         let startup = self.startup;
-        census::without_moved_duplicates(core::mem::take(&mut self.deferred)).for_each(&mut *emit);
+        replica_inventory::without_moved_duplicates(core::mem::take(&mut self.deferred))
+            .for_each(&mut *emit);
         let emit = &mut |finding| emit(self.adjust_for_registration(finding));
         let mut is_all_read = startup
             .log
-            .is_some_and(|log| !log.obstacles.hide_something());
+            .is_some_and(|log| !log.access_problems.has_unread_files());
         for log_dir in startup
-            .listed()
+            .log_dirs()
             .filter(|log_dir| log_dir.number == 0 || startup.is_data_dir(log_dir.number))
         {
-            is_all_read &= !log_dir.disk.obstacles.hide_something();
+            is_all_read &= !log_dir.disk.access_problems.has_unread_files();
             let obstacles =
-                directories::check_access(startup, log_dir.number, &log_dir.disk.obstacles);
+                directories::check_access(startup, log_dir.number, &log_dir.disk.access_problems);
             obstacles
                 .into_iter()
                 .chain(directories::check_free_space(startup, log_dir))
@@ -253,18 +260,20 @@ impl<'a> Judge<'a> {
 
     /// Checks `meta.properties`. Kafka reads these files first, but their remedies need the
     /// partitions.
-    pub(crate) fn markers(&self) -> Vec<Finding> {
-        markers::check(self.startup, &self.inventory.assigned)
+    pub(crate) fn check_identity(&self) -> Vec<Finding> {
+        directory_identity::check(self.startup, &self.inventory.assigned)
     }
 
     /// Adjusts a finding in an offline log directory, which cannot stop the node until the
     /// directory is online again.
-    fn adjust_for_log_dir(&self, log_dir: Listed<'_>, finding: Finding) -> Finding {
-        self.adjust_for_registration(if markers::is_offline(self.startup, log_dir.number) {
-            finding.once_online()
-        } else {
-            finding
-        })
+    fn adjust_for_log_dir(&self, log_dir: LogDir<'_>, finding: Finding) -> Finding {
+        self.adjust_for_registration(
+            if directory_identity::is_offline(self.startup, log_dir.number) {
+                finding.once_online()
+            } else {
+                finding
+            },
+        )
     }
 
     /// Removes the predicted Kafka log line if the node may never get far enough to log it.

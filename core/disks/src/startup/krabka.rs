@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::Consequence::{Degraded, Fails, Note, Unknown};
 use krabka_format_formatter::diagnostics::{
-    Detail, DirectoryFacts, Finding, MetadataLog, bootstrap, identity, partitions, placement,
+    Detail, DirectoryFacts, Finding, MetadataLogState, bootstrap, identity, partitions, placement,
     problems,
 };
 use krabka_format_formatter::filesystem::{EntryKind, join};
@@ -19,12 +19,12 @@ use krabka_format_formatter::log_directories::{State, Unreadable};
 use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
 
 use super::directories::access_denied;
-use super::{Listed, Start};
+use super::{LogDir, Startup};
 use crate::metadata_log::verdict;
 use crate::node::{LoadedLog, PartitionFacts};
 use crate::remedy::directories::check_the_ids;
 use crate::remedy::metadata_log::verify;
-use crate::startup::agreement;
+use crate::startup::bootstrap_agreement;
 
 problems! {
     adopted() => NotFormatted, "is not formatted: krabka adopts it";
@@ -35,60 +35,64 @@ problems! {
 }
 
 /// Checks everything except the partitions.
-pub(crate) fn judge(startup: &Start<'_>) -> Vec<Finding> {
+pub(crate) fn check(startup: &Startup<'_>) -> Vec<Finding> {
     let node = startup.node;
     let mut findings = check_identity(startup);
-    findings.extend(placement::judge(node));
-    if let Some(orphans) = partitions::Orphans::of(node, None) {
-        let consequence = if orphans.cause == partitions::Cause::LogMissing {
+    findings.extend(placement::check(node));
+    if let Some(orphans) = partitions::Orphans::find(node, None) {
+        let consequence = if orphans.cause == partitions::OrphanCause::LogMissing {
             Unknown
         } else {
             Degraded
         };
         let remedy = orphans.remedy(node, false);
-        findings.push(consequence.at(orphans.holder, orphans.problem).with(remedy));
+        findings.push(
+            consequence
+                .at(orphans.log_directory, orphans.problem)
+                .with(remedy),
+        );
     }
     if let Some(facts) = node
         .directories
         .first()
         .filter(|first| first.properties().is_some())
     {
-        findings.extend(bootstrap::files(facts));
-        let has_run = facts.bootstrap.log == Ok(MetadataLog::Written);
+        findings.extend(bootstrap::check_files(facts));
+        let has_run = facts.bootstrap.log == Ok(MetadataLogState::Written);
         let without_voters_record = match startup.is_controller {
             Some(true) => Fails,
             None if !has_run => Unknown,
             _ => Note,
         };
-        findings.extend(bootstrap::voters_record(facts, without_voters_record));
-        findings.extend(agreement::judge(facts));
+        findings.extend(bootstrap::check_voters_record(facts, without_voters_record));
+        findings.extend(bootstrap_agreement::check(facts));
     }
     findings.extend(check_metadata_log(startup));
     findings
 }
 
 /// Checks the ids in `meta.properties`, and the metadata log.
-pub(super) fn check_controller(startup: &Start<'_>) -> Vec<Finding> {
+pub(super) fn check_controller(startup: &Startup<'_>) -> Vec<Finding> {
     check_identity(startup)
         .into_iter()
         .chain(check_metadata_log(startup))
         .collect()
 }
 
-fn check_identity(startup: &Start<'_>) -> Vec<Finding> {
+fn check_identity(startup: &Startup<'_>) -> Vec<Finding> {
     let node = startup.node;
     let all = node.directories.iter().enumerate();
     let mut findings: Vec<Finding> = all
         .filter_map(|(number, facts)| check_unformatted(number, facts))
         .collect();
     let Some(Ok(node_id)) = startup.node_id.map(NodeId::new) else {
-        findings.extend(identity::ensemble(node));
+        findings.extend(identity::check_ids(node));
         return findings;
     };
     let formatted = node.formatted().collect();
-    let errors = identity::errors(node.broker, formatted, startup.given_cluster_id, node_id);
+    let errors = identity::id_conflicts(node.broker, formatted, startup.given_cluster_id, node_id);
     findings.extend(errors.iter().map(|error| {
-        let problem = identity::disagreement(error).not_logged();
+        let problem = identity::id_conflict_problem(error).not_logged();
         Fails.about(error.path(), problem).with(check_the_ids())
     }));
     findings
@@ -108,13 +112,13 @@ fn check_unformatted(number: usize, facts: &DirectoryFacts) -> Option<Finding> {
         facts.state,
         State::Unreadable(Unreadable::MetaProperties { .. })
     );
-    match identity::without_marker(facts) {
+    match identity::meta_properties_problem(facts) {
         Some(problem) if number == 0 || is_damaged => Some(Fails.about(&facts.path, problem)),
-        _ => identity::state(facts),
+        _ => identity::check_formatted(facts),
     }
 }
 
-fn check_metadata_log(startup: &Start<'_>) -> impl Iterator<Item = Finding> {
+fn check_metadata_log(startup: &Startup<'_>) -> impl Iterator<Item = Finding> {
     let findings = startup
         .log
         .map(|log| [check_quorum_state(startup, log), check_records(log)]);
@@ -123,17 +127,17 @@ fn check_metadata_log(startup: &Start<'_>) -> impl Iterator<Item = Finding> {
 
 /// Checks `quorum-state`. The file records the controller's vote, so a controller refuses it if it
 /// is empty or cannot be parsed (`load_quorum_state`). A broker-only node does not open it.
-fn check_quorum_state(startup: &Start<'_>, log: &LoadedLog) -> Option<Finding> {
+fn check_quorum_state(startup: &Startup<'_>, log: &LoadedLog) -> Option<Finding> {
     let consequence = if startup.is_observer() { Note } else { Fails };
     let path = join(&log.path, QUORUM_STATE);
-    (log.krabka_refuses_election).then(|| consequence.at(&path, election_refused_by_krabka()))
+    (log.krabka_rejects_quorum_state).then(|| consequence.at(&path, election_refused_by_krabka()))
 }
 
 fn check_records(log: &LoadedLog) -> Option<Finding> {
     let records = &log.records;
     let snapshot = log.snapshot.as_ref().map(|file| &file.state);
-    let has_unread = records.not_known.is_some() || records.newer.is_some();
-    let fault = if log.obstacles.hide_something() || has_unread {
+    let has_unread = records.unread_file.is_some() || records.newer_file.is_some();
+    let fault = if log.access_problems.has_unread_files() || has_unread {
         "could not be read to its end".into()
     } else if let Err(cause) = records.replay.image() {
         cause.to_string()
@@ -143,9 +147,9 @@ fn check_records(log: &LoadedLog) -> Option<Finding> {
         "lacks records".into()
     } else {
         // A torn last batch is normal if the node is running or was killed.
-        let cut = records.cut.as_ref();
+        let cut = records.truncation.as_ref();
         let last = log.files.segments.keys().last();
-        let cut = cut.filter(|cut| cut.lost > 0 || Some(&cut.segment) != last)?;
+        let cut = cut.filter(|cut| cut.lost_records > 0 || Some(&cut.segment_base) != last)?;
         format!("is damaged at offset {}", cut.offset)
     };
     Some(
@@ -156,7 +160,7 @@ fn check_records(log: &LoadedLog) -> Option<Finding> {
 }
 
 /// Lists the partitions that krabka serves from a directory.
-pub(crate) fn served(log_dir: Listed<'_>) -> impl Iterator<Item = &str> {
+pub(crate) fn served_partitions(log_dir: LogDir<'_>) -> impl Iterator<Item = &str> {
     let is_live = |name: PartitionName<'_>| {
         name.state == PartitionState::Live && name.topic != METADATA_TOPIC
     };
@@ -165,14 +169,18 @@ pub(crate) fn served(log_dir: Listed<'_>) -> impl Iterator<Item = &str> {
 }
 
 /// Reports the damaged batches and unreadable files of a partition.
-pub(crate) fn partition(log_dir: Listed<'_>, name: &str, facts: &PartitionFacts) -> Vec<Finding> {
+pub(crate) fn check_partition(
+    log_dir: LogDir<'_>,
+    name: &str,
+    facts: &PartitionFacts,
+) -> Vec<Finding> {
     let damaged = facts.segments.iter().filter_map(|segment| {
         let (offset, fault) = segment.batches.damage.as_ref()?;
-        let path = log_dir.target(name).file(&segment.name).path();
+        let path = log_dir.target(name).child(&segment.name).path();
         Some(Degraded.at(&path, batch_damaged(*offset, fault)))
     });
-    let unread = facts.obstacles.fault.iter().map(Finding::unread);
-    let denied = facts.obstacles.denied.iter();
+    let unread = facts.access_problems.fault.iter().map(Finding::unread);
+    let denied = facts.access_problems.denied.iter();
     let denied = denied.map(|path| Unknown.at(path, access_denied()));
     damaged.chain(unread).chain(denied).collect()
 }

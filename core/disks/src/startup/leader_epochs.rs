@@ -17,7 +17,7 @@ use krabka_format_formatter::diagnostics::{Finding, Remedy, problems};
 use krabka_format_formatter::layout::is_aside;
 
 use super::files::LogFolder;
-use super::{AssignedReplica, Sight, Start, loss_finding, restored, stale_disks};
+use super::{AssignedReplica, CheckScope, Startup, loss_finding, restored, stale_disks};
 use crate::metadata_log::image::SinceElection;
 use crate::remedy::PATH;
 use crate::remedy::peers::Peers;
@@ -29,7 +29,7 @@ problems! {
          ones are back";
 }
 
-impl Start<'_> {
+impl Startup<'_> {
     /// Returns the epoch in which this node last led a partition. Returns `None` for a follower,
     /// which records an epoch only with its first batch.
     pub(super) fn last_led_epoch(&self, topic: &str, index: i32) -> Option<i32> {
@@ -62,7 +62,7 @@ pub(super) struct LeaderEpochs<'a> {
 impl<'a> LeaderEpochs<'a> {
     pub(super) fn add(
         &mut self,
-        startup: &Start<'a>,
+        startup: &Startup<'a>,
         topic: &str,
         index: i32,
         folder: &LogFolder<'_>,
@@ -101,10 +101,10 @@ impl<'a> LeaderEpochs<'a> {
             .push(directory);
     }
 
-    pub(super) fn findings(&self, startup: &Start<'_>) -> Vec<Finding> {
+    pub(super) fn findings(&self, startup: &Startup<'_>) -> Vec<Finding> {
         // A restore raises the epochs on purpose.
         let is_checked = !startup.is_running
-            && matches!(startup.scope, Sight::OneNode)
+            && matches!(startup.scope, CheckScope::OneNode)
             && !restored::is_freshly_restored(startup);
         if !is_checked || !self.has_applied_elections(startup) {
             return Vec::new();
@@ -117,8 +117,10 @@ impl<'a> LeaderEpochs<'a> {
             // The user has accepted the age of what a repair has put back.
             let is_repaired = log_dir.disk.directories().any(|(name, _)| is_aside(name));
             let outdated = self.outdated.get(&log_dir.number).into_iter().flatten();
-            let has_missed_shutdown = !log_dir.disk.is_clean
-                && startup.data_dirs().any(|other| other.disk.is_clean)
+            let has_missed_shutdown = !log_dir.disk.was_shut_down_cleanly
+                && startup
+                    .data_dirs()
+                    .any(|other| other.disk.was_shut_down_cleanly)
                 && !self.with_current_partition.contains(&log_dir.number);
             let proven =
                 outdated.filter(|directory| directory.is_proven(startup, has_missed_shutdown));
@@ -128,16 +130,18 @@ impl<'a> LeaderEpochs<'a> {
     }
 
     /// A broker has applied its metadata if it has shut down cleanly, or has updated a whole disk.
-    fn has_applied_elections(&self, startup: &Start<'_>) -> bool {
+    fn has_applied_elections(&self, startup: &Startup<'_>) -> bool {
         let mut current = self.with_current_partition.iter();
-        startup.data_dirs().any(|log_dir| log_dir.disk.is_clean)
+        startup
+            .data_dirs()
+            .any(|log_dir| log_dir.disk.was_shut_down_cleanly)
             || current.any(|disk| !self.outdated.contains_key(disk))
     }
 }
 
 impl OutdatedDirectory<'_> {
     /// Returns whether no healthy history explains the missing epoch.
-    fn is_proven(&self, startup: &Start<'_>, has_missed_shutdown: bool) -> bool {
+    fn is_proven(&self, startup: &Startup<'_>, has_missed_shutdown: bool) -> bool {
         let may_have_moved = match self.since_election {
             SinceElection::Changed => return false,
             SinceElection::Unchanged => false,
@@ -152,7 +156,7 @@ impl OutdatedDirectory<'_> {
         if is_repaired {
             return Note.at(&self.path, problem);
         }
-        let remedy = Remedy::say(format!(
+        let remedy = Remedy::new(format!(
             "Before starting the node, put the current version of {PATH} back if it still exists. \
              If only this copy is left, the node starts with the older state."
         ));

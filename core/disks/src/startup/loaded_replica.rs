@@ -5,15 +5,15 @@ use alloc::vec::Vec;
 use krabka_format_formatter::Code;
 
 use super::segments::PartitionLog;
-use crate::node::{Checkpointed, LogEnd, NO_EPOCH};
+use crate::node::{CheckpointedOffsets, LogEnd, NO_EPOCH};
 
 /// The state of a replica after loading, by which `quorum` and `restore` compare replicas.
 #[derive(Debug)]
-pub(crate) struct Reach {
+pub(crate) struct LoadedReplica {
     pub(crate) end: LogEnd,
     /// The codes of the findings about damaged or lost records. Empty for an intact log.
     pub(crate) faults: Vec<Code>,
-    pub(crate) checkpointed: Checkpointed,
+    pub(crate) checkpointed: CheckpointedOffsets,
 }
 
 impl PartitionLog<'_> {
@@ -35,16 +35,16 @@ impl PartitionLog<'_> {
             }
             end = LogEnd {
                 epoch: batches.epoch.unwrap_or(end.epoch),
-                offset: batches.end.unwrap_or(end.offset),
+                offset: batches.end_offset.unwrap_or(end.offset),
             };
-            if is_recovered && batches.rest.is_some() {
+            if is_recovered && batches.tail_damage.is_some() {
                 // Kafka truncates the torn batch, and deletes the later segments.
                 break;
             }
             if !is_recovered && next.is_none() {
                 // Without recovery, Kafka finds the end through the offset index, even if a wrong
                 // index hides batches.
-                let by_index = segment.by_index.as_ref().and_then(|tail| tail.end);
+                let by_index = segment.tail.as_ref().and_then(|tail| tail.end_offset);
                 end.offset = end.offset.min(by_index.unwrap_or(segment.base));
             }
         }

@@ -7,12 +7,12 @@
 //! A `disk` of type `usize` is an index into the node's log directories. Disk 0 is the metadata log
 //! directory. A *kill* is any unclean shutdown.
 
-pub(crate) mod agreement;
 mod assumptions;
-pub(crate) mod census;
+pub(crate) mod bootstrap_agreement;
 pub(crate) mod cleaner;
 pub(crate) mod controller;
 pub(crate) mod directories;
+pub(crate) mod directory_identity;
 mod emptied_metadata;
 pub(crate) mod files;
 pub(crate) mod gaps;
@@ -20,11 +20,11 @@ pub(crate) mod kafka;
 pub(crate) mod krabka;
 mod leader_epochs;
 mod loaded_replica;
-pub(crate) mod markers;
 pub(crate) mod misplaced_records;
-pub(crate) mod newer;
+pub(crate) mod newer_format;
 pub(crate) mod raft;
 pub mod release;
+pub(crate) mod replica_inventory;
 pub(crate) mod restored;
 pub(crate) mod seed;
 pub(crate) mod segments;
@@ -45,31 +45,33 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::Consequence::{self, Degraded, Fails, Note, Unknown};
-use krabka_format_formatter::diagnostics::effects::Offline;
+use krabka_format_formatter::diagnostics::effects::OfflineRole;
 use krabka_format_formatter::diagnostics::{Finding, NodeFacts, Problem, Remedy, Target};
 use krabka_format_formatter::features::KafkaVersion;
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::layout::{Layout, METADATA_PARTITION};
 use krabka_format_formatter::partition_name::PartitionName;
 
-use crate::metadata_log::image::{ClusterImage, Configured, List, Partition, Topic, Topics};
-use crate::node::{Disk, LoadedLog, NodeOnDisk, Replayed};
+use crate::metadata_log::image::{
+    ClusterImage, ConfigResourceType, Partition, PartitionList, Topic, Topics,
+};
+use crate::node::{Disk, LoadedLog, NodeOnDisk, ReplayedFile};
 use crate::remedy::peers::{self, Peers};
 use crate::remedy::{metadata_log, restore};
 
-pub(crate) use assumptions::{Given, Roles, Sight};
-pub(crate) use loaded_replica::Reach;
+pub(crate) use assumptions::{CheckScope, GivenConfig, Roles};
+pub(crate) use loaded_replica::LoadedReplica;
 pub use stored_quorum::ConfiguredQuorum;
 
 /// A node that is about to start: the facts from its disks, and its given or inferred
 /// configuration.
-pub(crate) struct Start<'a> {
+pub(crate) struct Startup<'a> {
     pub(crate) node: &'a NodeFacts,
     /// The contents of each of `node.directories`. `None` if the directory could not be listed.
     pub(crate) disks: &'a [Option<Disk>],
     /// The metadata log.
     pub(crate) log: Option<&'a LoadedLog>,
-    bootstrap_checkpoint: Option<&'a Replayed>,
+    bootstrap_checkpoint: Option<&'a ReplayedFile>,
     pub(crate) node_id: Option<i32>,
     /// The cluster id, if the user gave it.
     given_cluster_id: Option<&'a str>,
@@ -85,12 +87,12 @@ pub(crate) struct Start<'a> {
     kafka: Option<KafkaVersion>,
     /// The uid of the disk's owner, whose permissions are checked when `doctor` runs as root.
     pub(crate) owner: Option<u32>,
-    scope: Sight,
+    scope: CheckScope,
 }
 
 /// A log directory that could be listed.
 #[derive(Clone, Copy)]
-pub(crate) struct Listed<'a> {
+pub(crate) struct LogDir<'a> {
     /// Its index among the node's log directories. The metadata log directory has 0.
     pub(crate) number: usize,
     pub(crate) path: &'a str,
@@ -98,12 +100,12 @@ pub(crate) struct Listed<'a> {
 }
 
 /// A callback that receives findings.
-pub(crate) type Tell<'a> = &'a mut dyn FnMut(Finding);
+pub(crate) type EmitFinding<'a> = &'a mut dyn FnMut(Finding);
 
 /// A directory whose name Kafka parses as a partition.
 #[derive(Clone, Copy)]
 pub(crate) struct PartitionDirectory<'a> {
-    pub(crate) on: Listed<'a>,
+    pub(crate) log_dir: LogDir<'a>,
     pub(crate) name: &'a str,
     pub(crate) parsed: PartitionName<'a>,
 }
@@ -119,13 +121,13 @@ struct AssignedReplica<'a> {
     is_follower_only: bool,
 }
 
-impl Listed<'_> {
+impl LogDir<'_> {
     fn target(&self, entry: &str) -> Target {
         Target::new(self.path, entry)
     }
 }
 
-impl<'a> Start<'a> {
+impl<'a> Startup<'a> {
     pub(crate) fn image(&self) -> Option<&'a ClusterImage> {
         self.log?.image()
     }
@@ -162,7 +164,7 @@ impl<'a> Start<'a> {
 
     /// Resolves the path of a finding to an entry of the innermost log directory that contains it.
     fn target_at(&self, path: &str) -> Option<Target> {
-        let candidates = self.listed().filter_map(|log_dir| {
+        let candidates = self.log_dirs().filter_map(|log_dir| {
             let rest = path.strip_prefix(log_dir.path.trim_end_matches('/'))?;
             (rest.is_empty() || rest.starts_with('/'))
                 .then(|| log_dir.target(rest.trim_start_matches('/')))
@@ -188,30 +190,30 @@ impl<'a> Start<'a> {
     /// the logs of all nodes themselves, so they get only a note.
     fn unless_comparing_nodes(&self, consequence: Consequence) -> Consequence {
         match self.scope {
-            Sight::OneNode => consequence,
-            Sight::Cluster => Note,
+            CheckScope::OneNode => consequence,
+            CheckScope::Cluster => Note,
         }
     }
 
     /// Returns a file of the metadata log.
     fn metadata_file(&self, name: &str) -> Target {
-        Target::new(self.path(0), METADATA_PARTITION).file(name)
+        Target::new(self.path(0), METADATA_PARTITION).child(name)
     }
 
-    fn disk(&self, number: usize) -> Option<Listed<'a>> {
+    fn disk(&self, number: usize) -> Option<LogDir<'a>> {
         let path = self.path(number);
         let disk = self.disks.get(number)?.as_ref()?;
-        Some(Listed { number, path, disk })
+        Some(LogDir { number, path, disk })
     }
 
     /// Lists the log directories whose entries could be read.
-    pub(crate) fn listed(&self) -> impl Iterator<Item = Listed<'a>> {
+    pub(crate) fn log_dirs(&self) -> impl Iterator<Item = LogDir<'a>> {
         (0..self.disks.len()).filter_map(|number| self.disk(number))
     }
 
     /// Lists the log directories from which the broker loads partitions.
-    fn data_dirs(&self) -> impl Iterator<Item = Listed<'a>> {
-        self.listed()
+    fn data_dirs(&self) -> impl Iterator<Item = LogDir<'a>> {
+        self.log_dirs()
             .filter(|log_dir| self.is_data_dir(log_dir.number))
     }
 
@@ -220,7 +222,7 @@ impl<'a> Start<'a> {
     }
 
     pub(crate) fn has_partitions(&self) -> bool {
-        self.listed().any(|log_dir| log_dir.disk.has_partitions())
+        self.log_dirs().any(|log_dir| log_dir.disk.has_partitions())
     }
 
     fn directory_id(&self, disk: usize) -> Option<Uuid> {
@@ -240,7 +242,7 @@ impl<'a> Start<'a> {
 
     fn replica_of(&self, topic: &'a Topic, partition: &Partition) -> Option<AssignedReplica<'a>> {
         let id = self.node_id?;
-        let replicas = partition.list(List::Replicas);
+        let replicas = partition.list(PartitionList::Replicas);
         let position = replicas.iter().position(|replica| *replica == id)?;
         let directory = self
             .image()?
@@ -261,9 +263,9 @@ impl<'a> Start<'a> {
     fn setting(&self, topic: &str, key: &str) -> Option<&'a str> {
         let all = &self.image()?.metadata.configurations;
         let get = |owner, name: &str, key: &str| all.get(&(owner, name.into()))?.get(key);
-        let default = |name: &str| get(Configured::Broker, name, &format!("log.{key}"));
+        let default = |name: &str| get(ConfigResourceType::Broker, name, &format!("log.{key}"));
         let own = || default(&format!("{}", self.node_id?));
-        let found = get(Configured::Topic, topic, key).or_else(own);
+        let found = get(ConfigResourceType::Topic, topic, key).or_else(own);
         found.or_else(|| default("")).map(String::as_str)
     }
 
@@ -279,9 +281,9 @@ impl<'a> Start<'a> {
         let has_others =
             (0..self.disks.len()).any(|other| other != disk && self.is_data_dir(other));
         let (consequence, offline) = match disk {
-            0 => (Fails, Offline::MetadataLog),
-            _ if !has_others => (Fails, Offline::OnlyDirectory),
-            _ => (Degraded, Offline::OneOfSeveral),
+            0 => (Fails, OfflineRole::MetadataLog),
+            _ if !has_others => (Fails, OfflineRole::OnlyDirectory),
+            _ => (Degraded, OfflineRole::OneOfSeveral),
         };
         consequence.at(path, cause.taking_offline(self.path(disk), offline))
     }
@@ -290,10 +292,11 @@ impl<'a> Start<'a> {
     pub(super) fn check_controller(&self) -> Vec<Finding> {
         match self.node.broker {
             Layout::Kafka => {
-                let mut findings = markers::check(self, &census::AssignmentCounts::new());
+                let mut findings =
+                    directory_identity::check(self, &replica_inventory::AssignmentCounts::new());
                 findings.extend(controller::check_files(self));
-                let obstacles = |log_dir: Listed<'_>| {
-                    directories::check_access(self, 0, &log_dir.disk.obstacles)
+                let obstacles = |log_dir: LogDir<'_>| {
+                    directories::check_access(self, 0, &log_dir.disk.access_problems)
                 };
                 findings.extend(self.disk(0).and_then(obstacles));
                 findings
@@ -305,22 +308,22 @@ impl<'a> Start<'a> {
 
 /// Checks a newly written metadata log before its directory is published. Notes are returned too,
 /// because a new log should have none.
-pub(crate) fn judge_staged_log(node: &NodeOnDisk, node_id: i32) -> Vec<Finding> {
-    let given = Given {
+pub(crate) fn check_staged_log(node: &NodeOnDisk, node_id: i32) -> Vec<Finding> {
+    let given = GivenConfig {
         roles: Some(Roles {
             is_broker: false,
             is_controller: true,
         }),
         node_id: Some(node_id),
-        ..Given::default()
+        ..GivenConfig::default()
     };
-    let startup = &Start::assume(node, given);
+    let startup = &Startup::infer(node, given);
     let logs = node.log.iter();
     logs.flat_map(|log| raft::check(startup, log)).collect()
 }
 
 /// Returns the remedy for a metadata log that cannot be repaired in place.
-fn replace_log_remedy(startup: &Start<'_>) -> Remedy {
+fn replace_log_remedy(startup: &Startup<'_>) -> Remedy {
     if startup.is_only_voter() {
         metadata_log::from_backup()
     } else {

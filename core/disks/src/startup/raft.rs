@@ -15,9 +15,9 @@ use krabka_format_formatter::layout::{METADATA_PARTITION, QUORUM_STATE};
 use krabka_format_formatter::partition_name::PartitionState;
 
 use super::files::{self, LogFolder};
-use super::{Start, directories, emptied_metadata, newer, replace_log_remedy, voters};
+use super::{Startup, directories, emptied_metadata, newer_format, replace_log_remedy, voters};
 use crate::metadata_log::verdict::State;
-use crate::node::{Cut, LoadedLog, Misfit, segment_file};
+use crate::node::{BadBatchHeader, LoadedLog, LogTruncation, segment_file};
 use crate::remedy::{metadata_log as remedy, peers};
 
 problems! {
@@ -84,37 +84,37 @@ problems! {
         logs "Corruption found in segment";
 }
 
-pub(super) fn check(startup: &Start<'_>, log: &LoadedLog) -> Vec<Finding> {
+pub(super) fn check(startup: &Startup<'_>, log: &LoadedLog) -> Vec<Finding> {
     let mut findings = files::check(startup, &LogFolder::for_metadata_log(startup, &log.files));
     findings.extend(check_quorum_state(startup, log));
     findings.extend(voters::check(startup, log));
-    findings.extend(log.wrong_transactions.iter().map(|base| {
+    findings.extend(log.invalid_txn_indexes.iter().map(|base| {
         let index = startup.metadata_file(&segment_file(*base, "txnindex"));
         Fails
             .at(&index.path(), transaction_index_damaged())
             .with(remedy::drop_transaction_index(index))
     }));
-    findings.extend(directories::check_access(startup, 0, &log.obstacles));
-    if !log.obstacles.hide_something() {
+    findings.extend(directories::check_access(startup, 0, &log.access_problems));
+    if !log.access_problems.has_unread_files() {
         // Newer records are reported separately, so that ignoring their code hides no damage.
-        if let Some(file) = &log.records.newer {
-            findings.push(newer::records(&file.path, &file.why));
+        if let Some(file) = &log.records.newer_file {
+            findings.push(newer_format::records(&file.path, &file.why));
         }
         findings.extend(LogLoadChecker { startup, log }.first_error());
     }
     findings
 }
 
-fn check_quorum_state(startup: &Start<'_>, log: &LoadedLog) -> Option<Finding> {
+fn check_quorum_state(startup: &Startup<'_>, log: &LoadedLog) -> Option<Finding> {
     let Some(Err(refusal)) = log.quorum_state else {
         return None;
     };
     let file = startup.metadata_file(QUORUM_STATE);
     let path = &file.path();
-    let problem = election_damaged().refused_with(refusal);
+    let problem = election_damaged().with_parser_exception(refusal);
     if refusal.is_newer {
         let stops = |problem: Problem| Fails.at(path, problem.stopping_the_node());
-        return Some(newer::file(startup, path, problem, stops));
+        return Some(newer_format::file(startup, path, problem, stops));
     }
     let finding = Fails.at(path, problem);
     Some(finding.with(if startup.is_sole_voter_or_observer() {
@@ -126,7 +126,7 @@ fn check_quorum_state(startup: &Start<'_>, log: &LoadedLog) -> Option<Finding> {
 
 /// The checks for the snapshot and the segments.
 struct LogLoadChecker<'a> {
-    startup: &'a Start<'a>,
+    startup: &'a Startup<'a>,
     log: &'a LoadedLog,
 }
 
@@ -135,9 +135,9 @@ impl LogLoadChecker<'_> {
     fn first_error(&self) -> Option<Finding> {
         let records = &self.log.records;
         if let Err(cause) = records.replay.image() {
-            return Some(Unknown.of(Problem::of_error(Code::StateTooLarge, &cause)));
+            return Some(Unknown.without_path(Problem::from_error(Code::StateTooLarge, &cause)));
         }
-        if let Some(file) = &records.not_known {
+        if let Some(file) = &records.unread_file {
             return Some(Unknown.at(&file.path, not_read(&file.why)));
         }
         let rules = [
@@ -160,11 +160,14 @@ impl LogLoadChecker<'_> {
     /// Reports a batch with a wrong base offset or magic. A snapshot does not help, because Kafka
     /// reads every segment.
     fn check_batch_headers(&self) -> Option<Finding> {
-        let batch = self.log.records.misfit.as_ref()?;
-        let Misfit {
-            due, found, magic, ..
+        let batch = self.log.records.bad_header.as_ref()?;
+        let BadBatchHeader {
+            expected_offset: due,
+            actual_offset: found,
+            magic,
+            ..
         } = *batch;
-        let problem = if batch.is_early {
+        let problem = if batch.is_before_segment {
             batch_before_its_segment(due, found, magic)
         } else {
             batch_header_invalid(due, found, magic)
@@ -264,7 +267,7 @@ impl LogLoadChecker<'_> {
     /// Reports an empty last segment whose base offset lies inside the previous segment. Kafka
     /// takes that base offset as the log end offset.
     fn check_hidden_end(&self) -> Option<Finding> {
-        let end = self.log.records.hidden_to?;
+        let end = self.log.records.hidden_end?;
         let (base, name) = self.log.files.segments.last_key_value()?;
         let path = &self.path(name);
         let finding = if !self.startup.is_only_voter() {
@@ -286,8 +289,8 @@ impl LogLoadChecker<'_> {
         let gap = gap.map(|gap| offsets_missing(gap.start.max(from), gap.end.saturating_sub(1)));
         // A record may depend on an earlier one of an unknown type.
         let rejected = self.log.records.rejected.as_ref();
-        let Some(record) = rejected.filter(|_| self.log.records.newer.is_none()) else {
-            let finding = Degraded.at(&self.log.path, gap?.going_on_without_them());
+        let Some(record) = rejected.filter(|_| self.log.records.newer_file.is_none()) else {
+            let finding = Degraded.at(&self.log.path, gap?.continuing_without_records());
             return Some(finding.with(replace_log_remedy(self.startup)));
         };
         let gap = gap
@@ -309,13 +312,13 @@ impl LogLoadChecker<'_> {
     fn check_truncation(&self) -> Option<Finding> {
         let startup = self.startup;
         let segments = &self.log.files.segments;
-        let cut = self.log.records.cut.as_ref()?;
+        let cut = self.log.records.truncation.as_ref()?;
         // A running node may be writing that batch.
-        if startup.is_running && segments.keys().last() == Some(&cut.segment) {
+        if startup.is_running && segments.keys().last() == Some(&cut.segment_base) {
             return None;
         }
-        let path = &self.path(segments.get(&cut.segment)?);
-        let (finding, remedy) = if cut.lost == 0 {
+        let path = &self.path(segments.get(&cut.segment_base)?);
+        let (finding, remedy) = if cut.lost_records == 0 {
             let problem = cut_without_loss(cut.offset);
             if self.drops_records(cut) {
                 (
@@ -327,7 +330,7 @@ impl LogLoadChecker<'_> {
             }
         } else if startup.is_only_voter() {
             let log = Target::new(startup.path(0), METADATA_PARTITION);
-            let finding = Degraded.at(path, cut_with_loss(cut.offset, cut.lost));
+            let finding = Degraded.at(path, cut_with_loss(cut.offset, cut.lost_records));
             (finding, Some(remedy::save_the_log(log)))
         } else {
             let problem = truncated_at_damage(cut.offset).fetched_from_the_leader();
@@ -341,8 +344,10 @@ impl LogLoadChecker<'_> {
 
     /// Returns whether the truncation drops records that no snapshot has. The torn batch after a
     /// kill does not count: it was never committed, and no producer snapshot lies beyond it.
-    fn drops_records(&self, cut: &Cut) -> bool {
-        let end = cut.read_to.max(self.log.files.reached.unwrap_or(0));
+    fn drops_records(&self, cut: &LogTruncation) -> bool {
+        let end = cut
+            .valid_end
+            .max(self.log.files.producer_snapshot_offset.unwrap_or(0));
         end > cut.offset.max(self.log.snapshot_end())
     }
 
@@ -368,9 +373,9 @@ impl LogLoadChecker<'_> {
     }
 
     /// Returns the remedy for damage in a segment whose records the snapshot has.
-    fn covered_segments_remedy(&self, cut: &Cut) -> Option<Remedy> {
+    fn covered_segments_remedy(&self, cut: &LogTruncation) -> Option<Remedy> {
         let mut bases = self.log.files.segments.keys().copied();
-        let kept = bases.clone().find(|base| *base > cut.segment);
+        let kept = bases.clone().find(|base| *base > cut.segment_base);
         let kept = kept.filter(|kept| *kept <= self.log.snapshot_end())?;
         let covered = bases.by_ref().take_while(|base| *base < kept);
         let covered = covered.map(|base| self.startup.metadata_file(&segment_file(base, "log")));
@@ -384,9 +389,10 @@ impl LogLoadChecker<'_> {
         let log = self.log;
         let files = &self.log.files;
         let end = log.records.end.max(log.snapshot_end());
-        let is_emptied = files.orphans.last() > files.segments.keys().last()
-            && (files.segments.is_empty() || files.orphans.last() >= Some(&log.records.end));
-        let problem = match files.reached {
+        let is_emptied = files.orphaned_indexes.last() > files.segments.keys().last()
+            && (files.segments.is_empty()
+                || files.orphaned_indexes.last() >= Some(&log.records.end));
+        let problem = match files.producer_snapshot_offset {
             _ if startup.is_running => return None,
             Some(reached) if reached > end => end_lost(end, reached.saturating_sub(1)),
             _ if is_emptied => segments_lost(end),
@@ -400,7 +406,7 @@ impl LogLoadChecker<'_> {
         }
         let finding = self
             .loss_consequence()
-            .at(&log.path, problem.going_on_without_them());
+            .at(&log.path, problem.continuing_without_records());
         Some(finding.with(remedy::from_backup()))
     }
 
@@ -460,11 +466,11 @@ mod tests {
     #[test]
     fn only_a_sole_voter_loses_truncated_records() {
         let node = node_with(&[0], |log| {
-            log.records.cut = Some(Cut {
-                segment: 0,
+            log.records.truncation = Some(LogTruncation {
+                segment_base: 0,
                 offset: 5,
-                lost: 2,
-                read_to: 7,
+                lost_records: 2,
+                valid_end: 7,
                 is_torn: false,
             });
         });

@@ -12,8 +12,8 @@ use krabka_format_formatter::features::{Feature, KafkaVersion, MetadataVersion, 
 use krabka_format_formatter::layout::BOOTSTRAP_CHECKPOINT;
 use krabka_format_formatter::shown::Shown;
 
-use super::Start;
-use crate::node::{Level, LoadedLog};
+use super::Startup;
+use crate::node::{LoadedLog, RequiredLevel};
 use crate::remedy::directories::drop_bootstrap_file;
 use crate::remedy::release as remedy;
 
@@ -42,13 +42,13 @@ problems! {
 
 /// The checks for one Kafka version.
 struct VersionChecker<'a> {
-    startup: &'a Start<'a>,
+    startup: &'a Startup<'a>,
     kafka: KafkaVersion,
     /// The version as messages print it.
     name: String,
 }
 
-pub(super) fn check(startup: &Start<'_>, kafka: KafkaVersion) -> Vec<Finding> {
+pub(super) fn check(startup: &Startup<'_>, kafka: KafkaVersion) -> Vec<Finding> {
     let name = kafka.name();
     let checker = VersionChecker {
         startup,
@@ -68,25 +68,25 @@ pub(super) fn check(startup: &Start<'_>, kafka: KafkaVersion) -> Vec<Finding> {
     findings
 }
 
-fn describe_level(Level { feature, level }: &Level) -> String {
+fn describe_level(RequiredLevel { feature, level }: &RequiredLevel) -> String {
     match Feature::from_name(feature) {
         Some(feature) => feature.at(*level),
         None => format!("{}={level}", Shown(feature)),
     }
 }
 
-fn is_metadata_version(level: &Level) -> bool {
+fn is_metadata_version(level: &RequiredLevel) -> bool {
     level.feature == Feature::MetadataVersion.name()
 }
 
 impl VersionChecker<'_> {
-    fn support(&self, level: &Level) -> Support {
+    fn support(&self, level: &RequiredLevel) -> Support {
         self.kafka.support(&level.feature, level.level)
     }
 
     /// Returns the consequence of an unsupported level. An unstable level depends on a setting that
     /// may be unknown.
-    fn consequence(&self, level: &Level) -> Consequence {
+    fn consequence(&self, level: &RequiredLevel) -> Consequence {
         if self.support(level) == Support::Unstable && self.kafka.is_unstable.is_none() {
             Unknown
         } else {
@@ -103,14 +103,14 @@ impl VersionChecker<'_> {
         let features = image.metadata.features.iter();
         let features = features.map(|(name, level)| (name.as_str(), *level));
         let kraft = (image.kraft_version).map(|level| (Feature::KRaftVersion.name(), level));
-        let unsupported: Vec<Level> = (features.chain(kraft))
-            .map(|(feature, level)| Level {
+        let unsupported: Vec<RequiredLevel> = (features.chain(kraft))
+            .map(|(feature, level)| RequiredLevel {
                 feature: feature.into(),
                 level,
             })
             .filter(|level| self.support(level) != Support::Supported)
             .collect();
-        let finding = |level: &Level| {
+        let finding = |level: &RequiredLevel| {
             let text = &describe_level(level);
             let kafka = &self.name;
             let (problem, remedy) = match self.support(level) {
@@ -128,7 +128,7 @@ impl VersionChecker<'_> {
         };
         // Findings with the same remedy are printed as one, with the first message. So
         // `metadata.version` comes first.
-        let (versions, others): (Vec<&Level>, Vec<&Level>) = unsupported
+        let (versions, others): (Vec<&RequiredLevel>, Vec<&RequiredLevel>) = unsupported
             .iter()
             .partition(|level| is_metadata_version(level));
         versions.into_iter().chain(others).map(finding).collect()
@@ -136,7 +136,7 @@ impl VersionChecker<'_> {
 
     /// Proposes a downgrade if possible. Kafka lowers `metadata.version` only if no level in
     /// between has changed the record formats (`MetadataVersion.checkIfMetadataChanged`).
-    fn downgrade_remedy(&self, unsupported: &[Level]) -> Remedy {
+    fn downgrade_remedy(&self, unsupported: &[RequiredLevel]) -> Remedy {
         let to = self.kafka.release.latest(false);
         let from = match unsupported {
             [level] if is_metadata_version(level) => {
@@ -158,8 +158,8 @@ impl VersionChecker<'_> {
     /// Checks every record from the latest snapshot on, because a node replays superseded records
     /// too.
     fn check_replayed_records(&self, log: &LoadedLog) -> Option<Finding> {
-        let demands = &log.records.demands;
-        let unreadable_record = demands.records().find_map(|record| {
+        let demands = &log.records.required_versions;
+        let unreadable_record = demands.highest_record_versions().find_map(|record| {
             let since = self.kafka.lacks_record(record.api_key, record.version)?;
             let problem = later_record(record.api_key, record.version, since, &self.name);
             Some(
@@ -191,7 +191,7 @@ impl VersionChecker<'_> {
         let mut unsupported = levels.filter(|level| self.support(level) != Support::Supported);
         let file = Target::new(startup.path(0), BOOTSTRAP_CHECKPOINT);
         let path = &file.path();
-        let is_superseded = startup.log.is_some_and(LoadedLog::has_begun);
+        let is_superseded = startup.log.is_some_and(LoadedLog::has_had_metadata_records);
         if !is_superseded && !startup.is_observer() {
             let level = unsupported.next()?;
             let problem = bootstrap_level(&describe_level(level), &self.name);

@@ -5,8 +5,8 @@ use krabka_format_formatter::diagnostics::Consequence::Note;
 use krabka_format_formatter::diagnostics::{Detail, Finding, problems};
 use krabka_format_formatter::shown::{Shown, counted};
 
-use super::{Sight, Start};
-use crate::metadata_log::image::{Configured, List, Partition};
+use super::{CheckScope, Startup};
+use crate::metadata_log::image::{ConfigResourceType, Partition, PartitionList};
 use crate::remedy::restore::release_cleanup;
 
 problems! {
@@ -38,14 +38,15 @@ fn is_suspended(value: &str) -> bool {
 }
 
 /// Notes the topics that `finish.sh` has not released yet.
-pub(super) fn suspended_cleanup(startup: &Start<'_>) -> Option<Finding> {
-    if !matches!(startup.scope, Sight::OneNode) {
+pub(super) fn suspended_cleanup(startup: &Startup<'_>) -> Option<Finding> {
+    if !matches!(startup.scope, CheckScope::OneNode) {
         return None;
     }
     let configurations = startup.image()?.metadata.configurations.iter();
     let mut topics = configurations.filter_map(|((resource, name), settings)| {
         let mut values = CLEANUP_KEYS.iter().filter_map(|key| settings.get(*key));
-        (*resource == Configured::Topic && values.any(|value| is_suspended(value))).then_some(name)
+        (*resource == ConfigResourceType::Topic && values.any(|value| is_suspended(value)))
+            .then_some(name)
     });
     let example = Shown(topics.next()?);
     let count = counted(topics.count().saturating_add(1), "topic", "topics");
@@ -63,19 +64,23 @@ pub(super) struct PendingReplicas {
 }
 
 /// Returns whether the node is restored, and has not started since. A start writes `quorum-state`.
-pub(super) fn is_freshly_restored(startup: &Start<'_>) -> bool {
+pub(super) fn is_freshly_restored(startup: &Startup<'_>) -> bool {
     startup
         .disk(0)
         .is_some_and(|log_dir| log_dir.disk.is_restored)
         && startup
             .log
-            .is_some_and(|log| log.quorum_state.is_none() && !log.files.has_id_entry)
+            .is_some_and(|log| log.quorum_state.is_none() && !log.files.has_partition_metadata)
 }
 
 /// Returns whether a restore has taken this node out of all lists from which the controller elects
 /// (`PartitionChangeBuilder`).
-pub(super) fn is_follower_only(startup: &Start<'_>, node_id: i32, partition: &Partition) -> bool {
-    let lists = [List::Isr, List::Eligible, List::LastKnownEligible];
+pub(super) fn is_follower_only(startup: &Startup<'_>, node_id: i32, partition: &Partition) -> bool {
+    let lists = [
+        PartitionList::Isr,
+        PartitionList::Eligible,
+        PartitionList::LastKnownEligible,
+    ];
     let has_node = |list| partition.list(list).contains(&node_id);
     is_freshly_restored(startup) && partition.leader != node_id && !lists.into_iter().any(has_node)
 }
@@ -86,7 +91,7 @@ impl PendingReplicas {
         self.leaderless = (self.leaderless).saturating_add(usize::from(partition.leader < 0));
     }
 
-    pub(super) fn note(self, startup: &Start<'_>) -> Option<Finding> {
+    pub(super) fn note(self, startup: &Startup<'_>) -> Option<Finding> {
         let replicas = &counted(self.replicas, "replica", "replicas");
         let problem = restored_empty(replicas, self.leaderless);
         (self.replicas > 0).then(|| Note.at(startup.path(0), problem))

@@ -9,11 +9,11 @@ use core::cmp::Reverse;
 
 use krabka_format_formatter::diagnostics::Consequence::{Degraded, Fails, Note};
 use krabka_format_formatter::diagnostics::{Detail, Finding, Remedy, Target, problems};
-use krabka_format_formatter::records::kafka::log::{LogDamage, Walk};
+use krabka_format_formatter::records::kafka::log::{LogDamage, WalkSummary};
 
 use super::files::LogFolder;
-use super::{Start, loss_finding};
-use crate::node::{Check, Checkpointed, Segment, segment_file};
+use super::{Startup, loss_finding};
+use crate::node::{CheckpointedOffsets, Segment, TxnIndexCheck, segment_file};
 use crate::remedy::partitions::{self as remedy, IndexRebuild};
 use crate::remedy::peers;
 
@@ -57,10 +57,10 @@ problems! {
 
 /// The segments of a partition, with its checkpointed offsets.
 pub(super) struct PartitionLog<'a> {
-    pub(super) startup: &'a Start<'a>,
+    pub(super) startup: &'a Startup<'a>,
     pub(super) folder: &'a LogFolder<'a>,
     pub(super) segments: &'a [Segment],
-    pub(super) checkpointed: Checkpointed,
+    pub(super) checkpointed: CheckpointedOffsets,
     /// True if the log directory was shut down cleanly.
     pub(super) is_clean: bool,
 }
@@ -107,24 +107,26 @@ impl PartitionLog<'_> {
 
     /// Returns the end offset that the checkpoints prove, or 0 without an entry.
     pub(super) fn checkpointed_end(&self) -> i64 {
-        self.checkpointed.reached().unwrap_or(0)
+        self.checkpointed.known_end().unwrap_or(0)
     }
 
     /// Returns whether Kafka recovers a segment. It does so to rebuild an index, and after a kill
     /// for every segment from the recovery point on.
     pub(super) fn is_recovered(&self, segment: &Segment, next: Option<&Segment>) -> bool {
         let from = self.checkpointed.recovery_point.unwrap_or(0);
-        let is_rebuilt = !segment.has_index || segment.aborts == Check::Recovers;
+        let is_rebuilt = !segment.has_index || segment.txn_index_check == TxnIndexCheck::Recovers;
         is_rebuilt || !self.is_clean && next.is_none_or(|next| next.base > from)
     }
 
     fn check_batches(&self, segment: &Segment, next: Option<&Segment>) -> Option<Finding> {
         let (offset, fault) = match &segment.batches {
-            Walk {
+            WalkSummary {
                 damage: Some((offset, fault)),
                 ..
             } => (*offset, fault),
-            Walk { rest, .. } => (segment.end(), rest.as_ref()?),
+            WalkSummary {
+                tail_damage: rest, ..
+            } => (segment.end(), rest.as_ref()?),
         };
         let damage = SegmentDamage {
             segment,
@@ -195,17 +197,20 @@ impl PartitionLog<'_> {
         let file = self.folder.file(&segment.name);
         // After a kill, Kafka rebuilds producer state by reading the log from its latest producer
         // snapshot.
-        let from = self.folder.files.reached.unwrap_or(0);
-        if !self.is_clean && segment.batches.throws() && next.is_some_and(|next| next.base > from) {
+        let from = self.folder.files.producer_snapshot_offset.unwrap_or(0);
+        if !self.is_clean
+            && segment.batches.makes_kafka_throw()
+            && next.is_some_and(|next| next.base > from)
+        {
             let finding = Fails.at(path, batch_hides_producers(offset, fault));
             return Some(finding.with(remedy::truncate_segment(file, self.file(segment, "index"))));
         }
         // Kafka finds the log end offset by reading from the last index entry (`readNextOffset`).
-        let tail = segment.by_index.as_ref().filter(|_| next.is_none());
+        let tail = segment.tail.as_ref().filter(|_| next.is_none());
         if let Some(tail) =
-            tail.filter(|tail| tail.rest.is_some() && segment.batches.rest.is_some())
+            tail.filter(|tail| tail.tail_damage.is_some() && segment.batches.tail_damage.is_some())
         {
-            return Some(if tail.throws() {
+            return Some(if tail.makes_kafka_throw() {
                 Fails
                     .at(path, unreadable_after_shutdown(offset, fault))
                     .with(remedy::recover_the_logs(file))
@@ -254,11 +259,16 @@ impl PartitionLog<'_> {
         }
         let is_trusted = !self.is_recovered(segment, next);
         let determines_log_end = is_trusted && next.is_none();
-        let tail = segment.by_index.as_ref();
-        let throws = tail.is_none_or(Walk::throws) && !segment.batches.throws();
-        let end = tail.and_then(|tail| tail.end).unwrap_or(segment.base);
+        let tail = segment.tail.as_ref();
+        let throws =
+            tail.is_none_or(WalkSummary::makes_kafka_throw) && !segment.batches.makes_kafka_throw();
+        let end = tail
+            .and_then(|tail| tail.end_offset)
+            .unwrap_or(segment.base);
         let (suffix, consequence, problem) = match segment.wrong_index {
-            _ if segment.aborts == Check::Throws => ("txnindex", Fails, index_stops_the_broker()),
+            _ if segment.txn_index_check == TxnIndexCheck::Throws => {
+                ("txnindex", Fails, index_stops_the_broker())
+            }
             _ if determines_log_end && throws => ("index", Fails, index_stops_the_broker()),
             _ if determines_log_end && end < segment.end() => {
                 ("index", Degraded, index_hides_records())
@@ -307,14 +317,14 @@ mod tests {
     ) -> (Code, krabka_format_formatter::diagnostics::Consequence) {
         let node = node_with(&[], |_| ());
         let startup = &startup(&node, SOLE_VOTER);
-        let batches = Walk {
-            end: Some(29),
-            rest: Some(LogDamage::Torn { size: 70, left: 61 }),
-            ..Walk::default()
+        let batches = WalkSummary {
+            end_offset: Some(29),
+            tail_damage: Some(LogDamage::Torn { size: 70, left: 61 }),
+            ..WalkSummary::default()
         };
         let segment = Segment {
             has_index: true,
-            by_index: Some(batches.clone()),
+            tail: Some(batches.clone()),
             batches,
             ..Segment::default()
         };
@@ -322,9 +332,9 @@ mod tests {
             startup,
             folder: &LogFolder::for_metadata_log(startup, &startup.log.unwrap().files),
             segments: &[segment],
-            checkpointed: Checkpointed {
+            checkpointed: CheckpointedOffsets {
                 high_watermark: Some(checkpoint),
-                ..Checkpointed::default()
+                ..CheckpointedOffsets::default()
             },
             is_clean,
         };

@@ -14,8 +14,8 @@ use krabka_format_formatter::features::KafkaVersion;
 use krabka_format_formatter::records::kafka::schema::REDACTED;
 use krabka_format_formatter::shown::Shown;
 
-use super::Start;
-use crate::metadata_log::image::{Configured, Topic};
+use super::Startup;
+use crate::metadata_log::image::{ConfigResourceType, Topic};
 use crate::remedy::release as remedy;
 
 problems! {
@@ -42,7 +42,7 @@ struct InvalidSetting<'a> {
     why: InvalidValue,
 }
 
-pub(super) fn check(startup: &Start<'_>, kafka: KafkaVersion) -> Vec<Finding> {
+pub(super) fn check(startup: &Startup<'_>, kafka: KafkaVersion) -> Vec<Finding> {
     let (Some(image), Some(definitions)) = (startup.image(), Definitions::of(kafka.release)) else {
         return Vec::new();
     };
@@ -52,8 +52,10 @@ pub(super) fn check(startup: &Start<'_>, kafka: KafkaVersion) -> Vec<Finding> {
     for ((kind, resource), settings) in &image.metadata.configurations {
         let topic = image.metadata.topics.named(resource);
         let scope = match kind {
-            Configured::Topic if topic.is_some() => Scope::Topic,
-            Configured::Broker if resource.is_empty() || Some(resource) == own_id.as_ref() => {
+            ConfigResourceType::Topic if topic.is_some() => Scope::Topic,
+            ConfigResourceType::Broker
+                if resource.is_empty() || Some(resource) == own_id.as_ref() =>
+            {
                 Scope::Broker
             }
             _ => continue,
@@ -72,7 +74,7 @@ pub(super) fn check(startup: &Start<'_>, kafka: KafkaVersion) -> Vec<Finding> {
                     topic_finding(startup, topic, &InvalidSetting { key, value, why }, version)
                 }
                 None => Note
-                    .of(broker_setting_ignored(version, &why))
+                    .without_path(broker_setting_ignored(version, &why))
                     .with(remedy::change_broker_setting()),
             });
         }
@@ -81,7 +83,7 @@ pub(super) fn check(startup: &Start<'_>, kafka: KafkaVersion) -> Vec<Finding> {
 }
 
 fn topic_finding(
-    startup: &Start<'_>,
+    startup: &Startup<'_>,
     topic: &Topic,
     setting: &InvalidSetting<'_>,
     kafka: &str,

@@ -12,7 +12,7 @@ use krabka_format_formatter::diagnostics::Consequence::Degraded;
 use krabka_format_formatter::diagnostics::{Finding, Remedy, problems};
 use krabka_format_formatter::shown::Shown;
 
-use super::{AssignedReplica, Listed, Sight, Start, loss_finding, restored};
+use super::{AssignedReplica, CheckScope, LogDir, Startup, loss_finding, restored};
 use crate::node::partition_key;
 
 const MAX_NAMED_PARTITIONS: usize = 5;
@@ -26,15 +26,15 @@ problems! {
          any later topics, settings and records on it are missing";
 }
 
-pub(super) fn check(startup: &Start<'_>) -> Vec<Finding> {
+pub(super) fn check(startup: &Startup<'_>) -> Vec<Finding> {
     if startup.is_running
-        || !matches!(startup.scope, Sight::OneNode)
+        || !matches!(startup.scope, CheckScope::OneNode)
         || restored::is_freshly_restored(startup)
     {
         return Vec::new();
     }
     // Skip another node's directory: its epochs are unrelated, and another rule reports it.
-    let is_own = |log_dir: &Listed<'_>| {
+    let is_own = |log_dir: &LogDir<'_>| {
         startup.node.formatted().any(|(path, marker)| {
             path == log_dir.path
                 && Some(marker.node_id()) == startup.node_id
@@ -48,7 +48,7 @@ pub(super) fn check(startup: &Start<'_>) -> Vec<Finding> {
         .collect()
 }
 
-fn compare(startup: &Start<'_>, log_dir: Listed<'_>, newest: Listed<'_>) -> Option<Finding> {
+fn compare(startup: &Startup<'_>, log_dir: LogDir<'_>, newest: LogDir<'_>) -> Option<Finding> {
     let epoch = log_dir.disk.broker_epoch?;
     let newest_epoch = newest.disk.broker_epoch?;
     if epoch == newest_epoch || was_offline(startup, log_dir, newest_epoch) {
@@ -60,7 +60,7 @@ fn compare(startup: &Start<'_>, log_dir: Listed<'_>, newest: Listed<'_>) -> Opti
         Shown(newest.path),
         assigned.describe_missing(),
     );
-    let remedy = Remedy::say(
+    let remedy = Remedy::new(
         "Before starting the node, mount the current disk if it still exists. If only this copy \
          is left, the node starts with the older state.",
     );
@@ -83,7 +83,7 @@ fn compare(startup: &Start<'_>, log_dir: Listed<'_>, newest: Listed<'_>) -> Opti
 
 /// Returns whether a log directory took no part in the broker's last run, because it was offline or
 /// is an old copy.
-pub(super) fn has_missed_last_run(startup: &Start<'_>, log_dir: Listed<'_>) -> bool {
+pub(super) fn has_missed_last_run(startup: &Startup<'_>, log_dir: LogDir<'_>) -> bool {
     let newest = startup
         .data_dirs()
         .filter_map(|other| other.disk.broker_epoch)
@@ -94,7 +94,7 @@ pub(super) fn has_missed_last_run(startup: &Start<'_>, log_dir: Listed<'_>) -> b
 
 /// A directory that was offline or not configured in the last run keeps its older file, and has
 /// missed no write. The broker's registration lists the online directories.
-fn was_offline(startup: &Start<'_>, log_dir: Listed<'_>, last_epoch: i64) -> bool {
+fn was_offline(startup: &Startup<'_>, log_dir: LogDir<'_>, last_epoch: i64) -> bool {
     let registration = startup
         .image()
         .and_then(|image| image.metadata.brokers.get(&startup.node_id?));
@@ -116,7 +116,7 @@ struct DiskReplicas<'a> {
 }
 
 impl<'a> DiskReplicas<'a> {
-    fn collect(startup: &Start<'a>, log_dir: Listed<'_>) -> Self {
+    fn collect(startup: &Startup<'a>, log_dir: LogDir<'_>) -> Self {
         let mut assigned = Self::default();
         let Some(topics) = startup.known_topics() else {
             return assigned;

@@ -16,7 +16,7 @@ use krabka_format_formatter::partition_name::PartitionState;
 use krabka_format_formatter::shown::Shown;
 
 use super::files::LogFolder;
-use super::{Listed, PartitionDirectory, Start};
+use super::{LogDir, PartitionDirectory, Startup};
 use crate::node::partition_key;
 
 problems! {
@@ -39,7 +39,7 @@ pub(super) struct StartOffsets<'a> {
 }
 
 impl<'a> StartOffsets<'a> {
-    pub(super) fn new(startup: &Start<'_>) -> Self {
+    pub(super) fn new(startup: &Startup<'_>) -> Self {
         let names = startup
             .data_dirs()
             .flat_map(|log_dir| log_dir.disk.directories());
@@ -56,14 +56,12 @@ impl<'a> StartOffsets<'a> {
     /// Checks a live partition whose log ends at `end`.
     pub(super) fn add(
         &mut self,
-        startup: &Start<'a>,
+        startup: &Startup<'a>,
         directory: PartitionDirectory<'a>,
         folder: &LogFolder<'_>,
         end: i64,
     ) {
-        let PartitionDirectory {
-            on: log_dir, name, ..
-        } = directory;
+        let PartitionDirectory { log_dir, name, .. } = directory;
         // Any checkpoint entry shows that Kafka has already had the partition here, for example
         // because Kafka moved it.
         if startup.is_running || log_dir.disk.offsets.contains_key(name) {
@@ -79,14 +77,17 @@ impl<'a> StartOffsets<'a> {
         let may_be_outdated = self.in_transition.contains(name)
             || startup
                 .log
-                .is_some_and(|log| log.records.topics.is_successor(replica.topic.id));
-        let is_origin = |other: &Listed<'_>| match replica.directory {
+                .is_some_and(|log| log.records.topics.may_be_recreated(replica.topic.id));
+        let is_origin = |other: &LogDir<'_>| match replica.directory {
             _ if other.disk.listing.has(name) => false,
             Some(id) => {
                 startup.directory_id(other.number) == Some(id)
-                    && (other.disk.is_clean || !may_be_outdated)
+                    && (other.disk.was_shut_down_cleanly || !may_be_outdated)
             }
-            None => other.disk.is_clean && other.disk.broker_epoch == log_dir.disk.broker_epoch,
+            None => {
+                other.disk.was_shut_down_cleanly
+                    && other.disk.broker_epoch == log_dir.disk.broker_epoch
+            }
         };
         let first = folder.files.segments.keys().next().copied().unwrap_or(end);
         let moved = startup.data_dirs().filter(is_origin).find_map(|origin| {
@@ -103,7 +104,7 @@ impl<'a> StartOffsets<'a> {
     }
 
     /// Returns one finding for each checkpoint, because its remedy writes the whole file.
-    pub(super) fn findings(&self, startup: &Start<'_>) -> impl Iterator<Item = Finding> {
+    pub(super) fn findings(&self, startup: &Startup<'_>) -> impl Iterator<Item = Finding> {
         self.by_disk
             .iter()
             .filter_map(|(disk, moved)| checkpoint_finding(startup, startup.disk(*disk)?, moved))
@@ -111,8 +112,8 @@ impl<'a> StartOffsets<'a> {
 }
 
 fn checkpoint_finding(
-    startup: &Start<'_>,
-    log_dir: Listed<'_>,
+    startup: &Startup<'_>,
+    log_dir: LogDir<'_>,
     moved: &[MovedPartition<'_>],
 ) -> Option<Finding> {
     let (first, others) = moved.split_first()?;
@@ -131,7 +132,7 @@ fn checkpoint_finding(
         .unless_comparing_nodes(Degraded)
         .at(&checkpoint.path(), problem);
     if !can_rewrite(log_dir) {
-        return Some(finding.with(Remedy::say(
+        return Some(finding.with(Remedy::new(
             "Resolve the other findings of this log directory, and run doctor again.",
         )));
     }
@@ -140,17 +141,18 @@ fn checkpoint_finding(
         .map(|partition| (partition.name, partition.log_start))
         .collect();
     let advice = "Add the missing entries before starting the node, or Kafka discards them.";
-    Some(finding.with(Remedy::say(advice).by(rewrite(log_dir, &added))))
+    Some(finding.with(Remedy::new(advice).with_actions(rewrite(log_dir, &added))))
 }
 
 /// Returns whether the checkpoint was read. Replacing an unread one would drop its entries.
-pub(super) fn can_rewrite(log_dir: Listed<'_>) -> bool {
-    let mut refused = log_dir.disk.refused.iter();
-    !log_dir.disk.obstacles.hide_something() && refused.all(|file| file.name != LOG_START_OFFSETS)
+pub(super) fn can_rewrite(log_dir: LogDir<'_>) -> bool {
+    let mut refused = log_dir.disk.invalid_checkpoints.iter();
+    !log_dir.disk.access_problems.has_unread_files()
+        && refused.all(|file| file.name != LOG_START_OFFSETS)
 }
 
 /// Returns the actions that add these log start offsets to a log directory's checkpoint.
-pub(super) fn rewrite(log_dir: Listed<'_>, added: &BTreeMap<&str, i64>) -> Vec<Action> {
+pub(super) fn rewrite(log_dir: LogDir<'_>, added: &BTreeMap<&str, i64>) -> Vec<Action> {
     let others = log_dir
         .disk
         .offsets
@@ -164,8 +166,8 @@ pub(super) fn rewrite(log_dir: Listed<'_>, added: &BTreeMap<&str, i64>) -> Vec<A
     let header = ["0".into(), format!("{}", entries.len())];
     let lines = header.into_iter().chain(entries).collect();
     let exists = log_dir.disk.listing.has(LOG_START_OFFSETS);
-    Remedy::say("")
-        .by_writing(log_dir.target(LOG_START_OFFSETS), exists, lines)
+    Remedy::new("")
+        .with_new_file(log_dir.target(LOG_START_OFFSETS), exists, lines)
         .actions
 }
 

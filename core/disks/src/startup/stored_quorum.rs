@@ -7,9 +7,9 @@ use alloc::vec::Vec;
 use krabka_format_formatter::diagnostics::Consequence::{Fails, Note, Unknown};
 use krabka_format_formatter::diagnostics::{Detail, Finding, problems};
 use krabka_format_formatter::records::{VoterEndpoint, VoterRecord};
-use krabka_format_formatter::voters::reach::Destination;
+use krabka_format_formatter::voters::reachability::Destination;
 
-use super::Start;
+use super::Startup;
 use super::voters::last_voters;
 use crate::node::LoadedLog;
 use crate::remedy::metadata_log::{format_with_voters, list_the_voters, restore_the_addresses};
@@ -47,7 +47,7 @@ pub struct ConfiguredQuorum {
 }
 
 impl ConfiguredQuorum {
-    pub(crate) fn judge(&self, startup: &Start<'_>) -> Option<Finding> {
+    pub(crate) fn check(&self, startup: &Startup<'_>) -> Option<Finding> {
         let id = startup.node_id.filter(|_| !startup.is_observer())?;
         let Some(log) = startup.log else {
             return self.check_initial_voters(startup);
@@ -75,7 +75,7 @@ impl ConfiguredQuorum {
 
     /// A controller that was formatted without voters only observes, until it finds a leader among
     /// its bootstrap servers. If it has no other server to ask, it stops after a minute.
-    fn check_initial_voters(&self, startup: &Start<'_>) -> Option<Finding> {
+    fn check_initial_voters(&self, startup: &Startup<'_>) -> Option<Finding> {
         let metadata = startup.node.directories.first()?;
         // Other rules report a node that has lost its metadata log, or cannot read it.
         let is_new = metadata.bootstrap.lacks_voters()

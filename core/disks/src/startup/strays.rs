@@ -15,8 +15,8 @@ use krabka_format_formatter::partition_name::PartitionName;
 use krabka_format_formatter::shown::Shown;
 
 use super::files::LogFolder;
-use super::{AssignedReplica, PartitionDirectory, Start, loss_finding};
-use crate::node::{Checkpointed, partition_key};
+use super::{AssignedReplica, PartitionDirectory, Startup, loss_finding};
+use crate::node::{CheckpointedOffsets, partition_key};
 use crate::remedy::{partitions as remedy, peers};
 
 problems! {
@@ -48,9 +48,9 @@ problems! {
 /// Reports a directory with records that the next start will rename. `checkpointed` is `Some` if
 /// the broker has served a partition of that name.
 pub(super) fn check(
-    startup: &Start<'_>,
+    startup: &Startup<'_>,
     folder: &LogFolder<'_>,
-    checkpointed: Option<Checkpointed>,
+    checkpointed: Option<CheckpointedOffsets>,
 ) -> Option<Finding> {
     // Another rule reports a damaged `partition.metadata`.
     let id = folder.files.topic_id.transpose().ok()?;
@@ -64,10 +64,10 @@ pub(super) fn check(
     }
     if let Some(replica) = folder.replica {
         // The current topic was empty at the clean shutdown, so the records are another topic's.
-        let was_empty = checkpointed.and_then(Checkpointed::reached) == Some(0)
+        let was_empty = checkpointed.and_then(CheckpointedOffsets::known_end) == Some(0)
             && startup
                 .disk(folder.disk)
-                .is_some_and(|log_dir| log_dir.disk.is_clean);
+                .is_some_and(|log_dir| log_dir.disk.was_shut_down_cleanly);
         if let Some(found) = id.filter(|_| was_empty && !has_topic(startup, id)) {
             let file = folder.file(PARTITION_METADATA).path();
             return Some(Note.at(&file, other_topic_id(found, replica.topic.id)));
@@ -88,7 +88,7 @@ pub(super) fn check(
     if !startup.is_only_voter() {
         return log.map(|_| Note.at(path, perhaps_no_replica()));
     }
-    let has_lost_records = log.is_none_or(|log| log.records.cut.is_some());
+    let has_lost_records = log.is_none_or(|log| log.records.truncation.is_some());
     // The broker has served the partition, and the metadata has neither its topic nor a deletion.
     let is_unexplained = checkpointed.is_some() && !has_topic(startup, id);
     Some(if has_lost_records || is_unexplained {
@@ -104,9 +104,9 @@ pub(super) fn check(
 /// name, from this directory. The deleted topic's directory was then already removed, so the old
 /// topic id was copied in later.
 fn has_served_successor(
-    startup: &Start<'_>,
+    startup: &Startup<'_>,
     folder: &LogFolder<'_>,
-    checkpointed: Option<Checkpointed>,
+    checkpointed: Option<CheckpointedOffsets>,
 ) -> bool {
     let Some(index) =
         PartitionName::parse_as_kafka(folder.target().name()).map(|name| name.partition)
@@ -118,8 +118,8 @@ fn has_served_successor(
     };
     let is_clean = startup
         .disk(folder.disk)
-        .is_some_and(|log_dir| log_dir.disk.is_clean);
-    let had_records = checkpointed.and_then(Checkpointed::reached) > Some(0);
+        .is_some_and(|log_dir| log_dir.disk.was_shut_down_cleanly);
+    let had_records = checkpointed.and_then(CheckpointedOffsets::known_end) > Some(0);
     // A topic's first epoch is 0, so a later one needed another election while the broker ran.
     let last_led = startup
         .last_led_epoch(&replica.topic.name, index)
@@ -129,7 +129,7 @@ fn has_served_successor(
     is_clean && had_records || has_latest_epoch
 }
 
-fn has_topic(startup: &Start<'_>, id: Option<Uuid>) -> bool {
+fn has_topic(startup: &Startup<'_>, id: Option<Uuid>) -> bool {
     let known = id.zip(startup.image());
     known.is_some_and(|(id, image)| image.metadata.topics.with_id(id).is_some())
 }
@@ -137,7 +137,7 @@ fn has_topic(startup: &Start<'_>, id: Option<Uuid>) -> bool {
 /// Reports a directory that is named after a replica, but has a missing or different topic id. If
 /// no other replica is in sync, its records are the best copy, and the remedy keeps them.
 fn wrong_topic_id(
-    startup: &Start<'_>,
+    startup: &Startup<'_>,
     folder: &LogFolder<'_>,
     replica: AssignedReplica<'_>,
     id: Option<Uuid>,
@@ -160,7 +160,7 @@ fn wrong_topic_id(
 /// Notes a directory with a missing or wrong topic id, if the partition also has another directory.
 /// Fixing the id would make the broker load both, and stop.
 pub(super) fn check_second_copy(
-    startup: &Start<'_>,
+    startup: &Startup<'_>,
     directory: PartitionDirectory<'_>,
     folder: &LogFolder<'_>,
 ) -> Option<Finding> {
@@ -176,7 +176,7 @@ pub(super) fn check_second_copy(
 
 /// Describes a directory that an earlier start has renamed to `-stray`. `end` is its end offset.
 pub(super) fn describe_renamed(
-    startup: &Start<'_>,
+    startup: &Startup<'_>,
     folder: &LogFolder<'_>,
     topic: &str,
     end: i64,

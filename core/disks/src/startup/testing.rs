@@ -2,7 +2,7 @@
 
 use krabka_format_formatter::diagnostics::{DirectoryFacts, NodeFacts};
 
-use super::{Given, Roles, Start};
+use super::{GivenConfig, Roles, Startup};
 use crate::node::{LoadedLog, NodeOnDisk, segment_file};
 
 /// Voter sets for node 1.
@@ -18,7 +18,7 @@ pub(super) fn node_with(segments: &[i64], change: impl FnOnce(&mut LoadedLog)) -
     log.files.segments.extend(named);
     change(&mut log);
     NodeOnDisk {
-        facts: NodeFacts::of(["d1", "d2"].map(DirectoryFacts::absent).into()),
+        facts: NodeFacts::from_directories(["d1", "d2"].map(DirectoryFacts::absent).into()),
         disks: [None, None].into(),
         log: Some(log),
         bootstrap_checkpoint: None,
@@ -26,16 +26,16 @@ pub(super) fn node_with(segments: &[i64], change: impl FnOnce(&mut LoadedLog)) -
 }
 
 /// Assumes that the node is node 1, and both broker and controller.
-pub(super) fn startup<'a>(node: &'a NodeOnDisk, voters: &'a [i32]) -> Start<'a> {
+pub(super) fn startup<'a>(node: &'a NodeOnDisk, voters: &'a [i32]) -> Startup<'a> {
     let roles = Roles {
         is_broker: true,
         is_controller: true,
     };
-    let given = Given {
+    let given = GivenConfig {
         roles: Some(roles),
         node_id: Some(1),
         voters,
-        ..Given::default()
+        ..GivenConfig::default()
     };
-    Start::assume(node, given)
+    Startup::infer(node, given)
 }

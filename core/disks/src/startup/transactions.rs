@@ -36,7 +36,7 @@ impl PartitionLog<'_> {
             offsets.filter(|offsets| *offsets.end() >= log_start)
         };
         let with_bad_index: Vec<&Segment> = trusted()
-            .filter(|segment| segment.has_torn_aborts || visible_abort(segment).is_some())
+            .filter(|segment| segment.has_torn_txn_index || visible_abort(segment).is_some())
             .collect();
         let path = |segment: &Segment| self.file(segment, "txnindex").path();
         let harmful = with_bad_index

@@ -4,8 +4,8 @@
 use krabka_format_formatter::diagnostics::Consequence::Note;
 use krabka_format_formatter::diagnostics::{Finding, problems};
 
-use super::{Sight, Start, restored};
-use crate::metadata_log::image::List;
+use super::{CheckScope, Startup, restored};
+use crate::metadata_log::image::PartitionList;
 use crate::remedy::restore::compare_the_replicas;
 
 problems! {
@@ -13,20 +13,20 @@ problems! {
         "was not shut down cleanly. Only the other replicas show whether it has lost its last records";
 }
 
-pub(super) fn check(startup: &Start<'_>) -> Option<Finding> {
+pub(super) fn check(startup: &Startup<'_>) -> Option<Finding> {
     if startup.is_running
-        || !matches!(startup.scope, Sight::OneNode)
+        || !matches!(startup.scope, CheckScope::OneNode)
         || restored::is_freshly_restored(startup)
     {
         return None;
     }
     let unclean = startup
         .data_dirs()
-        .find(|log_dir| !log_dir.disk.is_clean && log_dir.disk.has_partitions())?;
+        .find(|log_dir| !log_dir.disk.was_shut_down_cleanly && log_dir.disk.has_partitions())?;
     let node_id = startup.node_id?;
     let topics = startup.known_topics()?.iter();
     let partitions = topics.flat_map(|topic| topic.partitions.values());
-    let mut replicas = partitions.map(|partition| partition.list(List::Replicas));
+    let mut replicas = partitions.map(|partition| partition.list(PartitionList::Replicas));
     replicas.find(|all| all.len() > 1 && all.contains(&node_id))?;
     Some(
         Note.at(unclean.path, unclean_stop())

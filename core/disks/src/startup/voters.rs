@@ -7,7 +7,7 @@ use alloc::vec::Vec;
 use krabka_format_formatter::diagnostics::Consequence::{Degraded, Unknown};
 use krabka_format_formatter::diagnostics::{Finding, problems};
 
-use super::Start;
+use super::Startup;
 use crate::node::{LoadedLog, QuorumState};
 use crate::remedy::peers::undo_voter_change;
 
@@ -20,7 +20,7 @@ problems! {
 
 /// Reports a changed `controller.quorum.voters`, which Kafka accepts without a check
 /// (`QuorumState`).
-pub(super) fn check(startup: &Start<'_>, log: &LoadedLog) -> Option<Finding> {
+pub(super) fn check(startup: &Startup<'_>, log: &LoadedLog) -> Option<Finding> {
     let stored = last_voters(log);
     let configured: BTreeSet<i32> = startup.voters.iter().copied().collect();
     let is_dynamic = startup.image().is_none_or(|image| !image.voters.is_empty());
@@ -46,7 +46,7 @@ pub(super) fn check(startup: &Start<'_>, log: &LoadedLog) -> Option<Finding> {
 pub(super) fn last_voters(log: &LoadedLog) -> BTreeSet<i32> {
     let elected = log.election().map(QuorumState::voters).unwrap_or_default();
     let stored = if elected.is_empty() {
-        log.history().electors()
+        log.history().last_election_voters()
     } else {
         &elected
     };

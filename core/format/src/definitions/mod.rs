@@ -3,8 +3,8 @@
 //! `tests/kafka/definitions` generates `table.tsv` from Kafka's own `ConfigDef`.
 
 mod definition;
-pub mod near;
 mod table;
+pub mod typos;
 mod validator;
 
 pub use definition::{Definition, InvalidValue};
@@ -36,7 +36,7 @@ impl Scope {
 #[derive(Debug)]
 pub enum Absence {
     /// A later version adds the key. `is_patch` is true if it is in the same minor release.
-    ComesWith { version: String, is_patch: bool },
+    AddedIn { version: String, is_patch: bool },
     /// The key was removed in this version.
     RemovedIn(String),
 }
@@ -65,7 +65,7 @@ impl Key {
         }
         let mut starts = self.0.parsed().map(|row| row.since);
         if let Some(added_in) = starts.find(|since| *since > version) {
-            return Some(Absence::ComesWith {
+            return Some(Absence::AddedIn {
                 version: added_in.to_string(),
                 is_patch: added_in.without_patch() == version.without_patch(),
             });
@@ -130,7 +130,7 @@ impl Definitions {
     /// Suggests the correct key for a misspelled name.
     #[doc(hidden)]
     pub fn nearest(self, scope: Scope, name: &str) -> Option<&'static str> {
-        let nearest = near::nearest(name, table::names(scope.name()));
+        let nearest = typos::nearest(name, table::names(scope.name()));
         nearest.filter(|key| self.get(scope, key).is_some())
     }
 

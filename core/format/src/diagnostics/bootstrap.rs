@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 
 use super::Consequence::{self, Degraded, MayNotStart, Note};
 use super::Finding;
-use crate::diagnostics::bootstrap_files::{Bootstrap, MetadataLog, Unread};
+use crate::diagnostics::bootstrap_files::{BootstrapFiles, MetadataLogState, UnreadReason};
 use crate::diagnostics::facts::DirectoryFacts;
 use crate::diagnostics::problem::{Detail, Problem, problems};
 use crate::diagnostics::remedy::Remedy;
@@ -40,14 +40,14 @@ problems! {
 }
 
 /// Checks the bootstrap files that were read, for a node whose `process.roles` are unknown.
-pub fn judge(directory: &DirectoryFacts) -> Vec<Finding> {
-    let mut findings = files(directory);
-    findings.extend(voters_record(directory, Note));
+pub fn check(directory: &DirectoryFacts) -> Vec<Finding> {
+    let mut findings = check_files(directory);
+    findings.extend(check_voters_record(directory, Note));
     findings
 }
 
 /// Runs the checks that do not depend on the node's roles.
-pub fn files(directory: &DirectoryFacts) -> Vec<Finding> {
+pub fn check_files(directory: &DirectoryFacts) -> Vec<Finding> {
     let path = &directory.path;
     let files = &directory.bootstrap;
     let checkpoint = join(METADATA_PARTITION, ZERO_CHECKPOINT);
@@ -57,11 +57,11 @@ pub fn files(directory: &DirectoryFacts) -> Vec<Finding> {
     for (name, reason) in [
         (METADATA_PARTITION, files.log.as_ref().err()),
         (&checkpoint, files.zero_checkpoint.as_ref().err()),
-        (BOOTSTRAP_RECORDS, files.krabkas.as_ref().err()),
-        (BOOTSTRAP_CHECKPOINT, files.kafkas.as_ref().err()),
+        (BOOTSTRAP_RECORDS, files.krabka_records.as_ref().err()),
+        (BOOTSTRAP_CHECKPOINT, files.kafka_checkpoint.as_ref().err()),
         (
             BOOTSTRAP_MANIFEST,
-            manifest.filter(|reason| **reason != Unread::TooLarge),
+            manifest.filter(|reason| **reason != UnreadReason::TooLarge),
         ),
     ] {
         findings.extend(reason.and_then(|reason| unread_file_finding(&join(path, name), reason)));
@@ -71,16 +71,16 @@ pub fn files(directory: &DirectoryFacts) -> Vec<Finding> {
             .within(path, problem)
             .with(replace_bootstrap_files())
     };
-    if files.log == Ok(MetadataLog::Empty) && directory.broker_data.is_some() {
+    if files.log == Ok(MetadataLogState::Empty) && directory.broker_data.is_some() {
         // Do not advise new bootstrap files: they would start an empty cluster beside the
         // partitions.
         findings.push(
             Degraded
                 .within(path, log_emptied(METADATA_PARTITION))
-                .with(ask_doctor()),
+                .with(run_doctor_remedy()),
         );
     } else {
-        findings.extend(missing(files).map(missing_file_finding));
+        findings.extend(missing_file_problem(files).map(missing_file_finding));
     }
     findings
         .extend(check_voter_directory_id(directory).map(|problem| Degraded.within(path, problem)));
@@ -89,7 +89,10 @@ pub fn files(directory: &DirectoryFacts) -> Vec<Finding> {
 
 /// Reports a zero checkpoint without a `VotersRecord`, as earlier releases wrote for
 /// `--no-initial-controllers`. The caller passes the consequence, since only a controller fails.
-pub fn voters_record(directory: &DirectoryFacts, consequence: Consequence) -> Option<Finding> {
+pub fn check_voters_record(
+    directory: &DirectoryFacts,
+    consequence: Consequence,
+) -> Option<Finding> {
     let file = directory.bootstrap.zero_checkpoint.as_ref().ok()?;
     let is_incomplete = file.kraft_version.is_some() && file.voters.is_none();
     (is_incomplete && directory.layout == Some(Layout::Krabka)).then(|| {
@@ -100,28 +103,32 @@ pub fn voters_record(directory: &DirectoryFacts, consequence: Consequence) -> Op
     })
 }
 
-fn unread_file_finding(path: &str, reason: &Unread) -> Option<Finding> {
+fn unread_file_finding(path: &str, reason: &UnreadReason) -> Option<Finding> {
     Some(match reason {
-        Unread::NotLookedAt | Unread::Missing => return None,
-        Unread::TooLarge => Note.at(path, bootstrap_too_large()),
-        Unread::Unreadable(fault) => Finding::unread(&fault.clone().at(path)),
-        Unread::Unusual => MayNotStart.at(path, bootstrap_unusual()),
-        Unread::Damaged => MayNotStart
+        UnreadReason::NotRead | UnreadReason::Missing => return None,
+        UnreadReason::TooLarge => Note.at(path, bootstrap_too_large()),
+        UnreadReason::Unreadable(fault) => Finding::unread(&fault.clone().at(path)),
+        UnreadReason::NotFromFormatter => MayNotStart.at(path, bootstrap_unusual()),
+        UnreadReason::Damaged => MayNotStart
             .at(path, bootstrap_damaged())
             .with(replace_bootstrap_files()),
     })
 }
 
 /// Reports a missing file that the first start needs, if the other files show that it was written.
-pub fn missing(files: &Bootstrap) -> Option<Problem> {
+pub fn missing_file_problem(files: &BootstrapFiles) -> Option<Problem> {
     let has_manifest = files.has_unread_manifest || files.manifest.is_ok();
-    Some(match (&files.log, &files.krabkas) {
-        (Ok(MetadataLog::Written), _) => return None,
-        (Ok(MetadataLog::Empty), _) => zero_checkpoint_missing(METADATA_PARTITION, ZERO_CHECKPOINT),
-        (_, Err(Unread::Missing)) if has_manifest => {
+    Some(match (&files.log, &files.krabka_records) {
+        (Ok(MetadataLogState::Written), _) => return None,
+        (Ok(MetadataLogState::Empty), _) => {
+            zero_checkpoint_missing(METADATA_PARTITION, ZERO_CHECKPOINT)
+        }
+        (_, Err(UnreadReason::Missing)) if has_manifest => {
             only_the_manifest(BOOTSTRAP_RECORDS, BOOTSTRAP_MANIFEST)
         }
-        (Ok(MetadataLog::Untouched), _) if files.records() == Err(&Unread::Missing) => {
+        (Ok(MetadataLogState::OnlyZeroCheckpoint), _)
+            if files.records() == Err(&UnreadReason::Missing) =>
+        {
             first_records_missing(BOOTSTRAP_CHECKPOINT)
         }
         _ => return None,
@@ -136,24 +143,30 @@ fn check_voter_directory_id(directory: &DirectoryFacts) -> Option<Problem> {
     let stored = directory.directory_id();
     let mut voters = directory.bootstrap.first_voters()?.iter();
     let expected = voters.find(|voter| voter.node_id == node_id)?.directory_id;
-    (stored != Some(expected))
-        .then(|| not_a_first_voter(&found(stored), ZERO_CHECKPOINT, expected, node_id))
+    (stored != Some(expected)).then(|| {
+        not_a_first_voter(
+            &describe_directory_id(stored),
+            ZERO_CHECKPOINT,
+            expected,
+            node_id,
+        )
+    })
 }
 
 /// Describes the directory id of a `meta.properties` for a message.
-pub fn found(id: Option<Uuid>) -> String {
+pub fn describe_directory_id(id: Option<Uuid>) -> String {
     id.map_or("no directory id".into(), |id| format!("directory id {id}"))
 }
 
 /// Returns the advice to replace the bootstrap files, which is safe even if the node has run.
 pub fn replace_bootstrap_files() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "To replace the bootstrap files, format a new directory with krabka-format, with the same \
          settings, --cluster-id and --directory-id. Stop the node, back up the old files, and copy in all \
          new files except meta.properties.",
     )
 }
 
-pub fn ask_doctor() -> Remedy {
-    Remedy::say("Run krabka-format doctor for details.")
+pub fn run_doctor_remedy() -> Remedy {
+    Remedy::new("Run krabka-format doctor for details.")
 }

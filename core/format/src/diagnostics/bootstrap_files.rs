@@ -37,18 +37,18 @@ pub enum Depth {
 
 /// The reason why the content of a file is not known.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub enum Unread {
+pub enum UnreadReason {
     /// No read was attempted, for example because the [`Depth`] excludes the file.
-    NotLookedAt,
+    NotRead,
     Missing,
     TooLarge,
     Unreadable(Fault),
     Damaged,
     /// The content may be valid, but no formatter wrote it.
-    Unusual,
+    NotFromFormatter,
 }
 
-impl From<Fault> for Unread {
+impl From<Fault> for UnreadReason {
     fn from(fault: Fault) -> Self {
         match fault.kind {
             ErrorKind::NotFound => Self::Missing,
@@ -58,10 +58,10 @@ impl From<Fault> for Unread {
     }
 }
 
-impl From<SnapshotError> for Unread {
+impl From<SnapshotError> for UnreadReason {
     fn from(error: SnapshotError) -> Self {
-        if error.may_be_sound() {
-            Self::Unusual
+        if error.may_be_valid() {
+            Self::NotFromFormatter
         } else {
             Self::Damaged
         }
@@ -70,10 +70,10 @@ impl From<SnapshotError> for Unread {
 
 /// The state of `__cluster_metadata-0`, as its file names show.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum MetadataLog {
+pub enum MetadataLogState {
     Empty,
     /// It has only the zero checkpoint: no node has run yet.
-    Untouched,
+    OnlyZeroCheckpoint,
     /// A node has written to the directory.
     Written,
 }
@@ -91,14 +91,14 @@ pub struct BootstrapFile {
 
 /// The bootstrap files of a log directory.
 #[derive(Debug)]
-pub struct Bootstrap {
-    pub log: Result<MetadataLog, Unread>,
-    pub zero_checkpoint: Result<BootstrapFile, Unread>,
+pub struct BootstrapFiles {
+    pub log: Result<MetadataLogState, UnreadReason>,
+    pub zero_checkpoint: Result<BootstrapFile, UnreadReason>,
     /// `bootstrap.records.bin`.
-    pub krabkas: Result<BootstrapFile, Unread>,
+    pub krabka_records: Result<BootstrapFile, UnreadReason>,
     /// `bootstrap.checkpoint`.
-    pub kafkas: Result<BootstrapFile, Unread>,
-    pub manifest: Result<ManifestFile, Unread>,
+    pub kafka_checkpoint: Result<BootstrapFile, UnreadReason>,
+    pub manifest: Result<ManifestFile, UnreadReason>,
     /// True if the manifest exists, but was not read.
     pub(crate) has_unread_manifest: bool,
     /// True if the complete listing of `__cluster_metadata-0` has no snapshot.
@@ -107,13 +107,13 @@ pub struct Bootstrap {
     pub(crate) has_empty_log: bool,
 }
 
-impl Bootstrap {
+impl BootstrapFiles {
     pub(super) const NOT_READ: Self = Self {
-        log: Err(Unread::NotLookedAt),
-        zero_checkpoint: Err(Unread::NotLookedAt),
-        krabkas: Err(Unread::NotLookedAt),
-        kafkas: Err(Unread::NotLookedAt),
-        manifest: Err(Unread::NotLookedAt),
+        log: Err(UnreadReason::NotRead),
+        zero_checkpoint: Err(UnreadReason::NotRead),
+        krabka_records: Err(UnreadReason::NotRead),
+        kafka_checkpoint: Err(UnreadReason::NotRead),
+        manifest: Err(UnreadReason::NotRead),
         has_unread_manifest: false,
         has_no_snapshot: false,
         has_empty_log: false,
@@ -133,16 +133,19 @@ impl Bootstrap {
             let is_snapshot = |entry: &Entry| entry.name.ends_with(".checkpoint");
             entries.len() < MAX_ENTRIES && !entries.iter().any(is_snapshot)
         });
-        bootstrap.log = entries.map(classify_metadata_log).map_err(Unread::from);
+        bootstrap.log = entries
+            .map(classify_metadata_log)
+            .map_err(UnreadReason::from);
         if depth >= Depth::Seed {
-            bootstrap.krabkas = BootstrapFile::read(directory, BOOTSTRAP_RECORDS, depth);
-            bootstrap.kafkas = BootstrapFile::read(directory, BOOTSTRAP_CHECKPOINT, depth);
+            bootstrap.krabka_records = BootstrapFile::read(directory, BOOTSTRAP_RECORDS, depth);
+            bootstrap.kafka_checkpoint =
+                BootstrapFile::read(directory, BOOTSTRAP_CHECKPOINT, depth);
         }
         if depth >= Depth::Copies {
             let bytes = directory.read(BOOTSTRAP_MANIFEST, MAX_COMPARED_BYTES);
             bootstrap.manifest = bytes
-                .map_err(Unread::from)
-                .and_then(|bytes| ManifestFile::parse(&bytes).map_err(|_| Unread::Damaged));
+                .map_err(UnreadReason::from)
+                .and_then(|bytes| ManifestFile::parse(&bytes).map_err(|_| UnreadReason::Damaged));
         }
         bootstrap
     }
@@ -162,15 +165,19 @@ impl Bootstrap {
 
     /// Returns the bootstrap records from the layout's own file or, failing that, from the zero
     /// checkpoint, where Kafka 4.4 writes them.
-    pub fn records(&self) -> Result<&[MetadataRecord], &Unread> {
-        for file in [&self.krabkas, &self.kafkas, &self.zero_checkpoint] {
+    pub fn records(&self) -> Result<&[MetadataRecord], &UnreadReason> {
+        for file in [
+            &self.krabka_records,
+            &self.kafka_checkpoint,
+            &self.zero_checkpoint,
+        ] {
             match file {
                 Ok(file) if !file.records.is_empty() => return Ok(&file.records),
-                Ok(_) | Err(Unread::Missing | Unread::NotLookedAt) => {}
+                Ok(_) | Err(UnreadReason::Missing | UnreadReason::NotRead) => {}
                 Err(reason) => return Err(reason),
             }
         }
-        Err(&Unread::Missing)
+        Err(&UnreadReason::Missing)
     }
 
     /// Returns whether the format is known to have recorded no voters, even if a node has run
@@ -178,16 +185,18 @@ impl Bootstrap {
     pub fn lacks_voters(&self) -> bool {
         match (&self.log, &self.zero_checkpoint) {
             (_, Ok(file)) => file.voters.as_ref().is_none_or(Vec::is_empty),
-            (Ok(MetadataLog::Written), Err(_)) => self.has_no_snapshot,
-            (log, Err(_)) => *log == Err(Unread::Missing),
+            (Ok(MetadataLogState::Written), Err(_)) => self.has_no_snapshot,
+            (log, Err(_)) => *log == Err(UnreadReason::Missing),
         }
     }
 
     /// Returns the initial voters, or `None` if a node may have written to the metadata log.
     pub(crate) fn first_voters(&self) -> Option<&[Voter]> {
         match (&self.log, &self.zero_checkpoint) {
-            (Err(Unread::Missing), _) => Some(&[]),
-            (Ok(MetadataLog::Untouched), Ok(file)) => Some(file.voters.as_deref().unwrap_or(&[])),
+            (Err(UnreadReason::Missing), _) => Some(&[]),
+            (Ok(MetadataLogState::OnlyZeroCheckpoint), Ok(file)) => {
+                Some(file.voters.as_deref().unwrap_or(&[]))
+            }
             _ => None,
         }
     }
@@ -216,24 +225,24 @@ fn is_empty_log(partition: &dyn Directory, entries: &[Entry]) -> bool {
             .is_ok_and(|file| file.size() == 0)
 }
 
-fn classify_metadata_log(mut entries: Vec<Entry>) -> MetadataLog {
+fn classify_metadata_log(mut entries: Vec<Entry>) -> MetadataLogState {
     entries.retain(|entry| !is_unfinished_zero_checkpoint(&entry.name));
     match entries.as_slice() {
-        [] => MetadataLog::Empty,
-        [only] if only.name == ZERO_CHECKPOINT => MetadataLog::Untouched,
-        _ => MetadataLog::Written,
+        [] => MetadataLogState::Empty,
+        [only] if only.name == ZERO_CHECKPOINT => MetadataLogState::OnlyZeroCheckpoint,
+        _ => MetadataLogState::Written,
     }
 }
 
 /// Decodes `bootstrap.records.bin`, but leaves out the records that a formatter never seeds. A
 /// formatter always writes the level of `metadata.version`.
-fn decode_krabka_records(bytes: &[u8]) -> Result<Vec<MetadataRecord>, Unread> {
+fn decode_krabka_records(bytes: &[u8]) -> Result<Vec<MetadataRecord>, UnreadReason> {
     let mut seeded = Vec::new();
     let payloads = read_payloads(bytes, |payload| {
-        seeded.extend(record::decode_if_seeded(payload)?);
+        seeded.extend(record::decode_if_bootstrap(payload)?);
         Ok(())
     });
-    let payloads = payloads.map_err(|_| Unread::Damaged)?;
+    let payloads = payloads.map_err(|_| UnreadReason::Damaged)?;
     let is_version = |record: &MetadataRecord| match record {
         MetadataRecord::FeatureLevel(level) => level.name == Feature::MetadataVersion.name(),
         _ => false,
@@ -241,20 +250,20 @@ fn decode_krabka_records(bytes: &[u8]) -> Result<Vec<MetadataRecord>, Unread> {
     if seeded.iter().any(is_version) {
         Ok(seeded)
     } else if payloads.is_empty() {
-        Err(Unread::Damaged)
+        Err(UnreadReason::Damaged)
     } else {
-        Err(Unread::Unusual)
+        Err(UnreadReason::NotFromFormatter)
     }
 }
 
 impl BootstrapFile {
-    fn read(directory: &dyn Directory, name: &str, depth: Depth) -> Result<Self, Unread> {
+    fn read(directory: &dyn Directory, name: &str, depth: Depth) -> Result<Self, UnreadReason> {
         let bytes = directory.read(name, MAX_BYTES)?;
         let mut file = Self::default();
         match name {
             BOOTSTRAP_RECORDS => file.records = decode_krabka_records(&bytes)?,
             _ if depth == Depth::Names => file.add_snapshot(Snapshot::decode_control(&bytes)?),
-            _ => file.add_snapshot(Snapshot::decode_seeded(&bytes)?),
+            _ => file.add_snapshot(Snapshot::decode_bootstrap(&bytes)?),
         }
         file.bytes = (depth == Depth::Copies && bytes.len() <= MAX_COMPARED_BYTES).then_some(bytes);
         Ok(file)
@@ -321,12 +330,15 @@ mod tests {
         // krabka has the variant 15, but a formatter does not seed it.
         let other = [4, 0, 0, 0, 15, 0, 0, 0];
         assert_eq!(read(&version, &other), Ok(version.to_vec()));
-        assert_eq!(read(&[], &other.repeat(1000)), Err(Unread::Unusual));
+        assert_eq!(
+            read(&[], &other.repeat(1000)),
+            Err(UnreadReason::NotFromFormatter)
+        );
         let group = [level("group.version")];
-        assert_eq!(read(&group, &[]), Err(Unread::Unusual));
-        assert_eq!(read(&[], &[]), Err(Unread::Damaged));
+        assert_eq!(read(&group, &[]), Err(UnreadReason::NotFromFormatter));
+        assert_eq!(read(&[], &[]), Err(UnreadReason::Damaged));
         // The configuration of a topic ends after its variant.
         let cut = [4, 0, 0, 0, 4, 0, 0, 0];
-        assert_eq!(read(&version, &cut), Err(Unread::Damaged));
+        assert_eq!(read(&version, &cut), Err(UnreadReason::Damaged));
     }
 }

@@ -12,7 +12,7 @@ const OFFLINE_LOG_LINE: &str = "Stopping serving replicas in dir";
 
 /// The role of a log directory that goes offline, which decides whether the node keeps running.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Offline {
+pub enum OfflineRole {
     /// It holds the metadata log, so the node stops.
     MetadataLog,
     /// No other directory can hold partitions, so the node stops.
@@ -29,14 +29,14 @@ impl Problem {
 
     /// Prefixes the text with a path, if the finding itself is about a different path.
     #[must_use]
-    pub fn of_path(mut self, path: &str) -> Self {
+    pub fn prefixed_with_path(mut self, path: &str) -> Self {
         self.text = format!("{} {}", Shown(path), self.text);
         self
     }
 
     /// Sets the log line to that of the exception with which Kafka refuses the file.
     #[must_use]
-    pub fn refused_with(mut self, exception: ParserException) -> Self {
+    pub fn with_parser_exception(mut self, exception: ParserException) -> Self {
         self.log_line = exception.line.map(Into::into);
         self
     }
@@ -68,11 +68,11 @@ impl Problem {
     }
 
     #[must_use]
-    pub fn taking_offline(mut self, directory: &str, offline: Offline) -> Self {
+    pub fn taking_offline(mut self, directory: &str, offline: OfflineRole) -> Self {
         let effect = match offline {
-            Offline::MetadataLog => "and stops, since it has the metadata log",
-            Offline::OnlyDirectory => "and stops, since no other can hold partitions",
-            Offline::OneOfSeveral => "and serves none of its partitions",
+            OfflineRole::MetadataLog => "and stops, since it has the metadata log",
+            OfflineRole::OnlyDirectory => "and stops, since no other can hold partitions",
+            OfflineRole::OneOfSeveral => "and serves none of its partitions",
         };
         let directory = Shown(directory);
         self.log_line.get_or_insert_with(|| OFFLINE_LOG_LINE.into());
@@ -105,7 +105,7 @@ impl Problem {
     }
 
     #[must_use]
-    pub fn going_on_without_them(self) -> Self {
+    pub fn continuing_without_records(self) -> Self {
         self.append(". The node continues without them")
     }
 
@@ -119,7 +119,7 @@ impl Problem {
 
     /// Sets the log line to that of a start that finds no `meta.properties`.
     #[must_use]
-    pub fn found_unformatted(mut self) -> Self {
+    pub fn logged_as_unformatted(mut self) -> Self {
         self.log_line = Some("meta.properties".into());
         self
     }

@@ -4,7 +4,7 @@
 use alloc::string::String;
 use alloc::vec::Vec;
 
-use super::bootstrap_files::{Bootstrap, Depth, Unread};
+use super::bootstrap_files::{BootstrapFiles, Depth, UnreadReason};
 use crate::filesystem::{Directory, Entry, EntryKind, Holder};
 use crate::ids::Uuid;
 use crate::layout::{
@@ -39,7 +39,7 @@ pub struct DirectoryFacts {
     pub broker_data: Option<BrokerData>,
     /// True if the directory is known to hold nothing but the files of a formatter.
     is_unused: bool,
-    pub bootstrap: Bootstrap,
+    pub bootstrap: BootstrapFiles,
 }
 
 impl NodeFacts {
@@ -73,12 +73,12 @@ impl NodeFacts {
     }
 
     /// Creates the facts of a node, and infers its broker from the files.
-    pub fn of(directories: Vec<DirectoryFacts>) -> Self {
+    pub fn from_directories(directories: Vec<DirectoryFacts>) -> Self {
         Self::for_broker(directories, None)
     }
 
     /// Infers the broker: krabka if any directory has krabka's files, and otherwise Kafka.
-    pub fn broker_of(directories: &[DirectoryFacts]) -> Layout {
+    pub fn infer_broker(directories: &[DirectoryFacts]) -> Layout {
         let mut layouts = directories.iter().filter_map(|directory| directory.layout);
         let found = layouts.find(|layout| *layout == Layout::Krabka);
         found.unwrap_or(Layout::Kafka)
@@ -87,7 +87,7 @@ impl NodeFacts {
     /// Creates the facts of a node that runs the `named` broker. Without one, the broker is
     /// inferred.
     pub fn for_broker(mut directories: Vec<DirectoryFacts>, named: Option<Layout>) -> Self {
-        let broker = named.unwrap_or_else(|| Self::broker_of(&directories));
+        let broker = named.unwrap_or_else(|| Self::infer_broker(&directories));
         if broker == Layout::Krabka {
             for directory in &mut directories {
                 directory.state.validate_for_krabka(&directory.path);
@@ -155,7 +155,7 @@ impl DirectoryFacts {
             in_use: None,
             layout: None,
             broker_data: None,
-            bootstrap: Bootstrap::NOT_READ,
+            bootstrap: BootstrapFiles::NOT_READ,
         };
         let (Some(handle), Some(_)) = (handle, facts.properties()) else {
             return facts;
@@ -163,7 +163,7 @@ impl DirectoryFacts {
         let has = |name| matches!(handle.lookup(name), Ok(Some(EntryKind::File)));
         let krabka_layout = has(BOOTSTRAP_RECORDS).then_some(Layout::Krabka);
         facts.layout = krabka_layout.or_else(|| has(BOOTSTRAP_CHECKPOINT).then_some(Layout::Kafka));
-        facts.bootstrap = Bootstrap::read(handle, depth);
+        facts.bootstrap = BootstrapFiles::read(handle, depth);
         if let Ok(mut entries) = handle.list(MAX_SURVEYED_ENTRIES) {
             let more = entries.len() >= MAX_SURVEYED_ENTRIES;
             facts.bootstrap.has_unread_manifest = depth < Depth::Copies
@@ -196,7 +196,7 @@ impl DirectoryFacts {
     pub fn holds_metadata_log(&self) -> bool {
         !matches!(
             self.bootstrap.log,
-            Err(Unread::Missing | Unread::NotLookedAt)
+            Err(UnreadReason::Missing | UnreadReason::NotRead)
         )
     }
 

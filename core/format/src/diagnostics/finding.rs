@@ -78,7 +78,7 @@ impl Consequence {
     }
 
     /// Creates a finding without a path.
-    pub fn of(self, problem: Problem) -> Finding {
+    pub fn without_path(self, problem: Problem) -> Finding {
         self.finding(Subject::Implicit(None), problem)
     }
 }
@@ -92,7 +92,7 @@ impl Finding {
     /// Describes a file that could not be read.
     #[doc(hidden)]
     pub fn unread(error: &FsError) -> Self {
-        let problem = Problem::of_error(error.fault.code(), error);
+        let problem = Problem::from_error(error.fault.code(), error);
         Consequence::Unknown.about(&error.path, problem)
     }
 

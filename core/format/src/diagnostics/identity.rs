@@ -41,7 +41,7 @@ problems! {
 
 /// Reports a directory that is not formatted, with the message of `kafka-storage info` if there is
 /// one. Whether the node starts depends on the broker and on the other directories.
-pub fn state(directory: &DirectoryFacts) -> Option<Finding> {
+pub fn check_formatted(directory: &DirectoryFacts) -> Option<Finding> {
     let path = &directory.path;
     Some(match &directory.state {
         State::Formatted(_) => return None,
@@ -53,18 +53,18 @@ pub fn state(directory: &DirectoryFacts) -> Option<Finding> {
             _ => Finding::unread(error),
         },
         State::Foreign { .. } | State::Unreadable(_) => {
-            MayNotStart.about(path, without_marker(directory)?)
+            MayNotStart.about(path, meta_properties_problem(directory)?)
         }
     })
 }
 
 /// Describes a non-empty directory whose `meta.properties` is missing or invalid.
-pub fn without_marker(directory: &DirectoryFacts) -> Option<Problem> {
+pub fn meta_properties_problem(directory: &DirectoryFacts) -> Option<Problem> {
     match &directory.state {
         State::Foreign { entries, more } => {
             let in_use = directory.in_use.clone();
             let foreign = ForeignDirectory::new(&directory.path, entries, *more, in_use);
-            Some(Problem::of_error(foreign.code(), &foreign))
+            Some(Problem::from_error(foreign.code(), &foreign))
         }
         State::Unreadable(Unreadable::MetaProperties { path, cause }) => {
             Some(marker_not_loaded(Shown(path), cause))
@@ -81,14 +81,14 @@ pub fn unfinished_restore(survey: &Survey) -> Option<Finding> {
 }
 
 /// Reports directories that could not be inspected. Nested directories stop Kafka, but not krabka.
-pub fn not_surveyed(error: &SurveyError, broker: Option<Layout>) -> Finding {
+pub fn survey_failure(error: &SurveyError, broker: Option<Layout>) -> Finding {
     let is_nested = matches!(error, SurveyError::Nested { .. });
     let consequence: Consequence = if is_nested && broker != Some(Layout::Krabka) {
         Fails
     } else {
         Unknown
     };
-    consequence.about(error.path(), Problem::of_error(error.code(), error))
+    consequence.about(error.path(), Problem::from_error(error.code(), error))
 }
 
 /// Checks that the formatted directories agree with each other and with the request. Returns the
@@ -104,24 +104,25 @@ pub(crate) fn verify(
     let formatted = survey
         .formatted()
         .map(|(directory, properties)| (&*directory.path, properties));
-    let mut errors = errors(survey.layout, formatted.collect(), cluster_id, node_id).into_iter();
+    let mut errors =
+        id_conflicts(survey.layout, formatted.collect(), cluster_id, node_id).into_iter();
     let found = survey
         .formatted()
         .next()
         .map(|(_, properties)| properties.cluster_id());
     errors
         .next()
-        .map_or(Ok(cluster_id.map(ClusterId::of_text).or(found)), Err)
+        .map_or(Ok(cluster_id.map(ClusterId::from_any_text).or(found)), Err)
 }
 
 /// Reports each kind of id conflict between the formatted directories once, with the message of
 /// `kafka-storage info` if there is one.
-pub fn ensemble(node: &NodeFacts) -> Vec<Finding> {
+pub fn check_ids(node: &NodeFacts) -> Vec<Finding> {
     let first = node.formatted().next();
     let errors = match first.map(|(_, first)| NodeId::new(first.node_id())) {
-        Some(Ok(node_id)) => errors(node.broker, node.formatted().collect(), None, node_id),
+        Some(Ok(node_id)) => id_conflicts(node.broker, node.formatted().collect(), None, node_id),
         Some(Err(error)) => {
-            return [Fails.of(Problem::of_error(Code::NodeIdMismatch, &error))].into();
+            return [Fails.without_path(Problem::from_error(Code::NodeIdMismatch, &error))].into();
         }
         None => Vec::new(),
     };
@@ -130,15 +131,17 @@ pub fn ensemble(node: &NodeFacts) -> Vec<Finding> {
         let problem = match error {
             EnsembleError::ClusterId { .. } => clusters_mismatched(),
             EnsembleError::NodeId { .. } => nodes_mismatched(),
-            _ => Problem::of_error(error.code(), &error),
+            _ => Problem::from_error(error.code(), &error),
         };
-        findings.entry(error.code()).or_insert(Fails.of(problem));
+        findings
+            .entry(error.code())
+            .or_insert(Fails.without_path(problem));
     }
     findings.into_values().collect()
 }
 
 /// Describes an id conflict that stops a node, without Kafka's advice to remove all data.
-pub fn disagreement(error: &EnsembleError) -> Problem {
+pub fn id_conflict_problem(error: &EnsembleError) -> Problem {
     let text = error.to_string();
     let split_at_advice = text.rsplit_once(". If you moved");
     let cause = &split_at_advice.map_or(&*text, |(cause, _)| cause);
@@ -152,7 +155,7 @@ pub fn disagreement(error: &EnsembleError) -> Problem {
 
 /// Lists the id conflicts in the order of Kafka's `MetaPropertiesEnsemble.verify`: by path, and
 /// then cluster id, node id, directory id.
-pub fn errors<'a>(
+pub fn id_conflicts<'a>(
     broker: Layout,
     mut formatted: Vec<(&str, &'a MetaProperties)>,
     mut cluster_id: Option<&'a str>,
@@ -199,15 +202,16 @@ pub fn errors<'a>(
 /// Returns whether two texts name the same cluster. Kafka compares the texts, and krabka the bytes.
 pub fn is_same_cluster(broker: Layout, first: &str, other: &str) -> bool {
     first == other
-        || broker == Layout::Krabka && ClusterId::of_text(first) == ClusterId::of_text(other)
+        || broker == Layout::Krabka
+            && ClusterId::from_any_text(first) == ClusterId::from_any_text(other)
 }
 
 pub fn finish_the_run() -> Remedy {
-    Remedy::say("To finish that run, repeat its command with --ignore-formatted.")
+    Remedy::new("To finish that run, repeat its command with --ignore-formatted.")
 }
 
 fn restore_again() -> Remedy {
-    Remedy::say("Rerun the same --restore-from command before you start the node.")
+    Remedy::new("Rerun the same --restore-from command before you start the node.")
 }
 
 #[cfg(test)]
@@ -217,7 +221,7 @@ mod tests {
     /// The text is that of `kafka-storage info`.
     #[test]
     fn a_missing_directory_needs_only_a_format() {
-        let finding = state(&DirectoryFacts::absent("d1")).unwrap();
+        let finding = check_formatted(&DirectoryFacts::absent("d1")).unwrap();
         assert_eq!(finding.consequence(), NeedsFormat);
         assert_eq!(finding.message(), "d1 does not exist");
     }

@@ -22,7 +22,7 @@ mod remedy;
 mod rule;
 mod target;
 
-pub use bootstrap_files::{Depth, MetadataLog, Unread};
+pub use bootstrap_files::{Depth, MetadataLogState, UnreadReason};
 pub use facts::{DirectoryFacts, NodeFacts};
 pub use finding::Consequence;
 pub use finding::Finding;

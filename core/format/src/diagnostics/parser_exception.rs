@@ -63,7 +63,7 @@ impl ParserException {
 
     /// Records that a newer Kafka wrote the refused file.
     #[must_use]
-    pub const fn of_newer_file(self) -> Self {
+    pub const fn for_newer_file(self) -> Self {
         Self {
             is_newer: true,
             ..self

@@ -5,7 +5,7 @@ use alloc::format;
 
 use super::Consequence::{self, Degraded, Note};
 use super::Finding;
-use crate::diagnostics::bootstrap_files::Unread;
+use crate::diagnostics::bootstrap_files::UnreadReason;
 use crate::diagnostics::facts::{DirectoryFacts, NodeFacts};
 use crate::diagnostics::problem::{Detail, Problem, problems};
 use crate::diagnostics::rejoin;
@@ -53,15 +53,15 @@ impl TopicSource {
 /// Partitions that no metadata log on their node knows.
 #[derive(Debug)]
 pub struct Orphans<'a> {
-    pub cause: Cause,
+    pub cause: OrphanCause,
     /// The first log directory with partitions.
-    pub holder: &'a str,
+    pub log_directory: &'a str,
     pub problem: Problem,
 }
 
 /// The reason why no metadata log knows the partitions.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Cause {
+pub enum OrphanCause {
     /// The node bootstraps an empty cluster.
     NewCluster,
     /// The directory belongs to a `ZooKeeper` broker.
@@ -73,7 +73,7 @@ pub enum Cause {
 impl<'a> Orphans<'a> {
     /// Finds the orphans of a node. `planned` describes the new metadata log, if a run is about to
     /// format the metadata log directory.
-    pub fn of(node: &'a NodeFacts, planned: Option<TopicSource>) -> Option<Self> {
+    pub fn find(node: &'a NodeFacts, planned: Option<TopicSource>) -> Option<Self> {
         let (metadata, data) = node.directories.split_first()?;
         if data.iter().any(DirectoryFacts::holds_metadata_log) {
             return None;
@@ -86,32 +86,34 @@ impl<'a> Orphans<'a> {
         let lacks_log = !metadata.holds_metadata_log();
         let properties = holder.properties();
         let (cause, problem) = match planned.or_else(|| new_log_on_disk(node.broker, metadata))? {
-            TopicSource::EmptyCluster => (Cause::NewCluster, new_cluster(partitions, path)),
+            TopicSource::EmptyCluster => (OrphanCause::NewCluster, new_cluster(partitions, path)),
             _ if lacks_log && properties.is_some_and(|stored| stored.version() == 0) => {
-                (Cause::NotMigrated, not_migrated(partitions))
+                (OrphanCause::NotMigrated, not_migrated(partitions))
             }
-            TopicSource::MayFetch => (Cause::LogMissing, log_missing(partitions, path)),
+            TopicSource::MayFetch => (OrphanCause::LogMissing, log_missing(partitions, path)),
             TopicSource::Supplied => return None,
         };
         Some(Self {
             cause,
-            holder: &holder.path,
+            log_directory: &holder.path,
             problem,
         })
     }
 
     pub fn remedy(&self, node: &NodeFacts, may_be_only_a_broker: bool) -> Option<Remedy> {
         Some(match self.cause {
-            Cause::NewCluster => undo_new_cluster(&node.directories.first()?.path),
-            Cause::NotMigrated => migrate(),
-            Cause::LogMissing => rejoin::fetch_metadata_log(node.broker, may_be_only_a_broker),
+            OrphanCause::NewCluster => undo_new_cluster(&node.directories.first()?.path),
+            OrphanCause::NotMigrated => migrate(),
+            OrphanCause::LogMissing => {
+                rejoin::fetch_metadata_log(node.broker, may_be_only_a_broker)
+            }
         })
     }
 }
 
 /// Reports orphans on a node whose roles and voters are unknown. Most are only notes, since the
 /// node may have become a broker, or may be about to join a quorum.
-pub fn judge(node: &NodeFacts, planned: Option<TopicSource>) -> Option<Finding> {
+pub fn check(node: &NodeFacts, planned: Option<TopicSource>) -> Option<Finding> {
     check_orphans(node, planned, Note)
 }
 
@@ -128,13 +130,17 @@ fn check_orphans(
     planned: Option<TopicSource>,
     consequence_without_log: Consequence,
 ) -> Option<Finding> {
-    let orphans = Orphans::of(node, planned)?;
+    let orphans = Orphans::find(node, planned)?;
     let consequence = match orphans.cause {
-        Cause::NotMigrated => Degraded,
-        Cause::NewCluster | Cause::LogMissing => consequence_without_log,
+        OrphanCause::NotMigrated => Degraded,
+        OrphanCause::NewCluster | OrphanCause::LogMissing => consequence_without_log,
     };
     let remedy = orphans.remedy(node, false);
-    Some(consequence.at(orphans.holder, orphans.problem).with(remedy))
+    Some(
+        consequence
+            .at(orphans.log_directory, orphans.problem)
+            .with(remedy),
+    )
 }
 
 /// Describes the log of a formatted metadata log directory, if no node has written to it.
@@ -147,24 +153,24 @@ fn new_log_on_disk(broker: Layout, metadata: &DirectoryFacts) -> Option<TopicSou
     };
     match metadata.bootstrap.records() {
         Ok(records) => Some(log.given_bootstrap_records(records)),
-        Err(reason) => (*reason == Unread::Missing).then_some(log),
+        Err(reason) => (*reason == UnreadReason::Missing).then_some(log),
     }
 }
 
 /// Warns against removing the content of log directories that a node may have used.
 pub(crate) fn warn_against_removal(node: &NodeFacts) -> Option<Finding> {
-    (!node.is_unused()).then(|| Note.of(holds_data()).with(keep_the_directories()))
+    (!node.is_unused()).then(|| Note.without_path(holds_data()).with(keep_the_directories()))
 }
 
 fn keep_the_directories() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "Do not remove them, although Kafka's message suggests it. Check the mounts and the node id. Give \
          a new node new directories, and keep these.",
     )
 }
 
 fn undo_new_cluster(metadata: &str) -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Do not start it yet. Bring back the disk with the metadata log. If the cluster has \
          other controllers, move {} aside and run doctor.",
         Shown(metadata)
@@ -172,5 +178,5 @@ fn undo_new_cluster(metadata: &str) -> Remedy {
 }
 
 fn migrate() -> Remedy {
-    Remedy::say("Formatting migrates nothing: migrate the cluster with Kafka 3.9 first.")
+    Remedy::new("Formatting migrates nothing: migrate the cluster with Kafka 3.9 first.")
 }

@@ -4,7 +4,7 @@
 
 use super::Consequence::{Degraded, Fails, Note};
 use super::Finding;
-use crate::diagnostics::bootstrap_files::MetadataLog;
+use crate::diagnostics::bootstrap_files::MetadataLogState;
 use crate::diagnostics::facts::{DirectoryFacts, NodeFacts};
 use crate::diagnostics::problem::{Detail, problems};
 use crate::layout::Layout;
@@ -37,7 +37,7 @@ pub fn misplaced_log(node: &NodeFacts) -> Option<MisplacedLog> {
         .find(|directory| directory.holds_metadata_log())?;
     let is_unused = |directory: &DirectoryFacts| directory.bootstrap.first_voters().is_some();
     let is_written =
-        |directory: &DirectoryFacts| directory.bootstrap.log == Ok(MetadataLog::Written);
+        |directory: &DirectoryFacts| directory.bootstrap.log == Ok(MetadataLogState::Written);
     let remedy = if !metadata.holds_metadata_log() {
         LogRemedy::NameIt
     } else if is_unused(misplaced) && (is_unused(metadata) || is_written(metadata)) {
@@ -56,11 +56,11 @@ pub fn misplaced_log(node: &NodeFacts) -> Option<MisplacedLog> {
 }
 
 /// Checks that the right directory was given as the metadata log directory.
-pub fn judge(node: &NodeFacts) -> Option<Finding> {
+pub fn check(node: &NodeFacts) -> Option<Finding> {
     // A metadata log in a data directory stops every node (`KafkaRaftServer.initializeLogDirs`).
     if let Some(misplaced) = misplaced_log(node) {
         let problem = log_elsewhere(&misplaced);
-        return Some(Fails.of(match node.broker {
+        return Some(Fails.without_path(match node.broker {
             Layout::Kafka => problem,
             Layout::Krabka => problem.not_logged(),
         }));
@@ -106,6 +106,6 @@ pub(crate) fn check_symlinks(survey: &Survey) -> impl Iterator<Item = Finding> {
 
 /// Reports a formatted directory inside another. This is a note, since only the configuration shows
 /// whether Kafka starts.
-pub fn nested(path: &str) -> Finding {
+pub fn nested_directory_note(path: &str) -> Finding {
     Note.at(path, inside_log_directory())
 }

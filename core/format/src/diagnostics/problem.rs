@@ -6,7 +6,7 @@ use core::fmt::{Arguments, Display};
 
 use crate::Code;
 use crate::diagnostics::rule::{Rule, Severity};
-use crate::mask::{Quoted, Quoting};
+use crate::mask::{MarkedMessage, Quoted};
 use crate::shown::Shown;
 
 /// Declares the problems that a module can report. Most texts are printed after a path.
@@ -43,7 +43,7 @@ pub struct Problem {
     pub(crate) log_line: Option<String>,
     /// For a rule of `check`: the text with markers around quoted input, so that secrets can be
     /// masked.
-    quoting: Option<Quoting>,
+    quoting: Option<MarkedMessage>,
     /// Only the rules of `check` have a name and a severity.
     rule: Option<&'static Rule>,
 }
@@ -68,13 +68,13 @@ impl Problem {
     }
 
     /// Creates a problem from the message of an error.
-    pub fn of_error(code: Code, error: Detail<'_>) -> Self {
+    pub fn from_error(code: Code, error: Detail<'_>) -> Self {
         Self::new(code, format_args!("{error}"), None)
     }
 
     /// Creates the problem of a rule of `check`, from a text whose quoted parts are marked.
-    pub fn of_rule(rule: &'static Rule, marked: Arguments<'_>) -> Self {
-        let quoting = Quoting::new(alloc::fmt::format(marked));
+    pub fn from_rule(rule: &'static Rule, marked: Arguments<'_>) -> Self {
+        let quoting = MarkedMessage::new(alloc::fmt::format(marked));
         Self {
             code: rule.code,
             text: quoting.text(),
@@ -86,8 +86,8 @@ impl Problem {
 
     /// Returns the text with markers around quoted input. Without a rule, the whole text counts as
     /// quoted, since an error message may contain any input.
-    pub fn quoting(&self) -> Quoting {
-        let whole = || Quoting::new(Quoted(Shown(&self.text)).to_string());
+    pub fn quoting(&self) -> MarkedMessage {
+        let whole = || MarkedMessage::new(Quoted(Shown(&self.text)).to_string());
         self.quoting.clone().unwrap_or_else(whole)
     }
 

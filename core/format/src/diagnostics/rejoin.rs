@@ -11,13 +11,13 @@ use crate::layout::{Layout, METADATA_PARTITION};
 
 /// Moves leadership away first. An unclean election is no substitute: it picks the first live
 /// replica, not the longest.
-pub const OTHERS_FIRST: &str = "Keep this node down. If the other nodes run, wait until kafka-topics \
+pub const WAIT_FOR_OTHER_LEADERS: &str = "Keep this node down. If the other nodes run, wait until kafka-topics \
     --describe shows another leader for each partition that it shares with them. If they do not \
     run, or such a partition gets no leader, stop all nodes, and use krabka-format restore instead.";
 
 /// Guards against empty voters that have elected a leader. Their log looks as valid as the
 /// original.
-pub const SAME_CLUSTER: &str = "Continue only if the cluster still has all its topics: other \
+pub const VERIFY_SAME_CLUSTER: &str = "Continue only if the cluster still has all its topics: other \
                                 voters may have started a new cluster.";
 
 /// Protects the partitions. A broker without a log may start from the controllers' last snapshot,
@@ -26,11 +26,11 @@ pub const COPY_LOG: &str = "Unless another node leads each partition of this nod
     another node's __cluster_metadata-0, without quorum-state: a broker without the log may rename \
     partitions to -stray.";
 
-pub const LAST: &str = "Start this node last.";
+pub const START_LAST: &str = "Start this node last.";
 
 /// Joins sentences of advice into one remedy.
 pub fn steps(sentences: &[&str]) -> Remedy {
-    Remedy::say(sentences.join(" "))
+    Remedy::new(sentences.join(" "))
 }
 
 /// Returns the remedy for a node that has partitions, but no metadata log.
@@ -38,7 +38,14 @@ pub(crate) fn fetch_metadata_log(broker: Layout, may_be_only_a_broker: bool) -> 
     let keep = &format!("Keep the directories, and bring back {METADATA_PARTITION}.");
     let lost = "If it is lost and the cluster has other controllers, follow these steps.";
     let mut remedy = match broker {
-        Layout::Kafka => steps(&[keep, lost, OTHERS_FIRST, SAME_CLUSTER, COPY_LOG, LAST]),
+        Layout::Kafka => steps(&[
+            keep,
+            lost,
+            WAIT_FOR_OTHER_LEADERS,
+            VERIFY_SAME_CLUSTER,
+            COPY_LOG,
+            START_LAST,
+        ]),
         // The further steps have not been tested on a krabka cluster.
         Layout::Krabka => steps(&[keep]),
     };

@@ -27,11 +27,11 @@ pub struct Remedy {
 pub enum Condition {
     Always,
     /// Always. The actions return records, and other remedies may depend on that.
-    PutsBack,
+    ReturnsRecords,
     /// Only after the remedies that return records, and in the same run.
     AfterReturns,
     /// If the user accepts these losses.
-    Accepted(Vec<String>),
+    LossAccepted(Vec<String>),
     /// If the user accepts that deleted or foreign records may be served (INV-13).
     OldRecordsAccepted,
 }
@@ -41,7 +41,7 @@ pub enum Condition {
 pub enum Action {
     MoveAside(Target),
     /// Sets a top-level entry of a log directory aside, if it exists.
-    MoveAsideIfThere(Target),
+    MoveAsideIfExists(Target),
     CopyAside(Target),
     /// Creates a file that does not exist.
     Write {
@@ -83,19 +83,19 @@ pub enum Action {
         /// True if the node keeps the log directories at `$KEPT`.
         keeps_partitions: bool,
         /// True if the command reads the surviving nodes' reports at `$REPORTS`.
-        needs_answers: bool,
+        needs_reports: bool,
         flags: Vec<String>,
     },
     /// Changes the owner of a directory recursively.
-    GiveTo {
+    ChangeOwner {
         user: u32,
         path: String,
     },
     /// Runs a Kafka tool against the cluster: the program, then its arguments. It changes no disk
     /// itself.
-    AskCluster(Vec<String>),
+    RunKafkaTool(Vec<String>),
     /// Prints the records of a log from an offset on. It changes nothing.
-    Show {
+    DumpRecords {
         log: String,
         from: i64,
     },
@@ -114,7 +114,7 @@ pub enum Transfer {
 
 impl Remedy {
     /// Creates a remedy without actions.
-    pub fn say(advice: impl Into<String>) -> Self {
+    pub fn new(advice: impl Into<String>) -> Self {
         Self {
             advice: advice.into(),
             actions: Vec::new(),
@@ -124,40 +124,41 @@ impl Remedy {
 
     /// Appends actions.
     #[must_use]
-    pub fn by(mut self, actions: impl IntoIterator<Item = Action>) -> Self {
+    pub fn with_actions(mut self, actions: impl IntoIterator<Item = Action>) -> Self {
         self.actions.extend(actions);
         self
     }
 
     /// Appends the action that sets `target` aside.
     #[must_use]
-    pub fn by_moving(self, target: Target) -> Self {
-        self.by([Action::MoveAside(target)])
+    pub fn with_move_aside(self, target: Target) -> Self {
+        self.with_actions([Action::MoveAside(target)])
     }
 
     /// Adds the actions that write a file. An entry with its name is moved aside first.
     #[must_use]
-    pub fn by_writing(self, target: Target, exists: bool, lines: Vec<String>) -> Self {
+    pub fn with_new_file(self, target: Target, exists: bool, lines: Vec<String>) -> Self {
         let moved = exists.then(|| Action::MoveAside(target.clone()));
-        self.by(moved).by([Action::Write { target, lines }])
+        self.with_actions(moved)
+            .with_actions([Action::Write { target, lines }])
     }
 
     /// Returns the advice without the actions.
     #[must_use]
-    pub fn in_words(&self) -> Self {
-        Self::say(&self.advice)
+    pub fn without_actions(&self) -> Self {
+        Self::new(&self.advice)
     }
 
     /// Returns whether the actions return records, so that other remedies may depend on them.
-    pub fn puts_back(&self) -> bool {
-        self.condition == Condition::PutsBack
+    pub fn returns_records(&self) -> bool {
+        self.condition == Condition::ReturnsRecords
     }
 
     /// Makes this remedy wait for those that return records, if it relies on them and is not one of
     /// them.
     #[must_use]
     pub fn after_returns(mut self, relies_on_returns: bool) -> Self {
-        if relies_on_returns && !self.puts_back() {
+        if relies_on_returns && !self.returns_records() {
             self.advice = "Once its records are back, move the rest aside.".into();
             self.condition = Condition::AfterReturns;
         }

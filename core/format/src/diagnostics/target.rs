@@ -23,7 +23,7 @@ impl Target {
 
     /// Returns the child `name` of this entry, which may be a file or a directory.
     #[must_use]
-    pub fn file(&self, name: &str) -> Self {
+    pub fn child(&self, name: &str) -> Self {
         if self.entry.is_empty() {
             return Self::new(&self.directory, name);
         }
@@ -40,7 +40,7 @@ impl Target {
     }
 
     /// Returns the first component of `entry`.
-    pub fn top(&self) -> &str {
+    pub fn first_component(&self) -> &str {
         self.entry.split('/').next().unwrap_or_default()
     }
 

@@ -41,7 +41,7 @@ pub struct NodeUser {
 impl NodeUser {
     /// Infers the user from the owner of the entry `name`, or of the directory itself. Returns
     /// `None` if the owner is root or unknown.
-    pub fn of(directory: &dyn Directory, name: Option<&str>) -> Option<Self> {
+    pub fn from_owner(directory: &dyn Directory, name: Option<&str>) -> Option<Self> {
         let entry = directory.access(name)?;
         let user = entry.owner.filter(|user| *user != 0)?;
         Some(Self {

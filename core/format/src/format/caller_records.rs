@@ -32,7 +32,7 @@ pub(super) fn check_configs_and_quotas(
                 return Err(FormatError::ConfigWithoutTopic { topic });
             }
             MetadataRecord::TopicConfig(_) | MetadataRecord::ClientQuota(_) => {
-                for part in metadata::parts(record) {
+                for part in metadata::split_for_kafka(record) {
                     metadata::encode(&part, 0)?;
                 }
             }

@@ -48,7 +48,7 @@ pub use notes::{
 };
 #[doc(hidden)]
 pub use notes::{
-    DeclaredWarning, declared_warnings, note_after_refusal, note_on_refused_text, note_on_syntax,
+    DeclaredWarning, declared_warnings, note_on_later_krabka, note_on_refused_text, note_on_syntax,
     notes_on_first_format,
 };
 #[doc(hidden)]

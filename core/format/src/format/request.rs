@@ -16,7 +16,7 @@ use crate::features::{
 };
 use crate::ids::{DirectoryId, GivenClusterId, InvalidDirectoryId, NodeId};
 use crate::layout::{DirectoryKind, Layout};
-use crate::log_directories::{Nesting, Outer, distinct_paths};
+use crate::log_directories::{AllowedParents, Nesting, distinct_paths};
 use crate::records::{FeatureLevel, MetadataRecord, ScramMechanism};
 use crate::seed::{AclSpecification, ScramSpecification};
 use crate::voters::{self, ControllerListener, Endpoint, ListenerName, Voter, VoterSet};
@@ -160,7 +160,7 @@ impl Settings {
         let is_dedicated =
             metadata.is_some_and(|path| !path.is_empty() && !self.log_directories.contains(path));
         Nesting {
-            outer: Outer::of_kafka(!self.is_only_controller, !is_dedicated),
+            outer: AllowedParents::for_kafka(!self.is_only_controller, !is_dedicated),
             keeps_formatted: self.ignore_formatted,
         }
     }
@@ -219,7 +219,7 @@ impl Settings {
     pub fn check(mut self) -> Result<Request, FormatError> {
         if self.layout == Layout::Krabka
             && let Some(given) = &self.cluster_id
-            && let Some(error) = given.as_mere_text()
+            && let Some(error) = given.free_form_error()
         {
             return Err(FormatError::InvalidClusterId(error));
         }

@@ -19,8 +19,8 @@ use super::strict;
 use crate::filesystem::{Durability, Filesystem};
 use crate::layout::Layout;
 use crate::log_directories::{
-    Adoption, Journal, Outer, PathSource, Progress, Survey, SurveyError, SurveyedDirectory, Walk,
-    confirm, observe_nested, rehearse,
+    Adoption, AllowedParents, Journal, PathSource, Progress, Survey, SurveyError,
+    SurveyedDirectory, Walk, confirm, observe_nested, rehearse,
 };
 
 /// Carries out a request.
@@ -356,7 +356,7 @@ fn observe(request: &Request, platform: &dyn Platform) -> Result<Survey, SurveyE
     if request.like_kafka_storage {
         survey.path_source = PathSource::Configuration;
         survey.adopt_foreign(Adoption::All);
-    } else if request.nesting.outer != Outer::None {
+    } else if request.nesting.outer != AllowedParents::None {
         survey.adopt_foreign(Adoption::ParentsOfLogDirectories);
     }
     if request.restores {

@@ -41,7 +41,7 @@ impl ClusterId {
     /// Converts any text to an id, for comparisons. A text that is not a valid id maps to the first
     /// 16 bytes of its SHA-256, so different texts stay different clusters. That digest never
     /// appears in a file or a message.
-    pub(crate) fn of_text(text: &str) -> Self {
+    pub(crate) fn from_any_text(text: &str) -> Self {
         Self::parse_given(text).unwrap_or_else(|_| {
             let digest = Sha256::digest(text);
             Self(Uuid::from_bytes(
@@ -75,7 +75,7 @@ impl GivenClusterId {
     #[doc(hidden)]
     pub fn as_typed(text: &str) -> Self {
         Self {
-            id: ClusterId::of_text(text),
+            id: ClusterId::from_any_text(text),
             text: text.into(),
         }
     }
@@ -109,23 +109,23 @@ impl GivenClusterId {
             return Self::parse(text);
         }
         Ok(Self {
-            id: ClusterId::of_text(text),
+            id: ClusterId::from_any_text(text),
             text: text.into(),
         })
     }
 
     /// Returns the parse error of a free-form id such as `my-cluster`, which
     /// [`parse_for_kafka`](Self::parse_for_kafka) accepts. Returns `None` for a valid id.
-    pub(crate) fn as_mere_text(&self) -> Option<InvalidClusterId> {
+    pub(crate) fn free_form_error(&self) -> Option<InvalidClusterId> {
         let error = ClusterId::parse_given(&self.text).err()?;
-        (self.id == ClusterId::of_text(&self.text)).then_some(error)
+        (self.id == ClusterId::from_any_text(&self.text)).then_some(error)
     }
 
     /// Returns the text that a new node gets in Kafka's layout. This is the given text, but a
     /// hyphenated UUID is converted to Kafka's form.
     #[doc(hidden)]
     pub fn kafka_text(&self) -> String {
-        if Uuid::parse(&self.text).is_ok() || self.as_mere_text().is_some() {
+        if Uuid::parse(&self.text).is_ok() || self.free_form_error().is_some() {
             self.text.clone()
         } else {
             self.id.to_string()

@@ -33,12 +33,12 @@ pub(crate) use survey::{
     Adoption, KeptContent, MAX_SURVEYED_ENTRIES, distinct_paths, observe_paths,
     observe_unmarked_nested, read_state, refuse_unreachable, state_from_entries,
 };
+#[doc(hidden)]
+pub use survey::{AllowedParents, Nesting, observe_nested, refuse_nested_paths};
 pub use survey::{
     BrokerData, DirectoryState, EnclosingLogDirectory, ForeignDirectory, Leftovers, LogRemedy,
     MisplacedLog, State, Survey, SurveyError, SurveyedDirectory, Unreadable, observe,
     observe_unmarked,
 };
 #[doc(hidden)]
-pub use survey::{MadeFile, PathSource, Source};
-#[doc(hidden)]
-pub use survey::{Nesting, Outer, observe_nested, refuse_nested_paths};
+pub use survey::{InMemoryFile, PathSource, Source};

@@ -27,7 +27,7 @@ const PLUGIN_KEY_SUFFIXES: [&str; 4] = [
     ".param.allowlist.pattern",
 ];
 
-/// Suffixes of keys whose values are [`Form::Free`].
+/// Suffixes of keys whose values are [`ValueSyntax::Free`].
 const FREE_FORM_SUFFIXES: [&str; 11] = [
     ".dir",
     ".dirs",
@@ -122,17 +122,17 @@ const SECRET_WORDS: [&str; 9] = [
 
 /// The syntax of a harmless key's valid values. Text that does not fit may belong to another key.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum Form {
+pub enum ValueSyntax {
     /// Comma-separated numbers, words, class names or addresses.
     Plain,
     /// A path, a principal or a pattern, which may contain `=` and spaces.
     Free,
 }
 
-impl Form {
+impl ValueSyntax {
     /// Returns the syntax of a key's value, or `None` if the key is not on the allowlist or is a
     /// password in any Kafka release.
-    pub fn of_key(name: &str) -> Option<Self> {
+    pub fn for_key(name: &str) -> Option<Self> {
         let has_suffix = |suffixes: &[&str]| suffixes.iter().any(|suffix| name.ends_with(suffix));
         let is_harmless = match find_kafka_key(name) {
             Some(key) => !key.is_secret(),
@@ -148,7 +148,7 @@ impl Form {
 }
 
 /// Returns whether a character can be part of a key or variable name.
-pub const fn is_of_name(character: char) -> bool {
+pub const fn is_setting_name_char(character: char) -> bool {
     character.is_ascii_alphanumeric() || matches!(character, '.' | '_' | '-')
 }
 
@@ -184,7 +184,7 @@ pub fn is_harmless(name: &str) -> bool {
 pub(crate) fn is_harmless_key(key: &str) -> bool {
     // URL keys have a syntax because rules compare their values, but a query string may hold a
     // token.
-    Form::of_key(key).is_some() && !key.contains(".url")
+    ValueSyntax::for_key(key).is_some() && !key.contains(".url")
 }
 
 /// Returns whether a name is a known key or variable, so that the name itself is safe to print.
@@ -204,8 +204,8 @@ pub fn is_harmless_field(name: &str) -> bool {
 
 /// Returns whether `subject` is a key or variable whose value must be hidden. Returns false for
 /// harmless fields, flags and phrases.
-pub fn is_unknown_setting(subject: &str) -> bool {
-    let is_name = !subject.starts_with('-') && subject.chars().all(is_of_name);
+pub fn is_masked_setting(subject: &str) -> bool {
+    let is_name = !subject.starts_with('-') && subject.chars().all(is_setting_name_char);
     is_name && !is_harmless(subject) && !is_harmless_field(subject)
 }
 

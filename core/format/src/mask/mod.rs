@@ -9,7 +9,7 @@
 //! | source lines | `masked_lines` | names, and allowlisted values |
 //! | a line of Kafka's log | `masked_log_line` | the unquoted parts |
 //! | a log line about a secret | `masked_log_line` | only known names |
-//! | a message based on a Kubernetes Secret | [`Quoting`] | the parts that come from no file |
+//! | a message based on a Kubernetes Secret | [`MarkedMessage`] | the parts that come from no file |
 //!
 //! Rules see the real value. Only their messages are masked.
 
@@ -25,10 +25,10 @@ use zeroize::Zeroizing;
 
 use crate::shown::Shown;
 
-use known::Form;
+use known::ValueSyntax;
 pub(crate) use known::is_harmless_key;
-pub use known::{is_name_of_secret, is_unknown_setting};
-pub use quoting::{Quoted, Quoting};
+pub use known::{is_masked_setting, is_name_of_secret};
+pub use quoting::{MarkedMessage, Quoted};
 
 /// The replacement for hidden text. It does not reveal the text's length.
 pub const HIDDEN: &str = "***";
@@ -55,13 +55,13 @@ impl Secret {
 
 /// Returns whether a text contains a possible secret: see [`value::secret_suffix`].
 pub fn has_secret(text: &str) -> bool {
-    value::secret_suffix(text, Form::Free).is_some()
+    value::secret_suffix(text, ValueSyntax::Free).is_some()
 }
 
 /// Hides everything from the first possible secret or comment onwards, because the end of a secret
 /// cannot be recognised.
 pub fn masked(text: &str) -> Cow<'_, str> {
-    value::shown(text, Form::Free)
+    value::mask_value(text, ValueSyntax::Free)
 }
 
 /// Displays text from an input file with secrets hidden, and escaped like [`Shown`].

@@ -24,9 +24,9 @@ impl<T: fmt::Display> fmt::Display for Quoted<T> {
 /// A message in which each [`Quoted`] part is marked. `Display` keeps the marks, so that the
 /// message can be embedded in another one.
 #[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
-pub struct Quoting(String);
+pub struct MarkedMessage(String);
 
-impl Quoting {
+impl MarkedMessage {
     pub(crate) const fn new(marked: String) -> Self {
         Self(marked)
     }

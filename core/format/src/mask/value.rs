@@ -8,7 +8,7 @@ use alloc::borrow::Cow;
 use core::iter;
 
 use super::HIDDEN;
-use super::known::{Form, is_harmless, is_name_of_secret, is_of_name};
+use super::known::{ValueSyntax, is_harmless, is_name_of_secret, is_setting_name_char};
 
 /// The length of a full line of PEM.
 const PEM_LINE_LENGTH: usize = 64;
@@ -22,9 +22,9 @@ struct NameMatch<'a> {
     rest: &'a str,
 }
 
-/// Returns a value with its [`hidden_part`] replaced by [`HIDDEN`].
-pub fn shown(text: &str, form: Form) -> Cow<'_, str> {
-    match hidden_part(text, form).and_then(|hidden| text.strip_suffix(hidden)) {
+/// Returns a value with its [`hidden_suffix`] replaced by [`HIDDEN`].
+pub fn mask_value(text: &str, form: ValueSyntax) -> Cow<'_, str> {
+    match hidden_suffix(text, form).and_then(|hidden| text.strip_suffix(hidden)) {
         Some(visible) => [visible, HIDDEN].concat().into(),
         None => text.into(),
     }
@@ -32,7 +32,7 @@ pub fn shown(text: &str, form: Form) -> Cow<'_, str> {
 
 /// Returns the suffix that must not be printed. It begins at the first comment, credentials in an
 /// address, or [`secret_suffix`].
-pub fn hidden_part(text: &str, form: Form) -> Option<&str> {
+pub fn hidden_suffix(text: &str, form: ValueSyntax) -> Option<&str> {
     let parts = [
         find_comment(text, form),
         find_userinfo(text),
@@ -42,7 +42,7 @@ pub fn hidden_part(text: &str, form: Form) -> Option<&str> {
 }
 
 /// Finds a trailing comment. A `.properties` file has no such syntax, so it is part of the value.
-fn find_comment(text: &str, form: Form) -> Option<&str> {
+fn find_comment(text: &str, form: ValueSyntax) -> Option<&str> {
     let mut rest = text.as_bytes();
     loop {
         rest = match rest {
@@ -53,7 +53,7 @@ fn find_comment(text: &str, form: Form) -> Option<&str> {
             [b'#', comment @ ..]
             | [b' ', b'!' | b';', comment @ ..]
             | [b' ', b'/', b'/', comment @ ..]
-                if form == Form::Plain =>
+                if form == ValueSyntax::Plain =>
             {
                 break text.get(text.len().checked_sub(comment.len())?..);
             }
@@ -65,7 +65,7 @@ fn find_comment(text: &str, form: Form) -> Option<&str> {
 
 /// Returns the suffix that begins at the first possible secret: the value of a key that is not
 /// harmless, PEM data, or the password in a URL.
-pub fn secret_suffix(text: &str, form: Form) -> Option<&str> {
+pub fn secret_suffix(text: &str, form: ValueSyntax) -> Option<&str> {
     // Most values are one short word or number.
     let is_word_byte =
         |next: u8| next.is_ascii_alphanumeric() || matches!(next, b'.' | b'_' | b',' | b'/');
@@ -92,8 +92,8 @@ pub fn secret_suffix(text: &str, form: Form) -> Option<&str> {
 /// Lists each run of characters that could be a key name.
 fn names(mut text: &str) -> impl Iterator<Item = NameMatch<'_>> {
     iter::from_fn(move || {
-        let from_name = text.get(text.find(is_of_name)?..)?;
-        text = from_name.trim_start_matches(is_of_name);
+        let from_name = text.get(text.find(is_setting_name_char)?..)?;
+        text = from_name.trim_start_matches(is_setting_name_char);
         let name = from_name.get(..from_name.len().checked_sub(text.len())?)?;
         Some(NameMatch { name, rest: text })
     })
@@ -101,11 +101,11 @@ fn names(mut text: &str) -> impl Iterator<Item = NameMatch<'_>> {
 
 /// Returns the text after `NAME=`, `NAME:` or `NAME `, if that looks like an assignment. Returns
 /// `None` if it can be part of a valid value, such as `HOST:PORT`.
-fn assigned_value(NameMatch { name, rest }: NameMatch<'_>, form: Form) -> Option<&str> {
+fn assigned_value(NameMatch { name, rest }: NameMatch<'_>, form: ValueSyntax) -> Option<&str> {
     // JSON and YAML may quote a name.
     let unquoted = rest.strip_prefix(['"', '\'']).unwrap_or(rest);
     let from_separator = unquoted.trim_start();
-    let is_plain = form == Form::Plain;
+    let is_plain = form == ValueSyntax::Plain;
     if let Some(value) = from_separator.strip_prefix('=') {
         // JAAS option names have no dots, so `looks_like_a_key` misses them.
         let is_jaas_option = value.starts_with(['"', '\'']) || name.ends_with("password");
@@ -146,7 +146,7 @@ fn is_dotted(name: &str) -> bool {
 
 /// Returns whether the text after a colon fits `LISTENER://HOST` or `LISTENER:PROTOCOL`.
 fn follows_listener_name(text: &str) -> bool {
-    let word = text.split(|next| !is_of_name(next)).next();
+    let word = text.split(|next| !is_setting_name_char(next)).next();
     let is_word = |protocol: &&str| word.is_some_and(|word| word.eq_ignore_ascii_case(protocol));
     text.starts_with("//") || PROTOCOLS.iter().any(is_word)
 }

@@ -27,14 +27,14 @@ pub use stored::{Comparison, StoreError};
 use crate::filesystem::{Directory, Fault};
 use crate::ids::{ClusterId, DirectoryId, NodeId, Uuid, UuidError};
 use crate::java::properties::{java_date, store};
-use crate::layout::{Layout, TEMPORARY_MARKER};
+use crate::layout::{Layout, META_PROPERTIES_TMP};
 use crate::shown::Shown;
 
 /// The name of the file in a log directory.
 pub const FILE_NAME: &str = "meta.properties";
 
 /// The temporary name under which the file is written, before it is renamed.
-pub const TEMPORARY_FILE_NAME: &str = TEMPORARY_MARKER;
+pub const TEMPORARY_FILE_NAME: &str = META_PROPERTIES_TMP;
 
 /// The maximum size of the file, 1 MiB. Kafka and krabka write about 140 bytes, so neither
 /// of them wrote a larger file.
@@ -114,7 +114,7 @@ impl MetaProperties {
     #[doc(hidden)]
     pub fn spelled(text: &str, node_id: NodeId, directory_id: DirectoryId) -> Self {
         Self {
-            cluster_id: ClusterId::of_text(text),
+            cluster_id: ClusterId::from_any_text(text),
             cluster_id_text: text.into(),
             node_id: node_id.get(),
             directory_id: Some(directory_id),
@@ -197,7 +197,7 @@ impl MetaProperties {
     fn from_kafka(parsed: &KafkaMetaProperties) -> Result<Self, MetaPropertiesError> {
         let (node_id, text) = parsed.required_ids().map_err(MetaPropertiesError::Start)?;
         Ok(Self {
-            cluster_id: ClusterId::of_text(text),
+            cluster_id: ClusterId::from_any_text(text),
             cluster_id_text: text.into(),
             node_id,
             directory_id: parsed.directory_id().map(DirectoryId),

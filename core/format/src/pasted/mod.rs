@@ -49,7 +49,7 @@ pub enum Artifact {
 pub fn find(text: &str, field: Field) -> Option<Artifact> {
     let text = match field {
         Field::Password => Cow::Borrowed(text),
-        Field::Name | Field::Path => as_saved(text),
+        Field::Name | Field::Path => reinterpret_as_utf8(text),
     };
     if MISSING_VALUES.contains(&&*text) {
         return Some(Artifact::MissingValue);
@@ -77,7 +77,7 @@ pub fn invisible_character(text: &str) -> Option<NamedCharacter> {
 
 /// Undoes Java's reading of a UTF-8 properties file as ISO-8859-1, so that a message can name the
 /// character that the editor has saved. Returns any other text unchanged.
-pub fn as_saved(text: &str) -> Cow<'_, str> {
+pub fn reinterpret_as_utf8(text: &str) -> Cow<'_, str> {
     if text.is_ascii() {
         return text.into();
     }

@@ -173,7 +173,7 @@ impl AclSpecification {
     /// Returns the principal and the resource name, if they seem to include stray text, as after a
     /// missing comma. This is not an error, because the syntax has no quotes to mark such a name as
     /// intended.
-    pub(crate) fn overrun_names(&self) -> impl Iterator<Item = &str> {
+    pub(crate) fn names_with_stray_text(&self) -> impl Iterator<Item = &str> {
         let Resource { kind, name, .. } = &self.resource;
         // Group and principal names may contain spaces, but topic names may not.
         let is_invalid_topic = *kind == ResourceType::Topic && name.contains(is_mistaken_for_comma);

@@ -110,7 +110,7 @@ pub fn parse_initial_controllers(
 
 /// Finds the first malformed voter in a refused list. Returns `None` if each voter is
 /// valid, but together they are not a voter set.
-pub(crate) fn refused_voter<'a>(text: &'a str, listener: &ListenerName) -> Option<&'a str> {
+pub(crate) fn first_malformed_voter<'a>(text: &'a str, listener: &ListenerName) -> Option<&'a str> {
     items(text).find(|item| parse_voter(item, listener).is_err())
 }
 

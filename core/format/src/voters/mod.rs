@@ -6,14 +6,14 @@ mod initial_controllers;
 mod listener;
 mod listener_name;
 #[doc(hidden)]
-pub mod reach;
+pub mod reachability;
 mod voter_set;
 
 pub use addresses::{Addresses, AddressesError};
 pub use host::recorded_host;
-pub(crate) use initial_controllers::refused_voter;
+pub(crate) use initial_controllers::first_malformed_voter;
 pub use initial_controllers::{VoterError, parse_initial_controllers};
 pub use listener::{ControllerListener, ControllerListenerError};
 pub use listener_name::{ListenerName, ListenerNameError};
-pub(crate) use reach::{is_host, is_own_machine};
+pub(crate) use reachability::{is_own_machine, is_valid_host};
 pub use voter_set::{Endpoint, Voter, VoterSet, VoterSetError};

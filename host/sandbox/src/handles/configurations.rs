@@ -1,16 +1,16 @@
 //! The handles of a command that reads configurations: the named files and directories, and nothing
 //! else.
 
-use krabka_format_check::discovery::{MOST_DEPTH, MOST_FILE_BYTES};
-use krabka_format_cli::Shared;
+use krabka_format_check::discovery::{MAX_DEPTH, MAX_FILE_BYTES};
+use krabka_format_cli::SandboxInputs;
 use krabka_format_formatter::filesystem::{ErrorKind, components};
 use krabka_format_native::ambient;
 
 use super::{Preopen, Preopens, add, guest_name, open_for_doctor, open_for_info};
 use crate::files::refused::RefusedDirectory;
 
-pub(crate) fn open(shared: &Shared) -> Preopens {
-    let mut opened = if shared.examines {
+pub(crate) fn open(shared: &SandboxInputs) -> Preopens {
+    let mut opened = if shared.has_doctor_access {
         open_for_doctor(&shared.log_directories)
     } else {
         open_for_info(&shared.log_directories)
@@ -36,12 +36,12 @@ pub(crate) fn open(shared: &Shared) -> Preopens {
             .iter()
             .any(|directory| is_below(path, directory))
     };
-    for path in shared.implied.iter().filter(is_outside) {
+    for path in shared.implied_compose_files.iter().filter(is_outside) {
         preopen(path, refused(withheld_file_error(path)));
     }
     // Add both roots. Otherwise, the guest would resolve an absolute path below a relative preopen,
     // or the reverse.
-    if !shared.implied.is_empty() || !shared.directories.is_empty() {
+    if !shared.implied_compose_files.is_empty() || !shared.directories.is_empty() {
         for root in ["/", "."] {
             if !shared
                 .directories
@@ -53,12 +53,12 @@ pub(crate) fn open(shared: &Shared) -> Preopens {
         }
     }
     // The guest holds one handle for each level of a directory.
-    let handles = shared.directories.len().saturating_add(MOST_DEPTH);
+    let handles = shared.directories.len().saturating_add(MAX_DEPTH);
     opened.extra_handles = opened.extra_handles.saturating_add(handles);
     if opened.bytes_to_read == 0 {
         // Raise the memory limit as for a restore: `check` holds several copies of its largest
         // file.
-        opened.bytes_to_restore = u64::try_from(MOST_FILE_BYTES).unwrap_or(u64::MAX);
+        opened.bytes_to_restore = u64::try_from(MAX_FILE_BYTES).unwrap_or(u64::MAX);
     }
     opened
 }

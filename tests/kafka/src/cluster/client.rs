@@ -16,7 +16,7 @@ pub struct Client(JsonProcess);
 
 /// An error that a client of Kafka raised.
 #[derive(Debug, Clone, PartialEq, Eq)]
-pub struct Refusal {
+pub struct ClientError {
     /// The name of the error's class, without the package.
     pub error: String,
     /// The message.
@@ -26,11 +26,11 @@ pub struct Refusal {
 impl Client {
     /// Starts the JVM. Its log is in `directory`.
     pub fn start(release: Release, directory: &Path) -> Self {
-        Self::of(release, directory, "Client")
+        Self::start_program(release, directory, "Client")
     }
 
     /// Starts another program of `tests/kafka/java` that uses the same JSON protocol.
-    pub fn of(release: Release, directory: &Path, program: &str) -> Self {
+    pub fn start_program(release: Release, directory: &Path, program: &str) -> Self {
         let command = java::program(release, directory, program);
         Self(JsonProcess::start(command, &directory.join("client.log")))
     }
@@ -41,7 +41,12 @@ impl Client {
     /// # Errors
     /// If Kafka's client raised an error.
     #[track_caller]
-    pub fn call(&mut self, config: &Value, call: &str, members: Value) -> Result<Value, Refusal> {
+    pub fn call(
+        &mut self,
+        config: &Value,
+        call: &str,
+        members: Value,
+    ) -> Result<Value, ClientError> {
         let mut request = members;
         request["call"] = json!(call);
         request["config"] = config.clone();
@@ -50,7 +55,7 @@ impl Client {
         let text = |member: &str| answer[member].as_str().unwrap_or_default().to_owned();
         match answer.get("error") {
             None => Ok(answer["value"].clone()),
-            Some(_) => Err(Refusal {
+            Some(_) => Err(ClientError {
                 error: text("error"),
                 message: text("message"),
             }),
@@ -66,7 +71,7 @@ impl Client {
     }
 }
 
-impl fmt::Display for Refusal {
+impl fmt::Display for ClientError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         write!(f, "{}: {}", self.error, self.message)
     }

@@ -100,12 +100,12 @@ impl StatefulSet {
     }
 
     /// Moves the `--found-until` deadline into the past.
-    pub fn end_founding(&mut self) {
+    pub fn expire_bootstrap_deadline(&mut self) {
         self.found_until = "2020-01-01T00:00:00Z".into();
     }
 
     /// Sets or clears the pod that may start on an empty volume.
-    pub fn name_replaced(&self, pod: Option<usize>) {
+    pub fn set_replaced_pod(&self, pod: Option<usize>) {
         self.replaced_pod.set(pod);
     }
 

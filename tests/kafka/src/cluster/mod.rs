@@ -31,7 +31,7 @@ mod settings;
 pub mod tool;
 mod wait;
 
-pub use client::{Client, Refusal};
+pub use client::{Client, ClientError};
 pub use host::{Host, Phase};
 pub(crate) use java::compiled;
 pub use load::Load;

@@ -59,7 +59,7 @@ impl Node {
     /// the node is started again.
     #[must_use = "the node ends when its value is dropped"]
     #[track_caller]
-    pub fn served(mut self) -> Self {
+    pub fn ready_with_retries(mut self) -> Self {
         let mut attempts = 1;
         until(&format!("{} to be ready", self.name), || {
             if self.log().contains(READY_LINE) {

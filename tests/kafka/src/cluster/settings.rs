@@ -102,7 +102,7 @@ impl Settings {
 
     /// Replaces the listener `PLAINTEXT` by `SASL_PLAINTEXT`, so that brokers
     /// and clients have to log in.
-    pub fn demand_login(&mut self) -> &mut Self {
+    pub fn require_login(&mut self) -> &mut Self {
         let listeners = self.properties.get("listeners").cloned();
         let listeners = listeners.unwrap_or_default();
         let listeners = listeners.replace("PLAINTEXT://", "SASL_PLAINTEXT://");

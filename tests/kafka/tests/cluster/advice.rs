@@ -229,7 +229,7 @@ impl Operator<'_> {
     /// Runs a script in the folder of the node.
     fn run(&self, script: &str) {
         let script = format!("set -e; cd n{}; {script}", self.node);
-        self.cluster.home.bash(&script).says(0, "");
+        self.cluster.home.bash(&script).assert_output(0, "");
     }
 
     /// Returns the partitions that the paths name, or else all those of the node.

@@ -87,7 +87,7 @@ impl Cluster {
         quorum: Quorum,
         nodes: &[u32],
     ) -> Self {
-        let home = Home::of(release.version());
+        let home = Home::with_version(release.version());
         crate::tools::install_run_class(release, &home);
         let member = |id| Member {
             settings: on_free_ports(roles, id, &home),
@@ -202,7 +202,9 @@ impl Cluster {
 
     pub(crate) fn format(&self, id: u32, flags: &str) {
         let command = format!("kafka-storage format -t {CLUSTER_ID} -c node-{id}.properties");
-        self.home.bash(&format!("{command} {flags}")).says(0, "");
+        self.home
+            .bash(&format!("{command} {flags}"))
+            .assert_output(0, "");
     }
 
     /// Returns the folder with the log directories of a node.

@@ -62,7 +62,7 @@ impl Ledger {
         // Older clients do not know the directory ids of voters.
         let release = cluster.release.max(Release::V3_9_1);
         Self {
-            client: Client::of(release, cluster.home.path(), "Ledger"),
+            client: Client::start_program(release, cluster.home.path(), "Ledger"),
             entries: BTreeSet::new(),
             partitions: BTreeSet::new(),
         }

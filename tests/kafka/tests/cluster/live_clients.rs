@@ -27,7 +27,7 @@ impl Living {
 
     fn new(cluster: &Cluster) -> Self {
         Self {
-            client: Client::of(cluster.release, cluster.home.path(), "Living"),
+            client: Client::start_program(cluster.release, cluster.home.path(), "Living"),
             config: cluster.client_of(&cluster.brokers()),
         }
     }

@@ -23,7 +23,7 @@ fn ask_doctor(cluster: &Cluster, node: u32) -> Value {
         cluster
             .home
             .bash(&format!("set -e; MOUNTED=yes; {command}"))
-            .says(0, "");
+            .assert_output(0, "");
     }
     cluster.home.bash(&ask).json()
 }
@@ -31,7 +31,7 @@ fn ask_doctor(cluster: &Cluster, node: u32) -> Value {
 impl Base {
     fn damage(&self, damage: Damage, node: u32) {
         let script = format!("set -e; cd n{node}; {}", damage.script());
-        self.cluster.home.bash(&script).says(0, "");
+        self.cluster.home.bash(&script).assert_output(0, "");
     }
 
     fn follow(&mut self, damage: Damage, node: u32) -> String {

@@ -48,5 +48,6 @@ fn install(home: &Home, name: &str, script: &str) {
     let path = format!("bin/kafka-{name}.sh");
     // A child that another thread forks could inherit an open file, which then cannot be executed.
     home.write("launcher", format!("#!/bin/sh\n{script}\n"));
-    home.bash(&format!("install launcher {path}")).says(0, "");
+    home.bash(&format!("install launcher {path}"))
+        .assert_output(0, "");
 }

@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 use krabka_format_core::records::MetadataRecord;
 use krabka_format_core::records::krabka::read_records_file;
 use krabka_format_kafka_tests::node::Node;
-use krabka_format_kafka_tests::oracle::{Thrown, ToolRun, ask, run_tool};
+use krabka_format_kafka_tests::oracle::{JavaException, ToolRun, ask, run_tool};
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::forms::{Form, Invocation, Run};
 use krabka_format_tests::tree::Tree;
@@ -101,7 +101,7 @@ impl Scene {
 
     /// Runs the checks that a node of `release` makes when it starts. Returns
     /// the properties that the node found.
-    pub(crate) fn boot(&self, release: Release, node: &Node) -> Result<String, Thrown> {
+    pub(crate) fn boot(&self, release: Release, node: &Node) -> Result<String, JavaException> {
         let config = self.config(node);
         let found = ask(release, &json!({"question": "boot", "config": config}))?;
         Ok(found.as_str().expect("a text").to_owned())
@@ -112,10 +112,10 @@ impl Scene {
     pub(crate) fn both(&self, release: Release, node: &Node, build: impl Fn(&Path)) -> Both {
         self.prepare(&build);
         let kafka = self.kafka(release, node);
-        let kafka_tree = Tree::of(&self.set());
+        let kafka_tree = Tree::capture(&self.set());
         self.prepare(&build);
         let ours = self.ours(Form::Native, node);
-        let our_tree = Tree::of(&self.set());
+        let our_tree = Tree::capture(&self.set());
         Both {
             kafka,
             kafka_tree,

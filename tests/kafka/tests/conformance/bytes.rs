@@ -220,7 +220,7 @@ fn kafkas(scene: &Scene, release: Release, node: &Node) -> Kafkas {
     scene.prepare(|_| ());
     let run = scene.kafka(release, node);
     assert_eq!(run.exit, 0, "{release}: {node:?}: {run:?}");
-    let tree = Tree::of(&scene.set());
+    let tree = Tree::capture(&scene.set());
     let files = ["d1", "d2"].map(|name| text(&tree, &format!("{name}/meta.properties")));
     Kafkas {
         second: second(&files[0]),
@@ -240,7 +240,7 @@ fn formatted(scene: &Scene, form: Form, node: &Node, kafkas: &Kafkas) -> Tree {
     node.flags
         .push(format!("--directory-id={}", kafkas.directory_ids[0]));
     scene.ours_at(form, &node, kafkas.second).assert_code(0);
-    Tree::of(&scene.set())
+    Tree::capture(&scene.set())
 }
 
 /// The zero checkpoint has the same bytes as that of Kafka 4.4.0 in every
@@ -542,14 +542,14 @@ fn bytes_stay_when_the_other_formatter_runs_again() {
         let mut ours = node.clone();
         ours.flags.push("--kafka-layout".to_owned());
         scene.ours(Form::Native, &ours).assert_code(0);
-        let after = Tree::of(&scene.set());
+        let after = Tree::capture(&scene.set());
         assert!(kafkas.tree.differences(&after).is_empty(), "{release}");
 
         scene.prepare(|_| ());
         scene.ours(Form::Native, &ours).assert_code(0);
-        let before = Tree::of(&scene.set());
+        let before = Tree::capture(&scene.set());
         assert_eq!(scene.kafka(release, &node).exit, 0, "{release}");
-        let after = Tree::of(&scene.set());
+        let after = Tree::capture(&scene.set());
         assert!(before.differences(&after).is_empty(), "{release}");
     }
 }

@@ -115,11 +115,11 @@ fn compare(comparison: &mut Comparison, scene: &Scene, release: Release, set: &S
     let node = set.node(scene);
     scene.prepare(|directory| set.build(directory, State::for_kafka));
     let kafka = scene.kafka(release, &set.for_kafka().node(scene));
-    let kafka_tree = Tree::of(&scene.set());
+    let kafka_tree = Tree::capture(&scene.set());
     scene.prepare(|directory| set.build(directory, |state| state));
-    let before = Tree::of(&scene.set());
+    let before = Tree::capture(&scene.set());
     let ours_run = scene.ours(Form::Native, &node);
-    let our_tree = Tree::of(&scene.set());
+    let our_tree = Tree::capture(&scene.set());
     let both = Both {
         kafka,
         kafka_tree,
@@ -242,16 +242,16 @@ fn sets_that_are_formatted_are_reported_as_by_kafka() {
             };
             let first = scene.ours(Form::Native, &set.node(&scene));
             first.assert_code(0);
-            let before = Tree::of(&scene.set());
+            let before = Tree::capture(&scene.set());
             let set = Set {
                 ignore_formatted,
                 ..set
             };
             let node = set.node(&scene);
             let kafka = scene.kafka(release, &node);
-            let kafka_tree = Tree::of(&scene.set());
+            let kafka_tree = Tree::capture(&scene.set());
             let ours_run = scene.ours(Form::Native, &node);
-            let our_tree = Tree::of(&scene.set());
+            let our_tree = Tree::capture(&scene.set());
             let both = Both {
                 kafka,
                 kafka_tree,
@@ -323,14 +323,14 @@ fn sets_that_the_product_formats_start_in_kafka() {
         let node = set.node(&scene);
         scene.prepare(|directory| set.build(directory, |state| state));
         scene.ours(Form::Native, &node).assert_code(0);
-        let before = Tree::of(&scene.set());
+        let before = Tree::capture(&scene.set());
         let found = scene.boot(release, &node);
         let found = found.unwrap_or_else(|thrown| panic!("{release}: {thrown}"));
         for part in ["d2", "version=1", "nodeId=1", CLUSTER] {
             assert!(found.contains(part), "{release}: {part} is not in {found}");
         }
         // The start changes nothing.
-        let touched = before.differences(&Tree::of(&scene.set()));
+        let touched = before.differences(&Tree::capture(&scene.set()));
         assert!(touched.is_empty(), "{release}: {touched}");
     }
 }

@@ -7,7 +7,7 @@ use krabka_format_tests::memory::SEED_VARIABLE;
 use krabka_format_tests::random::Random;
 
 /// The maximum number of disagreements that a test prints.
-const MOST_PRINTED: usize = 8;
+const MAX_PRINTED: usize = 8;
 
 /// The number of cases of one test, and the cases in which the product has the
 /// wrong result.
@@ -70,7 +70,7 @@ impl Comparison {
             ..
         } = self;
         let count = disagreements.len();
-        let printed = &disagreements[..count.min(MOST_PRINTED)];
+        let printed = &disagreements[..count.min(MAX_PRINTED)];
         assert!(
             disagreements.is_empty(),
             "{count} of {cases} cases ({SEED_VARIABLE}={seed}):\n\n{}",

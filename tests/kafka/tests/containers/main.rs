@@ -54,14 +54,14 @@ fn the_init_image_formats_once_and_fails_on_the_disk_of_another_node() {
 #[ignore = "make check-release PART=containers runs it"]
 fn the_init_image_founds_no_second_cluster() {
     let mut pod = Pod::new(WASM_POD, None);
-    pod.set.end_founding();
+    pod.set.expire_bootstrap_deadline();
     let waiting = pod.init();
     assert_ne!(waiting.code, 0, "{waiting:?}");
     assert!(waiting.log.contains("The exit code is 3."), "{waiting:?}");
     assert!(waiting.log.contains("lacks node 0"), "{waiting:?}");
     assert!(!pod.log_directory().exists());
 
-    pod.set.name_replaced(Some(FIRST));
+    pod.set.set_replaced_pod(Some(FIRST));
     let late = pod.init();
     assert_eq!(late.code, 0, "{late:?}");
     assert!(late.log.contains("--found-until has passed"), "{late:?}");
@@ -69,7 +69,7 @@ fn the_init_image_founds_no_second_cluster() {
     let founder = Pod::new(WASM_POD, None);
     assert_eq!(founder.init().code, 0);
     let records_voter = |pod: &Pod| {
-        let tree = Tree::of(&pod.log_directory());
+        let tree = Tree::capture(&pod.log_directory());
         String::from_utf8_lossy(tree.bytes(checkpoint).unwrap_or_default()).contains("127.0.0.1")
     };
     assert!(records_voter(&founder));
@@ -117,9 +117,9 @@ fn refuse_another_node(pod: &Pod) -> Ended {
 }
 
 fn init_without_change(pod: &Pod) -> Ended {
-    let before = Tree::of(&pod.log_directory());
+    let before = Tree::capture(&pod.log_directory());
     let ended = pod.init();
-    assert_eq!(before.differences(&Tree::of(&pod.log_directory())), "");
+    assert_eq!(before.differences(&Tree::capture(&pod.log_directory())), "");
     ended
 }
 

@@ -65,7 +65,7 @@ fn uncured(one: &Recovery) -> Vec<String> {
         .iter()
         .filter(|fault| fault.property == Property::Cured);
     let mut faults: Vec<String> = faults.map(ToString::to_string).collect();
-    let is_due = one.row.demands_a_cure(&one.judgement) && one.after.verdict() != Verdict::Starts;
+    let is_due = one.row.must_recover(&one.judgement) && one.after.verdict() != Verdict::Starts;
     if is_due || one.is_silent() {
         faults.push(format!(
             "doctor says {}, the node {}",
@@ -103,7 +103,7 @@ fn a_stray_partition_comes_back_without_its_aborted_records() {
 #[ignore = "make test-nodes SUITE=doctor runs it"]
 fn every_row_is_cured_if_its_records_are_there() {
     assert_sound(
-        &Recovery::all(Row::chosen(Row::measured()), Moment::AtOnce),
+        &Recovery::all(Row::selected(Row::measured()), Moment::AtOnce),
         uncured,
     );
 }
@@ -120,7 +120,7 @@ fn records_come_back_after_a_restart() {
         records: None,
     });
     assert_sound(
-        &Recovery::all(Row::chosen(rows.into()), Moment::AfterAStart),
+        &Recovery::all(Row::selected(rows.into()), Moment::AfterAStart),
         uncured,
     );
 }
@@ -132,11 +132,11 @@ fn nodes_agree_with_the_model_on_random_accidents() {
         |name, default: u64| env::var(name).map_or(default, |value| value.parse().expect(name));
     let seed = number("KRABKA_FORMAT_SEED", 1);
     let rows = (0..number("KRABKA_FORMAT_ACCIDENTS", 12)).map(|index| Row {
-        accident: Accident::drawn(seed.wrapping_add(index), Disk::empty().path()),
+        accident: Accident::random(seed.wrapping_add(index), Disk::empty().path()),
         records: None,
     });
     assert_sound(
-        &Recovery::all(Row::chosen(rows.collect()), Moment::AtOnce),
+        &Recovery::all(Row::selected(rows.collect()), Moment::AtOnce),
         unlike_the_model,
     );
 }

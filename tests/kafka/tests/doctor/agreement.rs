@@ -97,7 +97,7 @@ fn every_state(release: Release) {
     );
     let is_sound = all.iter().all(Comparison::is_sound);
     assert!(is_sound, "a foretold line or a remedy is wrong");
-    kept.score().assert_sound();
+    kept.score().assert_acceptable();
 }
 
 #[test]

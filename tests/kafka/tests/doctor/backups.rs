@@ -3,7 +3,7 @@
 //! `ACCIDENTS='aged- root-'` chooses the rows whose names begin so.
 
 use krabka_format_kafka_tests::release::Release;
-use krabka_format_tests::accidents::{BackupCase, Expected};
+use krabka_format_tests::accidents::{BackupCase, ExpectedRecovery};
 
 use crate::node_runner::Judge;
 use crate::recovery::Scene;
@@ -31,18 +31,18 @@ impl Score {
         let scene = Scene::of(judge, row);
         let operator = case.operator(judge.operator(&scene.disk));
         let mut score = Self {
-            faults: case.answer_faults(&operator.ask()),
+            faults: case.check_diagnosis(&operator.run_doctor()),
             ..Self::default()
         };
-        if case.expected == Expected::Untouched {
+        if case.expected == ExpectedRecovery::Untouched {
             println!(
                 "{}: no remedy to try, so no node was started; {:?}",
                 row.accident.name, score.faults
             );
             return score;
         }
-        let judgement = case.judge(&operator);
-        score.faults.extend(case.remedy_faults(&judgement));
+        let judgement = case.run_remedies(&operator);
+        score.faults.extend(case.check_recovery(&judgement));
         let after = scene.census(judge, row);
         score.served = after.served.len();
         score.missing = after.missing.len();
@@ -65,9 +65,10 @@ impl Score {
             || judgement
                 .faults
                 .iter()
-                .any(|fault| fault.property.is_about_harm());
-        let may_have_extra = score.used_flag && case.expected != Expected::Consent;
-        if case.expected != Expected::Partial && (score.missing > 0 || has_extra && !may_have_extra)
+                .any(|fault| fault.property.violation_is_harmful());
+        let may_have_extra = score.used_flag && case.expected != ExpectedRecovery::Consent;
+        if case.expected != ExpectedRecovery::Partial
+            && (score.missing > 0 || has_extra && !may_have_extra)
         {
             score.faults.push(format!("the node {after}"));
         }
@@ -104,7 +105,7 @@ fn figures(census: &Census) -> String {
 }
 
 fn scores(table: &str) -> Vec<Score> {
-    let mut cases = BackupCase::chosen(table);
+    let mut cases = BackupCase::selected(table);
     // A judge stays the other user, so the rows of root come last.
     cases.sort_by_key(|case| case.row.needs_root());
     let all = workers::each(Release::V4_3_1, &cases, |judge, case| {

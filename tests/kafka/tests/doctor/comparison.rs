@@ -1,9 +1,9 @@
 //! Compares what `doctor` says about one state with what a node does, before and after the remedy.
 
 use krabka_format_kafka_tests::release::Release;
-use krabka_format_tests::accidents::{Fault, Ledger, Operator, Property, Survey};
+use krabka_format_tests::accidents::{Ledger, Operator, Property, Survey, Violation};
 use krabka_format_tests::kept_logs::{HEALTHY, KeptLogs};
-use krabka_format_tests::not_shown;
+use krabka_format_tests::verdict_exceptions;
 
 use crate::disk::Disk;
 use crate::node_runner::{Judge, Outcome, PARTITIONS, RECORDS};
@@ -52,7 +52,7 @@ impl Comparison {
         } else {
             vec![HEALTHY]
         };
-        KeptLogs::of(&format!("disks-{release}")).keep(&state.to_string(), &planted, &node.log);
+        KeptLogs::open(&format!("disks-{release}")).keep(&state.to_string(), &planted, &node.log);
         if let Some(recorded) = state.node.filter(|recorded| *recorded != node.verdict) {
             disagree(format!("the table has {recorded}, the node {node}"));
         }
@@ -84,7 +84,7 @@ impl Comparison {
             deep: report.verdict(),
             plain: plain.verdict(),
             logged,
-            is_shown: not_shown::verdict(state.table, &state.name).is_none(),
+            is_shown: verdict_exceptions::verdict(state.table, &state.name).is_none(),
             remedy,
         }
     }
@@ -105,12 +105,16 @@ impl Comparison {
 }
 
 fn survey(disk: &Disk) -> Survey {
-    Survey::of(Ledger::of("node-states/base.tar.gz"), disk.path())
+    Survey::scan(Ledger::for_archive("node-states/base.tar.gz"), disk.path())
 }
 
 /// Returns how the remedies have lost records, if they have.
-fn loss(before: &Survey, disk: &Disk) -> Option<Fault> {
-    let faults = Fault::all(before, &survey(disk), &Operator::new(disk.path()).ask());
+fn loss(before: &Survey, disk: &Disk) -> Option<Violation> {
+    let faults = Violation::find_all(
+        before,
+        &survey(disk),
+        &Operator::new(disk.path()).run_doctor(),
+    );
     // What was in service is known from the real node, and the remedies may include consent.
     faults.into_iter().find(|fault| {
         !matches!(
@@ -135,7 +139,7 @@ fn remedied(
     let after = judge.trial(&disk);
     if report.verdict() != Some(after.verdict) {
         // A trial counts once, so only these logs can show why it went that way.
-        let kept = KeptLogs::of(&format!("remedies-{release}"));
+        let kept = KeptLogs::open(&format!("remedies-{release}"));
         kept.keep(&state.to_string(), &["node"], &after.log);
         kept.keep(&state.to_string(), &["peers"], &after.log_of_peers);
     }

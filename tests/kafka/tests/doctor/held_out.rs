@@ -52,7 +52,7 @@ fn score(one: &Recovery) -> Score {
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
 fn no_remedy_does_harm() {
-    let all = Recovery::all(Row::chosen(Row::all("unseen")), Moment::AtOnce);
+    let all = Recovery::all(Row::selected(Row::all("unseen")), Moment::AtOnce);
     let (mut right, mut scores) = (0, BTreeMap::<Score, usize>::new());
     for one in &all {
         let is_right =
@@ -69,7 +69,7 @@ fn no_remedy_does_harm() {
             .judgement
             .faults
             .iter()
-            .filter(|fault| !fault.property.is_about_harm());
+            .filter(|fault| !fault.property.violation_is_harmful());
         for fault in others.map(ToString::to_string).chain(one.harms()) {
             println!("    {fault}");
         }

@@ -54,7 +54,7 @@ fn written_by(judge: &mut Judge, release: Release, metadata_directory: Option<&s
 
 /// The second start meets what the first has made of the folder of things set aside.
 fn assert_starts_twice(judge: &mut Judge, disk: &Disk, operator: &Operator, repaired: &str) {
-    let followed = operator.follow();
+    let followed = operator.follow_remedies();
     assert!(followed.failures.is_empty(), "{:?}", followed.failures);
     let aside = || {
         let (prefix, log) = (

@@ -5,7 +5,7 @@ use std::process::Command;
 use std::{fmt, fs};
 
 use krabka_format_kafka_tests::release::Release;
-use krabka_format_tests::accidents::{Judgement, Row};
+use krabka_format_tests::accidents::{RemedyOutcome, Row};
 use krabka_format_tests::golden;
 
 use crate::disk::Disk;
@@ -80,7 +80,7 @@ pub(crate) enum Moment {
 #[derive(Debug)]
 pub(crate) struct Recovery {
     pub(crate) row: Row,
-    pub(crate) judgement: Judgement,
+    pub(crate) judgement: RemedyOutcome,
     /// The node without the remedies, unless the count in the table is enough.
     pub(crate) before: Option<Census>,
     pub(crate) after: Census,
@@ -107,7 +107,7 @@ impl Recovery {
     fn of(judge: &mut Judge, row: &Row, moment: Moment) -> Self {
         let scene = Scene::of(judge, row);
         let mut before = (moment == Moment::AfterAStart).then(|| scene.census(judge, row));
-        let judgement = row.judge(judge.operator(&scene.disk));
+        let judgement = row.run_remedies(judge.operator(&scene.disk));
         let after = scene.census(judge, row);
         if before.is_none() && (row.records.is_none() || !after.aborted.is_empty()) {
             before = Some(match judgement.followed.rounds {
@@ -129,7 +129,7 @@ impl Recovery {
             .judgement
             .faults
             .iter()
-            .filter(|fault| fault.property.is_about_harm());
+            .filter(|fault| fault.property.violation_is_harmful());
         let mut harms: Vec<String> = faults.map(ToString::to_string).collect();
         let after = &self.after;
         let has_lost = match &self.before {

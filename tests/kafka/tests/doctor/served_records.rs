@@ -8,7 +8,7 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use krabka_format_kafka_tests::cluster::{Partition, Phase};
-use krabka_format_tests::accidents::{Ledger, Service};
+use krabka_format_tests::accidents::{Ledger, StartupPrediction};
 use krabka_format_tests::golden;
 
 use crate::disk::{Disk, client_port};
@@ -56,7 +56,7 @@ impl Census {
                 && ledger.logs[*name]
                     .batches
                     .iter()
-                    .any(|batch| batch.has(*offset))
+                    .any(|batch| batch.contains_offset(*offset))
         };
         let (aborted, deleted) = (&records - &unchanged).into_iter().partition(is_aborted);
         Self {
@@ -82,12 +82,12 @@ impl Census {
     }
 
     /// Describes how the node differs from the model, if it does.
-    pub(crate) fn difference(&self, ledger: &Ledger, model: &Service) -> Option<String> {
+    pub(crate) fn difference(&self, ledger: &Ledger, model: &StartupPrediction) -> Option<String> {
         let is_foretold = |(name, offset): &Record| {
             ledger.logs[*name]
                 .batches
                 .iter()
-                .any(|batch| batch.has(*offset) && model.served.contains(batch))
+                .any(|batch| batch.contains_offset(*offset) && model.served.contains(batch))
         };
         let more = self.served.iter().filter(|record| !is_foretold(record));
         let fewer = self.missing.iter().filter(|record| is_foretold(record));

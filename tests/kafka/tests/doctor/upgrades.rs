@@ -78,7 +78,7 @@ struct Site {
 
 impl Site {
     fn new(trial: &Trial) -> Self {
-        let home = Home::of(trial.to.version());
+        let home = Home::with_version(trial.to.version());
         let mut settings = Settings::combined(1, home.path());
         let disk = |name: &&str| format!("{}/{name}", home.path().display());
         let disks: Vec<String> = trial.disks.iter().map(disk).collect();
@@ -169,7 +169,9 @@ impl Site {
     /// Starts the second release on the disks, and puts them back. Returns the verdict.
     fn judge(&mut self, trial: &Trial) -> &'static str {
         let answer = self.ask(trial);
-        self.home.bash("mkdir kept && cp -a d? kept").says(0, "");
+        self.home
+            .bash("mkdir kept && cp -a d? kept")
+            .assert_output(0, "");
         let verdict = match self.start(trial.to) {
             Ok(_node) => {
                 let read = self.call("consume", json!({"topic": "t", "count": RECORDS}));
@@ -186,7 +188,7 @@ impl Site {
         };
         assert_eq!(answer["verdict"], verdict, "{trial:?}: {answer:#}");
         let put_back = "rm -r d? && mv kept/* . && rmdir kept";
-        self.home.bash(put_back).says(0, "");
+        self.home.bash(put_back).assert_output(0, "");
         verdict
     }
 
@@ -197,7 +199,7 @@ impl Site {
         let (of_cluster, of_disk): (Vec<&str>, Vec<&str>) =
             text("command").partition(|command| command.contains("--bootstrap-server"));
         for command in of_disk {
-            self.home.bash(command).says(0, "");
+            self.home.bash(command).assert_output(0, "");
         }
         let needs_snapshot = text("remedy").any(|remedy| remedy.contains("written a snapshot"));
         if needs_snapshot {

@@ -20,7 +20,7 @@ const TRIALS: [&str; 8] = [
 
 /// Returns the exit code of `check`, and how far the node comes.
 fn try_node(release: Release, trial: &str, host: &mut Host) -> (i64, Phase) {
-    let home = Home::of(release.version());
+    let home = Home::with_version(release.version());
     let mut settings = Settings::combined(1, home.path());
     settings.log_directories(&[home.path().join("data").to_str().unwrap()]);
     for setting in trial.split(' ') {
@@ -30,7 +30,7 @@ fn try_node(release: Release, trial: &str, host: &mut Host) -> (i64, Phase) {
     let path = settings.write();
     let path = path.display();
     let format = format!("kafka-storage format -t 4L6g3nShT-eMCtK--X86sw --standalone -c {path}");
-    home.bash(&format).says(0, "Formatting");
+    home.bash(&format).assert_output(0, "Formatting");
     let checked = home.bash(&format!("kafka-storage check {path}"));
     host.start(settings.properties());
     let phase = until("the end of the start", || {
@@ -42,7 +42,7 @@ fn try_node(release: Release, trial: &str, host: &mut Host) -> (i64, Phase) {
         "server-properties"
     };
     let name = trial.split('=').next().unwrap();
-    KeptLogs::of(&format!("keys-{release}")).keep(name, &[planted], &host.log());
+    KeptLogs::open(&format!("keys-{release}")).keep(name, &[planted], &host.log());
     host.stop();
     (checked.exit, phase)
 }

@@ -24,7 +24,7 @@ fn directories_that_are_added_later_are_used_after_a_restart() {
     let arguments = ["--node-id=1", "--standalone", &address, &log_directory];
     context.run(&arguments).assert_code(0);
     settings.log_directories(&[&first]);
-    let node = Node::start(RELEASE, &settings).served();
+    let node = Node::start(RELEASE, &settings).ready_with_retries();
     let topic = json!({"topic": "before", "partitions": 1});
     client.succeed(&config, "createTopic", topic);
     let records = json!({"topic": "before", "values": ["kept"]});
@@ -40,7 +40,7 @@ fn directories_that_are_added_later_are_used_after_a_restart() {
     ];
     context.run(&arguments).assert_code(0);
     settings.log_directories(&[&first, &second, &third]);
-    let node = Node::start(RELEASE, &settings).served();
+    let node = Node::start(RELEASE, &settings).ready_with_retries();
     let topic = json!({"topic": "after", "partitions": 4});
     client.succeed(&config, "createTopic", topic);
     let records = json!({"topic": "after", "values": ["one", "two"]});
@@ -82,7 +82,7 @@ fn a_log_directory_that_lost_its_marker_is_restored_and_a_nested_directory_preve
     let log_directories = format!("--log-dir={first},{second}");
     let arguments = ["--node-id=1", "--standalone", &address, &log_directories];
     context.run(&arguments).assert_code(0);
-    let node = Node::start(RELEASE, &settings).served();
+    let node = Node::start(RELEASE, &settings).ready_with_retries();
     let mut client = Client::start(RELEASE, context.dir());
     let config = json!({"bootstrap.servers": settings.client_address()});
     let topic = json!({"topic": "orders", "partitions": 4});
@@ -105,7 +105,7 @@ fn a_log_directory_that_lost_its_marker_is_restored_and_a_nested_directory_preve
     copied.extend(ids.into_iter().map(|id| ("directory.id".to_owned(), id)));
     let lines = copied.iter().map(|(key, value)| format!("{key}={value}\n"));
     context.write("second/meta.properties", lines.collect::<String>());
-    let node = Node::start(RELEASE, &settings).served();
+    let node = Node::start(RELEASE, &settings).ready_with_retries();
     let wanted = json!({"topic": "orders", "count": values.len()});
     let read = client.succeed(&config, "consume", wanted);
     let read: BTreeSet<String> = serde_json::from_value(read).unwrap();

@@ -99,7 +99,7 @@ fn assert_bootstraps(example: &str, release: Release) {
     let context = Context::new(Form::Native);
     let settings = stock_settings(&context);
     format(example, &settings);
-    let _node = Node::start(release, &settings).served();
+    let _node = Node::start(release, &settings).ready_with_retries();
     assert_serves(&mut Client::start(release, context.dir()), &settings);
 }
 
@@ -135,7 +135,7 @@ fn each_example_for_a_broker_joins_a_cluster() {
         format(initial, &controller);
         format(example, &broker);
         let _controller = Node::start(release, &controller);
-        let _broker = Node::start(release, &broker).served();
+        let _broker = Node::start(release, &broker).ready_with_retries();
         assert_serves(&mut Client::start(release, context.dir()), &broker);
     }
 }
@@ -182,5 +182,5 @@ fn doctor_predicts_the_failure_of_a_controller_without_a_quorum_flag() {
         .bootstrap(&[leader.controller_address()]);
     doctor(&settings).assert_code(0);
     let _leader = Node::start(release, &leader);
-    let _node = Node::start(release, &settings).served();
+    let _node = Node::start(release, &settings).ready_with_retries();
 }

@@ -233,7 +233,7 @@ impl Case {
 
     /// Starts the node, lets a client talk to it, and stops it.
     fn ask(&self, talk: impl FnOnce(&mut Client, &Value)) {
-        let node = Node::start(self.release, &self.settings).served();
+        let node = Node::start(self.release, &self.settings).ready_with_retries();
         let config = json!({"bootstrap.servers": self.settings.client_address()});
         talk(
             &mut Client::start(Release::V4_4_0, self.context.dir()),
@@ -262,7 +262,9 @@ impl Case {
     /// Starts the node, and stops it once it is ready. Returns the metadata
     /// records up to the end of the first transaction.
     fn beginning(&self) -> Vec<Value> {
-        Node::start(self.release, &self.settings).served().stop();
+        Node::start(self.release, &self.settings)
+            .ready_with_retries()
+            .stop();
         let mut records = self.records();
         let end = records
             .iter()

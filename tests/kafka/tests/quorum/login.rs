@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 /// an access control entry. The broker itself logs in as `admin`.
 pub(super) fn demand(settings: &mut Settings) {
     authorize(settings);
-    settings.demand_login();
+    settings.require_login();
     let listener = "listener.name.sasl_plaintext";
     for (key, value) in [
         ("sasl.mechanism.inter.broker.protocol", "SCRAM-SHA-512"),

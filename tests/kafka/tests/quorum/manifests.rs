@@ -25,7 +25,7 @@ const RELEASE: Release = Release::V4_3_1;
 fn the_pods_of_kafka_form_a_quorum_and_keep_a_record_when_they_restart() {
     let context = Context::new(Form::Native);
     let mut set = formatted(&context, KAFKA);
-    set.end_founding();
+    set.expire_bootstrap_deadline();
     assert_eq!(set.main()["image"], format!("apache/kafka:{RELEASE}"));
     assert_eq!(
         set.main()["command"],
@@ -116,11 +116,11 @@ fn replace_volume(context: &Context, set: &StatefulSet, pod: usize) -> String {
     let refused = context.run(&set.arguments(pod, set.init()));
     refused.assert_code(3);
     assert!(!directory.exists());
-    set.name_replaced(Some(pod));
+    set.set_replaced_pod(Some(pod));
     let run = context.run(&set.arguments(pod, set.init()));
     run.assert_code(0)
         .assert_stderr_contains("--found-until has passed");
-    set.name_replaced(None);
+    set.set_replaced_pod(None);
     assert_rerun_changes_nothing(context, set, pod);
     let written = context.meta_properties(directory.to_str().expect("it is UTF-8"));
     assert_ne!(directory_ids(set)[pod.to_string()], written["directory.id"]);
@@ -154,7 +154,7 @@ fn the_pods_of_krabka_give_the_broker_what_the_init_container_formatted() {
         );
         assert_rerun_changes_nothing(&context, &set, pod);
     }
-    set.end_founding();
+    set.expire_bootstrap_deadline();
     replace_volume(&context, &set, 1);
 }
 
@@ -188,7 +188,7 @@ fn formatted(context: &Context, file: &str) -> StatefulSet {
 
 fn assert_rerun_changes_nothing(context: &Context, set: &StatefulSet, pod: usize) {
     let volume = set.volume(pod, "data");
-    let before = Tree::of(&volume);
+    let before = Tree::capture(&volume);
     let rerun = context.run(&set.arguments(pod, set.init()));
     rerun.assert_code(0);
     // The loopback addresses of this test cause a note. The manifest itself must cause none.
@@ -198,7 +198,7 @@ fn assert_rerun_changes_nothing(context: &Context, set: &StatefulSet, pod: usize
         "{}",
         rerun.stderr
     );
-    assert_eq!(before.differences(&Tree::of(&volume)), "");
+    assert_eq!(before.differences(&Tree::capture(&volume)), "");
 }
 
 /// Asserts that a node gets none of Kafka's defaults that reach beyond the test: all interfaces,

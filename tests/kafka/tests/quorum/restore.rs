@@ -35,7 +35,7 @@ fn assert_served(flags: &[&str]) {
     let outcome = run_from_args_with_records([&fixed, flags].concat(), records());
     assert_eq!(outcome.exit_code, ExitCode::Success, "{outcome:?}");
 
-    let node = Node::start(RELEASE, &settings).served();
+    let node = Node::start(RELEASE, &settings).ready_with_retries();
     let address = settings.client_address();
     let config = json!({ "bootstrap.servers": address });
     let mut client = Client::start(RELEASE, context.dir());

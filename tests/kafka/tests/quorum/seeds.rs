@@ -21,7 +21,7 @@ fn seeded_users_can_log_in_and_seeded_entries_are_enforced() {
     let context = Context::new(Form::Native);
     let settings = secured(&context);
     format(&context, &settings);
-    let node = Node::start(RELEASE, &settings).served();
+    let node = Node::start(RELEASE, &settings).ready_with_retries();
 
     let mut client = Client::start(RELEASE, context.dir());
     let admin = login::client(&settings, "SCRAM-SHA-512", "admin", "admin-secret");

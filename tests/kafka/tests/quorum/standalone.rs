@@ -10,7 +10,7 @@ use serde_json::json;
 fn a_topic_is_created_written_and_read() {
     let context = Context::new(Form::Native);
     let settings = formatted(&context);
-    let node = Node::start(Release::V4_4_0, &settings).served();
+    let node = Node::start(Release::V4_4_0, &settings).ready_with_retries();
     let mut client = Client::start(Release::V4_4_0, context.dir());
     let config = json!({"bootstrap.servers": settings.client_address()});
     let topic = json!({"topic": "orders", "partitions": 2});
@@ -30,7 +30,9 @@ fn a_topic_is_created_written_and_read() {
 fn a_node_ends_with_its_test() {
     let context = Context::new(Form::Native);
     let settings = formatted(&context);
-    Node::start(Release::V4_4_0, &settings).served().abandon();
+    Node::start(Release::V4_4_0, &settings)
+        .ready_with_retries()
+        .abandon();
 }
 
 fn formatted(context: &Context) -> Settings {

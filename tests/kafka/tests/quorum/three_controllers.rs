@@ -53,12 +53,12 @@ fn replace_and_join(release: Release) {
     assert!(later > epoch, "{leader} led in {epoch}, {next} in {later}");
 
     // The killed controller comes back as a voter.
-    nodes[place] = Some(Node::start(release, &cluster.settings[place]).served());
+    nodes[place] = Some(Node::start(release, &cluster.settings[place]).ready_with_retries());
 
     // A fourth controller joins. Kafka reads its directory id from our
     // `meta.properties`.
     let fourth = cluster.fourth();
-    let _fourth_node = Node::start(release, &fourth).served();
+    let _fourth_node = Node::start(release, &fourth).ready_with_retries();
     cluster.until_replicas("an observer", |replicas| {
         replicas.iter().any(|replica| replica.node == 4)
     });
@@ -83,7 +83,7 @@ fn replace_and_join(release: Release) {
         .log_directories(&[&data(&cluster.context, 5)])
         .bootstrap(&cluster.addresses());
     format(&cluster.context, 5, "--no-initial-controllers");
-    let _broker = Node::start(release, &broker).served();
+    let _broker = Node::start(release, &broker).ready_with_retries();
     cluster.until_replicas("the broker", |replicas| {
         replicas.iter().any(|replica| replica.node == 5)
     });
@@ -133,7 +133,10 @@ impl Cluster {
     fn start(&self) -> Vec<Option<Node>> {
         let start = |settings| Node::start(self.release, settings);
         let nodes: Vec<Node> = self.settings.iter().map(start).collect();
-        nodes.into_iter().map(|node| Some(node.served())).collect()
+        nodes
+            .into_iter()
+            .map(|node| Some(node.ready_with_retries()))
+            .collect()
     }
 
     fn addresses(&self) -> Vec<String> {

@@ -43,7 +43,7 @@ impl Site {
     }
 
     fn start(&self) -> Node {
-        Node::start(RELEASE, &self.settings).served()
+        Node::start(RELEASE, &self.settings).ready_with_retries()
     }
 
     fn call(&mut self, call: &str, members: Value) -> Value {

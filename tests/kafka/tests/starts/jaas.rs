@@ -77,7 +77,7 @@ fn assert_agreement(release: Release) {
     };
     let lines: Vec<String> = (0..5000).map(|_| line()).collect();
     let directory = tempfile::tempdir().unwrap();
-    let mut kafka = Client::of(release, directory.path(), "Trial");
+    let mut kafka = Client::start_program(release, directory.path(), "Trial");
     let refusals = kafka.succeed(&json!({}), "jaas", json!({"lines": lines}));
     let refusals: Vec<Option<String>> = serde_json::from_value(refusals).unwrap();
     let accepted = refusals.iter().filter(|why| why.is_none()).count();

@@ -73,8 +73,8 @@ struct Site {
 
 impl Site {
     fn new(release: Release) -> Self {
-        let kept = KeptLogs::of(&format!("processes-{release}"));
-        let home = Home::of(release.version());
+        let kept = KeptLogs::open(&format!("processes-{release}"));
+        let home = Home::with_version(release.version());
         Self {
             release,
             home,
@@ -101,7 +101,7 @@ impl Site {
             "kafka-storage format -t {cluster} -c {}",
             settings.write().display()
         );
-        self.home.bash(&format).says(0, "");
+        self.home.bash(&format).assert_output(0, "");
     }
 
     fn sole_voter(&self) -> Settings {
@@ -130,7 +130,11 @@ fn alone(release: Release) {
         let mut settings = site.sole_voter();
         match change.split_once('=').filter(|(key, _)| !key.contains(' ')) {
             Some((key, value)) => drop(settings.set(key, value)),
-            None => drop(site.home.bash(&format!("cd 1 && {change}")).says(0, "")),
+            None => drop(
+                site.home
+                    .bash(&format!("cd 1 && {change}"))
+                    .assert_output(0, ""),
+            ),
         }
         assert_eq!(name.starts_with("secret"), change.contains(SECRET));
         site.keep_failed(name, planted, &settings);
@@ -141,7 +145,7 @@ fn alone(release: Release) {
     site.keep_failed("port", "port-taken", &settings);
     drop(taken);
     // Only the second directory is shared: a node may write to its metadata log before it locks.
-    let _running = Node::start(release, &settings).served();
+    let _running = Node::start(release, &settings).ready_with_retries();
     let other = Site::new(release);
     let mut twin = other.sole_voter();
     let [own, shared] = [&other, &site].map(|site| site.home.path().display());
@@ -174,8 +178,8 @@ fn together(release: Release) {
             .contains("could not be established")
             .then_some(())
     });
-    let second = Node::start(release, &all[1]).served();
-    let first = first.served();
+    let second = Node::start(release, &all[1]).ready_with_retries();
+    let first = first.ready_with_retries();
     assert_no_answer_to_http(&all[0].client_address());
     let broker = |id, voters: &[String], cluster| {
         let mut settings = Settings::broker(id, site.home.path());
@@ -235,7 +239,7 @@ fn names_the_causes(release: Release) {
     alone(release);
     together(release);
     without_quorum(release);
-    kept.score().assert_sound();
+    kept.score().assert_acceptable();
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::{env, fs};
 use krabka_format_kafka_tests::cluster::{Client, Host, Phase, ports, until};
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::kept_logs::{HEALTHY, KeptLogs};
-use krabka_format_tests::starts::{Case, Keys, Outcome, SECRET, Site, cases};
+use krabka_format_tests::starts::{Case, CaseDirectory, Keys, Outcome, SECRET, cases};
 use serde_json::json;
 use tempfile::TempDir;
 
@@ -40,7 +40,7 @@ impl Judge {
             .args(["-storepass", SECRET, "-keystore"])
             .arg(&store);
         assert!(made.output().unwrap().status.success());
-        let mut client = Client::of(release, directory.path(), "Trial");
+        let mut client = Client::start_program(release, directory.path(), "Trial");
         let pem = json!({"store": store, "password": SECRET});
         let pem = client.succeed(&json!({}), "pem", pem);
         let [key, certificate] = serde_json::from_value(pem).unwrap();
@@ -55,13 +55,13 @@ impl Judge {
         }
     }
 
-    fn site<'a>(&self, case: &'a Case) -> Site<'a> {
+    fn site<'a>(&self, case: &'a Case) -> CaseDirectory<'a> {
         let mut replaced = PORTS
             .map(|port| (format!(":{port}"), format!(":{}", ports::free())))
             .to_vec();
         replaced.push(("$KEY".into(), self.key.clone()));
         replaced.push(("$CERTIFICATE".into(), self.certificate.clone()));
-        let site = Site::new(case, self.release.version(), replaced);
+        let site = CaseDirectory::new(case, self.release.version(), replaced);
         let store = fs::read(self.directory.path().join("key.p12")).unwrap();
         site.home.write("key.p12", store);
         let pem = format!("{}\n{}\n", self.key, self.certificate);
@@ -85,7 +85,12 @@ impl Judge {
     }
 
     /// Lets a client work, and returns its error.
-    fn work(&mut self, site: &Site<'_>, trial: Option<&str>, patience_ms: u32) -> Option<String> {
+    fn work(
+        &mut self,
+        site: &CaseDirectory<'_>,
+        trial: Option<&str>,
+        patience_ms: u32,
+    ) -> Option<String> {
         let (address, protocol) = match trial? {
             "login" => ("127.0.0.1:19094", "SASL_PLAINTEXT"),
             "handshake" => ("127.0.0.1:19094", "SSL"),
@@ -93,10 +98,10 @@ impl Judge {
         };
         let login = format!("$PLAIN required username=admin password={SECRET};");
         let config = json!({
-            "bootstrap.servers": site.filled(address),
+            "bootstrap.servers": site.substitute(address),
             "security.protocol": protocol,
             "sasl.mechanism": "PLAIN",
-            "sasl.jaas.config": site.filled(&login),
+            "sasl.jaas.config": site.substitute(&login),
             "ssl.truststore.type": "PEM",
             "ssl.truststore.certificates": self.certificate,
             "linger.ms": 0,
@@ -121,11 +126,11 @@ impl Judge {
             self.host.stop();
         }
         let nodes = site.write(&case.nodes);
-        let mut differences: Vec<String> = site.misjudged_by_doctor().into_iter().collect();
+        let mut differences: Vec<String> = site.doctor_mismatch().into_iter().collect();
         let jaas = case.jaas.map(|_| site.home.path().join("jaas.conf"));
         self.host.name_jaas_file(jaas.as_deref());
         if let Some((name, value)) = case.property {
-            self.host.set_property(name, Some(&site.filled(value)));
+            self.host.set_property(name, Some(&site.substitute(value)));
         }
         let (of_node, of_client) = match recorded {
             Outcome::Starts => (PATIENT_MS, PATIENT_MS),
@@ -172,7 +177,7 @@ fn assert_as_recorded(table: &str, release: Release, is_chosen: impl Fn(&str) ->
     let differences = chosen.iter().flat_map(|case| judge.differences(case));
     let count = differences.inspect(|text| println!("{text}")).count();
     assert_eq!(count, 0, "{release} differs from the table");
-    judge.kept.score().assert_sound();
+    judge.kept.score().assert_acceptable();
 }
 
 fn is_asked_for(name: &str) -> bool {

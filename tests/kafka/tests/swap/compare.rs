@@ -5,7 +5,7 @@ use std::fs;
 use krabka_format_kafka_tests::cluster::tool::STORAGE;
 use krabka_format_kafka_tests::oracle::run_tool;
 use krabka_format_kafka_tests::release::Release;
-use krabka_format_tests::storage::{Home, Ran, comparable};
+use krabka_format_tests::storage::{Home, ScriptOutput, comparable};
 use serde_json::Value;
 
 /// The releases before 4.3 whose output and exit codes are compared too.
@@ -55,14 +55,18 @@ impl Case {
 }
 
 /// The answers of a tool, the ids in each directory, and what the metadata log directory starts with.
-fn play(case: &Case, home: &Home, tool: impl Fn(&[String]) -> Ran) -> (Vec<Ran>, String, Value) {
+fn play(
+    case: &Case,
+    home: &Home,
+    tool: impl Fn(&[String]) -> ScriptOutput,
+) -> (Vec<ScriptOutput>, String, Value) {
     let node = home.path().join("node");
     let placed = |text: &str| text.replace('~', node.to_str().unwrap());
     home.write("node/f", placed(&case.properties));
     let mut answers = Vec::new();
     for line in &case.lines {
         if let Some(script) = line.strip_prefix('!') {
-            home.bash(&placed(script)).says(0, "");
+            home.bash(&placed(script)).assert_output(0, "");
             continue;
         }
         let word = |word| placed(if word == "-c" { "-c=~/f" } else { word });
@@ -93,10 +97,10 @@ fn voters(first: &mut Value) -> Vec<Value> {
 }
 
 /// Runs Kafka's own tool. Of standard error, only the reason of a failure is kept.
-pub(crate) fn kafkas_tool(release: Release, arguments: &[String]) -> Ran {
+pub(crate) fn kafkas_tool(release: Release, arguments: &[String]) -> ScriptOutput {
     let run = run_tool(release, STORAGE, arguments);
     let stderr = run.message().to_owned();
-    Ran {
+    ScriptOutput {
         exit: run.exit,
         stdout: run.stdout,
         stderr,
@@ -105,7 +109,7 @@ pub(crate) fn kafkas_tool(release: Release, arguments: &[String]) -> Ran {
 
 /// Returns 1 if the first run succeeded, or else 0. Fails with the first difference.
 fn compare(case: &Case, release: Release) -> Result<usize, String> {
-    let home = Home::of(release.version());
+    let home = Home::with_version(release.version());
     let (expected, kafkas_ids, mut kafkas_first) =
         play(case, &home, |arguments| kafkas_tool(release, arguments));
     let (found, ids, mut first) = play(case, &home, |arguments| home.run(arguments));

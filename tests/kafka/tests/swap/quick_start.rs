@@ -21,7 +21,7 @@ fn quick_start(release: Release, config: &str, version: &str) {
         r#"KAFKA_CLUSTER_ID="$(bin/kafka-storage.sh random-uuid)"
         bin/kafka-storage.sh format --standalone -t $KAFKA_CLUSTER_ID -c {config}"#
     ))
-    .says(0, &format!("with metadata.version {version}."));
+    .assert_output(0, &format!("with metadata.version {version}."));
     let _node = Node::start_with(release, &[path(config)], &home.path().join("log")).ready();
     let mut client = Client::start(Release::V4_4_0, home.path());
     let server = json!({"bootstrap.servers": format!("localhost:{}", ports[0])});

@@ -13,7 +13,7 @@ use krabka_format_tests::releases::{ANSWERS, Answer, Case, cases, recorded};
 use crate::compare::kafkas_tool;
 
 fn answer(case: &Case, release: Release) -> Answer {
-    case.play(|arguments| kafkas_tool(release, arguments))
+    case.run_with(|arguments| kafkas_tool(release, arguments))
 }
 
 fn assert_recorded(releases: &[Release]) {

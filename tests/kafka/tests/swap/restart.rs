@@ -54,7 +54,7 @@ impl Swap {
         let mut client = Client::start(Release::V4_4_0, home.path());
         let server = json!({"bootstrap.servers": format!("localhost:{port}")});
 
-        kafkas_tool(self.release, &format).says(0, "Formatting ");
+        kafkas_tool(self.release, &format).assert_output(0, "Formatting ");
         let node = start();
         client.succeed(
             &server,
@@ -64,16 +64,19 @@ impl Swap {
         client.succeed(&server, "produce", json!({"topic": "t", "values": VALUES}));
         node.stop();
 
-        let before = Tree::of(&home.path().join("node"));
+        let before = Tree::capture(&home.path().join("node"));
         for line in [&format, &words("info")] {
             let ours = home.run(line);
             assert_eq!((ours.exit, &*ours.stderr), (0, ""), "{ours:#?}");
             assert_eq!(ours.stdout, kafkas_tool(self.release, line).stdout);
         }
-        assert_eq!(before.differences(&Tree::of(&home.path().join("node"))), "");
+        assert_eq!(
+            before.differences(&Tree::capture(&home.path().join("node"))),
+            ""
+        );
 
         let _node = start();
-        home.run(&format).says(0, "already formatted");
+        home.run(&format).assert_output(0, "already formatted");
         let read = client.succeed(
             &server,
             "consume",
@@ -129,7 +132,7 @@ fn nodes_start_on_the_nested_directories_that_we_format() {
         (Release::V3_9_1, controller, "~/a/in", "~/a"),
         (Release::V4_4_0, controller, "~/a/in", "~/a"),
     ] {
-        let home = Home::of(release.version());
+        let home = Home::with_version(release.version());
         let properties = format!(
             "{roles}\nnode.id=1\ncontroller.listener.names=CONTROLLER\n\
              controller.quorum.voters=1@localhost:PORT\nlog.cleaner.dedupe.buffer.size=4194304\n\
@@ -139,7 +142,7 @@ fn nodes_start_on_the_nested_directories_that_we_format() {
         let properties = properties.replace("PORT", &ports::free().to_string());
         home.write("config", properties.replace('~', folder));
         home.bash("kafka-storage format -t 4L6g3nShT-eMCtK--X86sw -c config")
-            .says(0, "Formatting");
+            .assert_output(0, "Formatting");
         let log = home.path().join("log");
         drop(Node::start_with(release, &[format!("{folder}/config")], &log).ready());
     }

@@ -5,9 +5,9 @@ use std::process::ExitCode;
 
 use krabka_format_tests::command_line::CLUSTER;
 use krabka_format_tests::forms::{Form, Run};
-use krabka_format_tests::saved;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::text_encodings;
 use serde_json::Value;
 
 fn main() -> ExitCode {
@@ -424,7 +424,9 @@ fn not_utf_8(context: &Context) {
 
 fn however_saved(context: &Context) {
     let node = |id| format!("--node-id {id} \\\n  --log-dir /données -t {CLUSTER} # a node\n");
-    for bytes in saved::in_every_way(&format!("# nodes\n{}", [1, 2, 1].map(node).concat())) {
+    for bytes in
+        text_encodings::in_all_encodings(&format!("# nodes\n{}", [1, 2, 1].map(node).concat()))
+    {
         context.write("nodes", bytes);
         let run = context.run(&["check", "--json", &context.path("nodes")]);
         assert_eq!(found(&run), [(6, "node-id-repeated".to_owned())], "{run}");
@@ -432,7 +434,7 @@ fn however_saved(context: &Context) {
 }
 
 fn undecodable(context: &Context) {
-    for (bytes, message) in saved::undecodable(&standalone(1)) {
+    for (bytes, message) in text_encodings::undecodable(&standalone(1)) {
         let run = context.invocation(&["check", "-"]).stdin(bytes).run();
         run.assert_code(2).assert_stderr_lines(&[message]);
     }

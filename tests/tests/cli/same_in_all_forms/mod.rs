@@ -44,7 +44,7 @@ fn compare(row: &Row, forms: &[Form], as_nobody: bool) {
     let able = |form: &Form| row.limited != Some(*form);
     for form in forms.iter().copied().filter(able) {
         scene.rebuild(row.build);
-        let before = Tree::of(scene.root());
+        let before = Tree::capture(scene.root());
         let mut run = row.invocation(form, &scene);
         if as_nobody {
             run = run.as_nobody();

@@ -57,7 +57,10 @@ impl Outcome {
             code: run.code,
             stdout: run.stdout.replace(NOT_FORESEEN, ""),
             stderr: run.stderr.replace(BEST_EFFORT, ""),
-            tree: mask_generated_ids(&Tree::of(scene.root()).to_string(), &before.to_string()),
+            tree: mask_generated_ids(
+                &Tree::capture(scene.root()).to_string(),
+                &before.to_string(),
+            ),
         }
     }
 }

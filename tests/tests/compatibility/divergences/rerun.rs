@@ -218,7 +218,7 @@ fn assert_nothing_left_to_do(context: &Context, command: &Invocation) {
 
 /// Returns the contents below `parent`, without generated directory ids.
 fn contents(context: &Context, parent: &str) -> Contents {
-    let mut contents = Tree::of(&context.dir().join(parent)).contents();
+    let mut contents = Tree::capture(&context.dir().join(parent)).contents();
     for (path, content) in &mut contents {
         if path.ends_with("meta.properties")
             && let Content::File(bytes) = content

@@ -132,7 +132,7 @@ fn run_out_of(disk: &Disk, piece: &[u8], room: usize, context: &Context, failure
     // (INV-3).
     context.write("disk/other/topic-0/00000000000000000000.log", "records");
     let other = disk.root().join("other");
-    let before = Tree::of(&other);
+    let before = Tree::capture(&other);
     let mut filler = disk.fill(piece);
     filler.remove(room);
 
@@ -152,7 +152,7 @@ fn run_out_of(disk: &Disk, piece: &[u8], room: usize, context: &Context, failure
         .assert_stdout_lines(&announced);
     let marker = disk.root().join("node/meta.properties");
     assert!(!marker.exists(), "INV-1\n{run}");
-    let differences = before.differences(&Tree::of(&other));
+    let differences = before.differences(&Tree::capture(&other));
     assert!(differences.is_empty(), "INV-3\n{differences}");
 
     // The same command fails again on the full disk, which now holds the
@@ -162,6 +162,6 @@ fn run_out_of(disk: &Disk, piece: &[u8], room: usize, context: &Context, failure
     filler.remove_all();
     format(context, "disk/node").run().assert_code(0);
     assert_whole(context, "disk/node");
-    let differences = before.differences(&Tree::of(&other));
+    let differences = before.differences(&Tree::capture(&other));
     assert!(differences.is_empty(), "INV-3\n{differences}");
 }

@@ -83,7 +83,7 @@ fn dry_then_real(context: &Context, invocation: &Invocation) -> Run {
 fn undisturbed() -> BTreeMap<String, Content> {
     let context = Context::new(Form::Native);
     format(&context, "d").run().assert_code(0);
-    let contents = Tree::of(&context.dir().join("d")).contents();
+    let contents = Tree::capture(&context.dir().join("d")).contents();
     assert!(contents.len() == 6, "a file is missing: {contents:?}");
     contents
 }
@@ -91,7 +91,7 @@ fn undisturbed() -> BTreeMap<String, Content> {
 /// Asserts that the directory `name` has the same content as after an undisturbed run.
 #[track_caller]
 fn assert_whole(context: &Context, name: &str) {
-    let tree = Tree::of(&context.dir().join(name));
+    let tree = Tree::capture(&context.dir().join(name));
     assert!(
         tree.contents() == undisturbed(),
         "not as after an undisturbed run:\n{tree}"

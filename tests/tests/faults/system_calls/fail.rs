@@ -196,7 +196,7 @@ fn nested(context: &Context) {
     let (outer, link) = (context.path("outer"), context.path("link"));
     let arguments = ["--node-id", "7", "--log-dir", &outer, "--log-dir", &link];
     let invocation = context.invocation(&arguments);
-    let before = Tree::of(&context.dir().join("outer"));
+    let before = Tree::capture(&context.dir().join("outer"));
     let mut failed = 0;
     for call in ["openat", "openat2", "statx"] {
         for errno in ["EMFILE", "ENOMEM", "EINTR"] {
@@ -212,7 +212,7 @@ fn nested(context: &Context) {
             }
         }
     }
-    let differences = before.differences(&Tree::of(&context.dir().join("outer")));
+    let differences = before.differences(&Tree::capture(&context.dir().join("outer")));
     assert!(
         differences.is_empty(),
         "the directory changed:\n{differences}"

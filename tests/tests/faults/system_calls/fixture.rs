@@ -102,7 +102,7 @@ pub(crate) fn check_left(context: &Context, whole: &BTreeMap<String, Content>, w
 
 #[track_caller]
 fn check_data(context: &Context, what: &str) {
-    let tree = Tree::of(&context.dir().join("above/data"));
+    let tree = Tree::capture(&context.dir().join("above/data"));
     assert_eq!(tree.paths(), ["meta.properties"], "INV-1: {what}");
     let properties = context.meta_properties("above/data");
     assert_eq!(properties["cluster.id"], CLUSTER_ID, "INV-6: {what}");

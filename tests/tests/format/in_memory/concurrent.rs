@@ -124,7 +124,7 @@ fn explore(pair: &Pair, locks: bool) -> Explored {
             Formatter::new(&disk, process, request, &planned[index])
         });
         for index in &order {
-            runs[*index].go_on();
+            runs[*index].advance();
         }
         let state = hash(&(
             disk.contents(),

@@ -31,7 +31,7 @@ fn replay(id: &str) -> Option<(Expected, CrashState)> {
         .into_iter()
         .nth(run.parse().ok()?)?;
     let begun: usize = state.split('.').next()?.parse().ok()?;
-    let expected = Expected::of(run);
+    let expected = Expected::record(run);
     let disk = disk(&expected, None);
     disk.crash_at(begun.checked_sub(1)?);
     MemoryPlatform::new(&disk).execute(&expected.invocation);
@@ -71,7 +71,7 @@ fn visit_crash_states(is_selected: impl Fn(usize) -> bool) -> usize {
     let mut visited = 0;
     let runs = runs::of_both_programs().into_iter().enumerate();
     for (number, run) in runs.filter(|(number, _)| is_selected(*number)) {
-        let expected = Expected::of(run);
+        let expected = Expected::record(run);
         let mut of_this_run = 0;
         check_end(&expected, None).unwrap();
         for step in 0..expected.steps.len() {
@@ -90,7 +90,7 @@ fn visit_crash_states(is_selected: impl Fn(usize) -> bool) -> usize {
 
 #[test]
 fn clears_another_runs_temporary_marker_after_any_crash() {
-    let expected = Expected::of(runs::resumed_beside_another());
+    let expected = Expected::record(runs::resumed_beside_another());
     let removal = "remove_file /d2/meta.properties.tmp".to_owned();
     assert!(expected.steps.contains(&removal), "{:?}", expected.steps);
     check_end(&expected, None).unwrap();
@@ -106,7 +106,7 @@ fn clears_another_runs_temporary_marker_after_any_crash() {
 fn replays_a_state_by_its_id() {
     let mut replayed = 0;
     for (number, run) in runs::of_both_programs().into_iter().enumerate() {
-        let expected = Expected::of(run);
+        let expected = Expected::record(run);
         let step = expected.steps.len() / 2;
         for state in states(&expected, None, step, 8) {
             let (again, found) = replay(&id(number, &state)).expect("its own id");

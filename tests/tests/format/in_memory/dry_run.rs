@@ -90,8 +90,8 @@ fn counts_the_free_space_that_each_directory_reports() {
         (3, 3, 4),
     ] {
         let disk = runs::with_directories(&["/d1", "/d2"])
-            .room("/d1", room(d1))
-            .room("/d2", room(d2));
+            .free_space("/d1", room(d1))
+            .free_space("/d2", room(d2));
         let mut platform = MemoryPlatform::new(&disk);
         let found = platform.run(&["--node-id=1", "--log-dir=/d1,/d2", "--dry-run"]);
         assert_eq!(found, code, "{d1} {d2}: {:?}", platform.stderr);

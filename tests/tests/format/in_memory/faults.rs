@@ -11,7 +11,7 @@ use crate::runs::{self, marker};
 #[test]
 fn slow_finishes_the_job_after_a_fault_at_any_step() {
     let runs = runs::of_both_programs().into_iter();
-    let checked: usize = runs.map(|run| check_each(&Expected::of(run))).sum();
+    let checked: usize = runs.map(|run| check_each(&Expected::record(run))).sum();
     println!("{checked} faults");
     assert!(checked > 1500, "only {checked} faults");
 }

@@ -249,7 +249,7 @@ fn replaces_the_marker_of_the_metadata_log_directory_last() {
 fn syncs_each_change_once_before_it_publishes() {
     for run in runs::all() {
         let name = run.name;
-        let expected = Expected::of(run);
+        let expected = Expected::record(run);
         let metadata = expected.run.directories[0];
         let steps = &expected.steps;
         let is_rename = |step: &String| step.starts_with("rename ");

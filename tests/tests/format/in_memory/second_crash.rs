@@ -26,7 +26,7 @@ fn slow_finishes_the_job_after_a_crash_of_the_rerun() {
     runs.retain(|run| CRASHED_TWICE.contains(&run.name));
     assert_eq!(runs.len(), CRASHED_TWICE.len());
     for run in runs {
-        let expected = Expected::of(run);
+        let expected = Expected::record(run);
         let mut met: BTreeSet<Contents> = BTreeSet::new();
         for step in 0..expected.steps.len() {
             for first in states(&expected, None, step, FIRST_MAX) {

@@ -129,7 +129,7 @@ fn slow_notices_every_missing_sync() {
     let mut missed = 0;
     let mut not_missed = BTreeSet::new();
     for run in runs::all() {
-        let expected = Expected::of(run);
+        let expected = Expected::record(run);
         for (index, step) in expected.steps.iter().enumerate() {
             if !step.starts_with("sync") {
                 continue;

@@ -144,7 +144,7 @@ fn slow_notices_every_swap_of_two_dependent_steps() {
     let mut noticed: BTreeMap<String, usize> = BTreeMap::new();
     let mut unnoticed: BTreeMap<String, BTreeSet<&str>> = BTreeMap::new();
     for run in runs::all() {
-        let expected = Expected::of(run);
+        let expected = Expected::record(run);
         let disk = (expected.run.build)();
         let plan = run_swapped(&expected, &disk, None).unwrap();
         let whole = disk.contents();

@@ -5,14 +5,14 @@ use std::os::unix::fs::{PermissionsExt as _, symlink};
 
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::{Context, Suite};
-use krabka_format_tests::{golden, saved};
+use krabka_format_tests::{golden, text_encodings};
 
 use super::support::{
     DYNAMIC, credentials, format, kafka_records, krabka_records, node, refused, salted, users,
 };
 
 /// The maximum number of bytes in a file with credentials (docs/reference/format.md).
-const MOST_BYTES: usize = 1 << 20;
+const MAX_BYTES: usize = 1 << 20;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
     suite
@@ -131,7 +131,7 @@ fn however_saved(context: &Context) {
         row.expect("a row").split('\t').collect::<Vec<_>>()
     });
     let lines: Vec<String> = rows.iter().enumerate().map(specification).collect();
-    for bytes in saved::in_every_way(&format!("# users\n{}\n", lines.join("\n"))) {
+    for bytes in text_encodings::in_all_encodings(&format!("# users\n{}\n", lines.join("\n"))) {
         context.write("users", bytes);
         format(context, &["--add-scram-file", &context.path("users")]);
         assert_eq!(users(krabka_records(context)), ["u0", "u1", "u2"]);
@@ -144,7 +144,7 @@ fn however_saved(context: &Context) {
 
 fn undecodable(context: &Context) {
     let path = context.path("users");
-    for (bytes, message) in saved::undecodable(&salted("a")) {
+    for (bytes, message) in text_encodings::undecodable(&salted("a")) {
         context.write("users", bytes);
         let message = format!("--add-scram-file {path}: {message}");
         refused(context, &["--add-scram-file", &path], 2, &message);
@@ -185,7 +185,7 @@ fn standard_input(context: &Context) {
          quotes are required if the password contains a comma.",
         "--add-scram-file -: line 2: Failed to find equals sign in SCRAM argument",
     ]);
-    let run = dashed.clone().stdin(vec![b'#'; MOST_BYTES + 1]).run();
+    let run = dashed.clone().stdin(vec![b'#'; MAX_BYTES + 1]).run();
     run.assert_code(2).assert_stderr_lines(&[
         "Note: a credentials file may have at most 1 MiB.",
         "--add-scram-file: cannot read standard input: the file is too large",
@@ -238,7 +238,7 @@ fn not_read(context: &Context) {
 
 fn bound(context: &Context) {
     let line = salted("a") + "\n";
-    let fill = "#".repeat(MOST_BYTES - line.len());
+    let fill = "#".repeat(MAX_BYTES - line.len());
     let path = context.path("users");
     context.write("users", format!("{line}{fill}#"));
     let message = format!("--add-scram-file: cannot read {path}: the file is too large");

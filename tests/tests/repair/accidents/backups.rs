@@ -1,11 +1,11 @@
 //! Tests the diagnosis and the remedies for each measured case in `tests/data/backups`.
 
-use krabka_format_tests::accidents::{BackupCase, Expected, Operator};
+use krabka_format_tests::accidents::{BackupCase, ExpectedRecovery, Operator};
 
 #[test]
 fn measured_cases_have_their_answers() {
     let mut failed = Vec::new();
-    for case in BackupCase::chosen("states") {
+    for case in BackupCase::selected("states") {
         let accident = &case.row.accident;
         if case.row.needs_root() {
             println!(
@@ -17,9 +17,9 @@ fn measured_cases_have_their_answers() {
         let disk = tempfile::tempdir().unwrap();
         accident.unpack(disk.path());
         let operator = case.operator(Operator::new(disk.path()));
-        let mut faults = case.answer_faults(&operator.ask());
-        if case.expected != Expected::Untouched {
-            faults.extend(case.remedy_faults(&case.judge(&operator)));
+        let mut faults = case.check_diagnosis(&operator.run_doctor());
+        if case.expected != ExpectedRecovery::Untouched {
+            faults.extend(case.check_recovery(&case.run_remedies(&operator)));
         }
         if !faults.is_empty() {
             println!("\n{}\n    {}", accident.name, faults.join("\n    "));

@@ -15,7 +15,7 @@ mod tally;
 
 use std::env;
 
-use krabka_format_tests::accidents::{Accident, Judgement, Operator, Row};
+use krabka_format_tests::accidents::{Accident, Operator, RemedyOutcome, Row};
 
 use tally::Tally;
 
@@ -29,9 +29,9 @@ fn slow_random_accidents_lose_no_record() {
     let mut tally = Tally::default();
     for index in 0..number("KRABKA_FORMAT_ACCIDENTS", 80) {
         let disk = tempfile::tempdir().unwrap();
-        let accident = Accident::drawn(seed.wrapping_add(index), disk.path());
+        let accident = Accident::random(seed.wrapping_add(index), disk.path());
         let operator = Operator::new(disk.path());
-        let mut judgement = Judgement::of(accident.ledger(), &operator);
+        let mut judgement = RemedyOutcome::run_plain_remedies(accident.ledger(), &operator);
         judgement.accept_old_records(&operator);
         tally.add(&accident, &judgement);
     }
@@ -44,8 +44,9 @@ fn slow_random_accidents_with_backups_resurrect_no_record() {
     let mut tally = Tally::default();
     for index in 0..number("KRABKA_FORMAT_ACCIDENTS", 80) {
         let disk = tempfile::tempdir().unwrap();
-        let accident = Accident::drawn_with_backups(seed.wrapping_add(index), disk.path());
-        let judgement = Judgement::of(accident.ledger(), &Operator::new(disk.path()));
+        let accident = Accident::random_with_backups(seed.wrapping_add(index), disk.path());
+        let judgement =
+            RemedyOutcome::run_plain_remedies(accident.ledger(), &Operator::new(disk.path()));
         tally.add(&accident, &judgement);
     }
     tally.finish("random accidents with backups");
@@ -57,9 +58,9 @@ fn slow_live_snapshots_undo_no_later_change_without_consent() {
     let mut tally = Tally::default();
     for index in 0..number("KRABKA_FORMAT_ACCIDENTS", 40) {
         let disk = tempfile::tempdir().unwrap();
-        let accident = Accident::drawn_with_live_snapshot(seed.wrapping_add(index), disk.path());
+        let accident = Accident::random_with_live_snapshot(seed.wrapping_add(index), disk.path());
         let operator = Operator::new(disk.path());
-        let mut judgement = Judgement::of(accident.ledger(), &operator);
+        let mut judgement = RemedyOutcome::run_plain_remedies(accident.ledger(), &operator);
         // The ledger has only the current topics, so it cannot judge a node with older metadata.
         if !accident.command.contains("__cluster_metadata") {
             judgement.accept_old_records(&operator);
@@ -71,7 +72,7 @@ fn slow_live_snapshots_undo_no_later_change_without_consent() {
 
 #[test]
 fn slow_measured_accidents_are_cured_if_their_records_are_there() {
-    let rows = Row::chosen(Row::measured()).into_iter();
+    let rows = Row::selected(Row::measured()).into_iter();
     let (of_root, rows): (Vec<Row>, Vec<Row>) = rows.partition(Row::needs_root);
     println!(
         "{} rows of root are left to `make test-nodes SUITE=doctor`",
@@ -81,7 +82,7 @@ fn slow_measured_accidents_are_cured_if_their_records_are_there() {
     for row in rows {
         let disk = tempfile::tempdir().unwrap();
         row.accident.unpack(disk.path());
-        tally.add(&row.accident, &row.judge(Operator::new(disk.path())));
+        tally.add(&row.accident, &row.run_remedies(Operator::new(disk.path())));
     }
     tally.finish("measured accidents");
 }

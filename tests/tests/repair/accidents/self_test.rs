@@ -4,7 +4,9 @@ use krabka_format_tests::accidents::Property::{
     self, BytesKept, OffsetsKept, OnlySparesAside, OtherNodesKept, OwnPartition, ServedOrNamed,
     StaysGone, StaysInService,
 };
-use krabka_format_tests::accidents::{Answer, Fault, Judgement, Ledger, Operator, Survey};
+use krabka_format_tests::accidents::{
+    DoctorOutput, Ledger, Operator, RemedyOutcome, Survey, Violation,
+};
 use krabka_format_tests::golden;
 use serde_json::json;
 
@@ -21,11 +23,11 @@ fn violated_on(archive: &str, accident: &str, remedy: &str, named: &str) -> Vec<
     golden::unpack(archive, disk.path());
     let [before, after] = [accident, remedy].map(|command| {
         golden::shell(command, disk.path());
-        Survey::of(Ledger::of(archive), disk.path())
+        Survey::scan(Ledger::for_archive(archive), disk.path())
     });
     let finding = json!({"consequence": "degraded", "paths": [named]});
-    let answer = Answer(json!({"verdict": "degraded", "findings": [finding]}));
-    Fault::all(&before, &after, &answer)
+    let answer = DoctorOutput(json!({"verdict": "degraded", "findings": [finding]}));
+    Violation::find_all(&before, &after, &answer)
         .iter()
         .map(|fault| fault.property)
         .collect()
@@ -42,8 +44,8 @@ fn an_unchanged_disk_serves_its_ledger() {
     ] {
         let disk = tempfile::tempdir().unwrap();
         golden::unpack(archive, disk.path());
-        let survey = Survey::of(Ledger::of(archive), disk.path());
-        assert!(survey.has_all() && survey.serves_all(), "{archive}");
+        let survey = Survey::scan(Ledger::for_archive(archive), disk.path());
+        assert!(survey.has_all_batches() && survey.serves_all(), "{archive}");
     }
 }
 
@@ -144,10 +146,10 @@ fn old_records_have_to_be_copied() {
             program: disk.path().join("krabka-format"),
             ..Operator::new(disk.path())
         };
-        let mut judgement = Judgement::of(Ledger::of(BASE), &operator);
-        assert!(!judgement.is_cured());
+        let mut judgement = RemedyOutcome::run_plain_remedies(Ledger::for_archive(BASE), &operator);
+        assert!(!judgement.is_recovered());
         judgement.accept_old_records(&operator);
-        assert!(judgement.is_cured() && judgement.used_flag);
+        assert!(judgement.is_recovered() && judgement.used_flag);
         let violated: Vec<Property> = judgement
             .faults
             .iter()

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use krabka_format_tests::accidents::{Accident, Judgement, Property};
+use krabka_format_tests::accidents::{Accident, Property, RemedyOutcome};
 
 #[derive(Debug, Default)]
 pub(crate) struct Tally {
@@ -21,25 +21,29 @@ pub(crate) struct Tally {
 
 impl Tally {
     /// Prints a failure at once. All but its commands are comments, so that it can be pasted.
-    pub(crate) fn add(&mut self, accident: &Accident, judgement: &Judgement) {
-        let Judgement {
+    pub(crate) fn add(&mut self, accident: &Accident, judgement: &RemedyOutcome) {
+        let RemedyOutcome {
             before,
             after,
             followed,
             faults,
             used_flag,
         } = judgement;
-        let is_curable = before.has_all() && !before.serves_all();
+        let is_curable = before.has_all_batches() && !before.serves_all();
         self.all += 1;
         self.curable += usize::from(is_curable);
-        self.cured += usize::from(is_curable && judgement.is_cured());
-        if *used_flag && judgement.is_cured() {
+        self.cured += usize::from(is_curable && judgement.is_recovered());
+        if *used_flag && judgement.is_recovered() {
             self.with_flag.push(accident.name.clone());
         }
-        self.harmed += usize::from(faults.iter().any(|fault| fault.property.is_about_harm()));
+        self.harmed += usize::from(
+            faults
+                .iter()
+                .any(|fault| fault.property.violation_is_harmful()),
+        );
         *self.rounds.entry(followed.rounds).or_default() += 1;
         if faults.is_empty() {
-            if is_curable && !judgement.is_cured() && std::env::var_os("UNCURED").is_some() {
+            if is_curable && !judgement.is_recovered() && std::env::var_os("UNCURED").is_some() {
                 println!("\n{accident}# only named: {}", followed.last);
             }
             return;
@@ -51,7 +55,7 @@ impl Tally {
         lines.extend(
             after
                 .service
-                .stop
+                .fatal_entry
                 .iter()
                 .map(|path| format!("{path} stops the node")),
         );

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use krabka_format_tests::command_line::typed;
+use krabka_format_tests::command_line::run_typed;
 use krabka_format_tests::doctor::ASIDE;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden::{shell, unpack};
@@ -56,7 +56,7 @@ fn finishes(recorded: &Context) {
         assert!(last > first, "{case}");
         for renames in first..=last {
             let context = &disks_after(recorded, case, renames);
-            let run = typed(context, &command(recorded, case));
+            let run = run_typed(context, &command(recorded, case));
             assert_eq!(run.stderr, "", "{case} after {renames} renames");
             let compare = format!(
                 "diff -r -x {ASIDE} . '{}/finished'; test -f d?/{ASIDE}/*/done.json",
@@ -71,7 +71,7 @@ fn refuses(recorded: &Context) {
     unpack(ARCHIVE, recorded.dir());
     let untouched = &disks_after(recorded, "archives", 1);
     let before = untouched.tree();
-    typed(untouched, &command(recorded, "archives")).assert_code(3);
+    run_typed(untouched, &command(recorded, "archives")).assert_code(3);
     untouched.assert_unchanged(&before);
     for (case, change, message) in [
         (
@@ -93,7 +93,7 @@ fn refuses(recorded: &Context) {
         let context = &disks_after(recorded, case, 2);
         shell(change, context.dir());
         let before = context.tree();
-        typed(context, &command(recorded, case))
+        run_typed(context, &command(recorded, case))
             .assert_code(3)
             .assert_stderr_contains(message);
         context.assert_unchanged(&before);

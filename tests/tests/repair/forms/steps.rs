@@ -1,6 +1,6 @@
 //! The checks before the first step of a repair, copies of directories, and the undo script.
 
-use krabka_format_tests::command_line::{paste, typed};
+use krabka_format_tests::command_line::{paste, run_typed};
 use krabka_format_tests::doctor::{ASIDE, json};
 use krabka_format_tests::forms::{Form, require_root};
 use krabka_format_tests::golden::{node_state, shell};
@@ -156,18 +156,18 @@ fn summary(context: &Context) {
         .unwrap()
         .trim_start_matches("krabka-format ");
     let script = format!("d2/{ASIDE}/{}/undo.sh", command.split(' ').nth(2).unwrap());
-    let dry_run = typed(context, &format!("{command} --dry-run"));
+    let dry_run = run_typed(context, &format!("{command} --dry-run"));
     assert!(
         dry_run.assert_code(0).stdout.lines().count() < 20,
         "{dry_run}"
     );
     for _ in 0..2 {
-        let run = typed(context, command);
+        let run = run_typed(context, command);
         run.assert_code(0).assert_stdout_contains(&script);
         assert!(run.stdout.lines().count() < 20, "{run}");
     }
     let report: Value =
-        serde_json::from_str(&typed(context, &format!("{command} --json")).stdout).unwrap();
+        serde_json::from_str(&run_typed(context, &format!("{command} --json")).stdout).unwrap();
     assert_eq!(report["undoFile"], script);
     assert_eq!(report["undo"].as_array().unwrap().len(), 207);
     let with_script = json(context, &["d1", "d2"]);
@@ -192,7 +192,7 @@ fn undo_halfway(context: &Context) {
         ],
     );
     shell("cp -a d2 halfway", context.dir());
-    typed(context, REPAIR).assert_code(0);
+    run_typed(context, REPAIR).assert_code(0);
     let folder = format!("{ASIDE}/0000000a");
     let script = format!(
         "cp d2/{folder}/undo.sh halfway/{folder}; rm -r d2; mv halfway d2; sh d2/{folder}/undo.sh

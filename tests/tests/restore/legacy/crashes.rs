@@ -21,7 +21,7 @@ fn different_states(expected: &Expected, most: usize) -> Vec<CrashState> {
 
 #[test]
 fn slow_finishes_the_restore_after_a_crash_at_any_step() {
-    for expected in runs::ALL.map(Expected::of) {
+    for expected in runs::ALL.map(Expected::record) {
         check_end(&expected, None).unwrap();
         let states = different_states(&expected, 4096);
         println!("{:6} crash states: {}", states.len(), expected.run.name);
@@ -35,7 +35,7 @@ fn slow_finishes_the_restore_after_a_crash_at_any_step() {
 
 #[test]
 fn slow_finishes_the_restore_after_a_fault_at_any_step() {
-    for expected in runs::ALL.map(Expected::of) {
+    for expected in runs::ALL.map(Expected::record) {
         let checked = check_each(&expected);
         println!("{checked:6} faults: {}", expected.run.name);
         assert!(checked > 4 * expected.steps.len());
@@ -46,7 +46,7 @@ fn slow_finishes_the_restore_after_a_fault_at_any_step() {
 #[test]
 fn slow_finishes_the_restore_after_a_crash_of_the_rerun() {
     for run in [runs::ONE_DIRECTORY, runs::OVER_A_FORMAT] {
-        let expected = Expected::of(run);
+        let expected = Expected::record(run);
         let first = different_states(&expected, 2);
         let visited: usize = first.iter().map(|at| crash_again(&expected, at)).sum();
         println!("{visited:6} states after two: {}", expected.run.name);
@@ -57,7 +57,7 @@ fn slow_finishes_the_restore_after_a_crash_of_the_rerun() {
 /// A failed run leaves changes that are not synced, which a later crash may undo.
 #[test]
 fn slow_finishes_the_restore_after_a_kill_and_then_a_power_cut() {
-    let expected = Expected::of(runs::BESIDE_FORMATTED);
+    let expected = Expected::record(runs::BESIDE_FORMATTED);
     let mut met = BTreeSet::new();
     for killed in 0..expected.steps.len() {
         for cut in 0.. {
@@ -93,7 +93,7 @@ fn half_logs(expected: &Expected) -> impl Iterator<Item = CrashState> {
 #[test]
 fn no_other_run_touches_half_a_log() {
     let mut tried = 0;
-    for expected in [runs::ONE_DIRECTORY, runs::TWO_DIRECTORIES].map(Expected::of) {
+    for expected in [runs::ONE_DIRECTORY, runs::TWO_DIRECTORIES].map(Expected::record) {
         let directories = format!("--log-dir={}", expected.run.directories.join(","));
         let plain = ["--node-id=1", "-g", "--standalone", &directories];
         let plain = [&plain[..], &["--controller-listener=c1:9093"]].concat();
@@ -132,7 +132,7 @@ fn answer(disk: &MemoryFilesystem, arguments: &[&str]) -> Value {
 #[test]
 fn doctor_and_info_only_say_to_restore_again() {
     let mut asked = 0;
-    for expected in [runs::TWO_DIRECTORIES, runs::BESIDE_FORMATTED].map(Expected::of) {
+    for expected in [runs::TWO_DIRECTORIES, runs::BESIDE_FORMATTED].map(Expected::record) {
         for state in half_logs(&expected) {
             let ask = |command| {
                 let arguments = [&[command, "--json"], expected.run.directories].concat();
@@ -161,7 +161,7 @@ fn doctor_and_info_only_say_to_restore_again() {
 /// The disk reports each write as done, but one file stays empty.
 #[test]
 fn publishes_no_log_that_was_written_wrongly() {
-    for expected in runs::ALL.map(Expected::of) {
+    for expected in runs::ALL.map(Expected::record) {
         let steps = expected.steps.iter().enumerate();
         let writes: Vec<_> = steps
             .filter(|(_, line)| line.starts_with("write /d1/__cluster"))

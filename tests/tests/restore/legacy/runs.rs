@@ -27,7 +27,7 @@ const DYNAMIC_VOTERS: &str = "--initial-controllers=1@c1:9093:AQIDBAUGBwgJCgsMDQ
 fn tree(unpack: impl FnOnce(&Path)) -> Tree {
     let folder = tempfile::tempdir().expect("a temporary directory");
     unpack(folder.path());
-    Tree::of(folder.path())
+    Tree::capture(folder.path())
 }
 
 /// The checks of the suites need a cluster id of 16 bytes.

@@ -4,8 +4,8 @@ use std::cell::RefCell;
 use std::collections::BTreeSet;
 
 use krabka_format_check::cluster::CheckedNode;
-use krabka_format_check::deployment::format::Formatter;
-use krabka_format_check::discovery::{Inputs, MOST_FILE_BYTES};
+use krabka_format_check::deployment::format::FormatParser;
+use krabka_format_check::discovery::{Inputs, MAX_FILE_BYTES};
 use krabka_format_check::properties::{Kafka, Sources};
 use krabka_format_check::report::{Checked, Finding};
 use krabka_format_formatter::Code;
@@ -84,7 +84,7 @@ impl<'a, 'c> CheckInputs<'a, 'c> {
 
 impl Inputs for CheckInputs<'_, '_> {
     fn named_file(&self, path: &str) -> Result<Vec<u8>, Fault> {
-        let bytes = self.context.form.read_checked_file(path, MOST_FILE_BYTES)?;
+        let bytes = self.context.form.read_checked_file(path, MAX_FILE_BYTES)?;
         if self.context.console.screen().is_some() {
             self.sources.borrow_mut().add(path, &bytes);
         }
@@ -92,7 +92,7 @@ impl Inputs for CheckInputs<'_, '_> {
     }
 
     fn found_file(&self, path: &str) -> Result<Vec<u8>, Fault> {
-        self.read_regular_file(path, MOST_FILE_BYTES)
+        self.read_regular_file(path, MAX_FILE_BYTES)
     }
 
     fn filesystem(&self) -> &dyn Filesystem {
@@ -123,7 +123,7 @@ impl Sources for CheckInputs<'_, '_> {
     }
 }
 
-impl Formatter for CheckInputs<'_, '_> {
+impl FormatParser for CheckInputs<'_, '_> {
     fn parse(&self, arguments: &[String]) -> Option<Result<CheckedNode, Finding>> {
         let mut words = Zeroizing::new(arguments.to_vec());
         words.retain(|word| word != "--sandbox");

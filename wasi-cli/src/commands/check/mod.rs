@@ -9,7 +9,7 @@ use clap::Parser;
 use clap::builder::ArgPredicate;
 use krabka_format_check::cluster::OutsideName;
 use krabka_format_check::command;
-use krabka_format_check::discovery::{MOST_FILE_BYTES, Program, Request, Selector};
+use krabka_format_check::discovery::{MAX_FILE_BYTES, Program, Request, Selector};
 use krabka_format_check::properties::Refusal;
 use krabka_format_check::report::Checked;
 use krabka_format_formatter::ExitCode;
@@ -20,7 +20,7 @@ use krabka_format_formatter::shown::Shown;
 use super::configuration::{
     CommandContext, NodeOptions, Syntax, config_as_paths, kafka_version, variable,
 };
-use super::sandbox_inputs::Shared;
+use super::sandbox_inputs::SandboxInputs;
 use crate::commands::names;
 use crate::console::{Console, Styled};
 use crate::exit::{finish, finish_with_error, print_usage};
@@ -150,9 +150,13 @@ impl CheckInvocation {
     /// # Errors
     /// The exit code of the run.
     #[doc(hidden)]
-    pub fn shared(&self, form: &dyn Form, console: &mut dyn Console) -> Result<Shared, ExitCode> {
+    pub fn sandbox_inputs(
+        &self,
+        form: &dyn Form,
+        console: &mut dyn Console,
+    ) -> Result<SandboxInputs, ExitCode> {
         let paths = [self.paths(), self.compose_files.clone()].concat();
-        let shared = Shared::for_check(&paths, &self.program, form);
+        let shared = SandboxInputs::for_check(&paths, &self.program, form);
         shared.map_err(|fault| report_unreadable("-", fault, self.json, console))
     }
 }
@@ -196,7 +200,7 @@ pub(crate) fn run(
 ///
 /// # Errors
 /// The Kafka version does not exist, or the only path cannot be read.
-pub fn verdict(
+pub fn check_silently(
     request: &Request,
     kafka_version: Option<String>,
     form: &mut dyn Form,
@@ -300,7 +304,7 @@ pub fn read(
     form: &dyn Form,
     console: &mut dyn Console,
 ) -> Result<Vec<u8>, ExitCode> {
-    let read = form.read_input_file(&invocation.file, MOST_FILE_BYTES);
+    let read = form.read_input_file(&invocation.file, MAX_FILE_BYTES);
     read.map_err(|fault| report_unreadable(&invocation.file, fault, invocation.json, console))
 }
 
@@ -308,7 +312,7 @@ pub fn read(
 fn report_unreadable(file: &str, fault: Fault, json: bool, console: &mut dyn Console) -> ExitCode {
     let path = if file == "-" { "standard input" } else { file };
     if fault.kind == ErrorKind::FileTooLarge {
-        let max_mib = MOST_FILE_BYTES >> 20;
+        let max_mib = MAX_FILE_BYTES >> 20;
         let usage = Usage {
             json,
             ..Usage::new(format!("{} is longer than {max_mib} MiB", Shown(path)))

@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 
 use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Command, CommandFactory as _, Parser};
-use krabka_format_check::properties::NamedKafka;
+use krabka_format_check::properties::TargetKafka;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::features::{KrabkaRelease, parse_feature_argument};
 use krabka_format_formatter::ids::{DirectoryId, GivenClusterId, NodeId};
@@ -37,8 +37,8 @@ use crate::usage::Usage;
 pub(crate) struct Arguments {
     /// The lowest Kafka version that the nodes run, such as 4.3.1. Always pass it for Apache Kafka:
     /// without it, the files are for krabka
-    #[arg(long, value_name = "VERSION", value_parser = str::parse::<NamedKafka>, conflicts_with = "krabka_version", help_heading = "Target")]
-    pub(crate) kafka_version: Option<NamedKafka>,
+    #[arg(long, value_name = "VERSION", value_parser = str::parse::<TargetKafka>, conflicts_with = "krabka_version", help_heading = "Target")]
+    pub(crate) kafka_version: Option<TargetKafka>,
 
     /// The lowest krabka version that the nodes run. Not for Apache Kafka [default:
     /// `KRABKA_VERSION`]

@@ -162,7 +162,7 @@ pub(super) fn report_invalid_invocation(
         console.print(&render::note(&note));
     }
     let exit_code = finish_with_format_error(error, console);
-    if let Some(note) = format::note_after_refusal(&invocation.settings, error) {
+    if let Some(note) = format::note_on_later_krabka(&invocation.settings, error) {
         console.print(&render::note(&note));
     }
     exit_code

@@ -86,7 +86,7 @@ pub(super) fn add_finding(checked: &mut Checked, finding: Finding) {
         cluster.findings.push(checked.findings.len());
     }
     checked.findings.push(finding);
-    checked.judge();
+    checked.update_verdicts();
 }
 
 impl CheckedProject<'_> {

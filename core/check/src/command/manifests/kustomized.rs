@@ -123,7 +123,7 @@ impl<'a> KustomizedFiles<'a> {
     /// Records in `manifests` which of a set's `objects` are unlisted or patched.
     pub(super) fn apply_to(&self, objects: &[ManifestObject<'_>], manifests: &mut Manifests) {
         for path in self.unlisted_files(objects) {
-            manifests.add_gap_of_nodes(ConfigFinding::new(
+            manifests.add_note_if_node_found(ConfigFinding::new(
                 &Place::file(path),
                 not_in_kustomization(),
             ));

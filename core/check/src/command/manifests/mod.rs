@@ -18,7 +18,7 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::{ConfigFinding, Place};
 
 use crate::cluster::outside::OutsideNames;
-use crate::deployment::format::Formatter;
+use crate::deployment::format::FormatParser;
 use crate::discovery::index::NameIndex;
 use crate::discovery::input::Input;
 use crate::discovery::keywords::ShortHash;
@@ -115,7 +115,7 @@ impl ManifestFiles {
     pub(super) fn check(
         self,
         dialect: Dialect,
-        formatter: &dyn Formatter,
+        formatter: &dyn FormatParser,
         outside: &OutsideNames,
     ) -> Vec<Checked> {
         let mut results = Vec::new();

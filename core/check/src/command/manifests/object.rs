@@ -3,7 +3,7 @@
 use alloc::collections::BTreeSet;
 use alloc::vec::Vec;
 
-use crate::container::reference::Reference;
+use crate::container::reference::KafkaImage;
 use crate::container::yaml::Yaml;
 use crate::discovery::keywords::{has_node_keywords, is_name_byte};
 use crate::kubernetes::is_kustomization;
@@ -147,7 +147,7 @@ impl<'a> References<'a> {
         match key {
             "image" => {
                 self.has_node_keywords |=
-                    Reference::parse(text).is_some() || text.contains("krabka");
+                    KafkaImage::parse(text).is_some() || text.contains("krabka");
             }
             "serviceName" | "subdomain" => self.hosts.extend([text]),
             // A script may build an address from such a value.

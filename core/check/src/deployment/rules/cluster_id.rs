@@ -5,7 +5,7 @@ use krabka_format_formatter::ids::Uuid;
 
 use super::node_container::{ConfigSource, NodeContainer};
 use super::variables::value_needs;
-use crate::deployment::preparation::cluster_id_at_each_start;
+use crate::deployment::storage_commands::cluster_id_at_each_start;
 use crate::image_table::image::Image;
 use crate::properties::storage::Storage;
 use crate::rule::declare_rules;

@@ -14,10 +14,10 @@ use super::node_container::{ConfigSource, NodeContainer};
 use crate::container::files::resolve;
 use crate::container::mounts::MountSource;
 use crate::image_table::image::Image;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
-    fn file_not_mounted(what: Words) {
+    fn file_not_mounted(what: StaticText) {
         name: "container/file-not-mounted",
         code: FileNotMounted,
         severity: Error,
@@ -25,7 +25,7 @@ declare_rules! {
         help: "Correct the path, or mount the file.",
     }
 
-    fn file_not_among_keys(what: Words) {
+    fn file_not_among_keys(what: StaticText) {
         name: "container/file-not-among-keys",
         code: FileNotMounted,
         severity: Error,
@@ -41,7 +41,7 @@ declare_rules! {
         help: "Add that section.",
     }
 
-    fn file_not_beside(what: Words) {
+    fn file_not_beside(what: StaticText) {
         name: "container/file-not-beside",
         code: NotChecked,
         severity: Note,
@@ -50,7 +50,7 @@ declare_rules! {
         advice: "Correct the path. If the file is generated, create it before the check.",
     }
 
-    fn file_not_known(what: Words) {
+    fn file_not_known(what: StaticText) {
         name: "container/file-not-known",
         code: NotChecked,
         severity: Note,
@@ -94,7 +94,7 @@ pub(super) fn check(
     findings: &mut Vec<ConfigFinding>,
 ) {
     let mut require = |what: &'static str, path: &str, place: &Place| {
-        let finding = check_file(Words(what), path, container)
+        let finding = check_file(StaticText(what), path, container)
             .map(|problem| ConfigFinding::new(place, problem));
         if let Some(finding) = finding.filter(|finding| !findings.contains(finding)) {
             findings.push(finding);
@@ -142,11 +142,11 @@ pub(super) fn check(
 const JAAS_FILE: &str = "the JAAS file";
 
 /// Checks one file. Messages omit the path, since a user may have written a secret in its place.
-fn check_file(what: Words, path: &str, container: &NodeContainer<'_>) -> Option<Problem> {
+fn check_file(what: StaticText, path: &str, container: &NodeContainer<'_>) -> Option<Problem> {
     match presence(path, container) {
         Presence::Present {
             may_have_server_section: false,
-        } if what == Words(JAAS_FILE) => Some(no_server_section()),
+        } if what == StaticText(JAAS_FILE) => Some(no_server_section()),
         Presence::Present { .. } => None,
         Presence::NotMounted => Some(file_not_mounted(what)),
         Presence::NotAmongKeys => Some(file_not_among_keys(what)),

@@ -14,10 +14,10 @@ use super::variables::value_needs;
 use crate::container::runtime::Located;
 use crate::image_table::image::Image;
 use crate::properties::surroundings::JAVA_OPTIONS;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
-    fn option_in_quotes(name: Words) {
+    fn option_in_quotes(name: StaticText) {
         name: "container/option-in-quotes",
         code: JavaOptions,
         severity: Error,
@@ -26,7 +26,7 @@ declare_rules! {
         help: "Remove the quotation marks.",
     }
 
-    fn word_without_dash(name: Words, number: usize) {
+    fn word_without_dash(name: StaticText, number: usize) {
         name: "container/word-without-dash",
         code: JavaOptions,
         severity: Error,
@@ -35,7 +35,7 @@ declare_rules! {
         help: "Write each option without a space in it.",
     }
 
-    fn option_malformed(name: Words, flag: Words) {
+    fn option_malformed(name: StaticText, flag: StaticText) {
         name: "container/option-malformed",
         code: JavaOptions,
         severity: Error,
@@ -44,7 +44,7 @@ declare_rules! {
                by spaces.",
     }
 
-    fn option_gone(name: Words, flag: Words) {
+    fn option_gone(name: StaticText, flag: StaticText) {
         name: "container/option-gone",
         code: JavaOptions,
         severity: Error,
@@ -52,7 +52,7 @@ declare_rules! {
         help: "Remove the option.",
     }
 
-    fn option_not_known(name: Words, number: usize) {
+    fn option_not_known(name: StaticText, number: usize) {
         name: "container/option-not-known",
         code: NotChecked,
         severity: Note,
@@ -60,7 +60,7 @@ declare_rules! {
         advice: "Try the option with java -version in the image, then accept the note.",
     }
 
-    fn two_collectors(first: Words, second: Words) {
+    fn two_collectors(first: StaticText, second: StaticText) {
         name: "container/two-collectors",
         code: JavaOptions,
         severity: Error,
@@ -68,7 +68,7 @@ declare_rules! {
         help: "Choose one garbage collector.",
     }
 
-    fn collector_beside_default(name: Words) {
+    fn collector_beside_default(name: StaticText) {
         name: "container/collector-beside-default",
         code: JavaOptions,
         severity: Error,
@@ -156,7 +156,7 @@ impl<'a> JvmOptions<'a> {
             return None;
         }
         if READ_BY_JAVA.contains(&name) && options.contains(['"', '\'']) {
-            return Some(option_not_known(Words(name), 1));
+            return Some(option_not_known(StaticText(name), 1));
         }
         let mut words = (1..).zip(options.split_ascii_whitespace());
         let mut not_checked = None;
@@ -177,12 +177,14 @@ impl<'a> JvmOptions<'a> {
                     continue;
                 }
                 JavaOption::NotAnOption if word.starts_with(['"', '\'']) => {
-                    Some(option_in_quotes(Words(name)))
+                    Some(option_in_quotes(StaticText(name)))
                 }
-                JavaOption::NotAnOption => Some(word_without_dash(Words(name), number)),
-                JavaOption::Malformed(flag) => Some(option_malformed(Words(name), Words(flag))),
+                JavaOption::NotAnOption => Some(word_without_dash(StaticText(name), number)),
+                JavaOption::Malformed(flag) => {
+                    Some(option_malformed(StaticText(name), StaticText(flag)))
+                }
                 JavaOption::Removed { flag, since } if earliest_java(container) >= since => {
-                    Some(option_gone(Words(name), Words(flag)))
+                    Some(option_gone(StaticText(name), StaticText(flag)))
                 }
                 JavaOption::Removed { .. } | JavaOption::Unknown => None,
                 known => match self.apply_option(known, place) {
@@ -193,7 +195,7 @@ impl<'a> JvmOptions<'a> {
             if error.is_some() && is_certain {
                 return error;
             }
-            not_checked.get_or_insert_with(|| option_not_known(Words(name), number));
+            not_checked.get_or_insert_with(|| option_not_known(StaticText(name), number));
         }
         not_checked
     }
@@ -209,7 +211,7 @@ impl<'a> JvmOptions<'a> {
             JavaOption::Collector(name) => {
                 let earlier = self.collector.replace(located(name, place));
                 if let Some(earlier) = earlier.filter(|earlier| earlier.value != name) {
-                    return Err(two_collectors(Words(earlier.value), Words(name)));
+                    return Err(two_collectors(StaticText(earlier.value), StaticText(name)));
                 }
             }
             JavaOption::Property { name, value } => match name {
@@ -263,6 +265,6 @@ fn check_default_collector(
     if is_set || collector.value == "UseG1GC" {
         return None;
     }
-    let problem = collector_beside_default(Words(collector.value));
+    let problem = collector_beside_default(StaticText(collector.value));
     Some(ConfigFinding::new(&collector.place, problem))
 }

@@ -11,7 +11,7 @@ use krabka_format_formatter::filesystem::components;
 use super::node_container::{ConfigSource, NodeContainer};
 use crate::container::mounts::{Mount, VolumeKind};
 use crate::image_table::traits::ImageTraits;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn mount_not_checked(target: &str) {
@@ -22,7 +22,7 @@ declare_rules! {
         advice: "Verify that the mount hides no file that the image needs, then accept the note.",
     }
 
-    fn image_hidden(target: &str, hidden: Words) {
+    fn image_hidden(target: &str, hidden: StaticText) {
         name: "container/image-hidden",
         code: ImageHidden,
         severity: Error,
@@ -86,7 +86,7 @@ fn check_hidden_files(
     Some(if may_supply_files {
         mount_not_checked(target)
     } else {
-        image_hidden(target, Words(hidden))
+        image_hidden(target, StaticText(hidden))
     })
 }
 

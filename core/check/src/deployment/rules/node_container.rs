@@ -6,7 +6,7 @@ use alloc::string::String;
 use krabka_format_disks::config_finding::Place;
 
 use crate::container::mounts::Mounts;
-use crate::container::reference::Reference;
+use crate::container::reference::KafkaImage;
 use crate::container::runtime::Runtime;
 use crate::container::text::Variables;
 use crate::image_table::traits::ImageTraits;
@@ -29,7 +29,7 @@ pub(crate) enum ConfigSource {
 /// A container that runs a node.
 pub(crate) struct NodeContainer<'a> {
     pub(crate) place: &'a Place,
-    pub(crate) reference: Option<Reference>,
+    pub(crate) reference: Option<KafkaImage>,
     pub(crate) config_source: ConfigSource,
     /// False if the command has an unsupported step, which may create files, for example.
     pub(crate) is_command_analyzed: bool,
@@ -48,7 +48,7 @@ pub(crate) struct NodeContainer<'a> {
 
 impl NodeContainer<'_> {
     pub(super) fn traits(&self) -> Option<&'static ImageTraits> {
-        self.reference.map(Reference::traits)
+        self.reference.map(KafkaImage::traits)
     }
 
     /// Returns whether the container has only the files of a known image and of its mounts.
@@ -68,7 +68,7 @@ impl NodeContainer<'_> {
     /// Returns the line that sets a variable, or else the line of the container.
     pub(super) fn place_of(&self, name: &str) -> Place {
         match self.variables.get(name) {
-            Some(assignment) => assignment.place.clone().of_key(name),
+            Some(assignment) => assignment.place.clone().with_key(name),
             None => self.place.clone(),
         }
     }

@@ -9,10 +9,10 @@ use super::java::JvmOptions;
 use super::node_container::{ConfigSource, NodeContainer};
 use crate::container::runtime::Located;
 use crate::image_table::image::Image;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
-    fn port_no_number(user: Words) {
+    fn port_no_number(user: StaticText) {
         name: "container/port-no-number",
         code: JavaOptions,
         severity: Error,
@@ -20,7 +20,7 @@ declare_rules! {
         help: "Write a number up to 65535.",
     }
 
-    fn port_of_listener(user: Words, port: u16, name: &str) {
+    fn port_of_listener(user: StaticText, port: u16, name: &str) {
         name: "container/port-of-listener",
         code: PortTaken,
         severity: Error,
@@ -61,11 +61,11 @@ pub(super) fn check(
         let place = container.place_of(name);
         jmx_ports.push(Located { value, place });
     }
-    let jmx = jmx_ports.iter().map(|port| (Words("JMX"), port));
+    let jmx = jmx_ports.iter().map(|port| (StaticText("JMX"), port));
     let agents = jvm
         .agent_ports
         .iter()
-        .map(|port| (Words("a Java agent"), port));
+        .map(|port| (StaticText("a Java agent"), port));
     for (owner, setting) in jmx.chain(agents) {
         let Ok(port) = setting.value.trim().parse::<u16>() else {
             findings.push(ConfigFinding::new(&setting.place, port_no_number(owner)));
@@ -77,7 +77,7 @@ pub(super) fn check(
         let problem = match listeners.find(|listener| listener.port == i32::from(port)) {
             _ if port == 0 => continue,
             Some(listener) => port_of_listener(owner, port, &listener.name),
-            None if owner != Words("JMX") && jmx_ports.iter().any(is_same_port) => {
+            None if owner != StaticText("JMX") && jmx_ports.iter().any(is_same_port) => {
                 port_of_jmx(port)
             }
             None => continue,

@@ -14,10 +14,10 @@ use crate::container::runtime::User;
 use crate::image_table::image::Image;
 use crate::image_table::traits::{ImageTraits, Writers};
 use crate::properties::storage::{NamedPath, Storage};
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
-    fn named_user_refused(name: Words, uid: Detail<'_>) {
+    fn named_user_refused(name: StaticText, uid: Detail<'_>) {
         name: "container/named-user-refused",
         code: UserRefused,
         severity: Error,
@@ -42,7 +42,7 @@ declare_rules! {
         help: "Add runAsUser.",
     }
 
-    fn root_read_only(purpose: Words, path: &str) {
+    fn root_read_only(purpose: StaticText, path: &str) {
         name: "container/root-read-only",
         code: NotWritable,
         severity: Error,
@@ -50,7 +50,7 @@ declare_rules! {
         help: "Remove the setting, or mount a writable volume there.",
     }
 
-    fn mount_read_only(purpose: Words, path: &str) {
+    fn mount_read_only(purpose: StaticText, path: &str) {
         name: "container/mount-read-only",
         code: NotWritable,
         severity: Error,
@@ -58,7 +58,7 @@ declare_rules! {
         help: "Mount a writable volume there, and other files elsewhere.",
     }
 
-    fn user_cannot_write(purpose: Words, path: &str, uid: Detail<'_>) {
+    fn user_cannot_write(purpose: StaticText, path: &str, uid: Detail<'_>) {
         name: "container/user-cannot-write",
         code: NotWritable,
         severity: Error,
@@ -66,7 +66,7 @@ declare_rules! {
         help: "Run the container as the image's user, {uid}.",
     }
 
-    fn group_cannot_write(purpose: Words, path: &str) {
+    fn group_cannot_write(purpose: StaticText, path: &str) {
         name: "container/group-cannot-write",
         code: NotWritable,
         severity: Error,
@@ -74,7 +74,7 @@ declare_rules! {
         help: "Run the container with that group.",
     }
 
-    fn path_of_root(purpose: Words, path: &str, data: Words) {
+    fn path_of_root(purpose: StaticText, path: &str, data: StaticText) {
         name: "container/path-of-root",
         code: NotWritable,
         severity: Error,
@@ -82,7 +82,7 @@ declare_rules! {
         help: "For a new node, choose a path in {data}.",
     }
 
-    fn write_not_known(purpose: Words, path: &str) {
+    fn write_not_known(purpose: StaticText, path: &str) {
         name: "container/write-not-known",
         code: NotChecked,
         severity: Note,
@@ -91,7 +91,7 @@ declare_rules! {
         advice: "Verify that the container's user can write to this path.",
     }
 
-    fn path_relative(purpose: Words) {
+    fn path_relative(purpose: StaticText) {
         name: "container/path-relative",
         code: NotChecked,
         severity: Note,
@@ -139,7 +139,7 @@ declare_rules! {
 /// A directory that has to be writable.
 struct RequiredWrite<'a> {
     /// The reason for the write, as it appears in a message.
-    purpose: Words,
+    purpose: StaticText,
     path: &'a str,
     /// The line that sets the path, or else the line of the container.
     place: Place,
@@ -152,7 +152,7 @@ pub(super) fn check(container: &NodeContainer<'_>, findings: &mut Vec<ConfigFind
     for write in required_writes(container) {
         match check_write(&write, container) {
             Some(error) if !error.severity().is_note() => return findings.push(error),
-            Some(finding) if finding.is_gap() => note = Some(finding),
+            Some(finding) if finding.is_not_checked() => note = Some(finding),
             finding => note = note.or(finding),
         }
     }
@@ -175,7 +175,7 @@ fn check_run_as_non_root(container: &NodeContainer<'_>) -> Option<ConfigFinding>
             if reference.image != Image::Apache && container.review.dialect.is_at_least(4, 0) {
                 user_not_known()
             } else {
-                named_user_refused(Words(name), &user.uid)
+                named_user_refused(StaticText(name), &user.uid)
             }
         }
     };
@@ -193,7 +193,7 @@ fn required_writes<'a>(container: &'a NodeContainer<'_>) -> Vec<RequiredWrite<'a
             && container.mounts.targets().contains(&own_file);
         if container.config_source == ConfigSource::Script && !is_config_mounted {
             writes.push(RequiredWrite {
-                purpose: Words("the start script writes the node's configuration"),
+                purpose: StaticText("the start script writes the node's configuration"),
                 path: traits.config.path,
                 place: container.place.clone(),
             });
@@ -203,7 +203,7 @@ fn required_writes<'a>(container: &'a NodeContainer<'_>) -> Vec<RequiredWrite<'a
             ["KAFKA_GC_LOG_OPTS", "EXTRA_ARGS"].map(|name| container.variable(name));
         if let Some(logs) = traits.logs.filter(|_| has_own_options == [None, None]) {
             writes.push(RequiredWrite {
-                purpose: Words("Java writes its own logs"),
+                purpose: StaticText("Java writes its own logs"),
                 path: container.variable("LOG_DIR").unwrap_or(logs.path),
                 place: container.place_of("LOG_DIR"),
             });
@@ -215,7 +215,7 @@ fn required_writes<'a>(container: &'a NodeContainer<'_>) -> Vec<RequiredWrite<'a
             .entry(key)
             .map_or(container.place, |entry| &entry.place);
         writes.push(RequiredWrite {
-            purpose: Words("the node stores its data"),
+            purpose: StaticText("the node stores its data"),
             path,
             place: place.clone(),
         });
@@ -306,7 +306,7 @@ fn check_write_in_image(
         _ if !is_certain => write_not_known(write.purpose, write.path),
         Some(Writers::RootGroup) => group_cannot_write(write.purpose, write.path),
         Some(_) => user_cannot_write(write.purpose, write.path, &traits.user.uid),
-        None => path_of_root(write.purpose, write.path, Words(traits.data.path)),
+        None => path_of_root(write.purpose, write.path, StaticText(traits.data.path)),
     };
     Some(ConfigFinding::new(place, problem))
 }

@@ -14,7 +14,7 @@ use super::names::{
 };
 use super::passwords;
 use crate::images::shell::{ScriptState, VariableValue, known_value};
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn lists_differ() {
@@ -26,7 +26,7 @@ declare_rules! {
         advice: "List one password for each user.",
     }
 
-    fn not_one_of(name: &str, allowed: Words) {
+    fn not_one_of(name: &str, allowed: StaticText) {
         name: "images/not-one-of",
         code: StartScript,
         severity: Error,
@@ -145,7 +145,7 @@ fn validate(shell: &mut ScriptState<'_>) {
     ] {
         let is_allowed = |text: &str| words(allowed).any(|word| word == text);
         if !shell.text(name).is_none_or(is_allowed) {
-            shell.refuse(name, not_one_of(name, Words(allowed)));
+            shell.refuse(name, not_one_of(name, StaticText(allowed)));
         }
     }
 }

@@ -11,12 +11,12 @@ use zeroize::Zeroizing;
 use super::script::{Script, ScriptStep};
 use crate::container::mounts::Mounts;
 use crate::container::text::{PartialText, Variables};
-use crate::deployment::draft::chart_needs;
+use crate::deployment::chart_config::chart_needs;
 use crate::deployment::member::InitialVoters;
 use crate::properties::address::UNKNOWN_HOST;
 use crate::properties::entry::Entry;
 use crate::properties::keys::{NODE_ID, ROLES};
-use crate::rule::Words;
+use crate::rule::StaticText;
 
 const ADVERTISED: &str = "advertised.listeners";
 const ADDRESS_PLACEHOLDER: &str = "advertised-address-placeholder";
@@ -92,8 +92,10 @@ fn split_list(list: &str) -> impl Iterator<Item = &str> {
 impl<'a> InitEmulator<'a> {
     /// Adds a "not checked" note that names the missing input.
     pub(super) fn note_missing(&mut self, what: &'static str) {
-        self.not_checked_notes
-            .push(ConfigFinding::new(self.place, chart_needs(Words(what))));
+        self.not_checked_notes.push(ConfigFinding::new(
+            self.place,
+            chart_needs(StaticText(what)),
+        ));
     }
 
     fn value(&self, name: &str) -> Option<&'a PartialText> {

@@ -17,10 +17,10 @@ use super::variables::{Environment, PodContext};
 use crate::container::mounted;
 use crate::container::mounts::Mounts;
 use crate::container::programs::is_bitnami;
-use crate::container::reference::Reference;
+use crate::container::reference::KafkaImage;
 use crate::container::yaml::Yaml;
+use crate::deployment::chart_config::{CHART_CONFIG_FILE, ChartConfig};
 use crate::deployment::command::Argument;
-use crate::deployment::draft::{CHART_CONFIG_FILE, ChartConfig};
 use crate::rule::declare_rules;
 use emulator::InitEmulator;
 use script::Script;
@@ -163,7 +163,7 @@ impl InitContainer<'_> {
                 .iter()
                 .any(|prefix| name.starts_with(prefix))
         };
-        let is_as_in_chart = is_bitnami(Reference::parse(self.yaml.text_at(&["image"])?))
+        let is_as_in_chart = is_bitnami(KafkaImage::parse(self.yaml.text_at(&["image"])?))
             && init.variables.keys().all(is_chart_variable)
             && init.text("MY_POD_NAME") == Some(init.pod_name);
         if !is_as_in_chart {

@@ -16,7 +16,7 @@ use crate::properties::dialect::Dialect;
 use crate::properties::node::NodeConfig;
 use crate::properties::refusal::Refusal;
 use crate::properties::release::{newer_kafka_advice, parse_dialect, without_tag_prefix};
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn version_later(advice: Detail<'_>) {
@@ -29,7 +29,7 @@ declare_rules! {
         advice: "Upgrade krabka-format, or format with Kafka's own tool.",
     }
 
-    fn version_not_installed(named: &str, installed: Words, level: Detail<'_>) {
+    fn version_not_installed(named: &str, installed: StaticText, level: Detail<'_>) {
         name: "command/version-not-installed",
         code: NeedsLaterKafka,
         severity: Warning,
@@ -38,7 +38,7 @@ declare_rules! {
         help: "Pass --kafka-version {installed}, or upgrade Kafka first.",
     }
 
-    fn only_static_quorum(release: Words) {
+    fn only_static_quorum(release: StaticText) {
         name: "command/only-static-quorum",
         code: Usage,
         severity: Error,
@@ -51,14 +51,14 @@ declare_rules! {
 /// The value of `--kafka-version`.
 #[derive(Debug, Clone)]
 #[non_exhaustive]
-pub enum NamedKafka {
+pub enum TargetKafka {
     /// A version of a known release.
     Known(Dialect),
     /// A version newer than this program knows, as it was typed.
     Later(String),
 }
 
-impl FromStr for NamedKafka {
+impl FromStr for TargetKafka {
     type Err = &'static str;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
@@ -71,7 +71,7 @@ impl FromStr for NamedKafka {
     }
 }
 
-impl NamedKafka {
+impl TargetKafka {
     /// Applies this version's file layout, default feature levels and cluster id format.
     ///
     /// # Errors
@@ -113,7 +113,7 @@ impl NamedKafka {
             return Ok(());
         };
         if quorum == QuorumKind::Dynamic && !dialect.release.has_dynamic_quorum() {
-            return Err(only_static_quorum(Words(dialect.release.name())).into());
+            return Err(only_static_quorum(StaticText(dialect.release.name())).into());
         }
         match resolve_for_kafka(&settings.features, quorum) {
             Ok(levels) => dialect.check_levels(&levels, settings.log_directories.len()),
@@ -147,7 +147,7 @@ impl NodeConfig {
         let (feature, level) = installed
             .release
             .unsupported_level(features, self.is_unstable)?;
-        let installed = Words(installed.release.name());
+        let installed = StaticText(installed.release.name());
         let problem = version_not_installed(named, installed, &feature.at(level));
         Some(Remark::new(problem.code(), problem.text().into()).into_warning())
     }

@@ -13,10 +13,10 @@ use super::command::FormatCommand;
 use crate::properties::dialect::Dialect;
 use crate::properties::node::NodeConfig;
 use crate::properties::refusal::Refusal;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
-    fn several_directories(version: Detail<'_>, first: Words) {
+    fn several_directories(version: Detail<'_>, first: StaticText) {
         name: "command/several-directories",
         code: Usage,
         severity: Error,
@@ -105,7 +105,7 @@ impl Dialect {
         let checks_directories = self.tool().checks_directory_count;
         let has_several = data_directories > 1;
         if checks_directories && has_several && version.find_release(FIRST_JBOD_VERSION).is_none() {
-            return Err(several_directories(&version, Words(FIRST_JBOD_VERSION)).into());
+            return Err(several_directories(&version, StaticText(FIRST_JBOD_VERSION)).into());
         }
         Ok(())
     }

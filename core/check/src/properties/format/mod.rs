@@ -9,5 +9,5 @@ pub(crate) mod settings;
 mod tests;
 
 pub use command::{Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds};
-pub use kafka_version::NamedKafka;
+pub use kafka_version::TargetKafka;
 pub use settings::Chosen;

@@ -21,7 +21,7 @@ use crate::properties::dialect::Dialect;
 use crate::properties::node::NodeConfig;
 use crate::properties::refusal::Refusal;
 use crate::properties::release::newer_kafka_advice;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn release_refused(error: Detail<'_>) {
@@ -52,7 +52,7 @@ declare_rules! {
         advice: "Upgrade krabka-format, or format with Kafka's own tool.",
     }
 
-    fn flag_too_new(flag: Words, release: &str) {
+    fn flag_too_new(flag: StaticText, release: &str) {
         name: "command/flag-too-new",
         code: Usage,
         severity: Error,
@@ -208,7 +208,7 @@ impl FormatCommand<'_> {
             if exists {
                 return Ok(());
             }
-            Err(flag_too_new(Words(flag), dialect.release.name()).into())
+            Err(flag_too_new(StaticText(flag), dialect.release.name()).into())
         };
         if flags.adds_scram {
             require(dialect.tool().has_add_scram, "--add-scram")?;
@@ -316,7 +316,7 @@ fn listener_name(config: &NodeConfig) -> Result<Option<ListenerName>, Refusal> {
 
 /// Returns the address of a standalone controller (`StorageTool.createStandaloneDynamicVoters`).
 fn standalone_listener(config: &NodeConfig) -> Result<ControllerListener, Refusal> {
-    let listener = config.listeners.of_controller().into_iter().next();
+    let listener = config.listeners.controller_endpoints().into_iter().next();
     let listener = match listener {
         Some(listener) if config.roles.is_controller => listener,
         _ => return Err(standalone_broker().into()),

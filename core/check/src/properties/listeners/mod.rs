@@ -15,7 +15,7 @@ use super::keys::{
     PROTOCOL_MAP,
 };
 use super::server_properties::{ServerProperties, not_one_of};
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 use parse::{PLAINTEXT, PROTOCOLS, ProtocolMap};
 
 pub(crate) use parse::{Listener, Protocol, controller_names};
@@ -242,7 +242,7 @@ impl Listeners {
     }
 
     /// Returns the name of the listener with which the node connects to the controllers.
-    pub(crate) fn of_quorum(&self) -> Option<String> {
+    pub(crate) fn quorum_listener_name(&self) -> Option<String> {
         Some(self.controller_names.first()?.to_uppercase())
     }
 
@@ -256,7 +256,7 @@ impl Listeners {
 
     /// Returns the controller's advertised listeners, with the quorum's listener first
     /// (`KafkaConfig.effectiveAdvertisedControllerListeners`).
-    pub(crate) fn of_controller(&self) -> Vec<Listener> {
+    pub(crate) fn controller_endpoints(&self) -> Vec<Listener> {
         let endpoint_for = |name: &String| {
             let has_name = |listener: &&Listener| {
                 self.is_controller_listener(listener) && listener.name == name.to_uppercase()
@@ -279,7 +279,7 @@ impl Listeners {
 
     /// Returns the listeners at which the broker is reached
     /// (`KafkaConfig.effectiveAdvertisedBrokerListeners`).
-    pub(crate) fn of_broker(&self) -> impl Iterator<Item = &Listener> {
+    pub(crate) fn broker_endpoints(&self) -> impl Iterator<Item = &Listener> {
         let all = self.advertised.as_ref().unwrap_or(&self.bound).iter();
         all.filter(|listener| !self.is_controller_listener(listener))
     }
@@ -298,7 +298,7 @@ impl Listeners {
                 Err(file.finding(INTER_BROKER, inter_broker_without_protocol(&name)))
             }
             (None, Some(protocol)) if !PROTOCOLS.contains(&protocol.as_str()) => {
-                let allowed = Words("PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL");
+                let allowed = StaticText("PLAINTEXT, SSL, SASL_PLAINTEXT, SASL_SSL");
                 let problem = not_one_of(INTER_BROKER_PROTOCOL, &protocol, allowed);
                 Err(file.finding(INTER_BROKER_PROTOCOL, problem))
             }
@@ -314,7 +314,7 @@ impl Listeners {
     ) -> Result<(), ConfigFinding> {
         let has_others = roles.is_only_controller()
             && self.knows_bound_and_controller_names()
-            && self.of_controller().len() != self.bound.len();
+            && self.controller_endpoints().len() != self.bound.len();
         file.require(LISTENERS, !has_others, controller_has_others)
     }
 
@@ -341,7 +341,7 @@ impl Listeners {
     ) -> Result<(), ConfigFinding> {
         let mut are_bound = self.controller_names.iter().map(|name| self.is_bound(name));
         if roles.is_controller && self.knows_bound_and_controller_names() {
-            let has_one = !self.of_controller().is_empty();
+            let has_one = !self.controller_endpoints().is_empty();
             file.require(CONTROLLER_NAMES, has_one, controller_has_none)?;
             let has_all = are_bound.all(|is_bound| is_bound);
             return file.require(CONTROLLER_NAMES, has_all, controller_lacks_one);
@@ -360,8 +360,9 @@ impl Listeners {
         file: &ServerProperties<'_>,
         roles: Roles,
     ) -> Result<(), ConfigFinding> {
-        let has_none =
-            roles.is_broker && self.knows_broker_endpoints() && self.of_broker().next().is_none();
+        let has_none = roles.is_broker
+            && self.knows_broker_endpoints()
+            && self.broker_endpoints().next().is_none();
         file.require(ADVERTISED, !has_none, none_advertised)
     }
 
@@ -374,7 +375,7 @@ impl Listeners {
         if !roles.is_broker || !self.knows_broker_endpoints() || !is_inter_broker_final(file) {
             return Ok(());
         }
-        let advertised = names(self.of_broker());
+        let advertised = names(self.broker_endpoints());
         let is_advertised = advertised.contains(&self.inter_broker(file)?.as_str());
         let not_advertised = || inter_broker_not_advertised(&advertised.join(","));
         file.require(INTER_BROKER, is_advertised, not_advertised)
@@ -389,7 +390,7 @@ impl Listeners {
         if !roles.is_broker || !self.knows_bound_and_controller_names() {
             return Ok(());
         }
-        let advertised = names(self.of_broker());
+        let advertised = names(self.broker_endpoints());
         let are_bound = advertised.iter().all(|name| self.is_bound(name));
         file.require(ADVERTISED, are_bound, || {
             let bound = names(self.bound.iter());
@@ -399,8 +400,8 @@ impl Listeners {
 
     /// Checks that others can connect to what the node advertises.
     fn check_routable(&self, file: &ServerProperties<'_>, _: Roles) -> Result<(), ConfigFinding> {
-        let controller_endpoints = self.of_controller();
-        let mut advertised = self.of_broker().chain(&controller_endpoints);
+        let controller_endpoints = self.controller_endpoints();
+        let mut advertised = self.broker_endpoints().chain(&controller_endpoints);
         let is_routable = !self.knows_broker_endpoints()
             || advertised.all(|listener| listener.host != WILDCARD_HOST);
         file.require(ADVERTISED, is_routable, not_routable)
@@ -421,7 +422,7 @@ impl Listeners {
             check(LISTENERS, listener)?;
         }
         if roles.is_broker && !self.controller_names.is_empty() {
-            for listener in self.of_broker() {
+            for listener in self.broker_endpoints() {
                 check(ADVERTISED, listener)?;
             }
         }
@@ -469,13 +470,13 @@ mod tests {
             "process.roles=controller",
             "listeners=CONTROLLER://localhost:23093",
         ]);
-        assert_eq!(config.listeners.of_controller()[0].port, 23093);
+        assert_eq!(config.listeners.controller_endpoints()[0].port, 23093);
         let config = accepted(&["advertised.listeners"]);
-        assert_eq!(config.listeners.of_controller()[0].port, 23093);
+        assert_eq!(config.listeners.controller_endpoints()[0].port, 23093);
         let config = accepted(&[
             "advertised.listeners=PLAINTEXT://localhost:23092,CONTROLLER://localhost:23093",
         ]);
-        assert_eq!(config.listeners.of_controller()[0].port, 23093);
+        assert_eq!(config.listeners.controller_endpoints()[0].port, 23093);
     }
 
     #[test]

@@ -13,7 +13,7 @@ use krabka_format_formatter::java::text::{is_blank, trim};
 use crate::properties::address::Address;
 use crate::properties::keys::{CONTROLLER_NAMES, LISTENERS, PROTOCOL_MAP};
 use crate::properties::server_properties::ServerProperties;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn pair_malformed(pair: &str) {
@@ -104,8 +104,8 @@ impl Protocol {
         PROTOCOLS.into_iter().find(|known| *known == name).map(Self)
     }
 
-    pub(crate) const fn name(self) -> Words {
-        Words(self.0)
+    pub(crate) const fn name(self) -> StaticText {
+        StaticText(self.0)
     }
 
     pub(crate) fn has_sasl(self) -> bool {

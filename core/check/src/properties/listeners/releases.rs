@@ -71,7 +71,7 @@ impl Listeners {
                 (ADVERTISED, refusal, dialect.release.name())
             }
         };
-        if dialect.is_apaches() && has_current_rules.is_some() {
+        if dialect.is_apache_build() && has_current_rules.is_some() {
             return Some(file.finding(key, refusal));
         }
         Some(file.finding(key, refused_by_some(version, &refusal)))

@@ -13,10 +13,10 @@ use super::settings::{ListenerSettings, UnknownValue, secret, text};
 use crate::properties::findings::NodeFindings;
 use crate::properties::server_properties::ServerProperties;
 use crate::properties::surroundings::Surroundings;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
-    fn url_not_allowed(key: &str, property: Words) {
+    fn url_not_allowed(key: &str, property: StaticText) {
         name: "security/url-not-allowed",
         code: SystemProperty,
         severity: Error,
@@ -24,7 +24,7 @@ declare_rules! {
         help: "Add -D{property}=URL to KAFKA_OPTS. Separate several URLs with commas.",
     }
 
-    fn module_not_allowed(key: &str, property: Words) {
+    fn module_not_allowed(key: &str, property: StaticText) {
         name: "security/module-not-allowed",
         code: SystemProperty,
         severity: Error,
@@ -33,7 +33,7 @@ declare_rules! {
         help: "Add the module to that property, or use another module.",
     }
 
-    fn module_disallowed(key: &str, property: Words) {
+    fn module_disallowed(key: &str, property: StaticText) {
         name: "security/module-disallowed",
         code: SystemProperty,
         severity: Error,
@@ -100,7 +100,7 @@ pub(super) fn check_module(
         SystemProperty::NotSet
     };
     if let SystemProperty::Set(_) = allowed {
-        let refusal = module_not_allowed(key, Words(ALLOWED_MODULES));
+        let refusal = module_not_allowed(key, StaticText(ALLOWED_MODULES));
         return (!allowed.has(module)).then(|| error_or_note(file, key, refusal, true));
     }
     let disallowed = SystemProperty::list(DISALLOWED_MODULES, surroundings);
@@ -112,7 +112,7 @@ pub(super) fn check_module(
     };
     let is_known = |property| !matches!(property, SystemProperty::Unknown);
     let is_certain = is_refused.is_some() && is_known(allowed) && is_known(disallowed);
-    let refusal = || module_disallowed(key, Words(DISALLOWED_MODULES));
+    let refusal = || module_disallowed(key, StaticText(DISALLOWED_MODULES));
     (is_refused != Some(false)).then(|| error_or_note(file, key, refusal(), is_certain))
 }
 
@@ -143,7 +143,7 @@ pub(super) fn check_urls(
         // A URL may have a password in it.
         let key = effective_oauth_key(listener, endpoint.url_key);
         if secret(file, &key)?.is_some_and(|url| !allowed.has(trim(url.reveal()))) {
-            let refusal = url_not_allowed(&key, Words(ALLOWED_URLS));
+            let refusal = url_not_allowed(&key, StaticText(ALLOWED_URLS));
             let is_known = !matches!(allowed, SystemProperty::Unknown);
             findings.add(error_or_note(file, &key, refusal, is_known));
         }
@@ -168,7 +168,7 @@ fn error_or_note(
     refusal: Problem,
     is_certain: bool,
 ) -> ConfigFinding {
-    if is_certain && file.dialect.is_apaches() {
+    if is_certain && file.dialect.is_apache_build() {
         return file.finding(key, refusal);
     }
     file.finding(key, unless_in_java_options(&refusal))

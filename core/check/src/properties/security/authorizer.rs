@@ -14,7 +14,7 @@ use super::settings::{ListenerSettings, UnknownValue, text};
 use crate::properties::findings::NodeFindings;
 use crate::properties::partial::NodeView;
 use crate::properties::server_properties::ServerProperties;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn super_user_malformed() {
@@ -25,7 +25,7 @@ declare_rules! {
         help: "Write each principal as User:NAME, separated by semicolons.",
     }
 
-    fn no_super_user(listener: &str, who: Words, effect: Words) {
+    fn no_super_user(listener: &str, who: StaticText, effect: StaticText) {
         name: "security/no-super-user",
         code: SuperUserMissing,
         severity: Note,
@@ -48,10 +48,10 @@ declare_rules! {
 }
 
 // The consequences for a controller that is not a super user.
-const NO_ELECTION: Words =
-    Words("Voters that start together cannot elect a leader, regardless of ACLs");
-const NO_BROKER: Words =
-    Words("Unless an ACL allows it, a broker with this principal cannot register");
+const NO_ELECTION: StaticText =
+    StaticText("Voters that start together cannot elect a leader, regardless of ACLs");
+const NO_BROKER: StaticText =
+    StaticText("Unless an ACL allows it, a broker with this principal cannot register");
 
 const AUTHORIZER: &str = "authorizer.class.name";
 const STANDARD_AUTHORIZER: &str = "org.apache.kafka.metadata.authorizer.StandardAuthorizer";
@@ -137,10 +137,10 @@ pub(super) fn check(
     } else {
         AUTHORIZER
     };
-    let describe = |effect| no_super_user(&listener.name, Words(description), effect);
+    let describe = |effect| no_super_user(&listener.name, StaticText(description), effect);
     match lockout_risk(node, allows_everyone, affects_every_node) {
         LockoutRisk::LockedOut(effect) => findings.suspicions.push(Suspicion::LockedOut {
-            place: file.places.of(key),
+            place: file.places.for_key(key),
             problem: locked_out(&describe(effect)),
             note: describe(effect),
         }),
@@ -169,9 +169,9 @@ fn principal(listener: &ListenerSettings<'_>) -> Result<Principal, UnknownValue>
 
 /// The risk at a cluster's first start for a controller that is not a super user.
 enum LockoutRisk {
-    LockedOut(Words),
+    LockedOut(StaticText),
     /// Other nodes may have other principals.
-    DependsOnPeers(Words),
+    DependsOnPeers(StaticText),
     None,
 }
 
@@ -190,7 +190,7 @@ fn lockout_risk(
             LockoutRisk::None
         };
     };
-    let has_peers = quorum.names_several();
+    let has_peers = quorum.lists_several_controllers();
     if quorum.voters.len() > 1 && affects_every_node {
         LockoutRisk::LockedOut(NO_ELECTION)
     } else if refuses_own_broker && (affects_every_node || !has_peers) {

@@ -74,11 +74,13 @@ fn expect_own_login(
     };
     let place = listener.place(&sasl::jaas_config_key(listener, mechanism.name()));
     let mut expect = |expected, problem| {
-        findings.suspicions.push(Suspicion::of_format(Expectation {
-            place: place.clone(),
-            expected,
-            problem,
-        }));
+        findings
+            .suspicions
+            .push(Suspicion::from_expectation(Expectation {
+                place: place.clone(),
+                expected,
+                problem,
+            }));
     };
     let user = sasl::outbound_user(listener);
     // `check_controller_scram` reports a missing user of the controller listener.
@@ -119,10 +121,12 @@ fn expect_enabled_mechanisms(
         let is_enabled = |mechanism: &ScramMechanism| names.iter().any(|it| it == mechanism.name());
         enabled.extend(MECHANISMS.into_iter().filter(is_enabled));
     }
-    findings.suspicions.push(Suspicion::of_format(Expectation {
-        place: for_clients.place(ENABLED_MECHANISMS),
-        expected: Expected::Mechanisms(enabled),
-        problem: mechanism_not_enabled(),
-    }));
+    findings
+        .suspicions
+        .push(Suspicion::from_expectation(Expectation {
+            place: for_clients.place(ENABLED_MECHANISMS),
+            expected: Expected::Mechanisms(enabled),
+            problem: mechanism_not_enabled(),
+        }));
     Ok(())
 }

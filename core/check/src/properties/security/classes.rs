@@ -11,10 +11,10 @@ use crate::properties::dialect::refused_by_kafka_4;
 use crate::properties::findings::NodeFindings;
 use crate::properties::keys::ZOOKEEPER;
 use crate::properties::server_properties::ServerProperties;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
-    fn class_removed(key: &str, class: &str, release: Words, successor: Words) {
+    fn class_removed(key: &str, class: &str, release: StaticText, successor: StaticText) {
         name: "security/class-removed",
         code: ClassRemoved,
         severity: Error,
@@ -23,7 +23,7 @@ declare_rules! {
         advice: "Use the replacement class that the finding names.",
     }
 
-    fn class_needs_zookeeper(key: &str, class: &str, successor: Words) {
+    fn class_needs_zookeeper(key: &str, class: &str, successor: StaticText) {
         name: "security/class-needs-zookeeper",
         code: ClassRemoved,
         severity: Error,
@@ -32,7 +32,7 @@ declare_rules! {
         advice: "Use the KRaft class that the finding names.",
     }
 
-    fn class_may_be_removed(key: &str, class: &str, release: Words, successor: Words) {
+    fn class_may_be_removed(key: &str, class: &str, release: StaticText, successor: StaticText) {
         name: "security/class-may-be-removed",
         code: ClassNotKnown,
         severity: Note,
@@ -163,14 +163,14 @@ fn check_class(file: &ServerProperties<'_>, key: &str, name: &str, findings: &mu
     let may_be_removed = dialect.is_since(removed);
     // A vendor may have kept the class.
     let is_removed =
-        is_removed_in_3_0 || may_be_removed && dialect.is_known && !dialect.is_of_vendor;
-    let removed = Words(removed);
-    let successor = Words(class.successor);
+        is_removed_in_3_0 || may_be_removed && dialect.is_known && !dialect.is_vendor_build;
+    let removed = StaticText(removed);
+    let successor = StaticText(class.successor);
     let unusable = if is_removed {
         class_removed(key, name, removed, successor)
     } else if name == ZOOKEEPER_AUTHORIZER && !file.has(ZOOKEEPER) {
         class_needs_zookeeper(key, name, successor)
-    } else if !dialect.is_known && removed == Words("4.0") && is_loaded_by_kafka(key) {
+    } else if !dialect.is_known && removed == StaticText("4.0") && is_loaded_by_kafka(key) {
         refused_by_kafka_4(&class_removed(key, name, removed, successor))
     } else if may_be_removed {
         class_may_be_removed(key, name, removed, successor)

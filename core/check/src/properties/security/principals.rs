@@ -8,10 +8,10 @@ use krabka_format_formatter::java::text::trim;
 
 use super::settings::{ListenerSettings, UnknownValue};
 use crate::properties::findings::NodeFindings;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
-    fn invalid_rule(key: &str, rule: &str, form: Words) {
+    fn invalid_rule(key: &str, rule: &str, form: StaticText) {
         name: "security/invalid-rule",
         code: ServerProperties,
         severity: Error,
@@ -45,7 +45,7 @@ pub(super) fn check_certificate_mapping(
     findings: &mut NodeFindings,
 ) -> Result<(), UnknownValue> {
     if let Some(rules) = read_rules(listener, SSL_MAPPING_RULES, findings)? {
-        let syntax = Words("RULE:PATTERN/REPLACEMENT/[L|U]");
+        let syntax = StaticText("RULE:PATTERN/REPLACEMENT/[L|U]");
         let result = check_certificate_rules(&rules);
         report(listener, SSL_MAPPING_RULES, result, syntax, findings);
     }
@@ -58,7 +58,7 @@ pub(super) fn check_kerberos_mapping(
     findings: &mut NodeFindings,
 ) -> Result<(), UnknownValue> {
     if let Some(rules) = read_rules(listener, KERBEROS_MAPPING_RULES, findings)? {
-        let syntax = Words("RULE:[NUMBER:FORMAT](PATTERN)s/PATTERN/REPLACEMENT/[g][/L|/U]");
+        let syntax = StaticText("RULE:[NUMBER:FORMAT](PATTERN)s/PATTERN/REPLACEMENT/[g][/L|/U]");
         let result = rules.split(',').map(trim).try_for_each(check_kerberos_rule);
         report(listener, KERBEROS_MAPPING_RULES, result, syntax, findings);
     }
@@ -91,7 +91,7 @@ fn report(
     listener: &ListenerSettings<'_>,
     base_key: &str,
     result: Result<(), InvalidRule<'_>>,
-    syntax: Words,
+    syntax: StaticText,
     findings: &mut NodeFindings,
 ) {
     let key = listener.effective_key(base_key);

@@ -313,7 +313,7 @@ pub(super) fn check_controller_scram(
         findings
             .suspicions
             .push(Suspicion::Scram(Box::new(ScramLogin {
-                place: listener.file.places.of(CONTROLLER_MECHANISM),
+                place: listener.file.places.for_key(CONTROLLER_MECHANISM),
                 mechanism,
                 user: outbound_user(listener),
                 lists_several_voters: node.quorum.is_some_and(QuorumConfig::lists_several_voters),

@@ -85,7 +85,7 @@ impl<'a> ListenerSettings<'a> {
     pub(super) fn all(file: &'a ServerProperties<'a>, node: NodeView<'_>) -> Vec<Self> {
         let bound = node.listeners.bound.iter();
         let mut names: BTreeSet<String> = bound.map(|listener| listener.name.clone()).collect();
-        names.extend(node.listeners.of_quorum());
+        names.extend(node.listeners.quorum_listener_name());
         let settings = |name: String| Self::find(&name, file, node);
         names.into_iter().filter_map(settings).collect()
     }
@@ -104,7 +104,7 @@ impl<'a> ListenerSettings<'a> {
             protocol: listeners.protocol(name)?,
             roles,
             is_bound: listeners.is_bound(name),
-            connects_to_quorum: listeners.of_quorum().as_deref() == Some(name),
+            connects_to_quorum: listeners.quorum_listener_name().as_deref() == Some(name),
             connects_to_brokers: roles.is_broker && Some(name) == node.inter_broker_listener,
         })
     }
@@ -139,7 +139,7 @@ impl<'a> ListenerSettings<'a> {
 
     /// Returns where the key is set, or else where the listener gets its security protocol.
     pub(super) fn place(&self, base_key: &str) -> Place {
-        self.file.places.of(&self.key_to_report(base_key))
+        self.file.places.for_key(&self.key_to_report(base_key))
     }
 
     fn key_to_report(&self, base_key: &str) -> String {

@@ -9,10 +9,10 @@ use zeroize::Zeroizing;
 use super::settings::{ListenerSettings, UnknownValue, read};
 use crate::properties::findings::{NeededStore, NodeFindings};
 use crate::properties::surroundings::Surroundings;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
-    fn stores_clash(listener: &str, key: &str, why: Words) {
+    fn stores_clash(listener: &str, key: &str, why: StaticText) {
         name: "security/stores-clash",
         code: TlsStore,
         severity: Error,
@@ -67,32 +67,33 @@ declare_rules! {
 
 /// Kafka's messages for store settings that conflict (`DefaultSslEngineFactory`).
 mod conflicts {
-    use crate::rule::Words;
+    use crate::rule::StaticText;
 
-    pub(super) const KEY_WITHOUT_PEM: Words =
-        Words("SSL private key can be specified only for PEM. Set ssl.keystore.type=PEM");
-    pub(super) const KEY_WITHOUT_CHAIN: Words =
-        Words("SSL private key is specified, but certificate chain is not specified");
-    pub(super) const KEY_AND_FILE: Words =
-        Words("Both SSL key store location and separate private key are specified");
-    pub(super) const CHAIN_WITHOUT_KEY: Words =
-        Words("SSL certificate chain is specified, but private key is not specified");
-    pub(super) const KEY_PASSWORD_WITH_PEM: Words = Words(
+    pub(super) const KEY_WITHOUT_PEM: StaticText =
+        StaticText("SSL private key can be specified only for PEM. Set ssl.keystore.type=PEM");
+    pub(super) const KEY_WITHOUT_CHAIN: StaticText =
+        StaticText("SSL private key is specified, but certificate chain is not specified");
+    pub(super) const KEY_AND_FILE: StaticText =
+        StaticText("Both SSL key store location and separate private key are specified");
+    pub(super) const CHAIN_WITHOUT_KEY: StaticText =
+        StaticText("SSL certificate chain is specified, but private key is not specified");
+    pub(super) const KEY_PASSWORD_WITH_PEM: StaticText = StaticText(
         "SSL key store password cannot be specified with PEM format, only key password may be \
          specified",
     );
-    pub(super) const KEY_PASSWORD_WITHOUT_FILE: Words =
-        Words("SSL key store is not specified, but key store password is specified");
-    pub(super) const KEY_FILE_WITHOUT_PASSWORD: Words =
-        Words("SSL key store is specified, but key store password is not specified");
-    pub(super) const TRUSTED_WITHOUT_PEM: Words =
-        Words("SSL trust store certs can be specified only for PEM. Set ssl.truststore.type=PEM");
-    pub(super) const TRUSTED_AND_FILE: Words =
-        Words("Both SSL trust store location and separate trust certificates are specified");
-    pub(super) const TRUST_PASSWORD_WITH_PEM: Words =
-        Words("SSL trust store password cannot be specified for PEM format");
-    pub(super) const TRUST_PASSWORD_WITHOUT_FILE: Words =
-        Words("SSL trust store is not specified, but trust store password is specified");
+    pub(super) const KEY_PASSWORD_WITHOUT_FILE: StaticText =
+        StaticText("SSL key store is not specified, but key store password is specified");
+    pub(super) const KEY_FILE_WITHOUT_PASSWORD: StaticText =
+        StaticText("SSL key store is specified, but key store password is not specified");
+    pub(super) const TRUSTED_WITHOUT_PEM: StaticText = StaticText(
+        "SSL trust store certs can be specified only for PEM. Set ssl.truststore.type=PEM",
+    );
+    pub(super) const TRUSTED_AND_FILE: StaticText =
+        StaticText("Both SSL trust store location and separate trust certificates are specified");
+    pub(super) const TRUST_PASSWORD_WITH_PEM: StaticText =
+        StaticText("SSL trust store password cannot be specified for PEM format");
+    pub(super) const TRUST_PASSWORD_WITHOUT_FILE: StaticText =
+        StaticText("SSL trust store is not specified, but trust store password is specified");
 }
 
 const KEY_STORE: &str = "ssl.keystore.location";
@@ -120,11 +121,11 @@ const KEY_PLUGINS: [&str; 3] = [
 struct Conflict {
     /// The key to change.
     key: &'static str,
-    why: Words,
+    why: StaticText,
 }
 
 #[expect(clippy::unnecessary_wraps, reason = "it is the answer of a rule")]
-const fn conflict(key: &'static str, why: Words) -> Option<Conflict> {
+const fn conflict(key: &'static str, why: StaticText) -> Option<Conflict> {
     Some(Conflict { key, why })
 }
 
@@ -161,7 +162,7 @@ pub(super) fn check(
             Some(path) => {
                 findings.mark_unchecked("whether the named files exist");
                 findings.needed_files.stores.push(NeededStore {
-                    place: listener.file.places.of(&listener.effective_key(key)),
+                    place: listener.file.places.for_key(&listener.effective_key(key)),
                     path: path.into(),
                 });
             }

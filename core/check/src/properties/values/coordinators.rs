@@ -4,7 +4,7 @@
 use alloc::collections::BTreeSet;
 
 use super::validator::Validator;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 use Order::{AtLeast, AtMost, Below};
 
 declare_rules! {
@@ -48,7 +48,7 @@ declare_rules! {
         advice: "List each tag key once.",
     }
 
-    fn out_of_order(key: &str, order: Words, other: &str) {
+    fn out_of_order(key: &str, order: StaticText, other: &str) {
         name: "values/out-of-order",
         code: ServerProperties,
         severity: Error,
@@ -148,7 +148,7 @@ impl KeyOrdering {
             Below => (first.value < second.value, "less than"),
         };
         if !holds {
-            let problem = out_of_order(&key, Words(order), &other);
+            let problem = out_of_order(&key, StaticText(order), &other);
             validator.refuse_pair([first, second], &problem);
         }
     }

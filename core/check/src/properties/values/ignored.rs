@@ -11,7 +11,7 @@ use crate::properties::dialect::Dialect;
 use crate::properties::findings::NodeFindings;
 use crate::properties::keys::consequence_of_change;
 use crate::properties::server_properties::ServerProperties;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn removed(key: &str, release: &str) {
@@ -54,7 +54,7 @@ declare_rules! {
         help: "Did you mean {meant}?",
     }
 
-    fn misspelled_for_disks(key: &str, meant: &str, harm: Words) {
+    fn misspelled_for_disks(key: &str, meant: &str, harm: StaticText) {
         name: "values/misspelled-for-disks",
         code: UnknownKey,
         severity: Note,
@@ -116,12 +116,12 @@ fn check_key_exists_in_version(
     match key.absence(definitions)? {
         Absence::RemovedIn(removal) => Some(removed(name, &removal)),
         // A vendor may have backported the key.
-        Absence::ComesWith { .. } if dialect.is_of_vendor => None,
-        Absence::ComesWith {
+        Absence::AddedIn { .. } if dialect.is_vendor_build => None,
+        Absence::AddedIn {
             version: first,
             is_patch: true,
         } => Some(too_new(name, &version.name(), &first)),
-        Absence::ComesWith { version: first, .. } => {
+        Absence::AddedIn { version: first, .. } => {
             Some(too_new(name, definitions.release().name(), &first))
         }
     }
@@ -134,7 +134,7 @@ fn check_unknown_key(name: &str, definitions: Definitions) -> Option<Problem> {
     if Key::find(Scope::Topic, name).is_none() {
         let suggestion = definitions.nearest(Scope::Broker, name)?;
         return Some(match consequence_of_change(suggestion) {
-            Some(consequence) => misspelled_for_disks(name, suggestion, Words(consequence)),
+            Some(consequence) => misspelled_for_disks(name, suggestion, StaticText(consequence)),
             None => misspelled(name, suggestion),
         });
     }

@@ -24,7 +24,7 @@ use super::node::NodeConfig;
 use super::partial::NodeView;
 use super::server_properties::ServerProperties;
 use super::surroundings::Surroundings;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 use explicit::ExplicitSettings;
 use validator::{KeyError, Validator};
 
@@ -37,7 +37,7 @@ declare_rules! {
         advice: "Correct the value before you start the node.",
     }
 
-    fn refused_later(release: Words, fault: &Problem) {
+    fn refused_later(release: StaticText, fault: &Problem) {
         name: "values/refused-later",
         code: NotChecked,
         severity: Note,
@@ -72,15 +72,15 @@ pub(crate) fn review(
         // This version predates the key definitions. It may accept what the oldest defined version
         // refuses, so such values are reported as not checked.
         for KeyError { key, problem } in validate(&settings, definitions) {
-            if !refused_lines.contains(&file.places.of(&key).without_key()) {
-                let release = Words(definitions.release().name());
+            if !refused_lines.contains(&file.places.for_key(&key).without_key()) {
+                let release = StaticText(definitions.release().name());
                 findings.add(file.finding(&key, refused_later(release, &problem)));
             }
         }
         return;
     }
     for refusal in find_refusals(&settings, definitions) {
-        if !refused_lines.contains(&file.places.of(&refusal.key).without_key()) {
+        if !refused_lines.contains(&file.places.for_key(&refusal.key).without_key()) {
             findings.add(file.finding(&refusal.key, refusal.error_or_note(file.dialect)));
         }
     }
@@ -142,7 +142,7 @@ impl KeyRefusal {
 /// vendor's build, a refusal is certain only if all candidate versions agree.
 fn find_refusals(settings: &ExplicitSettings<'_>, target: Definitions) -> Vec<KeyRefusal> {
     let dialect = settings.file.dialect;
-    let releases: Vec<Definitions> = if dialect.is_apaches() {
+    let releases: Vec<Definitions> = if dialect.is_apache_build() {
         [target].into()
     } else {
         let is_candidate = |other: &Definitions| {

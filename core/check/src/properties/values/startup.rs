@@ -8,7 +8,7 @@ use super::broker::RETENTION_TIME_KEYS;
 use super::validator::{Number, Validator};
 use crate::properties::identity::BROKER;
 use crate::properties::keys::ROLES;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn invalid_for_topics(why: &InvalidValue, key: &str) {
@@ -56,7 +56,7 @@ declare_rules! {
                  log.cleaner.min.compaction.lag.ms.",
     }
 
-    fn local_retention_unlimited(unit: Words, limit: i64) {
+    fn local_retention_unlimited(unit: StaticText, limit: i64) {
         name: "values/local-retention-unlimited",
         code: ServerProperties,
         severity: Error,
@@ -65,7 +65,7 @@ declare_rules! {
         advice: "Make the total retention unlimited too, or set the local retention to -2.",
     }
 
-    fn local_retention_longer(unit: Words, local: i64, limit: i64) {
+    fn local_retention_longer(unit: StaticText, local: i64, limit: i64) {
         name: "values/local-retention-longer",
         code: ServerProperties,
         severity: Error,
@@ -146,7 +146,7 @@ fn check_remote_storage(validator: &mut Validator<'_>) {
     if let Some([local, total]) =
         validator.numbers(["log.local.retention.bytes", "log.retention.bytes"])
     {
-        check_local_retention(validator, [local, total], Words("bytes"), total.value);
+        check_local_retention(validator, [local, total], StaticText("bytes"), total.value);
     }
     if let Some(local) = validator.number("log.local.retention.ms")
         && let Some(total) = validator.first_number(&RETENTION_TIME_KEYS)
@@ -159,7 +159,7 @@ fn check_remote_storage(validator: &mut Validator<'_>) {
         check_local_retention(
             validator,
             [local, total],
-            Words("ms"),
+            StaticText("ms"),
             total.value.saturating_mul(unit_ms),
         );
     }
@@ -175,7 +175,7 @@ fn check_remote_storage(validator: &mut Validator<'_>) {
 fn check_local_retention(
     validator: &mut Validator<'_>,
     [local, total]: [Number<'_>; 2],
-    unit: Words,
+    unit: StaticText,
     limit: i64,
 ) {
     let problem = match local.value {

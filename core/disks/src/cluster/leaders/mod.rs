@@ -13,24 +13,24 @@ use core::mem;
 
 use smallvec::SmallVec;
 
-use super::remains::{Held, SurvivingBrokers};
-use crate::node::{Lists, LogEnd, NO_EPOCH};
+use super::survivors::{SurvivingBrokers, SurvivingReplica};
+use crate::node::{LogEnd, NO_EPOCH, ReplicaLists};
 
 const NO_LEADER: i32 = -1;
 
 /// A list of node ids, stored inline because a restore may process a million partitions.
-pub(crate) type Nodes = SmallVec<[i32; 6]>;
+pub(crate) type NodeIds = SmallVec<[i32; 6]>;
 
 /// The leader and the election candidates of a partition after a restore.
 #[derive(Debug, Default, PartialEq, Eq)]
-pub(crate) struct Succession {
+pub(crate) struct NewLeadership {
     pub(crate) leader: i32,
-    pub(crate) isr: Nodes,
-    pub(crate) eligible: Nodes,
-    pub(crate) last_known: Nodes,
+    pub(crate) isr: NodeIds,
+    pub(crate) eligible: NodeIds,
+    pub(crate) last_known: NodeIds,
     /// The brokers that are added to the assignment, because their logs are better than those of
     /// all assigned replicas.
-    pub(crate) added: Nodes,
+    pub(crate) added: NodeIds,
     pub(crate) loss: Option<Loss>,
     /// True if a surviving replica is known to lack records that the leader has.
     pub(crate) has_lagging_replica: bool,
@@ -50,20 +50,20 @@ pub(crate) enum Loss {
     Undecided(Vec<i32>),
 }
 
-impl Succession {
+impl NewLeadership {
     /// Puts the partition in the state that Kafka leaves after it fences the last replica. The
     /// controller then elects that replica when its broker is back.
     fn defer_election(&mut self, has_eligible_leaders: bool) {
         let leader = mem::replace(&mut self.leader, NO_LEADER);
         if has_eligible_leaders {
             self.eligible = mem::take(&mut self.isr);
-            self.last_known = Nodes::from_slice(&[leader]);
+            self.last_known = NodeIds::from_slice(&[leader]);
         }
     }
 
     /// Returns whether the leader or any list of candidates changes. The order within a list is
     /// ignored.
-    pub(crate) fn differs_from(&self, old: Lists<'_>) -> bool {
+    pub(crate) fn differs_from(&self, old: ReplicaLists<'_>) -> bool {
         let is_same = |new: &[i32], old: &[i32]| {
             new.len() == old.len() && new.iter().all(|id| old.contains(id))
         };
@@ -77,10 +77,10 @@ impl Succession {
 /// Chooses the leadership of a partition. `lists` is its state in the source log, and `on_disk` has
 /// the replicas that were found on the surviving disks.
 pub(super) fn choose_leadership(
-    lists: Lists<'_>,
-    on_disk: &[Held],
+    lists: ReplicaLists<'_>,
+    on_disk: &[SurvivingReplica],
     survivors: &SurvivingBrokers<'_>,
-) -> Succession {
+) -> NewLeadership {
     let chooser = LeaderChooser {
         lists,
         on_disk,
@@ -90,7 +90,7 @@ pub(super) fn choose_leadership(
     let has_unread = replicas.any(|id| chooser.is_unread(*id));
     // An intact in-sync replica has every acknowledged record, so unread replicas do not matter
     // then.
-    let mut leadership = match latest_of(on_disk.iter().map(|replica| replica.end)) {
+    let mut leadership = match latest_log_end(on_disk.iter().map(|replica| replica.end)) {
         Some(end) if !has_unread || chooser.has_intact_in_sync() => chooser.choose_by_log_end(end),
         _ => chooser.choose_by_metadata(),
     };
@@ -110,20 +110,20 @@ pub(super) fn choose_leadership(
 
 /// Returns the most up-to-date log end: by epoch, and then by offset. A log that retention has
 /// emptied has no epoch, and wins if its offset is higher.
-pub(crate) fn latest_of(ends: impl Iterator<Item = LogEnd> + Clone) -> Option<LogEnd> {
+pub(crate) fn latest_log_end(ends: impl Iterator<Item = LogEnd> + Clone) -> Option<LogEnd> {
     let latest = ends.clone().max()?;
     let emptied = ends.filter(|end| end.epoch == NO_EPOCH && end.offset > latest.offset);
     emptied.max().or(Some(latest))
 }
 
 struct LeaderChooser<'a> {
-    lists: Lists<'a>,
-    on_disk: &'a [Held],
+    lists: ReplicaLists<'a>,
+    on_disk: &'a [SurvivingReplica],
     survivors: &'a SurvivingBrokers<'a>,
 }
 
 impl LeaderChooser<'_> {
-    fn replica_on(&self, id: i32) -> Option<&Held> {
+    fn replica_on(&self, id: i32) -> Option<&SurvivingReplica> {
         self.on_disk.iter().find(|replica| replica.node_id == id)
     }
 
@@ -136,28 +136,31 @@ impl LeaderChooser<'_> {
         // An eligible leader has every committed record (KIP-966).
         let was_in_sync =
             |id: &i32| self.lists.isr.contains(id) || self.lists.eligible.contains(id);
-        let mut intact = self.on_disk.iter().filter(|replica| replica.is_whole);
+        let mut intact = self.on_disk.iter().filter(|replica| replica.is_intact);
         intact.any(|replica| was_in_sync(&replica.node_id))
     }
 
     /// Chooses among the replicas that reach `end`, the most up-to-date log end on the disks.
-    fn choose_by_log_end(&self, end: LogEnd) -> Succession {
-        let is_assigned = |replica: &Held| self.lists.replicas.contains(&replica.node_id);
-        let mut latest: SmallVec<[&Held; 6]> = self
+    fn choose_by_log_end(&self, end: LogEnd) -> NewLeadership {
+        let is_assigned =
+            |replica: &SurvivingReplica| self.lists.replicas.contains(&replica.node_id);
+        let mut latest: SmallVec<[&SurvivingReplica; 6]> = self
             .on_disk
             .iter()
             .filter(|replica| replica.end == end)
             .collect();
-        narrow_to(&mut latest, |replica| replica.is_whole);
+        narrow_to(&mut latest, |replica| replica.is_intact);
         narrow_to(&mut latest, is_assigned);
         // A leader that has missed a deletion would serve the deleted records again. As a follower,
         // the same replica adopts the leader's log start offset.
         let log_start = latest.iter().map(|replica| replica.log_start).max();
         narrow_to(&mut latest, |replica| Some(replica.log_start) == log_start);
-        let is_intact = latest.iter().all(|replica| replica.is_whole);
+        let is_intact = latest.iter().all(|replica| replica.is_intact);
         let unassigned = latest.iter().filter(|replica| !is_assigned(replica));
         let added = unassigned.map(|replica| replica.node_id).collect();
-        let ids = |all: &[&Held]| -> Nodes { all.iter().map(|replica| replica.node_id).collect() };
+        let ids = |all: &[&SurvivingReplica]| -> NodeIds {
+            all.iter().map(|replica| replica.node_id).collect()
+        };
         let best = self.leader_among(&ids(&latest));
         // The source's ISR says nothing about a partition that has since moved to other brokers.
         let is_unassigned = !latest.iter().any(|replica| is_assigned(replica));
@@ -170,44 +173,44 @@ impl LeaderChooser<'_> {
         };
         // If there is a loss, the leader must not depend on which brokers are fenced: the plan
         // names that leader, and does not know the registrations.
-        let can_take_over = |replica: &Held| self.survivors.can_take_over(replica);
+        let can_take_over = |replica: &SurvivingReplica| self.survivors.can_take_over(replica);
         let isr = if loss.is_none() && narrow_to(&mut latest, can_take_over) {
             ids(&latest)
         } else {
-            Nodes::from_slice(&[best])
+            NodeIds::from_slice(&[best])
         };
         let leader = self.leader_among(&isr);
-        Succession {
+        NewLeadership {
             leader,
             isr,
             added,
             loss,
-            ..Succession::default()
+            ..NewLeadership::default()
         }
     }
 
     /// Chooses from the source's lists, if the replicas cannot be compared. Replicas that are lost
     /// or not intact are removed from the lists. Unread replicas are trusted.
-    fn choose_by_metadata(&self) -> Succession {
+    fn choose_by_metadata(&self) -> NewLeadership {
         let lists = self.lists;
         let may_survive = |id: i32| self.is_unread(id) || self.replica_on(id).is_some();
         let is_trusted = |id: i32| {
-            self.is_unread(id) || self.replica_on(id).is_some_and(|replica| replica.is_whole)
+            self.is_unread(id) || self.replica_on(id).is_some_and(|replica| replica.is_intact)
         };
         let trusted =
-            |ids: &[i32]| -> Nodes { ids.iter().copied().filter(|id| is_trusted(*id)).collect() };
+            |ids: &[i32]| -> NodeIds { ids.iter().copied().filter(|id| is_trusted(*id)).collect() };
         let candidates = lists.isr.iter().chain(lists.eligible);
-        let surviving: Nodes = (lists.replicas.iter().copied())
+        let surviving: NodeIds = (lists.replicas.iter().copied())
             .filter(|id| may_survive(*id))
             .collect();
         // If every candidate is trusted, the partition stays as it is.
         if !surviving.is_empty() && candidates.chain(lists.last_known).all(|id| is_trusted(*id)) {
-            return Succession {
+            return NewLeadership {
                 leader: lists.leader,
                 isr: lists.isr.into(),
                 eligible: lists.eligible.into(),
                 last_known: lists.last_known.into(),
-                ..Succession::default()
+                ..NewLeadership::default()
             };
         }
         let mut isr = trusted(lists.isr);
@@ -230,12 +233,12 @@ impl LeaderChooser<'_> {
                 _ => Loss::Undecided(surviving.into_vec()),
             });
         }
-        Succession {
+        NewLeadership {
             leader: self.leader_among(&isr),
             isr,
             eligible,
             loss,
-            ..Succession::default()
+            ..NewLeadership::default()
         }
     }
 
@@ -261,7 +264,10 @@ impl LeaderChooser<'_> {
 
 /// Keeps only the preferred replicas and returns true, or keeps all and returns false if none is
 /// preferred.
-fn narrow_to(replicas: &mut SmallVec<[&Held; 6]>, is_preferred: impl Fn(&Held) -> bool) -> bool {
+fn narrow_to(
+    replicas: &mut SmallVec<[&SurvivingReplica; 6]>,
+    is_preferred: impl Fn(&SurvivingReplica) -> bool,
+) -> bool {
     let is_found = replicas.iter().any(|replica| is_preferred(replica));
     if is_found {
         replicas.retain(|replica| is_preferred(replica));

@@ -6,14 +6,14 @@ use super::*;
 use crate::metadata_log::image::{Metadata, Registration};
 use crate::node::Holdings;
 
-const ALL_IN_SYNC: Lists<'_> = Lists {
+const ALL_IN_SYNC: ReplicaLists<'_> = ReplicaLists {
     leader: 2,
     replicas: &[1, 2, 3],
     isr: &[2, 3, 1],
     eligible: &[],
     last_known: &[],
 };
-const ONLY_LEADER_IN_SYNC: Lists<'_> = Lists {
+const ONLY_LEADER_IN_SYNC: ReplicaLists<'_> = ReplicaLists {
     isr: &[2],
     ..ALL_IN_SYNC
 };
@@ -34,20 +34,20 @@ const ALL_READ: Cluster = Cluster {
     elr_version: 1,
 };
 
-const fn intact(node_id: i32, epoch: i32, offset: i64) -> Held {
-    Held {
+const fn intact(node_id: i32, epoch: i32, offset: i64) -> SurvivingReplica {
+    SurvivingReplica {
         partition: 0,
         node_id,
         log_start: 0,
         end: LogEnd { epoch, offset },
         directory: None,
-        is_whole: true,
+        is_intact: true,
     }
 }
 
-const fn damaged(node_id: i32, epoch: i32, offset: i64) -> Held {
-    Held {
-        is_whole: false,
+const fn damaged(node_id: i32, epoch: i32, offset: i64) -> SurvivingReplica {
+    SurvivingReplica {
+        is_intact: false,
         ..intact(node_id, epoch, offset)
     }
 }
@@ -61,7 +61,7 @@ impl Cluster {
         }
     }
 
-    fn decide(&self, lists: Lists<'_>, on_disk: &[Held]) -> Succession {
+    fn decide(&self, lists: ReplicaLists<'_>, on_disk: &[SurvivingReplica]) -> NewLeadership {
         let complete = Holdings {
             is_complete: true,
             ..Holdings::default()
@@ -90,7 +90,7 @@ impl Cluster {
 
 #[track_caller]
 #[expect(clippy::needless_pass_by_value, reason = "the cases are shorter")]
-fn assert_leadership(leadership: &Succession, leader: i32, isr: &[i32], loss: Option<Loss>) {
+fn assert_leadership(leadership: &NewLeadership, leader: i32, isr: &[i32], loss: Option<Loss>) {
     assert_eq!((leadership.leader, &*leadership.isr), (leader, isr));
     assert_eq!(leadership.loss, loss);
 }
@@ -101,7 +101,7 @@ fn an_unread_in_sync_survivor_leads() {
     assert_leadership(&decide(ALL_IN_SYNC, &[2, 3]), 1, &[1], None);
     assert_leadership(&decide(ALL_IN_SYNC, &[3]), 2, &[2, 1], None);
     assert_leadership(&decide(ALL_IN_SYNC, &[4]), 2, ALL_IN_SYNC.isr, None);
-    let eligible = Lists {
+    let eligible = ReplicaLists {
         eligible: &[3, 1],
         ..ONLY_LEADER_IN_SYNC
     };
@@ -157,7 +157,7 @@ fn the_latest_replica_leads_by_epoch_and_then_by_offset() {
 
 #[test]
 fn the_higher_log_start_offset_only_breaks_ties() {
-    let trimmed = Held {
+    let trimmed = SurvivingReplica {
         log_start: 10,
         ..intact(3, 3, 20)
     };
@@ -188,7 +188,7 @@ fn a_damaged_replica_leads_only_if_it_is_the_longest() {
 #[test]
 fn a_broker_becomes_a_replica_only_if_it_is_ahead_of_all() {
     let decide = |offset| ALL_READ.decide(ALL_IN_SYNC, &[intact(1, 3, 20), intact(4, 3, offset)]);
-    assert_eq!(decide(20).added, Nodes::new());
+    assert_eq!(decide(20).added, NodeIds::new());
     let moved = decide(21);
     assert_leadership(&moved, 4, &[4], None);
     assert_eq!(*moved.added, [4]);

@@ -4,12 +4,12 @@ use core::convert::Infallible;
 
 use super::RecoveryPlanner;
 use crate::cluster::Quorum;
-use crate::cluster::outlook::{Logged, Outlook, SourceTopic, reconcile};
-use crate::cluster::remains::SurvivingBrokers;
+use crate::cluster::forecast::{RestoreForecast, SourcePartition, SourceTopic, reconcile};
 use crate::cluster::report::assignments_in_log;
+use crate::cluster::survivors::SurvivingBrokers;
 
 pub(crate) struct PlanForecast {
-    pub(crate) topics: Outlook,
+    pub(crate) topics: RestoreForecast,
     /// False if the source's report lacks the partition assignments. The losses are then unknown
     /// until the restore reads the log itself.
     pub(crate) knows_partitions: bool,
@@ -27,10 +27,10 @@ impl PlanForecast {
                     .is_some_and(|holdings| holdings.is_complete)
             };
             let brokers = survivors.intersection(&plan.brokers);
-            let topics = Outlook {
-                unseen: brokers.filter(|id| !is_fully_read(id)).copied().collect(),
-                has_laggards: !plan.holdings.is_empty(),
-                ..Outlook::default()
+            let topics = RestoreForecast {
+                unread_brokers: brokers.filter(|id| !is_fully_read(id)).copied().collect(),
+                has_lagging_replicas: !plan.holdings.is_empty(),
+                ..RestoreForecast::default()
             };
             return Self {
                 topics,
@@ -43,7 +43,7 @@ impl PlanForecast {
             id: topic.id,
             partitions: (0..i32::MAX)
                 .zip(assignments.partitions(topic))
-                .map(|(index, lists)| Logged {
+                .map(|(index, lists)| SourcePartition {
                     index,
                     lists,
                     partition: None,

@@ -24,13 +24,15 @@ use krabka_format_formatter::diagnostics::Consequence::Note;
 use krabka_format_formatter::diagnostics::Finding;
 use krabka_format_formatter::voters::{Addresses, ListenerName, VoterSet};
 
-use super::inputs::Inputs;
-use super::remains::Answers;
-use super::restore::{Fates, Members, Unsafe, judge_fates, judge_source};
-use super::{NodeLabel, Quorum, listed, outdated, voter_ids_of};
+use super::inputs::RestoreInputs;
+use super::restore_safety::{
+    NodeStates, SourceMembers, UnsafeRestore, check_node_states, check_source,
+};
+use super::survivors::HoldingsByNode;
+use super::{NodeLabel, Quorum, join_ids, outdated, voter_ids_of};
 use crate::node::{Replica, Survivor};
 
-pub(crate) use steps::old_log;
+pub(crate) use steps::old_log_offer;
 
 pub(crate) use forecast::PlanForecast;
 pub(crate) use refusal::PlanRefusal;
@@ -76,7 +78,7 @@ struct RecoveryPlanner<'a> {
     /// The voters after the restore with their endpoints, if the quorum is dynamic.
     voters: Option<VoterSet>,
     /// The replicas of the surviving brokers.
-    holdings: Answers<'a>,
+    holdings: HoldingsByNode<'a>,
     earlier_restores: u8,
 }
 
@@ -88,7 +90,8 @@ fn has_records(replica: &Replica) -> bool {
 /// the operator has passed a recovery flag.
 pub(crate) fn is_wanted(quorum: &Quorum<'_>, circumstances: &Circumstances) -> bool {
     // The snapshot of a broker can lack the voters.
-    let lacks_voters = quorum.voters.is_empty() && quorum.best().is_some_and(has_records);
+    let lacks_voters =
+        quorum.voters.is_empty() && quorum.most_up_to_date().is_some_and(has_records);
     let is_requested = !circumstances.lost_brokers.is_empty()
         || circumstances.new_addresses.is_some()
         || circumstances.listener_name.is_some();
@@ -98,10 +101,10 @@ pub(crate) fn is_wanted(quorum: &Quorum<'_>, circumstances: &Circumstances) -> b
 
 /// Chooses the node with the most up-to-date log, if it has records. Ties go to a usable log, then
 /// to a voter, and then to the lowest node id.
-pub(crate) fn source<'a>(quorum: &Quorum<'a>) -> Option<&'a Replica> {
+pub(crate) fn choose_source<'a>(quorum: &Quorum<'a>) -> Option<&'a Replica> {
     let members = quorum.members.iter().copied();
     let best = members.min_by_key(|member| {
-        let is_unfit = judge_source(quorum, member).is_err();
+        let is_unfit = check_source(quorum, member).is_err();
         let is_observer = quorum.voter_key(member).is_none();
         (
             Reverse(member.end()),
@@ -119,8 +122,8 @@ pub(crate) fn plan(
     findings: &[Finding],
     circumstances: &Circumstances,
 ) -> Result<RecoveryPlan, PlanRefusal> {
-    let source = source(quorum).ok_or(PlanRefusal::NoSurvivor)?;
-    judge_source(quorum, source)?;
+    let source = choose_source(quorum).ok_or(PlanRefusal::NoSurvivor)?;
+    check_source(quorum, source)?;
     let survivors = usable_survivors(quorum, findings)?;
     let survivor_ids: BTreeSet<i32> = survivors.iter().map(|node| node.node_id()).collect();
     let brokers = source.summary.brokers.clone();
@@ -146,7 +149,7 @@ pub(crate) fn plan(
             .map(Replica::node_id)
             .collect(),
         brokers,
-        voter_ids: voters::ids(quorum, &old_voters, &survivor_ids, circumstances)?,
+        voter_ids: voters::new_voter_ids(quorum, &old_voters, &survivor_ids, circumstances)?,
         voters: None,
     };
     let mut added = plan.voter_ids.difference(&old_voters);
@@ -161,16 +164,18 @@ pub(crate) fn plan(
     match (plan.check_safety(&old_voters), new_addresses) {
         // A static quorum has its addresses only in the configuration, so it can move without a
         // restore.
-        (Err(Unsafe::CanElect(_)), Some(addresses)) if !is_dynamic && plan.lost.is_empty() => {
+        (Err(UnsafeRestore::CanElect(_)), Some(addresses))
+            if !is_dynamic && plan.lost.is_empty() =>
+        {
             Ok(RecoveryPlan {
                 steps: steps::for_new_addresses(&plan, addresses),
                 forecast: None,
             })
         }
-        (Err(Unsafe::CanElect(voters)), Some(_)) if !is_dynamic => {
+        (Err(UnsafeRestore::CanElect(voters)), Some(_)) if !is_dynamic => {
             Err(PlanRefusal::StaticCanElect(voters))
         }
-        (Err(Unsafe::Unaccounted(brokers)), _) => Err(PlanRefusal::UnseenBrokers(brokers)),
+        (Err(UnsafeRestore::Unaccounted(brokers)), _) => Err(PlanRefusal::UnseenBrokers(brokers)),
         (Err(cause), _) => Err(cause.into()),
         (Ok(()), _) => {
             let forecast = PlanForecast::new(&plan, quorum);
@@ -190,7 +195,7 @@ fn usable_survivors<'a>(
 ) -> Result<Vec<&'a Replica>, PlanRefusal> {
     let mut survivors = quorum.members.clone();
     if let Some(running) = survivors.iter().find(|node| node.summary.is_running) {
-        return Err(Unsafe::Running(NodeLabel(running).to_string()).into());
+        return Err(UnsafeRestore::Running(NodeLabel(running).to_string()).into());
     }
     // The restore resolves two findings itself. A reformatted voter counts as lost, whatever its
     // directory id is, and an outdated voter gets the restored log.
@@ -231,14 +236,14 @@ impl RecoveryPlanner<'_> {
 
     fn plan_id(&self) -> String {
         let known_epochs = self.survivors.iter().map(|node| node.known_epoch());
-        let inputs = Inputs {
+        let inputs = RestoreInputs {
             source: self.source,
             known_epoch: known_epochs.fold(0, i32::max),
             survivors: &self.survivor_ids(),
             lost: &self.lost,
             voters: self.voters.as_ref(),
             earlier_restores: self.earlier_restores,
-            answers: &self.holdings,
+            holdings: &self.holdings,
         };
         inputs.fingerprint().plan_id(self.source)
     }
@@ -248,17 +253,17 @@ impl RecoveryPlanner<'_> {
         survivors.find(|node| node.node_id() == node_id)
     }
 
-    fn check_safety(&self, old_voters: &BTreeSet<i32>) -> Result<(), Unsafe> {
-        let members = Members {
+    fn check_safety(&self, old_voters: &BTreeSet<i32>) -> Result<(), UnsafeRestore> {
+        let members = SourceMembers {
             voters: old_voters,
             brokers: &self.brokers,
         };
-        let states = Fates {
+        let states = NodeStates {
             survivors: &self.survivor_states(),
             lost: &self.lost,
             replaced: &self.replaced,
         };
-        judge_fates(self.source.survivor(), members, states)
+        check_node_states(self.source.survivor(), members, states)
     }
 
     /// Lists the nodes that get a restored log.
@@ -270,5 +275,5 @@ impl RecoveryPlanner<'_> {
 }
 
 fn join_id_set(ids: &BTreeSet<i32>) -> String {
-    listed(ids.iter().copied())
+    join_ids(ids.iter().copied())
 }

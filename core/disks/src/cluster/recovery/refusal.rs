@@ -6,12 +6,12 @@ use alloc::string::String;
 use krabka_format_formatter::shown::with_noun;
 use krabka_format_formatter::voters::VoterSetError;
 
-use crate::cluster::restore::Unsafe;
+use crate::cluster::restore_safety::UnsafeRestore;
 
 #[derive(Debug, thiserror::Error)]
 pub(crate) enum PlanRefusal {
     #[error(transparent)]
-    Unsafe(#[from] Unsafe),
+    Unsafe(#[from] UnsafeRestore),
     #[error("None of these nodes has metadata records.")]
     NoSurvivor,
     #[error("Resolve the findings above first.")]
@@ -79,11 +79,13 @@ pub(crate) enum PlanRefusal {
 impl PlanRefusal {
     /// Returns whether the operator can resolve the refusal by passing other arguments or by
     /// stopping a node, so that the disks need no repair.
-    pub(crate) const fn is_about_the_question(&self) -> bool {
+    pub(crate) const fn is_retryable(&self) -> bool {
         match self {
             Self::Unsafe(cause) => matches!(
                 cause,
-                Unsafe::Running(_) | Unsafe::BothFates(_) | Unsafe::UnknownLost(_)
+                UnsafeRestore::Running(_)
+                    | UnsafeRestore::SurvivingAndLost(_)
+                    | UnsafeRestore::UnknownLost(_)
             ),
             Self::UnseenBrokers(_)
             | Self::AddressesNotKnown

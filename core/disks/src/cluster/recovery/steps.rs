@@ -12,11 +12,11 @@ use krabka_format_formatter::layout::METADATA_PARTITION;
 use krabka_format_formatter::voters::Addresses;
 
 use super::{PlanForecast, PlanRefusal, RecoveryPlanner, join_id_set};
-use crate::cluster::listed;
+use crate::cluster::join_ids;
 use crate::node::Replica;
 use crate::remedy::restore::{self as advice, NodeDisks};
 use crate::remedy::{
-    Change, Edit, EntryPath, Identified, LastSegment, Offer, Work, command, old_log_command,
+    Change, Edit, EntryPath, FindingIdInputs, LastSegment, Offer, Work, command, old_log_command,
 };
 
 /// A step of the recovery.
@@ -73,7 +73,7 @@ pub(super) fn for_restore(
     forecast: &PlanForecast,
     addresses: Option<&Addresses>,
 ) -> Result<Vec<Step>, PlanRefusal> {
-    let survivors = listed(plan.survivors.iter().map(|node| node.node_id()));
+    let survivors = join_ids(plan.survivors.iter().map(|node| node.node_id()));
     let mut preparation = Vec::from([advice::stop_all()]);
     if !plan.lost.is_empty() {
         preparation.push(advice::keep_lost_disks_away(&join_id_set(&plan.lost)));
@@ -87,7 +87,7 @@ pub(super) fn for_restore(
     let mut steps: Vec<Step> = preparation.iter().map(Step::from_advice).collect();
     let needs_reports = !plan.holdings.is_empty();
     if needs_reports {
-        let brokers = listed(plan.holdings.keys().copied());
+        let brokers = join_ids(plan.holdings.keys().copied());
         steps.push(Step {
             nodes: plan.holdings.keys().copied().collect(),
             ..Step::from_advice(&advice::copy_the_reports(&brokers))
@@ -120,7 +120,7 @@ pub(super) fn for_restore(
     }
     steps.push(Step::start_nodes(plan));
     steps.push(Step::from_advice(&advice::restart_clients()));
-    if !plan.lost.is_disjoint(&plan.brokers) || forecast.topics.has_laggards {
+    if !plan.lost.is_disjoint(&plan.brokers) || forecast.topics.has_lagging_replicas {
         steps.push(Step::from_advice(&advice::allow_unclean_elections_again()));
     }
     steps.push(Step::from_advice(&advice::remove_the_copies()));
@@ -130,14 +130,14 @@ pub(super) fn for_restore(
 fn set_log_aside(node: &Replica) -> Step {
     Step {
         nodes: [node.node_id()].into(),
-        command: Some(old_log_command(old_log(node).id)),
+        command: Some(old_log_command(old_log_offer(node).id)),
         ..Step::from_advice(&advice::set_log_aside(node.node_id()))
     }
 }
 
 /// Returns the repair that moves a survivor's metadata log aside. `repair` computes the same id
 /// only on this node's directory, and only if the node has not run since.
-pub(crate) fn old_log(node: &Replica) -> Offer {
+pub(crate) fn old_log_offer(node: &Replica) -> Offer {
     let change = Change {
         entry_path: EntryPath {
             disk: 0,
@@ -153,7 +153,7 @@ pub(crate) fn old_log(node: &Replica) -> Offer {
         name: last.name.clone(),
         size: last.size,
     });
-    let id_inputs = Identified {
+    let id_inputs = FindingIdInputs {
         is_of_restore: true,
         work: &work,
         node_id: node.node_id(),

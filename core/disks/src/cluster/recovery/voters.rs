@@ -18,7 +18,7 @@ use crate::cluster::Quorum;
 use crate::node::{RecordedVoter, Replica};
 
 /// Returns the node ids of the new voters.
-pub(crate) fn ids(
+pub(crate) fn new_voter_ids(
     quorum: &Quorum<'_>,
     known_to_source: &BTreeSet<i32>,
     survivors: &BTreeSet<i32>,
@@ -50,7 +50,7 @@ pub(super) fn choose(
     quorum: &Quorum<'_>,
     circumstances: &Circumstances,
 ) -> Result<(), PlanRefusal> {
-    let records = quorum.records();
+    let records = quorum.voter_records();
     let mut voters = with_addresses(quorum, &plan.voter_ids, circumstances)?;
     let listener = voter_listener(records, circumstances)?;
     let surviving = voters
@@ -74,7 +74,7 @@ pub(super) fn choose(
         let kept = plan.survivor(voter.node_id);
         let kept = kept.filter(|_| !plan.replaced.contains(&voter.node_id));
         voter.directory_id = kept.map_or_else(
-            || derived_id(plan_digest.clone(), voter.node_id),
+            || derive_directory_id(plan_digest.clone(), voter.node_id),
             Replica::directory_id,
         );
     }
@@ -88,7 +88,7 @@ pub(crate) fn with_addresses(
     ids: &BTreeSet<i32>,
     circumstances: &Circumstances,
 ) -> Result<Vec<Voter>, PlanRefusal> {
-    let records = quorum.records();
+    let records = quorum.voter_records();
     if records.is_empty() && circumstances.new_addresses.is_none() {
         return Err(PlanRefusal::AddressesNotKnown);
     }
@@ -169,7 +169,7 @@ fn hash_plan(plan: &RecoveryPlanner<'_>, voters: &[Voter]) -> Sha256 {
 
 /// Derives a voter's new directory id. The id must change, so that a lost disk cannot vote if it
 /// reappears.
-pub(crate) fn derived_id(plan_digest: Sha256, node_id: i32) -> Uuid {
+pub(crate) fn derive_directory_id(plan_digest: Sha256, node_id: i32) -> Uuid {
     let digest = plan_digest.chain_update(node_id.to_be_bytes()).finalize();
     let mut bytes = digest.first_chunk::<16>().copied().unwrap_or_default();
     // Fix the top two bits, so that the id is not reserved and its text does not begin with a dash.

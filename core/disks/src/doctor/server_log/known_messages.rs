@@ -5,7 +5,7 @@
 
 use core::ops::Range;
 
-use krabka_format_formatter::mask::known::is_of_name;
+use krabka_format_formatter::mask::known::is_setting_name_char;
 
 use Token::{Address, Host, Name, Number, Path, Text};
 
@@ -99,10 +99,13 @@ impl Token {
     fn strip(self, text: &str) -> Option<&str> {
         let rest = match self {
             Text(words) => text.strip_prefix(words)?,
-            Host | Name => text.trim_start_matches(is_of_name),
+            Host | Name => text.trim_start_matches(is_setting_name_char),
             Number => text.trim_start_matches(|next: char| next.is_ascii_digit() || next == '-'),
-            Address => text.trim_start_matches(|next| is_of_name(next) || "/:[]<>".contains(next)),
-            Path => text.trim_start_matches(|next| is_of_name(next) || "/\\:+".contains(next)),
+            Address => text
+                .trim_start_matches(|next| is_setting_name_char(next) || "/:[]<>".contains(next)),
+            Path => {
+                text.trim_start_matches(|next| is_setting_name_char(next) || "/\\:+".contains(next))
+            }
         };
         let ends_clause = rest.is_empty()
             || [": ", " at ", " (", "\t"]

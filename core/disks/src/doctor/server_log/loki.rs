@@ -7,7 +7,7 @@ use alloc::string::String;
 use alloc::vec;
 use alloc::vec::Vec;
 
-use krabka_format_formatter::mask::known::is_of_name;
+use krabka_format_formatter::mask::known::is_setting_name_char;
 use memchr::memmem;
 use serde::Deserialize;
 use serde::de::IgnoredAny;
@@ -109,8 +109,8 @@ impl From<Option<BTreeMap<String, Value>>> for NodeName {
                 .find_map(|name| labels.as_ref()?.get(*name)?.as_str())?;
             // The name is printed, so cut it at the first character that no real name has.
             let characters = value.trim_start_matches('/').chars();
-            let name =
-                characters.take_while(|next| is_of_name(*next) || matches!(next, '/' | ':' | '@'));
+            let name = characters
+                .take_while(|next| is_setting_name_char(*next) || matches!(next, '/' | ':' | '@'));
             Some(name.take(MAX_LABEL_CHARACTERS).collect())
         };
         let parts: Vec<String> = NODE_LABELS.into_iter().filter_map(part).collect();

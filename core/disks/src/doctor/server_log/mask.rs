@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 use core::ops::Range;
 
 use krabka_format_formatter::mask::HIDDEN;
-use krabka_format_formatter::mask::known::{is_harmless, is_known, is_of_name};
+use krabka_format_formatter::mask::known::{is_harmless, is_known, is_setting_name_char};
 use krabka_format_formatter::shown::Shown;
 
 use super::known_messages::{directory_of_secret, known_messages};
@@ -260,7 +260,9 @@ fn is_number(word: &str) -> bool {
 }
 
 fn is_word_char(character: char) -> bool {
-    character.is_alphanumeric() || is_of_name(character) || matches!(character, '/' | '+' | '$')
+    character.is_alphanumeric()
+        || is_setting_name_char(character)
+        || matches!(character, '/' | '+' | '$')
 }
 
 /// Returns the quotation mark that is open after `character`. An apostrophe in a word opens none.
@@ -279,7 +281,7 @@ fn may_have_secret(line: &str) -> bool {
     // `/secrets/` is a common mount directory, and does not indicate a secret in the line.
     let lower = lower.replace("/secrets/", "/");
     let refused_key = line.split_once(" for configuration ").map(|(_, rest)| {
-        rest.split(|next| !is_of_name(next))
+        rest.split(|next| !is_setting_name_char(next))
             .next()
             .unwrap_or_default()
     });

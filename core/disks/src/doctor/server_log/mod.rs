@@ -106,7 +106,7 @@ pub fn is_server_log(head: &[u8]) -> bool {
 
 /// Returns whether the first bytes of a file match a known cause. This detects the error output of
 /// a script or the JVM, which does not otherwise look like a log.
-pub fn shows_a_cause(head: &[u8]) -> bool {
+pub fn matches_known_cause(head: &[u8]) -> bool {
     !line_splitter::is_binary(head) && Matcher::new().matches_any_pattern(head)
 }
 
@@ -124,7 +124,7 @@ struct Log {
 impl Log {
     fn read(file: &mut dyn ReadFile, matcher: &Matcher) -> Result<Self, Fault> {
         let input = Input::new(file)?;
-        if !GzipFile::begins(input.head()) {
+        if !GzipFile::has_magic(input.head()) {
             return Self::read_text(input, u64::MAX, matcher);
         }
         let mut gzip = GzipFile::new(Box::new(input));

@@ -54,7 +54,7 @@ impl Filter {
     ) -> bool {
         let content = || Content::read(batch, record, log);
         let has_type = || match encoded_metadata(batch, record, log) {
-            Some(message) => self.allows_type(message.type_name()) && message.is_sound(),
+            Some(message) => self.allows_type(message.type_name()) && message.is_well_formed(),
             None => (content().type_name()).is_some_and(|name| self.allows_type(name)),
         };
         let topic = self.topic.as_deref();

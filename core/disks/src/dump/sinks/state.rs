@@ -92,7 +92,7 @@ impl Sink for StateSink {
         let attributes = batch.header.attributes;
         self.check_continuity(position, &(offset..offset.saturating_add(1)), report);
         let matches_schema = encoded_metadata(batch, record, Log::Metadata)
-            .is_some_and(|message| message.is_sound());
+            .is_some_and(|message| message.is_well_formed());
         let is_readable = (attributes.compression().is_none()
             || self.is_within_limit(position, record, report))
             && (matches_schema

@@ -17,7 +17,7 @@ use serde_json::{Value as Json, json};
 
 use crate::metadata_log::Output;
 use crate::metadata_log::image::{
-    AccessControl, ClusterImage, Configured, List, Partition, Topic, Topics,
+    AccessControl, ClusterImage, ConfigResourceType, Partition, PartitionList, Topic, Topics,
 };
 
 /// Prints the topic names: as JSON if there is an exit code to include, otherwise one per line.
@@ -75,7 +75,7 @@ pub(super) fn print(
         tree.value(id, &acl_with_names(entry).unwrap_or_else(|| json!(entry)));
     });
     let configurations = (metadata.configurations.iter())
-        .filter(|((kind, name), _)| shows(*kind == Configured::Topic, name));
+        .filter(|((kind, name), _)| shows(*kind == ConfigResourceType::Topic, name));
     tree.section("configurations", configurations, |tree, (owner, values)| {
         tree.object(&resource_label(owner), true, |tree| tree.values(values));
     });
@@ -177,9 +177,9 @@ impl TreePrinter<'_> {
     }
 
     fn partition(&mut self, partition: &Partition, topics: &Topics) {
-        self.ids("isr", partition.list(List::Isr));
+        self.ids("isr", partition.list(PartitionList::Isr));
         append::number(self.field("leader"), partition.leader);
-        self.ids("replicas", partition.list(List::Replicas));
+        self.ids("replicas", partition.list(PartitionList::Replicas));
         append::number(self.field("leaderEpoch"), partition.leader_epoch);
         append::number(self.field("partitionEpoch"), partition.epoch);
         self.values(
@@ -188,10 +188,10 @@ impl TreePrinter<'_> {
                 .then_some(("leaderRecovering", true)),
         );
         for (name, list) in [
-            ("addingReplicas", List::Adding),
-            ("removingReplicas", List::Removing),
-            ("eligibleLeaderReplicas", List::Eligible),
-            ("lastKnownElr", List::LastKnownEligible),
+            ("addingReplicas", PartitionList::Adding),
+            ("removingReplicas", PartitionList::Removing),
+            ("eligibleLeaderReplicas", PartitionList::Eligible),
+            ("lastKnownElr", PartitionList::LastKnownEligible),
         ] {
             if let ids @ [_, ..] = partition.list(list) {
                 self.ids(name, ids);
@@ -328,13 +328,13 @@ fn addresses(endpoints: &[VoterEndpoint]) -> Json {
     endpoints.iter().map(address).collect()
 }
 
-fn resource_label((kind, name): &(Configured, String)) -> String {
+fn resource_label((kind, name): &(ConfigResourceType, String)) -> String {
     let kind = match kind {
-        Configured::Broker => "broker",
-        Configured::ClientMetrics => "client metrics",
-        Configured::Group => "group",
-        Configured::Topic => "topic",
-        Configured::Unknown => "unknown",
+        ConfigResourceType::Broker => "broker",
+        ConfigResourceType::ClientMetrics => "client metrics",
+        ConfigResourceType::Group => "group",
+        ConfigResourceType::Topic => "topic",
+        ConfigResourceType::Unknown => "unknown",
     };
     format!("{kind} {}", if name.is_empty() { "defaults" } else { name })
 }

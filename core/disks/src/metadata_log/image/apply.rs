@@ -9,13 +9,13 @@ use alloc::vec::Vec;
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::records::ScramMechanism;
 use krabka_format_formatter::records::kafka::FieldError;
-use krabka_format_formatter::records::kafka::control::endpoint;
+use krabka_format_formatter::records::kafka::control::read_endpoint;
 use krabka_format_formatter::records::kafka::message::Reader;
 use krabka_format_formatter::records::kafka::schema::{Frame, Struct, Value, decode_metadata};
 
 use super::error::Conflict;
 use super::partition::PartitionUpdate;
-use super::{AccessControl, Configured, Grouped, Metadata, Registration, Token, key};
+use super::{AccessControl, ConfigResourceType, Grouped, Metadata, Registration, Token, key};
 
 /// The context that affects how a record is applied.
 #[derive(Debug, Default)]
@@ -88,7 +88,8 @@ impl Metadata {
             }
             key::REMOVE_TOPIC => {
                 let name = self.topics.remove(fields.take("topicId")?)?;
-                self.configurations.remove(&(Configured::Topic, name));
+                self.configurations
+                    .remove(&(ConfigResourceType::Topic, name));
             }
             key::CLEAR_ELR => self.topics.clear_eligible(fields.take("topicName")?)?,
             key::CONFIG => {
@@ -100,11 +101,11 @@ impl Metadata {
                     {
                         return Err(Conflict::NotFound("topic", owner));
                     }
-                    2_i8 => Configured::Topic,
-                    4 => Configured::Broker,
-                    16 => Configured::ClientMetrics,
-                    32 => Configured::Group,
-                    _ => Configured::Unknown,
+                    2_i8 => ConfigResourceType::Topic,
+                    4 => ConfigResourceType::Broker,
+                    16 => ConfigResourceType::ClientMetrics,
+                    32 => ConfigResourceType::Group,
+                    _ => ConfigResourceType::Unknown,
                 };
                 let name = fields.take("name")?;
                 let value = fields.take("value").ok();
@@ -139,7 +140,7 @@ impl Metadata {
                 context.detect_krabka(fields)?;
                 let broker = Registration {
                     epoch: fields.int("brokerEpoch")?,
-                    endpoints: fields.each("endPoints", endpoint)?,
+                    endpoints: fields.each("endPoints", read_endpoint)?,
                     rack: fields.take("rack").ok(),
                     is_fenced: is_set(fields, "fenced"),
                     is_shutting_down: is_set(fields, "inControlledShutdown"),
@@ -177,7 +178,7 @@ impl Metadata {
                     part.code("securityProtocol", |code| {
                         matches!(code, 0..=3).then_some(())
                     })?;
-                    endpoint(part)
+                    read_endpoint(part)
                 })?;
                 self.controllers
                     .insert(fields.int("controllerId")?, endpoints);

@@ -19,7 +19,7 @@ use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::records::{VoterEndpoint, VoterRecord};
 use serde::Serialize;
 
-pub(crate) use partition::{List, Partition, SinceElection};
+pub(crate) use partition::{Partition, PartitionList, SinceElection};
 pub(crate) use replay::Replay;
 pub(crate) use topics::{Topic, Topics};
 
@@ -44,7 +44,7 @@ pub(crate) struct ClusterImage {
 pub(crate) struct Metadata {
     pub(crate) access_control: BTreeMap<Uuid, AccessControl>,
     pub(crate) brokers: BTreeMap<i32, Registration>,
-    pub(crate) configurations: Grouped<(Configured, String), String>,
+    pub(crate) configurations: Grouped<(ConfigResourceType, String), String>,
     pub(crate) controllers: BTreeMap<i32, Vec<VoterEndpoint>>,
     pub(crate) features: BTreeMap<String, i16>,
     /// The first producer id that no broker has been given.
@@ -70,7 +70,7 @@ pub(crate) struct Registration {
 
 /// The type of resource that a configuration belongs to (`ConfigResource.Type`).
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) enum Configured {
+pub(crate) enum ConfigResourceType {
     Broker,
     ClientMetrics,
     Group,

@@ -9,7 +9,7 @@ use smallvec::SmallVec;
 /// Selects one of a partition's lists. The lists are stored in this order, with those that are
 /// usually empty at the end, where they take no space.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum List {
+pub(crate) enum PartitionList {
     Replicas,
     Isr,
     /// The log directory of each replica, as a number that
@@ -21,7 +21,7 @@ pub(crate) enum List {
     Removing,
 }
 
-impl List {
+impl PartitionList {
     #[expect(clippy::as_conversions, reason = "the position of a variant")]
     pub(super) const fn index(self) -> usize {
         self as usize
@@ -55,7 +55,7 @@ pub(crate) struct Partition {
 
 impl Partition {
     #[inline]
-    pub(crate) fn list(&self, list: List) -> &[i32] {
+    pub(crate) fn list(&self, list: PartitionList) -> &[i32] {
         self.lists().nth(list.index()).unwrap_or_default()
     }
 
@@ -108,13 +108,18 @@ impl<'a> PartitionUpdate<'a> {
             lists: [None; 7],
         };
         if !is_change {
-            for list in [List::Replicas, List::Isr, List::Removing, List::Adding] {
+            for list in [
+                PartitionList::Replicas,
+                PartitionList::Isr,
+                PartitionList::Removing,
+                PartitionList::Adding,
+            ] {
                 update.read_list(reader, list)?;
             }
             update.leader = Some(reader.i32()?);
             update.epochs = Some((reader.i32()?, reader.i32()?));
             if version >= 1 {
-                update.read_list(reader, List::Directories)?;
+                update.read_list(reader, PartitionList::Directories)?;
             }
         }
         // The two record types number their tagged fields differently.
@@ -122,12 +127,12 @@ impl<'a> PartitionUpdate<'a> {
             let tag = reader.unsigned_varint()?;
             let size = reader.unsigned_varint()?;
             match (is_change, tag) {
-                (true, 0) => update.read_list(reader, List::Isr)?,
+                (true, 0) => update.read_list(reader, PartitionList::Isr)?,
                 // -2 means that the leader does not change.
                 (true, 1) => update.leader = Some(reader.i32()?).filter(|id| *id != -2),
-                (true, 2) => update.read_list(reader, List::Replicas)?,
-                (true, 3) => update.read_list(reader, List::Removing)?,
-                (true, 4) => update.read_list(reader, List::Adding)?,
+                (true, 2) => update.read_list(reader, PartitionList::Replicas)?,
+                (true, 3) => update.read_list(reader, PartitionList::Removing)?,
+                (true, 4) => update.read_list(reader, PartitionList::Adding)?,
                 (true, 5) | (false, 0) => {
                     let field = "leaderRecoveryState";
                     update.is_recovering = match reader.i8()? {
@@ -136,17 +141,27 @@ impl<'a> PartitionUpdate<'a> {
                         code => return Err(FieldError::UnknownCode { field, code }),
                     };
                 }
-                (true, 6) | (false, 1) => update.read_list(reader, List::Eligible)?,
-                (true, 7) | (false, 2) => update.read_list(reader, List::LastKnownEligible)?,
-                (true, 8) => update.read_list(reader, List::Directories)?,
+                (true, 6) | (false, 1) => update.read_list(reader, PartitionList::Eligible)?,
+                (true, 7) | (false, 2) => {
+                    update.read_list(reader, PartitionList::LastKnownEligible)?;
+                }
+                (true, 8) => update.read_list(reader, PartitionList::Directories)?,
                 _ => drop(reader.raw(usize::try_from(size).unwrap_or(usize::MAX))?),
             }
         }
         Ok(update)
     }
 
-    fn read_list(&mut self, reader: &mut Reader<'a>, list: List) -> Result<(), FieldError> {
-        let width = if list == List::Directories { 16 } else { 4 };
+    fn read_list(
+        &mut self,
+        reader: &mut Reader<'a>,
+        list: PartitionList,
+    ) -> Result<(), FieldError> {
+        let width = if list == PartitionList::Directories {
+            16
+        } else {
+            4
+        };
         // A compact array stores its length plus one, and 0 for null.
         let length = usize::try_from(reader.unsigned_varint()?.wrapping_sub(1).cast_signed()).ok();
         let bytes = length.map(|length| reader.raw(length.saturating_mul(width)));

@@ -10,7 +10,7 @@ use krabka_format_formatter::ids::Uuid;
 use smallvec::SmallVec;
 
 use super::error::Conflict;
-use super::partition::{List, Partition, PartitionUpdate};
+use super::partition::{Partition, PartitionList, PartitionUpdate};
 use super::partitions::Partitions;
 
 #[derive(Debug)]
@@ -65,9 +65,9 @@ impl Topics {
     /// Returns the id of each replica's directory. If no record named one, each is the zero id,
     /// which Kafka calls `MIGRATING`.
     pub(crate) fn directories(&self, partition: &Partition) -> impl Iterator<Item = &str> {
-        let numbers = partition.list(List::Directories);
+        let numbers = partition.list(PartitionList::Directories);
         let unassigned = if numbers.is_empty() {
-            partition.list(List::Replicas)
+            partition.list(PartitionList::Replicas)
         } else {
             &[]
         };
@@ -178,7 +178,7 @@ impl Topics {
             None => return Err(Conflict::NotFound("topic", name)),
         };
         let cleared = [None, None, None, Some(&[][..]), Some(&[]), None, None];
-        let lists = [List::Eligible, List::LastKnownEligible];
+        let lists = [PartitionList::Eligible, PartitionList::LastKnownEligible];
         for (_, slot) in self.by_id.range(ids) {
             let Some(topic) = self.all.get_mut(*slot) else {
                 continue;
@@ -206,8 +206,11 @@ fn check_directories(
     if replicas.or(directories).is_none() {
         return Ok(());
     }
-    let replica_count = replicas.map_or(old.list(List::Replicas).len(), |ids| ids.len() / 4);
-    let count = directories.map_or(old.list(List::Directories).len(), |ids| ids.len() / 16);
+    let replica_count =
+        replicas.map_or(old.list(PartitionList::Replicas).len(), |ids| ids.len() / 4);
+    let count = directories.map_or(old.list(PartitionList::Directories).len(), |ids| {
+        ids.len() / 16
+    });
     let is_checked = if is_krabka {
         update.epochs.is_none() && directories.is_some()
     } else {
@@ -264,7 +267,7 @@ impl Packer {
                         packed.push(*id);
                     }
                 }
-                Some(ids) if list_index != List::Directories.index() => {
+                Some(ids) if list_index != PartitionList::Directories.index() => {
                     for id in ids.as_chunks().0 {
                         packed.push(i32::from_be_bytes(*id));
                     }

@@ -12,7 +12,7 @@ use krabka_format_formatter::records::kafka::batch::{
     BatchHeader, HEADER_LENGTH, MAGIC, UNCHECKED_LENGTH,
 };
 use krabka_format_formatter::records::kafka::control;
-use krabka_format_formatter::records::kafka::log::{Records, is_old_message, to_u64};
+use krabka_format_formatter::records::kafka::log::{Records, is_legacy_message, to_u64};
 
 use super::{Budget, NotRead};
 
@@ -121,13 +121,13 @@ impl<'a> BatchScanner<'a> {
             return Err(NotRead::Tar);
         }
         if ARCHIVE_MAGICS.iter().any(|magic| prefix.starts_with(magic)) {
-            return Err(NotRead::Packed);
+            return Err(NotRead::Archive);
         }
         let length = prefix.get(8..).and_then(<[u8]>::first_chunk).copied();
         let length = length.and_then(|bytes| usize::try_from(i32::from_be_bytes(bytes)).ok());
         if let Some(length @ ..MAX_BATCH_BYTES) = length
             && matches!(prefix.get(MAGIC_POSITION), Some(0 | 1))
-            && is_old_message(self.peek(length.saturating_add(MAGIC_POSITION))?)
+            && is_legacy_message(self.peek(length.saturating_add(MAGIC_POSITION))?)
         {
             return Err(NotRead::OldFormat);
         }

@@ -9,31 +9,31 @@ use krabka_format_formatter::records::kafka::batch::BatchHeader;
 
 use super::batches::BatchScanner;
 use super::{Fingerprint, NotRead, Search};
-use crate::node::names::numbered;
+use crate::node::names::parse_offset_name;
 
 /// The segment files of a log, by base offset.
 pub(crate) type Segments = BTreeMap<i64, Target>;
 
 /// The log that a file is compared with.
 #[derive(Clone, Copy)]
-pub(crate) struct Kept<'a> {
+pub(crate) struct ReferenceLog<'a> {
     pub(crate) segments: &'a Segments,
     /// Records below this offset do not count as missing.
-    pub(crate) from: i64,
+    pub(crate) start_offset: i64,
     /// True if batches after damage count as present, although no consumer can fetch them.
-    pub(crate) counts_unserved: bool,
+    pub(crate) includes_batches_after_damage: bool,
 }
 
 /// The batches of a file that the reference log lacks.
 #[derive(Debug, Default)]
 pub(crate) struct Difference {
     /// The lowest and the highest offset of the batches that the log lacks.
-    pub(crate) lacking: Option<RangeInclusive<i64>>,
+    pub(crate) missing_offsets: Option<RangeInclusive<i64>>,
     /// True if the log has different records at some of those offsets.
-    pub(crate) has_others: bool,
+    pub(crate) has_conflicts: bool,
     /// True if some of those offsets lie outside every segment. Offsets that are missing within a
     /// segment may have been compacted away.
-    pub(crate) has_absent: bool,
+    pub(crate) has_uncovered_offsets: bool,
 }
 
 /// The read position in one segment of the reference log.
@@ -49,12 +49,12 @@ impl Search<'_> {
     pub(crate) fn compare(
         &self,
         file: &Target,
-        reference: Kept<'_>,
+        reference: ReferenceLog<'_>,
     ) -> Result<Difference, NotRead> {
         let mut difference = Difference::default();
         let mut cursor = None;
         let mut batches = self.batches(file)?;
-        let mut expected = numbered(file.name()).map(|name| name.offset);
+        let mut expected = parse_offset_name(file.name()).map(|name| name.offset);
         while let Some(batch) = batches.next(u64::MAX)? {
             let first = plausible_offset(&batch, expected);
             let last = first.saturating_add(batch.last_offset_delta.into());
@@ -66,14 +66,14 @@ impl Search<'_> {
                     continue;
                 }
                 Some(other) if other.base_offset <= last && !is_compacted_into(&batch, &other) => {
-                    difference.has_others = true;
+                    difference.has_conflicts = true;
                 }
-                _ if (0..reference.from).contains(&last) || batch.count == 0 => continue,
+                _ if (0..reference.start_offset).contains(&last) || batch.count == 0 => continue,
                 Some(_) => {}
-                None => difference.has_absent = true,
+                None => difference.has_uncovered_offsets = true,
             }
-            let known = difference.lacking.unwrap_or(first..=last);
-            difference.lacking = Some(first.min(*known.start())..=last.max(*known.end()));
+            let known = difference.missing_offsets.unwrap_or(first..=last);
+            difference.missing_offsets = Some(first.min(*known.start())..=last.max(*known.end()));
         }
         Ok(difference)
     }
@@ -82,13 +82,13 @@ impl Search<'_> {
     fn seek<'a>(
         &'a self,
         cursor: &mut Option<Cursor<'a>>,
-        reference: Kept<'_>,
+        reference: ReferenceLog<'_>,
         offset: i64,
     ) -> Result<Option<BatchHeader>, NotRead> {
         let Some((base, segment)) = reference.segments.range(..=offset).next_back() else {
             return Ok(None);
         };
-        let max_skipped = if reference.counts_unserved {
+        let max_skipped = if reference.includes_batches_after_damage {
             u64::MAX
         } else {
             0

@@ -20,9 +20,9 @@ const TIME_ENTRY_BYTES: u64 = 12;
 
 /// How far to search a file that does not start with a batch.
 #[derive(Debug, Clone, Copy)]
-pub(crate) enum Look {
-    Glance,
-    Whole,
+pub(crate) enum SearchDepth {
+    Quick,
+    Full,
 }
 
 /// Identifies a batch by its base offset and checksum.
@@ -46,7 +46,7 @@ pub(crate) enum Content {
 
 /// A summary of all valid batches in a file.
 #[derive(Debug, Clone, Default)]
-pub(crate) struct Extent {
+pub(crate) struct BatchSummary {
     pub(crate) is_gzipped: bool,
     pub(crate) first: Option<BatchHeader>,
     pub(crate) last: Option<BatchHeader>,
@@ -69,7 +69,7 @@ impl Fingerprint {
     }
 }
 
-impl Extent {
+impl BatchSummary {
     /// Returns the offset after the last batch.
     pub(crate) fn end(&self) -> Option<i64> {
         Some(self.last.as_ref()?.last_offset().saturating_add(1))
@@ -100,7 +100,7 @@ impl Search<'_> {
     /// Opens a file, and decompresses it if it is gzipped.
     pub(super) fn batches(&self, file: &Target) -> Result<BatchScanner<'_>, NotRead> {
         let mut batches = self.plain_batches(file)?;
-        if GzipFile::begins(batches.peek(2)?) {
+        if GzipFile::has_magic(batches.peek(2)?) {
             batches = BatchScanner::new(Box::new(GzipFile::new(self.open(file)?)), &self.budget);
         }
         batches.require_readable()?;
@@ -108,11 +108,11 @@ impl Search<'_> {
     }
 
     /// Classifies a file by its first valid batch.
-    pub(crate) fn content(&self, file: &Target, depth: Look) -> Result<Content, NotRead> {
+    pub(crate) fn content(&self, file: &Target, depth: SearchDepth) -> Result<Content, NotRead> {
         let mut batches = self.batches(file)?;
         let max_skipped = match depth {
-            Look::Glance => MAX_PROBE_BYTES,
-            Look::Whole => u64::MAX,
+            SearchDepth::Quick => MAX_PROBE_BYTES,
+            SearchDepth::Full => u64::MAX,
         };
         Ok(match batches.next(max_skipped)? {
             Some(_) if batches.is_snapshot => Content::Snapshot,
@@ -123,10 +123,10 @@ impl Search<'_> {
     }
 
     /// Reads a file to its end, and summarises its batches.
-    pub(crate) fn extent(&self, file: &Target) -> Result<Extent, NotRead> {
-        let mut extent = Extent {
-            is_gzipped: GzipFile::begins(self.plain_batches(file)?.peek(2)?),
-            ..Extent::default()
+    pub(crate) fn summarize_batches(&self, file: &Target) -> Result<BatchSummary, NotRead> {
+        let mut extent = BatchSummary {
+            is_gzipped: GzipFile::has_magic(self.plain_batches(file)?.peek(2)?),
+            ..BatchSummary::default()
         };
         let mut batches = self.batches(file)?;
         while let Some(batch) = batches.next(u64::MAX)? {

@@ -27,11 +27,11 @@ use krabka_format_formatter::records::kafka::log::to_u64;
 
 use super::folder::Folder;
 use super::loaded_log::LoadedLog;
-use super::{Files, OpenNode, Scope};
+use super::{NodeFiles, OpenNode, ReplayScope};
 use crate::metadata_log::Silent;
 
-pub(crate) use compare::{Difference, Kept, Segments};
-pub(crate) use content::{Content, Extent, Fingerprint, Look};
+pub(crate) use compare::{Difference, ReferenceLog, Segments};
+pub(crate) use content::{BatchSummary, Content, Fingerprint, SearchDepth};
 pub(crate) use salvage::SegmentScan;
 pub(crate) use tree::{FoundDirectory, Tree, UnreadEntry};
 
@@ -50,7 +50,7 @@ pub(crate) enum NotRead {
     #[error("it seems to have a batch of more than 64 MiB, or 256 MiB of damaged ones")]
     TooLarge,
     #[error("it is an archive, or is encrypted; only a gzipped segment is read")]
-    Packed,
+    Archive,
     #[error("it is a tar archive")]
     Tar,
     #[error("it has messages of Kafka before 0.11")]
@@ -89,13 +89,13 @@ impl Budget {
 /// A search in the log directories of one node.
 pub(crate) struct Search<'a> {
     node: &'a OpenNode<'a>,
-    files: Files<'a>,
+    files: NodeFiles<'a>,
     budget: Budget,
     max_bytes: u64,
 }
 
 impl<'a> Search<'a> {
-    pub(crate) fn new(node: &'a OpenNode<'a>, files: Files<'a>, is_deep: bool) -> Self {
+    pub(crate) fn new(node: &'a OpenNode<'a>, files: NodeFiles<'a>, is_deep: bool) -> Self {
         let bytes = if is_deep {
             u64::MAX
         } else {
@@ -113,7 +113,7 @@ impl<'a> Search<'a> {
     }
 
     /// Restores the full limits on entries and bytes.
-    pub(crate) fn renew(&self) {
+    pub(crate) fn reset_budget(&self) {
         self.budget.entries.set(MAX_ENTRIES);
         self.budget.bytes.set(self.max_bytes);
     }
@@ -159,14 +159,14 @@ impl<'a> Search<'a> {
 
     /// Loads a copy of the metadata log as Kafka would.
     pub(crate) fn metadata_log(&self, directory: &Target) -> Result<LoadedLog, NotRead> {
-        let files = Files {
+        let files = NodeFiles {
             checks_access: false,
             ..self.files
         };
         let folder = Folder::open(files, &directory.path())?;
         Ok(LoadedLog::observe(
             &folder,
-            Scope::All,
+            ReplayScope::All,
             None,
             &mut Silent::default(),
         ))

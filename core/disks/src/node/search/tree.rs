@@ -13,7 +13,7 @@ use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties};
 use super::{MAX_LEVELS, NotRead, Search, Segments};
 use crate::metadata_log::order::list_at_most;
 use crate::node::folder::read_all;
-use crate::node::names::numbered;
+use crate::node::names::parse_offset_name;
 use crate::node::small_files;
 
 /// A directory's listing, and the ids that show which topic or node it belongs to.
@@ -28,7 +28,7 @@ pub(crate) struct FoundDirectory {
     /// The symbolic links that may point to a directory. They are not followed.
     links: Vec<String>,
     pub(crate) topic_id: Option<Uuid>,
-    pub(crate) marker: Option<MetaProperties>,
+    pub(crate) meta_properties: Option<MetaProperties>,
     /// The offset at which the first leader epoch begins.
     pub(crate) first_epoch_offset: Option<i64>,
     pub(crate) highest_epoch: Option<i32>,
@@ -56,7 +56,7 @@ impl FoundDirectory {
             linked_files: BTreeSet::new(),
             links: Vec::new(),
             topic_id: None,
-            marker: None,
+            meta_properties: None,
             first_epoch_offset: None,
             highest_epoch: None,
         }
@@ -68,7 +68,7 @@ impl FoundDirectory {
 
     /// Returns whether the directory has a topic id or leader epochs, as a partition's directory
     /// does.
-    pub(crate) const fn is_whole_log(&self) -> bool {
+    pub(crate) const fn has_log_metadata(&self) -> bool {
         self.topic_id.is_some() || self.highest_epoch.is_some()
     }
 
@@ -82,7 +82,7 @@ impl FoundDirectory {
             .files
             .range(..=alloc::format!("{offset:020}{suffix}"))
             .rev();
-        let files = names.filter_map(|name| numbered(name));
+        let files = names.filter_map(|name| parse_offset_name(name));
         files
             .filter(move |file| file.suffix == suffix)
             .map(|file| file.offset)
@@ -97,11 +97,11 @@ impl FoundDirectory {
     pub(crate) fn segments_without(&self, is_gone: &dyn Fn(&Target) -> bool) -> Segments {
         let mut segments = Segments::new();
         for name in &self.files {
-            if let Some(file) = numbered(name)
+            if let Some(file) = parse_offset_name(name)
                 && [".log", ".log.swap"].contains(&file.suffix)
-                && !is_gone(&self.target.file(name))
+                && !is_gone(&self.target.child(name))
             {
-                segments.insert(file.offset, self.target.file(name));
+                segments.insert(file.offset, self.target.child(name));
             }
         }
         segments
@@ -125,17 +125,20 @@ impl Search<'_> {
             self.add_entry(&mut found, entry.name, entry.kind);
         }
         let log_directory = self.node.folder_at(&target.directory);
-        if log_directory.is_some_and(|log_directory| log_directory.is_linked(target.top())) {
+        if log_directory
+            .is_some_and(|log_directory| log_directory.is_linked(target.first_component()))
+        {
             found.linked_files.clone_from(&found.files);
         }
         // An unreadable file identifies no topic or node, so errors are ignored.
         let read = |name: &str| {
-            let mut file = self.open(&target.file(found.files.get(name)?)).ok()?;
+            let mut file = self.open(&target.child(found.files.get(name)?)).ok()?;
             read_all(file.as_mut()).ok()
         };
         let [id, properties, epochs] = [PARTITION_METADATA, FILE_NAME, LEADER_EPOCHS].map(read);
         found.topic_id = id.and_then(|bytes| small_files::parse_topic_id(&bytes).ok());
-        found.marker = properties.and_then(|bytes| MetaProperties::parse_for_kafka(&bytes).ok());
+        found.meta_properties =
+            properties.and_then(|bytes| MetaProperties::parse_for_kafka(&bytes).ok());
         if let Some(epochs) = epochs.and_then(|bytes| small_files::parse_leader_epochs(&bytes).ok())
         {
             found.first_epoch_offset = epochs.first().map(|start| start.offset);
@@ -153,7 +156,7 @@ impl Search<'_> {
             _ if name == BROKER_LOCK => {}
             EntryKind::File => _ = found.files.insert(name),
             EntryKind::SymbolicLink => {
-                let opened = (self.files.open_linked)(&found.target.file(&name).path());
+                let opened = (self.files.open_linked)(&found.target.child(&name).path());
                 match opened.map_err(|fault| fault.kind) {
                     Ok(_) => {
                         found.linked_files.insert(name.clone());
@@ -170,7 +173,7 @@ impl Search<'_> {
 
     /// Adds an entry and everything below it to `tree`. A file is added as a directory that
     /// contains only that file.
-    pub(crate) fn add_to(&self, tree: &mut Tree, entry: &Target) {
+    pub(crate) fn add_subtree(&self, tree: &mut Tree, entry: &Target) {
         let mut parent = FoundDirectory::new(entry.parent());
         let log_directory = self.node.folder_at(&entry.directory);
         // Kafka follows the links in a log directory.
@@ -180,17 +183,20 @@ impl Search<'_> {
         };
         match kind {
             Ok(Some(kind)) => self.add_entry(&mut parent, entry.name().into(), kind),
-            Ok(None) => tree.note(entry.clone(), NotRead::File(ErrorKind::NotFound)),
-            Err(fault) => tree.note(entry.clone(), fault.into()),
+            Ok(None) => tree.add_unread(entry.clone(), NotRead::File(ErrorKind::NotFound)),
+            Err(fault) => tree.add_unread(entry.clone(), fault.into()),
         }
         self.descend(tree, parent);
     }
 
     fn descend(&self, tree: &mut Tree, found: FoundDirectory) {
-        let children = found.directories.iter().map(|name| found.target.file(name));
+        let children = found
+            .directories
+            .iter()
+            .map(|name| found.target.child(name));
         let children: Vec<Target> = children.collect();
         for name in &found.links {
-            tree.note(found.target.file(name), NotRead::Link);
+            tree.add_unread(found.target.child(name), NotRead::Link);
         }
         if !found.files.is_empty() {
             tree.directories.push(found);
@@ -198,7 +204,7 @@ impl Search<'_> {
         for target in children {
             match self.directory(&target) {
                 Ok(found) => self.descend(tree, found),
-                Err(why) => tree.note(target, why),
+                Err(why) => tree.add_unread(target, why),
             }
         }
     }
@@ -207,7 +213,7 @@ impl Search<'_> {
 impl Tree {
     /// Records an entry that was not read, unless it no longer exists. A name that is not UTF-8
     /// also fails with `NotFound`, but that entry does exist.
-    pub(crate) fn note(&mut self, entry: Target, why: NotRead) {
+    pub(crate) fn add_unread(&mut self, entry: Target, why: NotRead) {
         let is_gone = why == NotRead::File(ErrorKind::NotFound)
             && !entry.entry.contains(char::REPLACEMENT_CHARACTER);
         if !is_gone {

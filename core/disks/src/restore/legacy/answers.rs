@@ -12,11 +12,11 @@ use super::Restore;
 use crate::cluster::report::Report;
 use crate::metadata_log::order::list_at_most;
 use crate::node::{Holdings, Replica};
-use crate::quorum::report_file::{self, Unusable};
+use crate::quorum::report_file::{self, ReportFileError};
 use crate::restore::new_log::error::RestoreRefusal;
 
 /// The maximum number of entries in the directory.
-const MOST_ENTRIES: usize = 1000;
+const MAX_ENTRIES: usize = 1000;
 
 /// Returns whether a restore reads a file with this name, in the directory of the answers.
 #[doc(hidden)]
@@ -41,7 +41,7 @@ pub(super) fn read(
         return Err(unread(Fault::new(Operation::Open, ErrorKind::NotFound)));
     }
     let directory = opened.directory.as_ref();
-    for entry in list_at_most(directory, MOST_ENTRIES).map_err(unread)? {
+    for entry in list_at_most(directory, MAX_ENTRIES).map_err(unread)? {
         if !is_answer(&entry.name) || entry.kind == EntryKind::Directory {
             continue;
         }
@@ -50,13 +50,13 @@ pub(super) fn read(
             let file = directory.open_file(&entry.name);
             file.map_err(|fault| RestoreRefusal::ReportsUnread(fault.at(&path)))
         };
-        let read = match report_file::facts_as_printed(open()?.as_mut()) {
+        let read = match report_file::read_unmodified(open()?.as_mut()) {
             Some(report) => Ok(report),
-            None => report_file::read_for_a_run(open()?.as_mut(), &path),
+            None => report_file::read_without_assignments(open()?.as_mut(), &path),
         };
         let report = match read {
             Ok(report) => report,
-            Err(Unusable::NoFacts | Unusable::OtherAnswer) => continue,
+            Err(ReportFileError::NoFacts | ReportFileError::NotQuorumOutput) => continue,
             Err(why) => {
                 let why = why.to_string();
                 return Err(RestoreRefusal::AnswerUnusable { path, why });

@@ -60,7 +60,7 @@ pub struct Restore {
     pub(crate) of_source: Option<Holdings>,
 }
 
-/// For programs of commit e6c78285.
+/// The name in 0.2.0. Since 0.3.0, use [`FileProgress`].
 pub use FileProgress as Reading;
 
 /// How far a restore has come with a file.

@@ -16,13 +16,13 @@ use krabka_format_formatter::voters::VoterSet;
 use sha2::{Digest as _, Sha256};
 
 use super::{FileProgress, Restore, answers};
-use crate::cluster::inputs::Inputs;
-use crate::cluster::restore::{Fates, Members, judge_fates, judge_source};
-use crate::cluster::{Quorum, listed};
+use crate::cluster::inputs::RestoreInputs;
+use crate::cluster::restore_safety::{NodeStates, SourceMembers, check_node_states, check_source};
+use crate::cluster::{Quorum, join_ids};
 use crate::metadata_log::image::ClusterImage;
 use crate::metadata_log::verdict::Verdict;
 use crate::metadata_log::{Diagnosis, Output};
-use crate::node::{Beginning, Files, Holdings, Replica, Replicas};
+use crate::node::{Holdings, NodeFiles, ReplayedPrefix, Replica, Replicas};
 use crate::restore::new_log::copied::{chosen_files, metadata_version};
 use crate::restore::new_log::error::RestoreRefusal;
 use crate::restore::new_log::segment::{self, Purpose, Segment};
@@ -34,7 +34,7 @@ pub(super) struct RestoredLog {
     pub(super) directory: Option<Box<dyn Directory>>,
     pub(super) copies: Vec<Copied>,
     /// The replay of the source, until the check of the result goes on from it.
-    pub(super) beginning: Option<Beginning>,
+    pub(super) beginning: Option<ReplayedPrefix>,
     pub(super) segment: Segment,
     pub(super) features: BTreeMap<String, i16>,
     /// The log directories that the node of this run has, by its answer or else by its registration,
@@ -86,8 +86,8 @@ impl Output for Watched<'_> {
 }
 
 /// Returns the access to a log. It follows no link inside a directory, as the sandbox does not.
-pub(super) fn files(filesystem: &dyn Filesystem) -> Files<'_> {
-    Files {
+pub(super) fn files(filesystem: &dyn Filesystem) -> NodeFiles<'_> {
+    NodeFiles {
         filesystem,
         open_linked: &|_| Err(Fault::new(Operation::Open, ErrorKind::NotARegularFile)),
         checks_access: false,
@@ -104,12 +104,13 @@ pub(super) fn read(
 ) -> Result<RestoredLog, RestoreRefusal> {
     let (path, output) = (&restore.source, &mut Watched::new(progress));
     check_request(request, path, filesystem)?;
-    let replicas = Replicas::of_one(files(filesystem), path, output);
-    let quorum = Quorum::of(&replicas);
-    let source = (quorum.best()).ok_or_else(|| RestoreRefusal::NoSource(path.clone()))?;
+    let replicas = Replicas::read_one(files(filesystem), path, output);
+    let quorum = Quorum::new(&replicas);
+    let source =
+        (quorum.most_up_to_date()).ok_or_else(|| RestoreRefusal::NoSource(path.clone()))?;
     let cluster_id = source.cluster_id().unwrap_or_default();
     check_cluster(request, cluster_id)?;
-    judge_source(&quorum, source)?;
+    check_source(&quorum, source)?;
     let log = source.node.log.as_ref().ok_or(RestoreRefusal::Version)?;
     let image = log.image().ok_or(RestoreRefusal::Version)?;
     let version = metadata_version(image)?;
@@ -117,21 +118,21 @@ pub(super) fn read(
     check_nodes(request, restore, &quorum, source, image)?;
     let mut holdings = answers::read(restore, source, filesystem)?;
     let known_epochs = restore.survivors.iter().map(|node| node.known_epoch);
-    let without_reports = Inputs {
+    let without_reports = RestoreInputs {
         source,
         known_epoch: known_epochs.fold(source.known_epoch(), i32::max),
         survivors: &survivor_ids(restore, source),
         lost: &restore.lost,
         voters,
         earlier_restores: restore.earlier_restores,
-        answers: &BTreeMap::new(),
+        holdings: &BTreeMap::new(),
     };
     if holdings.is_empty() {
         holdings.extend(own_holdings(restore, &without_reports).map(|all| (source.node_id(), all)));
     }
     let answers = &holdings.iter().map(|(id, all)| (*id, all)).collect();
-    let inputs = Inputs {
-        answers,
+    let inputs = RestoreInputs {
+        holdings: answers,
         ..without_reports
     };
     let fingerprint = inputs.fingerprint();
@@ -165,14 +166,17 @@ pub(super) fn read(
 
 /// Returns the partitions beside the source, if the plan was made from just these. Whether they were
 /// known to be all depends on how `quorum` was asked.
-fn own_holdings(restore: &Restore, inputs: &Inputs<'_>) -> Option<Holdings> {
+fn own_holdings(restore: &Restore, inputs: &RestoreInputs<'_>) -> Option<Holdings> {
     let mut holdings = restore.of_source.clone()?;
     for is_complete in [holdings.is_complete, false] {
         holdings.is_complete = is_complete;
         let answers = &[(inputs.source.node_id(), &holdings)].into();
-        let id = Inputs { answers, ..*inputs }
-            .fingerprint()
-            .plan_id(inputs.source);
+        let id = RestoreInputs {
+            holdings: answers,
+            ..*inputs
+        }
+        .fingerprint()
+        .plan_id(inputs.source);
         if restore.plan == Some(id) {
             return Some(holdings);
         }
@@ -180,8 +184,8 @@ fn own_holdings(restore: &Restore, inputs: &Inputs<'_>) -> Option<Holdings> {
     None
 }
 
-fn other_plan(restore: &Restore, inputs: &Inputs<'_>) -> RestoreRefusal {
-    let mut answered = listed(inputs.answers.keys().copied());
+fn other_plan(restore: &Restore, inputs: &RestoreInputs<'_>) -> RestoreRefusal {
+    let mut answered = join_ids(inputs.holdings.keys().copied());
     if answered.is_empty() {
         if restore.reports.as_ref() == Some(&restore.source) {
             return RestoreRefusal::NoReports;
@@ -258,16 +262,16 @@ fn check_nodes(
     image: &ClusterImage,
 ) -> Result<(), RestoreRefusal> {
     let (lost, replaced) = (&restore.lost, &restore.replaced);
-    let members = Members {
+    let members = SourceMembers {
         voters: &quorum.voter_ids(),
         brokers: &image.metadata.brokers.keys().copied().collect(),
     };
-    let fates = Fates {
+    let fates = NodeStates {
         survivors: &restore.survivors,
         lost,
         replaced,
     };
-    judge_fates(source.survivor(), members, fates)?;
+    check_node_states(source.survivor(), members, fates)?;
     let mut untouched = survivor_ids(restore, source);
     untouched.retain(|id| !replaced.contains(id));
     let own = request.node_id().get();
@@ -277,7 +281,7 @@ fn check_nodes(
     let Requested::InitialControllers(voters) = request.quorum() else {
         return Ok(());
     };
-    for old in quorum.records() {
+    for old in quorum.voter_records() {
         let (node_id, kept) = (old.voter_id, old.directory_id);
         let is_renamed = (voters.get(node_id)).is_some_and(|new| new.directory_id != kept);
         if untouched.contains(&node_id) && is_renamed {

@@ -10,7 +10,7 @@ use krabka_format_formatter::filesystem::{Filesystem, Readers, fill, join};
 use krabka_format_formatter::format::{FormatError, PlannedFile, Remark, Report, Request};
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::layout::METADATA_PARTITION;
-use krabka_format_formatter::log_directories::restoring::COMMENT;
+use krabka_format_formatter::log_directories::restoring::MARKER_COMMENT;
 use krabka_format_formatter::log_directories::{
     BrokerData, Leftovers, Place, Source, State, Steps, Survey,
 };
@@ -20,10 +20,10 @@ use sha2::{Digest as _, Sha256};
 
 use super::source::{Copied, RestoredLog, Watched, files};
 use super::{FileProgress, Restore};
-use crate::node::{NodeOnDisk, Scope};
+use crate::node::{NodeOnDisk, ReplayScope};
 use crate::quorum::notes;
 use crate::restore::new_log::error::RestoreRefusal;
-use crate::startup::judge_staged_log;
+use crate::startup::check_staged_log;
 
 /// A log may have credentials and stored passwords.
 const READERS: Readers = Readers::Owner;
@@ -64,7 +64,7 @@ impl<'a> Staging<'a> {
 
     /// Returns the lines with which the `meta.properties` of this restore begins.
     fn comment(&self) -> Vec<u8> {
-        let mut comment = Vec::from(COMMENT);
+        let mut comment = Vec::from(MARKER_COMMENT);
         if let Some(id) = &self.restore.plan {
             comment.extend(format!("{PLAN_COMMENT}{}\n", Shown(id)).bytes());
         }
@@ -81,7 +81,7 @@ impl<'a> Staging<'a> {
             restored.losses = outlook.losses.iter().map(Into::into).collect();
             restored.kept_topics = outlook.kept.iter().map(Into::into).collect();
             restored.stray_topics = outlook.strays.iter().map(Into::into).collect();
-            restored.unseen_brokers = outlook.unseen.into_iter().collect();
+            restored.unseen_brokers = outlook.unread_brokers.into_iter().collect();
             report.features = log.features;
             report.restored = Some(restored.into());
         }
@@ -147,8 +147,8 @@ impl Staging<'_> {
         survey.source = log.directory.take().map(|directory| Source {
             path: join(&self.restore.source, METADATA_PARTITION),
             directory,
-            new_name: log.segment.name.clone(),
-            new_file: Box::new(log.segment.written.bytes.clone()),
+            new_segment_name: log.segment.name.clone(),
+            new_segment: Box::new(log.segment.written.bytes.clone()),
         });
     }
 
@@ -225,8 +225,8 @@ impl Staging<'_> {
     pub(super) fn notes(&self) -> Vec<Remark> {
         match &self.log {
             Ok(log) if self.is_staged => [
-                notes::of_outlook_in_format(&log.segment.outlook),
-                notes::of_settings(&log.segment.restored.unclean_elections),
+                notes::for_forecast_with_warnings(&log.segment.outlook),
+                notes::for_unclean_elections(&log.segment.restored.unclean_elections),
                 [notes::cleanup_not_suspended()].into(),
             ]
             .concat(),
@@ -241,15 +241,16 @@ impl Staging<'_> {
         };
         let (planned, beginning) = (restored.segment.written.end, restored.beginning.take());
         let output = &mut Watched::new(self.progress);
-        let node = NodeOnDisk::of_log_alone(files(filesystem), self.path(), beginning, output);
-        let findings = judge_staged_log(&node, self.request.node_id().get());
+        let node =
+            NodeOnDisk::read_metadata_log_only(files(filesystem), self.path(), beginning, output);
+        let findings = check_staged_log(&node, self.request.node_id().get());
         let log = node.log.as_ref();
         let fault = match findings.first() {
             Some(finding) => finding.message(),
             None if log.is_none_or(|log| log.history().end != planned) => {
                 "it does not end as planned".into()
             }
-            None if log.is_some_and(|log| log.records.scope != Scope::All) => {
+            None if log.is_some_and(|log| log.records.scope != ReplayScope::All) => {
                 "its records differ from those first read from the source".into()
             }
             None => return Ok(()),

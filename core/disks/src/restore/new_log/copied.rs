@@ -3,7 +3,7 @@
 use alloc::vec::Vec;
 
 use krabka_format_formatter::features::{Feature, MetadataVersion};
-use krabka_format_formatter::log_directories::restoring::MOST_FILES;
+use krabka_format_formatter::log_directories::restoring::MAX_FILES;
 
 use super::error::RestoreRefusal;
 use crate::metadata_log::image::ClusterImage;
@@ -32,7 +32,7 @@ pub(crate) fn chosen_files(log: &LoadedLog) -> Result<Vec<(&str, u64)>, RestoreR
             chosen.push((name, whole.unwrap_or(u64::MAX)));
         }
     }
-    if chosen.len() > MOST_FILES {
+    if chosen.len() > MAX_FILES {
         return Err(RestoreRefusal::TooManyFiles);
     }
     Ok(chosen)

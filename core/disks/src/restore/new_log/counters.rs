@@ -5,7 +5,7 @@
 //! ignores metadata with an earlier leader epoch. So each counter jumps by more than a cluster uses.
 //! `docs/reference/restore.md` says why the other counters and ids need no jump.
 
-use crate::cluster::inputs::{Fingerprint, Inputs};
+use crate::cluster::inputs::{InputsFingerprint, RestoreInputs};
 use crate::metadata_log::image::Metadata;
 
 /// The jump of leader epochs and partition epochs. With an election each minute, a partition needs
@@ -44,8 +44,8 @@ impl Counters {
     /// Returns `None` if a counter has no room.
     pub(super) fn after(
         metadata: &Metadata,
-        inputs: &Inputs<'_>,
-        fingerprint: &Fingerprint,
+        inputs: &RestoreInputs<'_>,
+        fingerprint: &InputsFingerprint,
     ) -> Option<Self> {
         let (mut logged_epoch, mut partition_epoch) = (0, 0);
         for topic in metadata.topics.iter() {
@@ -54,7 +54,7 @@ impl Counters {
                 partition_epoch = partition.epoch.max(partition_epoch);
             }
         }
-        let on_disks = inputs.answers.values().map(|all| all.leader_epoch);
+        let on_disks = inputs.holdings.values().map(|all| all.leader_epoch);
         let seen_epoch = on_disks.fold(logged_epoch, i32::max);
         let jumps = i32::from(inputs.earlier_restores).checked_add(1)?;
         let all_jumps = jumps.checked_add(jumps_between(logged_epoch, seen_epoch)?)?;
@@ -65,7 +65,7 @@ impl Counters {
         // Raft takes records with the same offset and epoch for equal, so logs from different inputs
         // should not share an epoch. If they do, their first batches differ in the producer id, which
         // `quorum` sees.
-        let choice = |purpose| i32::try_from(fingerprint.draw(purpose) % CHOICES).ok();
+        let choice = |purpose| i32::try_from(fingerprint.derive_u64(purpose) % CHOICES).ok();
         let quorum_epoch = (inputs.known_epoch)
             .checked_add(QUORUM_EPOCH_MARGIN)?
             .checked_add(choice("epoch")?)?;

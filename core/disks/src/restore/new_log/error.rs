@@ -6,16 +6,16 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::FsError;
 use krabka_format_formatter::format::{FormatError, RestoreError};
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::log_directories::restoring::MOST_FILES;
+use krabka_format_formatter::log_directories::restoring::MAX_FILES;
 use krabka_format_formatter::records::kafka::EncodeError;
 use krabka_format_formatter::shown::Shown;
 
-use crate::cluster::restore::Unsafe;
+use crate::cluster::restore_safety::UnsafeRestore;
 
 #[derive(Debug, Clone, thiserror::Error)]
 pub(crate) enum RestoreRefusal {
     #[error(transparent)]
-    Unsafe(#[from] Unsafe),
+    Unsafe(#[from] UnsafeRestore),
     #[error("A restore needs the layout of Apache Kafka, and takes no bootstrap records.")]
     Request,
     #[error(
@@ -42,7 +42,7 @@ pub(crate) enum RestoreRefusal {
         "The source has no metadata.version from 3.3-IV3 to the latest that this program knows."
     )]
     Version,
-    #[error("The source has more than {MOST_FILES} segments after its snapshot.")]
+    #[error("The source has more than {MAX_FILES} segments after its snapshot.")]
     TooManyFiles,
     #[error(
         "The cluster's epochs or producer ids are too close to their maximum for a restore \

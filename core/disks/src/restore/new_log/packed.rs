@@ -6,7 +6,7 @@ use alloc::rc::Rc;
 use alloc::vec::Vec;
 
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation, ReadFile};
-use krabka_format_formatter::log_directories::MadeFile;
+use krabka_format_formatter::log_directories::InMemoryFile;
 use sha2::{Digest as _, Sha256};
 
 #[derive(Debug, Default)]
@@ -49,7 +49,7 @@ impl Packer {
     }
 }
 
-impl MadeFile for Packed {
+impl InMemoryFile for Packed {
     fn open(&self) -> Box<dyn ReadFile> {
         Box::new(Unpacker {
             packed: self.clone(),

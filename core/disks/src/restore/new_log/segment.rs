@@ -1,4 +1,4 @@
-//! The segment that a restore adds. Its bytes depend only on the [`Inputs`], so that runs on different
+//! The segment that a restore adds. Its bytes depend only on the [`RestoreInputs`], so that runs on different
 //! machines write the same log.
 
 use alloc::boxed::Box;
@@ -9,7 +9,7 @@ use krabka_format_formatter::features::MetadataVersion;
 use krabka_format_formatter::filesystem::ReadFile;
 use krabka_format_formatter::format::{Restored, UncleanElection, voter_record};
 use krabka_format_formatter::ids::Uuid;
-use krabka_format_formatter::log_directories::MadeFile as _;
+use krabka_format_formatter::log_directories::InMemoryFile as _;
 use krabka_format_formatter::records::ControlRecord;
 use krabka_format_formatter::records::kafka::EncodeError;
 use krabka_format_formatter::records::kafka::metadata::changes::{self, PartitionState, Resource};
@@ -19,11 +19,11 @@ use super::error::RestoreRefusal;
 use super::marker;
 use super::unclean::{self, UNCLEAN};
 use super::writer::{Writer, Written};
-use crate::cluster::inputs::{Fingerprint, Inputs};
-use crate::cluster::leaders::{Loss, Nodes, Succession};
-use crate::cluster::outlook::{self, Logged, MetadataChange, Outlook};
-use crate::cluster::remains::Held;
-use crate::metadata_log::image::{ClusterImage, Configured, List, Metadata};
+use crate::cluster::forecast::{self, MetadataChange, RestoreForecast, SourcePartition};
+use crate::cluster::inputs::{InputsFingerprint, RestoreInputs};
+use crate::cluster::leaders::{Loss, NewLeadership, NodeIds};
+use crate::cluster::survivors::SurvivingReplica;
+use crate::metadata_log::image::{ClusterImage, ConfigResourceType, Metadata, PartitionList};
 use crate::node::segment_file;
 
 /// Kafka's `DirectoryId.UNASSIGNED`: the broker chooses a log directory.
@@ -39,7 +39,7 @@ pub(crate) struct Segment {
     pub(crate) written: Written,
     /// It gets the lists of the outlook when the run ends.
     pub(crate) restored: Restored,
-    pub(crate) outlook: Outlook,
+    pub(crate) outlook: RestoreForecast,
 }
 
 impl Segment {
@@ -79,8 +79,8 @@ struct Topics<'a> {
 }
 
 pub(crate) fn write(
-    inputs: &Inputs<'_>,
-    fingerprint: &Fingerprint,
+    inputs: &RestoreInputs<'_>,
+    fingerprint: &InputsFingerprint,
     image: &ClusterImage,
     version: MetadataVersion,
     purpose: Purpose<'_>,
@@ -114,7 +114,7 @@ pub(crate) fn write(
     };
     let outlook = topics.write_all(inputs, metadata)?;
     let changed_partitions = topics.changed_partitions;
-    let has_short_replicas = has_lost_broker || outlook.has_laggards;
+    let has_short_replicas = has_lost_broker || outlook.has_lagging_replicas;
     let unclean_elections = match purpose {
         Purpose::Format if has_short_replicas => {
             forbid_unclean_elections(metadata, &outlook, &mut writer)?
@@ -146,7 +146,7 @@ pub(crate) fn write(
     })
 }
 
-fn control_records(inputs: &Inputs<'_>, image: &ClusterImage) -> Vec<ControlRecord> {
+fn control_records(inputs: &RestoreInputs<'_>, image: &ClusterImage) -> Vec<ControlRecord> {
     let mut records = Vec::new();
     if let Some(voters) = inputs.voters {
         // The snapshot of a broker can lack this record.
@@ -162,17 +162,17 @@ fn control_records(inputs: &Inputs<'_>, image: &ClusterImage) -> Vec<ControlReco
 impl Topics<'_> {
     fn write_all(
         &mut self,
-        inputs: &Inputs<'_>,
+        inputs: &RestoreInputs<'_>,
         metadata: &Metadata,
-    ) -> Result<Outlook, EncodeError> {
-        outlook::walk_image(inputs, metadata, &mut |change| match change {
+    ) -> Result<RestoreForecast, EncodeError> {
+        forecast::reconcile_image(inputs, metadata, &mut |change| match change {
             MetadataChange::RemoveTopic(id) => self.writer.add(changes::remove_topic(id)),
             MetadataChange::CreateTopic { name, id } => self.create(name, id),
             MetadataChange::Partition {
                 topic_id,
-                logged,
-                next,
-                held,
+                source: logged,
+                leadership: next,
+                on_disk: held,
             } => self.partition(topic_id, logged, next, held),
         })
     }
@@ -200,17 +200,17 @@ impl Topics<'_> {
     fn partition(
         &mut self,
         topic_id: Uuid,
-        logged: Logged<'_>,
-        next: &Succession,
-        held: &[Held],
+        logged: SourcePartition<'_>,
+        next: &NewLeadership,
+        held: &[SurvivingReplica],
     ) -> Result<(), EncodeError> {
         let list = |list| logged.partition.map_or(&[][..], |old| old.list(list));
-        let mut replicas = Nodes::from_slice(logged.lists.replicas);
+        let mut replicas = NodeIds::from_slice(logged.lists.replicas);
         replicas.extend_from_slice(&next.added);
         self.directories.clear();
         for (place, id) in replicas.iter().enumerate() {
             let on_disk = held.iter().find(|held| held.node_id == *id);
-            let number = list(List::Directories).get(place);
+            let number = list(PartitionList::Directories).get(place);
             let number = number.and_then(|number| usize::try_from(*number).ok());
             let logged = number.and_then(|number| self.logged_directories.get(number));
             // The controller elects no replica in a directory that its broker has not registered.
@@ -227,8 +227,8 @@ impl Topics<'_> {
             index: logged.index,
             replicas: &replicas,
             isr: &next.isr,
-            removing: list(List::Removing),
-            adding: list(List::Adding),
+            removing: list(PartitionList::Removing),
+            adding: list(PartitionList::Adding),
             leader: next.leader,
             leader_epoch: self.counters.leader_epoch,
             partition_epoch: self.counters.partition_epoch,
@@ -251,7 +251,7 @@ impl Topics<'_> {
 /// the default is set in any case.
 fn forbid_unclean_elections(
     metadata: &Metadata,
-    outlook: &Outlook,
+    outlook: &RestoreForecast,
     writer: &mut Writer,
 ) -> Result<Vec<UncleanElection>, EncodeError> {
     let mut turned_off = Vec::new();
@@ -268,7 +268,7 @@ fn forbid_unclean_elections(
         writer.add(changes::setting(resource, owner, UNCLEAN, "false"))
     };
     let all = &metadata.configurations;
-    let defaults = all.get(&(Configured::Broker, String::new()));
+    let defaults = all.get(&(ConfigResourceType::Broker, String::new()));
     if !defaults.is_some_and(|settings| settings.contains_key(UNCLEAN)) {
         turn_off(Resource::Broker, "", false)?;
     }
@@ -277,9 +277,9 @@ fn forbid_unclean_elections(
         match kind {
             _ if !settings.get(UNCLEAN).is_some_and(is_on) => {}
             // The settings of a topic that was replaced are gone.
-            Configured::Topic if outlook.has_created(owner) => {}
-            Configured::Topic => turn_off(Resource::Topic, owner, true)?,
-            Configured::Broker => turn_off(Resource::Broker, owner, true)?,
+            ConfigResourceType::Topic if outlook.has_created(owner) => {}
+            ConfigResourceType::Topic => turn_off(Resource::Topic, owner, true)?,
+            ConfigResourceType::Broker => turn_off(Resource::Broker, owner, true)?,
             _ => {}
         }
     }

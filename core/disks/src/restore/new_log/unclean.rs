@@ -11,8 +11,8 @@ use krabka_format_formatter::records::kafka::EncodeError;
 use krabka_format_formatter::records::kafka::metadata::changes::{self, Resource};
 
 use super::writer::Writer;
-use crate::cluster::outlook::Outlook;
-use crate::metadata_log::image::{Configured, Metadata};
+use crate::cluster::forecast::RestoreForecast;
+use crate::metadata_log::image::{ConfigResourceType, Metadata};
 
 pub(super) const UNCLEAN: &str = "unclean.leader.election.enable";
 
@@ -40,14 +40,14 @@ pub(crate) fn is_still_suspended(metadata: &Metadata) -> bool {
 fn broker_default(metadata: &Metadata) -> Option<&str> {
     let defaults = metadata
         .configurations
-        .get(&(Configured::Broker, String::new()))?;
+        .get(&(ConfigResourceType::Broker, String::new()))?;
     defaults.get(UNCLEAN).map(String::as_str)
 }
 
 /// Writes the changes, and returns the settings that a release puts back.
 pub(super) fn suspend(
     metadata: &Metadata,
-    outlook: &Outlook,
+    outlook: &RestoreForecast,
     writer: &mut Writer,
 ) -> Result<Vec<UncleanElection>, EncodeError> {
     let mut enabled = Vec::new();
@@ -69,8 +69,8 @@ pub(super) fn suspend(
     for ((kind, owner), settings) in &metadata.configurations {
         let (resource, entity_type) = match kind {
             // The settings of a topic that was replaced are gone.
-            Configured::Topic if !outlook.has_created(owner) => (Resource::Topic, "topics"),
-            Configured::Broker if !owner.is_empty() => (Resource::Broker, "brokers"),
+            ConfigResourceType::Topic if !outlook.has_created(owner) => (Resource::Topic, "topics"),
+            ConfigResourceType::Broker if !owner.is_empty() => (Resource::Broker, "brokers"),
             _ => continue,
         };
         if settings

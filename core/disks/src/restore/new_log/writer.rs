@@ -36,7 +36,7 @@ pub(crate) struct Written {
 impl Writer {
     pub(super) fn new(offset: i64, epoch: i32, time_ms: i64) -> Self {
         Self {
-            file: FileWriter::at(offset, epoch),
+            file: FileWriter::starting_at(offset, epoch),
             epoch,
             packer: Packer::default(),
             time_ms,

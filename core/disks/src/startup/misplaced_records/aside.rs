@@ -10,14 +10,14 @@ use alloc::vec::Vec;
 use krabka_format_formatter::diagnostics::Consequence::{Fails, Note, Unknown};
 use krabka_format_formatter::diagnostics::{Action, Finding, Target};
 use krabka_format_formatter::filesystem::EntryKind;
-use krabka_format_formatter::layout::{OLD_ASIDE, REPAIR_BEGUN, further_asides, is_aside};
+use krabka_format_formatter::layout::{OLD_ASIDE, REPAIR_BEGUN, extra_aside_names, is_aside};
 use krabka_format_formatter::shown::Shown;
 
 use super::logs::LiveLogs;
 use super::losses::Simulation;
 use super::nested::other_node;
 use crate::startup::misplaced_records::{problems as problem, remedies as remedy};
-use crate::startup::{Listed, Start};
+use crate::startup::{LogDir, Startup};
 
 /// The lowest `metadata.version` level that requires Kafka 3.7.
 const LEVEL_OF_3_7: i16 = 15;
@@ -25,8 +25,8 @@ const LEVEL_OF_3_7: i16 = 15;
 /// Adds a finding for each folder.
 pub(super) fn check_folders(logs: &LiveLogs<'_>, findings: &mut Vec<Finding>) {
     let is_healthy = findings.iter().all(|finding| finding.consequence() == Note);
-    for log_dir in logs.startup.listed() {
-        let unused_names = &mut further_asides().filter(|name| !log_dir.disk.listing.has(name));
+    for log_dir in logs.startup.log_dirs() {
+        let unused_names = &mut extra_aside_names().filter(|name| !log_dir.disk.listing.has(name));
         findings.extend(check_legacy_name(logs.startup, log_dir, unused_names));
         rename_unmovable_directories(logs, log_dir, findings, unused_names);
         let names = log_dir.disk.listing.names(EntryKind::Directory);
@@ -44,8 +44,8 @@ pub(super) fn check_folders(logs: &LiveLogs<'_>, findings: &mut Vec<Finding>) {
 
 /// Reports the folder name of version 0.3.0. Its suffix `-stray` stops Kafka before 3.6.1.
 fn check_legacy_name(
-    startup: &Start<'_>,
-    log_dir: Listed<'_>,
+    startup: &Startup<'_>,
+    log_dir: LogDir<'_>,
     unused_names: &mut dyn Iterator<Item = String>,
 ) -> Option<Finding> {
     if !startup.is_data_dir(log_dir.number)
@@ -77,7 +77,7 @@ fn check_legacy_name(
 /// in place does not.
 fn rename_unmovable_directories(
     logs: &LiveLogs<'_>,
-    log_dir: Listed<'_>,
+    log_dir: LogDir<'_>,
     findings: &mut [Finding],
     unused_names: &mut dyn Iterator<Item = String>,
 ) {
@@ -116,7 +116,7 @@ fn check_removable(logs: &LiveLogs<'_>, folder: &Target) -> Finding {
         .directory(folder)
         .map(|found| found.directories.clone());
     let is_unfinished = |name: &String| {
-        let repair = logs.directory(&folder.file(name));
+        let repair = logs.directory(&folder.child(name));
         repair.is_ok_and(|found| found.has(REPAIR_BEGUN))
     };
     match repairs.unwrap_or_default().into_iter().find(is_unfinished) {

@@ -17,8 +17,8 @@ use super::found_files::FoundFile;
 use super::logs::{LiveLogs, LogName, METADATA};
 use super::recovery::{PlanError, RecoveryPlan};
 use super::{segments, whole_directory};
-use crate::node::names::{is_leftover, snapshot_in};
-use crate::node::search::{Content, Difference, FoundDirectory, Kept, NotRead, Segments};
+use crate::node::names::{find_snapshot_name, is_leftover};
+use crate::node::search::{Content, Difference, FoundDirectory, NotRead, ReferenceLog, Segments};
 use crate::startup::misplaced_records::remedies::{Doubt, Obstacle};
 
 /// The result of the comparison for one log.
@@ -152,8 +152,8 @@ impl<'b> Comparison<'_, 'b> {
 
     /// Returns whether the log is intact, and the directory is not one that Kafka has loaded.
     fn may_be_backup(&self, directory: &Target) -> bool {
-        let is_partition =
-            directory.entry == directory.top() && PartitionName::parse(directory.top()).is_some();
+        let is_partition = directory.entry == directory.first_component()
+            && PartitionName::parse(directory.first_component()).is_some();
         self.live_dir.is_some() && !self.logs.is_missing_records(self.log) && !is_partition
     }
 
@@ -191,10 +191,10 @@ impl<'b> Comparison<'_, 'b> {
         let is_needed = match found_file.content {
             Content::Batches(_) => {
                 difference = self.difference(found_file)?;
-                difference.lacking.is_some()
+                difference.missing_offsets.is_some()
             }
             Content::Snapshot => {
-                let name = snapshot_in(found_file.file.name()).unwrap_or_default();
+                let name = find_snapshot_name(found_file.file.name()).unwrap_or_default();
                 let latest = logs.startup.log.and_then(|log| log.snapshots.last());
                 is_missing_records && latest.is_none_or(|latest| *latest.name < *name)
             }
@@ -210,10 +210,10 @@ impl<'b> Comparison<'_, 'b> {
             Some(live_dir) => Evidence { logs, log }.for_file(&found_file.file, live_dir),
             None => Err(Doubt::Origin),
         };
-        if let Some(offsets) = &difference.lacking {
+        if let Some(offsets) = &difference.missing_offsets {
             // Retention and compaction only remove records below the active segment.
             let may_be_removed =
-                !difference.has_others && Some(offsets.end()) < self.served.keys().next_back();
+                !difference.has_conflicts && Some(offsets.end()) < self.served.keys().next_back();
             let is_backup = match &proof {
                 Ok(()) => false,
                 Err(Doubt::Origin) if self.may_be_backup(&found_file.directory.target) => true,
@@ -227,7 +227,7 @@ impl<'b> Comparison<'_, 'b> {
         } else {
             &mut self.doubtful
         };
-        candidates.has_conflict |= difference.has_others;
+        candidates.has_conflict |= difference.has_conflicts;
         candidates.files.push(found_file.clone());
         Ok(())
     }
@@ -243,24 +243,26 @@ impl<'b> Comparison<'_, 'b> {
         let is_moved_segment = found_file.named_offset.is_some()
             && !found_file.is_aside()
             && !(found_file.is_in_copy && found_file.directory.highest_epoch.is_some());
-        let mut kept = Kept {
+        let mut kept = ReferenceLog {
             segments: &self.served,
-            from: logs.first_needed_offset(log, beside),
-            counts_unserved: false,
+            start_offset: logs.first_needed_offset(log, beside),
+            includes_batches_after_damage: false,
         };
         // A log needs its last segment even if a snapshot has its records, or they are deleted.
         if is_missing_records && is_moved_segment && !is_leftover(file.name()) {
-            kept.from = 0;
+            kept.start_offset = 0;
         }
         let mut difference = logs.search.compare(file, kept)?;
-        if difference.lacking.is_some() && logs.extent(file)?.is_broken {
+        if difference.missing_offsets.is_some() && logs.extent(file)?.is_broken {
             // Also count the batches behind the damage, so that a copy of a damaged segment is
             // recognised as redundant.
-            kept.counts_unserved = true;
+            kept.includes_batches_after_damage = true;
             difference = logs.search.compare(file, kept)?;
         }
         // A file of another log may have been copied here.
-        if difference.lacking.is_none() || !found_file.is_in_copy && logs.is_copy(found_file)? {
+        if difference.missing_offsets.is_none()
+            || !found_file.is_in_copy && logs.is_copy(found_file)?
+        {
             return Ok(Difference::default());
         }
         // After a start without the first segments, their loss looks like retention. A single moved
@@ -269,11 +271,14 @@ impl<'b> Comparison<'_, 'b> {
             .live_dir
             .is_some_and(|live_dir| logs.has_removed(log, live_dir, kept, &difference));
         // A copy itself shows that the records before its first leader epoch were deleted.
-        let last_lacking = difference.lacking.as_ref().map(|offsets| *offsets.end());
+        let last_lacking = difference
+            .missing_offsets
+            .as_ref()
+            .map(|offsets| *offsets.end());
         let is_expired = found_file.is_in_copy
             && log != METADATA
             && last_lacking < found_file.directory.first_epoch_offset;
-        if is_expired || is_removed && !(is_moved_segment && difference.has_absent) {
+        if is_expired || is_removed && !(is_moved_segment && difference.has_uncovered_offsets) {
             self.outcome
                 .outdated
                 .insert(found_file.reported_entry().clone());
@@ -309,15 +314,15 @@ impl LiveLogs<'_> {
             for live_dir in self.live_dirs(*log)? {
                 let mut segments = live_dir.segments();
                 segments.retain(|_, file| *file != found_file.file);
-                let kept = Kept {
+                let kept = ReferenceLog {
                     segments: &segments,
-                    from: 0,
-                    counts_unserved: false,
+                    start_offset: 0,
+                    includes_batches_after_damage: false,
                 };
                 if self
                     .search
                     .compare(&found_file.file, kept)?
-                    .lacking
+                    .missing_offsets
                     .is_none()
                 {
                     return Ok(true);

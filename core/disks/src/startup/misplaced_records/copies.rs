@@ -3,7 +3,7 @@
 
 use core::cmp::Ordering;
 
-use crate::node::search::{FoundDirectory, Kept, NotRead, Search};
+use crate::node::search::{FoundDirectory, NotRead, ReferenceLog, Search};
 
 /// Orders two copies by their latest leader epoch, and then by their log start offset. Both only
 /// grow. A copy without `leader-epoch-checkpoint` has no known age, and compares as equal.
@@ -25,14 +25,14 @@ pub(in crate::startup) fn has_all_records(
     directory: &FoundDirectory,
     other: &FoundDirectory,
 ) -> Result<bool, NotRead> {
-    let kept = Kept {
+    let kept = ReferenceLog {
         segments: &directory.segments_without(&|file| directory.linked_files.contains(file.name())),
-        from: 0,
-        counts_unserved: false,
+        start_offset: 0,
+        includes_batches_after_damage: false,
     };
     for file in other.segments().values() {
         let difference = search.compare(file, kept)?;
-        if difference.has_absent || difference.has_others {
+        if difference.has_uncovered_offsets || difference.has_conflicts {
             return Ok(false);
         }
     }

@@ -12,8 +12,8 @@ use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
 
 use super::logs::{LiveLogs, LogName, METADATA};
 use super::remedies::Doubt;
-use crate::node::names::{from_offset, numbered};
-use crate::node::search::{Content, Extent, FoundDirectory, Look, NotRead};
+use crate::node::names::{parse_offset_name, trim_before_offset};
+use crate::node::search::{BatchSummary, Content, FoundDirectory, NotRead, SearchDepth};
 use crate::node::segment_file;
 
 /// `Ok` if the evidence is sufficient.
@@ -97,7 +97,7 @@ impl<'a> Evidence<'a, '_> {
     pub(super) fn belongs(self, file: &Target, live_dir: &FoundDirectory) -> Result<bool, NotRead> {
         let source = self.logs.directory(&file.parent())?;
         let extent = self.logs.extent(file)?;
-        let time_index = match self.logs.search.content(file, Look::Glance)? {
+        let time_index = match self.logs.search.content(file, SearchDepth::Quick)? {
             Content::Batches(first)
                 if self.logs.logs_with_first_batch(first).contains(&self.log) =>
             {
@@ -140,7 +140,7 @@ impl<'a> Evidence<'a, '_> {
         // Kafka itself has set a stray aside, at a start at which it was the current directory.
         let name = PartitionName::parse(&copy.target.entry);
         let is_stray = name.is_some_and(|name| name.state == PartitionState::Stray)
-            && copy.target.entry == copy.target.top();
+            && copy.target.entry == copy.target.first_component();
         let older = if is_stray {
             Doubt::Deleted
         } else {
@@ -188,7 +188,7 @@ impl<'a> Evidence<'a, '_> {
         let checkpoint = self
             .logs
             .checkpointed(self.log, &directory.target)
-            .reached();
+            .known_end();
         require(
             checkpoint != Some(0) || !self.was_shut_down(),
             Doubt::Origin,
@@ -199,7 +199,7 @@ impl<'a> Evidence<'a, '_> {
             .startup
             .log
             .zip(self.logs.topic_id(self.log))
-            .is_some_and(|(metadata, id)| metadata.records.topics.is_successor(id));
+            .is_some_and(|(metadata, id)| metadata.records.topics.may_be_recreated(id));
         require(!is_successor || checkpoint == Some(end), Doubt::Origin)
     }
 
@@ -213,7 +213,7 @@ impl<'a> Evidence<'a, '_> {
         first_epoch_offset: Option<i64>,
     ) -> Proof {
         let served_from = first.max(self.logs.first_needed_offset(self.log, destination));
-        let disks = self.logs.startup.listed();
+        let disks = self.logs.startup.log_dirs();
         let checkpoints =
             disks.filter_map(|disk| self.logs.checkpointed(self.log, &disk.target("")).log_start);
         require(
@@ -269,10 +269,9 @@ impl<'a> Evidence<'a, '_> {
     /// Returns whether a disk that has checkpointed the log was shut down cleanly.
     fn was_shut_down(self) -> bool {
         let name = self.log.directory_name();
-        self.logs
-            .startup
-            .listed()
-            .any(|log_dir| log_dir.disk.is_clean && log_dir.disk.offsets.contains_key(&name))
+        self.logs.startup.log_dirs().any(|log_dir| {
+            log_dir.disk.was_shut_down_cleanly && log_dir.disk.offsets.contains_key(&name)
+        })
     }
 
     /// Returns whether `end` fits the checkpointed end offset, or `None` without a checkpoint.
@@ -300,20 +299,22 @@ impl<'a> Evidence<'a, '_> {
             return Ok(false);
         };
         let index = segment_file(base, "timeindex");
-        Ok(
-            copy.has(&index)
-                && self.logs.search.last_time_ms(&copy.target.file(&index))? != Some(0),
-        )
+        Ok(copy.has(&index)
+            && self.logs.search.last_time_ms(&copy.target.child(&index))? != Some(0))
     }
 
-    fn time_index(self, extent: &Extent, live_dir: &FoundDirectory) -> Result<TimeIndex, NotRead> {
+    fn time_index(
+        self,
+        extent: &BatchSummary,
+        live_dir: &FoundDirectory,
+    ) -> Result<TimeIndex, NotRead> {
         let first = extent.first.as_ref();
         let Some(base) =
             first.and_then(|batch| self.logs.lost_segment_at(live_dir, batch.base_offset))
         else {
             return Ok(TimeIndex::Inconclusive);
         };
-        let index = live_dir.target.file(&segment_file(base, "timeindex"));
+        let index = live_dir.target.child(&segment_file(base, "timeindex"));
         Ok(match self.logs.search.last_time_ms(&index)? {
             None | Some(0) => TimeIndex::Inconclusive,
             Some(time_ms) if time_ms == extent.latest_time_ms => TimeIndex::Matches,
@@ -332,7 +333,9 @@ impl<'a> Evidence<'a, '_> {
         let sharing = cache.entry(source.target.clone()).or_insert_with(|| {
             let mut sharing = BTreeSet::new();
             for file in source.segments().values() {
-                if let Ok(Content::Batches(first)) = self.logs.search.content(file, Look::Glance) {
+                if let Ok(Content::Batches(first)) =
+                    self.logs.search.content(file, SearchDepth::Quick)
+                {
                     sharing.extend(self.logs.logs_with_first_batch(first));
                 }
             }
@@ -343,7 +346,11 @@ impl<'a> Evidence<'a, '_> {
 
     /// Returns whether a file fits exactly between two live segments, by offset, epoch and time.
     /// Offsets alone would also match a sibling partition or another cluster.
-    fn fills_a_hole(self, extent: &Extent, live_dir: &FoundDirectory) -> Result<bool, NotRead> {
+    fn fills_a_hole(
+        self,
+        extent: &BatchSummary,
+        live_dir: &FoundDirectory,
+    ) -> Result<bool, NotRead> {
         let Some((first, end)) = extent.first.as_ref().zip(extent.end()) else {
             return Ok(false);
         };
@@ -354,8 +361,8 @@ impl<'a> Evidence<'a, '_> {
         };
         let before = self
             .logs
-            .extent(&live_dir.target.file(&segment_file(previous, "log")))?;
-        let after = self.logs.extent(&live_dir.target.file(&next))?;
+            .extent(&live_dir.target.child(&segment_file(previous, "log")))?;
+        let after = self.logs.extent(&live_dir.target.child(&next))?;
         Ok(is_continued_by(&before, extent) && is_continued_by(extent, &after))
     }
 }
@@ -366,11 +373,11 @@ fn is_beside(directory: &Target, destination: &Target) -> bool {
 }
 
 fn has_own_index(file: &Target, live_dir: &FoundDirectory) -> bool {
-    let name = from_offset(file.name()).and_then(numbered);
+    let name = trim_before_offset(file.name()).and_then(parse_offset_name);
     name.is_some_and(|name| live_dir.has(&segment_file(name.offset, "timeindex")))
 }
 
-fn is_continued_by(earlier: &Extent, later: &Extent) -> bool {
+fn is_continued_by(earlier: &BatchSummary, later: &BatchSummary) -> bool {
     earlier
         .last
         .as_ref()

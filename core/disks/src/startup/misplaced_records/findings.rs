@@ -19,7 +19,7 @@ use super::log_start::{self, MissingStart, MissingStarts};
 use super::logs::{LiveLogs, LogName, METADATA, is_loss};
 use super::nested::OtherNode;
 use super::recovery::{PlanError, RecoveryPlan};
-use crate::node::names::{from_offset, numbered};
+use crate::node::names::{parse_offset_name, trim_before_offset};
 use crate::node::search::{NotRead, UnreadEntry};
 use crate::startup::misplaced_records::problems as problem;
 use crate::startup::misplaced_records::remedies::{self as remedy, Obstacle};
@@ -83,7 +83,7 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
 
     pub(super) fn add_other_node(&mut self, inner: &Target, owner: &OtherNode) {
         // The folders of repairs have a finding of their own.
-        if is_aside(inner.top()) {
+        if is_aside(inner.first_component()) {
             return;
         }
         // Kafka takes a name such as `broker-2` for a stray partition, and renames the directory.
@@ -91,7 +91,7 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
             .logs
             .disk(inner)
             .is_some_and(|log_dir| self.logs.startup.is_data_dir(log_dir.number));
-        let is_at_risk = is_loaded && PartitionName::parse(inner.top()).is_some();
+        let is_at_risk = is_loaded && PartitionName::parse(inner.first_component()).is_some();
         let consequence = if is_at_risk {
             self.uncertain_consequence
         } else {
@@ -114,7 +114,7 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
             plan,
         } = outcome;
         for entry in outdated {
-            if !lacking.contains_key(&entry) && !is_aside(entry.top()) {
+            if !lacking.contains_key(&entry) && !is_aside(entry.first_component()) {
                 self.new_findings
                     .push(Note.at(&entry.path(), problem::outdated_copy(&log)));
             }
@@ -158,7 +158,7 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
                 }
                 // Only the first finding carries the actions, so that they run once.
                 for source in &plan.sources {
-                    let advice_only = remedy.in_words();
+                    let advice_only = remedy.without_actions();
                     self.new_findings.push(finding(source).with(remedy));
                     remedy = advice_only;
                 }
@@ -202,7 +202,7 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
             self.changed_ancestors.extend(entry.ancestors());
             self.remedy_by_entry.insert(entry.clone(), index);
         }
-        for log_dir in self.logs.startup.listed() {
+        for log_dir in self.logs.startup.log_dirs() {
             self.remedy_by_log
                 .insert(log_dir.target(&log.directory_name()), index);
         }
@@ -254,8 +254,8 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
         // finding of its own.
         let is_partition = PartitionName::parse(&entry.entry).is_some()
             && matches!(reason, NotRead::Denied | NotRead::File(_));
-        if entry.top() == ASIDE && !self.logs.has_losses()
-            || is_partition && entry.top() == entry.entry
+        if entry.first_component() == ASIDE && !self.logs.has_losses()
+            || is_partition && entry.first_component() == entry.entry
         {
             return;
         }
@@ -272,12 +272,13 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
     /// Returns whether an unread entry may hold records that a start has since forgotten: it is in
     /// a stray partition, or is named like a segment beyond the records of its directory.
     fn may_be_forgotten(&self, entry: &Target) -> bool {
-        if PartitionName::parse(entry.top()).is_some_and(|name| name.state == PartitionState::Stray)
+        if PartitionName::parse(entry.first_component())
+            .is_some_and(|name| name.state == PartitionState::Stray)
         {
             return true;
         }
         let parent = entry.parent();
-        if let Some(name) = from_offset(entry.name()).and_then(numbered)
+        if let Some(name) = trim_before_offset(entry.name()).and_then(parse_offset_name)
             && self.logs.served_by(&parent).is_some()
             && let Ok(live_dir) = self.logs.directory(&parent)
         {
@@ -348,10 +349,12 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
             return Some(remedy::configure_nested_directory(inner));
         }
         let entry = entry?;
-        if finding.code() == Code::StrayPartition && self.taken_names.contains(entry.top()) {
+        if finding.code() == Code::StrayPartition
+            && self.taken_names.contains(entry.first_component())
+        {
             return Some(remedy::free_the_name());
         }
-        let live_dir = Target::new(&entry.directory, entry.top());
+        let live_dir = Target::new(&entry.directory, entry.first_component());
         let concerns_segments = is_loss(finding)
             || matches!(
                 finding.code(),
@@ -373,7 +376,7 @@ impl<'a, 'b> FindingsBuilder<'a, 'b> {
             return Some(if is_first {
                 remedy.clone()
             } else {
-                remedy.in_words()
+                remedy.without_actions()
             });
         }
         // These remedies rest on metadata that is about to change, or on files that are about to

@@ -12,9 +12,10 @@ use krabka_format_formatter::layout::{ASIDE, is_aside};
 use super::logs::{LiveLogs, LogName, METADATA};
 use super::owner::Owner;
 use crate::node::names::{
-    from_offset, is_auxiliary, is_kafkas, is_leftover, numbered, snapshot_in,
+    find_snapshot_name, is_auxiliary, is_kafka_file_name, is_leftover, parse_offset_name,
+    trim_before_offset,
 };
-use crate::node::search::{Content, FoundDirectory, Look, NotRead, Tree};
+use crate::node::search::{Content, FoundDirectory, NotRead, SearchDepth, Tree};
 
 /// A misplaced segment or snapshot.
 #[derive(Debug, Clone)]
@@ -39,7 +40,7 @@ impl FoundFile<'_> {
     }
 
     pub(super) fn is_aside(&self) -> bool {
-        is_aside(self.file.top())
+        is_aside(self.file.first_component())
     }
 }
 
@@ -56,15 +57,15 @@ impl<'a, 'b> FoundFiles<'a, 'b> {
         let owner = match logs.owner_of_directory(directory) {
             Ok(Owner::Deleted | Owner::OtherNodes) => return,
             Ok(owner) => owner,
-            Err(reason) => return self.unreadable.note(directory.target.clone(), reason),
+            Err(reason) => return self.unreadable.add_unread(directory.target.clone(), reason),
         };
         let served = logs.served_by(&directory.target);
         // Files with Kafka's own names are only examined if their log is missing records.
         let is_suspect = served.is_some_and(|log| logs.is_missing_records(log));
         for name in directory.files.iter().filter(|name| !is_auxiliary(name)) {
-            let is_in_place = is_leftover(name) || served.is_some() && is_kafkas(name);
+            let is_in_place = is_leftover(name) || served.is_some() && is_kafka_file_name(name);
             // A repair's staged and undone files only duplicate their sources.
-            let is_repair_leftover = is_aside(directory.target.top())
+            let is_repair_leftover = is_aside(directory.target.first_component())
                 && ["partial-", "undone-"]
                     .iter()
                     .any(|prefix| name.starts_with(prefix));
@@ -72,17 +73,18 @@ impl<'a, 'b> FoundFiles<'a, 'b> {
                 continue;
             }
             let found_file = FoundFile {
-                file: directory.target.file(name),
+                file: directory.target.child(name),
                 directory,
                 content: Content::Other,
-                named_offset: from_offset(name)
-                    .and_then(numbered)
+                named_offset: trim_before_offset(name)
+                    .and_then(parse_offset_name)
                     .map(|parsed| parsed.offset),
                 is_in_copy: served.is_none()
                     && (owner != Owner::Unknown || directory.topic_id.is_some()),
             };
             if let Err(reason) = self.add_file(logs, owner, found_file, is_in_place) {
-                self.unreadable.note(directory.target.file(name), reason);
+                self.unreadable
+                    .add_unread(directory.target.child(name), reason);
             }
         }
     }
@@ -97,9 +99,9 @@ impl<'a, 'b> FoundFiles<'a, 'b> {
         let name = found_file.file.name();
         let is_segment = found_file.named_offset.is_some() && name.contains(".log");
         let look = if is_segment {
-            Look::Whole
+            SearchDepth::Full
         } else {
-            Look::Glance
+            SearchDepth::Quick
         };
         found_file.content = logs.search.content(&found_file.file, look)?;
         if has_standard_name && !is_misplaced(logs, owner, &found_file) {
@@ -108,8 +110,9 @@ impl<'a, 'b> FoundFiles<'a, 'b> {
         match found_file.content {
             // An empty segment matters, because its name records where the log ends.
             Content::Empty if is_segment && found_file.named_offset > Some(0) => {}
-            Content::Snapshot if snapshot_in(name).is_some() && owner == Owner::Log(METADATA) => {}
-            Content::Batches(_) if snapshot_in(name).is_some() => return Ok(()),
+            Content::Snapshot
+                if find_snapshot_name(name).is_some() && owner == Owner::Log(METADATA) => {}
+            Content::Batches(_) if find_snapshot_name(name).is_some() => return Ok(()),
             Content::Batches(first) if owner == Owner::Unknown => {
                 if found_file.directory.topic_id.is_none() {
                     owner = logs.owner_by_name(&found_file.file);
@@ -124,7 +127,7 @@ impl<'a, 'b> FoundFiles<'a, 'b> {
         }
         // Entries in the aside folder have already passed INV-11. Compaction or topic deletion may
         // have outdated them since, so they are reconsidered only if records are missing.
-        let is_settled = found_file.file.top() == ASIDE
+        let is_settled = found_file.file.first_component() == ASIDE
             && match owner {
                 Owner::Log(log) => !logs.is_missing_records(log),
                 _ => !logs.has_losses(),

@@ -28,7 +28,7 @@ pub(crate) struct Guarded(Finding);
 impl Guarded {
     /// Strips the actions from a finding, for a node that was not searched.
     pub(crate) fn without_actions(finding: Finding) -> Self {
-        let remedy = finding.remedy().map(Remedy::in_words);
+        let remedy = finding.remedy().map(Remedy::without_actions);
         Self(finding.with(remedy))
     }
 
@@ -55,7 +55,9 @@ pub(super) fn check_all(logs: &LiveLogs<'_>, mut findings: Vec<Finding>) -> Vec<
     let mut guard = Guard::new(logs, &findings);
     for puts_back in [true, false] {
         let checked = findings.into_iter().map(|finding| match finding.remedy() {
-            Some(remedy) if remedy.puts_back() == puts_back && !remedy.actions().is_empty() => {
+            Some(remedy)
+                if remedy.returns_records() == puts_back && !remedy.actions().is_empty() =>
+            {
                 let remedy = guard.check_remedy(finding.code(), remedy.clone());
                 finding.with(remedy)
             }
@@ -139,7 +141,7 @@ impl<'a, 'b> Guard<'a, 'b> {
             let is_link = self
                 .logs
                 .disk(entry)
-                .is_some_and(|log_dir| log_dir.disk.listing.is_linked(entry.top()));
+                .is_some_and(|log_dir| log_dir.disk.listing.is_linked(entry.first_component()));
             if !is_link && self.logs.search.is_on_other_mount(entry) {
                 return Err(remedy::hide_mount());
             }
@@ -182,7 +184,7 @@ impl<'a, 'b> Guard<'a, 'b> {
         losses: &[Loss],
         doubt: Option<Doubt>,
     ) -> Remedy {
-        if proposed.puts_back() || needs_consent(&proposed) {
+        if proposed.returns_records() || needs_consent(&proposed) {
             return remedy::refused(losses, None);
         }
         // `--accept-loss` covers the offsets that a lower end takes away, but no old records.

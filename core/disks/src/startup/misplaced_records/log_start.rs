@@ -65,7 +65,7 @@ pub(super) fn needed(
 /// Returns the copy's log start offset, taken from its first leader epoch, if `from` has records
 /// below that offset.
 fn deleted_below(logs: &LiveLogs<'_>, from: &Target, to: &Target) -> Result<Option<i64>, NotRead> {
-    let is_directory = to.entry == to.top();
+    let is_directory = to.entry == to.first_component();
     if !is_directory && (is_auxiliary(to.name()) || from.parent() == to.parent()) {
         return Ok(None);
     }
@@ -105,7 +105,7 @@ impl MissingStarts {
     pub(super) fn complete(&mut self, logs: &LiveLogs<'_>, remedy: &Remedy) -> Option<Remedy> {
         let starts = self.0.remove(remedy.advice())?;
         let mut actions = Vec::new();
-        for log_dir in logs.startup.listed() {
+        for log_dir in logs.startup.log_dirs() {
             let on_disk = starts
                 .iter()
                 .filter(|missing| missing.disk == log_dir.number);

@@ -20,12 +20,13 @@ use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
 
 use crate::metadata_log::image::Topics;
 use crate::node::search::{
-    Content, Difference, Extent, Fingerprint, FoundDirectory, Kept, Look, NotRead, Search, Tree,
+    BatchSummary, Content, Difference, Fingerprint, FoundDirectory, NotRead, ReferenceLog, Search,
+    SearchDepth, Tree,
 };
-use crate::node::{Checkpointed, partition_key};
+use crate::node::{CheckpointedOffsets, partition_key};
 use crate::remedy::peers::Peers;
 use crate::startup::files::METADATA_TOPIC_ID;
-use crate::startup::{Listed, Start};
+use crate::startup::{LogDir, Startup};
 
 /// The findings which show that a log lacks records or cannot serve them.
 const LOSS_CODES: [Code; 15] = [
@@ -83,7 +84,7 @@ pub(super) struct LostSegment<'a> {
 }
 
 pub(super) struct LiveLogs<'a> {
-    pub(super) startup: &'a Start<'a>,
+    pub(super) startup: &'a Startup<'a>,
     pub(super) search: &'a Search<'a>,
     /// The directory names of the logs that are missing records.
     incomplete_logs: BTreeSet<String>,
@@ -96,12 +97,12 @@ pub(super) struct LiveLogs<'a> {
     pub(super) lost_segments: OnceCell<BTreeMap<i64, Vec<LostSegment<'a>>>>,
     /// The logs with which each directory has a segment in common.
     pub(super) shared_segments: RefCell<BTreeMap<Target, BTreeSet<LogName<'a>>>>,
-    extent_cache: RefCell<BTreeMap<Target, Extent>>,
+    extent_cache: RefCell<BTreeMap<Target, BatchSummary>>,
 }
 
 impl<'a> LiveLogs<'a> {
     pub(super) fn new(
-        startup: &'a Start<'a>,
+        startup: &'a Startup<'a>,
         search: &'a Search<'a>,
         findings: &[Finding],
     ) -> Self {
@@ -110,7 +111,7 @@ impl<'a> LiveLogs<'a> {
             // A partition on a missing disk has no path but its name.
             let path = finding.path().unwrap_or_default();
             let target = startup.target_at(path);
-            incomplete_logs.insert(target.as_ref().map_or(path, Target::top).into());
+            incomplete_logs.insert(target.as_ref().map_or(path, Target::first_component).into());
         }
         Self {
             startup,
@@ -211,15 +212,15 @@ impl<'a> LiveLogs<'a> {
     /// Lists an entry and everything below it.
     pub(super) fn tree(&self, entry: &Target) -> Tree {
         let mut tree = Tree::default();
-        self.search.add_to(&mut tree, entry);
+        self.search.add_subtree(&mut tree, entry);
         tree
     }
 
-    pub(super) fn extent(&self, file: &Target) -> Result<Extent, NotRead> {
+    pub(super) fn extent(&self, file: &Target) -> Result<BatchSummary, NotRead> {
         if let Some(extent) = self.extent_cache.borrow().get(file) {
             return Ok(extent.clone());
         }
-        let extent = self.search.extent(file)?;
+        let extent = self.search.summarize_batches(file)?;
         self.extent_cache
             .borrow_mut()
             .insert(file.clone(), extent.clone());
@@ -229,7 +230,7 @@ impl<'a> LiveLogs<'a> {
     /// Returns the offset of the first batch in a directory. Without batches, no offset is served.
     pub(super) fn first_offset(&self, directory: &FoundDirectory) -> Result<i64, NotRead> {
         for file in directory.segments().values() {
-            if let Content::Batches(first) = self.search.content(file, Look::Glance)? {
+            if let Content::Batches(first) = self.search.content(file, SearchDepth::Quick)? {
                 return Ok(first.offset);
             }
         }
@@ -262,10 +263,14 @@ impl<'a> LiveLogs<'a> {
         &self,
         log: LogName<'_>,
         live_dir: &FoundDirectory,
-        kept: Kept<'_>,
+        kept: ReferenceLog<'_>,
         difference: &Difference,
     ) -> bool {
-        let Some(last) = difference.lacking.as_ref().map(|offsets| *offsets.end()) else {
+        let Some(last) = difference
+            .missing_offsets
+            .as_ref()
+            .map(|offsets| *offsets.end())
+        else {
             return false;
         };
         let first_base = kept.segments.keys().next().copied();
@@ -273,8 +278,8 @@ impl<'a> LiveLogs<'a> {
         // The cleaner never touches the active segment.
         let is_compacted = last < self.compacted_to(log, &live_dir.target)
             && Some(&last) < kept.segments.keys().next_back()
-            && !difference.has_absent;
-        !difference.has_others && (is_expired || is_compacted)
+            && !difference.has_uncovered_offsets;
+        !difference.has_conflicts && (is_expired || is_compacted)
     }
 
     /// Returns the live directories of a log. Kafka fails to start if there are several.
@@ -327,7 +332,9 @@ impl<'a> LiveLogs<'a> {
                     .iter()
                     .flat_map(|live_dir| live_dir.segments().into_values())
                 {
-                    if let Ok(Content::Batches(first)) = self.search.content(&file, Look::Glance) {
+                    if let Ok(Content::Batches(first)) =
+                        self.search.content(&file, SearchDepth::Quick)
+                    {
                         all.entry(first).or_default().push(*log);
                     }
                 }
@@ -337,14 +344,14 @@ impl<'a> LiveLogs<'a> {
         all.get(&first).map_or(&[], Vec::as_slice)
     }
 
-    pub(super) fn disk(&self, entry: &Target) -> Option<Listed<'a>> {
+    pub(super) fn disk(&self, entry: &Target) -> Option<LogDir<'a>> {
         self.startup
-            .listed()
+            .log_dirs()
             .find(|log_dir| log_dir.path == entry.directory)
     }
 
     /// Returns a log's checkpointed offsets on the disk that holds `beside`.
-    pub(super) fn checkpointed(&self, log: LogName<'_>, beside: &Target) -> Checkpointed {
+    pub(super) fn checkpointed(&self, log: LogName<'_>, beside: &Target) -> CheckpointedOffsets {
         let entry = self
             .disk(beside)
             .and_then(|log_dir| log_dir.disk.offsets.get(&log.directory_name()));
@@ -354,8 +361,8 @@ impl<'a> LiveLogs<'a> {
     /// Returns the highest end offset that any disk has checkpointed for a log.
     pub(super) fn checkpointed_end(&self, log: LogName<'_>) -> i64 {
         let key = log.directory_name();
-        let disks = self.startup.listed();
-        let ends = disks.filter_map(|log_dir| log_dir.disk.offsets.get(&key)?.reached());
+        let disks = self.startup.log_dirs();
+        let ends = disks.filter_map(|log_dir| log_dir.disk.offsets.get(&key)?.known_end());
         ends.max().unwrap_or(0)
     }
 
@@ -363,7 +370,7 @@ impl<'a> LiveLogs<'a> {
     /// a snapshot covers them.
     pub(super) fn first_needed_offset(&self, log: LogName<'_>, live_dir: &Target) -> i64 {
         if log == METADATA {
-            let with_snapshot = self.startup.log.filter(|log| log.has_sound_snapshot());
+            let with_snapshot = self.startup.log.filter(|log| log.has_valid_snapshot());
             return with_snapshot.map_or(0, crate::node::LoadedLog::snapshot_end);
         }
         self.checkpointed(log, live_dir).log_start.unwrap_or(0)

@@ -12,9 +12,9 @@ use krabka_format_formatter::layout::BOOTSTRAP_CHECKPOINT;
 use super::logs::{LiveLogs, LogName};
 use super::owner::Owner;
 use super::remedies::Loss;
-use crate::node::names::{is_leftover, numbered, snapshot_in};
+use crate::node::names::{find_snapshot_name, is_leftover, parse_offset_name};
 use crate::node::search::{
-    Content, FoundDirectory, Kept, Look, NotRead, Segments, Tree, UnreadEntry,
+    Content, FoundDirectory, NotRead, ReferenceLog, SearchDepth, Segments, Tree, UnreadEntry,
 };
 
 /// The effect of the remedies approved so far on the logs in service.
@@ -62,7 +62,7 @@ impl<'a, 'b> Simulation<'a, 'b> {
         for action in actions {
             match action {
                 Action::MoveAside(entry)
-                | Action::MoveAsideIfThere(entry)
+                | Action::MoveAsideIfExists(entry)
                 | Action::Replace(entry)
                 | Action::Rename { target: entry, .. } => {
                     if self.leaving.insert(entry.clone()) {
@@ -80,9 +80,9 @@ impl<'a, 'b> Simulation<'a, 'b> {
                 | Action::Write { .. }
                 | Action::AddDirectory { .. }
                 | Action::Restore { .. }
-                | Action::GiveTo { .. }
-                | Action::AskCluster(_)
-                | Action::Show { .. } => {}
+                | Action::ChangeOwner { .. }
+                | Action::RunKafkaTool(_)
+                | Action::DumpRecords { .. } => {}
             }
         }
         step
@@ -111,7 +111,7 @@ impl<'a, 'b> Simulation<'a, 'b> {
                 .owner_of_directory(&directory)
                 .unwrap_or(Owner::Unknown);
             for name in &directory.files {
-                let file = directory.target.file(name);
+                let file = directory.target.child(name);
                 // A file inside a directory that is being put back is not lost.
                 if file
                     .ancestors()
@@ -121,7 +121,7 @@ impl<'a, 'b> Simulation<'a, 'b> {
                 } else if owner != Owner::Deleted && !is_leftover(name) {
                     match self.loss_of_file(&file, owner) {
                         Ok(loss) => losses.extend(loss),
-                        Err(reason) => tree.note(file, reason),
+                        Err(reason) => tree.add_unread(file, reason),
                     }
                 }
             }
@@ -134,8 +134,8 @@ impl<'a, 'b> Simulation<'a, 'b> {
     fn loss_of_file(&mut self, file: &Target, owner: Owner<'a>) -> Result<Option<Loss>, NotRead> {
         // A damaged snapshot may lack its header.
         let is_named_snapshot =
-            snapshot_in(file.name()).is_some() || file.name() == BOOTSTRAP_CHECKPOINT;
-        let first = match self.logs.search.content(file, Look::Whole)? {
+            find_snapshot_name(file.name()).is_some() || file.name() == BOOTSTRAP_CHECKPOINT;
+        let first = match self.logs.search.content(file, SearchDepth::Full)? {
             Content::Empty | Content::Other => return Ok(None),
             Content::Batches(first) if !is_named_snapshot => first,
             Content::Snapshot | Content::Batches(_) => return Ok(self.loss_of_snapshot(file)),
@@ -149,7 +149,7 @@ impl<'a, 'b> Simulation<'a, 'b> {
         }
         // Two partitions can have identical batches, so a segment with a known owner is compared
         // with that owner only.
-        let is_segment = numbered(file.name()).is_some() && owner != Owner::Unknown;
+        let is_segment = parse_offset_name(file.name()).is_some() && owner != Owner::Unknown;
         for log in self
             .logs
             .logs_with_first_batch(first)
@@ -171,7 +171,7 @@ impl<'a, 'b> Simulation<'a, 'b> {
     /// A snapshot is redundant if a remaining snapshot, or a log without a gap, reaches its offset.
     fn loss_of_snapshot(&self, file: &Target) -> Option<Loss> {
         let startup = self.logs.startup;
-        let offset = snapshot_in(file.name()).and_then(numbered);
+        let offset = find_snapshot_name(file.name()).and_then(parse_offset_name);
         let offset = offset.map_or(0, |name| name.offset);
         let is_covered = startup.log.is_some_and(|log| {
             let mut kept = log.snapshots.iter().rev();
@@ -198,20 +198,20 @@ impl<'a, 'b> Simulation<'a, 'b> {
     ) -> Result<bool, NotRead> {
         let mut live_dirs = self.logs.live_dirs(log)?;
         live_dirs.retain(|live_dir| !self.leaving.contains(&live_dir.target));
-        for log_dir in self.logs.startup.listed() {
+        for log_dir in self.logs.startup.log_dirs() {
             if let Some(source) = self.arriving.get(&log_dir.target(&log.directory_name())) {
                 live_dirs.push(self.logs.directory(source)?);
             }
         }
         for live_dir in live_dirs {
-            let kept = Kept {
+            let kept = ReferenceLog {
                 segments: &self.segments_after_remedies(&live_dir),
-                from: self.logs.first_needed_offset(log, &live_dir.target),
-                counts_unserved: false,
+                start_offset: self.logs.first_needed_offset(log, &live_dir.target),
+                includes_batches_after_damage: false,
             };
             self.has_seen_links |= !live_dir.linked_files.is_empty();
             let difference = self.logs.search.compare(file, kept)?;
-            let Some(offsets) = &difference.lacking else {
+            let Some(offsets) = &difference.missing_offsets else {
                 return Ok(true);
             };
             loss.insert(Loss::records(file, offsets)).is_outdated =
@@ -229,9 +229,9 @@ impl<'a, 'b> Simulation<'a, 'b> {
                 || self.sources.contains(file)
         };
         let mut segments = live_dir.segments_without(&is_gone);
-        let arriving = self.arriving.range(live_dir.target.file("0")..);
+        let arriving = self.arriving.range(live_dir.target.child("0")..);
         for (to, from) in arriving.take_while(|(to, _)| to.is_within(&live_dir.target)) {
-            if let Some(name) = numbered(to.name()).filter(|name| name.suffix == ".log") {
+            if let Some(name) = parse_offset_name(to.name()).filter(|name| name.suffix == ".log") {
                 segments.insert(name.offset, from.clone());
             }
         }

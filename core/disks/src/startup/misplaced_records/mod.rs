@@ -58,7 +58,7 @@ use krabka_format_formatter::layout::{METADATA_PARTITION, METADATA_TOPIC, REMOTE
 use krabka_format_formatter::partition_name::{PartitionName, PartitionState};
 
 use super::files::METADATA_TOPIC_ID;
-use super::{PartitionDirectory, Start};
+use super::{PartitionDirectory, Startup};
 use crate::node::PartitionFacts;
 use crate::node::names::is_auxiliary;
 use crate::node::search::{Search, Tree};
@@ -79,16 +79,16 @@ impl SearchRoots {
     /// Adds a scanned partition if it has unknown files, or if the node does not serve it.
     pub(crate) fn add(
         &mut self,
-        startup: &Start<'_>,
+        startup: &Startup<'_>,
         directory: PartitionDirectory<'_>,
         facts: &PartitionFacts,
     ) {
         let PartitionDirectory {
-            on: log_dir,
+            log_dir,
             name,
             parsed,
         } = directory;
-        if parsed.state != PartitionState::Live || facts.obstacles.hide_something() {
+        if parsed.state != PartitionState::Live || facts.access_problems.has_unread_files() {
             return;
         }
         let replica = startup.replica(parsed.topic, parsed.partition);
@@ -97,7 +97,7 @@ impl SearchRoots {
         // A running node changes its replicas between two reads.
         let may_be_served = (startup.is_running || startup.known_topics().is_none())
             && facts.files.stored_topic_id() != Some(METADATA_TOPIC_ID);
-        if facts.files.has_strangers || !is_served && !may_be_served {
+        if facts.files.has_foreign_entries || !is_served && !may_be_served {
             self.0.insert(log_dir.target(name));
         }
     }
@@ -105,7 +105,7 @@ impl SearchRoots {
     /// Adds the entries whose names alone make them worth searching.
     fn add_by_name(&mut self, logs: &LiveLogs<'_>) {
         let startup = logs.startup;
-        for log_dir in startup.listed() {
+        for log_dir in startup.log_dirs() {
             let listing = &log_dir.disk.listing;
             let files = listing
                 .names(EntryKind::File)
@@ -117,7 +117,8 @@ impl SearchRoots {
                 let is_missing_records =
                     logs.has_losses() && logs.is_missing_records(parsed.into());
                 if *name == METADATA_PARTITION {
-                    let has_strangers = startup.log.is_some_and(|log| log.files.has_strangers);
+                    let has_strangers =
+                        startup.log.is_some_and(|log| log.files.has_foreign_entries);
                     return log_dir.number == 0 && (is_missing_records || has_strangers);
                 }
                 // Kafka deletes `-delete` directories and fills `-future` directories on purpose.
@@ -133,7 +134,7 @@ impl SearchRoots {
 
 /// Adds findings about misplaced records, and passes all findings through the guard.
 pub(crate) fn check(
-    startup: &Start<'_>,
+    startup: &Startup<'_>,
     search: &Search<'_>,
     mut roots: SearchRoots,
     findings: Vec<Finding>,
@@ -143,14 +144,14 @@ pub(crate) fn check(
     roots.add_by_name(logs);
     let mut tree = Tree::default();
     for root in &roots.0 {
-        search.add_to(&mut tree, root);
+        search.add_subtree(&mut tree, root);
     }
     check_tree(logs, &tree, &mut builder);
     let mut findings = builder.finish();
     aside::check_folders(logs, &mut findings);
     // Reset the read budget. Otherwise a large stray directory could leave the guard unable to
     // approve the move of a small file.
-    search.renew();
+    search.reset_budget();
     guard::check_all(logs, findings)
 }
 
@@ -164,7 +165,7 @@ fn check_tree<'a>(logs: &LiveLogs<'a>, tree: &Tree, builder: &mut FindingsBuilde
         }
         let is_given = |id| logs.startup.disk_with_id(id).is_some_and(|disk| disk > 0);
         let id = directory
-            .marker
+            .meta_properties
             .as_ref()
             .and_then(|marker| Some(marker.directory_id()?.0));
         let is_loaded = logs
@@ -204,7 +205,7 @@ fn check_tree<'a>(logs: &LiveLogs<'a>, tree: &Tree, builder: &mut FindingsBuilde
                 let entries: BTreeSet<&Target> =
                     found_files.iter().map(FoundFile::reported_entry).collect();
                 for entry in entries {
-                    found.unreadable.note(entry.clone(), reason.clone());
+                    found.unreadable.add_unread(entry.clone(), reason.clone());
                 }
             }
         }

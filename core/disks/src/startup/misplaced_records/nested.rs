@@ -12,32 +12,35 @@ use krabka_format_formatter::shown::Shown;
 
 use super::logs::LiveLogs;
 use crate::node::LoadedLog;
-use crate::node::search::{Content, FoundDirectory, Look};
+use crate::node::search::{Content, FoundDirectory, SearchDepth};
 
 /// Returns whether `inner` has the node's records while the configured directory has none. If both
 /// have records, `inner` is a backup or a second disk, and its partitions are checked individually.
 pub(super) fn is_real_log_directory(logs: &LiveLogs<'_>, inner: &FoundDirectory) -> bool {
-    let Some(log_dir) = logs.disk(&inner.target).filter(|_| inner.marker.is_some()) else {
+    let Some(log_dir) = logs
+        .disk(&inner.target)
+        .filter(|_| inner.meta_properties.is_some())
+    else {
         return false;
     };
-    let has_metadata = has_records(logs, &inner.target.file(METADATA_PARTITION)) == Some(true);
+    let has_metadata = has_records(logs, &inner.target.child(METADATA_PARTITION)) == Some(true);
     // Partitions that a repair has set aside can be put back if the node still knows their topics.
     let is_known = |name: &String| {
         let id = logs
-            .directory(&inner.target.file(name))
+            .directory(&inner.target.child(name))
             .ok()
             .and_then(|directory| directory.topic_id);
         logs.topics()
             .zip(id)
             .is_some_and(|(topics, id)| topics.with_id(id).is_some())
     };
-    if is_aside(inner.target.top()) && inner.directories.iter().any(is_known) {
+    if is_aside(inner.target.first_component()) && inner.directories.iter().any(is_known) {
         return false;
     }
     let is_partition =
         |name: &&String| PartitionName::parse(name).is_some() && *name != METADATA_PARTITION;
     let mut partitions = inner.directories.iter().filter(is_partition);
-    if partitions.any(|name| has_records(logs, &inner.target.file(name)) == Some(true)) {
+    if partitions.any(|name| has_records(logs, &inner.target.child(name)) == Some(true)) {
         // Ignore the outer metadata log: Kafka creates a new one before it fails on the inner
         // directory.
         let mut outer = log_dir
@@ -52,7 +55,7 @@ pub(super) fn is_real_log_directory(logs: &LiveLogs<'_>, inner: &FoundDirectory)
 /// Returns `None` if the directory was not read.
 fn has_records(logs: &LiveLogs<'_>, directory: &Target) -> Option<bool> {
     for file in logs.directory(directory).ok()?.segments().values() {
-        if let Content::Batches(_) = logs.search.content(file, Look::Glance).ok()? {
+        if let Content::Batches(_) = logs.search.content(file, SearchDepth::Quick).ok()? {
             return Some(true);
         }
     }
@@ -78,7 +81,7 @@ pub(super) fn other_node(logs: &LiveLogs<'_>, inner: &FoundDirectory) -> Option<
     if inner.target.entry.is_empty() || is_repair_folder {
         return None;
     }
-    let Some(marker) = &inner.marker else {
+    let Some(marker) = &inner.meta_properties else {
         let has_logs = inner
             .directories
             .iter()

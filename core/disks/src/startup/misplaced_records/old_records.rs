@@ -13,7 +13,7 @@ use super::evidence::{Evidence, Proof, require};
 use super::logs::{LiveLogs, LogName, METADATA};
 use super::remedies::Doubt;
 use crate::node::names::is_auxiliary;
-use crate::node::search::{FoundDirectory, Kept};
+use crate::node::search::{FoundDirectory, ReferenceLog};
 
 /// Checks that the actions serve no record that may be deleted or foreign (INV-13).
 pub(super) fn check(logs: &LiveLogs<'_>, actions: &[Action]) -> Proof {
@@ -46,7 +46,7 @@ pub(super) fn check(logs: &LiveLogs<'_>, actions: &[Action]) -> Proof {
                 let end = returned_end.max(logs.end_offset(&directory)?);
                 evidence_for(logs, target)?.for_topic_id(&directory, end)?;
             }
-            Action::MoveAside(entry) | Action::MoveAsideIfThere(entry) => {
+            Action::MoveAside(entry) | Action::MoveAsideIfExists(entry) => {
                 if entry.entry == LOG_START_OFFSETS && !is_rewritten(entry) {
                     check_start_offsets(logs, entry)?;
                 } else if let Some(log) = logs.served_by(entry) {
@@ -68,10 +68,12 @@ struct DirectoryReturn {
 /// its auxiliary files along, unlike single segments.
 fn returned_directory(action: &Action) -> Option<DirectoryReturn> {
     match action {
-        Action::Return { from, to, .. } if to.entry == to.top() => Some(DirectoryReturn {
-            from: from.clone(),
-            to: to.clone(),
-        }),
+        Action::Return { from, to, .. } if to.entry == to.first_component() => {
+            Some(DirectoryReturn {
+                from: from.clone(),
+                to: to.clone(),
+            })
+        }
         Action::Return { from, to, .. } if is_auxiliary(to.name()) => Some(DirectoryReturn {
             from: from.parent(),
             to: to.parent(),
@@ -83,16 +85,16 @@ fn returned_directory(action: &Action) -> Option<DirectoryReturn> {
 /// Returns the checks for the log that Kafka loads from the top-level directory of `entry`.
 fn evidence_for<'a, 'b>(logs: &'b LiveLogs<'a>, entry: &Target) -> Result<Evidence<'a, 'b>, Doubt> {
     let in_metadata = || {
-        let name = PartitionName::parse_as_kafka(entry.top())?;
+        let name = PartitionName::parse_as_kafka(entry.first_component())?;
         Some(LogName {
             topic: &logs.startup.replica(name.topic, name.partition)?.topic.name,
             partition: name.partition,
         })
     };
-    let log = (entry.top() == METADATA_PARTITION)
+    let log = (entry.first_component() == METADATA_PARTITION)
         .then_some(METADATA)
         .or_else(in_metadata)
-        .or_else(|| logs.served_by(&Target::new(&entry.directory, entry.top())))
+        .or_else(|| logs.served_by(&Target::new(&entry.directory, entry.first_component())))
         .ok_or(Doubt::Origin)?;
     Ok(Evidence { logs, log })
 }
@@ -120,13 +122,13 @@ fn check_start_offsets(logs: &LiveLogs<'_>, checkpoint: &Target) -> Proof {
 /// Checks the copies that stay in service when `removed` is set aside.
 fn check_duplicate(evidence: Evidence<'_, '_>, removed: &FoundDirectory) -> Proof {
     let logs = evidence.logs;
-    let removed_segments = Kept {
+    let removed_segments = ReferenceLog {
         segments: &removed.segments(),
-        from: removed
+        start_offset: removed
             .bases_up_to(i64::MAX, ".log")
             .last()
             .unwrap_or(i64::MAX),
-        counts_unserved: true,
+        includes_batches_after_damage: true,
     };
     let cleaned_to = logs
         .checkpointed(evidence.log, &removed.target)
@@ -143,7 +145,7 @@ fn check_duplicate(evidence: Evidence<'_, '_>, removed: &FoundDirectory) -> Proo
         let log_start = kept.first_epoch_offset.max(removed.first_epoch_offset);
         evidence.for_start(logs.first_offset(&kept)?, &kept.target, log_start)?;
         for (_, file) in kept.segments().range(..cleaned_to) {
-            let extra = logs.search.compare(file, removed_segments)?.lacking;
+            let extra = logs.search.compare(file, removed_segments)?.missing_offsets;
             require(extra.is_none(), Doubt::Compacted)?;
         }
         require(

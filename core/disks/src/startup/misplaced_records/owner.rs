@@ -12,7 +12,7 @@ use krabka_format_formatter::layout::METADATA_PARTITION;
 
 use super::logs::{LiveLogs, LogName, LostSegment, METADATA};
 use crate::metadata_log::image::Topic;
-use crate::node::search::{Content, Fingerprint, FoundDirectory, Look, NotRead};
+use crate::node::search::{Content, Fingerprint, FoundDirectory, NotRead, SearchDepth};
 use crate::node::segment_file;
 use crate::startup::files::METADATA_TOPIC_ID;
 
@@ -78,7 +78,7 @@ impl<'a> LiveLogs<'a> {
                     && let Some(partition) = parse_partition_suffix(topic, suffix)
                 {
                     let history = self.startup.log.map(|log| &log.records.topics);
-                    if history.is_some_and(|topics| topics.is_successor(topic.id)) {
+                    if history.is_some_and(|topics| topics.may_be_recreated(topic.id)) {
                         // The entry may belong to a deleted topic of the same name.
                         return Owner::Unknown;
                     }
@@ -98,7 +98,7 @@ impl<'a> LiveLogs<'a> {
     ) -> Result<Option<i32>, NotRead> {
         let segments = found.segments();
         for file in segments.values() {
-            if let Content::Batches(first) = self.search.content(file, Look::Glance)?
+            if let Content::Batches(first) = self.search.content(file, SearchDepth::Quick)?
                 && let [log] = self.logs_with_first_batch(first)
                 && log.topic == topic.name
             {
@@ -115,7 +115,9 @@ impl<'a> LiveLogs<'a> {
         });
         let incomplete_logs: Vec<_> = all.filter(|log| self.is_missing_records(*log)).collect();
         // After an unclean shutdown, the checkpoints may lag behind the log.
-        let is_clean = self.disk(last).is_some_and(|log_dir| log_dir.disk.is_clean);
+        let is_clean = self
+            .disk(last)
+            .is_some_and(|log_dir| log_dir.disk.was_shut_down_cleanly);
         let matches_end = |log: &&LogName<'_>| {
             let reached = self.checkpointed_end(**log);
             reached == end || reached < end && !is_clean
@@ -153,7 +155,7 @@ impl<'a> LiveLogs<'a> {
             for live_dir in self.live_dirs(log).unwrap_or_default() {
                 let mut next_base = i64::MAX;
                 for base in live_dir.bases_up_to(i64::MAX, ".timeindex") {
-                    let index = live_dir.target.file(&segment_file(base, "timeindex"));
+                    let index = live_dir.target.child(&segment_file(base, "timeindex"));
                     if self.is_lost(&live_dir, base)
                         && let Ok(Some(time_ms)) = self.search.last_time_ms(&index)
                     {
@@ -179,7 +181,7 @@ impl<'a> LiveLogs<'a> {
     /// Returns whether a segment is missing or empty.
     pub(super) fn is_lost(&self, live_dir: &FoundDirectory, base: i64) -> bool {
         let segment = &segment_file(base, "log");
-        !live_dir.has(segment) || self.search.size(&live_dir.target.file(segment)) == Ok(0)
+        !live_dir.has(segment) || self.search.size(&live_dir.target.child(segment)) == Ok(0)
     }
 }
 

@@ -114,14 +114,14 @@ pub(crate) fn put_back(actions: Vec<Action>, doubt: Option<&Doubt>) -> Remedy {
         None => Remedy {
             advice: "The records are on these disks: put them back.".into(),
             actions,
-            condition: Condition::PutsBack,
+            condition: Condition::ReturnsRecords,
         },
         Some(doubt) => {
             let advice = format!(
                 "Keep {PATH}, unless it is only a backup. repair copies the records back only \
                  with your consent."
             );
-            with_consent(Remedy::say(advice).by(actions), doubt)
+            with_consent(Remedy::new(advice).with_actions(actions), doubt)
         }
     }
 }
@@ -136,35 +136,35 @@ pub(crate) fn with_consent(remedy: Remedy, doubt: &Doubt) -> Remedy {
 }
 
 pub(crate) fn undecided(doubt: &Doubt) -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "No command is safe here, so keep all files. {doubt} Decide which copy is obsolete, move it out of \
          the log directory, and run doctor again."
     ))
 }
 
 pub(crate) fn move_backup_out() -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Move {PATH} out of the log directory, and keep it. It may hold records that this node \
          does not serve, such as a backup from before retention or compaction."
     ))
 }
 
 pub(crate) fn decide_then_move_out() -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Decide whether you want its records back: another finding has the command. Then move \
          {PATH} out of the log directory, and keep it."
     ))
 }
 
 pub(crate) fn free_the_name() -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Another directory has the right topic id. Move the partition directory of {PATH} out of \
          the log directory, and keep it. Then run doctor again."
     ))
 }
 
 pub(crate) fn hide_mount() -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "repair cannot move {PATH}, which is a mount point or a read-only snapshot. Unmount it, or \
          hide the snapshot directory (ZFS: snapdir=hidden). Or use a subdirectory of the volume as \
          the log directory."
@@ -172,7 +172,7 @@ pub(crate) fn hide_mount() -> Remedy {
 }
 
 pub(crate) fn separate_nodes(directory: &Target, owner: &dyn Display) -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "{} is the log directory of {owner}, so repair never moves it. Do not delete it. If it is a \
          copy, move it out of the log directory. If that node uses it, stop that node first, and configure the new path there.",
         Shown(&directory.path())
@@ -180,7 +180,7 @@ pub(crate) fn separate_nodes(directory: &Target, owner: &dyn Display) -> Remedy 
 }
 
 pub(crate) fn inspect_first(entry: &Target, reason: &NotRead) -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Do not remove {PATH}: {} may hold records or another node's log directory, and was not read: {reason}. \
          If no node uses it, move {PATH} out of the log directory.",
         Shown(&entry.path())
@@ -199,24 +199,24 @@ pub(crate) fn keep(obstacle: Obstacle) -> Remedy {
         Obstacle::Link => "some are behind a symlink",
         Obstacle::NoDestination => "the log has no place for them on this disk",
         Obstacle::NameTaken => {
-            return Remedy::say(format!(
+            return Remedy::new(format!(
                 "Keep {PATH}. A directory with another topic id is in its place: fix that finding first."
             ));
         }
         Obstacle::OtherError => {
-            return Remedy::say(format!(
+            return Remedy::new(format!(
                 "Keep {PATH}. Fix the other errors, and run doctor again."
             ));
         }
     };
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Keep {PATH}. No command puts the records back, since {reason}. kafka-dump-log \
          --print-data-log prints a segment's records."
     ))
 }
 
 pub(crate) fn identify_owner() -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Keep {PATH}. If it is an archive, extract it in place. If you know the partition, move the \
          files into a new directory TOPIC-PARTITION.found in the log directory. Then run doctor \
          again."
@@ -224,26 +224,26 @@ pub(crate) fn identify_owner() -> Remedy {
 }
 
 pub(crate) fn move_out_of_partition() -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "If {PATH} was put there by mistake, move it up into the log directory, and run doctor again."
     ))
 }
 
 pub(crate) fn make_readable() -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "If records are missing, extract {PATH} or make it readable, and run doctor again."
     ))
 }
 
 pub(crate) fn put_records_back_first() -> Remedy {
-    Remedy::say("First put the records back, and run doctor again.")
+    Remedy::new("First put the records back, and run doctor again.")
 }
 
 pub(crate) fn configure_nested_directory(inner: &Target) -> Remedy {
     let path = inner.path();
     let outer = Shown(&inner.directory);
     let path = Shown(&path);
-    Remedy::say(if is_aside(inner.top()) {
+    Remedy::new(if is_aside(inner.first_component()) {
         format!(
             "Do not remove {path}. Move it out of {outer}, and list its new path in log.dirs or \
              metadata.log.dir, in place of {outer}."
@@ -268,7 +268,7 @@ pub(crate) fn refused(losses: &[Loss], acceptable: Option<Remedy>) -> Remedy {
         ),
     };
     let Some(proposed) = acceptable else {
-        return Remedy::say(format!(
+        return Remedy::new(format!(
             "Keep {PATH} for now: {description}. Fix the other errors, and run doctor again."
         ));
     };
@@ -280,43 +280,43 @@ pub(crate) fn refused(losses: &[Loss], acceptable: Option<Remedy>) -> Remedy {
     Remedy {
         advice: format!("Do not remove {PATH}: {description}."),
         actions: proposed.actions,
-        condition: Condition::Accepted(accepted_losses.collect()),
+        condition: Condition::LossAccepted(accepted_losses.collect()),
     }
 }
 
 pub(crate) fn rename_in_place(target: Target, name: String) -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Rename {PATH} so that Kafka ignores it. The user that runs the node cannot move it \
                  aside."
     ))
-    .by([Action::Rename { target, name }])
+    .with_actions([Action::Rename { target, name }])
 }
 
 pub(crate) fn rename_old_aside(target: Target, name: String) -> Remedy {
-    Remedy::say(format!(
+    Remedy::new(format!(
         "Rename {PATH} so that every Kafka version ignores it."
     ))
-    .by([Action::RenameAside { target, name }])
+    .with_actions([Action::RenameAside { target, name }])
 }
 
 pub(crate) fn remove_aside() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "Once the node has started, you can delete the repair folder. Check it for your own \
          files first.",
     )
 }
 
 pub(crate) fn keep_aside() -> Remedy {
-    Remedy::say("Keep the repair folder, unless you can do without those records.")
+    Remedy::new("Keep the repair folder, unless you can do without those records.")
 }
 
 pub(crate) fn return_to_other_node() -> Remedy {
-    Remedy::say(
+    Remedy::new(
         "Keep the repair folder. Move that directory to a path outside this log directory, and \
          configure that path on its node.",
     )
 }
 
 pub(crate) fn resume_repair() -> Remedy {
-    Remedy::say("Keep the repair folder, and run the command of that repair again.")
+    Remedy::new("Keep the repair folder, and run the command of that repair again.")
 }

@@ -15,8 +15,8 @@ use super::found_files::FoundFile;
 use super::logs::{LiveLogs, LogName, METADATA};
 use super::old_records;
 use super::recovery::{PlanError, RecoveryPlan};
-use crate::node::names::{is_kafkas, snapshot_in};
-use crate::node::search::{Content, Extent, FoundDirectory, Kept, NotRead, Segments};
+use crate::node::names::{find_snapshot_name, is_kafka_file_name};
+use crate::node::search::{BatchSummary, Content, FoundDirectory, NotRead, ReferenceLog, Segments};
 use crate::node::segment_file;
 use crate::remedy::partitions::topic_id_file;
 use crate::startup::misplaced_records::remedies::Obstacle;
@@ -28,7 +28,7 @@ struct Candidate<'a> {
     found_file: &'a FoundFile<'a>,
     base: i64,
     end: i64,
-    extent: Extent,
+    extent: BatchSummary,
     /// True if the file is part of a backup, or cannot be moved.
     must_stay: bool,
 }
@@ -76,7 +76,7 @@ pub(super) fn plan<'a>(
     let mut snapshots = BTreeMap::new();
     for found_file in found_files {
         let candidate = simulation.candidate(found_file)?;
-        match snapshot_in(found_file.file.name()) {
+        match find_snapshot_name(found_file.file.name()) {
             Some(name) if found_file.content == Content::Snapshot => {
                 snapshots.insert(name, candidate);
             }
@@ -145,18 +145,18 @@ impl Candidate<'_> {
         let by = self.transfer(live_dir, keeps_source);
         plan.sources
             .insert(self.found_file.reported_entry().clone());
-        if *from == live_dir.target.file(name) {
+        if *from == live_dir.target.child(name) {
             return;
         }
         plan.actions.push(Action::Return {
             from: from.clone(),
-            to: live_dir.target.file(name),
+            to: live_dir.target.child(name),
             size: self.extent.size,
             except: Vec::new(),
             by,
         });
         // A source that Kafka would load beside its copy cannot stay.
-        let is_loaded = from.parent() == live_dir.target && is_kafkas(from.name());
+        let is_loaded = from.parent() == live_dir.target && is_kafka_file_name(from.name());
         if by != Transfer::Rename && (is_loaded || !keeps_source && !self.found_file.is_aside()) {
             plan.actions.push(Action::Replace(from.clone()));
         }
@@ -173,7 +173,7 @@ impl<'b> SimulatedLog<'_, 'b> {
     }
 
     /// Returns the last segment with records before an offset.
-    fn segment_before(&self, mut offset: i64) -> Result<Option<Extent>, NotRead> {
+    fn segment_before(&self, mut offset: i64) -> Result<Option<BatchSummary>, NotRead> {
         while let Some((base, file)) = self.segments.range(..offset).next_back() {
             offset = *base;
             let extent = self.logs.extent(file)?;
@@ -197,7 +197,7 @@ impl<'b> SimulatedLog<'_, 'b> {
         // An index stores the distance from the first offset in 32 bits.
         extent.is_broken |= i32::try_from(end.saturating_sub(base)).is_err();
         let source = found_file.directory;
-        let is_backup = source.is_whole_log()
+        let is_backup = source.has_log_metadata()
             && !found_file.is_aside()
             && self.logs.served_by(&source.target).is_none();
         Ok(Candidate {
@@ -210,12 +210,17 @@ impl<'b> SimulatedLog<'_, 'b> {
     }
 
     fn lacks_records_of(&self, segments: &Segments, file: &Target) -> Result<bool, NotRead> {
-        let kept = Kept {
+        let kept = ReferenceLog {
             segments,
-            from: 0,
-            counts_unserved: false,
+            start_offset: 0,
+            includes_batches_after_damage: false,
         };
-        Ok(self.logs.search.compare(file, kept)?.lacking.is_some())
+        Ok(self
+            .logs
+            .search
+            .compare(file, kept)?
+            .missing_offsets
+            .is_some())
     }
 
     fn is_compacted_at(&self, offset: i64) -> bool {
@@ -293,7 +298,7 @@ impl<'b> SimulatedLog<'_, 'b> {
             .collect();
         for incoming in &self.returned {
             let name = segment_file(incoming.base, "log");
-            let destination = self.live_dir.target.file(&name);
+            let destination = self.live_dir.target.child(&name);
             if incoming.found_file.file != destination && sources.contains(&destination) {
                 return Err(Obstacle::NoDestination);
             }
@@ -366,7 +371,7 @@ impl<'b> SimulatedLog<'_, 'b> {
         // A segment hidden by a `.swap` file still occupies the destination name.
         for incoming in &self.returned {
             let name = segment_file(incoming.base, "log");
-            let file = &live_dir.target.file(&name);
+            let file = &live_dir.target.child(&name);
             if self.replaced.get(&incoming.base) != Some(file) && incoming.found_file.file != *file
             {
                 names.push(name);
@@ -379,7 +384,7 @@ impl<'b> SimulatedLog<'_, 'b> {
         // Move the indexes first, because Kafka would misread a segment with another segment's
         // indexes.
         let auxiliary = names.iter().filter(|name| live_dir.has(name));
-        let auxiliary = auxiliary.map(|name| live_dir.target.file(name));
+        let auxiliary = auxiliary.map(|name| live_dir.target.child(name));
         let leaving = auxiliary.chain(self.replaced.values().cloned());
         let mut actions: Vec<Action> = leaving.map(Action::Replace).collect();
         actions.extend(new_id.map(|id| topic_id_file(&live_dir.target, id)));

@@ -17,11 +17,11 @@ use super::found_files::FoundFile;
 use super::logs::{LiveLogs, LogName, METADATA};
 use super::old_records;
 use super::recovery::{PlanError, RecoveryPlan};
-use crate::node::names::{is_auxiliary, is_kafkas, snapshot_in};
-use crate::node::search::{Content, FoundDirectory, Look, NotRead};
+use crate::node::names::{find_snapshot_name, is_auxiliary, is_kafka_file_name};
+use crate::node::search::{Content, FoundDirectory, NotRead, SearchDepth};
 use crate::node::segment_file;
 use crate::remedy::partitions::topic_id_file;
-use crate::startup::Listed;
+use crate::startup::LogDir;
 use crate::startup::misplaced_records::remedies::Obstacle;
 
 /// Returns `None` if the log must be recovered segment by segment.
@@ -45,7 +45,8 @@ pub(super) fn plan(
         }
         // Segments without auxiliary files are better moved into the live directory, which has
         // those files.
-        if found_file.is_in_copy && (live_dir.is_none() || found_file.directory.is_whole_log()) {
+        if found_file.is_in_copy && (live_dir.is_none() || found_file.directory.has_log_metadata())
+        {
             copies.insert(&found_file.directory.target, found_file.directory);
         }
     }
@@ -90,14 +91,14 @@ impl<'a> Planner<'a, '_> {
         let search = self.logs.search;
         let parent = self.copy.target.parent();
         let is_in_backup = !parent.entry.is_empty()
-            && !is_aside(parent.top())
-            && self.logs.directory(&parent)?.marker.is_some();
+            && !is_aside(parent.first_component())
+            && self.logs.directory(&parent)?.meta_properties.is_some();
         Ok(!is_in_backup
             && search.can_move_from(&parent)
             && search.can_move_from(&self.copy.target))
     }
 
-    fn former_disk(&self) -> Option<Listed<'a>> {
+    fn former_disk(&self) -> Option<LogDir<'a>> {
         let startup = self.logs.startup;
         match self.live_dir {
             Some(live_dir) => self.logs.disk(&live_dir.target),
@@ -111,7 +112,7 @@ impl<'a> Planner<'a, '_> {
         }
     }
 
-    fn can_serve_from(&self, log_dir: Listed<'_>) -> bool {
+    fn can_serve_from(&self, log_dir: LogDir<'_>) -> bool {
         let destination = log_dir.target(&self.log.directory_name());
         let is_loaded = if self.log == METADATA {
             log_dir.number == 0
@@ -126,7 +127,7 @@ impl<'a> Planner<'a, '_> {
         is_loaded && is_free
     }
 
-    fn plan(&self, log_dir: Listed<'_>, by: Transfer) -> Result<RecoveryPlan, NotRead> {
+    fn plan(&self, log_dir: LogDir<'_>, by: Transfer) -> Result<RecoveryPlan, NotRead> {
         let logs = self.logs;
         let destination = log_dir.target(&self.log.directory_name());
         let mut actions = self.transfer(&destination, by)?;
@@ -195,12 +196,15 @@ impl<'a> Planner<'a, '_> {
 
 /// Returns whether a log has never held a record. A log emptied by retention starts above offset 0.
 fn has_never_had_records(logs: &LiveLogs<'_>, live_dir: &FoundDirectory) -> Result<bool, NotRead> {
-    let mut snapshots = live_dir.files.iter().filter_map(|name| snapshot_in(name));
+    let mut snapshots = live_dir
+        .files
+        .iter()
+        .filter_map(|name| find_snapshot_name(name));
     if snapshots.any(|name| name != ZERO_CHECKPOINT) {
         return Ok(false);
     }
     for (base, file) in live_dir.segments() {
-        let content = logs.search.content(&file, Look::Whole)?;
+        let content = logs.search.content(&file, SearchDepth::Full)?;
         if base > 0 || !matches!(content, Content::Empty | Content::Other) {
             return Ok(false);
         }
@@ -246,7 +250,7 @@ fn unusable_files(
 ) -> Result<Vec<Target>, NotRead> {
     let mut unusable = Vec::new();
     if copy.topic_id.is_none() && copy.has(PARTITION_METADATA) {
-        unusable.push(copy.target.file(PARTITION_METADATA));
+        unusable.push(copy.target.child(PARTITION_METADATA));
     }
     // Kafka recovers the metadata log at every start.
     let Some((base, last)) = copy.segments().pop_last().filter(|_| log != METADATA) else {
@@ -257,13 +261,13 @@ fn unusable_files(
     let offset_index = segment_file(base, "index");
     let time_index = segment_file(base, "timeindex");
     if copy.files.contains(&time_index)
-        && logs.search.last_time_ms(&copy.target.file(&time_index))? == Some(0)
+        && logs.search.last_time_ms(&copy.target.child(&time_index))? == Some(0)
     {
-        unusable.push(copy.target.file(&time_index));
+        unusable.push(copy.target.child(&time_index));
         // A missing offset index makes Kafka recover the segment, which would truncate a damaged
         // one.
         if copy.has(&offset_index) && !logs.extent(&last)?.is_broken {
-            unusable.push(copy.target.file(&offset_index));
+            unusable.push(copy.target.child(&offset_index));
         }
     }
     Ok(unusable)
@@ -278,19 +282,19 @@ fn transfer_files(
     unusable: &[Target],
     by: Transfer,
 ) -> Result<Vec<Action>, NotRead> {
-    let old = (live_dir.files.iter()).filter(|name| is_kafkas(name) || copy.has(name));
-    let old = old.map(|name| Action::Replace(live_dir.target.file(name)));
+    let old = (live_dir.files.iter()).filter(|name| is_kafka_file_name(name) || copy.has(name));
+    let old = old.map(|name| Action::Replace(live_dir.target.child(name)));
     let mut actions: Vec<Action> = old.collect();
     let (auxiliary, record_files): (Vec<_>, Vec<_>) =
         copy.files.iter().partition(|name| is_auxiliary(name));
     for name in auxiliary.into_iter().chain(record_files) {
-        let from = copy.target.file(name);
+        let from = copy.target.child(name);
         if !unusable.contains(&from) {
             actions.push(Action::Return {
                 size: logs.search.size(&from)?,
                 except: Vec::new(),
                 from,
-                to: live_dir.target.file(name),
+                to: live_dir.target.child(name),
                 by,
             });
         }

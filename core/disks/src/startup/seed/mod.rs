@@ -7,7 +7,9 @@
 mod lost;
 
 use krabka_format_formatter::diagnostics::Consequence::{Degraded, Unknown};
-use krabka_format_formatter::diagnostics::{Detail, DirectoryFacts, Finding, Unread, problems};
+use krabka_format_formatter::diagnostics::{
+    Detail, DirectoryFacts, Finding, UnreadReason, problems,
+};
 use krabka_format_formatter::features::{
     Feature, KafkaVersion, MetadataVersion, ZeroCheckpointRecords,
 };
@@ -15,7 +17,7 @@ use krabka_format_formatter::filesystem::join;
 use krabka_format_formatter::layout::{BOOTSTRAP_RECORDS, Layout};
 use krabka_format_formatter::records::{FeatureLevel, MetadataRecord};
 
-use super::Start;
+use super::Startup;
 use crate::metadata_log::image::{ClusterImage, key};
 use crate::node::LoadedLog;
 use crate::remedy::directories::{
@@ -57,9 +59,9 @@ struct Seed<'a> {
     is_dynamic: bool,
 }
 
-pub(super) fn check(startup: &Start<'_>, facts: &DirectoryFacts) -> Option<Finding> {
+pub(super) fn check(startup: &Startup<'_>, facts: &DirectoryFacts) -> Option<Finding> {
     let files = &facts.bootstrap;
-    let has_kafkas_file = !matches!(files.kafkas, Err(Unread::Missing));
+    let has_kafkas_file = !matches!(files.kafka_checkpoint, Err(UnreadReason::Missing));
     if facts.layout != Some(Layout::Krabka)
         || has_kafkas_file
         || !may_be_first_leader(startup, facts)
@@ -79,7 +81,7 @@ pub(super) fn check(startup: &Start<'_>, facts: &DirectoryFacts) -> Option<Findi
                 .image()
                 .is_some_and(|image| !image.voters.is_empty()),
     };
-    match startup.log.filter(|log| log.has_begun()) {
+    match startup.log.filter(|log| log.has_had_metadata_records()) {
         Some(log) => seed.after_first_start(log, log.image()?, startup.kafka),
         None => seed.before_first_start(startup.kafka),
     }
@@ -87,7 +89,7 @@ pub(super) fn check(startup: &Start<'_>, facts: &DirectoryFacts) -> Option<Findi
 
 /// In either layout, only the first leader's bootstrap records are used. A broker, or a controller
 /// that joins later, is never the first leader.
-fn may_be_first_leader(startup: &Start<'_>, facts: &DirectoryFacts) -> bool {
+fn may_be_first_leader(startup: &Startup<'_>, facts: &DirectoryFacts) -> bool {
     let Ok(checkpoint) = &facts.bootstrap.zero_checkpoint else {
         return !startup.is_observer();
     };
@@ -121,7 +123,7 @@ impl Seed<'_> {
         kafka: Option<KafkaVersion>,
     ) -> Option<Finding> {
         // Other rules report an incomplete log.
-        if log.lacks_beginning() || log.obstacles.hide_something() {
+        if log.lacks_beginning() || log.access_problems.has_unread_files() {
             return None;
         }
         if self.is_dynamic && !log.records.has_metadata_version() {
@@ -158,12 +160,14 @@ impl Seed<'_> {
             let is_on = |seeded: &FeatureLevel| image.metadata.features.contains_key(&seeded.name);
             return self.features().next().is_none() || self.features().any(is_on);
         }
-        let demands = &log.records.demands;
+        let demands = &log.records.required_versions;
         let was_lowered = |seeded: &FeatureLevel| {
             let mut levels = demands.levels.keys();
             levels.any(|other| other.feature == seeded.name && other.level < seeded.level)
         };
-        let mut types = demands.records().map(|record| record.api_key);
+        let mut types = demands
+            .highest_record_versions()
+            .map(|record| record.api_key);
         types.any(|api_key| REMOVAL_RECORD_TYPES.contains(&api_key))
             || self.levels().any(was_lowered)
     }

@@ -129,7 +129,7 @@ pub(super) fn check_is_uuid(request: &Request) -> Option<Note> {
     let cause = request
         .cluster_id()
         .filter(|_| !request.like_kafka_storage)?
-        .as_mere_text()?
+        .free_form_error()?
         .0;
     Some(Note::ClusterId(ClusterIdNote::Text { cause }))
 }

@@ -4,13 +4,13 @@ use alloc::vec::Vec;
 
 use super::Note;
 use super::declare::declare_notes;
-use crate::diagnostics::{MetadataLog, NodeFacts};
+use crate::diagnostics::{MetadataLogState, NodeFacts};
 use crate::filesystem::{VolumeOwner, join};
 use crate::format::options::RunOptions;
 use crate::format::request::Request;
 use crate::ids::NodeId;
 use crate::layout::REMOTE_INDEX_CACHE;
-use crate::log_directories::{KeptContent, Outer, Survey, SurveyedDirectory};
+use crate::log_directories::{AllowedParents, KeptContent, Survey, SurveyedDirectory};
 use crate::partition_name::PartitionName;
 use crate::shown::Shown;
 
@@ -104,7 +104,7 @@ fn check_new_disks_of_used_node(
         .iter()
         .filter(|directory| directory.properties().is_some());
     let Some(used) = formatted.find(|directory| {
-        directory.broker_data.is_some() || directory.bootstrap.log == Ok(MetadataLog::Written)
+        directory.broker_data.is_some() || directory.bootstrap.log == Ok(MetadataLogState::Written)
     }) else {
         return Vec::new();
     };
@@ -126,9 +126,9 @@ fn check_data_below(directory: &SurveyedDirectory) -> Option<Note> {
 /// Returns whether a broker loads partitions from the log directory with this index.
 const fn holds_partitions(request: &Request, index: usize) -> bool {
     match request.nesting.outer {
-        Outer::None => true,
-        Outer::Metadata => index > 0,
-        Outer::All => false,
+        AllowedParents::None => true,
+        AllowedParents::Metadata => index > 0,
+        AllowedParents::All => false,
     }
 }
 

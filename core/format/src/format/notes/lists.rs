@@ -89,7 +89,7 @@ pub(super) fn check(request: &Request) -> Vec<Note> {
         if let Some(key) = entry.repeated_key() {
             notes.push(ListNote::EntryKey { number, key });
         }
-        for name in entry.overrun_names().map(String::from) {
+        for name in entry.names_with_stray_text().map(String::from) {
             notes.push(ListNote::Names { number, name });
         }
     }

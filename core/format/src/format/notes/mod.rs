@@ -57,7 +57,7 @@ pub use on_plan::notes_on_supplied_log;
 pub(super) use on_plan::review_plan;
 pub use on_refusal::{RefusedValue, note_on_refusal};
 #[doc(hidden)]
-pub use on_refusal::{note_after_refusal, note_on_refused_text, note_on_syntax};
+pub use on_refusal::{note_on_later_krabka, note_on_refused_text, note_on_syntax};
 #[doc(hidden)]
 pub use on_request::notes_on_first_format;
 pub use on_request::notes_on_request;

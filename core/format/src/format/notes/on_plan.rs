@@ -10,7 +10,7 @@ use super::{Note, arguments, cluster_id, differences, directories};
 use crate::Code;
 use crate::diagnostics::partitions::{self, TopicSource};
 use crate::diagnostics::{
-    Consequence, Depth, Finding, MetadataLog, NodeFacts, bootstrap, placement,
+    Consequence, Depth, Finding, MetadataLogState, NodeFacts, bootstrap, placement,
 };
 use crate::features::{Feature, KafkaRelease};
 use crate::filesystem::{Filesystem, Readers};
@@ -64,7 +64,7 @@ pub(crate) fn review_plan(
     // Once a node has run, its passwords are in the metadata log, where they may have changed.
     let metadata = node.directories.first();
     let has_run =
-        metadata.is_some_and(|directory| directory.bootstrap.log == Ok(MetadataLog::Written));
+        metadata.is_some_and(|directory| directory.bootstrap.log == Ok(MetadataLogState::Written));
     let passwords = if has_run && !options.dry_run {
         Passwords::Skip
     } else {
@@ -123,7 +123,7 @@ fn check_resulting_node(
     notes.extend(differences::compare_with_disk(request, node, passwords));
     let planned_log = planned_log(request, survey, plan);
     let orphans = if plan.directories.is_empty() {
-        partitions::judge(node, planned_log)
+        partitions::check(node, planned_log)
     } else {
         partitions::check_before_format(node, planned_log)
     };
@@ -143,7 +143,7 @@ pub fn notes_on_supplied_log(
     let node = NodeFacts::observe(survey, Depth::Seed);
     let mut notes = check_directories(request, survey, plan, &node);
     let planned_log = plan.formats_metadata().then_some(TopicSource::Supplied);
-    add_findings(&mut notes, &node, partitions::judge(&node, planned_log));
+    add_findings(&mut notes, &node, partitions::check(&node, planned_log));
     notes.extend(check_file_modes(plan, filesystem));
     notes
 }
@@ -225,11 +225,11 @@ fn check_directories(
 /// Adds the findings of the rules that a format shares with `info` and `doctor`.
 fn add_findings(notes: &mut Vec<Note>, node: &NodeFacts, orphans: Option<Finding>) {
     // An earlier note on the placement takes precedence, since it also considers the request.
-    let placement = placement::judge(node).filter(|finding| {
+    let placement = placement::check(node).filter(|finding| {
         finding.consequence() != Consequence::Note
             && notes.iter().all(|note| note.code() != finding.code())
     });
-    let files = node.directories.iter().take(1).flat_map(bootstrap::judge);
+    let files = node.directories.iter().take(1).flat_map(bootstrap::check);
     let findings = files
         .filter(|finding| finding.code() != Code::TooLarge)
         .chain(placement)

@@ -15,7 +15,7 @@ use crate::layout::Layout;
 use crate::pasted::{self, NamedCharacter};
 use crate::seed::{ScramError, ScramFileError, ScramFileFault};
 use crate::shown::{Refused, Shown, looks_like_a_credential};
-use crate::voters::{VoterError, refused_voter};
+use crate::voters::{VoterError, first_malformed_voter};
 
 note_enum! {
     /// The value of the command line that was refused.
@@ -161,7 +161,7 @@ fn scram_example(error: &FormatError) -> Option<&'static str> {
 
 /// Returns the note on refused features that a later krabka would accept.
 #[doc(hidden)]
-pub fn note_after_refusal(settings: &Settings, error: &FormatError) -> Option<Note> {
+pub fn note_on_later_krabka(settings: &Settings, error: &FormatError) -> Option<Note> {
     if settings.layout != Layout::Krabka || !matches!(error, FormatError::Feature(_)) {
         return None;
     }
@@ -272,8 +272,8 @@ fn refused_initial_controllers(settings: &Settings) -> Option<RefusedValue> {
     let QuorumSettings::InitialControllers(list) = &settings.quorum else {
         return None;
     };
-    let refused =
-        refused_voter(list, &settings.listener_name()).filter(|_| !looks_like_a_credential(list));
+    let refused = first_malformed_voter(list, &settings.listener_name())
+        .filter(|_| !looks_like_a_credential(list));
     Some(RefusedValue::Of {
         flag: "--initial-controllers",
         value: refused.unwrap_or(list).to_owned(),

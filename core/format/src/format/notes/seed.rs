@@ -147,7 +147,7 @@ pub(super) fn check(request: &Request) -> Vec<Note> {
     for (number, specification) in (1..).zip(&seed.acls) {
         let entry = specification.with_id(Uuid::ZERO);
         let looks_like_list = specification
-            .overrun_names()
+            .names_with_stray_text()
             .any(|name| name == entry.resource_name);
         notes.extend(check_principal(number, &entry.principal));
         notes.extend(check_host(number, &entry.host, request).map(Note::Seed));

@@ -12,9 +12,9 @@ use super::declare::note_enum;
 use super::name_list::NameList;
 use crate::format::request::{Quorum, Request};
 use crate::ids::{DirectoryId, NodeId};
-use crate::log_directories::Outer;
+use crate::log_directories::AllowedParents;
 use crate::shown::Shown;
-use crate::voters::{Endpoint, Voter, VoterSet, is_host, is_own_machine};
+use crate::voters::{Endpoint, Voter, VoterSet, is_own_machine, is_valid_host};
 
 note_enum! {
     /// A note about the voters that are recorded.
@@ -137,8 +137,10 @@ fn check_initial_controllers(voters: &VoterSet, request: &Request) -> Vec<VoterN
         };
         // A broker registers the metadata log directory only if it also holds partitions.
         notes.push(match request.nesting.outer {
-            Outer::None => note,
-            Outer::Metadata | Outer::All => VoterNote::SameUnregisteredDirectoryId(note.into()),
+            AllowedParents::None => note,
+            AllowedParents::Metadata | AllowedParents::All => {
+                VoterNote::SameUnregisteredDirectoryId(note.into())
+            }
         });
     }
     for (_, duplicates) in duplicates_by(voters, |voter| voter.endpoint.address()) {
@@ -197,7 +199,7 @@ fn check_local_addresses(voters: &VoterSet, node_id: NodeId) -> Option<VoterNote
 }
 
 fn check_host(flag: &'static str, node_id: i32, endpoint: &Endpoint) -> Option<VoterNote> {
-    (!is_host(&endpoint.host)).then(|| VoterNote::NoHost {
+    (!is_valid_host(&endpoint.host)).then(|| VoterNote::NoHost {
         flag,
         node_id,
         host: endpoint.host.clone(),

@@ -243,8 +243,8 @@ impl<'a> Executor<'a> {
         let source = self.survey.source.as_ref();
         let source = source.ok_or_else(|| missing_handle_error(self.path(to)))?;
         let read_error = |fault| file_error(fault, join(&source.path, name));
-        let mut from = if name == source.new_name {
-            source.new_file.open()
+        let mut from = if name == source.new_segment_name {
+            source.new_segment.open()
         } else {
             source.directory.open_file(name).map_err(read_error)?
         };

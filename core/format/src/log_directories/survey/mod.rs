@@ -18,7 +18,8 @@ use crate::filesystem::{
     Lock, Opened, ReadFile,
 };
 use crate::layout::{
-    BOOTSTRAP_CHECKPOINT, BROKER_LOCK, Layout, METADATA_PARTITION, OLD_MARKER, ZERO_CHECKPOINT,
+    BOOTSTRAP_CHECKPOINT, BROKER_LOCK, LEGACY_META_PROPERTIES, Layout, METADATA_PARTITION,
+    ZERO_CHECKPOINT,
 };
 use crate::meta_properties::{self, MetaProperties, MetaPropertiesError, ReadError};
 use crate::shown::Shown;
@@ -41,7 +42,7 @@ pub use directory_state::DirectoryState;
 pub use enclosing::EnclosingLogDirectory;
 pub use error::{ForeignDirectory, SurveyError};
 pub use misplaced::{LogRemedy, MisplacedLog, PathSource};
-pub use nesting::{Nesting, Outer, refuse_nested_paths};
+pub use nesting::{AllowedParents, Nesting, refuse_nested_paths};
 use subdirectories::Subdirectories;
 pub use unmarked::observe_unmarked;
 pub(crate) use unmarked::observe_unmarked_nested;
@@ -75,14 +76,14 @@ pub struct Source {
     pub path: String,
     pub directory: Box<dyn Directory>,
     /// The name of the segment that the restore adds, which is copied like the others.
-    pub new_name: String,
+    pub new_segment_name: String,
     /// The content of that segment.
-    pub new_file: Box<dyn MadeFile>,
+    pub new_segment: Box<dyn InMemoryFile>,
 }
 
 /// A file that exists only in memory.
 #[doc(hidden)]
-pub trait MadeFile: core::fmt::Debug {
+pub trait InMemoryFile: core::fmt::Debug {
     fn open(&self) -> Box<dyn ReadFile>;
 }
 
@@ -647,7 +648,7 @@ pub(crate) fn state_from_entries(
     let mut foreign = Vec::new();
     for entry in entries {
         match (entry.name.as_str(), entry.kind) {
-            (OLD_MARKER, EntryKind::File) => {}
+            (LEGACY_META_PROPERTIES, EntryKind::File) => {}
             (name, EntryKind::Directory) if Some(name) == ignored => {}
             (METADATA_PARTITION, EntryKind::Directory) => {
                 if let Some(partition) = inspect_metadata_partition(path, directory)? {

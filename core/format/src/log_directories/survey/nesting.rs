@@ -20,7 +20,7 @@ type Position = usize;
 /// The log directories that may contain other log directories. Kafka's `LogManager` loads each
 /// subdirectory of `log.dirs` as a partition, and fails if it is not named like one.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]
-pub enum Outer {
+pub enum AllowedParents {
     /// None, since each may hold partitions.
     #[default]
     None,
@@ -30,9 +30,9 @@ pub enum Outer {
     All,
 }
 
-impl Outer {
+impl AllowedParents {
     /// Returns the directories of a node of Apache Kafka that hold no partitions.
-    pub const fn of_kafka(is_broker: bool, metadata_holds_partitions: bool) -> Self {
+    pub const fn for_kafka(is_broker: bool, metadata_holds_partitions: bool) -> Self {
         match (is_broker, metadata_holds_partitions) {
             (false, _) => Self::All,
             (true, false) => Self::Metadata,
@@ -46,7 +46,7 @@ impl Outer {
 #[doc(hidden)]
 pub struct Nesting {
     /// The directories that may contain others.
-    pub outer: Outer,
+    pub outer: AllowedParents,
     /// True if a formatted directory may be inside any other. Its node may be running.
     pub keeps_formatted: bool,
 }
@@ -75,7 +75,9 @@ pub(super) fn check(paths: &[OpenedPath], nesting: Nesting) -> Result<(), Survey
         .first()
         .is_some_and(|metadata| metadata.second_spelling.is_some());
     match nesting.outer {
-        Outer::Metadata if is_in_log_dirs => check_except(Outer::None, candidates.collect()),
+        AllowedParents::Metadata if is_in_log_dirs => {
+            check_except(AllowedParents::None, candidates.collect())
+        }
         outer => check_except(outer, candidates.collect()),
     }
 }
@@ -86,7 +88,7 @@ pub(super) fn check(paths: &[OpenedPath], nesting: Nesting) -> Result<(), Survey
 /// # Errors
 /// The same as [`check`].
 #[doc(hidden)]
-pub fn refuse_nested_paths(paths: &[String], outer: Outer) -> Result<(), SurveyError> {
+pub fn refuse_nested_paths(paths: &[String], outer: AllowedParents) -> Result<(), SurveyError> {
     let candidates = paths.iter().map(|path| Candidate {
         path,
         opened: None,
@@ -95,13 +97,16 @@ pub fn refuse_nested_paths(paths: &[String], outer: Outer) -> Result<(), SurveyE
     check_except(outer, candidates.collect())
 }
 
-fn check_except(outer: Outer, mut candidates: Vec<Candidate<'_>>) -> Result<(), SurveyError> {
+fn check_except(
+    outer: AllowedParents,
+    mut candidates: Vec<Candidate<'_>>,
+) -> Result<(), SurveyError> {
     match outer {
-        Outer::All => return Ok(()),
-        Outer::None => {}
+        AllowedParents::All => return Ok(()),
+        AllowedParents::None => {}
         // Compare the data directories with each other. It then remains to check that the metadata
         // log directory is not inside one of them.
-        Outer::Metadata => {
+        AllowedParents::Metadata => {
             check_all(candidates.get(1..).unwrap_or_default())?;
             for data in candidates.iter_mut().skip(1) {
                 data.is_exempt = true;
@@ -243,7 +248,7 @@ mod tests {
     /// Returns the outer and the inner directory, if the paths are refused.
     fn nested(paths: &str) -> Option<(String, String)> {
         let paths: Vec<String> = paths.split(' ').map(str::to_owned).collect();
-        match refuse_nested_paths(&paths, Outer::None) {
+        match refuse_nested_paths(&paths, AllowedParents::None) {
             Err(SurveyError::Nested { inner, outer }) => Some((outer, inner)),
             other => {
                 assert_eq!(other, Ok(()));

@@ -18,10 +18,10 @@ use crate::log_directories::unfinished::is_leftover;
 use crate::meta_properties::{FILE_NAME, TEMPORARY_FILE_NAME};
 
 /// The first line of the `meta.properties` of a restored metadata log directory.
-pub const COMMENT: &[u8; 30] = b"#restored from a metadata log\n";
+pub const MARKER_COMMENT: &[u8; 30] = b"#restored from a metadata log\n";
 
 /// The maximum number of files that a restore copies.
-pub const MOST_FILES: usize = 10_000;
+pub const MAX_FILES: usize = 10_000;
 
 /// Returns the files of an interrupted restore, if the directory has a marker. Only the marker and
 /// the metadata log are inspected.
@@ -34,11 +34,11 @@ fn restore_leftovers(directory: &dyn Directory) -> Result<Option<Leftovers>, Fau
     {
         return Ok(None);
     }
-    let mut prefix = [0; COMMENT.len()];
+    let mut prefix = [0; MARKER_COMMENT.len()];
     let mut marker = directory.open_file(TEMPORARY_FILE_NAME)?;
     fill(marker.as_mut(), &mut prefix)?;
     // After a crash, the marker may be truncated and padded with zeros.
-    let pairs = prefix.iter().zip(COMMENT);
+    let pairs = prefix.iter().zip(MARKER_COMMENT);
     let mut rest = pairs.skip_while(|(found, expected)| found == expected);
     if rest.any(|(found, _)| *found != 0) {
         return Ok(None);
@@ -51,10 +51,12 @@ fn restore_leftovers(directory: &dyn Directory) -> Result<Option<Leftovers>, Fau
         Some(_) => return Ok(None),
     }
     let log = directory.open_directory(METADATA_PARTITION)?;
-    let entries = log.list(MOST_FILES.saturating_add(MAX_SURVEYED_ENTRIES))?;
+    let entries = log.list(MAX_FILES.saturating_add(MAX_SURVEYED_ENTRIES))?;
     // The marker is synced before the first file is copied, so copies require a complete marker.
     let is_restored_file = |entry: &Entry| {
-        prefix == *COMMENT && entry.kind == EntryKind::File && is_snapshot_or_segment(&entry.name)
+        prefix == *MARKER_COMMENT
+            && entry.kind == EntryKind::File
+            && is_snapshot_or_segment(&entry.name)
     };
     if !entries.iter().all(is_restored_file) {
         return Ok(None);

@@ -161,7 +161,7 @@ fn read_voter(mut fields: Struct) -> Result<VoterRecord, FieldError> {
     Ok(VoterRecord {
         voter_id: fields.node_id("voterId")?,
         directory_id: fields.take("voterDirectoryId")?,
-        endpoints: fields.each("endpoints", endpoint)?,
+        endpoints: fields.each("endpoints", read_endpoint)?,
         kraft_version_min: feature.int("minSupportedVersion")?,
         kraft_version_max: feature.int("maxSupportedVersion")?,
     })
@@ -177,7 +177,7 @@ fn endpoint_value(endpoint: &VoterEndpoint) -> Value {
 
 /// Reads the `name`, `host` and `port` fields of a struct.
 #[doc(hidden)]
-pub fn endpoint(mut fields: Struct) -> Result<VoterEndpoint, FieldError> {
+pub fn read_endpoint(mut fields: Struct) -> Result<VoterEndpoint, FieldError> {
     Ok(VoterEndpoint {
         name: fields.take("name")?,
         host: fields.take("host")?,

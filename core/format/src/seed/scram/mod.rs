@@ -198,7 +198,7 @@ impl ScramSpecification {
 
     /// Returns whether a credential was derived from this secret, with any salt. Returns
     /// false if the credential's iterations are outside the range that formatters write.
-    pub(crate) fn made(&self, credential: &ScramCredential) -> bool {
+    pub(crate) fn matches_credential(&self, credential: &ScramCredential) -> bool {
         let salt = &credential.salt;
         let iterations = credential.iterations;
         if self.whose() != (&credential.user, credential.mechanism)

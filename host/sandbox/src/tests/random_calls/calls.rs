@@ -336,7 +336,7 @@ fn push_argument(
         OpenFlags if is_unusual => arguments.push(number(random.below(18))),
         OpenFlags => arguments.push(how.0),
         Rights if is_unusual => {
-            arguments.push(one_of(random, &[0, 1, 64, 66, 0x1fff_ffff, u64::MAX]))
+            arguments.push(one_of(random, &[0, 1, 64, 66, 0x1fff_ffff, u64::MAX]));
         }
         Rights => arguments.push(how.1),
         Flags if is_unusual => arguments.push(number(random.below(34))),

@@ -48,8 +48,8 @@ impl Base {
         steps::succeed(&self.cluster, "verify aside/kit --absent-nodes 3");
         self.cluster.start(&[1, 2]);
         steps::run_script(&self.cluster, "sh", "--absent-nodes 3 --release-all")
-            .says(3, steps::CLIENTS_MAY_RUN)
-            .says(3, "solo3-0");
+            .assert_output(3, steps::CLIENTS_MAY_RUN)
+            .assert_output(3, "solo3-0");
         self.assert_group_gets_new_records("solo2");
         commit(&self.cluster, &mut self.ledger, "solo2", 25);
         self.ledger.acknowledged();
@@ -59,7 +59,7 @@ impl Base {
         steps::apply(&self.cluster, &[3]);
         steps::succeed(&self.cluster, "verify aside/kit");
         self.cluster.start(&[3]);
-        steps::run_script(&self.cluster, "sh", "--release-all").says(0, steps::FINISHED);
+        steps::run_script(&self.cluster, "sh", "--release-all").assert_output(0, steps::FINISHED);
         self.assert_group_gets_new_records("solo3");
         assert_eq!(
             consume_as(&self.cluster, GROUP, "solo2"),
@@ -115,8 +115,8 @@ fn an_unregistered_broker_can_be_retired_and_a_frozen_partition_blocks_no_reset(
     steps::apply(&cluster, &VOTERS);
     cluster.start(&VOTERS);
     steps::run_script(&cluster, "sh", "--release-all")
-        .says(3, "from offset 15 to 10 in frozen-0")
-        .says(3, "frozen-0 is below min.insync.replicas");
+        .assert_output(3, "from offset 15 to 10 in frozen-0")
+        .assert_output(3, "frozen-0 is below min.insync.replicas");
 
     let served = |cluster: &Cluster| consume(cluster, [&"frozen".to_owned()], "-o 0").len();
     assert_eq!(served(&cluster), 0);
@@ -125,7 +125,7 @@ fn an_unregistered_broker_can_be_retired_and_a_frozen_partition_blocks_no_reset(
     cluster.stop(&[1]);
     cluster.start(&[1]);
     assert_eq!(served(&cluster), 10);
-    steps::run_script(&cluster, "sh", "").says(0, steps::FINISHED);
+    steps::run_script(&cluster, "sh", "").assert_output(0, steps::FINISHED);
 }
 
 fn run(release: Release, quorum: Quorum) {

@@ -6,7 +6,7 @@ use std::ops::Range;
 
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::random::Random;
-use krabka_format_tests::wear;
+use krabka_format_tests::segment_damage;
 use serde_json::json;
 
 use super::start_order::random_for;
@@ -99,10 +99,12 @@ impl Accident {
         match self {
             Self::Lost => drop(cluster.run(&format!("rm -r n{id}"))),
             Self::Stale => drop(cluster.run(&format!("rm -r n{id}; cp -a stale/n{id} ."))),
-            Self::Torn => disks.iter().for_each(|it| wear::tear(it.as_ref(), random)),
+            Self::Torn => disks
+                .iter()
+                .for_each(|it| segment_damage::truncate_tails(it.as_ref(), random)),
             Self::Damaged => disks
                 .iter()
-                .for_each(|it| wear::damage(it.as_ref(), random)),
+                .for_each(|it| segment_damage::damage(it.as_ref(), random)),
             Self::Other(damage) => drop(cluster.run(&format!("cd n{id}; {}", damage.script()))),
         }
     }

@@ -7,14 +7,14 @@ use std::thread::sleep;
 use std::time::Duration;
 
 use krabka_format_kafka_tests::cluster::until;
-use krabka_format_tests::on_disks::{Stored, records_below};
+use krabka_format_tests::stored_records::{StoredRecord, records_below};
 use serde_json::json;
 
 use super::{Order, steps};
 use crate::base::Base;
 use crate::cluster::{Cluster, Quorum};
 
-pub(super) type Records = BTreeSet<Stored>;
+pub(super) type Records = BTreeSet<StoredRecord>;
 
 /// With these, Kafka cleans up and ends transactions within seconds of a start.
 pub(super) const EAGER: [(&str, &str); 5] = [
@@ -55,11 +55,11 @@ pub(super) fn consume<'a>(
     all
 }
 
-pub(super) fn parse(line: &str) -> Stored {
+pub(super) fn parse(line: &str) -> StoredRecord {
     let [partition, offset, value] = line.splitn(3, ' ').collect::<Vec<_>>()[..] else {
         panic!("{line}");
     };
-    Stored {
+    StoredRecord {
         partition: partition.into(),
         offset: offset.parse().unwrap(),
         value: value.into(),

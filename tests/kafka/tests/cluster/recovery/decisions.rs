@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use krabka_format_kafka_tests::cluster::{Client, until};
 use krabka_format_kafka_tests::release::Release;
-use krabka_format_tests::storage::Ran;
+use krabka_format_tests::storage::ScriptOutput;
 use serde_json::{Value, json};
 
 use super::audit;
@@ -48,7 +48,7 @@ fn share_trial(name: &str, check: impl FnOnce(&mut Base)) {
 }
 
 impl Base {
-    fn run_script(&self, flags: &str) -> Ran {
+    fn run_script(&self, flags: &str) -> ScriptOutput {
         steps::run_script(&self.cluster, "sh", flags)
     }
 
@@ -67,7 +67,8 @@ impl Base {
 
     #[track_caller]
     fn assert_share_group_gets(&self, expected: Range<i64>) {
-        let mut client = Client::of(Release::V4_4_0, self.cluster.home.path(), "Applications");
+        let mut client =
+            Client::start_program(Release::V4_4_0, self.cluster.home.path(), "Applications");
         let member = json!({"group": "s", "topic": "jobs", "end": expected.end});
         let offsets = client.succeed(&self.cluster.client(), "share", member);
         assert_eq!(offsets, expected.collect::<Value>());
@@ -88,15 +89,15 @@ fn lost_offsets_need_consent_and_deletions_and_own_settings_stay() {
     trial("five", cluster, &nodes, |base| {
         let asked = base.run_script("");
         asked
-            .says(3, ACCEPT)
-            .says(3, "__consumer_offsets-0")
-            .says(3, "Group stale102 may");
+            .assert_output(3, ACCEPT)
+            .assert_output(3, "__consumer_offsets-0")
+            .assert_output(3, "Group stale102 may");
         assert!(!asked.stdout.contains(CLIENTS_MAY_RUN), "{asked:#?}");
         // The name `c` has the hash code 99, and so belongs to the lost partition.
         base.run_tool(
             "kafka-consumer-groups.sh --reset-offsets --group c --topic t --to-offset 10 --execute",
         );
-        base.run_script(ACCEPT).says(3, CLIENTS_MAY_RUN);
+        base.run_script(ACCEPT).assert_output(3, CLIENTS_MAY_RUN);
         assert_eq!(
             audit::consume_as(&base.cluster, "c", "t"),
             (10..30).collect::<Vec<_>>()
@@ -109,7 +110,7 @@ fn lost_offsets_need_consent_and_deletions_and_own_settings_stay() {
         base.run_tool(&format!(
             "kafka-configs.sh --alter --topic u-mine --add-config {UNCLEAN}=false"
         ));
-        base.run_script("--release-all").says(0, FINISHED);
+        base.run_script("--release-all").assert_output(0, FINISHED);
         base.await_unclean_elections("u-true", "true");
         for topic in ["u-mine", "u-false"] {
             assert_eq!(setting(base, topic, UNCLEAN), "false");
@@ -130,16 +131,16 @@ fn unclean_elections_of_a_stale_source_return_only_on_request() {
     );
     trial("stale", cluster, &nodes, |base| {
         base.run_script("")
-            .says(3, CLIENTS_MAY_RUN)
-            .says(3, "suspended for topic pay");
+            .assert_output(3, CLIENTS_MAY_RUN)
+            .assert_output(3, "suspended for topic pay");
         assert_eq!(setting(base, "pay", UNCLEAN), "false");
         base.run_script("--release pay")
-            .says(3, "suspended for broker defaults");
+            .assert_output(3, "suspended for broker defaults");
         base.await_unclean_elections("pay", "true");
         base.run_tool(&format!(
             "kafka-configs.sh --alter --broker-defaults --add-config {UNCLEAN}=false"
         ));
-        base.run_script("").says(0, FINISHED);
+        base.run_script("").assert_output(0, FINISHED);
     });
 }
 
@@ -147,14 +148,14 @@ fn unclean_elections_of_a_stale_source_return_only_on_request() {
 #[ignore = "make test-nodes SUITE=recovery"]
 fn a_share_group_without_state_needs_a_reset() {
     share_trial("share-lost", |base| {
-        base.run_script("").says(3, ACCEPT);
+        base.run_script("").assert_output(3, ACCEPT);
         base.run_script(ACCEPT_AND_RELEASE)
-            .says(3, "Share group s has lost its state");
+            .assert_output(3, "Share group s has lost its state");
         let reset = "--release-all --reset-group s";
-        base.run_script(reset).says(0, FINISHED);
+        base.run_script(reset).assert_output(0, FINISHED);
         base.assert_share_group_gets(0..40);
         // The same command must not rewind the group again.
-        base.run_script(reset).says(0, FINISHED);
+        base.run_script(reset).assert_output(0, FINISHED);
         base.ledger.write(&base.cluster, "jobs", 10);
         base.assert_share_group_gets(40..50);
     });
@@ -166,16 +167,16 @@ fn a_share_group_whose_state_is_ahead_is_named_and_can_be_reset() {
     share_trial("share-ahead", |base| {
         let failed = base.run_script(ACCEPT_AND_RELEASE);
         failed
-            .says(3, "cannot reset group s")
-            .says(3, "--delete-offsets")
-            .says(3, "Released jobs");
+            .assert_output(3, "cannot reset group s")
+            .assert_output(3, "--delete-offsets")
+            .assert_output(3, "Released jobs");
         assert!(!failed.stderr.contains("--bootstrap-server"), "{failed:#?}");
         base.run_tool("kafka-share-groups.sh --describe --group s");
         base.run_tool("kafka-share-groups.sh --delete-offsets --group s --topic jobs");
         base.run_tool(
             "kafka-share-groups.sh --reset-offsets --group s --topic jobs --to-earliest --execute",
         );
-        base.run_script("--release-all").says(0, FINISHED);
+        base.run_script("--release-all").assert_output(0, FINISHED);
         base.ledger.write(&base.cluster, "jobs", 40);
         base.assert_share_group_gets(0..60);
     });
@@ -200,11 +201,11 @@ fn a_voter_without_the_kit_keeps_the_restore_open() {
         assert!(!said.contains("Group plain5 may"), "{said}");
         assert!(said.contains("1 absent node (3)"), "{said}");
         base.run_script("--release-all --timeout 10")
-            .says(4, "1 voter (3)");
+            .assert_output(4, "1 voter (3)");
         steps::apply(&base.cluster, &[3]);
         base.cluster.start(&[3]);
         // The quorum overrules an outdated flag too.
         base.run_script("--release-all --absent-nodes 3")
-            .says(0, FINISHED);
+            .assert_output(0, FINISHED);
     });
 }

@@ -113,7 +113,7 @@ impl Base {
         self.cluster
             .run("rm -r n?; mv aside/kept/n1 aside/lost/n2 aside/lost/n3 .");
         self.cluster.start(&VOTERS);
-        steps::run_script(&self.cluster, "sh", "").says(2, "not run on the restored log");
+        steps::run_script(&self.cluster, "sh", "").assert_output(2, "not run on the restored log");
         let partitions = self.ledger.describe(&self.cluster);
         assert!(
             partitions.keys().eq(&self.ledger.partitions),
@@ -155,7 +155,7 @@ impl Base {
             .run(&format!("rm -r n2/{LOG}; cp -a base/n2/{LOG} n2/d1"));
         self.restore_from(2);
         self.start_as_it_was();
-        steps::run_script(&self.cluster, "sh", "").says(3, "Group g has offset");
+        steps::run_script(&self.cluster, "sh", "").assert_output(3, "Group g has offset");
         self.ledger.call(&self.cluster, "createTopic", &topic);
         self.ledger.wait_until_in_sync(&self.cluster, &|_| true);
         let said = steps::finish(&self.cluster, "--release-all");

@@ -63,7 +63,7 @@ fn finish_kit_of(release: &str) {
         // The script of 0.4.0 does not wait for the replicas.
         base.start_as_it_was();
         let topics = base.rebalance();
-        steps::run_script(&base.cluster, "sh", "").says(0, steps::FINISHED);
+        steps::run_script(&base.cluster, "sh", "").assert_output(0, steps::FINISHED);
         let served = audit::consume(&base.cluster, &topics, "-o beginning");
         audit::assert_has(&served, &had, "the cluster");
         format!(

@@ -6,7 +6,7 @@ use std::thread::sleep;
 use std::time::{Duration, Instant};
 
 use krabka_format_tests::schema::assert_valid;
-use krabka_format_tests::storage::Ran;
+use krabka_format_tests::storage::ScriptOutput;
 use serde_json::Value;
 
 use super::Disaster;
@@ -118,7 +118,7 @@ pub(super) fn apply(cluster: &Cluster, nodes: &[u32]) {
     assert_eq!(logs.len(), 1, "{logs:#?}");
 }
 
-pub(super) fn run_script(cluster: &Cluster, shell: &str, flags: &str) -> Ran {
+pub(super) fn run_script(cluster: &Cluster, shell: &str, flags: &str) -> ScriptOutput {
     let servers = &cluster.client()["bootstrap.servers"];
     cluster.home.bash(&format!(
         "{shell} aside/kit/finish.sh --bootstrap-server {servers} {flags}"

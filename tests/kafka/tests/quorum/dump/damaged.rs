@@ -5,7 +5,7 @@
 use std::fmt::Write as _;
 use std::ops::Range;
 
-use krabka_format_kafka_tests::history::{self, LeftFile};
+use krabka_format_kafka_tests::history::{self, HistoryFile};
 use krabka_format_kafka_tests::oracle::ToolRun;
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::memory::SEED_VARIABLE;
@@ -29,11 +29,11 @@ const ATTRIBUTES: usize = 22;
 const EVERY_BIT: [Range<usize>; 4] = [8..12, 16..17, 21..23, 57..61];
 
 /// The maximum number of disagreements that are printed.
-const MOST_PRINTED: usize = 8;
+const MAX_PRINTED: usize = 8;
 
 /// A real log, and its last two batches.
 struct Log {
-    file: LeftFile,
+    file: HistoryFile,
     /// The positions at which the last two batches begin, and the end of the
     /// last batch.
     begins: [usize; 3],
@@ -66,7 +66,7 @@ enum Listed {
 }
 
 impl Log {
-    fn of(file: &LeftFile) -> Self {
+    fn of(file: &HistoryFile) -> Self {
         let scene = Scene::of([file]);
         let text = kafka_dump::text(&scene.paths()[0], &[]);
         let (_, batches) = batches(&text);
@@ -199,7 +199,7 @@ fn dumps_a_damaged_log_as_kafka_does_and_continues_after_kafkas_exception() {
         }
     }
     let count = disagreements.len();
-    disagreements.truncate(MOST_PRINTED);
+    disagreements.truncate(MAX_PRINTED);
     let printed = disagreements.join("\n");
     assert!(count == 0, "{count} of {all} damaged logs:\n\n{printed}");
     // The cases must include enough exceptions and continued dumps.

@@ -3,14 +3,14 @@
 
 use std::fmt::Write as _;
 
-use krabka_format_kafka_tests::history::{self, LeftFile};
+use krabka_format_kafka_tests::history::{self, HistoryFile};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::tools::report_missing;
 use serde_json::Value;
 
 use super::kafka_dump::{self, Batch, Scene, batches, field, number, says};
 
-fn all() -> impl Iterator<Item = &'static LeftFile> {
+fn all() -> impl Iterator<Item = &'static HistoryFile> {
     let remains = history::shared();
     remains.logs.iter().chain(&remains.snapshots)
 }

@@ -2,7 +2,7 @@
 //! for them.
 
 use krabka_format_kafka_tests::cluster::tool::DUMP_LOG;
-use krabka_format_kafka_tests::history::LeftFile;
+use krabka_format_kafka_tests::history::HistoryFile;
 use krabka_format_kafka_tests::oracle::{self, ToolRun};
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::forms::{Form, Invocation, Run};
@@ -17,9 +17,9 @@ pub(crate) struct Scene {
 
 impl Scene {
     /// Writes `files` into a new directory.
-    pub(crate) fn of<'a>(files: impl IntoIterator<Item = &'a LeftFile>) -> Self {
+    pub(crate) fn of<'a>(files: impl IntoIterator<Item = &'a HistoryFile>) -> Self {
         let context = Context::new(Form::Native);
-        let put = |file: &LeftFile| {
+        let put = |file: &HistoryFile| {
             context.write(&file.name, &file.bytes);
             context.path(&file.name)
         };

@@ -130,7 +130,9 @@ impl Cluster {
             (controller.id(), node)
         });
         let started: Vec<(u32, Node)> = started.collect();
-        let served = started.into_iter().map(|(id, node)| (id, node.served()));
+        let served = started
+            .into_iter()
+            .map(|(id, node)| (id, node.ready_with_retries()));
         served.collect()
     }
 

@@ -79,7 +79,7 @@ impl Site {
 
     #[track_caller]
     pub(super) fn start(&self, settings: &Settings) -> Node {
-        Node::start(self.release, settings).served()
+        Node::start(self.release, settings).ready_with_retries()
     }
 
     pub(super) fn directory_id(&self, name: &str) -> String {

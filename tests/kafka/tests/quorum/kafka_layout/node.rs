@@ -87,7 +87,7 @@ impl Stopped {
     /// that release.
     #[track_caller]
     pub(super) fn assert_is_upgraded(mut self) {
-        let node = Node::start(Release::V4_4_0, &self.settings).served();
+        let node = Node::start(Release::V4_4_0, &self.settings).ready_with_retries();
         let upgrade = json!({"feature": "metadata.version", "level": 33, "type": "UPGRADE"});
         let admin = admin(&self.settings);
         self.site.client.succeed(&admin, "updateFeature", upgrade);

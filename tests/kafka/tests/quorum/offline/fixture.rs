@@ -32,7 +32,7 @@ pub(super) struct Site {
 impl Site {
     /// Formats the directories `n1` to `n4`.
     pub(super) fn new(release: Release, founding: Founding) -> Self {
-        let home = Home::of(release.version());
+        let home = Home::with_version(release.version());
         let new = |id| match id {
             BROKER => (id, Settings::broker(id, home.path())),
             _ => (id, Settings::controller(id, home.path())),
@@ -66,7 +66,7 @@ impl Site {
                 "kafka-storage format -t my-cluster -c {} {flags}",
                 file.display()
             ))
-            .says(0, "");
+            .assert_output(0, "");
         }
         let client = Client::start(release, home.path());
         Self {
@@ -89,7 +89,7 @@ impl Site {
     pub(super) fn start(&mut self, ids: &[u32]) {
         self.launch(ids);
         for id in ids {
-            let node = self.nodes.remove(id).unwrap().served();
+            let node = self.nodes.remove(id).unwrap().ready_with_retries();
             self.nodes.insert(*id, node);
         }
     }
@@ -183,7 +183,7 @@ impl Site {
             let pack = format!(
                 "tar czf {folder}/{name}.tar.gz --owner=0 --group=0 --exclude='*index' live n?"
             );
-            self.home.bash(&pack).says(0, "");
+            self.home.bash(&pack).assert_output(0, "");
         }
     }
 }

@@ -147,7 +147,7 @@ fn voters_change(release: Release) {
 
     site.home
         .bash("rm -r n2; kafka-storage format -t my-cluster -c node-2.properties -s")
-        .says(0, "");
+        .assert_output(0, "");
     site.start(&[2]);
     site.kill_all();
     site.record("two-standalone", &[]);
@@ -186,7 +186,7 @@ fn empty_static_voters_elect_one_of_themselves() {
     let mut site = running(Release::V4_4_0, Founding::Static);
     stop_and_compare(&mut site, "static-idle");
     let format = "for n in 2 3; do rm -r n$n; kafka-storage format -t my-cluster -c node-$n.properties; done";
-    site.home.bash(format).says(0, "");
+    site.home.bash(format).assert_output(0, "");
     assert_eq!(codes(&site.ask("n?")), ["empty-majority"]);
     assert!(elect_by_themselves(&mut site, &[2, 3]));
     assert!(

@@ -66,13 +66,16 @@ fn a_restart_changes_nothing_and_a_lost_volume_founds_nothing() {
     let mut project = Project::create();
     project.prepare(1);
     let (before, founder) = (
-        Tree::of(&project.path(1, VOLUME)),
+        Tree::capture(&project.path(1, VOLUME)),
         directory_id(&project, 1),
     );
     project.prepare(1);
     end_founding(&mut project);
     project.prepare(1);
-    assert_eq!(before.differences(&Tree::of(&project.path(1, VOLUME))), "");
+    assert_eq!(
+        before.differences(&Tree::capture(&project.path(1, VOLUME))),
+        ""
+    );
     lose_volume(&mut project, 1);
     project.prepare(1);
     assert_ne!(directory_id(&project, 1), founder);

@@ -31,17 +31,17 @@ pub(super) fn cases(suite: Suite) -> Suite {
 }
 
 fn log(context: &Context, directory: &str) -> Tree {
-    Tree::of(&context.dir().join(directory).join(LOG))
+    Tree::capture(&context.dir().join(directory).join(LOG))
 }
 
 fn copies(context: &Context) {
     disks(context);
     context.tree();
-    let survivor = Tree::of(&context.dir().join("n1"));
+    let survivor = Tree::capture(&context.dir().join("n1"));
     let run = command(context, &node_2("")).run();
     run.assert_code(0);
     assert!(codes(&run).contains(&"cleanup-not-suspended"), "{run}");
-    let after = Tree::of(&context.dir().join("n1"));
+    let after = Tree::capture(&context.dir().join("n1"));
     assert_eq!(survivor.differences(&after), "");
     let (source, restored) = (log(context, "n1/d1"), log(context, "new/d1"));
     let mut files = restored.paths();

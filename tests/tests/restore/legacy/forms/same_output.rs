@@ -50,7 +50,7 @@ fn story(form: Form) -> [Outcome; 5] {
                 .filter(|line| !is_limit(line))
                 .map(Into::into)
                 .collect(),
-            written: Tree::of(&context.dir().join("new")).contents(),
+            written: Tree::capture(&context.dir().join("new")).contents(),
         }
     };
     let interrupted = run("", FIRST_SEGMENT, 4);

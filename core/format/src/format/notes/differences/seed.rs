@@ -85,7 +85,9 @@ fn compare_credentials(
         match find_stored(specification) {
             None => missing.push(user),
             Some(_) if passwords == Passwords::Skip => {}
-            Some(credential) if !specification.made(credential) => differing.push(user),
+            Some(credential) if !specification.matches_credential(credential) => {
+                differing.push(user);
+            }
             Some(_) => {}
         }
     }

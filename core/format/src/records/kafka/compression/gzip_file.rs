@@ -31,7 +31,7 @@ pub struct GzipFile<'a> {
 
 impl<'a> GzipFile<'a> {
     /// Returns whether the first bytes of a file are the gzip magic number.
-    pub fn begins(front: &[u8]) -> bool {
+    pub fn has_magic(front: &[u8]) -> bool {
         front.starts_with(&MAGIC)
     }
 

@@ -16,13 +16,13 @@ pub(crate) const MIN_LENGTH: i32 = 14;
 /// The leading header fields that all magic versions share, which give a batch's size and format.
 #[derive(Debug, Clone, Copy)]
 #[doc(hidden)]
-pub struct Prefix {
+pub struct BatchPrefix {
     pub(crate) base_offset: i64,
     pub(crate) length: i32,
     pub(crate) magic: i8,
 }
 
-impl Prefix {
+impl BatchPrefix {
     #[doc(hidden)]
     pub fn read(bytes: &[u8]) -> Result<Self, FieldError> {
         let mut reader = Reader::new(bytes);

@@ -21,7 +21,7 @@ const MAX_SNAPSHOT_BATCH_BYTES: usize = 512 << 20;
 /// The offset, epoch and size limits that the next batch must satisfy.
 #[derive(Debug, Clone, Copy)]
 #[doc(hidden)]
-pub struct Expected {
+pub struct ExpectedBatch {
     pub log: Log,
     /// True if the file is a snapshot of the metadata log, not a segment.
     pub is_snapshot: bool,
@@ -36,7 +36,7 @@ pub struct Expected {
     pub rescan_budget: u64,
 }
 
-impl Expected {
+impl ExpectedBatch {
     /// Creates the expectation for the first batch of a segment.
     pub fn new(first_offset: Option<i64>, log: Log) -> Self {
         Self {

@@ -24,9 +24,9 @@ pub use damage::{LogDamage, Unread};
 pub use record::RecordError;
 
 #[doc(hidden)]
-pub use batch::{Batch, LENGTH_TO_MAGIC, Prefix};
+pub use batch::{Batch, BatchPrefix, LENGTH_TO_MAGIC};
 #[doc(hidden)]
-pub use expected::Expected;
+pub use expected::ExpectedBatch;
 #[doc(hidden)]
 pub use read::{read, read_until};
 #[doc(hidden)]
@@ -36,9 +36,9 @@ pub use records::Records;
 #[doc(hidden)]
 pub use visitor::Visitor;
 #[doc(hidden)]
-pub use walk::{Steps, Visited, Walk, is_old_message, walk};
+pub use walk::{HeaderCursor, VisitedBatch, WalkSummary, is_legacy_message, walk};
 #[doc(hidden)]
-pub use window::{End, Window, to_u64};
+pub use window::{ReadEnd, Window, to_u64};
 
 /// The kind of a log.
 #[derive(Debug, Clone, Copy, Default, PartialEq, Eq)]

@@ -3,9 +3,9 @@
 
 use alloc::string::ToString as _;
 
-use super::batch::{Batch, LENGTH_TO_MAGIC, Prefix};
+use super::batch::{Batch, BatchPrefix, LENGTH_TO_MAGIC};
 use super::damage::{LogDamage, Unread};
-use super::expected::Expected;
+use super::expected::ExpectedBatch;
 use super::record::RecordError;
 use super::records::Records;
 use super::search::{self, SearchResult};
@@ -23,7 +23,7 @@ use crate::records::kafka::batch::{BatchHeader, HEADER_LENGTH, MAGIC, UNCHECKED_
 #[doc(hidden)]
 pub fn read(
     window: &mut Window<'_>,
-    mut expected: Expected,
+    mut expected: ExpectedBatch,
     visitor: &mut impl Visitor,
 ) -> Result<(), Fault> {
     read_until(window, &mut expected, visitor, u64::MAX).map(drop)
@@ -33,19 +33,19 @@ pub fn read(
 #[doc(hidden)]
 pub fn read_until(
     window: &mut Window<'_>,
-    expected: &mut Expected,
+    expected: &mut ExpectedBatch,
     visitor: &mut impl Visitor,
     limit: u64,
 ) -> Result<bool, Fault> {
     while window.position() < limit {
         let position = window.position();
-        if !visitor.goes_on(position) {
+        if !visitor.should_continue(position) {
             return Ok(false);
         }
         let offset = expected.next_offset();
         // The size of a growing file is unknown until a read reaches its end. So the loop reads one
         // byte beyond the magic, and then the whole batch, before it checks how much is left.
-        let prefix = Prefix::read(window.peek(LENGTH_TO_MAGIC.saturating_add(1))?).ok();
+        let prefix = BatchPrefix::read(window.peek(LENGTH_TO_MAGIC.saturating_add(1))?).ok();
         let Some(prefix) = prefix.filter(|_| window.left() > to_u64(LENGTH_TO_MAGIC)) else {
             report_trailing_bytes(window, offset, visitor);
             return Ok(false);
@@ -64,7 +64,7 @@ pub fn read_until(
                     return Ok(false);
                 }
                 visitor.trailing(left);
-                if window.is_cut() {
+                if window.is_limited() {
                     return Ok(false);
                 }
                 // If another batch follows, this batch is not torn: its length is wrong.
@@ -113,7 +113,7 @@ fn report_trailing_bytes(window: &Window<'_>, offset: i64, visitor: &mut impl Vi
         return;
     }
     visitor.trailing(left);
-    if !window.is_cut() {
+    if !window.is_limited() {
         visitor.damage(window.position(), offset, LogDamage::Trailing(left));
     }
 }
@@ -122,7 +122,7 @@ fn report_trailing_bytes(window: &Window<'_>, offset: i64, visitor: &mut impl Vi
 /// more to read.
 fn resynchronize(
     window: &mut Window<'_>,
-    expected: &mut Expected,
+    expected: &mut ExpectedBatch,
     visitor: &mut impl Visitor,
 ) -> Result<bool, Fault> {
     let position = window.position();
@@ -134,7 +134,7 @@ fn resynchronize(
         SearchResult::Zeros => LogDamage::Zeros(left),
         SearchResult::Nothing => LogDamage::NoBatch(left),
     };
-    if !window.is_cut() {
+    if !window.is_limited() {
         visitor.damage(position, expected.next_offset(), damage);
     }
     Ok(false)
@@ -146,7 +146,7 @@ fn read_batch(
     window: &mut Window<'_>,
     size: u64,
     buffered: Option<usize>,
-    expected: &mut Expected,
+    expected: &mut ExpectedBatch,
     visitor: &mut impl Visitor,
 ) -> Result<bool, Fault> {
     let position = window.position();
@@ -186,7 +186,7 @@ fn read_batch(
     batch.is_valid = is_valid;
     visitor.batch(&batch);
     expected.check(&batch, computed, visitor);
-    if !visitor.goes_on(position) {
+    if !visitor.should_continue(position) {
         return Ok(false);
     }
     let records = bytes.get(HEADER_LENGTH..).unwrap_or_default();
@@ -208,7 +208,7 @@ fn read_batch(
 fn has_plausible_length(
     window: &mut Window<'_>,
     length: usize,
-    expected: &Expected,
+    expected: &ExpectedBatch,
 ) -> Result<bool, Fault> {
     let bytes = window.peek(length.saturating_add(HEADER_LENGTH))?;
     let next = bytes.get(length..).unwrap_or_default();
@@ -219,7 +219,7 @@ fn has_plausible_length(
 fn read_records<V: Visitor>(
     bytes: &[u8],
     batch: &Batch,
-    expected: &mut Expected,
+    expected: &mut ExpectedBatch,
     visitor: &mut V,
 ) -> bool {
     let mut next = batch.header.base_offset;

@@ -2,7 +2,7 @@
 //! and a matching checksum.
 
 use super::damage::LogDamage;
-use super::expected::Expected;
+use super::expected::ExpectedBatch;
 use super::visitor::Visitor;
 use super::window::{Window, to_u64};
 use crate::filesystem::Fault;
@@ -26,10 +26,10 @@ pub(crate) enum SearchResult {
 }
 
 /// Skips to the next batch that is complete and has the right checksum. Its base offset must be at
-/// least [`Expected::min_offset`].
+/// least [`ExpectedBatch::min_offset`].
 pub(crate) fn next_batch(
     window: &mut Window<'_>,
-    expected: &mut Expected,
+    expected: &mut ExpectedBatch,
     visitor: &mut impl Visitor,
 ) -> Result<SearchResult, Fault> {
     let end = window.end();
@@ -43,7 +43,7 @@ pub(crate) fn next_batch(
 pub(crate) fn batch_within(
     window: &mut Window<'_>,
     size: u64,
-    expected: &mut Expected,
+    expected: &mut ExpectedBatch,
     visitor: &mut impl Visitor,
 ) -> Result<SearchResult, Fault> {
     let end = window.position().saturating_add(size);
@@ -57,7 +57,7 @@ pub(crate) fn batch_within(
 fn batch_before<V: Visitor>(
     window: &mut Window<'_>,
     end: u64,
-    expected: &mut Expected,
+    expected: &mut ExpectedBatch,
     visitor: &mut V,
 ) -> Result<SearchResult, Fault> {
     if V::IS_STRICT {
@@ -93,7 +93,7 @@ fn batch_before<V: Visitor>(
 pub(crate) fn charge_rescan(
     bytes: u64,
     window: &Window<'_>,
-    expected: &mut Expected,
+    expected: &mut ExpectedBatch,
     visitor: &mut impl Visitor,
 ) -> bool {
     let rescan_budget = expected.rescan_budget.checked_sub(bytes);
@@ -111,7 +111,7 @@ pub(crate) fn charge_rescan(
 fn next_candidate(
     window: &mut Window<'_>,
     end: u64,
-    expected: &Expected,
+    expected: &ExpectedBatch,
     all_zeros: &mut bool,
 ) -> Result<Option<usize>, Fault> {
     loop {
@@ -148,7 +148,7 @@ fn is_zero(bytes: &[u8]) -> bool {
 }
 
 /// If these bytes look like the header of a batch, returns the size of this batch.
-pub(crate) fn looks_like_a_batch(bytes: &[u8], expected: &Expected) -> Option<usize> {
+pub(crate) fn looks_like_a_batch(bytes: &[u8], expected: &ExpectedBatch) -> Option<usize> {
     if bytes.get(MAGIC_POSITION).copied() != Some(MAGIC.cast_unsigned()) {
         return None;
     }

@@ -30,16 +30,16 @@ impl Visitor for BatchCounter {
 
     fn trailing(&mut self, _: u64) {}
 
-    fn goes_on(&mut self, _: u64) -> bool {
+    fn should_continue(&mut self, _: u64) -> bool {
         true
     }
 }
 
 /// Reads the log of a topic. Returns the number of valid batches, and whether the search gave up.
 fn read_with_budget(rescan_budget: u64, mut log: &[u8]) -> (u64, bool) {
-    let expected = Expected {
+    let expected = ExpectedBatch {
         rescan_budget,
-        ..Expected::new(None, Log::Partition)
+        ..ExpectedBatch::new(None, Log::Partition)
     };
     let mut count = BatchCounter::default();
     read(&mut Window::new(&mut log, None), expected, &mut count).unwrap();

@@ -2,9 +2,9 @@
 //! batches that are too large for memory.
 
 use super::Log;
-use super::batch::{Batch, Prefix};
+use super::batch::{Batch, BatchPrefix};
 use super::damage::{LogDamage, Unread};
-use super::expected::Expected;
+use super::expected::ExpectedBatch;
 use super::visitor::Visitor;
 use super::window::{Window, to_u64};
 use crate::filesystem::Fault;
@@ -21,8 +21,8 @@ const CHECKSUM: core::ops::Range<usize> = 12..16;
 /// such messages, and a topic can retain them forever.
 pub(crate) fn check_legacy_message(
     window: &mut Window<'_>,
-    prefix: &Prefix,
-    expected: &mut Expected,
+    prefix: &BatchPrefix,
+    expected: &mut ExpectedBatch,
     visitor: &mut impl Visitor,
 ) -> Result<Option<LogDamage>, Fault> {
     let (Some(size), Log::Partition, 0 | 1) = (prefix.size(), expected.log, prefix.magic) else {
@@ -56,7 +56,7 @@ pub(crate) fn skip_oversized_batch(
     window: &mut Window<'_>,
     batch: &mut Batch,
     size: u64,
-    expected: &mut Expected,
+    expected: &mut ExpectedBatch,
     visitor: &mut impl Visitor,
 ) -> Result<(), Fault> {
     let unchecked = to_u64(UNCHECKED_LENGTH);

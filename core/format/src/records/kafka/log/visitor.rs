@@ -38,5 +38,5 @@ pub trait Visitor {
 
     /// Returns whether to continue. The reader calls this before each batch, and again before it
     /// reads the records of the batch.
-    fn goes_on(&mut self, position: u64) -> bool;
+    fn should_continue(&mut self, position: u64) -> bool;
 }

@@ -9,7 +9,7 @@ use alloc::boxed::Box;
 use alloc::vec::Vec;
 use core::ops::ControlFlow;
 
-use super::batch::{LENGTH_TO_MAGIC, Prefix};
+use super::batch::{BatchPrefix, LENGTH_TO_MAGIC};
 use super::damage::LogDamage;
 use super::records::Records;
 use super::window::to_u64;
@@ -31,10 +31,10 @@ const LEGACY_UNCHECKED_LENGTH: usize = 16;
 /// A summary of the batches that [`walk`] has visited.
 #[derive(Debug, Clone, Default)]
 #[doc(hidden)]
-pub struct Walk {
+pub struct WalkSummary {
     /// The offset after the last complete batch.
     #[doc(hidden)]
-    pub end: Option<i64>,
+    pub end_offset: Option<i64>,
     /// The leader epoch of the last valid batch.
     #[doc(hidden)]
     pub epoch: Option<i32>,
@@ -43,17 +43,17 @@ pub struct Walk {
     pub epoch_before_damage: Option<i32>,
     /// The reason why bytes remain after the last complete batch.
     #[doc(hidden)]
-    pub rest: Option<LogDamage>,
+    pub tail_damage: Option<LogDamage>,
     /// The expected offset and the damage of the first batch that is complete but invalid.
     #[doc(hidden)]
     pub damage: Option<(i64, LogDamage)>,
     /// True if valid batches skip offsets or show other signs of compaction.
     #[doc(hidden)]
-    pub has_holes: bool,
+    pub has_offset_gaps: bool,
     /// The expected offset of the last batch, if that batch begins at a higher one. Batches after
     /// the first damaged one do not count.
     #[doc(hidden)]
-    pub last_jump: Option<i64>,
+    pub last_gap_start: Option<i64>,
     /// The leader epoch of the first valid batch.
     #[doc(hidden)]
     pub first_epoch: Option<i32>,
@@ -66,19 +66,19 @@ pub struct Walk {
 #[doc(hidden)]
 #[derive(derive_more::Debug)]
 #[debug("Visited {{ .. }}")]
-pub struct Visited<'a> {
+pub struct VisitedBatch<'a> {
     pub position: u64,
     /// The offset of the first record. For a legacy message, this is the expected offset.
-    pub first: i64,
+    pub first_offset: i64,
     /// The header, unless the batch is damaged or has an old format.
     pub header: Option<&'a BatchHeader>,
     /// True if the batch is the marker of an aborted transaction.
-    pub aborts: bool,
+    pub is_abort_marker: bool,
     /// True if this batch or an earlier one shows signs of compaction.
-    pub has_holes: bool,
+    pub has_offset_gaps: bool,
 }
 
-impl Walk {
+impl WalkSummary {
     /// Updates the epochs after a batch. `valid_header` is `None` for a damaged or legacy batch.
     fn track_epoch(&mut self, valid_header: Option<&BatchHeader>) {
         if let Some(header) = valid_header {
@@ -95,8 +95,8 @@ impl Walk {
     /// Returns whether Kafka throws an exception where the walk ended. It does so for an invalid
     /// length, but treats a truncated batch as the end of the file.
     #[doc(hidden)]
-    pub const fn throws(&self) -> bool {
-        matches!(self.rest, Some(LogDamage::Length(_)))
+    pub const fn makes_kafka_throw(&self) -> bool {
+        matches!(self.tail_damage, Some(LogDamage::Length(_)))
     }
 }
 
@@ -109,8 +109,8 @@ pub fn walk(
     file: &mut dyn ReadFile,
     (base_offset, from): (i64, u64),
     buffer: &mut Vec<u8>,
-    visit: &mut dyn FnMut(&Visited<'_>) -> ControlFlow<()>,
-) -> Result<Walk, Fault> {
+    visit: &mut dyn FnMut(&VisitedBatch<'_>) -> ControlFlow<()>,
+) -> Result<WalkSummary, Fault> {
     let size = file.size();
     buffer.resize(CHUNK_BYTES + CACHE_LINE_BYTES, 0);
     if (1..size).contains(&from) {
@@ -122,20 +122,20 @@ pub fn walk(
         buffer,
         buffered: 0..0,
     };
-    let mut walk = Walk::default();
+    let mut walk = WalkSummary::default();
     let mut position = from;
     while position < size {
         let left = size.saturating_sub(position);
         let front = bytes.peek(HEADER_LENGTH)?;
         let header = BatchHeader::read(front).ok();
-        let prefix = Prefix::read(front).ok();
+        let prefix = BatchPrefix::read(front).ok();
         let Some(prefix) = prefix.filter(|_| left > to_u64(LENGTH_TO_MAGIC)) else {
-            walk.rest = Some(LogDamage::Trailing(left));
+            walk.tail_damage = Some(LogDamage::Trailing(left));
             break;
         };
         let Some(length) = prefix.size().filter(|length| *length <= left) else {
             let torn = prefix.size().map(|size| LogDamage::Torn { size, left });
-            walk.rest = torn.or(Some(LogDamage::Length(prefix.length)));
+            walk.tail_damage = torn.or(Some(LogDamage::Length(prefix.length)));
             break;
         };
         let header = header.filter(|header| header.magic >= MAGIC && header.size().is_some());
@@ -145,7 +145,7 @@ pub fn walk(
         };
         let checksums = bytes.consume_batch(length, header.as_ref())?;
         let first = prefix.base_offset;
-        let expected = walk.end.unwrap_or(base_offset);
+        let expected = walk.end_offset.unwrap_or(base_offset);
         // A legacy message stores the offset of its last record.
         let last = header.as_ref().map_or(first, BatchHeader::last_offset);
         let damage = find_damage(
@@ -159,20 +159,20 @@ pub fn walk(
         if walk.damage.is_none() {
             walk.damage = damage.map(|damage| (expected, damage));
             // A walk that starts mid-file does not know which offset to expect first.
-            let skips_offsets = first > expected && (walk.end.is_some() || from == 0);
-            walk.last_jump = (skips_offsets && header.is_some()).then_some(expected);
+            let skips_offsets = first > expected && (walk.end_offset.is_some() || from == 0);
+            walk.last_gap_start = (skips_offsets && header.is_some()).then_some(expected);
             let is_compacted = header.as_ref().is_some_and(|header| {
                 header.count <= header.last_offset_delta || header.attributes.has_delete_horizon()
             });
-            walk.has_holes |= is_valid && (skips_offsets || is_compacted);
+            walk.has_offset_gaps |= is_valid && (skips_offsets || is_compacted);
         }
-        walk.end = Some(last.saturating_add(1));
-        let visited = Visited {
+        walk.end_offset = Some(last.saturating_add(1));
+        let visited = VisitedBatch {
             position,
-            first: if header.is_some() { first } else { expected },
+            first_offset: if header.is_some() { first } else { expected },
             header: header.as_ref().filter(|_| is_valid),
-            aborts,
-            has_holes: walk.has_holes,
+            is_abort_marker: aborts,
+            has_offset_gaps: walk.has_offset_gaps,
         };
         if visit(&visited).is_break() {
             break;
@@ -190,7 +190,7 @@ struct Checksums {
 
 /// Checks a complete batch. Its last offset, relative to the segment's base, must fit into 32 bits.
 fn find_damage(
-    prefix: &Prefix,
+    prefix: &BatchPrefix,
     Checksums { stored, computed }: Checksums,
     expected_offset: i64,
     relative_last_offset: i64,
@@ -211,8 +211,10 @@ fn find_damage(
 
 /// Returns whether the bytes begin with a complete legacy message whose checksum matches.
 #[doc(hidden)]
-pub fn is_old_message(bytes: &[u8]) -> bool {
-    let size = Prefix::read(bytes).ok().and_then(|prefix| prefix.size());
+pub fn is_legacy_message(bytes: &[u8]) -> bool {
+    let size = BatchPrefix::read(bytes)
+        .ok()
+        .and_then(|prefix| prefix.size());
     let message = size.and_then(|size| bytes.get(..usize::try_from(size).ok()?));
     let parts = message.and_then(|message| message.split_at_checked(LEGACY_UNCHECKED_LENGTH));
     parts.is_some_and(|(front, checked)| front.ends_with(&CRC_32.checksum(checked).to_be_bytes()))
@@ -222,14 +224,14 @@ pub fn is_old_message(bytes: &[u8]) -> bool {
 #[doc(hidden)]
 #[derive(derive_more::Debug)]
 #[debug("Steps {{ .. }}")]
-pub struct Steps {
+pub struct HeaderCursor {
     file: Box<dyn ReadFile>,
     buffer: Vec<u8>,
     buffered: core::ops::Range<usize>,
     unread: u64,
 }
 
-impl Steps {
+impl HeaderCursor {
     /// Creates a cursor at the start of a file.
     pub fn new(file: Box<dyn ReadFile>) -> Self {
         let unread = file.size();
@@ -245,7 +247,7 @@ impl Steps {
 
     /// Steps over the next batch, if it is complete, and returns its header. Ignores checksums.
     #[doc(hidden)]
-    pub fn step(&mut self) -> Result<Option<BatchHeader>, Fault> {
+    pub fn next_header(&mut self) -> Result<Option<BatchHeader>, Fault> {
         let mut bytes = BufferedFile {
             file: self.file.as_mut(),
             buffer: &mut self.buffer,

@@ -27,7 +27,7 @@ pub struct Window<'a> {
     end: u64,
     /// The size that the file had when it was opened.
     size: u64,
-    is_cut: bool,
+    is_limited: bool,
     /// True if the file ended before `size`. Always false if the size was not known
     /// (`u64::MAX`).
     has_shrunk: bool,
@@ -36,12 +36,12 @@ pub struct Window<'a> {
 /// The way in which reading a file ended.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[doc(hidden)]
-pub enum End {
+pub enum ReadEnd {
     /// The file ended at the size that it had when it was opened.
     Whole,
     /// The limit `end` stopped the reading. `position` is the end of the last complete batch, or
     /// lies in damaged bytes after it.
-    Cut { position: u64, end: u64, size: u64 },
+    AtLimit { position: u64, end: u64, size: u64 },
     /// The file has grown since it was opened.
     Grown { size: u64 },
     /// The file has shrunk since it was opened.
@@ -55,7 +55,7 @@ impl<'a> Window<'a> {
         let end = size.min(max_bytes.unwrap_or(u64::MAX));
         Self {
             file,
-            is_cut: end < size,
+            is_limited: end < size,
             size,
             has_shrunk: false,
             buffer: Vec::new(),
@@ -82,27 +82,27 @@ impl<'a> Window<'a> {
     }
 
     /// Returns whether a limit stops the reading before the end of the file.
-    pub fn is_cut(&self) -> bool {
-        self.is_cut
+    pub fn is_limited(&self) -> bool {
+        self.is_limited
     }
 
     /// Finds out how the file ended. Must be called after the file was read.
     ///
     /// # Errors
     /// The file system's error.
-    pub fn ended(&mut self) -> Result<End, Fault> {
+    pub fn finish(&mut self) -> Result<ReadEnd, Fault> {
         Ok(if self.has_shrunk {
-            End::Shrunk
-        } else if self.is_cut {
-            End::Cut {
+            ReadEnd::Shrunk
+        } else if self.is_limited {
+            ReadEnd::AtLimit {
                 position: self.position,
                 end: self.end,
                 size: self.size,
             }
         } else if self.file.read(&mut [0])? > 0 {
-            End::Grown { size: self.size }
+            ReadEnd::Grown { size: self.size }
         } else {
-            End::Whole
+            ReadEnd::Whole
         })
     }
 

@@ -30,7 +30,7 @@ pub(super) mod epoch;
 mod tests;
 
 #[doc(hidden)]
-pub use config::parts;
+pub use config::split_for_kafka;
 
 /// The `metadata.version` from which a partition has directories, 3.7-IV2.
 const DIRECTORIES_SINCE: i16 = 17;

@@ -50,7 +50,7 @@ impl<'a> EncodedMessage<'a> {
 
     /// Returns whether the record can be decoded.
     #[inline]
-    pub fn is_sound(&self) -> bool {
+    pub fn is_well_formed(&self) -> bool {
         let mut decoder = FieldReader::new(self.fields, self.schema, self.version);
         decoder.skip(&self.schema.body).is_some() && decoder.reader.rest().is_empty()
     }

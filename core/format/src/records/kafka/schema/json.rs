@@ -12,7 +12,7 @@ use super::value::{Struct, Value};
 use crate::append;
 use crate::ids::Uuid;
 use crate::java::double as java_double;
-use crate::shown::is_harmful;
+use crate::shown::needs_terminal_escape;
 
 /// Appends the fields of a struct as a JSON object.
 pub(super) fn write_object(out: &mut String, fields: &Struct, version: i16) {
@@ -114,7 +114,7 @@ fn write_character(out: &mut String, character: char) {
         '\t' => out.push_str("\\t"),
         '\u{8}' => out.push_str("\\b"),
         '\u{c}' => out.push_str("\\f"),
-        _ if is_harmful(character) => {
+        _ if needs_terminal_escape(character) => {
             write!(out, "\\u{:04X}", u32::from(character)).unwrap_or_default();
         }
         _ => out.push(character),

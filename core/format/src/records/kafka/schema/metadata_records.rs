@@ -222,6 +222,6 @@ static UNREGISTER_CONTROLLER: Schema = record(29, "UNREGISTER_CONTROLLER_RECORD"
 ]);
 
 /// Returns whether a type has a higher number than all known types.
-pub fn is_later(api_key: i16) -> bool {
+pub fn is_newer_type(api_key: i16) -> bool {
     ALL.iter().all(|schema| schema.api_key < api_key)
 }

@@ -114,7 +114,7 @@ fn encoded_records_print_as_decoded_ones() {
         for value in values.chain([value.clone()]) {
             let decoded = decode_metadata(Some(&value));
             assert_eq!(
-                EncodedMessage::read(&value).is_some_and(|message| message.is_sound()),
+                EncodedMessage::read(&value).is_some_and(|message| message.is_well_formed()),
                 decoded.is_ok_and(|message| message.has_known_version()),
                 "{value:02x?}"
             );

@@ -106,7 +106,7 @@ pub enum SnapshotError {
 
 impl SnapshotError {
     /// Returns whether the snapshot may be valid, and merely differs from what a formatter writes.
-    pub(crate) const fn may_be_sound(&self) -> bool {
+    pub(crate) const fn may_be_valid(&self) -> bool {
         matches!(
             self,
             Self::UnusualBatch(_) | Self::OtherRecord(_) | Self::Misplaced(_)
@@ -184,7 +184,7 @@ impl Snapshot {
     /// Like [`decode`](Self::decode), but skips records that are not bootstrap records. Also
     /// accepts a batch that is too large for [`encode`](Self::encode), because krabka writes all
     /// metadata records into one batch.
-    pub(crate) fn decode_seeded(bytes: &[u8]) -> Result<Self, SnapshotError> {
+    pub(crate) fn decode_bootstrap(bytes: &[u8]) -> Result<Self, SnapshotError> {
         let error = match Self::decode(bytes) {
             Err(error @ (SnapshotError::OtherRecord(_) | SnapshotError::UnusualBatch(_))) => error,
             result => return result,

@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use super::{Snapshot, SnapshotBatch, SnapshotError, SnapshotRecords};
 use crate::records::control_record::ControlRecord;
 use crate::records::kafka::log::{
-    self, Batch, Expected, Log, LogDamage, Record, Unread, Visitor, Window,
+    self, Batch, ExpectedBatch, Log, LogDamage, Record, Unread, Visitor, Window,
 };
 use crate::records::kafka::schema::{decode_metadata, later_version};
 use crate::records::kafka::{control, metadata};
@@ -37,9 +37,9 @@ pub(super) fn read(
         error: None,
     };
     let mut window = Window::new(&mut bytes, None);
-    let expected = Expected {
+    let expected = ExpectedBatch {
         is_snapshot: true,
-        ..Expected::new(Some(0), Log::Metadata)
+        ..ExpectedBatch::new(Some(0), Log::Metadata)
     };
     // Reading from memory cannot fail.
     let result = log::read(&mut window, expected, &mut builder);
@@ -122,7 +122,7 @@ impl Visitor for SnapshotBuilder {
         self.fail(SnapshotError::Log { position, damage });
     }
 
-    fn goes_on(&mut self, _position: u64) -> bool {
+    fn should_continue(&mut self, _position: u64) -> bool {
         self.error.is_none()
     }
 }

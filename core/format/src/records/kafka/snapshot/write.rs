@@ -81,7 +81,7 @@ fn split_into_batches(
     let mut current = Vec::new();
     let mut current_size = HEADER_LENGTH;
     let mut next_delta = 0_i32;
-    for record in records.iter().flat_map(metadata::parts) {
+    for record in records.iter().flat_map(metadata::split_for_kafka) {
         let version = metadata::version_for(&record, metadata_version);
         let mut record = data_record(&record, version)?;
         record.offset_delta = next_delta;
@@ -121,11 +121,11 @@ pub struct FileWriter {
 
 impl FileWriter {
     pub(super) const fn new(epoch: i32) -> Self {
-        Self::at(0, epoch)
+        Self::starting_at(0, epoch)
     }
 
     /// Creates a writer whose first batch begins at `next_offset`.
-    pub const fn at(next_offset: i64, epoch: i32) -> Self {
+    pub const fn starting_at(next_offset: i64, epoch: i32) -> Self {
         Self {
             epoch,
             next_offset,

@@ -292,10 +292,10 @@ fn writes_and_reads_the_records_of_a_restore() {
         for length in 0..payload.len() {
             let error = decode(&payload[..length]);
             assert!(matches!(error, Err(DecodeError::Underflow(_))), "{length}");
-            assert_eq!(decode_if_seeded(&payload[..length]).err(), error.err());
+            assert_eq!(decode_if_bootstrap(&payload[..length]).err(), error.err());
         }
         let longer = [&payload[..], &[0]].concat();
-        assert_eq!(decode_if_seeded(&longer), Err(DecodeError::Garbage(1)));
+        assert_eq!(decode_if_bootstrap(&longer), Err(DecodeError::Garbage(1)));
     }
     let with_tag = unhex(&format!("{quota_hex}02"));
     let error = decode(&with_tag).unwrap_err();
@@ -307,10 +307,10 @@ fn writes_and_reads_the_records_of_a_restore() {
 fn distinguishes_other_krabka_records_from_damage() {
     for variant in [15_u32, 31] {
         let payload = variant.to_le_bytes();
-        assert_eq!(decode_if_seeded(&payload), Ok(None));
+        assert_eq!(decode_if_bootstrap(&payload), Ok(None));
     }
     let error = DecodeError::UnsupportedRecord(32);
-    assert_eq!(decode_if_seeded(&[32, 0, 0, 0]), Err(error));
+    assert_eq!(decode_if_bootstrap(&[32, 0, 0, 0]), Err(error));
 }
 
 #[test]

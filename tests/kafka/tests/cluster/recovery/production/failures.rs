@@ -29,10 +29,10 @@ fn a_rejected_topic_is_named_and_the_other_steps_run() {
 
     let failed = node.finish("");
     failed
-        .says(1, "Cannot remove the replication throttle of topic orders")
-        .says(1, "message.format.version")
-        .says(1, "Removed the replication throttle of topic payments")
-        .says(1, "Reset group readers");
+        .assert_output(1, "Cannot remove the replication throttle of topic orders")
+        .assert_output(1, "message.format.version")
+        .assert_output(1, "Removed the replication throttle of topic payments")
+        .assert_output(1, "Reset group readers");
     assert!(!failed.stderr.contains("--bootstrap-server"), "{failed:#?}");
     tools::install_command_line_tools(&node.cluster.home);
     node.cluster.run(&format!(
@@ -40,7 +40,7 @@ fn a_rejected_topic_is_named_and_the_other_steps_run() {
         node.cluster.client()["bootstrap.servers"]
     ));
     node.finish("")
-        .says(0, "Removed the replication throttle of topic orders");
+        .assert_output(0, "Removed the replication throttle of topic orders");
 }
 
 #[test]
@@ -58,10 +58,11 @@ fn a_kit_outlasts_elections_but_not_the_next_restore() {
            grep 5000000 n1/{LOG}/quorum-state; cp -r aside/kit first"#
     ));
     node.cluster.start(&[NODE]);
-    node.finish("").says(0, FINISHED);
+    node.finish("").assert_output(0, FINISHED);
 
     node.restore("");
     steps::finish(&node.cluster, "--release-all");
     node.cluster.run("cp first/finish.facts aside/kit");
-    node.finish("").says(2, "not run on the restored log");
+    node.finish("")
+        .assert_output(2, "not run on the restored log");
 }

@@ -63,7 +63,7 @@ fn producer_first(release: Release) {
     }
     node.assert_group_gets("rewound", "orders", NEW.end..NEW.end);
     node.finish("--reset-group rewound --keep-group kept")
-        .says(0, FINISHED);
+        .assert_output(0, FINISHED);
     for group in ["idle", "idle-with-epoch"] {
         node.assert_group_gets(group, "orders", NEW);
     }
@@ -73,7 +73,7 @@ fn producer_first(release: Release) {
     // The same command must not reset the group a second time.
     node.assert_member_gets("consume", "rewound", NEW);
     node.finish("--reset-group rewound --keep-group kept")
-        .says(0, FINISHED);
+        .assert_output(0, FINISHED);
     node.assert_group_gets("rewound", "orders", NEW.end..NEW.end);
 }
 
@@ -100,7 +100,8 @@ fn a_producer_writes_before_share_groups_are_reset() {
     node.write("orders", NEW);
     node.assert_member_gets("share", "rewound", OLD_END..NEW.end);
     assert_stopped(&node.finish(""), 3, "rewound");
-    node.finish("--reset-group rewound").says(0, FINISHED);
+    node.finish("--reset-group rewound")
+        .assert_output(0, FINISHED);
     node.assert_member_gets("share", "idle", NEW);
     node.assert_member_gets("share", "rewound", NEW);
 }
@@ -126,9 +127,9 @@ fn every_kind_of_group_is_reset_once_after_its_dead_members_expire() {
     let impatient = node.finish("--timeout 0");
     assert_stopped(&impatient, 4, "(classic, consumer)");
     // Java's consumers could hide a missing reset, since they detect some truncations.
-    impatient.says(4, "Reset group pipeline from offset 80 to 20");
+    impatient.assert_output(4, "Reset group pipeline from offset 80 to 20");
     node.finish("")
-        .says(0, "Reset group classic from offset 80 to 20");
+        .assert_output(0, "Reset group classic from offset 80 to 20");
     node.write("orders", NEW);
     for group in ["consumer", "plain"] {
         node.assert_group_gets(group, "orders", NEW);
@@ -141,7 +142,7 @@ fn every_kind_of_group_is_reset_once_after_its_dead_members_expire() {
     node.commit("plain", "orders", OLD_END);
 
     for rerun in [node.finish(""), node.finish_from_a_copy("")] {
-        rerun.says(0, FINISHED);
+        rerun.assert_output(0, FINISHED);
         assert!(!rerun.stdout.contains("skipped"), "{rerun:#?}");
     }
     let later = NEW.end..NEW.end + 10;

@@ -2,7 +2,7 @@
 
 use krabka_format_kafka_tests::cluster::until;
 use krabka_format_kafka_tests::release::Release;
-use krabka_format_tests::storage::Ran;
+use krabka_format_tests::storage::ScriptOutput;
 use serde_json::json;
 
 use super::single_node::{NEW, NODE, OLD_END, SingleNode, assert_stopped};
@@ -84,7 +84,7 @@ impl SingleNode {
     }
 
     /// The login is in `KAFKA_OPTS` beside the agent, so the launcher must not drop the whole variable.
-    fn finish_as(&mut self, user: &str) -> Ran {
+    fn finish_as(&mut self, user: &str) -> ScriptOutput {
         let variables = self.broker_variables().join(" ");
         let server = self.cluster.settings(NODE).login_address();
         self.cluster.home.bash(&format!(
@@ -144,7 +144,7 @@ fn only_a_super_user_with_intact_facts_finishes_in_a_brokers_container() {
     for user in ["one-topic", "one-group"] {
         assert_stopped(&node.finish_as(user), 2, "super user");
     }
-    node.finish_as("admin").says(0, FINISHED);
+    node.finish_as("admin").assert_output(0, FINISHED);
     until("only the password to be left", || {
         (node.overrides("BROKER", "1") == json!({PASSWORD: null})).then_some(())
     });

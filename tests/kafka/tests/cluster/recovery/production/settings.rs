@@ -57,8 +57,8 @@ fn settings_can_be_corrected_and_released_after_two_restores() {
 
     assert_stopped(&node.finish(""), 3, "--accept-lost-offsets");
     node.finish("--accept-lost-offsets")
-        .says(3, CLIENTS_MAY_RUN)
-        .says(3, "--release-all");
+        .assert_output(3, CLIENTS_MAY_RUN)
+        .assert_output(3, "--release-all");
     node.write("orders", NEW);
     node.assert_group_gets("readers", "orders", NEW);
     assert_eq!(
@@ -80,9 +80,10 @@ fn settings_can_be_corrected_and_released_after_two_restores() {
     topics["corrected"]["min.compaction.lag.ms"] = "0".into();
     topics["corrected"]["max.compaction.lag.ms"] = DAY.into();
 
-    node.finish("--release orders").says(3, "--release-all");
+    node.finish("--release orders")
+        .assert_output(3, "--release-all");
     node.finish_from_a_copy("--release-all --accept-lost-offsets")
-        .says(0, FINISHED);
+        .assert_output(0, FINISHED);
     for (topic, settings) in topics.as_object().unwrap() {
         until(&format!("{topic} to have {settings}"), || {
             (node.overrides("TOPIC", topic) == *settings).then_some(())

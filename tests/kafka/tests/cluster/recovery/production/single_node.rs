@@ -5,7 +5,7 @@ use std::ops::Range;
 
 use krabka_format_kafka_tests::cluster::Client;
 use krabka_format_kafka_tests::release::Release;
-use krabka_format_tests::storage::Ran;
+use krabka_format_tests::storage::ScriptOutput;
 use serde_json::{Value, json};
 
 use crate::cluster::{Cluster, Quorum, Roles};
@@ -42,7 +42,7 @@ pub(super) fn extra_jars() -> String {
 }
 
 fn start_applications(cluster: &Cluster) -> Client {
-    Client::of(Release::V4_4_0, cluster.home.path(), "Applications")
+    Client::start_program(Release::V4_4_0, cluster.home.path(), "Applications")
 }
 
 impl SingleNode {
@@ -129,12 +129,12 @@ impl SingleNode {
     }
 
     /// Runs `finish.sh` once.
-    pub(super) fn finish(&self, flags: &str) -> Ran {
+    pub(super) fn finish(&self, flags: &str) -> ScriptOutput {
         steps::run_script(&self.cluster, "sh", flags)
     }
 
     /// Runs a new copy of the three files, which knows nothing of earlier runs.
-    pub(super) fn finish_from_a_copy(&self, flags: &str) -> Ran {
+    pub(super) fn finish_from_a_copy(&self, flags: &str) -> ScriptOutput {
         let servers = &self.cluster.client()["bootstrap.servers"];
         self.cluster.home.bash(&format!(
             r#"copy=$(mktemp -d 'a copy.XXXX'); cp aside/kit/finish.{{sh,jar,facts}} "$copy"
@@ -151,7 +151,7 @@ impl SingleNode {
 
 /// Asserts that the script has stopped before it let clients run.
 #[track_caller]
-pub(super) fn assert_stopped(ran: &Ran, exit: i64, text: &str) {
-    ran.says(exit, text);
+pub(super) fn assert_stopped(ran: &ScriptOutput, exit: i64, text: &str) {
+    ran.assert_output(exit, text);
     assert!(!ran.stdout.contains(steps::CLIENTS_MAY_RUN), "{ran:#?}");
 }

@@ -50,9 +50,9 @@ fn save_and_abort(release: Release) {
     assert_stopped(&node.finish("--abort"), 3, "--abort");
     assert_eq!(steps::saved_records(&node.cluster, "payments-0-5"), records);
     node.assert_group_gets("billing", "payments", 5..5);
-    node.finish("--abort").says(0, FINISHED);
+    node.finish("--abort").assert_output(0, FINISHED);
     node.assert_group_gets("billing", "payments", 8..18);
-    node.finish_from_a_copy("").says(0, FINISHED);
+    node.finish_from_a_copy("").assert_output(0, FINISHED);
     assert_eq!(steps::saved_records(&node.cluster, "payments-0-5"), records);
 }
 
@@ -73,13 +73,13 @@ fn a_producer_can_still_commit_what_its_coordinator_knows() {
     node.restore("");
 
     node.finish("")
-        .says(3, CLIENTS_MAY_RUN)
-        .says(3, "Reset group stale from offset 50 to 8")
-        .says(3, "transactional.id payments may still commit until 2");
+        .assert_output(3, CLIENTS_MAY_RUN)
+        .assert_output(3, "Reset group stale from offset 50 to 8")
+        .assert_output(3, "transactional.id payments may still commit until 2");
     assert_eq!(steps::saved_records(&node.cluster, "payments-0-5"), records);
-    node.finish("--abort").says(3, STILL_OPEN);
+    node.finish("--abort").assert_output(3, STILL_OPEN);
     node.call("commitTransaction", json!({}));
-    node.finish("").says(0, FINISHED);
+    node.finish("").assert_output(0, FINISHED);
     let servers = &node.cluster.client()["bootstrap.servers"];
     let committed = node.cluster.run(&format!(
         "timeout 90 kcat -b {servers} -C -e -q -t payments -o 5 -f '%o ' -X isolation.level=read_committed"

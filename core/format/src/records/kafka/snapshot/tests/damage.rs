@@ -211,7 +211,7 @@ fn refuses_a_compressed_batch_without_decompressing_it() {
         let file = [&file[BATCHES[0].clone()], &batch, &file[BATCHES[2].clone()]].concat();
         let expected = Err(SnapshotError::UnusualBatch(83));
         assert_eq!(Snapshot::decode(&file), expected, "{codec}");
-        assert_eq!(Snapshot::decode_seeded(&file), expected, "{codec}");
+        assert_eq!(Snapshot::decode_bootstrap(&file), expected, "{codec}");
     }
 }
 
@@ -225,11 +225,11 @@ fn skips_records_that_are_not_bootstrap_records() {
     let batch = batch.encode().unwrap();
     let file = [&file[BATCHES[0].clone()], &batch, &file[BATCHES[2].clone()]].concat();
     assert_eq!(Snapshot::decode(&file), Err(SnapshotError::OtherRecord(1)));
-    let bootstrap = Snapshot::decode_seeded(&file).unwrap();
+    let bootstrap = Snapshot::decode_bootstrap(&file).unwrap();
     assert_eq!(bootstrap.batches.len(), 3);
     assert_eq!(bootstrap.into_metadata_records().count(), 0);
     let cut = &file[..file.len() - 1];
-    assert!(Snapshot::decode_seeded(cut).is_err());
+    assert!(Snapshot::decode_bootstrap(cut).is_err());
 }
 
 /// krabka writes all metadata records of a snapshot into one batch, whatever its length is.
@@ -254,7 +254,7 @@ fn reads_the_bootstrap_records_of_an_oversized_batch() {
     let file = [&file[BATCHES[0].clone()], &batch, &footer].concat();
     let unusual = Err(SnapshotError::UnusualBatch(0));
     assert_eq!(Snapshot::decode(&file), unusual);
-    let bootstrap = Snapshot::decode_seeded(&file).unwrap();
+    let bootstrap = Snapshot::decode_bootstrap(&file).unwrap();
     assert!(bootstrap.into_metadata_records().eq(vec![feature; 300]));
     let control = Snapshot::decode_control(&file).unwrap();
     assert_eq!(control.clone().into_metadata_records().count(), 0);

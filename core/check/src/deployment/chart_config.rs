@@ -10,10 +10,10 @@ use crate::container::text::Variables;
 use crate::properties::dialect::Dialect;
 use crate::properties::entry::Entry;
 use crate::properties::node::NodeConfig;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
-    pub(crate) fn chart_needs(what: Words) {
+    pub(crate) fn chart_needs(what: StaticText) {
         name: "deployment/chart-needs",
         code: NotChecked,
         severity: Note,
@@ -93,7 +93,10 @@ impl ChartConfig {
         } else {
             return findings;
         };
-        findings.push(ConfigFinding::new(&self.place, chart_needs(Words(needed))));
+        findings.push(ConfigFinding::new(
+            &self.place,
+            chart_needs(StaticText(needed)),
+        ));
         findings
     }
 }

@@ -4,7 +4,7 @@
 use krabka_format_formatter::diagnostics::Consequence::Unknown;
 use krabka_format_formatter::diagnostics::{Detail, Finding, Problem, problems};
 
-use super::Start;
+use super::Startup;
 use crate::remedy::release::{accept_the_newer_format, keep_the_newer_file};
 
 problems! {
@@ -17,7 +17,7 @@ problems! {
 /// Reports a file with a newer format version. Every known Kafka refuses it with `refusal`, and
 /// `consequence` adds what the node then does. Without a Kafka version, the outcome is unknown.
 pub(super) fn file(
-    startup: &Start<'_>,
+    startup: &Startup<'_>,
     path: &str,
     refusal: Problem,
     consequence: impl FnOnce(Problem) -> Finding,

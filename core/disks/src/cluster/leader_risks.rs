@@ -16,9 +16,9 @@ use krabka_format_formatter::shown::joined;
 use serde::Serialize;
 
 use super::Quorum;
-use super::leaders::latest_of;
+use super::leaders::latest_log_end;
 use super::report::assignments_in_log;
-use crate::node::{HeldReplica, HeldTopic, Lists, Replica};
+use crate::node::{HeldTopic, Replica, ReplicaLists, StoredReplica};
 use crate::remedy::restore::restore_the_cluster;
 
 problems! {
@@ -78,7 +78,7 @@ struct BrokerReplicas<'a> {
 
 struct InspectedReplica<'a> {
     node_id: i32,
-    replica: &'a HeldReplica,
+    replica: &'a StoredReplica,
     high_watermark: i64,
 }
 
@@ -180,7 +180,7 @@ impl<'a> InspectedReplica<'a> {
 fn risk_of_replica(
     node_id: i32,
     is_complete: bool,
-    lists: Lists<'_>,
+    lists: ReplicaLists<'_>,
     inspected: &[InspectedReplica<'_>],
 ) -> Option<RiskCause> {
     let own = inspected
@@ -190,7 +190,7 @@ fn risk_of_replica(
     let others = || inspected.iter().filter(|entry| entry.node_id != node_id);
     // Nothing can be lost unless another replica has records.
     others().find(|entry| entry.replica.offset > 0)?;
-    let latest = latest_of(inspected.iter().map(|entry| entry.replica.end()))?;
+    let latest = latest_log_end(inspected.iter().map(|entry| entry.replica.end()))?;
     // An equal offset suffices, because a log that retention has emptied has no epoch.
     if own.is_some_and(|own| own.is_whole && (own.end() == latest || own.offset == latest.offset)) {
         return None;
@@ -219,7 +219,7 @@ fn risk_of_replica(
 pub(crate) fn risk_findings(quorum: &Quorum<'_>, risks: &[Risk]) -> Vec<Finding> {
     // After a restore, the plan has already chosen the leaders and reported the losses.
     let is_restored = quorum
-        .best()
+        .most_up_to_date()
         .is_some_and(|node| node.summary.is_freshly_restored());
     let mut findings = Vec::new();
     for group in
@@ -236,12 +236,14 @@ pub(crate) fn risk_findings(quorum: &Quorum<'_>, risks: &[Risk]) -> Vec<Finding>
             .then(|| format!("and {} more", count.saturating_sub(MAX_NAMED_PARTITIONS)));
         let named = &joined(all.take(MAX_NAMED_PARTITIONS).chain(more));
         let finding = match cause {
-            RiskCause::LostRecords if is_restored => Note.of(lossy_leader(*node_id, named)),
+            RiskCause::LostRecords if is_restored => {
+                Note.without_path(lossy_leader(*node_id, named))
+            }
             _ if is_restored => continue,
-            RiskCause::LostRecords => Degraded.of(lossy_leader(*node_id, named)),
-            RiskCause::Shorter => Note.of(shorter_leader(*node_id, named)),
-            RiskCause::NotSeen => Note.of(unseen_leader(*node_id, named)),
-            RiskCause::OutOfSync => Note.of(unclean_leader(*node_id, named)),
+            RiskCause::LostRecords => Degraded.without_path(lossy_leader(*node_id, named)),
+            RiskCause::Shorter => Note.without_path(shorter_leader(*node_id, named)),
+            RiskCause::NotSeen => Note.without_path(unseen_leader(*node_id, named)),
+            RiskCause::OutOfSync => Note.without_path(unclean_leader(*node_id, named)),
         };
         findings.push(finding.with(restore_the_cluster()));
     }

@@ -9,7 +9,7 @@ use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::{ConfigFinding, Place, PlannedBootstrap};
 use krabka_format_formatter::Code;
-use krabka_format_formatter::definitions::near::is_within;
+use krabka_format_formatter::definitions::typos::is_within_edit_distance;
 use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::format::RunOptions;
 use krabka_format_formatter::seed::ScramSpecification;
@@ -26,7 +26,7 @@ use crate::images::Variable;
 use crate::properties::dialect::Dialect;
 use crate::properties::node::NodeConfig;
 use crate::properties::review::Review;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 use crate::shell::Invocation;
 
 declare_rules! {
@@ -39,7 +39,7 @@ declare_rules! {
         help: "Use one fixed id on all nodes. For a node that has run, krabka-format info shows it.",
     }
 
-    fn format_flag_misspelt(meant: Words) {
+    fn format_flag_misspelt(meant: StaticText) {
         name: "deployment/format-flag-misspelt",
         code: FormatMismatch,
         severity: Error,
@@ -66,7 +66,7 @@ declare_rules! {
         help: "Pass --standalone or --initial-controllers.",
     }
 
-    fn format_not_checked(what: Words) {
+    fn format_not_checked(what: StaticText) {
         name: "deployment/format-not-judged",
         code: NotChecked,
         severity: Note,
@@ -187,7 +187,7 @@ impl RemainingFlags {
 
     /// Returns the known flag that an argument probably misspells. Other unknown flags are not
     /// errors: `kafka-storage` accepts abbreviations, and a vendor's build may have more flags.
-    fn find_misspelt(&self) -> Option<Words> {
+    fn find_misspelt(&self) -> Option<StaticText> {
         self.0
             .iter()
             .filter_map(PartialText::known)
@@ -197,8 +197,8 @@ impl RemainingFlags {
                     return None;
                 }
                 known
-                    .find(|flag| is_within(word.as_bytes(), flag.as_bytes(), 2))
-                    .map(Words)
+                    .find(|flag| is_within_edit_distance(word.as_bytes(), flag.as_bytes(), 2))
+                    .map(StaticText)
             })
     }
 
@@ -245,7 +245,7 @@ impl StorageCommands {
         let mut mismatch_note = None;
         for call in &launch.trace.storage_calls {
             let not_checked =
-                |what| ConfigFinding::new(&call.place, format_not_checked(Words(what)));
+                |what| ConfigFinding::new(&call.place, format_not_checked(StaticText(what)));
             let (command, arguments) = call
                 .arguments
                 .split_first()
@@ -319,7 +319,7 @@ impl StorageCommands {
             has_access_control_entries: false,
         };
         let joins = matches!(format.quorum, Some(VotersFlag::NoInitialControllers));
-        review.judge_deployed_format(&bootstrap, joins, &format.options, &format.place);
+        review.check_container_format(&bootstrap, joins, &format.options, &format.place);
     }
 
     /// Compares the command with the node. `place` is the line of the command.
@@ -373,7 +373,7 @@ impl StorageCommands {
             if let StartMethod::Server(server) = &launch.start
                 && server.arguments.iter().skip(1).any(affects_format)
             {
-                problems.push(format_not_checked(Words(
+                problems.push(format_not_checked(StaticText(
                     "different settings from the node",
                 )));
             }
@@ -464,11 +464,11 @@ impl FormatCall {
         if self.generates_cluster_id && is_persistent && dialect.compares_ids() {
             cluster_id_at_each_start()
         } else if self.generates_cluster_id && self.ignores_formatted {
-            format_not_checked(Words("a new cluster id at each start"))
+            format_not_checked(StaticText("a new cluster id at each start"))
         } else if is_persistent {
             formats_only_once()
         } else {
-            format_not_checked(Words("no --ignore-formatted"))
+            format_not_checked(StaticText("no --ignore-formatted"))
         }
     }
 
@@ -508,13 +508,15 @@ impl FormatCall {
             // Whether a quorum flag is allowed with static voters depends on the Kafka version.
             Some(_) if is_static => false,
             Some(VotersFlag::NoInitialControllers) => !is_controller,
-            Some(VotersFlag::Standalone) => is_controller && !config.quorum.names_several(),
+            Some(VotersFlag::Standalone) => {
+                is_controller && !config.quorum.lists_several_controllers()
+            }
             Some(VotersFlag::InitialControllers(initial)) => {
                 is_controller && initial.voters.contains_key(&config.node_id.get())
             }
         };
         (!is_consistent).then(|| {
-            format_not_checked(Words(
+            format_not_checked(StaticText(
                 "a quorum flag that may not match the \
                                                  configuration",
             ))

@@ -13,12 +13,12 @@ use super::variables::Environment;
 use super::{fields, mounts, runtime};
 use crate::container::files::FileCache;
 use crate::container::mounts::{Mount, Mounts};
-use crate::container::reference::Reference;
+use crate::container::reference::KafkaImage;
 use crate::container::text::{PartialText, Variables, is_set};
 use crate::container::yaml::Yaml;
 use crate::deployment::command::Argument;
-use crate::deployment::instance::{ContainerSpec, has_node_variables, image_unknown};
-use crate::deployment::unreplaced::EnvReferences;
+use crate::deployment::container_spec::{ContainerSpec, has_node_variables, image_unknown};
+use crate::deployment::env_references::EnvReferences;
 use crate::image_table::traits::SHARED_CONFIG;
 use crate::rule::declare_rules;
 use crate::shell::HostNames;
@@ -86,7 +86,7 @@ pub(super) fn read_container(
     let built = dockerfile::read(service, files).unwrap_or_default();
     // With `build`, `image` only names the result.
     let reference = match &image {
-        Some(image) if !has_build => Reference::parse(&image.text),
+        Some(image) if !has_build => KafkaImage::parse(&image.text),
         _ => built.base,
     };
     let command = read_command(service, &built, files);

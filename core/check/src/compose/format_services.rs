@@ -10,14 +10,14 @@ use krabka_format_disks::config_finding::ConfigFinding;
 use super::dockerfile::BuiltImage;
 use super::service::Service;
 use super::variables::Environment;
-use super::{fields, mounts, recognition, runtime};
+use super::{fields, mounts, runtime, service_container};
 use crate::container::files::FileCache;
 use crate::container::mounts::Mounts;
+use crate::deployment::cross_node::{Deployment, display_name};
 use crate::deployment::format::{
-    self, ContainerProcess, FORMATTER_UID, FormatContainer, Formatter, FormatterImage, image_name,
-    runtime_unknown, unrecognised_run,
+    self, ContainerProcess, FORMATTER_UID, FormatContainer, FormatParser, FormatterImage,
+    image_name, runtime_unknown, unrecognised_run,
 };
-use crate::deployment::judge::{Deployment, display_name};
 use crate::deployment::krabka;
 use crate::rule::declare_rules;
 
@@ -76,7 +76,7 @@ fn read_process(
     files: &FileCache<'_>,
     findings: &mut Vec<ConfigFinding>,
 ) -> Result<ContainerProcess, ConfigFinding> {
-    let command = recognition::read_command(service, &BuiltImage::default(), files)?;
+    let command = service_container::read_command(service, &BuiltImage::default(), files)?;
     let mut mounts = Mounts::default();
     mounts::add_all(service, files, &mut mounts, findings)?;
     findings.extend(fields::report_unchecked(service, &[]));
@@ -95,14 +95,14 @@ fn report(findings: Vec<ConfigFinding>, service: &Service, deployment: &mut Depl
     for finding in findings {
         deployment
             .cluster
-            .add_found(&finding.in_service(Some(&name)));
+            .add_finding(&finding.in_service(Some(&name)));
     }
 }
 
 /// Parses and checks one format service. Returns `None` if it runs `doctor`.
 fn read_format(
     service: &Service,
-    formatter: Option<&dyn Formatter>,
+    formatter: Option<&dyn FormatParser>,
     files: &FileCache<'_>,
     findings: &mut Vec<ConfigFinding>,
 ) -> Result<Option<FormatContainer>, ConfigFinding> {
@@ -131,7 +131,7 @@ fn read_format(
 impl<'a> FormatServices<'a> {
     pub(super) fn read(
         services: &[&'a Service],
-        formatter: Option<&dyn Formatter>,
+        formatter: Option<&dyn FormatParser>,
         files: &FileCache<'_>,
         deployment: &mut Deployment,
     ) -> Self {
@@ -224,7 +224,7 @@ impl<'a> FormatServices<'a> {
         }
         for formats in clusters.into_values() {
             for finding in format::check_cluster(formats.into_iter(), false) {
-                deployment.cluster.add_found(&finding);
+                deployment.cluster.add_finding(&finding);
             }
         }
     }

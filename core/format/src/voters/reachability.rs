@@ -14,8 +14,8 @@ const MAX_LABEL_LENGTH: usize = 63;
 
 /// Returns whether a host is an IP address or can be a host name (RFC 1123, section 2.1).
 /// Underscores are allowed, because names of containers can have them.
-pub fn is_host(host: &str) -> bool {
-    is_address(host) || is_host_name(host)
+pub fn is_valid_host(host: &str) -> bool {
+    is_ip_literal(host) || is_host_name(host)
 }
 
 /// Returns whether a host always means the connecting machine itself: `localhost`, a loopback
@@ -58,7 +58,7 @@ impl Destination {
 }
 
 /// Returns whether a host is an IP literal. An IPv6 literal may have a scope.
-pub fn is_address(host: &str) -> bool {
+pub fn is_ip_literal(host: &str) -> bool {
     match split_scope(host) {
         (literal, None) => parse_ip(literal).is_some(),
         (literal, Some(scope)) => !scope.is_empty() && parse_ipv6(literal).is_some(),
@@ -104,7 +104,7 @@ mod tests {
             "xn--mnchen-3ya.example",
             &longest,
         ] {
-            assert!(is_host(host), "{host}");
+            assert!(is_valid_host(host), "{host}");
         }
     }
 
@@ -135,7 +135,7 @@ mod tests {
             &"a".repeat(64),
             &longer,
         ] {
-            assert!(!is_host(host), "{host:?}");
+            assert!(!is_valid_host(host), "{host:?}");
         }
     }
 

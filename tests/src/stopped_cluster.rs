@@ -24,7 +24,7 @@ pub static CLUSTER: LazyLock<Contents> = LazyLock::new(|| {
           printf '0\n1\n1 0\n' >n0/t-2/leader-epoch-checkpoint",
         folder.path(),
     );
-    disk_with(&Tree::of(folder.path()).contents()).contents()
+    disk_with(&Tree::capture(folder.path()).contents()).contents()
 });
 
 /// The `restore` subcommands that recover [`CLUSTER`], in order.

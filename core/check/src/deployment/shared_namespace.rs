@@ -40,7 +40,7 @@ pub(super) fn port_conflicts(members: &[Member]) -> Vec<ConfigFinding> {
             {
                 let problem = port_of_neighbour(listener.port, first.node.name());
                 let finding = member.node.finding(LISTENERS, problem);
-                findings.push(finding.against(first.node.place(LISTENERS)));
+                findings.push(finding.contradicted_by(first.node.place(LISTENERS)));
                 break;
             }
         }

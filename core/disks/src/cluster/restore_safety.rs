@@ -8,12 +8,12 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Consequence::Note;
 use krabka_format_formatter::diagnostics::Finding;
 
-use super::{NodeLabel, Quorum, listed};
+use super::{NodeLabel, Quorum, join_ids};
 use crate::node::{Replica, Survivor};
 
 /// The state of each node's disks at the time of a restore.
 #[derive(Clone, Copy)]
-pub(crate) struct Fates<'a> {
+pub(crate) struct NodeStates<'a> {
     /// The nodes that still have their disks.
     pub(crate) survivors: &'a [Survivor],
     /// The nodes that come back empty, or not at all.
@@ -25,14 +25,14 @@ pub(crate) struct Fates<'a> {
 
 /// The nodes that the source log lists.
 #[derive(Clone, Copy)]
-pub(crate) struct Members<'a> {
+pub(crate) struct SourceMembers<'a> {
     pub(crate) voters: &'a BTreeSet<i32>,
     pub(crate) brokers: &'a BTreeSet<i32>,
 }
 
 /// The reason why a restore could lose data.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-pub(crate) enum Unsafe {
+pub(crate) enum UnsafeRestore {
     #[error("The source cannot be used: {0}. Use another survivor, or a new copy.")]
     Unfit(String),
     #[error("{0} has no metadata records. Use another survivor.")]
@@ -65,11 +65,11 @@ pub(crate) enum Unsafe {
     )]
     Unaccounted(String),
     #[error("These nodes are both survivors and declared lost: {0}.")]
-    BothFates(String),
+    SurvivingAndLost(String),
     #[error("These nodes are declared lost, but the source does not know them: {0}.")]
     UnknownLost(String),
     #[error("These nodes would get a new log, but are not survivors: {0}.")]
-    ReplacedUnseen(String),
+    ReplacedNonSurvivor(String),
     #[error(
         "The surviving voters {0} can still elect a leader among themselves, and a restored log \
          would erase what that leader commits. Use krabka-format restore, which replaces all logs."
@@ -77,7 +77,7 @@ pub(crate) enum Unsafe {
     CanElect(String),
 }
 
-impl Unsafe {
+impl UnsafeRestore {
     pub(crate) const fn code(&self) -> Code {
         match self {
             Self::Unfit(_)
@@ -89,9 +89,9 @@ impl Unsafe {
             Self::Running(_) => Code::SourceInUse,
             Self::Behind { .. } => Code::SourceBehind,
             Self::Unaccounted(_)
-            | Self::BothFates(_)
+            | Self::SurvivingAndLost(_)
             | Self::UnknownLost(_)
-            | Self::ReplacedUnseen(_) => Code::NodesUnaccounted,
+            | Self::ReplacedNonSurvivor(_) => Code::NodesUnaccounted,
             Self::CanElect(_) => Code::SurvivorsCanElect,
         }
     }
@@ -99,10 +99,10 @@ impl Unsafe {
 
 /// Refuses a source that the new voters could not load completely, because they have no leader from
 /// which to fetch the rest.
-pub(crate) fn judge_source(quorum: &Quorum<'_>, source: &Replica) -> Result<(), Unsafe> {
+pub(crate) fn check_source(quorum: &Quorum<'_>, source: &Replica) -> Result<(), UnsafeRestore> {
     let label = || NodeLabel(source).to_string();
     if source.summary.is_running {
-        return Err(Unsafe::Running(label()));
+        return Err(UnsafeRestore::Running(label()));
     }
     let is_unfit = |finding: &&Finding| match finding.code() {
         // The source need not vote.
@@ -114,25 +114,25 @@ pub(crate) fn judge_source(quorum: &Quorum<'_>, source: &Replica) -> Result<(), 
     };
     if let Some(finding) = quorum.findings_on(source).iter().find(is_unfit) {
         let message = finding.message();
-        return Err(Unsafe::Unfit(message.trim_end_matches('.').into()));
+        return Err(UnsafeRestore::Unfit(message.trim_end_matches('.').into()));
     }
     if source.is_krabka() {
-        return Err(Unsafe::Krabka(label()));
+        return Err(UnsafeRestore::Krabka(label()));
     }
     if source.end().offset == 0 {
-        return Err(Unsafe::Empty(label()));
+        return Err(UnsafeRestore::Empty(label()));
     }
     // `MetadataBatchLoader` drops an aborted transaction only if no record follows in the same
     // fetch. The records of the restore would follow, and brokers and controllers would then
     // differ.
     if let Some(offset) = source.summary.open_transaction {
-        return Err(Unsafe::OpenTransaction(label(), offset));
+        return Err(UnsafeRestore::OpenTransaction(label(), offset));
     }
     // `OffsetControlManager` counts the snapshot's end offset as replayed. A transaction that
     // begins there needs the state at the previous offset, which does not exist.
     let snapshot = source.summary.snapshot;
     if snapshot > 0 && source.summary.earliest_transaction == Some(snapshot) {
-        return Err(Unsafe::TransactionAtSnapshot(label()));
+        return Err(UnsafeRestore::TransactionAtSnapshot(label()));
     }
     Ok(())
 }
@@ -140,9 +140,9 @@ pub(crate) fn judge_source(quorum: &Quorum<'_>, source: &Replica) -> Result<(), 
 /// Fails with `error` and the list of `nodes`, unless that list is empty.
 fn require_none<'a>(
     nodes: impl Iterator<Item = &'a i32>,
-    error: fn(String) -> Unsafe,
-) -> Result<(), Unsafe> {
-    let nodes = listed(nodes.copied());
+    error: fn(String) -> UnsafeRestore,
+) -> Result<(), UnsafeRestore> {
+    let nodes = join_ids(nodes.copied());
     if nodes.is_empty() {
         Ok(())
     } else {
@@ -152,37 +152,42 @@ fn require_none<'a>(
 
 /// Checks that the source has every record that a survivor may have applied, that every node is
 /// accounted for, and that the old logs cannot elect a rival leader.
-pub(crate) fn judge_fates(
+pub(crate) fn check_node_states(
     source: Survivor,
-    members: Members<'_>,
-    states: Fates<'_>,
-) -> Result<(), Unsafe> {
+    members: SourceMembers<'_>,
+    states: NodeStates<'_>,
+) -> Result<(), UnsafeRestore> {
     if members.voters.is_empty() {
-        return Err(Unsafe::VotersNotKnown);
+        return Err(UnsafeRestore::VotersNotKnown);
     }
     // Ends compare by epoch first. The extra records of a longer log with an earlier epoch are
     // uncommitted.
     let latest = states.survivors.iter().max_by_key(|survivor| survivor.end);
     if let Some(Survivor { node_id, .. }) = latest.filter(|latest| latest.end > source.end) {
-        return Err(Unsafe::Behind { node_id: *node_id });
+        return Err(UnsafeRestore::Behind { node_id: *node_id });
     }
     let survivors = states.survivors.iter().map(|survivor| survivor.node_id);
     let mut survivors: BTreeSet<i32> = survivors.collect();
-    require_none(survivors.intersection(states.lost), Unsafe::BothFates)?;
+    require_none(
+        survivors.intersection(states.lost),
+        UnsafeRestore::SurvivingAndLost,
+    )?;
     // A source that is declared lost is a backup.
     survivors.extend(Some(source.node_id).filter(|id| !states.lost.contains(id)));
     let known = members.voters | members.brokers;
-    require_none(states.lost.difference(&known), Unsafe::UnknownLost)?;
+    require_none(states.lost.difference(&known), UnsafeRestore::UnknownLost)?;
     require_none(
         states.replaced.difference(&survivors),
-        Unsafe::ReplacedUnseen,
+        UnsafeRestore::ReplacedNonSurvivor,
     )?;
     let accounted = &survivors | states.lost;
-    require_none(known.difference(&accounted), Unsafe::Unaccounted)?;
+    require_none(known.difference(&accounted), UnsafeRestore::Unaccounted)?;
     let mut voters_with_old_log = &survivors & members.voters;
     voters_with_old_log.retain(|id| !states.replaced.contains(id));
     if voters_with_old_log.len() > members.voters.len() / 2 {
-        return Err(Unsafe::CanElect(listed(voters_with_old_log.into_iter())));
+        return Err(UnsafeRestore::CanElect(join_ids(
+            voters_with_old_log.into_iter(),
+        )));
     }
     Ok(())
 }
@@ -203,18 +208,18 @@ mod tests {
     }
 
     /// Voters 1 to 3 and broker 4. The source is node 1, at offset 50 of epoch 5.
-    fn check(survivors: &[Survivor], lost: &[i32], replaced: &[i32]) -> Result<(), Unsafe> {
+    fn check(survivors: &[Survivor], lost: &[i32], replaced: &[i32]) -> Result<(), UnsafeRestore> {
         let set = |ids: &[i32]| ids.iter().copied().collect::<BTreeSet<i32>>();
-        let members = Members {
+        let members = SourceMembers {
             voters: &set(&[1, 2, 3]),
             brokers: &set(&[4]),
         };
-        let states = Fates {
+        let states = NodeStates {
             survivors,
             lost: &set(lost),
             replaced: &set(replaced),
         };
-        judge_fates(survivor(1, 5, 50), members, states)
+        check_node_states(survivor(1, 5, 50), members, states)
     }
 
     #[test]
@@ -222,19 +227,25 @@ mod tests {
         let with_broker = |epoch, offset| check(&[survivor(4, epoch, offset)], &[2, 3], &[]);
         assert_eq!(with_broker(5, 50), Ok(()));
         assert_eq!(with_broker(4, 90), Ok(()));
-        assert_eq!(with_broker(5, 51), Err(Unsafe::Behind { node_id: 4 }));
-        assert_eq!(with_broker(6, 10), Err(Unsafe::Behind { node_id: 4 }));
+        assert_eq!(
+            with_broker(5, 51),
+            Err(UnsafeRestore::Behind { node_id: 4 })
+        );
+        assert_eq!(
+            with_broker(6, 10),
+            Err(UnsafeRestore::Behind { node_id: 4 })
+        );
     }
 
     #[test]
     fn each_node_must_be_either_surviving_or_lost() {
         let broker = &[survivor(4, 5, 50)];
-        let unaccounted = |ids: &str| Err(Unsafe::Unaccounted(ids.into()));
+        let unaccounted = |ids: &str| Err(UnsafeRestore::Unaccounted(ids.into()));
         assert_eq!(check(&[], &[2, 3], &[]), unaccounted("4"));
         assert_eq!(check(broker, &[2], &[]), unaccounted("3"));
-        let both = Err(Unsafe::BothFates("4".into()));
+        let both = Err(UnsafeRestore::SurvivingAndLost("4".into()));
         assert_eq!(check(broker, &[2, 3, 4], &[]), both);
-        let unknown = Err(Unsafe::UnknownLost("9".into()));
+        let unknown = Err(UnsafeRestore::UnknownLost("9".into()));
         assert_eq!(check(broker, &[2, 3, 9], &[]), unknown);
         assert_eq!(check(broker, &[1, 2, 3], &[]), Ok(()));
     }
@@ -242,7 +253,7 @@ mod tests {
     #[test]
     fn leaves_no_majority_with_the_old_log() {
         let all: Vec<Survivor> = (2..=4).map(|id| survivor(id, 5, 50)).collect();
-        let can_elect = |ids: &str| Err(Unsafe::CanElect(ids.into()));
+        let can_elect = |ids: &str| Err(UnsafeRestore::CanElect(ids.into()));
         assert_eq!(check(&all, &[], &[]), can_elect("1, 2, 3"));
         assert_eq!(check(&all, &[], &[3]), can_elect("1, 2"));
         assert_eq!(check(&all, &[], &[2, 3]), Ok(()));

@@ -8,8 +8,8 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Problem;
 
+use super::cluster_dns::{ClusterDns, DnsTarget};
 use super::container::{PodContainer, image_name};
-use super::names::{ClusterDns, DnsTarget};
 use super::objects::{Lookup, ObjectKind, boolean_at};
 use super::security;
 use super::variables::PodContext;
@@ -18,7 +18,7 @@ use crate::container::yaml::Yaml;
 use crate::deployment::format::{
     self, ContainerProcess, FormatContainer, FormatterImage, runtime_unknown,
 };
-use crate::deployment::reach::host_not_given;
+use crate::deployment::reachability::host_not_given;
 use crate::rule::declare_rules;
 
 declare_rules! {

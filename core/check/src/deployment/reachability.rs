@@ -9,11 +9,11 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Problem;
-use krabka_format_formatter::voters::reach::{is_loopback, is_own_machine};
+use krabka_format_formatter::voters::reachability::{is_loopback, is_own_machine};
 
 use super::member::{ControllerAddress, InitialVoters, Member};
 use super::network::{HOST_MACHINE, HostTarget, Network};
-use crate::cluster::missing::voter_not_given;
+use crate::cluster::missing_controllers::voter_not_given;
 use crate::cluster::servers::{self, ServerPort};
 use crate::properties::address::Address;
 use crate::properties::keys::{BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
@@ -197,7 +197,7 @@ impl<'a> Reachability<'a> {
             };
             let earlier = controller_finding.as_ref().map(ConfigFinding::code);
             findings.extend(controller_finding);
-            findings.extend(servers::judge_ports(&member.node, &|server| {
+            findings.extend(servers::check_bootstrap_ports(&member.node, &|server| {
                 self.server_port(member, server)
             }));
             let mut bound = member.config().listeners.bound.iter();
@@ -315,7 +315,7 @@ impl<'a> Reachability<'a> {
             Some(ports) if ports.contains(&port) => ServerPort::MayBeOpen,
             // Another rule reports `localhost` as the address of another container.
             None if is_own_machine(&server.host) => ServerPort::MayBeOpen,
-            _ if self.has_unknown_nodes || &**machine == HOST_MACHINE => ServerPort::OfNoController,
+            _ if self.has_unknown_nodes || &**machine == HOST_MACHINE => ServerPort::MayBeForwarded,
             _ => ServerPort::Closed,
         }
     }
@@ -342,7 +342,7 @@ impl<'a> Reachability<'a> {
     fn check_initial_port(&self, member: &Member, initial: &InitialVoters) -> Option<Problem> {
         let config = member.config();
         let listed = initial.voters.get(&config.node_id.get())?.port;
-        let name = config.listeners.of_quorum()?;
+        let name = config.listeners.quorum_listener_name()?;
         let port = member.bound_port(&name)?;
         (port != i32::from(listed) && self.is_reached_directly(member))
             .then(|| first_port_differs(listed, &name, port))
@@ -399,7 +399,7 @@ impl<'a> Reachability<'a> {
         let config = member.config();
         let machine = &member.placement.machine;
         let is_elsewhere = |other: &&Member| other.placement.machine != *machine;
-        let quorum_listener = config.listeners.of_quorum();
+        let quorum_listener = config.listeners.quorum_listener_name();
         let is_needed = |listener: &&Listener| {
             if config.roles.is_controller && quorum_listener.as_ref() == Some(&listener.name) {
                 return self.by_machine.len() > 1 && self.is_reached_directly(member);
@@ -430,7 +430,7 @@ impl<'a> Reachability<'a> {
     fn check_own_controller(&self, member: &Member) -> Option<ConfigFinding> {
         let config = member.config();
         let own = config.quorum.voters.get(&config.node_id.get())?;
-        let listener = member.bound_listener(&config.listeners.of_quorum()?)?;
+        let listener = member.bound_listener(&config.listeners.quorum_listener_name()?)?;
         let is_by_name = member.resolve(own, self.network)
             == HostTarget::Direct(member.placement.machine.clone());
         let is_sole = self.by_machine.len() == 1 && config.roles.is_broker;

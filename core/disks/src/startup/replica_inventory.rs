@@ -19,9 +19,11 @@ use krabka_format_formatter::shown::Shown;
 use super::files::LogFolder;
 use super::misplaced_records::{compare_recency, has_all_records};
 use super::restored::PendingReplicas;
-use super::{AssignedReplica, Listed, PartitionDirectory, Start, Tell, loss_finding, strays};
+use super::{
+    AssignedReplica, EmitFinding, LogDir, PartitionDirectory, Startup, loss_finding, strays,
+};
 use crate::node::search::{FoundDirectory, Search};
-use crate::node::{Checkpointed, PartitionFacts, partition_key};
+use crate::node::{CheckpointedOffsets, PartitionFacts, partition_key};
 use crate::remedy::partitions as remedy;
 
 problems! {
@@ -137,10 +139,10 @@ impl<'a> From<PartitionName<'a>> for LogKey<'a> {
 }
 
 impl<'a> ReplicaInventory<'a> {
-    pub(super) fn new(startup: &Start<'a>, search: Option<&'a Search<'a>>) -> Self {
+    pub(super) fn new(startup: &Startup<'a>, search: Option<&'a Search<'a>>) -> Self {
         let partitions_in_state = |state| {
             let names = startup
-                .listed()
+                .log_dirs()
                 .flat_map(|log_dir| log_dir.disk.directories());
             let names = names.filter_map(|(_, name)| name.filter(|name| name.state == state));
             names.map(TopicPartition::from).collect()
@@ -155,10 +157,10 @@ impl<'a> ReplicaInventory<'a> {
 
     pub(super) fn checkpointed(
         &self,
-        startup: &Start<'_>,
+        startup: &Startup<'_>,
         directory: PartitionDirectory<'a>,
-    ) -> Option<Checkpointed> {
-        self.checkpoint_entry(startup, directory.on, directory.parsed.into())
+    ) -> Option<CheckpointedOffsets> {
+        self.checkpoint_entry(startup, directory.log_dir, directory.parsed.into())
     }
 
     /// Returns a partition's checkpointed offsets on one disk, without those that may be stale.
@@ -168,22 +170,22 @@ impl<'a> ReplicaInventory<'a> {
     /// the recovery points once it has renamed the old directory (`LogManager.asyncDelete`).
     fn checkpoint_entry(
         &self,
-        startup: &Start<'_>,
-        log_dir: Listed<'_>,
+        startup: &Startup<'_>,
+        log_dir: LogDir<'_>,
         topic_partition: TopicPartition<'a>,
-    ) -> Option<Checkpointed> {
+    ) -> Option<CheckpointedOffsets> {
         let mut entry = *log_dir.disk.offsets.get(&partition_key(
             topic_partition.topic,
             topic_partition.partition,
         ))?;
-        if log_dir.disk.is_clean {
+        if log_dir.disk.was_shut_down_cleanly {
             return Some(entry);
         }
         let known = startup
             .log
             .zip(startup.replica(topic_partition.topic, topic_partition.partition));
-        let reuses_deleted_name =
-            known.is_some_and(|(log, replica)| log.records.topics.is_successor(replica.topic.id));
+        let reuses_deleted_name = known
+            .is_some_and(|(log, replica)| log.records.topics.may_be_recreated(replica.topic.id));
         let is_deleted = self.deleted.contains(&topic_partition);
         // A trimmed metadata log does not show every topic deletion.
         let may_be_recreated =
@@ -203,7 +205,7 @@ impl<'a> ReplicaInventory<'a> {
         self.found
             .entry(directory.parsed.into())
             .or_insert(LogLocation {
-                disk: directory.on.number,
+                disk: directory.log_dir.number,
                 name: directory.name,
                 end: None,
                 is_misnamed: false,
@@ -214,7 +216,7 @@ impl<'a> ReplicaInventory<'a> {
     /// log end offset, or 0 if its segments are empty.
     pub(super) fn add(
         &mut self,
-        startup: &Start<'_>,
+        startup: &Startup<'_>,
         directory: PartitionDirectory<'a>,
         folder: &LogFolder<'_>,
         end: i64,
@@ -270,7 +272,7 @@ impl<'a> ReplicaInventory<'a> {
     /// Kafka loads it anyway, because its id matches another replica of this node.
     fn check_stray(
         &mut self,
-        startup: &Start<'_>,
+        startup: &Startup<'_>,
         directory: PartitionDirectory<'a>,
         folder: &LogFolder<'_>,
         end: i64,
@@ -303,20 +305,20 @@ impl<'a> ReplicaInventory<'a> {
         facts: &PartitionFacts,
     ) -> Option<Finding> {
         let last = facts.segments.last()?;
-        let identity = last.linked?;
+        let identity = last.hard_link?;
         let segment = folder.file(&last.name);
         let first = self
             .hard_links
             .entry(identity)
             .or_insert_with(|| segment.clone());
-        if first.top() == segment.top() {
+        if first.first_component() == segment.first_component() {
             return None;
         }
         let finding = Degraded.at(&segment.path(), shared_segment(Shown(&first.path())));
         Some(finding.with(remedy::unlink_segment(segment)))
     }
 
-    fn list_files(&self, startup: &Start<'_>, found: LogLocation<'_>) -> Option<FoundDirectory> {
+    fn list_files(&self, startup: &Startup<'_>, found: LogLocation<'_>) -> Option<FoundDirectory> {
         let directory = Target::new(startup.path(found.disk), found.name);
         self.search?.directory(&directory).ok()
     }
@@ -324,7 +326,7 @@ impl<'a> ReplicaInventory<'a> {
     /// Ranks `found` against `rival`. `assigned_id` is the directory id that the metadata has.
     fn preference(
         &self,
-        startup: &Start<'_>,
+        startup: &Startup<'_>,
         found: LogLocation<'_>,
         rival: LogLocation<'_>,
         assigned_id: Option<Uuid>,
@@ -359,7 +361,7 @@ impl<'a> ReplicaInventory<'a> {
     /// Reports two directories that a broker loads for one partition, and proposes which to keep.
     fn check_duplicate(
         &mut self,
-        startup: &Start<'_>,
+        startup: &Startup<'_>,
         log: LogKey<'a>,
         [other, current]: [LogLocation<'a>; 2],
         directory_id: Option<Uuid>,
@@ -390,7 +392,7 @@ impl<'a> ReplicaInventory<'a> {
 
     /// Reports each assigned replica that no disk has. Call this after all directories have been
     /// added.
-    pub(super) fn check_missing(&self, startup: &Start<'a>, emit: Tell<'_>) {
+    pub(super) fn check_missing(&self, startup: &Startup<'a>, emit: EmitFinding<'_>) {
         let topics = startup
             .image()
             .into_iter()
@@ -421,7 +423,7 @@ impl<'a> ReplicaInventory<'a> {
 
     fn check_replica(
         &self,
-        startup: &Start<'_>,
+        startup: &Startup<'_>,
         topic_partition: TopicPartition<'a>,
         replica: AssignedReplica<'_>,
     ) -> Option<Finding> {
@@ -451,7 +453,7 @@ impl<'a> ReplicaInventory<'a> {
 
     fn check_absent(
         &self,
-        startup: &Start<'_>,
+        startup: &Startup<'_>,
         topic_partition: TopicPartition<'a>,
         replica: AssignedReplica<'_>,
     ) -> Option<Finding> {
@@ -462,7 +464,7 @@ impl<'a> ReplicaInventory<'a> {
         {
             return Some(finding);
         }
-        let checkpointed = startup.listed().find_map(|log_dir| {
+        let checkpointed = startup.log_dirs().find_map(|log_dir| {
             Some((
                 log_dir.number,
                 self.checkpoint_entry(startup, log_dir, topic_partition)?,
@@ -478,12 +480,12 @@ impl<'a> ReplicaInventory<'a> {
             ));
         };
         let log_dir = startup.disk(disk)?;
-        let problem = match checkpointed.and_then(|(_, entry)| entry.reached()) {
+        let problem = match checkpointed.and_then(|(_, entry)| entry.known_end()) {
             Some(end @ 1..) => missing_after(end),
             // After a kill, the broker may not have created the partition yet. But every start
             // writes checkpoints, so empty ones on a clean or unused disk mean that it is missing.
             None if log_dir.disk.offsets.is_empty()
-                && (log_dir.disk.is_clean || !log_dir.disk.is_brokers()) =>
+                && (log_dir.disk.was_shut_down_cleanly || !log_dir.disk.has_broker_files()) =>
             {
                 missing()
             }
@@ -499,7 +501,7 @@ impl<'a> ReplicaInventory<'a> {
 }
 
 /// Reports a file or dangling symlink that keeps Kafka from creating a missing partition.
-fn check_blocking_entry(startup: &Start<'_>, log_dir: Listed<'_>, name: &str) -> Option<Finding> {
+fn check_blocking_entry(startup: &Startup<'_>, log_dir: LogDir<'_>, name: &str) -> Option<Finding> {
     let is_link = log_dir.disk.listing.dangles(name);
     let problem = match log_dir.disk.listing.kind(name) {
         _ if is_link => dangling_link(),

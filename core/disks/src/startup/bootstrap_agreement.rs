@@ -7,7 +7,9 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::Consequence::{Degraded, Note};
 use krabka_format_formatter::diagnostics::identity::is_same_cluster;
-use krabka_format_formatter::diagnostics::{DirectoryFacts, Finding, Problem, Unread, problems};
+use krabka_format_formatter::diagnostics::{
+    DirectoryFacts, Finding, Problem, UnreadReason, problems,
+};
 use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::layout::{
     BOOTSTRAP_MANIFEST, BOOTSTRAP_RECORDS, Layout, ZERO_CHECKPOINT,
@@ -29,13 +31,13 @@ problems! {
 }
 
 /// Reports the first difference between the copies, or notes that they are too large to compare.
-pub(crate) fn judge(directory: &DirectoryFacts) -> Option<Finding> {
+pub(crate) fn check(directory: &DirectoryFacts) -> Option<Finding> {
     let files = &directory.bootstrap;
-    let is_large = [&files.krabkas, &files.zero_checkpoint].map(|file| match file {
-        Ok(file) => file.bytes.is_none() && files.krabkas.is_ok(),
-        Err(why) => *why == Unread::TooLarge && directory.layout == Some(Layout::Krabka),
+    let is_large = [&files.krabka_records, &files.zero_checkpoint].map(|file| match file {
+        Ok(file) => file.bytes.is_none() && files.krabka_records.is_ok(),
+        Err(why) => *why == UnreadReason::TooLarge && directory.layout == Some(Layout::Krabka),
     });
-    if is_large.contains(&true) || matches!(files.manifest, Err(Unread::TooLarge)) {
+    if is_large.contains(&true) || matches!(files.manifest, Err(UnreadReason::TooLarge)) {
         return Some(Note.within(&directory.path, not_compared()));
     }
     Some(Degraded.within(&directory.path, first_difference(directory)?))
@@ -52,7 +54,7 @@ fn first_difference(directory: &DirectoryFacts) -> Option<Problem> {
         let named = Shown(cluster_id);
         return Some(manifest_of_other_cluster(stored, BOOTSTRAP_MANIFEST, named));
     }
-    let records_file = files.krabkas.as_ref().ok()?;
+    let records_file = files.krabka_records.as_ref().ok()?;
     let payloads = read_payloads(records_file.bytes.as_ref()?, Ok).ok()?;
     let in_manifest = manifest.and_then(|manifest| compare_manifest(manifest, &payloads));
     in_manifest.or_else(|| {

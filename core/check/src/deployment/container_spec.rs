@@ -14,33 +14,33 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Operation};
 use zeroize::Zeroizing;
 
+use super::chart_config::ChartConfig;
 use super::command::{self, Argument, Launch, StartMethod, command_unsupported};
-use super::draft::ChartConfig;
+use super::env_references::EnvReferences;
 use super::member::InitialVoters;
-use super::preparation::{StorageCommands, resolve_argument};
 use super::rules;
 use super::rules::node_container::{ConfigSource, NodeContainer};
-use super::unreplaced::EnvReferences;
+use super::storage_commands::{StorageCommands, resolve_argument};
 use crate::container::files::FileCache;
 use crate::container::hosts::checkable_value;
 use crate::container::mounted;
 use crate::container::mounts::{MountSource, Mounts, VolumeKind};
 use crate::container::programs::is_bitnami;
-use crate::container::reference::{ImageVersion, Reference};
+use crate::container::reference::{ImageVersion, KafkaImage};
 use crate::container::runtime::Runtime;
 use crate::container::text::{Assignment, PartialText, Variables, is_set};
 use crate::image_table::Image;
 use crate::images::{Container, Translation, Variable, run_script};
 use crate::properties::dialect::Dialect;
+use crate::properties::edit_mistakes;
 use crate::properties::entry::Entry;
 use crate::properties::identity::is_legacy;
 use crate::properties::keys::{ROLES, ZOOKEEPER};
 use crate::properties::providers::Sources;
-use crate::properties::review::{FIRST_VOTERS, Review};
+use crate::properties::review::{Review, UNCHECKED_INITIAL_CONTROLLERS};
 use crate::properties::server_properties::ServerProperties;
-use crate::properties::slips;
-use crate::properties::surroundings::{InContainer, JAVA_OPTIONS, Surroundings};
-use crate::rule::{Words, declare_rules};
+use crate::properties::surroundings::{ContainerDetails, JAVA_OPTIONS, Surroundings};
+use crate::rule::{StaticText, declare_rules};
 use crate::shell::{HostNames, ShellContext};
 
 declare_rules! {
@@ -52,7 +52,7 @@ declare_rules! {
         advice: "Copy the generated server.properties out of the container, and check that file.",
     }
 
-    fn release_unknown(relation: Words) {
+    fn release_unknown(relation: StaticText) {
         name: "compose/release-unknown",
         code: NotChecked,
         severity: Note,
@@ -178,7 +178,9 @@ impl CheckedContainer {
         if let Some(format) = &commands.format {
             self.generates_cluster_id |= format.generates_cluster_id;
             self.initial_voters = commands.initial_voters();
-            self.review.not_checked.remove(FIRST_VOTERS);
+            self.review
+                .not_checked
+                .remove(UNCHECKED_INITIAL_CONTROLLERS);
         } else if launch.unformatted_note.is_some() {
             self.unformatted_note.clone_from(&launch.unformatted_note);
         } else if let StartMethod::Server(server) = &launch.start {
@@ -194,7 +196,7 @@ pub(crate) struct ContainerSpec {
     /// The name of its image, as it is written.
     pub(crate) image: String,
     /// The image, if its start script is known.
-    pub(crate) reference: Option<Reference>,
+    pub(crate) reference: Option<KafkaImage>,
     /// The words that replace the image's entrypoint and command.
     pub(crate) command: Vec<Argument>,
     pub(crate) command_place: Place,
@@ -277,7 +279,7 @@ impl ContainerSpec {
             Some(ImageVersion::Known(dialect)) => Ok(dialect),
             Some(ImageVersion::Latest | ImageVersion::Unspecified) | None => Ok(default),
             Some(ImageVersion::Newer) => {
-                let relation = Words(
+                let relation = StaticText(
                     "newer than the known ones, so only the rules that need no version apply",
                 );
                 self.findings
@@ -285,7 +287,7 @@ impl ContainerSpec {
                 Ok(Dialect::NOT_KNOWN)
             }
             Some(ImageVersion::Older) => {
-                let relation = Words("older than the known ones");
+                let relation = StaticText("older than the known ones");
                 Err(ConfigFinding::new(&self.place, release_unknown(relation)))
             }
         }
@@ -356,7 +358,7 @@ impl ContainerSpec {
         let chart = self.chart.as_mut();
         let initial_voters = chart.and_then(|chart| chart.initial_voters.take());
         if initial_voters.is_some() {
-            review.not_checked.remove(FIRST_VOTERS);
+            review.not_checked.remove(UNCHECKED_INITIAL_CONTROLLERS);
         }
         // So little is known that the node must not count as checked, even in part.
         let mut findings = review.findings.iter().chain(&keys.script_faults);
@@ -459,13 +461,13 @@ impl ContainerSpec {
         let failing = review
             .findings
             .iter()
-            .filter(|finding| finding.is_gap() || !finding.severity().is_note());
+            .filter(|finding| finding.is_not_checked() || !finding.severity().is_note());
         let failing: BTreeSet<Place> = failing
             .map(|finding| finding.place().without_key())
             .collect();
         let is_new = |finding: &ConfigFinding| {
             let line = finding.place().without_key();
-            !finding.is_gap() || line == self.place || !failing.contains(&line)
+            !finding.is_not_checked() || line == self.place || !failing.contains(&line)
         };
         review
             .findings
@@ -510,17 +512,17 @@ impl ContainerSpec {
         }
     }
 
-    fn in_container(&self) -> InContainer {
+    fn in_container(&self) -> ContainerDetails {
         let docker_volumes = self
             .mounts
             .targets_where(|mount| mount.kind == VolumeKind::DockerVolume);
-        InContainer {
+        ContainerDetails {
             image: self.reference.map(|reference| reference.image),
-            traits: self.reference.map(Reference::traits),
+            traits: self.reference.map(KafkaImage::traits),
             runner: self.runtime.runner,
             runs_as_root: self.runtime.security.may_be_root(),
             ephemeral: self.mounts.targets_where(|mount| !mount.is_persistent),
-            volumes_of_docker: docker_volumes,
+            docker_volumes,
         }
     }
 
@@ -537,7 +539,7 @@ impl ContainerSpec {
         let mut keys = match (&launch.start, image) {
             (StartMethod::Script, Some(image)) => self.translate(image, dialect, files)?,
             (StartMethod::Server(server), _) => {
-                let problem = command_unsupported(Words("a server argument"));
+                let problem = command_unsupported(StaticText("a server argument"));
                 let not_checked = ConfigFinding::new(&server.place, problem);
                 let (path, overrides) = server
                     .arguments
@@ -574,7 +576,7 @@ impl ContainerSpec {
             keys.cluster_id = format.cluster_id.clone().or(keys.cluster_id);
         }
         for (name, assignment) in &self.service_variables {
-            let place = assignment.place.clone().of_key(name);
+            let place = assignment.place.clone().with_key(name);
             keys.entries.retain(|entry| entry.place != place);
             // A pod created before the Service lacks the variable, but gets it when it is
             // recreated.
@@ -596,7 +598,7 @@ impl ContainerSpec {
         let entries = mounted::read_properties(&self.mounts, path, &self.command_place, files)?;
         let entries =
             entries.ok_or_else(|| ConfigFinding::new(&self.command_place, file_not_given()))?;
-        self.findings.extend(slips::find(&entries));
+        self.findings.extend(edit_mistakes::find(&entries));
         let option = |name: &&str| match self.variables.get(*name) {
             Some(assignment) => assignment.value.known(),
             None => self.not_checked_notes.is_empty().then_some(""),
@@ -648,7 +650,7 @@ impl ContainerSpec {
         let has_all_variables = self.not_checked_notes.is_empty();
         let mut variables = Vec::new();
         for (name, Assignment { place, value }) in &self.variables {
-            let place = place.clone().of_key(name);
+            let place = place.clone().with_key(name);
             let value = checkable_value(name, value, &place, &mut self.not_checked_notes);
             variables.push(Variable::at(place, name.clone(), value));
         }
@@ -669,7 +671,7 @@ impl ContainerSpec {
             other => other?,
         };
         self.findings
-            .extend(slips::find(mounted.as_deref().unwrap_or_default()));
+            .extend(edit_mistakes::find(mounted.as_deref().unwrap_or_default()));
         let mounts = self.mounts.targets();
         let container = Container {
             has_all_variables,

@@ -8,7 +8,7 @@ use alloc::format;
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
-use krabka_format_formatter::definitions::near::is_within;
+use krabka_format_formatter::definitions::typos::is_within_edit_distance;
 use krabka_format_formatter::diagnostics::Problem;
 
 use super::project::Project;
@@ -16,12 +16,12 @@ use super::schema::{DOCUMENT, Keys, SERVICE, Shape};
 use super::service::{ScopedValue, Service};
 use crate::container::files::FileCache;
 use crate::container::limits::MAX_DEPTH;
-use crate::container::reference::Reference;
+use crate::container::reference::KafkaImage;
 use crate::container::yaml::Yaml;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
-    fn key_misspelt(key: &str, meant: Words) {
+    fn key_misspelt(key: &str, meant: StaticText) {
         name: "compose/key-misspelt",
         code: ComposeFile,
         severity: Error,
@@ -46,7 +46,7 @@ declare_rules! {
         help: "Prefix custom keys with x-.",
     }
 
-    fn key_missing(subject: &str, key: Words) {
+    fn key_missing(subject: &str, key: StaticText) {
         name: "compose/key-missing",
         code: ComposeFile,
         severity: Error,
@@ -54,7 +54,7 @@ declare_rules! {
         advice: "Add the missing key, or correct its indentation.",
     }
 
-    fn type_wrong(found: Words, subject: &str, advice: Words) {
+    fn type_wrong(found: StaticText, subject: &str, advice: StaticText) {
         name: "compose/type-wrong",
         code: ComposeFile,
         severity: Error,
@@ -63,7 +63,7 @@ declare_rules! {
         advice: "Write the value with the type that the finding names, and check its indentation.",
     }
 
-    fn word_unknown(subject: &str, words: Words) {
+    fn word_unknown(subject: &str, words: StaticText) {
         name: "compose/word-unknown",
         code: ComposeFile,
         severity: Error,
@@ -101,7 +101,7 @@ pub(super) fn is_about_kafka(project: &Project, files: &FileCache<'_>) -> bool {
             let mut names = items.chain(environment.pairs().map(|(name, _)| name));
             names.any(|name| name.contains("_PROCESS_ROLES"))
         };
-        image.is_some_and(|image| Reference::parse(&image.text).is_some())
+        image.is_some_and(|image| KafkaImage::parse(&image.text).is_some())
             || definition.yaml.get("environment").is_some_and(has_roles)
     };
     let has_misspelt_node = |document: &ScopedValue| {
@@ -127,7 +127,7 @@ pub(super) fn check(
     for (index, document) in project.documents.iter().enumerate() {
         validator.is_merged = is_partial || index > 0;
         if !document.yaml.is_map() {
-            let advice = Words("Remove it, or the --- before it");
+            let advice = StaticText("Remove it, or the --- before it");
             let problem = type_wrong(describe_type(&document.yaml), "a document", advice);
             return Err(finding_at(&document.yaml, problem));
         }
@@ -194,10 +194,13 @@ impl SchemaValidator {
             || value.get("image").is_some()
             || SERVICE.get(key).is_some();
         match nearest_key(key, keys) {
-            Some(suggestion) => Err(finding_at(value, key_misspelt(name, Words(suggestion)))),
+            Some(suggestion) => Err(finding_at(
+                value,
+                key_misspelt(name, StaticText(suggestion)),
+            )),
             None if is_misplaced => Err(finding_at(value, key_misplaced(name))),
             None => {
-                let place = value.place.clone().of_key(name);
+                let place = value.place.clone().with_key(name);
                 self.notes
                     .push(ConfigFinding::new(&place, key_unknown(name)));
                 Ok(())
@@ -246,7 +249,7 @@ impl SchemaValidator {
                     self.check_field(key, field, keys)?;
                 }
                 missing.map_or(Ok(()), |key| {
-                    Err(finding_at(value, key_missing(subject, Words(key))))
+                    Err(finding_at(value, key_missing(subject, StaticText(key))))
                 })
             }
             Some(Shape::Enum(words)) => {
@@ -254,7 +257,7 @@ impl SchemaValidator {
                 if text.contains('$') || words.split(", ").any(|word| word == text) {
                     return Ok(());
                 }
-                Err(finding_at(value, word_unknown(subject, Words(words))))
+                Err(finding_at(value, word_unknown(subject, StaticText(words))))
             }
             Some(_) => Ok(()),
         }
@@ -291,8 +294,8 @@ fn usual_shape(shape: Shape) -> Shape {
     }
 }
 
-fn describe_type(value: &Yaml) -> Words {
-    Words(match value.text() {
+fn describe_type(value: &Yaml) -> StaticText {
+    StaticText(match value.text() {
         Some("true" | "false") if value.is_number_or_bool => "a boolean",
         Some(_) if value.is_number_or_bool => "a number",
         Some(_) => "a string",
@@ -319,7 +322,7 @@ fn wrong_type(value: &Yaml, shape: Shape, subject: &str) -> Problem {
         _ if value.is_list() => "Write a single string, and quote it if it begins with [",
         _ => "Quote it",
     };
-    type_wrong(describe_type(value), subject, Words(advice))
+    type_wrong(describe_type(value), subject, StaticText(advice))
 }
 
 /// Returns the known key with the fewest typos, ignoring case and treating `-` as `_`.
@@ -328,6 +331,6 @@ fn nearest_key(key: &str, keys: Keys) -> Option<&'static str> {
     let max_typos = if key.len() < LONG_KEY_LENGTH { 1 } else { 2 };
     (0..=max_typos).find_map(|typos| {
         let mut names = keys.names();
-        names.find(|name| is_within(key.as_bytes(), name.as_bytes(), typos))
+        names.find(|name| is_within_edit_distance(key.as_bytes(), name.as_bytes(), typos))
     })
 }

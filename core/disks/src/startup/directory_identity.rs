@@ -20,9 +20,9 @@ use krabka_format_formatter::ids::{NodeId, Uuid};
 use krabka_format_formatter::log_directories::{EnsembleError, State, Unreadable};
 use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties, MetaPropertiesError};
 
-use super::census::AssignmentCounts;
+use super::replica_inventory::AssignmentCounts;
 use super::unused::holds_no_data;
-use super::{Start, directories, newer};
+use super::{Startup, directories, newer_format};
 use crate::remedy::directories::{self as remedy, NewMetaProperties};
 use crate::remedy::{peers, release};
 
@@ -52,7 +52,7 @@ problems! {
 }
 
 /// Checks the identity of all directories.
-pub(super) fn check(startup: &Start<'_>, assigned: &AssignmentCounts) -> Vec<Finding> {
+pub(super) fn check(startup: &Startup<'_>, assigned: &AssignmentCounts) -> Vec<Finding> {
     let checker = IdentityChecker { startup, assigned };
     let directories = startup.node.directories.iter().enumerate();
     let mut findings: Vec<Finding> = directories
@@ -60,7 +60,7 @@ pub(super) fn check(startup: &Start<'_>, assigned: &AssignmentCounts) -> Vec<Fin
         .collect();
     if let Some(Ok(node_id)) = startup.node_id.map(NodeId::new) {
         let formatted = startup.node.formatted().collect();
-        let errors = identity::errors(
+        let errors = identity::id_conflicts(
             startup.node.broker,
             formatted,
             startup.cluster_id(),
@@ -68,7 +68,7 @@ pub(super) fn check(startup: &Start<'_>, assigned: &AssignmentCounts) -> Vec<Fin
         );
         findings.extend(errors.iter().map(|error| checker.mismatch_finding(error)));
     } else {
-        findings.extend(identity::ensemble(startup.node));
+        findings.extend(identity::check_ids(startup.node));
     }
     let has_all_ids = startup.node.formatted().count() == startup.node.directories.len();
     let is_only_newer = |finding: &Finding| has_all_ids && finding.code() == Code::NewerFormat;
@@ -85,7 +85,7 @@ pub(super) fn check(startup: &Start<'_>, assigned: &AssignmentCounts) -> Vec<Fin
 
 /// Returns whether this is a data directory whose `meta.properties` cannot be read. Kafka loads
 /// nothing from it, so its contents cannot stop the node until that file is repaired.
-pub(super) fn is_offline(startup: &Start<'_>, disk: usize) -> bool {
+pub(super) fn is_offline(startup: &Startup<'_>, disk: usize) -> bool {
     match startup.node.directories.get(disk).map(|facts| &facts.state) {
         Some(State::Unreadable(Unreadable::MetaProperties {
             cause: MetaPropertiesError::Start(_),
@@ -96,7 +96,7 @@ pub(super) fn is_offline(startup: &Start<'_>, disk: usize) -> bool {
 }
 
 struct IdentityChecker<'a> {
-    startup: &'a Start<'a>,
+    startup: &'a Startup<'a>,
     assigned: &'a AssignmentCounts,
 }
 
@@ -207,7 +207,7 @@ impl IdentityChecker<'_> {
         if facts.state.is_newer() {
             let refusal = marker_damaged(&"");
             let offline = |problem| self.startup.offline_finding(disk, marker, problem);
-            return Some(newer::file(self.startup, marker, refusal, offline));
+            return Some(newer_format::file(self.startup, marker, refusal, offline));
         }
         let rewritten =
             |finding: Finding| finding.with(self.rewrite_remedy(disk, self.former_id(disk)));
@@ -219,7 +219,7 @@ impl IdentityChecker<'_> {
                 self.unformatted_finding(disk, interrupted(), Some(identity::finish_the_run()))
             }
             State::Foreign { .. } => {
-                let foreign = identity::without_marker(facts)?;
+                let foreign = identity::meta_properties_problem(facts)?;
                 match foreign.code() {
                     // A symlink that could not be followed is reported as a read error of the
                     // directory.
@@ -236,7 +236,7 @@ impl IdentityChecker<'_> {
                     }
                     Code::MetaPropertiesLinked => Fails.at(marker, marker_dangles()),
                     Code::BrokerDirectory => rewritten(Fails.at(marker, marker_lost())),
-                    _ => Fails.about(path, foreign.found_unformatted()).with(
+                    _ => Fails.about(path, foreign.logged_as_unformatted()).with(
                         self.lost_metadata_disk(disk)
                             .unwrap_or_else(remedy::clear_directory),
                     ),
@@ -286,7 +286,7 @@ impl IdentityChecker<'_> {
         specific_remedy: Option<Remedy>,
     ) -> Finding {
         let startup = self.startup;
-        let problem = problem.found_unformatted();
+        let problem = problem.logged_as_unformatted();
         let path = startup.path(disk);
         if let Some(remedy) = self.lost_metadata_disk(disk) {
             return Fails.at(path, problem).with(remedy);
@@ -354,7 +354,7 @@ impl IdentityChecker<'_> {
         });
         let remedy = remedy.or_else(|| shared_id.map(remedy::format_with_shared_id));
         Fails
-            .about(error.path(), identity::disagreement(error))
+            .about(error.path(), identity::id_conflict_problem(error))
             .with(remedy.unwrap_or_else(remedy::check_the_ids))
     }
 
@@ -392,7 +392,7 @@ impl IdentityChecker<'_> {
         let startup = self.startup;
         let own = self.startup.directory_id(disk);
         let path = &join(startup.path(disk), FILE_NAME);
-        let found = &bootstrap::found(own);
+        let found = &bootstrap::describe_directory_id(own);
         let voter = self
             .voter_directory_id()
             .filter(|_| disk == 0 && !startup.is_observer());

@@ -10,12 +10,12 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Detail;
 use krabka_format_formatter::mask::masked;
 
+use super::container_spec::CheckedContainer;
 use super::groups::{MAX_PROFILES, NodeGroup, group_into_clusters};
-use super::instance::CheckedContainer;
 use super::member::{ControllerAddress, InitialVoters, Member};
 use super::network::{Network, Placement};
-use super::reach::Reachability;
-use super::{advertised, neighbours, volumes};
+use super::reachability::Reachability;
+use super::{advertised, shared_namespace, volumes};
 use crate::cluster::{Cluster, ClusterNode};
 use crate::properties::keys::NODE_ID;
 use crate::report::result::Checked;
@@ -98,7 +98,7 @@ impl Deployment {
     /// Adds a finding about input that could not be read, and that may define nodes.
     pub(crate) fn add_unread(&mut self, finding: &ConfigFinding) {
         self.has_unknown_nodes = true;
-        self.cluster.add_found(finding);
+        self.cluster.add_finding(finding);
     }
 
     /// Adds the findings about one container, and keeps it if it can be compared with others.
@@ -139,12 +139,12 @@ impl Deployment {
         let mut members = self.members;
         // Rules compare each node with the first, so sort to be independent of the file order.
         members.sort_by(|one, other| sort_key(&one.node).cmp(&sort_key(&other.node)));
-        let port_conflicts = neighbours::port_conflicts(&members);
+        let port_conflicts = shared_namespace::port_conflicts(&members);
         for finding in volumes::check_shared_directories(&members)
             .into_iter()
             .chain(port_conflicts)
         {
-            cluster.add_found(&finding);
+            cluster.add_finding(&finding);
         }
         let clusters = group_into_clusters(members, network);
         if clusters.has_skipped_profiles
@@ -155,7 +155,7 @@ impl Deployment {
                 .next()
         {
             let problem = too_many_profiles(MAX_PROFILES);
-            cluster.add_found(&member.node.finding(NODE_ID, problem));
+            cluster.add_finding(&member.node.finding(NODE_ID, problem));
         }
         for group in clusters.groups {
             check_group(
@@ -166,7 +166,7 @@ impl Deployment {
                 &mut cluster,
             );
         }
-        finish(cluster)
+        into_result(cluster)
     }
 }
 
@@ -188,7 +188,7 @@ fn check_group(
 ) {
     let is_complete = is_complete && !has_unknown_nodes;
     let reach = Reachability::new(&members, network, has_unknown_nodes);
-    let mut add = |finding: ConfigFinding| cluster.add_found(&finding);
+    let mut add = |finding: ConfigFinding| cluster.add_finding(&finding);
     check_cluster_ids(&members).into_iter().for_each(&mut add);
     (reach.check(is_complete, advertised::check).into_iter()).for_each(&mut add);
     platform_rules(&members).into_iter().for_each(&mut add);
@@ -199,7 +199,7 @@ fn check_group(
         .flat_map(Member::controllers)
         .any(is_declared)
     {
-        cluster.leave_out("the hosts declared with --outside-name");
+        cluster.mark_unchecked("the hosts declared with --outside-name");
     }
     let is_direct = members.iter().map(|one| reach.is_reached_directly(one));
     let is_direct: Vec<bool> = is_direct.collect();
@@ -212,7 +212,7 @@ fn check_group(
 }
 
 /// Turns the collected findings into the final result.
-pub(crate) fn finish(cluster: Cluster) -> Checked {
+pub(crate) fn into_result(cluster: Cluster) -> Checked {
     let mut checked = cluster.check_alone();
     let mut codes = checked.findings.iter().map(|finding| finding.code);
     if codes.any(|code| code == Code::NotChecked) {
@@ -244,7 +244,7 @@ fn check_cluster_ids(members: &[Member]) -> Vec<ConfigFinding> {
     if let Some((first, expected)) = known.next() {
         for (place, id) in known.filter(|(_, id)| *id != expected) {
             let problem = cluster_ids_differ(id, &first, expected);
-            findings.push(ConfigFinding::new(&place, problem).against(first.clone()));
+            findings.push(ConfigFinding::new(&place, problem).contradicted_by(first.clone()));
         }
     }
     findings

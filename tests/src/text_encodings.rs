@@ -6,7 +6,7 @@ pub fn utf16(text: &str) -> Vec<u8> {
 }
 
 /// Returns files with the lines of `text`, in other encodings and with other line ends than LF.
-pub fn in_every_way(text: &str) -> [Vec<u8>; 7] {
+pub fn in_all_encodings(text: &str) -> [Vec<u8>; 7] {
     let big_endian = |text: &str| text.encode_utf16().flat_map(u16::to_be_bytes).collect();
     let windows = format!("\u{feff}{}", text.replace('\n', "\r\n"));
     [

@@ -10,7 +10,9 @@ use alloc::vec::Vec;
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Problem;
 
-use super::names::{ClusterDns, DnsTarget, SelectedPods, is_headless, no_cluster_dns, no_selector};
+use super::cluster_dns::{
+    ClusterDns, DnsTarget, SelectedPods, is_headless, no_cluster_dns, no_selector,
+};
 use super::objects::{KubernetesObject, boolean_at};
 use super::probes;
 use super::services::{

@@ -10,24 +10,24 @@ use crate::metadata_log::image::{Metadata, Registration};
 use crate::node::{Holdings, LogEnd};
 
 /// The replicas of each survivor that has a report, by node id.
-pub(crate) type Answers<'a> = BTreeMap<i32, &'a Holdings>;
+pub(crate) type HoldingsByNode<'a> = BTreeMap<i32, &'a Holdings>;
 
 /// A replica on the disk of a survivor.
 #[derive(Debug, Clone, Copy)]
-pub(crate) struct Held {
+pub(crate) struct SurvivingReplica {
     pub(crate) partition: i32,
     pub(crate) node_id: i32,
     pub(crate) log_start: i64,
     pub(crate) end: LogEnd,
     pub(crate) directory: Option<Uuid>,
     /// False if the log is damaged, or lacks records that it once had.
-    pub(crate) is_whole: bool,
+    pub(crate) is_intact: bool,
 }
 
 pub(crate) struct SurvivingBrokers<'a> {
     surviving: &'a BTreeSet<i32>,
     lost: &'a BTreeSet<i32>,
-    pub(super) holdings: &'a Answers<'a>,
+    pub(super) holdings: &'a HoldingsByNode<'a>,
     /// The survivors with log directories that were not read, sorted by id.
     partly_unread: Vec<i32>,
     /// The broker registrations in the source log. The plan of `quorum` lacks them, so no loss may
@@ -41,7 +41,7 @@ impl<'a> SurvivingBrokers<'a> {
     pub(crate) fn new(
         surviving: &'a BTreeSet<i32>,
         lost: &'a BTreeSet<i32>,
-        holdings: &'a Answers<'a>,
+        holdings: &'a HoldingsByNode<'a>,
     ) -> Self {
         let is_fully_read = |id: &i32| holdings.get(id).is_some_and(|broker| broker.is_complete);
         let unseen = surviving.iter().filter(|id| !is_fully_read(id));
@@ -98,7 +98,7 @@ impl<'a> SurvivingBrokers<'a> {
     ///
     /// If no other ISR member qualifies, the partition is leaderless while its ISR empties. Kafka
     /// then records no last known leader, and elects nobody after an unclean shutdown.
-    pub(super) fn can_take_over(&self, replica: &Held) -> bool {
+    pub(super) fn can_take_over(&self, replica: &SurvivingReplica) -> bool {
         let Some(registrations) = self.registrations else {
             return true;
         };

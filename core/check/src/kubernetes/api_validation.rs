@@ -11,15 +11,15 @@ use core::ops::RangeInclusive;
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Problem;
 
+use super::cluster_dns::{ClusterDns, is_headless};
 use super::kustomize::kustomization_not_applied;
-use super::names::{ClusterDns, is_headless};
 use super::objects::KubernetesObject;
 use super::workload::{Workload, number};
 use crate::container::yaml::Yaml;
-use crate::rule::{Words, declare_rules};
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
-    fn other_api_version(expected: Words) {
+    fn other_api_version(expected: StaticText) {
         name: "kubernetes/other-api-version",
         code: ManifestFile,
         severity: Error,
@@ -170,7 +170,7 @@ fn check_api_version(workload: &Workload<'_>) -> Option<ConfigFinding> {
     let given = version.text()?;
     // A custom resource may have the same kind in a group with a domain.
     (given != expected && !given.contains('.') && !is_placeholder(given))
-        .then(|| at(version, other_api_version(Words(expected))))
+        .then(|| at(version, other_api_version(StaticText(expected))))
 }
 
 fn check_selector(workload: &Workload<'_>) -> Option<ConfigFinding> {

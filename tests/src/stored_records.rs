@@ -9,7 +9,7 @@ use serde_json::Value;
 
 /// A record of a topic.
 #[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord)]
-pub struct Stored {
+pub struct StoredRecord {
     /// The name of the partition's directory.
     pub partition: String,
     /// The offset.
@@ -18,7 +18,7 @@ pub struct Stored {
     pub value: String,
 }
 
-impl Stored {
+impl StoredRecord {
     /// Returns whether a restore plan's `forecast` lists this record as set aside. For out-of-order
     /// batches (`misfits`), the forecast names only the partition.
     pub fn is_named_in(&self, forecast: &Value, is_served: bool) -> bool {
@@ -37,7 +37,7 @@ impl Stored {
 
 /// Returns the records of all valid batches below a folder, which must be uncompressed. Skips
 /// internal topics (`__…`), and `-delete` and `-stray` directories.
-pub fn records_below(folder: &Path) -> BTreeSet<Stored> {
+pub fn records_below(folder: &Path) -> BTreeSet<StoredRecord> {
     let mut all = BTreeSet::new();
     let name = |path: &Path| {
         path.file_name()
@@ -79,7 +79,7 @@ fn valid_batch(bytes: &[u8]) -> Option<&[u8]> {
         .then_some(batch)
 }
 
-fn records(partition: &str, batch: &[u8]) -> Vec<Stored> {
+fn records(partition: &str, batch: &[u8]) -> Vec<StoredRecord> {
     assert_eq!(batch[22] % 8, 0, "{partition} is compressed");
     let base = i64::from_be_bytes(*batch.first_chunk().expect("a header"));
     let is_control_batch = batch[22] & 0x20 != 0;
@@ -91,7 +91,7 @@ fn records(partition: &str, batch: &[u8]) -> Vec<Stored> {
         let delta = varint(record);
         let _key = length_prefixed(record);
         let value = String::from_utf8_lossy(length_prefixed(record)).into();
-        all.push(Stored {
+        all.push(StoredRecord {
             partition: partition.into(),
             offset: base + delta,
             value,

@@ -29,7 +29,7 @@ fn partitions(disk: &Path) -> Vec<Vec<PathBuf>> {
 
 /// Truncates the last segment of most partitions. Half of the time, also empties the indexes and
 /// the high watermark checkpoint, which would reveal the loss.
-pub fn tear(disk: &Path, random: &mut Random) {
+pub fn truncate_tails(disk: &Path, random: &mut Random) {
     let is_silent = random.below(2) == 0;
     for last in partitions(disk).iter().filter_map(|all| all.last()) {
         let bytes = fs::read(last).expect("a segment");

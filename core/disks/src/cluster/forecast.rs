@@ -16,12 +16,12 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::ids::Uuid;
 
-use super::inputs::Inputs;
-use super::leaders::{Succession, choose_leadership};
-use super::losses::{Losses, Lost};
-use super::remains::{Held, SurvivingBrokers};
+use super::inputs::RestoreInputs;
+use super::leaders::{NewLeadership, choose_leadership};
+use super::losses::{Losses, LossyPartition};
+use super::survivors::{SurvivingBrokers, SurvivingReplica};
 use crate::metadata_log::image::{Metadata, Partition};
-use crate::node::{HeldTopic, Lists};
+use crate::node::{HeldTopic, ReplicaLists};
 
 /// Limits the *gaps* in one topic: partitions that no disk has, but that must be created because a
 /// higher-numbered partition survives. A directory with a huge number in its name would otherwise
@@ -43,9 +43,9 @@ pub(crate) struct SourceTopic<'a, P> {
 
 /// A partition of the source.
 #[derive(Clone, Copy, Default)]
-pub(crate) struct Logged<'a> {
+pub(crate) struct SourcePartition<'a> {
     pub(crate) index: i32,
-    pub(crate) lists: Lists<'a>,
+    pub(crate) lists: ReplicaLists<'a>,
     /// The full `PartitionRegistration`. `None` if only the replica lists are known, or for a
     /// disk-only partition.
     pub(crate) partition: Option<&'a Partition>,
@@ -61,9 +61,9 @@ pub(crate) enum MetadataChange<'a> {
     /// Emitted for every partition, even if its leadership stays the same.
     Partition {
         topic_id: Uuid,
-        logged: Logged<'a>,
-        next: &'a Succession,
-        held: &'a [Held],
+        source: SourcePartition<'a>,
+        leadership: &'a NewLeadership,
+        on_disk: &'a [SurvivingReplica],
     },
 }
 
@@ -96,17 +96,17 @@ pub(crate) enum StrayCause {
 
 /// The effect of a restore on the topics.
 #[derive(Debug, Default)]
-pub(crate) struct Outlook {
+pub(crate) struct RestoreForecast {
     pub(crate) losses: Losses,
     pub(crate) kept: Vec<KeptPartitions>,
     pub(crate) strays: Vec<Stray>,
     /// The survivors that may have replicas in directories that were not read.
-    pub(crate) unseen: BTreeSet<i32>,
+    pub(crate) unread_brokers: BTreeSet<i32>,
     /// True if a surviving replica lacks records that its leader has.
-    pub(crate) has_laggards: bool,
+    pub(crate) has_lagging_replicas: bool,
 }
 
-impl Outlook {
+impl RestoreForecast {
     /// Returns whether the restore adds this topic to the metadata.
     pub(crate) fn has_created(&self, topic: &str) -> bool {
         let mut kept = self.kept.iter();
@@ -135,36 +135,39 @@ struct Reconciler<'a, E> {
     used_ids: BTreeSet<Uuid>,
     gaps_left: usize,
     emit: &'a mut dyn FnMut(MetadataChange<'_>) -> Result<(), E>,
-    forecast: Outlook,
+    forecast: RestoreForecast,
 }
 
 /// Calls [`reconcile`] with the topics of a replayed metadata log.
-pub(crate) fn walk_image<E>(
-    inputs: &Inputs<'_>,
+pub(crate) fn reconcile_image<E>(
+    inputs: &RestoreInputs<'_>,
     metadata: &Metadata,
     emit: &mut dyn FnMut(MetadataChange<'_>) -> Result<(), E>,
-) -> Result<Outlook, E> {
-    let survivors = SurvivingBrokers::new(inputs.survivors, inputs.lost, inputs.answers)
+) -> Result<RestoreForecast, E> {
+    let survivors = SurvivingBrokers::new(inputs.survivors, inputs.lost, inputs.holdings)
         .with_metadata(metadata);
     let topics = metadata.topics.iter().map(|topic| SourceTopic {
         name: &topic.name,
         id: topic.id,
-        partitions: topic.partitions.iter().map(|(index, partition)| Logged {
-            index,
-            lists: Lists::of(partition),
-            partition: Some(partition),
-        }),
+        partitions: topic
+            .partitions
+            .iter()
+            .map(|(index, partition)| SourcePartition {
+                index,
+                lists: ReplicaLists::from_partition(partition),
+                partition: Some(partition),
+            }),
     });
     reconcile(&survivors, topics, emit)
 }
 
 /// Processes the topics of the source and then the disk-only topics, and passes each change to
 /// `emit`. Fails only if `emit` does.
-pub(crate) fn reconcile<'a, P: Iterator<Item = Logged<'a>>, E>(
+pub(crate) fn reconcile<'a, P: Iterator<Item = SourcePartition<'a>>, E>(
     survivors: &'a SurvivingBrokers<'a>,
     topics: impl Iterator<Item = SourceTopic<'a, P>>,
     emit: &'a mut dyn FnMut(MetadataChange<'_>) -> Result<(), E>,
-) -> Result<Outlook, E> {
+) -> Result<RestoreForecast, E> {
     let mut reconciler = Reconciler {
         survivors,
         unmatched: BTreeMap::new(),
@@ -172,11 +175,11 @@ pub(crate) fn reconcile<'a, P: Iterator<Item = Logged<'a>>, E>(
         used_ids: BTreeSet::new(),
         gaps_left: MAX_TOTAL_GAPS,
         emit,
-        forecast: Outlook::default(),
+        forecast: RestoreForecast::default(),
     };
     for (&node_id, holdings) in survivors.holdings {
         if !holdings.is_complete {
-            reconciler.forecast.unseen.insert(node_id);
+            reconciler.forecast.unread_brokers.insert(node_id);
         }
         for topic in &holdings.topics {
             let name = &*topic.name;
@@ -199,20 +202,26 @@ pub(crate) fn reconcile<'a, P: Iterator<Item = Logged<'a>>, E>(
 
 impl<'a, E> Reconciler<'a, E> {
     /// Lists the replicas of a topic, by partition and then by node.
-    fn surviving_replicas(&self, holders: &[BrokerTopic<'_>]) -> Vec<Held> {
+    fn surviving_replicas(&self, holders: &[BrokerTopic<'_>]) -> Vec<SurvivingReplica> {
         let mut on_disk = Vec::new();
         for holder in holders {
             let holdings = self.survivors.holdings.get(&holder.node_id);
-            on_disk.extend(holder.topic.replicas.iter().map(|replica| Held {
-                partition: replica.partition,
-                node_id: holder.node_id,
-                log_start: holdings.map_or(0, |holdings| {
-                    holdings.log_start(&holder.topic.name, replica.partition)
-                }),
-                end: replica.end(),
-                directory: holdings.and_then(|holdings| holdings.directory_of(replica)),
-                is_whole: replica.is_whole,
-            }));
+            on_disk.extend(
+                holder
+                    .topic
+                    .replicas
+                    .iter()
+                    .map(|replica| SurvivingReplica {
+                        partition: replica.partition,
+                        node_id: holder.node_id,
+                        log_start: holdings.map_or(0, |holdings| {
+                            holdings.log_start(&holder.topic.name, replica.partition)
+                        }),
+                        end: replica.end(),
+                        directory: holdings.and_then(|holdings| holdings.directory_of(replica)),
+                        is_intact: replica.is_whole,
+                    }),
+            );
         }
         on_disk.sort_by_key(|replica| replica.partition);
         on_disk.dedup_by_key(|replica| [replica.partition, replica.node_id]);
@@ -232,7 +241,7 @@ impl<'a, E> Reconciler<'a, E> {
 
     fn add_source_topic(
         &mut self,
-        topic: SourceTopic<'a, impl Iterator<Item = Logged<'a>>>,
+        topic: SourceTopic<'a, impl Iterator<Item = SourcePartition<'a>>>,
     ) -> Result<(), E> {
         let name = topic.name;
         let id = topic.id;
@@ -240,10 +249,10 @@ impl<'a, E> Reconciler<'a, E> {
             .unmatched
             .remove(&TopicKey { name, id })
             .unwrap_or_default();
-        let partitions: Vec<Logged<'_>> = topic.partitions.collect();
+        let partitions: Vec<SourcePartition<'_>> = topic.partitions.collect();
         let replicas = partitions.iter().flat_map(|source| source.lists.replicas);
         let mut unread = replicas.filter(|id| self.survivors.is_partly_unread(**id));
-        self.forecast.unseen.extend(unread.clone());
+        self.forecast.unread_brokers.extend(unread.clone());
         // If no replica survives and exactly one newer topic has the name, the topic was deleted
         // and created again in the lost part of the metadata log.
         let is_gone = holders.is_empty() && unread.next().is_none();
@@ -310,8 +319,8 @@ impl<'a, E> Reconciler<'a, E> {
         &mut self,
         key: TopicKey<'_>,
         first: i32,
-        on_disk: &[Held],
-    ) -> Result<Vec<Lost>, E> {
+        on_disk: &[SurvivingReplica],
+    ) -> Result<Vec<LossyPartition>, E> {
         let mut rest = on_disk;
         let mut losses = Vec::new();
         let Some(highest) = on_disk.last().map(|replica| replica.partition) else {
@@ -331,13 +340,13 @@ impl<'a, E> Reconciler<'a, E> {
                 &holders
             };
             self.gaps_left = self.gaps_left.saturating_sub(on_disk.is_empty().into());
-            let lists = Lists {
+            let lists = ReplicaLists {
                 leader: -1,
                 replicas,
                 isr: replicas,
-                ..Lists::default()
+                ..ReplicaLists::default()
             };
-            let source = Logged {
+            let source = SourcePartition {
                 index,
                 lists,
                 partition: None,
@@ -356,24 +365,24 @@ impl<'a, E> Reconciler<'a, E> {
     fn add_partition(
         &mut self,
         topic_id: Uuid,
-        source: Logged<'_>,
-        on_disk: &[Held],
-    ) -> Result<Option<Lost>, E> {
+        source: SourcePartition<'_>,
+        on_disk: &[SurvivingReplica],
+    ) -> Result<Option<LossyPartition>, E> {
         let leadership = choose_leadership(source.lists, on_disk, self.survivors);
         (self.emit)(MetadataChange::Partition {
             topic_id,
-            logged: source,
-            next: &leadership,
-            held: on_disk,
+            source,
+            leadership: &leadership,
+            on_disk,
         })?;
-        self.forecast.has_laggards |= leadership.has_lagging_replica;
+        self.forecast.has_lagging_replicas |= leadership.has_lagging_replica;
         let index = source.index;
-        Ok(leadership.loss.map(|loss| Lost { index, loss }))
+        Ok(leadership.loss.map(|loss| LossyPartition { index, loss }))
     }
 
     /// Returns whether the partitions from `first` on can be added without too many gaps. The
     /// number of replicas serves as an upper bound for the number of surviving partitions.
-    fn is_within_gap_limit(&self, first: i32, on_disk: &[Held]) -> bool {
+    fn is_within_gap_limit(&self, first: i32, on_disk: &[SurvivingReplica]) -> bool {
         let gaps = self.gaps_left.min(MAX_GAPS_PER_TOPIC);
         on_disk.last().is_none_or(|last| {
             let span = usize::try_from(last.partition.saturating_sub(first));
@@ -400,7 +409,10 @@ fn is_valid_topic_name(name: &str) -> bool {
 }
 
 /// Returns the replicas of partition `index`, and advances the sorted slice `rest` past them.
-fn split_off_partition<'a>(rest: &mut &'a [Held], index: i32) -> &'a [Held] {
+fn split_off_partition<'a>(
+    rest: &mut &'a [SurvivingReplica],
+    index: i32,
+) -> &'a [SurvivingReplica] {
     let before = rest.iter().take_while(|replica| replica.partition < index);
     *rest = rest.get(before.count()..).unwrap_or_default();
     let matching = rest.iter().take_while(|replica| replica.partition == index);

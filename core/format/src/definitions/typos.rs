@@ -15,7 +15,7 @@ pub(super) fn nearest(
     let max_edits = if name.len() < LONG_NAME_BYTES { 1 } else { 2 };
     let distance_to = |key: &str| {
         (0..=max_edits)
-            .find(|edits| is_within(name.as_bytes(), key.as_bytes(), *edits))
+            .find(|edits| is_within_edit_distance(name.as_bytes(), key.as_bytes(), *edits))
             .or_else(|| has_same_words(&name, key).then_some(1))
     };
     let candidates = keys.filter_map(|key| Some((distance_to(key)?, key)));
@@ -24,7 +24,7 @@ pub(super) fn nearest(
 
 /// Returns whether at most `max_edits` edits turn `name` into `key`. An edit inserts, deletes or
 /// replaces a byte, or swaps two adjacent bytes.
-pub fn is_within(mut name: &[u8], mut key: &[u8], max_edits: usize) -> bool {
+pub fn is_within_edit_distance(mut name: &[u8], mut key: &[u8], max_edits: usize) -> bool {
     if name.len().abs_diff(key.len()) > max_edits {
         return false;
     }
@@ -41,10 +41,10 @@ pub fn is_within(mut name: &[u8], mut key: &[u8], max_edits: usize) -> bool {
         let after_swap = name_rest
             .strip_prefix(&[*key_byte])
             .zip(key_rest.strip_prefix(&[*name_byte]));
-        is_within(name_rest, key_rest, edits_left)
-            || is_within(name_rest, key, edits_left)
-            || is_within(name, key_rest, edits_left)
-            || after_swap.is_some_and(|(name, key)| is_within(name, key, edits_left))
+        is_within_edit_distance(name_rest, key_rest, edits_left)
+            || is_within_edit_distance(name_rest, key, edits_left)
+            || is_within_edit_distance(name, key_rest, edits_left)
+            || after_swap.is_some_and(|(name, key)| is_within_edit_distance(name, key, edits_left))
     })
 }
 
