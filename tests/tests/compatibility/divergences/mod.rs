@@ -2,8 +2,7 @@
 //! both the intended differences from `kafka-storage format` and the required
 //! matches.
 //!
-//! `rows.tsv` lists how the names of each row's cases begin. Kafka's messages
-//! are those of 4.3.1, or of 4.4 if the row says so.
+//! Kafka's messages are those of 4.3.1, or of 4.4 if the row says so.
 #![expect(
     clippy::too_many_lines,
     reason = "the list of a module's cases is long, each case in it is short"
