@@ -36,6 +36,7 @@ extern crate std;
 mod cluster;
 #[doc(hidden)]
 pub mod config_finding;
+mod date_time;
 pub mod doctor;
 pub mod dump;
 #[doc(hidden)]

@@ -12,7 +12,6 @@ mod directory_checks;
 mod filter;
 mod options;
 mod sinks;
-mod time;
 mod verified;
 mod verify;
 
@@ -25,6 +24,8 @@ use krabka_format_formatter::filesystem::{Directory, Fault, Filesystem, FsError,
 
 use crate::metadata_log::{Purpose, Scan, Sink, Totals};
 
+pub(crate) use crate::date_time::IsoTime;
+pub use crate::date_time::{parse_time, parse_zoned_time};
 pub use crate::metadata_log::content::CONTROL_TYPES;
 pub use crate::metadata_log::left_out::LeftOut;
 pub use crate::metadata_log::order::{reads_file, sort_paths};
@@ -33,8 +34,6 @@ pub use crate::metadata_log::scan::Wait;
 pub use crate::metadata_log::verdict::{Contents, Extent, Findings, NotRead, State, Verdict};
 pub use filter::{Filter, GivenTime};
 pub use options::{Form, Options, reads_directory};
-pub(crate) use time::IsoTime;
-pub use time::{parse_time, parse_zoned_time};
 pub use verified::{FileState, Verified, VerifiedFile};
 
 /// A dump of several files.

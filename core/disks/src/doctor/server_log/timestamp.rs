@@ -1,10 +1,9 @@
 //! The timestamps of Loki's exports: a Unix time, or RFC 3339.
 
-use alloc::format;
-
 use serde::Deserialize;
 use serde_json::Value;
-use time::{Date, Month, UtcOffset};
+
+use crate::date_time::parse_zoned_nanoseconds;
 
 const NANOSECONDS_PER_SECOND: i128 = 1_000_000_000;
 
@@ -29,32 +28,6 @@ impl Timestamp {
             nanoseconds => Self(nanoseconds),
         }
     }
-
-    fn from_rfc_3339(text: &str) -> Option<Self> {
-        let two_digits = |at: usize| text.get(at..)?.get(..2)?.parse::<u8>().ok();
-        let year = text.get(..4)?.parse().ok()?;
-        let month = Month::try_from(two_digits(5)?).ok()?;
-        let date = Date::from_calendar_date(year, month, two_digits(8)?).ok()?;
-        let rest = text.get(19..)?.trim_start_matches('.');
-        let (fraction, zone) = rest.split_at_checked(rest.find(['Z', '+', '-'])?)?;
-        // Go omits the trailing zeros of the fraction.
-        let nanoseconds = format!("{fraction:0<9.9}").parse().ok()?;
-        let local = date.with_hms_nano(
-            two_digits(11)?,
-            two_digits(14)?,
-            two_digits(17)?,
-            nanoseconds,
-        );
-        let offset = if zone == "Z" {
-            UtcOffset::UTC
-        } else {
-            let (hours, minutes) = zone.split_once(':')?;
-            UtcOffset::from_hms(hours.parse().ok()?, minutes.parse().ok()?, 0).ok()?
-        };
-        Some(Self(
-            local.ok()?.assume_offset(offset).unix_timestamp_nanos(),
-        ))
-    }
 }
 
 impl TryFrom<Value> for Timestamp {
@@ -64,7 +37,7 @@ impl TryFrom<Value> for Timestamp {
         let number = value.as_u64().or_else(|| value.as_str()?.parse().ok());
         number
             .map(Self::from_unix_time)
-            .or_else(|| Self::from_rfc_3339(value.as_str()?))
+            .or_else(|| parse_zoned_nanoseconds(value.as_str()?).map(Self))
             .ok_or("not a timestamp")
     }
 }

@@ -5,7 +5,7 @@ use core::ops::Range;
 
 use krabka_format_formatter::Code;
 
-use crate::dump::time::{IsoTime, Spelling, parse_spelled};
+use crate::date_time::{IsoTime, Spelling, parse_spelled};
 use crate::metadata_log::Diagnosis;
 
 /// The time from the beginning of a day to its last millisecond.

@@ -15,8 +15,8 @@ use krabka_format_formatter::records::kafka::metadata;
 use krabka_format_formatter::shown::Shown;
 
 use super::{bootstrap, payload};
+use crate::date_time::IsoTime;
 use crate::dump::options::Options;
-use crate::dump::time::IsoTime;
 use crate::metadata_log::content::Content;
 use crate::metadata_log::file_name::{FileKind, file_name};
 use crate::metadata_log::{Event, Payload, Report, Sink};

@@ -1,10 +1,12 @@
-//! Parses and prints record timestamps, as milliseconds since the epoch or in RFC 3339.
+//! Parses and prints times, for flags, record timestamps and exported server logs.
 
 use alloc::vec::Vec;
 use core::fmt;
 
 use krabka_format_formatter::java::number::parse_digits;
-use time::{Date, Month, UtcDateTime};
+use time::{Date, Duration, Month, UtcDateTime};
+
+const NANOSECONDS_PER_MS: i128 = 1_000_000;
 
 /// A time in milliseconds, printed in the format of RFC 3339. Outside the years 1970 to 9999, the
 /// number of milliseconds is printed.
@@ -16,14 +18,16 @@ impl fmt::Display for IsoTime {
         let (0.., Ok(time)) = (self.0, UtcDateTime::from_unix_timestamp(self.0 / 1000)) else {
             return write!(f, "{}", self.0);
         };
-        let (date, (hour, minute, second), ms) = (time.date(), time.as_hms(), self.0 % 1000);
+        let date = time.date();
+        let (hour, minute, second) = time.as_hms();
+        let ms = self.0 % 1000;
         write!(f, "{date}T{hour:02}:{minute:02}:{second:02}.{ms:03}Z")
     }
 }
 
 /// The format in which a time was written.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Spelling {
+pub(crate) enum Spelling {
     Number,
     Date,
     WithoutZone,
@@ -32,7 +36,7 @@ pub(super) enum Spelling {
 
 /// Parses a time: milliseconds since the epoch, RFC 3339, or the form of Kafka's own logs. The
 /// seconds, the zone or all but the date may be left out. Without a zone, the time is UTC:
-/// [`GivenTime`](super::GivenTime) has a note for this. A fraction of a second is cut to
+/// [`GivenTime`](crate::dump::GivenTime) has a note for this. A fraction of a second is cut to
 /// milliseconds.
 ///
 /// ```
@@ -56,51 +60,65 @@ pub fn parse_zoned_time(text: &str) -> Option<i64> {
 }
 
 /// Parses a time as [`parse_time`] does, and also returns how it is written.
-pub(super) fn parse_spelled(text: &str) -> Option<(i64, Spelling)> {
+pub(crate) fn parse_spelled(text: &str) -> Option<(i64, Spelling)> {
     let text = text.trim();
     if let Some(ms) = parse_digits(text) {
         return Some((ms, Spelling::Number));
     }
+    let (since_epoch, spelling) = parse_calendar_time(text)?;
+    let ms = since_epoch
+        .whole_nanoseconds()
+        .div_euclid(NANOSECONDS_PER_MS);
+    Some((ms.try_into().ok()?, spelling))
+}
+
+/// Parses a time with its zone into nanoseconds since the epoch.
+pub(crate) fn parse_zoned_nanoseconds(text: &str) -> Option<i128> {
+    let (since_epoch, spelling) = parse_calendar_time(text)?;
+    (spelling == Spelling::WithZone).then(|| since_epoch.whole_nanoseconds())
+}
+
+/// Parses a date with an optional time and zone into the duration since the epoch.
+fn parse_calendar_time(text: &str) -> Option<(Duration, Spelling)> {
     // Kafka's logs have their times in brackets.
     let inner = text
         .strip_prefix('[')
         .and_then(|rest| rest.strip_suffix(']'));
     let text = inner.unwrap_or(text);
     let Some((date, time)) = text.split_once(['T', 't', ' ']) else {
-        return Some((midnight_ms(text)?, Spelling::Date));
+        return Some((parse_date(text)?, Spelling::Date));
     };
     let zone = time.find(['Z', 'z', 'U', '+', '-', ' ']);
     let (time, zone) = time.split_at_checked(zone.unwrap_or(time.len()))?;
-    let ms = midnight_ms(date)?.checked_add(time_of_day_ms(time)?)?;
+    let local = parse_date(date)?.checked_add(parse_time_of_day(time)?)?;
     if zone.is_empty() {
-        return Some((ms, Spelling::WithoutZone));
+        return Some((local, Spelling::WithoutZone));
     }
-    let offset_ms = offset_ms(zone.trim_start())?;
-    Some((ms.checked_sub(offset_ms)?, Spelling::WithZone))
+    let offset = parse_offset(zone.trim_start())?;
+    Some((local.checked_sub(offset)?, Spelling::WithZone))
 }
 
 /// Returns the time at which a date begins in UTC.
-fn midnight_ms(date: &str) -> Option<i64> {
+fn parse_date(date: &str) -> Option<Duration> {
     let (year, rest) = date.split_once('-').filter(|(year, _)| year.len() == 4)?;
     let [month, day] = pairs(rest, '-')?;
     let year = parse_digits(year).filter(|year| *year >= 1970)?;
     let date = Date::from_calendar_date(year, Month::try_from(month).ok()?, day).ok()?;
-    date.midnight().as_utc().unix_timestamp().checked_mul(1000)
+    Some(Duration::seconds(date.midnight().as_utc().unix_timestamp()))
 }
 
 /// Parses `12:00`, or `12:00:00` with or without a fraction. A leap second is allowed.
-fn time_of_day_ms(text: &str) -> Option<i64> {
+fn parse_time_of_day(text: &str) -> Option<Duration> {
     let (whole, fraction) = text.split_once(['.', ',']).unwrap_or((text, "0"));
     let short = pairs(text, ':').map(|[hour, minute]| [hour, minute, 0]);
     let [hour @ ..24, minute @ ..60, second @ ..=60] = short.or(pairs(whole, ':'))? else {
         return None;
     };
     let is_fraction = !fraction.is_empty() && fraction.bytes().all(|byte| byte.is_ascii_digit());
-    let ms = is_fraction.then(|| parse_digits(&alloc::format!("{fraction:0<3.3}")))??;
-    let parts = [(hour, 3_600_000), (minute, 60_000), (second, 1000)];
-    parts.iter().try_fold(ms, |sum: i64, (count, each)| {
-        sum.checked_add(i64::from(*count).checked_mul(*each)?)
-    })
+    let nanoseconds = is_fraction.then(|| parse_digits(&alloc::format!("{fraction:0<9.9}")))??;
+    Duration::hours(hour.into())
+        .checked_add(Duration::minutes(minute.into()))?
+        .checked_add(Duration::new(second.into(), nanoseconds))
 }
 
 /// Parses `N` numbers of two digits each, separated by `between`.
@@ -110,10 +128,10 @@ fn pairs<const N: usize>(text: &str, between: char) -> Option<[u8; N]> {
     numbers?.try_into().ok()
 }
 
-/// Returns the offset of a time zone from UTC, in milliseconds.
-fn offset_ms(zone: &str) -> Option<i64> {
+/// Returns the offset of a time zone from UTC.
+fn parse_offset(zone: &str) -> Option<Duration> {
     if let "Z" | "z" | "UTC" = zone {
-        return Some(0);
+        return Some(Duration::ZERO);
     }
     let (sign, time) = zone.split_at_checked(1)?;
     let (hours, rest) = time.split_at_checked(2)?;
@@ -122,10 +140,11 @@ fn offset_ms(zone: &str) -> Option<i64> {
     } else {
         rest.strip_prefix(':').unwrap_or(rest)
     };
-    let ms = time_of_day_ms(&[hours, ":", minutes].concat()).filter(|_| minutes.len() == 2)?;
+    let offset =
+        parse_time_of_day(&[hours, ":", minutes].concat()).filter(|_| minutes.len() == 2)?;
     match sign {
-        "+" => Some(ms),
-        "-" => ms.checked_neg(),
+        "+" => Some(offset),
+        "-" => offset.checked_neg(),
         _ => None,
     }
 }
@@ -194,5 +213,12 @@ mod tests {
         ] {
             assert_eq!(parse_time(text), None, "{text}");
         }
+    }
+
+    /// The number is that of GNU `date +%s%N`.
+    #[test]
+    fn keeps_nanoseconds_and_the_sign_of_a_small_offset() {
+        let parsed = parse_zoned_nanoseconds("2026-01-01T00:00:00.00000012-00:30");
+        assert_eq!(parsed, Some(1_767_227_400_000_000_120));
     }
 }
