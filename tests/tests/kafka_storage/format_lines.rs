@@ -121,3 +121,14 @@ fn strict_refuses_an_empty_metadata_log_beside_unformatted_partitions() {
         assert_eq!(ran.exit != 0, is_refused, "{ran:#?}");
     }
 }
+
+/// Beside a metadata log, a format writes no bootstrap records.
+#[test]
+fn a_name_that_only_ends_in_log_is_no_metadata_log() {
+    let home = node(&[DYNAMIC]);
+    home.bash("mkdir -p d1/__cluster_metadata-0; touch d1/__cluster_metadata-0/catalog")
+        .assert_output(0, "");
+    home.bash(&format!("{FORMAT} --standalone"))
+        .assert_output(1, "catalog");
+    assert!(!home.path().join("d1/meta.properties").exists());
+}

@@ -119,7 +119,8 @@ fn inspect_for_adoption(
             let log = directory.open_directory(METADATA_PARTITION)?;
             let entries = log.list(MAX_METADATA_LOG_ENTRIES)?.into_iter();
             let names: Vec<String> = entries.map(|entry| entry.name).collect();
-            if names.iter().any(|name| name.ends_with("log")) {
+            let is_segment = |name: &String| matches!(name.rsplit_once('.'), Some((_, "log")));
+            if names.iter().any(is_segment) {
                 kept = KeptContent::MetadataLog;
             } else {
                 leftovers.metadata_partition = Some(false);
