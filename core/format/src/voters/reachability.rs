@@ -32,7 +32,8 @@ pub fn is_own_machine(host: &str) -> bool {
 
 /// Returns whether a listener on this host accepts only local connections.
 pub fn is_loopback(host: &str) -> bool {
-    is_own_machine(host) && !matches!(host, "0.0.0.0" | "::")
+    let address = parse_ip(split_scope(host).0);
+    is_own_machine(host) && !address.is_some_and(|address| address.is_unspecified())
 }
 
 /// A normalised host and port, so that different spellings of one address compare equal.
@@ -164,5 +165,13 @@ mod tests {
         ] {
             assert!(!is_own_machine(host), "{host}");
         }
+    }
+
+    #[test]
+    fn no_spelling_of_a_wildcard_is_loopback() {
+        for host in ["0.0.0.0", "::", "::0", "0:0:0:0:0:0:0:0"] {
+            assert!(!is_loopback(host), "{host}");
+        }
+        assert!(is_loopback("::1") && is_loopback("localhost"));
     }
 }
