@@ -27,6 +27,7 @@ mod released;
 mod reported_problems;
 mod repository;
 mod repository_cases;
+mod rule_boundaries;
 mod rules;
 mod secrets;
 mod shells;

@@ -37,7 +37,7 @@ impl InitEffects {
             match program {
                 None => true,
                 Some("rm" | "rmdir") => {
-                    self.removes_lost_and_found = true;
+                    self.removes_lost_and_found |= command.contains("lost+found");
                     words.all(|word| word.starts_with('-') || word.contains("/lost+found"))
                 }
                 Some(name) => {

@@ -44,6 +44,9 @@ pub(super) fn check(yaml: &Yaml, findings: &mut Vec<ConfigFinding>) {
                 _ if !KNOWN_RESOURCES.contains(&name) || text.contains(['$', '{', 'e']) => {
                     field_not_checked(name)
                 }
+                None if text.contains('E') && text.parse::<f64>().is_ok() => {
+                    field_not_checked(name)
+                }
                 None => quantity_malformed(name),
                 Some(request)
                     if kind == "requests"
@@ -82,10 +85,14 @@ fn parse_quantity(text: &str) -> Option<u128> {
         "M" => 1_000_000_000,
         "G" => 1_000_000_000_000,
         "T" => 1_000_000_000_000_000,
+        "P" => 1_000_000_000_000_000_000,
+        "E" => 1_000_000_000_000_000_000_000,
         "Ki" => 1000 << 10,
         "Mi" => 1000 << 20,
         "Gi" => 1000 << 30,
         "Ti" => 1000 << 40,
+        "Pi" => 1000 << 50,
+        "Ei" => 1000 << 60,
         _ => return None,
     };
     let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));

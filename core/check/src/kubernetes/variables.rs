@@ -250,7 +250,7 @@ impl Environment {
         if let Lookup::Found(object) = context.find(kind, name) {
             return Some(object);
         }
-        if !source.at(&["optional"]).is_some_and(Yaml::is_on) {
+        if !is_optional(source) {
             let not_checked = object_missing(StaticText(kind.name()), name);
             self.missing_objects
                 .push(ConfigFinding::new(&source.place, not_checked));
@@ -299,7 +299,7 @@ impl Environment {
         let name = named.text_at(&["name"]).unwrap_or_default();
         let object = match context.find(kind, name) {
             Lookup::Found(object) => object,
-            Lookup::Missing if named.text_at(&["optional"]) == Some("true") => return Ok(()),
+            Lookup::Missing if is_optional(named) => return Ok(()),
             Lookup::Missing | Lookup::Ambiguous => {
                 // The unknown object may override any variable from the earlier ones.
                 self.variables.clear();
@@ -425,7 +425,7 @@ impl Environment {
             return Some(self.read_entry(&entry, object, &place));
         }
         // Only a note: the object may be a stub whose keys a CI pipeline fills in.
-        if named.text_at(&["optional"]) != Some("true") {
+        if !is_optional(named) {
             let problem = key_missing(StaticText(kind.name()), name, key);
             self.findings.push(ConfigFinding::new(&place, problem));
         }
@@ -512,4 +512,8 @@ fn mark_envsubst_placeholders(value: &PartialText, container: &Yaml) -> PartialT
     }
     result.append(value.derive(rest));
     result
+}
+
+fn is_optional(reference: &Yaml) -> bool {
+    reference.at(&["optional"]).is_some_and(Yaml::is_on)
 }

@@ -1,0 +1,57 @@
+//! Small edits of the inputs in `tests/data/rules`, on both sides of a rule's boundary.
+
+use krabka_format_tests::golden;
+use krabka_format_tests::storage::Home;
+
+/// Checks an input after one replacement, and returns whether `rule` is among the findings.
+fn reports(rule: &str, input: &str, old: &str, new: &str) -> bool {
+    let text = golden::text(&format!("rules/{input}.txt"));
+    assert!(text.contains(old), "{input} lacks {old}");
+    let home = Home::bare();
+    for file in text.replace(old, new).split("\n==> ").skip(1) {
+        let (name, content) = file.split_once('\n').unwrap();
+        home.write(name, content);
+    }
+    let answer = home.bash("krabka-format check --json *.yaml").json();
+    let findings = answer["findings"].as_array().unwrap();
+    findings.iter().any(|finding| finding["rule"] == rule)
+}
+
+#[test]
+fn every_suffix_of_a_kubernetes_quantity_is_valid() {
+    for (quantity, is_malformed) in [("1E9", false), ("1Pi", false), ("1E", false), ("1GB", true)] {
+        let limit = format!("resources: {{limits: {{memory: {quantity}}}}}\n          env:");
+        let is_reported = reports(
+            "kubernetes/quantity-malformed",
+            "container/lost-and-found",
+            "env:",
+            &limit,
+        );
+        assert_eq!(is_reported, is_malformed, "{quantity}");
+    }
+}
+
+/// kubectl reads YAML 1.1, in which `yes` is a boolean.
+#[test]
+fn yes_makes_a_reference_optional() {
+    let rule = "kubernetes/key-missing";
+    assert!(!reports(
+        rule,
+        rule,
+        "key: rack",
+        "key: rack, optional: yes"
+    ));
+    assert!(reports(rule, rule, "key: rack", "key: rack, optional: no"));
+}
+
+#[test]
+fn removing_another_file_leaves_lost_and_found() {
+    let rule = "container/lost-and-found";
+    for (path, remains) in [("/data/lost+found", false), ("/data/old", true)] {
+        let init = format!(
+            "initContainers: [{{name: clean, image: busybox, command: [rm, -rf, {path}], \
+             volumeMounts: [{{name: data, mountPath: /data}}]}}]\n      containers:"
+        );
+        assert_eq!(reports(rule, rule, "containers:", &init), remains, "{path}");
+    }
+}
