@@ -55,3 +55,17 @@ fn removing_another_file_leaves_lost_and_found() {
         assert_eq!(reports(rule, rule, "containers:", &init), remains, "{path}");
     }
 }
+
+#[test]
+fn only_a_wasm_image_has_the_wasm_entrypoint() {
+    for (image, is_missing) in [("krabka-format-wasm", false), ("krabka-format", true)] {
+        let service = format!("{image}:0.4.0\n    entrypoint: /krabka-format.wasm");
+        let is_reported = reports(
+            "formatter/program-missing",
+            "formatter/krabka-names",
+            "krabka-format:0.4.0",
+            &service,
+        );
+        assert_eq!(is_reported, is_missing, "{image}");
+    }
+}

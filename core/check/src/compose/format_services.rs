@@ -2,7 +2,7 @@
 //! a node waits for with `depends_on`.
 
 use alloc::collections::{BTreeMap, BTreeSet};
-use alloc::string::ToString as _;
+use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
@@ -62,11 +62,13 @@ pub(super) struct FormatServices<'a> {
     awaited: BTreeSet<&'a str>,
 }
 
-fn has_image(service: &Service, files: &FileCache<'_>, matches: fn(&str) -> bool) -> bool {
-    let image = service
-        .last("image")
-        .and_then(|image| image.text(files).ok());
-    image.is_some_and(|image| matches(image_name(&image.text)))
+fn service_image_name(service: &Service, files: &FileCache<'_>) -> Option<String> {
+    let image = service.last("image")?.text(files).ok()?;
+    Some(image_name(&image.text).into())
+}
+
+fn formatter_image(service: &Service, files: &FileCache<'_>) -> Option<FormatterImage> {
+    FormatterImage::from_image_name(&service_image_name(service, files)?)
 }
 
 /// Reads the command, mounts and user of a service, and reports its unchecked fields.
@@ -108,12 +110,11 @@ fn read_format(
 ) -> Result<Option<FormatContainer>, ConfigFinding> {
     let process = read_process(service, Some(FORMATTER_UID), files, findings)?;
     let at_service = |problem| ConfigFinding::new(&service.place, problem);
-    if !has_image(service, files, |name| {
-        FormatterImage::from_image_name(name) == Some(FormatterImage::Native)
-    }) {
+    let image = formatter_image(service, files);
+    if image != Some(FormatterImage::Native) {
         findings.push(at_service(runtime_unknown()));
     }
-    if let Some(problem) = FormatterImage::Native.check_entrypoint(&process) {
+    if let Some(problem) = image.and_then(|image| image.check_entrypoint(&process)) {
         return Err(at_service(problem));
     }
     let restart = service
@@ -137,9 +138,7 @@ impl<'a> FormatServices<'a> {
     ) -> Self {
         let mut formats = Self::default();
         for service in services {
-            if !has_image(service, files, |name| {
-                FormatterImage::from_image_name(name).is_some()
-            }) {
+            if formatter_image(service, files).is_none() {
                 continue;
             }
             let mut findings = Vec::new();
@@ -184,7 +183,9 @@ impl<'a> FormatServices<'a> {
         files: &mut FileCache<'_>,
         deployment: &mut Deployment,
     ) -> bool {
-        if self.by_service.is_empty() || !has_image(service, files, krabka::is_krabka) {
+        if self.by_service.is_empty()
+            || !service_image_name(service, files).is_some_and(|name| krabka::is_krabka(&name))
+        {
             return false;
         }
         let Some(format) = self.awaited_by(service, files) else {
