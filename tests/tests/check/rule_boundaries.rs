@@ -69,3 +69,23 @@ fn only_a_wasm_image_has_the_wasm_entrypoint() {
         assert_eq!(is_reported, is_missing, "{image}");
     }
 }
+
+#[test]
+fn indentation_separates_the_words_of_a_dockerfile() {
+    let home = Home::bare();
+    home.write("compose.yaml", "services:\n  kafka:\n    build: .\n");
+    let variables = [
+        "KAFKA_NODE_ID=1",
+        "KAFKA_PROCESS_ROLES=controller",
+        "KAFKA_LISTENERS=CONTROLLER://:9093",
+        "KAFKA_CONTROLLER_LISTENER_NAMES=CONTROLLER",
+        "KAFKA_CONTROLLER_QUORUM_VOTERS=1@kafka:9093",
+    ];
+    let continued = variables.join("\\\n  ");
+    home.write(
+        "Dockerfile",
+        format!("FROM apache/kafka:4.3.1\n  ENV {continued}\n"),
+    );
+    home.bash("krabka-format check compose.yaml")
+        .assert_output(0, "1 node checked");
+}

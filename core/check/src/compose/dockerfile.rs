@@ -91,8 +91,9 @@ pub(super) fn read(service: &Service, files: &mut FileCache<'_>) -> Option<Built
     let mut instruction = String::new();
     let mut first_line = 0;
     for (number, line) in (1..).zip(file.text.lines()) {
-        let line = line.trim();
-        if line.is_empty() || line.starts_with('#') {
+        // The indentation of a continuation line may be all that separates two words.
+        let line = line.trim_end();
+        if line.is_empty() || line.trim_start().starts_with('#') {
             continue;
         }
         if instruction.is_empty() {
@@ -100,7 +101,10 @@ pub(super) fn read(service: &Service, files: &mut FileCache<'_>) -> Option<Built
         }
         instruction.push_str(line.strip_suffix('\\').unwrap_or(line));
         if !line.ends_with('\\') {
-            reader.add(&core::mem::take(&mut instruction), &file.line(first_line));
+            reader.add(
+                core::mem::take(&mut instruction).trim_start(),
+                &file.line(first_line),
+            );
         }
     }
     reader.built.base.is_some().then_some(reader.built)
