@@ -256,7 +256,10 @@ pub fn rule_list() -> String {
     let rows = RULE_TEXTS.iter().copied().flatten();
     let sorted: BTreeMap<&str, &RuleTexts> = rows.map(|row| (row.rule.name, row)).collect();
     let line = |(name, row): (&str, &RuleTexts)| {
-        let text = [row.message, row.help].join(" ");
+        // A message that is only a placeholder says nothing about the rule.
+        let is_placeholder = !row.message.contains(' ');
+        let message = if is_placeholder { row.meaning } else { row.message };
+        let text = [message, row.help].join(" ");
         let text = text.trim_end().replace("{{", "{").replace("}}", "}");
         let text = text.replace('|', "\\|").replace('`', "'");
         let is_strict = row.rule.severity.is_strict_note();
