@@ -120,7 +120,7 @@ pub struct ProcessStreams {
 struct Terminals {
     stdout: Option<Screen>,
     stderr: Option<Screen>,
-    /// A pointer, so that the program for init containers does not link the layout code.
+    /// A function pointer, so that `krabka-format-init` does not link the code that wraps text.
     print: fn(&mut ProcessStreams, &Line),
 }
 

@@ -258,7 +258,11 @@ pub fn rule_list() -> String {
     let line = |(name, row): (&str, &RuleTexts)| {
         // A message that is only a placeholder says nothing about the rule.
         let is_placeholder = !row.message.contains(' ');
-        let message = if is_placeholder { row.meaning } else { row.message };
+        let message = if is_placeholder {
+            row.meaning
+        } else {
+            row.message
+        };
         let text = [message, row.help].join(" ");
         let text = text.trim_end().replace("{{", "{").replace("}}", "}");
         let text = text.replace('|', "\\|").replace('`', "'");

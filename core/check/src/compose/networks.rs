@@ -102,10 +102,11 @@ pub(super) struct Networks {
     published: BTreeSet<u16>,
     /// True if containers have names that the file does not show.
     pub(super) may_have_unknown_names: bool,
+    /// The hosts that `--outside-name` declares.
     pub(super) outside: OutsideNames,
     /// The machines that `network_mode` shares between containers.
     shared: BTreeSet<Arc<str>>,
-    /// The ports of each machine at which another service certainly bootstraps.
+    /// The ports of each machine that another service is known to use in `bootstrap.servers`.
     pub(super) client_ports: BTreeMap<Arc<str>, BTreeSet<u16>>,
 }
 
@@ -146,6 +147,7 @@ impl Networks {
         let profiles = service.items("profiles");
         let profiles = profiles.iter().map(|name| text(name).text.as_str().into());
         let [_, host_name] = explicit_names;
+        // Interpolation leaves a NUL in place of a variable without a value.
         let is_known = !networks.iter().any(|name: &String| name.contains('\0'));
         self.services.push(ServiceNetwork {
             is_in_dns: mode

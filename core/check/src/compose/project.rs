@@ -125,7 +125,7 @@ impl Project {
                 Err(note) if note.code() == Code::NotChecked => {
                     // The missing file may change any service.
                     for service in project.services.values_mut() {
-                        service.unread_base = Some(note.clone());
+                        service.unread_definition = Some(note.clone());
                     }
                     project.notes.push(note);
                 }
@@ -154,7 +154,8 @@ impl Project {
                 .notes
                 .push(ConfigFinding::new(&file.whole(), path_needs(&name)));
         }
-        // If `COMPOSE_FILE` listed a discovered file, the selection would be `Variable`.
+        // `COMPOSE_FILE` does not list this file if the variable is unset, or if the directory
+        // search has found the file on its own.
         let is_unlisted = list.is_none() || matches!(selection, Selection::Discovered);
         project.has_all_files = selection.is_exact() || (is_unlisted && has_default_name);
         Ok(project)
@@ -261,7 +262,7 @@ impl Project {
                 apply_tags(&mut service.effective, yaml, &files.budget)?;
                 match extend(service, scope.with(yaml), document, files, 0) {
                     Err(note) if note.code() == Code::NotChecked => {
-                        service.unread_base = Some(note);
+                        service.unread_definition = Some(note);
                     }
                     other => other?,
                 }

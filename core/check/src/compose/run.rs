@@ -287,7 +287,7 @@ fn validate(
         // A file without a default name is often one of several that are passed with `-f`.
         let mut services = project.services.values();
         let is_complete =
-            project.has_all_files && services.all(|service| service.unread_base.is_none());
+            project.has_all_files && services.all(|service| service.unread_definition.is_none());
         findings.append(&mut consistency::check(project, is_complete, files));
     }
     Ok(findings)

@@ -158,7 +158,7 @@ impl SchemaValidator {
             let problem = key_misplaced(&service.name);
             return Err(ConfigFinding::new(&service.place, problem));
         }
-        let has_unknown_base = is_partial || service.unread_base.is_some();
+        let has_unknown_base = is_partial || service.unread_definition.is_some();
         let mut earlier = BTreeSet::new();
         for (index, ScopedValue { yaml, .. }) in service.definitions.iter().enumerate() {
             self.is_merged = yaml.is_null() && (has_unknown_base || index > 0);

@@ -167,7 +167,7 @@ pub(super) struct Service {
     /// The definitions after `!reset` and `!override` are applied.
     pub(super) effective: Vec<ScopedValue>,
     /// The note about a base definition or an overlay file that could not be read.
-    pub(super) unread_base: Option<ConfigFinding>,
+    pub(super) unread_definition: Option<ConfigFinding>,
 }
 
 impl Service {
@@ -177,14 +177,14 @@ impl Service {
             place,
             definitions: Vec::new(),
             effective: Vec::new(),
-            unread_base: None,
+            unread_definition: None,
         }
     }
 
     /// Returns whether the service has, or may have, something to run.
     pub(super) fn can_run(&self) -> bool {
         let mut keys = ["image", "build", "provider"].into_iter();
-        self.unread_base.is_some() || keys.any(|key| self.last(key).is_some())
+        self.unread_definition.is_some() || keys.any(|key| self.last(key).is_some())
     }
 
     /// Returns the values of a key that Compose merges, in their order.

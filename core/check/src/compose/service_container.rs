@@ -96,7 +96,7 @@ pub(super) fn read_container(
     let command = command?;
     let mut environment = Environment::read(service, files)?;
     let mut not_checked_notes = environment.unread.clone();
-    not_checked_notes.extend(service.unread_base.clone());
+    not_checked_notes.extend(service.unread_definition.clone());
     if project.is_fragment || is_template(service, &environment) {
         not_checked_notes.push(ConfigFinding::new(&service.place, service_incomplete()));
     }
@@ -307,8 +307,8 @@ fn runs_kafka_image(service: &Service, files: &FileCache<'_>) -> bool {
 /// Returns the note on a service that may run a node, although its image is not known.
 fn unknown_image_note(service: &Service, files: &mut FileCache<'_>) -> Option<ConfigFinding> {
     let has_image = service.last("image").or(service.last("build")).is_some();
-    if !has_image && service.unread_base.is_some() {
-        return service.unread_base.clone();
+    if !has_image && service.unread_definition.is_some() {
+        return service.unread_definition.clone();
     }
     let image = service.last("image").map(|image| image.text(files));
     let problem = match image.and_then(|image| image.ok()?.missing_variable("image")) {

@@ -17,7 +17,8 @@ use super::verdict::{NotRead, State, Verdict};
 /// A function that waits for a node to write more. It returns false to stop following the log.
 pub type Wait<'a> = &'a dyn Fn() -> bool;
 
-/// The purpose of a scan. It also decides whether an ambiguous log is taken for a topic's.
+/// The purpose of a scan. It also decides how to treat a file that could belong either to the
+/// metadata log or to a topic partition.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Purpose {
     /// Prints the records.
@@ -30,7 +31,9 @@ pub(crate) enum Purpose {
 
 /// A scan of files and directories.
 pub(crate) struct Scan<'a> {
+    /// Receives the batches and records.
     pub(crate) sink: &'a mut dyn Sink,
+    /// Receives the text for the user.
     pub(crate) output: &'a mut dyn Output,
     pub(crate) totals: &'a mut Totals,
     pub(crate) purpose: Purpose,

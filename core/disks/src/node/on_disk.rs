@@ -58,6 +58,7 @@ impl NodeOnDisk {
         output: &mut dyn Output,
     ) -> Self {
         let mut directories = Vec::from([DirectoryFacts::absent(path)]);
+        // The scope applies only to the records of a matching prefix. All later ones are replayed.
         let scope = prefix
             .as_ref()
             .map_or(ReplayScope::All, |_| ReplayScope::Control);
@@ -83,6 +84,7 @@ impl PartitionFacts {
     pub(crate) fn end(&self) -> i64 {
         let has_bytes = self.segments.iter().any(|segment| segment.size > 0);
         let last = self.segments.last().filter(|_| has_bytes);
+        // A log with only unreadable bytes must not count as empty.
         last.map_or(0, |last| last.end().max(1))
     }
 }

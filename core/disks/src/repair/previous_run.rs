@@ -1,5 +1,6 @@
 //! Finds what earlier runs of the same repair have left on the disks.
 //!
+//! Each attempt has a folder with a [`Record`]: a file that lists its planned changes.
 //! A new attempt never reuses a folder that holds set-aside entries, because those entries would
 //! make its steps look complete.
 
@@ -32,7 +33,8 @@ pub(super) struct RecordedAttempt {
     pub(super) attempt: Attempt,
     pub(super) record: Record,
     pub(super) progress: Progress,
-    /// The pending changes that are safe even if no rule offers them today.
+    /// Pending changes that lose no data. A resumed repair makes only the changes that `doctor`
+    /// proposes again, and these.
     pub(super) lossless: BTreeSet<Change>,
 }
 
@@ -109,7 +111,8 @@ fn read_attempt(
     } else {
         BTreeSet::new()
     };
-    // Today's rules still offer every step of their own, except a replacement whose indexes are gone.
+    // Keep the exemption only where `doctor` may not propose the change again: an older release
+    // planned it, or it replaces a segment whose index files the repair has already moved aside.
     lossless.retain(|change| record.is_legacy() || change.edit == Edit::Replace);
     Ok(RecordedAttempt {
         attempt,

@@ -47,7 +47,7 @@ problems! {
 /// For a compacted topic, the cleaner's checkpoint is not always a valid limit. It lags while the
 /// cleaner replaces segments, and a follower copies the gaps of its leader. Any gap is accepted in
 /// those cases.
-pub(super) fn cleaned_to(
+pub(super) fn assumed_compaction_end(
     startup: &Startup<'_>,
     folder: &LogFolder<'_>,
     checkpointed: CheckpointedOffsets,
@@ -81,7 +81,11 @@ impl PartitionLog<'_> {
             .iter()
             .rfind(|segment| segment.batches.has_offset_gaps);
         let by_batches = last_compacted.map_or(0, |segment| segment.end().saturating_add(1));
-        by_batches.max(cleaned_to(self.startup, self.folder, self.checkpointed))
+        by_batches.max(assumed_compaction_end(
+            self.startup,
+            self.folder,
+            self.checkpointed,
+        ))
     }
 
     /// Returns whether an index refers to an offset in the gap between two segments. That rules out
@@ -119,11 +123,11 @@ impl PartitionLog<'_> {
             return Some(self.overlap_finding(end, next));
         }
         let is_deleted = self.checkpointed.log_start >= Some(next.base);
-        let is_past_clean_end = self.is_clean && (1..=end).contains(&self.checkpointed_end());
-        let is_cleaned_out = segment.size == 0 && self.startup.compacts(self.topic());
+        let is_past_shutdown_offset = self.is_clean && (1..=end).contains(&self.checkpointed_end());
+        let is_emptied_by_compaction = segment.size == 0 && self.startup.compacts(self.topic());
         let is_indexed = self.has_indexed_gap(segment, next);
-        let is_compacted = !is_indexed && (end < compacted_to || is_cleaned_out);
-        if is_past_clean_end
+        let is_compacted = !is_indexed && (end < compacted_to || is_emptied_by_compaction);
+        if is_past_shutdown_offset
             && end == self.checkpointed_end()
             && next.batches.end_offset.is_some()
             && !is_compacted
@@ -134,7 +138,7 @@ impl PartitionLog<'_> {
             );
             return Some(finding.with(move_out_of_partition()));
         }
-        if is_deleted || is_past_clean_end || is_compacted {
+        if is_deleted || is_past_shutdown_offset || is_compacted {
             return None;
         }
         let last = next.base.saturating_sub(1);

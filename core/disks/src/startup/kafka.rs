@@ -116,7 +116,7 @@ impl<'a> KafkaChecker<'a> {
         is_checked.then(|| {
             let checkpointed = self.inventory.checkpointed(self.startup, directory);
             let folder = LogFolder::new(self.startup, directory, files);
-            gaps::cleaned_to(self.startup, &folder, checkpointed.unwrap_or_default())
+            gaps::assumed_compaction_end(self.startup, &folder, checkpointed.unwrap_or_default())
         })
     }
 

@@ -6,6 +6,8 @@
 //! BootSettings --observe(fs)--> Findings --check--> Boot --apply(fs)--> Node
 //! ```
 //!
+//! `Findings` holds the observed state of each directory.
+//!
 //! [`check`] is a pure function of the settings, the findings, entropy and the
 //! time. Nothing is written until it has decided that the node may start.
 //!
@@ -15,7 +17,7 @@
 //! | formatted, without `directory.id` | gets a `directory.id` | gets a `directory.id` |
 //! | absent, empty, or left by an interrupted run | stops the boot | gets `meta.properties` |
 //! | the same, with a directory `lost+found` | stops the boot | gets `meta.properties` |
-//! | foreign | stops the boot | stops the boot |
+//! | unformatted, with other files | stops the boot | stops the boot |
 //! | unreadable | stops the boot | is left out |
 //!
 //! # Differences from Kafka
@@ -36,8 +38,8 @@
 //!   metadata log directory, the same faults stop the boot. If the boot has nothing to write, a
 //!   read-only file system is no fault.
 //! - Some errors do not come from a disk: too many open files, no memory, an interrupted system
-//!   call, and locks or changes by other processes. They stop the boot, so that no node starts
-//!   without a healthy disk.
+//!   call, and locks or changes by other processes. They stop the boot, so that a healthy disk
+//!   is never left out by mistake.
 //! - A boot locks the directories that it writes to, as a run of the formatter does. If two boots
 //!   overlap, only one of them can give a directory its id.
 //! - When a `meta.properties` gets a `directory.id`, its `cluster.id` is rewritten in the canonical

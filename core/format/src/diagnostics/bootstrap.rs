@@ -1,4 +1,6 @@
 //! Checks that the bootstrap files of a directory exist, are valid, and let the node vote.
+//!
+//! In the names of problems, *first* means what Kafka calls initial voters and bootstrap records.
 
 use alloc::format;
 use alloc::string::String;

@@ -47,7 +47,7 @@ const LEFTOVER: [Operation; 4] = [Inspect, ReadPrefix, Create, Remove];
 
 /// A log directory that has a `meta.properties`. The only change there is to remove
 /// `meta.properties.tmp`, if an unfinished run left it. The guest compares the other files with the
-/// command line. The names of the entries show whether advice could destroy data.
+/// command line. It lists the directory, so that it never advises emptying one that holds data.
 const FORMATTED_LOG_DIRECTORY: [Row; 6] = [
     (ITSELF, &[List, Sync]),
     (FILE_NAME, &[Inspect, Read, Sync]),
@@ -78,7 +78,7 @@ const HIGHER_ANCESTOR: [Row; 1] = [(FILE_NAME, &[Inspect, Read])];
 const FILE_TO_READ: [Operation; 2] = [Inspect, Read];
 
 /// A snapshot or a segment that a restore writes. The guest verifies the whole log before it writes
-/// `meta.properties`, and `Probe` lets it seek.
+/// `meta.properties`, which needs to seek. The right to seek is part of `Probe`.
 const RESTORED: [Operation; 5] = [Inspect, Read, Probe, Create, OwnerOnly];
 
 /// Returns the grant for a log directory that has no `meta.properties`. If the log directory
@@ -143,8 +143,8 @@ pub(crate) fn for_restore(missing: &[String], unfinished: &Unfinished) -> Grant 
 
 /// Returns the grant for the source of a restore.
 ///
-/// The metadata log is also granted by name. The source may be one of the log directories, whose
-/// named entry would otherwise hide the rule when the grants are merged.
+/// A [`ReadRule`] grants entries by pattern, but an entry that is granted by name overrides it. The
+/// source may also be a log directory, whose grant names the metadata log. So this one names it too.
 pub(crate) fn restore_source() -> Grant {
     let log = Grant::from_rule(ReadRule::NodePartition);
     let mut grant = Grant::from_rule(ReadRule::Source).with_subdirectory(METADATA_PARTITION, &log);

@@ -5,7 +5,7 @@
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::accidents::{BackupCase, ExpectedRecovery};
 
-use crate::node_runner::Judge;
+use crate::node_runner::NodeRunner;
 use crate::recovery::Scene;
 use crate::served_records::Census;
 use crate::workers;
@@ -26,7 +26,7 @@ struct Score {
 }
 
 impl Score {
-    fn of(judge: &mut Judge, case: &BackupCase) -> Self {
+    fn of(judge: &mut NodeRunner, case: &BackupCase) -> Self {
         let row = &case.row;
         let scene = Scene::of(judge, row);
         let operator = case.operator(judge.operator(&scene.disk));

@@ -6,7 +6,7 @@ use krabka_format_tests::kept_logs::{HEALTHY, KeptLogs};
 use krabka_format_tests::verdict_exceptions;
 
 use crate::disk::Disk;
-use crate::node_runner::{Judge, Outcome, PARTITIONS, RECORDS};
+use crate::node_runner::{NodeRunner, Outcome, PARTITIONS, RECORDS};
 use crate::report::Report;
 use crate::table::{State, Verdict};
 use crate::{log, remedy};
@@ -41,7 +41,12 @@ pub(crate) enum Remedy {
 
 impl Comparison {
     /// Prints each disagreement at once.
-    pub(crate) fn of(judge: &mut Judge, release: Release, state: &State, remedies: bool) -> Self {
+    pub(crate) fn of(
+        judge: &mut NodeRunner,
+        release: Release,
+        state: &State,
+        remedies: bool,
+    ) -> Self {
         let disagree = |what: String| println!("disagreement: {release} {state}: {what}");
         let disk = Disk::of(state);
         let (report, plain) = (Report::deep(&disk), Report::ask(&disk, &[]));
@@ -126,7 +131,7 @@ fn loss(before: &Survey, disk: &Disk) -> Option<Violation> {
 
 /// Returns what the node does after the remedy, or else what is wrong with the remedy.
 fn remedied(
-    judge: &mut Judge,
+    judge: &mut NodeRunner,
     release: Release,
     state: &State,
     before: &Outcome,

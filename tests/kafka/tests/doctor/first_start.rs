@@ -6,7 +6,7 @@ use krabka_format_tests::golden::shell;
 
 use crate::bases::{CLUSTER_ID, configure};
 use crate::disk::Disk;
-use crate::node_runner::Judge;
+use crate::node_runner::NodeRunner;
 use crate::remedy;
 
 #[test]
@@ -38,7 +38,7 @@ fn a_node_with_another_cluster_id_joins_after_a_new_format() {
          krabka-format kafka-storage format --kafka-version 4.3.1 -c server.properties -t {CLUSTER_ID}"
     );
     remedy::run(&disk, &steps).unwrap();
-    let mut judge = Judge::new(Release::V4_3_1);
+    let mut judge = NodeRunner::new(Release::V4_3_1);
     judge.start(&disk);
     judge.assert_ready();
 }

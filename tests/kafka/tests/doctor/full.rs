@@ -5,14 +5,14 @@ use krabka_format_tests::golden::shell;
 
 use crate::disk::Disk;
 use crate::log;
-use crate::node_runner::Judge;
+use crate::node_runner::NodeRunner;
 use crate::report::Report;
 use crate::table::Verdict;
 
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
 fn only_a_full_metadata_disk_is_sure_to_stop_a_node() {
-    let mut judge = Judge::new(Release::V4_3_1);
+    let mut judge = NodeRunner::new(Release::V4_3_1);
     let blocks = "cat /dev/zero > filler";
     let inodes = "seq 200 | xargs touch";
     for (name, expected) in [("d1", Some(Verdict::Fails)), ("d2", None)] {

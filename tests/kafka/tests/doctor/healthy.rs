@@ -8,7 +8,7 @@ use krabka_format_tests::golden::shell;
 
 use crate::bases;
 use crate::disk::{Disk, client_port};
-use crate::node_runner::Judge;
+use crate::node_runner::NodeRunner;
 use crate::report::Report;
 use crate::table::Verdict;
 
@@ -68,7 +68,7 @@ fn no_alarm_under_load(release: Release) {
     bases::format(release, disk.path(), &settings, &["--standalone"]);
     let mut node = disk.nodes().remove(0);
     node.remove("controlled.shutdown.enable");
-    let mut judge = Judge::new(release);
+    let mut judge = NodeRunner::new(release);
     let log_dirs: Vec<&str> = node["log.dirs"].split(',').collect();
     let mut load = Load::start(judge.directory(), client_port(&node).unwrap(), &log_dirs);
     let mut count = 0;
@@ -122,7 +122,7 @@ fn a_running_node_is_named_and_is_no_alarm() {
             .any(|finding| finding.code.contains("running"))
     };
     assert!(!is_named());
-    let mut judge = Judge::new(Release::V4_3_1);
+    let mut judge = NodeRunner::new(Release::V4_3_1);
     judge.start(&disk);
     judge.assert_ready();
     assert!(is_named());

@@ -8,7 +8,7 @@ use serde_json::json;
 
 use crate::bases;
 use crate::disk::{Disk, client_port};
-use crate::node_runner::{Judge, PARTITIONS, RECORDS};
+use crate::node_runner::{NodeRunner, PARTITIONS, RECORDS};
 use crate::table::Verdict;
 
 /// An accident whose remedy sets a file aside in each log directory.
@@ -16,7 +16,7 @@ const BAD_CHECKPOINTS: &str =
     "for d in d1 d2; do echo x > $d/recovery-point-offset-checkpoint; done";
 
 /// Returns a disk with the records of `base`, which this release has formatted and written.
-fn written_by(judge: &mut Judge, release: Release, metadata_directory: Option<&str>) -> Disk {
+fn written_by(judge: &mut NodeRunner, release: Release, metadata_directory: Option<&str>) -> Disk {
     let mut node = Disk::unpacked("base").properties();
     let address = node.remove("controller.quorum.bootstrap.servers").unwrap();
     node.insert("controller.quorum.voters".into(), format!("1@{address}"));
@@ -53,7 +53,7 @@ fn written_by(judge: &mut Judge, release: Release, metadata_directory: Option<&s
 }
 
 /// The second start meets what the first has made of the folder of things set aside.
-fn assert_starts_twice(judge: &mut Judge, disk: &Disk, operator: &Operator, repaired: &str) {
+fn assert_starts_twice(judge: &mut NodeRunner, disk: &Disk, operator: &Operator, repaired: &str) {
     let followed = operator.follow_remedies();
     assert!(followed.failures.is_empty(), "{:?}", followed.failures);
     let aside = || {
@@ -85,7 +85,7 @@ fn assert_starts_twice(judge: &mut Judge, disk: &Disk, operator: &Operator, repa
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
 fn a_node_of_3_5_2_starts_after_a_repair() {
-    let mut judge = Judge::new(Release::V3_5_2);
+    let mut judge = NodeRunner::new(Release::V3_5_2);
     let disk = written_by(&mut judge, Release::V3_5_2, None);
     shell(BAD_CHECKPOINTS, disk.path());
     assert_starts_twice(&mut judge, &disk, &Operator::new(disk.path()), "d2");
@@ -94,7 +94,7 @@ fn a_node_of_3_5_2_starts_after_a_repair() {
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
 fn a_node_starts_after_a_repair_in_its_dedicated_metadata_directory() {
-    let mut judge = Judge::new(Release::V4_3_1);
+    let mut judge = NodeRunner::new(Release::V4_3_1);
     let disk = written_by(&mut judge, Release::V4_3_1, Some("m"));
     shell("echo x > m/__cluster_metadata-0/quorum-state", disk.path());
     let operator = Operator {
@@ -108,11 +108,11 @@ fn a_node_starts_after_a_repair_in_its_dedicated_metadata_directory() {
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
 fn a_node_that_writes_through_its_group_starts_after_a_repair_as_root() {
-    let mut judge = Judge::new(Release::V4_3_1);
+    let mut judge = NodeRunner::new(Release::V4_3_1);
     judge.become_user();
     let disk = Disk::unpacked("base");
     shell(BAD_CHECKPOINTS, disk.path());
-    judge.own(&disk);
+    judge.chown_to_node_user(&disk);
     // The node has to use a file that `repair` creates, too.
     shell(
         "rm d2/users-0/partition.metadata; chown -R 1001 .; chmod -R g+rwX .",

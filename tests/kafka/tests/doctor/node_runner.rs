@@ -31,7 +31,7 @@ const LISTENS: &str = "Awaiting socket connections";
 const PAUSE: Duration = Duration::from_millis(100);
 
 /// The time in which a ready node writes its checkpoints and runs its first periodic tasks.
-pub(crate) const SETTLING: Duration = Duration::from_secs(2);
+pub(crate) const SETTLE_TIME: Duration = Duration::from_secs(2);
 
 // A trial counts once, so no limit may be one that a healthy node reaches on a busy machine. Only
 // a node that hangs, or refuses a partition, makes a trial last as long as a limit.
@@ -40,11 +40,11 @@ pub(crate) const SETTLING: Duration = Duration::from_secs(2);
 const START: Duration = Duration::from_mins(3);
 
 /// The limit for a ready node to serve a partition, if it is alone, and if it has to catch up.
-pub(crate) const SERVICE: Duration = Duration::from_secs(20);
+pub(crate) const SERVE_TIMEOUT: Duration = Duration::from_secs(20);
 const REPLICATION: Duration = Duration::from_mins(2);
 
 /// A partition is asked at least this many times. Unlike a limit, that slows down with the machine.
-pub(crate) const LEAST_ROUNDS: u32 = 20;
+pub(crate) const MIN_FETCH_ATTEMPTS: u32 = 20;
 
 /// A broker's limits in milliseconds. A heartbeat must be answered before the next is due.
 const LIMITS: [(&str, u32); 3] = [
@@ -87,9 +87,9 @@ impl Service {
     }
 }
 
-/// Judges one disk after another with one release.
+/// Starts a node of one Kafka version on one disk after another.
 #[derive(Debug)]
-pub(crate) struct Judge {
+pub(crate) struct NodeRunner {
     pub(crate) host: Host,
     peers: Host,
     pub(crate) probe: Probe,
@@ -97,7 +97,7 @@ pub(crate) struct Judge {
     user: Option<u32>,
 }
 
-impl Judge {
+impl NodeRunner {
     pub(crate) fn new(release: Release) -> Self {
         let directory = tempfile::tempdir().unwrap();
         Self {
@@ -125,7 +125,7 @@ impl Judge {
     }
 
     /// Gives a disk to the user of the nodes.
-    pub(crate) fn own(&self, disk: &Disk) {
+    pub(crate) fn chown_to_node_user(&self, disk: &Disk) {
         if let Some(user) = self.user {
             shell(&format!("chown -R {user}:{user} ."), disk.path());
         }
@@ -239,16 +239,16 @@ impl Judge {
         let is_broker = client_port(&nodes[0]).is_some();
         let deadline = Instant::now()
             + if nodes.len() == 1 {
-                SERVICE
+                SERVE_TIMEOUT
             } else {
                 REPLICATION
             };
         let mut services = vec![Service::default(); PARTITIONS.len()];
-        sleep(SETTLING);
+        sleep(SETTLE_TIME);
         let mut rounds = 0;
         loop {
             rounds += 1;
-            let is_last = rounds >= LEAST_ROUNDS && Instant::now() > deadline;
+            let is_last = rounds >= MIN_FETCH_ATTEMPTS && Instant::now() > deadline;
             for (partition, service) in PARTITIONS.into_iter().zip(&mut services) {
                 // A broker goes on serving topics that its controller has lost.
                 if is_broker || self.probe.controller_has(port, partition) {

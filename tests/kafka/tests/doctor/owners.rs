@@ -10,7 +10,7 @@ use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::golden::shell;
 
 use crate::disk::Disk;
-use crate::node_runner::{Judge, USER};
+use crate::node_runner::{NodeRunner, USER};
 use crate::report::Report;
 use crate::table::Verdict;
 use crate::{log, remedy};
@@ -28,7 +28,7 @@ fn with_a_partition_of_root(partition: &str) -> Disk {
     reason = "the test framework would hide what `eprintln` prints"
 )]
 fn a_partition_of_root_stops_the_node_of_another_user() {
-    let mut judge = Judge::new(Release::V4_3_1);
+    let mut judge = NodeRunner::new(Release::V4_3_1);
     if fs::metadata(judge.directory()).unwrap().uid() != 0 {
         let is_ci = std::env::var_os("CI").is_some_and(|value| !value.is_empty());
         assert!(!is_ci, "this test needs root");

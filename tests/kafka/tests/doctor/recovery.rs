@@ -9,7 +9,7 @@ use krabka_format_tests::accidents::{RemedyOutcome, Row};
 use krabka_format_tests::golden;
 
 use crate::disk::Disk;
-use crate::node_runner::Judge;
+use crate::node_runner::NodeRunner;
 use crate::served_records::Census;
 use crate::table::Verdict;
 use crate::workers;
@@ -21,13 +21,13 @@ pub(crate) struct Scene {
 }
 
 impl Scene {
-    pub(crate) fn of(judge: &Judge, row: &Row) -> Self {
+    pub(crate) fn of(judge: &NodeRunner, row: &Row) -> Self {
         let scene = Self {
             disk: Disk::empty(),
             has_mounts: row.accident.command.contains("mount "),
         };
         golden::unpack(&row.accident.archive, scene.disk.path());
-        judge.own(&scene.disk);
+        judge.chown_to_node_user(&scene.disk);
         let mut script = row.accident.script();
         if scene.has_mounts {
             // These rows write until that fails. Without its mount, only the limit would end one.
@@ -39,7 +39,7 @@ impl Scene {
             "nothing was mounted: {script}"
         );
         if !row.needs_root() {
-            judge.own(&scene.disk);
+            judge.chown_to_node_user(&scene.disk);
         }
         scene
     }
@@ -54,7 +54,7 @@ impl Scene {
             .collect()
     }
 
-    pub(crate) fn census(&self, judge: &mut Judge, row: &Row) -> Census {
+    pub(crate) fn census(&self, judge: &mut NodeRunner, row: &Row) -> Census {
         Census::of(judge, row.accident.ledger(), &self.disk)
     }
 }
@@ -92,7 +92,7 @@ impl Recovery {
         // Permissions do not bind root. The JVM of another user starts slowly, so few rows get one.
         let needs_a_user = |row: &Row| row.needs_root() || row.accident.command.contains("chmod");
         let (of_user, others): (Vec<Row>, Vec<Row>) = rows.into_iter().partition(needs_a_user);
-        let work = |judge: &mut Judge, row: &Row| {
+        let work = |judge: &mut NodeRunner, row: &Row| {
             if needs_a_user(row) {
                 judge.become_user();
             }
@@ -104,7 +104,7 @@ impl Recovery {
         workers::each(Release::V4_3_1, &[others, of_user].concat(), work)
     }
 
-    fn of(judge: &mut Judge, row: &Row, moment: Moment) -> Self {
+    fn of(judge: &mut NodeRunner, row: &Row, moment: Moment) -> Self {
         let scene = Scene::of(judge, row);
         let mut before = (moment == Moment::AfterAStart).then(|| scene.census(judge, row));
         let judgement = row.run_remedies(judge.operator(&scene.disk));

@@ -13,11 +13,12 @@ use krabka_format_tests::golden;
 
 use crate::disk::{Disk, client_port};
 use crate::log;
-use crate::node_runner::{Judge, LEAST_ROUNDS, SERVICE, SETTLING};
+use crate::node_runner::{MIN_FETCH_ATTEMPTS, NodeRunner, SERVE_TIMEOUT, SETTLE_TIME};
 use crate::table::Verdict;
 
-/// The errors that no wait ends. A ready node has caught up with the metadata.
-const FINAL: [&str; 4] = [
+/// Errors that a retry cannot fix. That includes an unknown topic, since a ready node has caught up
+/// with the metadata.
+const PERMANENT_ERRORS: [&str; 4] = [
     "CorruptRecordException",
     "KafkaStorageException",
     "UnknownServerException",
@@ -47,9 +48,9 @@ pub(crate) struct Census {
 
 impl Census {
     /// Starts the node, reads each partition but Kafka's own, and stops the node.
-    pub(crate) fn of(judge: &mut Judge, ledger: &'static Ledger, disk: &Disk) -> Self {
-        let result = consume(judge, ledger, disk);
-        let unchanged = unchanged(judge, ledger);
+    pub(crate) fn of(runner: &mut NodeRunner, ledger: &'static Ledger, disk: &Disk) -> Self {
+        let result = consume(runner, ledger, disk);
+        let unchanged = unchanged(runner, ledger);
         let (stop, records) = (result.clone().err(), result.unwrap_or_default());
         let is_aborted = |(name, offset): &Record| {
             TRANSACTIONAL.contains(name)
@@ -81,19 +82,23 @@ impl Census {
         }
     }
 
-    /// Describes how the node differs from the model, if it does.
-    pub(crate) fn difference(&self, ledger: &Ledger, model: &StartupPrediction) -> Option<String> {
-        let is_foretold = |(name, offset): &Record| {
+    /// Describes how the node differs from the prediction, if it does.
+    pub(crate) fn difference(
+        &self,
+        ledger: &Ledger,
+        prediction: &StartupPrediction,
+    ) -> Option<String> {
+        let is_predicted = |(name, offset): &Record| {
             ledger.logs[*name]
                 .batches
                 .iter()
-                .any(|batch| batch.contains_offset(*offset) && model.served.contains(batch))
+                .any(|batch| batch.contains_offset(*offset) && prediction.served.contains(batch))
         };
-        let more = self.served.iter().filter(|record| !is_foretold(record));
-        let fewer = self.missing.iter().filter(|record| is_foretold(record));
+        let more = self.served.iter().filter(|record| !is_predicted(record));
+        let fewer = self.missing.iter().filter(|record| is_predicted(record));
         let partitions: BTreeSet<&str> = more.chain(fewer).map(|record| record.0).collect();
         (!partitions.is_empty())
-            .then(|| format!("the node {self}, unlike the model in {partitions:?}"))
+            .then(|| format!("the node {self}, unlike the prediction in {partitions:?}"))
     }
 }
 
@@ -114,14 +119,14 @@ impl fmt::Display for Census {
 }
 
 /// Returns the records of the unchanged disk. The first caller starts a node for that.
-fn unchanged(judge: &mut Judge, ledger: &'static Ledger) -> BTreeSet<Record> {
+fn unchanged(runner: &mut NodeRunner, ledger: &'static Ledger) -> BTreeSet<Record> {
     static KNOWN: Mutex<BTreeMap<&str, BTreeSet<Record>>> = Mutex::new(BTreeMap::new());
     let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
     let records = known.entry(ledger.archive).or_insert_with(|| {
         let disk = Disk::empty();
         golden::unpack(ledger.archive, disk.path());
-        judge.own(&disk);
-        let records = consume(judge, ledger, &disk).unwrap();
+        runner.chown_to_node_user(&disk);
+        let records = consume(runner, ledger, &disk).unwrap();
         let expected = if ledger.archive.contains("rich") {
             416
         } else if ledger.archive.starts_with("backups/") {
@@ -137,46 +142,50 @@ fn unchanged(judge: &mut Judge, ledger: &'static Ledger) -> BTreeSet<Record> {
 
 /// Returns the records, or else the line with which the node has stopped.
 fn consume(
-    judge: &mut Judge,
+    runner: &mut NodeRunner,
     ledger: &'static Ledger,
     disk: &Disk,
 ) -> Result<BTreeSet<Record>, String> {
-    // The disks get older, and no record may expire for that.
+    // Turn retention off, or the recorded disks would lose their records as they age.
     golden::shell(
         "printf '\\nlog.retention.ms=-1\\n' >> server.properties",
         disk.path(),
     );
-    let port = client_port(&judge.start(disk)[0]).unwrap();
-    let records = judge.wait_until_ready().then(|| read(judge, ledger, port));
-    let phase = judge.host.phase();
+    let port = client_port(&runner.start(disk)[0]).unwrap();
+    let records = runner
+        .wait_until_ready()
+        .then(|| read(runner, ledger, port));
+    let phase = runner.host.phase();
     let records = records.filter(|_| phase == Phase::Ready);
-    let result = records.ok_or_else(|| log::fatal_line(&judge.host.log()));
+    let result = records.ok_or_else(|| log::fatal_line(&runner.host.log()));
     if phase == Phase::Starting {
-        judge.host.kill();
+        runner.host.kill();
     }
-    judge.host.stop();
+    runner.host.stop();
     result
 }
 
-/// All partitions share one limit, so that an offline disk costs it once.
-fn read(judge: &mut Judge, ledger: &'static Ledger, port: u16) -> BTreeSet<Record> {
+/// Reads all partitions under one deadline, so that an offline disk causes only one timeout.
+fn read(runner: &mut NodeRunner, ledger: &'static Ledger, port: u16) -> BTreeSet<Record> {
     let names = ledger.logs.keys().map(String::as_str);
     let mut open: Vec<&str> = names.filter(|name| !name.starts_with("__")).collect();
-    let (mut records, mut rounds, deadline) = (BTreeSet::new(), 0, Instant::now() + SERVICE);
-    sleep(SETTLING);
+    let mut records = BTreeSet::new();
+    let mut rounds = 0;
+    let deadline = Instant::now() + SERVE_TIMEOUT;
+    sleep(SETTLE_TIME);
     loop {
         open.retain(|name| {
-            let (offsets, error) = judge.probe.read_committed(port, partition(name));
+            let (offsets, error) = runner.probe.read_committed(port, partition(name));
             records.extend(
                 offsets
                     .iter()
                     .map(|offset| (*name, offset.parse().unwrap())),
             );
-            error.is_some_and(|error| !FINAL.contains(&error.as_str()))
+            error.is_some_and(|error| !PERMANENT_ERRORS.contains(&error.as_str()))
         });
         rounds += 1;
-        let is_last = rounds >= LEAST_ROUNDS && Instant::now() > deadline;
-        if open.is_empty() || is_last || judge.host.phase() == Phase::Ended {
+        let is_last = rounds >= MIN_FETCH_ATTEMPTS && Instant::now() > deadline;
+        if open.is_empty() || is_last || runner.host.phase() == Phase::Ended {
             return records;
         }
         sleep(Duration::from_millis(500));

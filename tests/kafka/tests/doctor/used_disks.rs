@@ -14,7 +14,7 @@ use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::used_disks::UsedState;
 
 use crate::disk::{Disk, client_port};
-use crate::node_runner::{Judge, SERVICE};
+use crate::node_runner::{NodeRunner, SERVE_TIMEOUT};
 use crate::report::Report;
 use crate::table::Verdict;
 use crate::{log, remedy, workers};
@@ -65,7 +65,7 @@ struct Observed {
 }
 
 /// Starts a node. Returns what it did, unless it failed, and its log.
-fn observe(judge: &mut Judge, archive: &str, disk: &Disk) -> (Option<Observed>, String) {
+fn observe(judge: &mut NodeRunner, archive: &str, disk: &Disk) -> (Option<Observed>, String) {
     let port = client_port(&judge.start(disk)[0]).unwrap();
     let (compared, compacted) = partitions(archive);
     let observed = judge.wait_until_ready().then(|| Observed {
@@ -82,8 +82,8 @@ fn observe(judge: &mut Judge, archive: &str, disk: &Disk) -> (Option<Observed>, 
     (observed, log)
 }
 
-fn read(judge: &mut Judge, port: u16, partition: Partition) -> (Vec<String>, Option<String>) {
-    let deadline = Instant::now() + SERVICE;
+fn read(judge: &mut NodeRunner, port: u16, partition: Partition) -> (Vec<String>, Option<String>) {
+    let deadline = Instant::now() + SERVE_TIMEOUT;
     loop {
         let (offsets, error) = judge.probe.read_committed(port, partition);
         if error.is_none() || !offsets.is_empty() || Instant::now() > deadline {
@@ -94,7 +94,7 @@ fn read(judge: &mut Judge, port: u16, partition: Partition) -> (Vec<String>, Opt
 }
 
 /// Writes to a partition until the cleaner has compacted it once more, or has died.
-fn compacts(judge: &mut Judge, port: u16, partition: Partition) -> bool {
+fn compacts(judge: &mut NodeRunner, port: u16, partition: Partition) -> bool {
     let done = format!("cleaned log {}-{}", partition.0, partition.1);
     let before = judge.host.log().matches(&done).count();
     until("the log cleaner", || {
@@ -109,7 +109,7 @@ fn compacts(judge: &mut Judge, port: u16, partition: Partition) -> bool {
 }
 
 /// Returns what the disk of a state serves without the state's command.
-fn unchanged(judge: &mut Judge, state: &UsedState) -> Served {
+fn unchanged(judge: &mut NodeRunner, state: &UsedState) -> Served {
     let archive = &state.archive;
     // This disk has a partition twice, and none of those that are compared.
     let command = if archive.starts_with("dir-move") {
@@ -151,7 +151,7 @@ fn has_lost(unchanged: &Served, before: &Served, after: &Served) -> bool {
 }
 
 /// Returns what is wrong with the row, with `doctor`'s answer, or with its remedy.
-fn faults(judge: &mut Judge, state: &UsedState, unchanged: &Served) -> Vec<String> {
+fn faults(judge: &mut NodeRunner, state: &UsedState, unchanged: &Served) -> Vec<String> {
     let changed = disk(state);
     let report = Report::deep(&changed);
     let (untreated, log) = observe(judge, &state.archive, &changed);

@@ -5,7 +5,7 @@ use std::{env, thread};
 
 use krabka_format_kafka_tests::release::Release;
 
-use crate::node_runner::Judge;
+use crate::node_runner::NodeRunner;
 
 /// A trial computes for about a fifth of its time, so this many keep two cores busy.
 const JUDGES: usize = 8;
@@ -15,12 +15,12 @@ const JUDGES: usize = 8;
 pub(crate) fn each<T: Sync, R: Send>(
     release: Release,
     items: &[T],
-    work: impl Fn(&mut Judge, &T) -> R + Sync,
+    work: impl Fn(&mut NodeRunner, &T) -> R + Sync,
 ) -> Vec<R> {
     let judges = env::var("JUDGES").map_or(JUDGES, |number| number.parse().expect("JUDGES"));
     let next = AtomicUsize::new(0);
     let worker = || {
-        let (mut judge, mut results) = (Judge::new(release), Vec::new());
+        let (mut judge, mut results) = (NodeRunner::new(release), Vec::new());
         loop {
             let index = next.fetch_add(1, Ordering::Relaxed);
             let Some(item) = items.get(index) else {

@@ -1,4 +1,7 @@
 //! The settings of a run, from the arguments and the environment.
+//!
+//! An invalid value is deferred: it refuses the run only if a directory that needs it is formatted
+//! ([`NeededFor`]). `--found-until` is the deadline for *founding*, that is bootstrapping, a cluster.
 
 use std::ffi::OsStr;
 use std::mem;

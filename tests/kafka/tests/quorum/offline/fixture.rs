@@ -14,14 +14,14 @@ pub(super) const BROKER: u32 = 4;
 
 /// How a quorum begins.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(super) enum Founding {
+pub(super) enum InitialVoters {
     Static,
     Three,
     /// Node 1 is the only voter.
-    Alone,
+    Standalone,
 }
 
-pub(super) struct Site {
+pub(super) struct TestQuorum {
     release: Release,
     nodes: BTreeMap<u32, Node>,
     settings: BTreeMap<u32, Settings>,
@@ -29,9 +29,9 @@ pub(super) struct Site {
     pub(super) home: Home,
 }
 
-impl Site {
+impl TestQuorum {
     /// Formats the directories `n1` to `n4`.
-    pub(super) fn new(release: Release, founding: Founding) -> Self {
+    pub(super) fn new(release: Release, founding: InitialVoters) -> Self {
         let home = Home::with_version(release.version());
         let new = |id| match id {
             BROKER => (id, Settings::broker(id, home.path())),
@@ -47,13 +47,13 @@ impl Site {
                 .set("metadata.max.idle.interval.ms", "0")
                 .set("controller.quorum.fetch.timeout.ms", "6000");
             let flags = match (founding, id) {
-                (Founding::Static, _) => {
+                (InitialVoters::Static, _) => {
                     node.unset("controller.quorum.bootstrap.servers")
                         .set("controller.quorum.voters", &voters.join(","));
                     String::new()
                 }
-                (Founding::Alone, 1) => "-s".into(),
-                (Founding::Three, 1..=3) => {
+                (InitialVoters::Standalone, 1) => "-s".into(),
+                (InitialVoters::Three, 1..=3) => {
                     let all = voters
                         .iter()
                         .map(|one| format!("{one}:{}QIDBAUGBwgJCgsMDQ4PEA", &one[..1]));
@@ -159,7 +159,7 @@ impl Site {
         );
     }
 
-    pub(super) fn ask(&self, directories: &str) -> Value {
+    pub(super) fn run_quorum(&self, directories: &str) -> Value {
         let answer = self
             .home
             .bash(&format!("krabka-format quorum --json {directories}"))

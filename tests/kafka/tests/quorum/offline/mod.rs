@@ -10,7 +10,7 @@ use krabka_format_kafka_tests::cluster::until;
 use krabka_format_kafka_tests::release::Release;
 use serde_json::{Value, json};
 
-use fixture::{BROKER, Founding, Site};
+use fixture::{BROKER, InitialVoters, TestQuorum};
 
 fn rows(answer: &Value) -> Vec<Replica> {
     let row = |row: &Value| Replica {
@@ -39,11 +39,11 @@ fn with_status(rows: &[Replica], status: &str) -> u32 {
 }
 
 /// Starts a quorum of three voters and the broker, with the topic and the user `first`.
-fn running(release: Release, founding: Founding) -> Site {
-    let mut site = Site::new(release, founding);
+fn running(release: Release, founding: InitialVoters) -> TestQuorum {
+    let mut site = TestQuorum::new(release, founding);
     site.start(&[1, 2, 3]);
     site.start(&[BROKER]);
-    if founding == Founding::Alone {
+    if founding == InitialVoters::Standalone {
         for id in [2, 3] {
             site.caught_up();
             site.reconfigure(id, "add-controller");
@@ -54,14 +54,14 @@ fn running(release: Release, founding: Founding) -> Site {
 }
 
 /// Kills all nodes, and asserts that the disks give the live tool's last rows for them.
-fn stop_and_compare(site: &mut Site, name: &str) -> Value {
+fn stop_and_compare(site: &mut TestQuorum, name: &str) -> Value {
     let live = site.caught_up();
     site.kill_all();
     site.record(name, &live);
-    let answer = site.ask("n?");
-    let mut told = rows(&answer);
-    told.retain(|row| live.iter().any(|other| other.node == row.node));
-    assert_eq!(told, live);
+    let answer = site.run_quorum("n?");
+    let mut reported = rows(&answer);
+    reported.retain(|row| live.iter().any(|other| other.node == row.node));
+    assert_eq!(reported, live);
     assert_eq!(
         (&answer["exitCode"], &answer["canElect"]),
         (&json!(0), &json!(true)),
@@ -70,8 +70,9 @@ fn stop_and_compare(site: &mut Site, name: &str) -> Value {
     answer
 }
 
-/// Starts nodes without the survivor, and returns whether one of them becomes a leader.
-fn elect_by_themselves(site: &mut Site, ids: &[u32]) -> bool {
+/// Starts only these nodes, without the one that still has the log, and
+/// returns whether one of them becomes a leader.
+fn elect_by_themselves(site: &mut TestQuorum, ids: &[u32]) -> bool {
     site.launch(ids);
     for id in ids {
         until("Raft", || {
@@ -90,24 +91,27 @@ fn elect_by_themselves(site: &mut Site, ids: &[u32]) -> bool {
 }
 
 /// A follower stops early.
-fn follower_stops(release: Release, founding: Founding) {
+fn follower_stops(release: Release, founding: InitialVoters) {
     let mut site = running(release, founding);
     let before = site.caught_up();
     let early = with_status(&before, "Follower");
     site.kill(early);
     site.create("second");
-    let told = rows(&stop_and_compare(
+    let reported = rows(&stop_and_compare(
         &mut site,
         &format!("{founding:?}-follower-stopped").to_lowercase(),
     ));
-    let (stopped, end) = (before[0].progress[0], told[3].progress[0]);
-    assert_eq!(told[early as usize - 1].progress, [stopped, end - stopped]);
-    let behind = site.ask(&format!("n{early} n4"));
+    let (stopped, end) = (before[0].progress[0], reported[3].progress[0]);
+    assert_eq!(
+        reported[early as usize - 1].progress,
+        [stopped, end - stopped]
+    );
+    let behind = site.run_quorum(&format!("n{early} n4"));
     assert_eq!(codes(&behind), ["observer-ahead"]);
 }
 
 /// The leader is killed.
-fn leader_dies(release: Release, founding: Founding) {
+fn leader_dies(release: Release, founding: InitialVoters) {
     let mut site = running(release, founding);
     let before = site.caught_up();
     let killed = with_status(&before, "Leader");
@@ -117,23 +121,23 @@ fn leader_dies(release: Release, founding: Founding) {
         &mut site,
         &format!("{founding:?}-leader-killed").to_lowercase(),
     );
-    let told = rows(&answer);
-    let old = &told[killed as usize - 1];
+    let reported = rows(&answer);
+    let old = &reported[killed as usize - 1];
     assert_eq!(
         (old.progress[0], &*old.status),
         (before[0].progress[0], "Leader")
     );
-    let next = told
+    let next = reported
         .iter()
         .find(|row| row.status == "Leader" && row.node != killed);
     let changes = answer["changes"].as_array().unwrap();
     assert_eq!(changes.last().unwrap()["leader"], next.unwrap().node);
-    let behind = site.ask(&format!("n{killed} n4"));
+    let behind = site.run_quorum(&format!("n{killed} n4"));
     assert_eq!(behind["recovery"]["survivor"], BROKER);
 }
 
 fn voters_change(release: Release) {
-    let mut site = running(release, Founding::Alone);
+    let mut site = running(release, InitialVoters::Standalone);
     let third = &site.caught_up()[2].directory_id;
     site.reconfigure(3, &format!("remove-controller -i 3 -d={third}"));
     let answer = stop_and_compare(&mut site, "voters-changed");
@@ -151,7 +155,7 @@ fn voters_change(release: Release) {
     site.start(&[2]);
     site.kill_all();
     site.record("two-standalone", &[]);
-    let answer = site.ask("n1 n2");
+    let answer = site.run_quorum("n1 n2");
     assert_eq!(
         (codes(&answer), &answer["exitCode"]),
         (vec!["founded-separately", "broker-without-disk"], &json!(3))
@@ -160,12 +164,12 @@ fn voters_change(release: Release) {
 
 #[test]
 fn tells_a_stopped_follower_in_4_3_1() {
-    follower_stops(Release::V4_3_1, Founding::Three);
+    follower_stops(Release::V4_3_1, InitialVoters::Three);
 }
 
 #[test]
 fn tells_a_killed_leader_in_4_4_0() {
-    leader_dies(Release::V4_4_0, Founding::Three);
+    leader_dies(Release::V4_4_0, InitialVoters::Three);
 }
 
 #[test]
@@ -183,14 +187,14 @@ fn tells_changed_voters_and_two_founders_in_4_3_1() {
 #[test]
 #[ignore = "make test-nodes SUITE=doctor"]
 fn empty_static_voters_elect_one_of_themselves() {
-    let mut site = running(Release::V4_4_0, Founding::Static);
+    let mut site = running(Release::V4_4_0, InitialVoters::Static);
     stop_and_compare(&mut site, "static-idle");
     let format = "for n in 2 3; do rm -r n$n; kafka-storage format -t my-cluster -c node-$n.properties; done";
     site.home.bash(format).assert_output(0, "");
-    assert_eq!(codes(&site.ask("n?")), ["empty-majority"]);
+    assert_eq!(codes(&site.run_quorum("n?")), ["empty-majority"]);
     assert!(elect_by_themselves(&mut site, &[2, 3]));
     assert!(
-        codes(&site.ask("n?"))
+        codes(&site.run_quorum("n?"))
             .iter()
             .any(|code| ["logs-conflict", "founded-separately"].contains(code))
     );

@@ -135,7 +135,7 @@ fn starts(context: &Context) {
     let findings = answer["findings"].as_array().unwrap().iter();
     let found: Vec<&Value> = findings.map(|finding| &finding["code"]).collect();
     assert_eq!(found, ["restored-empty"]);
-    // In each of these cases, the node may have had records since.
+    // In each of these cases, the node may have received records after the restore.
     for change in [
         format!("cp n2/d1/{LOG}/quorum-state used/d1/{LOG}"),
         format!("cp n2/d1/{LOG}/partition.metadata used/d1/{LOG}"),

@@ -66,13 +66,14 @@ impl SingleNode {
 
     /// Makes a call of `Applications.java`.
     #[track_caller]
-    pub(super) fn call(&mut self, call: &str, members: Value) -> Value {
+    pub(super) fn call(&mut self, call: &str, arguments: Value) -> Value {
         self.applications
-            .succeed(&self.cluster.client(), call, members)
+            .succeed(&self.cluster.client(), call, arguments)
     }
 
     /// Kills the consumers, which therefore do not leave their groups.
     pub(super) fn kill_applications(&mut self) {
+        // Dropping the old JVM kills it.
         self.applications = start_applications(&self.cluster);
     }
 
@@ -133,7 +134,7 @@ impl SingleNode {
         steps::run_script(&self.cluster, "sh", flags)
     }
 
-    /// Runs a new copy of the three files, which knows nothing of earlier runs.
+    /// Runs a new copy of `finish.sh`, its jar and its facts, without the state of earlier runs.
     pub(super) fn finish_from_a_copy(&self, flags: &str) -> ScriptOutput {
         let servers = &self.cluster.client()["bootstrap.servers"];
         self.cluster.home.bash(&format!(
