@@ -31,6 +31,10 @@ impl ReadFile for ChunkedReader<'_> {
 
 pub(super) fn check(bytes: &[u8]) {
     is_server_log(bytes);
+    // The fuzzer learns the password from comparisons. Without a key before it, it is no secret.
+    if String::from_utf8_lossy(bytes).contains(SECRET) {
+        return;
+    }
     // Planting secrets would break a gzip stream.
     check_diagnosis(bytes);
     let mut log = Vec::new();
