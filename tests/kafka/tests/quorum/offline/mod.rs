@@ -130,8 +130,10 @@ fn leader_dies(release: Release, founding: InitialVoters) {
     let next = reported
         .iter()
         .find(|row| row.status == "Leader" && row.node != killed);
-    let changes = answer["changes"].as_array().unwrap();
-    assert_eq!(changes.last().unwrap()["leader"], next.unwrap().node);
+    // A new leader may write the voter set again, after its `LeaderChange`.
+    let mut changes = answer["changes"].as_array().unwrap().iter();
+    let election = changes.rfind(|change| !change["leader"].is_null()).unwrap();
+    assert_eq!(election["leader"], next.unwrap().node, "{answer}");
     let behind = site.run_quorum(&format!("n{killed} n4"));
     assert_eq!(behind["recovery"]["survivor"], BROKER);
 }
@@ -142,11 +144,13 @@ fn voters_change(release: Release) {
     site.reconfigure(3, &format!("remove-controller -i 3 -d={third}"));
     let answer = stop_and_compare(&mut site, "voters-changed");
     let changes = answer["changes"].as_array().unwrap().iter();
-    let sets: Value = changes
+    let mut sets: Vec<Value> = changes
         .filter(|one| one["leader"].is_null())
         .map(|one| one["voters"].clone())
         .collect();
-    assert_eq!(sets, json!([[1], [1, 2], [1, 2, 3], [1, 2]]));
+    // A new leader may write the same voter set again.
+    sets.dedup();
+    assert_eq!(json!(sets), json!([[1], [1, 2], [1, 2, 3], [1, 2]]));
     assert_eq!(rows(&answer)[2].status, "Observer");
 
     site.home
