@@ -5,7 +5,7 @@
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
-use memchr::memmem;
+use memchr::{memmem, memrchr_iter};
 
 use super::line::{Level, Line};
 use super::matcher::Matcher;
@@ -45,11 +45,11 @@ impl Quote {
         let skipped = before.len().saturating_sub(MAX_QUOTED_BYTES);
         let before = before.get(skipped..).unwrap_or_default();
         let cause =
-            (before.len() > MAX_QUOTED_BYTES / 4).then(|| memmem::rfind(before, b"Caused by: "));
+            (before.len() > MAX_QUOTED_BYTES / 4).then(|| find_last(before, b"Caused by: "));
         // A script may have joined other output to the front of the exception.
         let start = cause
             .flatten()
-            .or_else(|| memmem::rfind(before, b"Exception in thread \"main\" "));
+            .or_else(|| find_last(before, b"Exception in thread \"main\" "));
         let before = before.get(start.unwrap_or(0)..).unwrap_or_default();
         Self {
             number,
@@ -57,6 +57,13 @@ impl Quote {
             is_cut: skipped > 0 && start.is_none(),
         }
     }
+}
+
+/// Returns the position of the last `text` in `bytes`. `memmem::rfind` builds a searcher for each
+/// call, which is slow for a log that repeats a known warning in most lines.
+fn find_last(bytes: &[u8], text: &[u8]) -> Option<usize> {
+    let is_match = |at: &usize| bytes.get(*at..).is_some_and(|rest| rest.starts_with(text));
+    memrchr_iter(*text.first()?, bytes).find(is_match)
 }
 
 /// A known cause whose pattern occurs in an entry.

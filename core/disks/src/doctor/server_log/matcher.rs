@@ -25,6 +25,10 @@ const KAFKA_IDENTIFIERS: [&str; 7] = [
     "kafka.Log4jController",
 ];
 
+/// The automaton's states up to this depth get a full transition table. Most bytes of a line match
+/// only the first few bytes of a fragment.
+const DENSE_DEPTH: usize = 4;
+
 /// A string to search for, and what a match means.
 #[derive(Debug, Default)]
 pub(super) struct Fragment {
@@ -112,6 +116,7 @@ impl Matcher {
             // Building fails only for gigabytes of patterns.
             all: NFA::builder()
                 .prefilter(false)
+                .dense_depth(DENSE_DEPTH)
                 .build(fragments.iter().map(|fragment| fragment.text))
                 .ok(),
             causes,

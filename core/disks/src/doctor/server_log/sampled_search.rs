@@ -29,6 +29,8 @@ struct Candidate {
 pub(super) struct SampledSearch {
     /// True for each hash slot that has a candidate.
     is_occupied: Box<[bool]>,
+    /// The index of the first candidate of each occupied slot. Only a hit reads this larger table.
+    first_candidate: Box<[usize]>,
     /// Sorted by slot.
     candidates: Vec<Candidate>,
 }
@@ -60,8 +62,15 @@ impl SampledSearch {
             }
         }
         candidates.sort_by_key(|candidate| candidate.slot);
+        let mut first_candidate: Box<[usize]> = alloc::vec![0; SLOTS].into();
+        for (index, candidate) in candidates.iter().enumerate().rev() {
+            if let Some(first) = first_candidate.get_mut(usize::from(candidate.slot)) {
+                *first = index;
+            }
+        }
         Self {
             is_occupied,
+            first_candidate,
             candidates,
         }
     }
@@ -84,9 +93,9 @@ impl SampledSearch {
 
     #[cold]
     fn compare(&self, slot: u16, line: &[u8], at: usize, visit: &mut dyn FnMut(usize, usize)) {
-        let first = self
-            .candidates
-            .partition_point(|candidate| candidate.slot < slot);
+        let Some(&first) = self.first_candidate.get(usize::from(slot)) else {
+            return;
+        };
         let from_first = self.candidates.iter().skip(first);
         for candidate in from_first.take_while(|candidate| candidate.slot == slot) {
             let Some(start) = at.checked_sub(candidate.offset) else {
