@@ -18,7 +18,7 @@ use serde::Serialize;
 use super::Quorum;
 use super::leaders::latest_log_end;
 use super::report::assignments_in_log;
-use crate::node::{HeldTopic, Replica, ReplicaLists, StoredReplica};
+use crate::node::{HeldTopic, NO_EPOCH, Replica, ReplicaLists, StoredReplica};
 use crate::remedy::restore::restore_the_cluster;
 
 problems! {
@@ -191,8 +191,12 @@ fn risk_of_replica(
     // Nothing can be lost unless another replica has records.
     others().find(|entry| entry.replica.offset > 0)?;
     let latest = latest_log_end(inspected.iter().map(|entry| entry.replica.end()))?;
-    // An equal offset suffices, because a log that retention has emptied has no epoch.
-    if own.is_some_and(|own| own.is_whole && (own.end() == latest || own.offset == latest.offset)) {
+    // A log that retention has emptied has no epoch. Logs that end at the same offset in different
+    // epochs have diverged.
+    let is_up_to_date = |own: &StoredReplica| {
+        own.offset == latest.offset && (own.epoch == latest.epoch || own.epoch == NO_EPOCH)
+    };
+    if own.is_some_and(|own| own.is_whole && is_up_to_date(own)) {
         return None;
     }
     let mut candidates = lists
@@ -201,8 +205,11 @@ fn risk_of_replica(
         .chain(lists.eligible)
         .chain(lists.last_known);
     let is_candidate = candidates.any(|id| *id == node_id);
-    let lacks_committed_records =
-        |end: i64| others().any(|entry| entry.high_watermark.min(entry.replica.offset) > end);
+    let lacks_committed_records = |own_end: i64| {
+        // However long a diverged log is, it lacks the last record of the latest log.
+        let shared_end = own_end.min(latest.offset.saturating_sub(1));
+        others().any(|entry| entry.high_watermark.min(entry.replica.offset) > shared_end)
+    };
     match own {
         None if !is_complete => is_candidate.then_some(RiskCause::NotSeen),
         // Damage in the middle does not keep a replica from joining the ISR again.
@@ -248,4 +255,46 @@ pub(crate) fn risk_findings(quorum: &Quorum<'_>, risks: &[Risk]) -> Vec<Finding>
         findings.push(finding.with(restore_the_cluster()));
     }
     findings
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Returns the risk of node 1. Both logs end at offset 20, and that of node 2 in epoch 5.
+    fn risk(epoch: i32, isr: &[i32], high_watermark: i64) -> Option<RiskCause> {
+        let own = StoredReplica {
+            partition: 0,
+            epoch,
+            offset: 20,
+            directory: 0,
+            is_whole: true,
+        };
+        let other = StoredReplica { epoch: 5, ..own };
+        let inspected = [(1, &own), (2, &other)].map(|(node_id, replica)| InspectedReplica {
+            node_id,
+            replica,
+            high_watermark,
+        });
+        let lists = ReplicaLists {
+            replicas: &[1, 2],
+            isr,
+            ..ReplicaLists::default()
+        };
+        risk_of_replica(1, true, lists, &inspected)
+    }
+
+    /// By KIP-101, a follower truncates the records of an epoch that its leader lacks.
+    #[test]
+    fn an_equal_offset_in_an_earlier_epoch_is_a_risk() {
+        assert_eq!(risk(4, &[2], 20), Some(RiskCause::OutOfSync));
+        assert_eq!(risk(4, &[1, 2], 20), Some(RiskCause::LostRecords));
+        assert_eq!(risk(4, &[1, 2], 10), Some(RiskCause::Shorter));
+    }
+
+    #[test]
+    fn an_equal_or_expired_log_is_no_risk() {
+        assert_eq!(risk(5, &[1, 2], 20), None);
+        assert_eq!(risk(NO_EPOCH, &[1, 2], 20), None);
+    }
 }
