@@ -210,6 +210,24 @@ fn finds_a_node_at_any_place_in_a_long_file() {
     assert_eq!(verdicts(&home, ".").len(), paddings.count());
 }
 
+/// pre-commit passes each changed file by name.
+#[test]
+fn excludes_a_named_file_by_its_directory() {
+    let home = Home::bare();
+    home.write("a/server.properties", properties(1, 1, "k"));
+    home.write("vendor/b/server.properties", "process.roles=x\n");
+    for (arguments, passes) in [
+        ("--exclude vendor vendor/b/*", true),
+        ("--exclude b/ ./vendor/b/*", true),
+        ("--exclude /b vendor/b/*", false),
+        ("--exclude vend vendor/b/*", false),
+        (r#"--exclude "${PWD##*/}" $PWD/vendor/b/*"#, false),
+    ] {
+        let checked = check(&home, &format!("a/* {arguments}"));
+        assert_eq!(checked["exitCode"] == 0, passes, "{arguments}");
+    }
+}
+
 #[test]
 fn counts_a_file_once() {
     let home = Home::bare();

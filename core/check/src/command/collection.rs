@@ -115,7 +115,7 @@ impl Collector<'_> {
         }
         let read = self.inputs.named_file(path).map(Zeroizing::new);
         let is_directory = matches!(&read, Err(fault) if fault.kind == ErrorKind::IsADirectory);
-        if self.excluded.excludes(path, is_directory) == Some(true) {
+        if self.excluded.excludes_with_parents(path, is_directory) {
             return Ok(());
         }
         match read {

@@ -52,6 +52,16 @@ impl Patterns {
         let last = patterns.find(|pattern| pattern.is_match(&names, is_directory))?;
         Some(!last.is_negated)
     }
+
+    /// Returns whether the path or one of its parent directories is excluded. As in Git, `!` cannot
+    /// re-include a path inside an excluded directory.
+    pub(crate) fn excludes_with_parents(&self, path: &str, is_directory: bool) -> bool {
+        // A pattern such as `tmp` does not mean the directories above the working directory.
+        let is_inside = !path.starts_with('/') && !path.split('/').any(|name| name == "..");
+        let mut parents = path.match_indices('/').filter_map(|(at, _)| path.get(..at));
+        (is_inside && parents.any(|parent| self.excludes(parent, true) == Some(true)))
+            || self.excludes(path, is_directory) == Some(true)
+    }
 }
 
 impl Pattern {
