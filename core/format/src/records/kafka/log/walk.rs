@@ -138,6 +138,8 @@ pub fn walk(
             walk.tail_damage = torn.or(Some(LogDamage::Length(prefix.length)));
             break;
         };
+        // The offset of the first record is inside the compressed value, so a gap cannot be seen.
+        let hides_first_offset = is_compressed_legacy_message(&prefix, front);
         let header = header.filter(|header| header.magic >= MAGIC && header.size().is_some());
         let aborts = match &header {
             Some(header) if header.attributes.is_control() => bytes.is_abort_marker(header)?,
@@ -159,7 +161,8 @@ pub fn walk(
         if walk.damage.is_none() {
             walk.damage = damage.map(|damage| (expected, damage));
             // A walk that starts mid-file does not know which offset to expect first.
-            let skips_offsets = first > expected && (walk.end_offset.is_some() || from == 0);
+            let knows_expected = walk.end_offset.is_some() || from == 0;
+            let skips_offsets = first > expected && knows_expected && !hides_first_offset;
             walk.last_gap_start = (skips_offsets && header.is_some()).then_some(expected);
             let is_compacted = header.as_ref().is_some_and(|header| {
                 header.count <= header.last_offset_delta || header.attributes.has_delete_horizon()
@@ -180,6 +183,12 @@ pub fn walk(
         position = position.saturating_add(length);
     }
     Ok(walk)
+}
+
+/// In a legacy message, the attributes follow the magic, and their low three bits name the codec.
+fn is_compressed_legacy_message(prefix: &BatchPrefix, bytes: &[u8]) -> bool {
+    let attributes = bytes.get(LENGTH_TO_MAGIC);
+    prefix.magic < MAGIC && attributes.is_some_and(|attributes| attributes & 0b111 != 0)
 }
 
 #[derive(Clone, Copy)]
@@ -368,5 +377,39 @@ impl BufferedFile<'_> {
             stored: stored.map_or(0, u32::from_be_bytes),
             computed: digest.finalize(),
         })
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// Walks a segment with the base offset 0, whose only message has magic 0 and the offset 9.
+    fn has_gaps(codec: u8) -> bool {
+        let checked = [&[0, codec][..], &[0xff; 8]].concat();
+        let message = [
+            &9_i64.to_be_bytes()[..],
+            &14_i32.to_be_bytes(),
+            &CRC_32.checksum(&checked).to_be_bytes(),
+            &checked,
+        ]
+        .concat();
+        let summary = walk(
+            &mut message.as_slice(),
+            (0, 0),
+            &mut Vec::new(),
+            &mut |_| ControlFlow::Continue(()),
+        )
+        .unwrap();
+        assert!(summary.damage.is_none());
+        assert_eq!(summary.end_offset, Some(10));
+        summary.has_offset_gaps
+    }
+
+    /// By KIP-31, a compressed message has the offset of its last inner message.
+    #[test]
+    fn a_compressed_legacy_message_is_no_sign_of_compaction() {
+        assert!(!has_gaps(1));
+        assert!(has_gaps(0));
     }
 }
