@@ -80,7 +80,8 @@ pub fn unfinished_restore(survey: &Survey) -> Option<Finding> {
     Some(finding.with(restore_again()))
 }
 
-/// Reports directories that could not be inspected. Nested directories stop Kafka, but not krabka.
+/// Reports directories that could not be inspected. Nested directories always stop Kafka. They
+/// stop krabka only if it boots through this library, which the disks do not show.
 pub fn survey_failure(error: &SurveyError, broker: Option<Layout>) -> Finding {
     let is_nested = matches!(error, SurveyError::Nested { .. });
     let consequence: Consequence = if is_nested && broker != Some(Layout::Krabka) {
