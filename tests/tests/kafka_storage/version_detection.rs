@@ -202,3 +202,19 @@ fn takes_the_file_of_a_broker_with_zookeeper_only_for_info() {
     home.bash(&format!("{FORMAT} -g"))
         .assert_output(1, "appears to be for a legacy cluster");
 }
+
+#[test]
+fn info_prints_the_version_of_a_newer_meta_properties() {
+    let home = Home::bare();
+    home.write(
+        "server.properties",
+        "process.roles=controller\nnode.id=1\nlog.dirs=d1\ncontroller.listener.names=C\n\
+         listeners=C://a:9093\ncontroller.quorum.voters=1@a:9093\n",
+    );
+    home.write(
+        "d1/meta.properties",
+        format!("version=2\nnode.id=1\ncluster.id={ID}\n"),
+    );
+    home.bash("kafka-storage info -c server.properties --kafka-version 9.0.0")
+        .assert_output(0, "node.id=1, version=2}");
+}

@@ -61,7 +61,8 @@ pub(crate) fn meta_properties(directory: &DirectoryInfo) -> Option<String> {
     Some(if directory.version == Some(0) {
         format!("{{broker.id={node_id}, cluster.id={cluster_id}, {directory_id}version=0}}")
     } else {
-        format!("{{cluster.id={cluster_id}, {directory_id}node.id={node_id}, version=1}}")
+        let version = directory.version.unwrap_or(1);
+        format!("{{cluster.id={cluster_id}, {directory_id}node.id={node_id}, version={version}}}")
     })
 }
 
