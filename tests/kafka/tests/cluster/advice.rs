@@ -3,9 +3,10 @@
 use std::collections::BTreeMap;
 
 use krabka_format_kafka_tests::cluster::until;
+use krabka_format_tests::guide;
 use serde_json::{Value, json};
 
-use crate::cluster::{Cluster, Quorum, VOTERS};
+use crate::cluster::{CLUSTER_ID, Cluster, Quorum, VOTERS};
 use crate::ledger::{Ledger, Partition};
 use crate::segments::LOG;
 
@@ -171,7 +172,6 @@ impl Operator<'_> {
     }
 
     fn take(&mut self, step: Step, paths: &[String]) -> bool {
-        let node = self.node;
         match step {
             // Several findings may have steps. The node starts after all of them.
             Step::Nothing | Step::StartLast => {}
@@ -194,14 +194,11 @@ impl Operator<'_> {
                     self.run(&format!("mv d?/{name} $(mktemp -dp .)"));
                 }
             }
-            Step::DropLog => self.run(&format!("mv {LOG} $(mktemp -dp .)")),
+            Step::DropLog => self.run_from_guide("mv "),
             Step::DropVote => self.run(&format!("mv {LOG}/quorum-state $(mktemp -dp .)")),
             Step::CopyLog if self.leaderless(&[]).is_empty() => {}
             Step::CopyLog => self.copy_log(),
-            Step::Format if self.cluster.quorum == Quorum::Static => {
-                self.cluster.format(node, "-g");
-            }
-            Step::Format => self.cluster.format(node, "-g -N"),
+            Step::Format => self.run_from_guide("krabka-format kafka-storage format "),
             Step::ReplaceVoter => self.replace_voter(),
         }
         true
@@ -232,6 +229,32 @@ impl Operator<'_> {
         self.cluster.home.bash(&script).assert_output(0, "");
     }
 
+    /// Runs the code block of the restore guide that begins with `prefix`, on this node's paths.
+    fn run_from_guide(&self, prefix: &str) {
+        let page = guide::read("restore");
+        let section = guide::section(&page, "Bring back one node");
+        let mut blocks = section
+            .split("```")
+            .filter_map(|block| block.strip_prefix("sh\n"));
+        let block = blocks
+            .find(|block| block.starts_with(prefix))
+            .expect(prefix);
+        let node = self.node;
+        let other = self.other_broker();
+        let mut script = block
+            .replace("scp ", "cp ")
+            .replace("node-1:var/lib/kafka/data", &format!("n{other}/d1"))
+            .replace("var/lib/kafka/data", &format!("n{node}/d1"))
+            .replace("var/lib/kafka", &format!("n{node}"))
+            .replace("server.properties", &format!("node-{node}.properties"))
+            .replace("$CLUSTER_ID", CLUSTER_ID)
+            .replace("4.3.1", self.cluster.release.version());
+        if self.cluster.quorum == Quorum::Static {
+            script = script.replace("--no-initial-controllers", "");
+        }
+        self.cluster.run(&script);
+    }
+
     /// Returns the partitions that the paths name, or else all those of the node.
     fn damaged(&mut self, paths: &[String]) -> BTreeMap<String, Partition> {
         let named: Vec<&str> = paths.iter().filter_map(|path| partition_in(path)).collect();
@@ -255,10 +278,7 @@ impl Operator<'_> {
     }
 
     fn copy_log(&mut self) {
-        let other = self.other_broker();
-        self.run(&format!(
-            "cp -a ../n{other}/{LOG} d1; rm -f {LOG}/quorum-state"
-        ));
+        self.run_from_guide("scp ");
         self.done.push("copied log");
     }
 
