@@ -1,12 +1,17 @@
-"""`doctor` on a log of 1 GB, against `grep`. The lines are those of real nodes."""
+"""`doctor` on the repeated log of a real node, against `grep` and the latest release."""
 
 import tarfile
 from pathlib import Path
 
+import released
 from inputs import ROOT
 from timing import Bound, Refused, in_turn, ratio
 
-SIZE = 10**9
+# A virtual core can run at half speed for seconds, which slows `doctor` more than `grep`. Many short
+# rounds give each program a run at full speed.
+SIZE = 10**8
+ROUNDS = 30
+DOCTOR = ["sh", "-c", '"$0" doctor "$1"; [ $? -ge 3 ]']
 KEPT = "processes-4.4.0/{}.log"
 
 
@@ -22,6 +27,7 @@ def repeated(path: Path, name: str, prefix: bytes = b"") -> str:
 
 
 def run(binary: str, folder: Path) -> list[Bound]:
+    baseline = released.binary()
     bounds = []
     for what, name, prefix in [
         ("healthy", "first-of-three.healthy", b""),
@@ -31,10 +37,12 @@ def run(binary: str, folder: Path) -> list[Bound]:
         path = repeated(folder / "server.log", name, prefix)
         # grep ends at its first match if its output is discarded.
         commands: dict[str, list[str] | Refused] = {
-            what: ["sh", "-c", '"$0" doctor "$1"; [ $? -ge 3 ]', binary, path],
+            what: [*DOCTOR, binary, path],
+            "latest release": [*DOCTOR, baseline, path],
             "grep": ["sh", "-c", 'grep -c ERROR "$0" | cat', path],
         }
-        costs = in_turn(commands, 3, min)
+        costs = in_turn(commands, ROUNDS, min)
         bounds.append(ratio(costs, what, "grep", "<=", 5))
         bounds.append(Bound(f"MiB, {what}", costs[what].mib, "<=", 32))
+        bounds.extend(released.no_worse(costs, what, "latest release"))
     return bounds

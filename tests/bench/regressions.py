@@ -1,5 +1,5 @@
-"""Each kind of run, in this program and in the latest release. `doctor`, `restore` and `init` compare
-their own, since their inputs take long to make."""
+"""Each kind of run, in this program and in the latest release. `doctor`, `logs`, `restore` and `init`
+compare their own, since their inputs take long to make."""
 
 import os
 import shutil
