@@ -144,13 +144,11 @@ fn voters_change(release: Release) {
     site.reconfigure(3, &format!("remove-controller -i 3 -d={third}"));
     let answer = stop_and_compare(&mut site, "voters-changed");
     let changes = answer["changes"].as_array().unwrap().iter();
-    let mut sets: Vec<Value> = changes
+    let sets: Value = changes
         .filter(|one| one["leader"].is_null())
         .map(|one| one["voters"].clone())
         .collect();
-    // A new leader may write the same voter set again.
-    sets.dedup();
-    assert_eq!(json!(sets), json!([[1], [1, 2], [1, 2, 3], [1, 2]]));
+    assert_eq!(sets, json!([[1], [1, 2], [1, 2, 3], [1, 2]]));
     assert_eq!(rows(&answer)[2].status, "Observer");
 
     site.home
