@@ -107,9 +107,10 @@ const CASES: [Case; 18] = [
         MISMATCH,
         "feature level",
     ),
+    // The log is read when the first node fails, so both nodes get the same wrong id.
     fails(
         true,
-        ["--node-id=$ID", "--node-id=1$ID"],
+        ["--node-id=$ID", "--node-id=11"],
         MISMATCH,
         "Stored node id 11 doesn't match",
     ),
