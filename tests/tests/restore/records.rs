@@ -190,6 +190,23 @@ fn a_partition_without_a_replica_waits_for_no_lost_directory() {
     }
 }
 
+/// The real cluster in `recovery::new_addresses` shows why Kafka 3.9.1 must elect every leader.
+#[test]
+fn without_eligible_leaders_every_partition_awaits_an_election() {
+    let site = Site::of("settings-3.9.1");
+    site.shell("collect 3; restore plan kit; apply 3");
+    let state = site.0.bash("krabka-format dump --state --json n3").json();
+    assert_eq!(state["brokers"]["3"]["fenced"], true);
+    let topics = state["topics"].as_object().unwrap();
+    assert!(!topics.is_empty());
+    for topic in topics.values() {
+        for partition in topic["partitions"].as_object().unwrap().values() {
+            assert_eq!(partition["leader"], -1);
+            assert_eq!(partition["isr"], json!([3]));
+        }
+    }
+}
+
 #[test]
 fn no_object_has_the_keys_of_a_credential() {
     let site = Site::of("settings-3.9.1");

@@ -19,7 +19,7 @@ use crate::node::{Holdings, Replica};
 /// different bytes. The test `restore_writes_the_bytes_of_its_version` fails on such a change.
 const SEGMENT_VERSION: u32 = 2;
 /// The version of the extra records that only a restore from a kit writes.
-const KIT_SEGMENT_VERSION: u32 = 2;
+const KIT_SEGMENT_VERSION: u32 = 3;
 
 /// The inputs of a restore.
 pub(crate) struct RestoreInputs<'a> {

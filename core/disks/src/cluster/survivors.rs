@@ -24,6 +24,12 @@ pub(crate) struct SurvivingReplica {
     pub(crate) is_intact: bool,
 }
 
+/// Returns whether eligible leader replicas (ELR, KIP-966) are enabled.
+pub(crate) fn has_eligible_leaders(metadata: &Metadata) -> bool {
+    let level = metadata.features.get("eligible.leader.replicas.version");
+    level.is_some_and(|level| *level > 0)
+}
+
 pub(crate) struct SurvivingBrokers<'a> {
     surviving: &'a BTreeSet<i32>,
     lost: &'a BTreeSet<i32>,
@@ -57,8 +63,7 @@ impl<'a> SurvivingBrokers<'a> {
 
     /// Adds the broker registrations and the ELR feature level from the source log.
     pub(crate) fn with_metadata(mut self, metadata: &'a Metadata) -> Self {
-        let level = metadata.features.get("eligible.leader.replicas.version");
-        self.has_eligible_leaders = level.is_some_and(|level| *level > 0);
+        self.has_eligible_leaders = has_eligible_leaders(metadata);
         self.registrations = Some(&metadata.brokers);
         self
     }

@@ -16,7 +16,7 @@ use smallvec::SmallVec;
 use super::survivors::{SurvivingBrokers, SurvivingReplica};
 use crate::node::{LogEnd, NO_EPOCH, ReplicaLists};
 
-const NO_LEADER: i32 = -1;
+pub(crate) const NO_LEADER: i32 = -1;
 
 /// A list of node ids, stored inline because a restore may process a million partitions.
 pub(crate) type NodeIds = SmallVec<[i32; 6]>;

@@ -4,6 +4,7 @@
 use alloc::boxed::Box;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
+use core::slice;
 
 use krabka_format_formatter::features::MetadataVersion;
 use krabka_format_formatter::filesystem::ReadFile;
@@ -21,8 +22,8 @@ use super::unclean::{self, UNCLEAN};
 use super::writer::{Writer, Written};
 use crate::cluster::forecast::{self, MetadataChange, RestoreForecast, SourcePartition};
 use crate::cluster::inputs::{InputsFingerprint, RestoreInputs};
-use crate::cluster::leaders::{Loss, NewLeadership, NodeIds};
-use crate::cluster::survivors::SurvivingReplica;
+use crate::cluster::leaders::{Loss, NO_LEADER, NewLeadership, NodeIds};
+use crate::cluster::survivors::{SurvivingReplica, has_eligible_leaders};
 use crate::metadata_log::image::{ClusterImage, ConfigResourceType, Metadata, PartitionList};
 use crate::node::segment_file;
 
@@ -58,6 +59,18 @@ pub(crate) enum Purpose<'a> {
     },
 }
 
+impl Purpose<'_> {
+    /// Returns whether the segment fences the surviving brokers too, so that Kafka must elect every
+    /// leader.
+    ///
+    /// Followers learn a leader's address only at an election. Without ELR, a broker that registers
+    /// before the controller has fenced it can stay the leader, and its followers then keep fetching
+    /// from its old address. No disk shows whether a broker's address will change.
+    fn fences_survivors(self, metadata: &Metadata) -> bool {
+        matches!(self, Self::Kit { .. }) && !has_eligible_leaders(metadata)
+    }
+}
+
 /// A further setting of a topic.
 pub(crate) struct TopicSetting<'a> {
     pub(crate) topic: &'a str,
@@ -69,6 +82,7 @@ pub(crate) struct TopicSetting<'a> {
 struct Topics<'a> {
     writer: &'a mut Writer,
     purpose: Purpose<'a>,
+    fences_survivors: bool,
     counters: Counters,
     version: MetadataVersion,
     /// The ids of the directories in the source, by their numbers.
@@ -96,16 +110,19 @@ pub(crate) fn write(
     let first = metadata.brokers.first_key_value();
     let (id, epoch) = first.map_or((-1, -1), |(id, broker)| (*id, broker.epoch));
     writer.add(changes::producer_ids(id, epoch, counters.next_producer_id))?;
+    let fences_survivors = purpose.fences_survivors(metadata);
     let mut has_lost_broker = false;
     for (id, broker) in &metadata.brokers {
-        has_lost_broker |= inputs.lost.contains(id);
-        if inputs.lost.contains(id) && !broker.is_fenced {
+        let is_lost = inputs.lost.contains(id);
+        has_lost_broker |= is_lost;
+        if (is_lost || fences_survivors) && !broker.is_fenced {
             writer.add(changes::fence_broker(*id, broker.epoch))?;
         }
     }
     let mut topics = Topics {
         writer: &mut writer,
         purpose,
+        fences_survivors,
         counters,
         version,
         logged_directories: metadata.topics.directory_ids(),
@@ -222,7 +239,7 @@ impl Topics<'_> {
             };
             self.directories.push(directory.unwrap_or(Uuid::ZERO));
         }
-        let state = PartitionState {
+        let mut state = PartitionState {
             topic_id,
             index: logged.index,
             replicas: &replicas,
@@ -236,6 +253,11 @@ impl Topics<'_> {
             eligible: &next.eligible,
             last_known: &next.last_known,
         };
+        // Kafka leaves this state when it fences the leader last, and elects that broker again.
+        if self.fences_survivors && next.leader != NO_LEADER {
+            state.isr = slice::from_ref(&next.leader);
+            state.leader = NO_LEADER;
+        }
         let buffer = self.writer.buffer();
         let record = state.encode(self.version.feature_level(), buffer);
         if next.differs_from(logged.lists) {

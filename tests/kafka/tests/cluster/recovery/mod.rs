@@ -10,6 +10,7 @@ mod audit;
 mod backups;
 mod decisions;
 mod edge_cases;
+mod new_addresses;
 mod out_of_sync;
 mod production;
 mod recorded;
