@@ -26,8 +26,8 @@ problems! {
         "node {node} has lost records of {partitions}, or has damaged ones. It could lead, and the \
          other replicas would then drop theirs";
     shorter_leader(node: i32, partitions: &str) => ReplicasDiffer,
-        "node {node} could lead {partitions}, where another replica is longer and would be \
-         truncated. After a kill, those last records may never have been acknowledged. After a \
+        "node {node} could lead {partitions}, where another replica has later records and would \
+         be truncated. After a kill, those records may never have been acknowledged. After a \
          power cut, they may have been";
     unseen_leader(node: i32, partitions: &str) => ReplicasDiffer,
         "node {node} could lead {partitions}, but its replicas were not inspected. If they are \
@@ -47,7 +47,8 @@ const MAX_NAMED_PARTITIONS: usize = 10;
 pub enum RiskCause {
     /// The replica is damaged or missing, or ends below another replica's high watermark.
     LostRecords,
-    /// The replica is shorter than another one. The extra records may never have been acknowledged.
+    /// Another replica has later records, by leader epoch or offset. They may never have been
+    /// acknowledged.
     Shorter,
     /// The replica's disk was not inspected.
     NotSeen,
