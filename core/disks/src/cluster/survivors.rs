@@ -76,6 +76,8 @@ impl<'a> SurvivingBrokers<'a> {
     /// (`ReplicaManager.applyLocalFollowersDelta`), so they might never fetch. With ELR, this
     /// affects only unregistered brokers: the controller holds an election whenever a known broker
     /// registers again.
+    ///
+    /// Without ELR, a kit defers every other election too: see `Purpose::fences_survivors`.
     pub(super) fn needs_election(&self, id: i32) -> bool {
         let Some(registrations) = self.registrations else {
             return false;
