@@ -6,7 +6,7 @@
 
 CARGO ?= cargo
 # The latest release.
-RELEASED := bb833c8b
+RELEASED := 37354a14
 TARGET := $(or $(CARGO_TARGET_DIR),target)
 # Another choice of packages would give the dependencies other features, and compile them again.
 SHARED := --locked --workspace

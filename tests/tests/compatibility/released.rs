@@ -28,6 +28,9 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case("released_directories_of_bb833c8b_open_whole", |context| {
             all_open_whole(context, "released/bb833c8b.tar.gz", 11);
         })
+        .case("released_directories_of_37354a14_open_whole", |context| {
+            all_open_whole(context, "released/37354a14.tar.gz", 12);
+        })
         .case_in(
             &[Form::Native],
             "only this form repairs",
@@ -43,41 +46,22 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case_in(
             &[Form::Native],
             "only this form repairs",
-            "released_repair_of_e69b76dc_is_finished",
-            |context| {
-                repair_of_partitions(
-                    context,
-                    "e69b76dc",
-                    "interrupted",
-                    &["repaired", "done-before"],
-                );
-            },
+            "released_repairs_of_partitions_are_finished",
+            |context| repairs_of_partitions(context, "interrupted", &["repaired", "done-before"]),
         )
         .case_in(
             &[Form::Native],
             "only this form repairs",
-            "released_repair_of_e69b76dc_was_done_before",
-            |context| repair_of_partitions(context, "e69b76dc", "finished", &["done-before"]),
+            "released_repairs_of_partitions_were_done_before",
+            |context| repairs_of_partitions(context, "finished", &["done-before"]),
         )
-        .case_in(
-            &[Form::Native],
-            "only this form repairs",
-            "released_repair_of_bb833c8b_is_finished",
-            |context| {
-                repair_of_partitions(
-                    context,
-                    "bb833c8b",
-                    "interrupted",
-                    &["repaired", "done-before"],
-                );
-            },
-        )
-        .case_in(
-            &[Form::Native],
-            "only this form repairs",
-            "released_repair_of_bb833c8b_was_done_before",
-            |context| repair_of_partitions(context, "bb833c8b", "finished", &["done-before"]),
-        )
+}
+
+fn repairs_of_partitions(context: &Context, state: &str, results: &[&str]) {
+    for release in ["e69b76dc", "bb833c8b", "37354a14"] {
+        repair_of_partitions(context, release, state, results);
+        shell("rm -rf ./*", context.dir());
+    }
 }
 
 /// Runs the saved command once for each result. It moves a folder `notes` out of two log directories.

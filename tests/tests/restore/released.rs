@@ -5,7 +5,7 @@ use krabka_format_tests::storage::Home;
 
 use crate::Site;
 
-const RELEASES: [&str; 2] = ["e69b76dc", "bb833c8b"];
+const RELEASES: [&str; 3] = ["e69b76dc", "bb833c8b", "37354a14"];
 
 /// Unpacks the kit and the nodes in the given state, and the finished restore as `expected`.
 fn released_site(release: &str, state: &str) -> Site {

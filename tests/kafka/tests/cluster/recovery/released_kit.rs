@@ -46,7 +46,7 @@ fn recorded_cluster(release: &str) -> Cluster {
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
 fn released_kits_are_applied_verified_and_finished() {
-    for release in ["e69b76dc", "bb833c8b"] {
+    for release in ["e69b76dc", "bb833c8b", "37354a14"] {
         finish_kit_of(release);
     }
 }
