@@ -2,11 +2,24 @@
 //!
 //! The name `meta.properties` is defined in [`crate::meta_properties`].
 
+use alloc::format;
+use alloc::string::String;
+
 use serde::{Deserialize, Serialize};
+use sha2::{Digest as _, Sha256};
 
 /// The name under which `meta.properties` is written, before it is renamed into place.
 #[doc(hidden)]
 pub const META_PROPERTIES_TMP: &str = "meta.properties.tmp";
+
+/// Returns the name under which root creates the directory `name`, until it has its owner. The
+/// digest keeps the name short, and distinct for nodes that are formatted side by side.
+#[doc(hidden)]
+pub fn temporary_directory_name(name: &str) -> String {
+    let digest = Sha256::digest(name);
+    let number = u64::from_be_bytes(digest.first_chunk().copied().unwrap_or_default());
+    format!(".krabka-format-{number:016x}.tmp")
+}
 
 /// The manifest of the bootstrap records, for operators to read.
 pub const BOOTSTRAP_MANIFEST: &str = "bootstrap.json";
@@ -122,7 +135,7 @@ const ALL_UNFINISHED_FILES: [&str; 4] = [
 
 /// Lists the names for directories that are set aside by renaming them in place.
 #[doc(hidden)]
-pub fn extra_aside_names() -> impl Iterator<Item = alloc::string::String> {
+pub fn extra_aside_names() -> impl Iterator<Item = String> {
     EXTRA_ASIDE_PARTITIONS.map(|number| alloc::format!("{METADATA_TOPIC}-{number}"))
 }
 

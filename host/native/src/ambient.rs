@@ -133,12 +133,18 @@ pub fn is_exposed(path: &str) -> io::Result<bool> {
 /// Returns the set of signals that this process ignores, such as SIGHUP after `nohup`. The
 /// lowest bit is signal 1. Returns zero if the system does not show the set.
 pub fn ignored_signals() -> u64 {
-    let status = fs::read_to_string("/proc/self/status").unwrap_or_default();
-    let mut lines = status.lines();
-    let ignored = lines.find_map(|line| line.strip_prefix("SigIgn:"));
-    ignored.map_or(0, |set| {
-        u64::from_str_radix(set.trim(), 16).unwrap_or_default()
-    })
+    process_status_set("SigIgn:").unwrap_or_default()
+}
+
+/// Returns the capabilities of this process as a set of bits, if the system shows them.
+pub(crate) fn effective_capabilities() -> Option<u64> {
+    process_status_set("CapEff:")
+}
+
+fn process_status_set(label: &str) -> Option<u64> {
+    let status = fs::read_to_string("/proc/self/status").ok()?;
+    let set = status.lines().find_map(|line| line.strip_prefix(label))?;
+    u64::from_str_radix(set.trim(), 16).ok()
 }
 
 /// Returns the kernel's list of file locks, if the kernel shows this list.

@@ -29,10 +29,8 @@ use std::sync::Arc;
 
 use krabka_format_cli::{DumpInvocation, Inputs, Prepared, SandboxInputs};
 use krabka_format_disks::restore::legacy::Restore;
-use krabka_format_formatter::filesystem::Filesystem as _;
 use krabka_format_formatter::shown::Shown;
 use krabka_format_formatter::{Code, ExitCode};
-use krabka_format_native::NativeFilesystem;
 use rustix::io::Errno;
 use wasi_common::pipe::{ReadPipe, WritePipe};
 use wasi_common::sync::clocks::clocks_ctx;
@@ -42,6 +40,7 @@ use wasmtime::{Instance, Linker, Module, Store, Trap};
 use zeroize::Zeroizing;
 
 use crate::handles::arguments;
+use crate::handles::owners::Owners;
 use crate::limits::{Allowances, Limit, TimeLimit, Work};
 use crate::runtime::engine::{Services, State};
 use crate::runtime::scheduler::NoSleep;
@@ -254,7 +253,7 @@ impl GuestResources {
     fn for_restore(prepared: &Prepared, source: &str, reports: Option<&str>) -> Self {
         let paths = prepared.request.log_directories();
         let dry_run = prepared.options.dry_run;
-        Self::new(handles::restore::open(paths, source, reports, dry_run))
+        Self::new(handles::restore::open(paths, source, reports, dry_run)).with_owners(prepared)
     }
 
     fn for_task(task: Task<'_>) -> Self {
@@ -278,16 +277,18 @@ impl GuestResources {
             opened.restrict_credential_files();
         }
         Self {
-            opened,
             stdin: prepared.scram_file.clone(),
-            inherits_stdin: false,
             has_scram_file: prepared.scram_file.is_some(),
             credentials: seed.credentials.len(),
-            variables: BTreeMap::from([(
-                "KRABKA_FORMAT_HOST_OWNERS",
-                other_owners(request.log_directories()).into(),
-            )]),
+            ..Self::new(opened).with_owners(prepared)
         }
+    }
+
+    fn with_owners(mut self, prepared: &Prepared) -> Self {
+        let owners = Owners::find(prepared);
+        self.variables.extend(owners.variables());
+        self.opened.new_owners = owners.new_by_directory;
+        self
     }
 
     fn new(opened: handles::Preopens) -> Self {
@@ -300,16 +301,6 @@ impl GuestResources {
             variables: BTreeMap::new(),
         }
     }
-}
-
-/// Lists the log directories whose owner could not write new files, as lines of `OWNER:PATH`. WASI
-/// does not show owners to the guest.
-fn other_owners(paths: &[String]) -> String {
-    let line = |path: &String| {
-        let owner = NativeFilesystem.open(path).ok()?.other_owner?;
-        Some(format!("{owner}:{path}\n"))
-    };
-    paths.iter().filter_map(line).collect()
 }
 
 fn run_with_streams(

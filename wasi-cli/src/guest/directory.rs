@@ -11,7 +11,7 @@ use std::os::fd::{BorrowedFd, OwnedFd};
 use krabka_format_cli::{OpenFile, fault, read_bounded};
 use krabka_format_formatter::filesystem::{
     Access, Directory, Durability, Entry, EntryKind, ErrorKind, Fault, Holder, Identity, Lock,
-    Operation, ReadFile, Readers, Room, in_blocks, join,
+    Operation, Owner, ReadFile, Readers, Room, in_blocks, join,
 };
 use rustix::fs::{
     AtFlags, Dir, DirEntry, FileType, Mode, OFlags, Stat, fcntl_setfl, fstat, fsync, mkdirat,
@@ -50,12 +50,17 @@ pub(crate) struct GuestDirectory {
     /// `None` if this directory was opened from another handle: its parents cannot be reached
     /// then.
     location: Option<(BorrowedFd<'static>, String)>,
+    /// The owner that the sandbox's host gives to new entries.
+    pub(super) new_owner: Option<Owner>,
 }
 
 impl GuestDirectory {
     pub(crate) fn new(handle: OwnedFd) -> Self {
-        let location = None;
-        Self { handle, location }
+        Self {
+            handle,
+            location: None,
+            new_owner: None,
+        }
     }
 
     /// Adds the preopened directory and the path below it.
@@ -271,6 +276,11 @@ impl Directory for GuestDirectory {
             HOST_UNREADABLE => Some(Access::new(false, false)),
             _ => None,
         }
+    }
+
+    /// Only reports the owner: the sandbox's host sets it.
+    fn inherit_owner(&self) -> Option<Owner> {
+        self.new_owner
     }
 
     /// Asks the sandbox host for the free space, by opening the directory for writing. After the

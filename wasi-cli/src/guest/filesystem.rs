@@ -5,8 +5,8 @@ use std::os::fd::OwnedFd;
 
 use krabka_format_cli::{InputFiles, OpenFile, fault, read_bounded};
 use krabka_format_formatter::filesystem::{
-    ErrorKind, Fault, Filesystem, Identity, Opened, Operation, ReadFile, VolumeOwner, clean,
-    join_all, nearest,
+    ErrorKind, Fault, Filesystem, Identity, Opened, Operation, Owner, ReadFile, clean, join_all,
+    nearest,
 };
 use rustix::fs::{AtFlags, FileType, Mode, OFlags, fstat, openat, statat};
 use rustix::io::Errno;
@@ -14,7 +14,7 @@ use rustix::io::Errno;
 use super::directory::{GuestDirectory, file_type, identity_of, set_blocking};
 use super::preopen_index::{PreopenIndex, PreopenPath};
 use super::preopens::Preopen;
-use super::windows_path;
+use super::{owners, windows_path};
 
 /// The maximum number of ancestors of a log directory that are identified. Real paths have far
 /// fewer, but a runtime may never report a root.
@@ -22,10 +22,6 @@ const MAX_ANCESTORS: usize = 256;
 
 /// The variable by which the sandbox's host says that it sets the modes of new files.
 const HOST_SETS_MODES: &str = "KRABKA_FORMAT_HOST_SETS_MODES";
-
-/// The variable in which the sandbox's host lists the owners that WASI hides, as lines of
-/// `OWNER:PATH`.
-const HOST_OWNERS: &str = "KRABKA_FORMAT_HOST_OWNERS";
 
 /// The variable by which the npm package says that it runs on Windows.
 const HOST_WINDOWS_PATHS: &str = "KRABKA_FORMAT_HOST_WINDOWS_PATHS";
@@ -57,13 +53,23 @@ impl PreopenedFilesystem {
     }
 
     /// Opens `path` as it is spelled, or returns `None` if it is not found.
-    fn open_as_spelled(&self, path: &str) -> Result<Option<Opened>, Fault> {
+    fn open_as_spelled(
+        &self,
+        path: &str,
+        new_owner: Option<Owner>,
+    ) -> Result<Option<Opened>, Fault> {
         let Some((preopen, location)) = self.locate(path) else {
             return Ok(None);
         };
         let below = join_all(".", &location.below);
         match open_below(preopen, &below) {
-            Ok(directory) => Ok(Some(opened(preopen, &below, directory, path.to_owned()))),
+            Ok(directory) => Ok(Some(opened(
+                preopen,
+                &below,
+                directory,
+                path.to_owned(),
+                new_owner,
+            ))),
             Err(Errno::NOENT) => Ok(None),
             Err(errno) => Err(cannot_open(errno)),
         }
@@ -77,7 +83,7 @@ impl PreopenedFilesystem {
     /// Each step is opened from the preopened directory, not from the previous
     /// step. A symbolic link may lead out of the previous step, but not out of
     /// the preopened directory.
-    fn open_nearest_existing(&self, path: &str) -> Result<Opened, Fault> {
+    fn open_nearest_existing(&self, path: &str, new_owner: Option<Owner>) -> Result<Opened, Fault> {
         let cleaned = clean(path);
         let (preopen, location) = self
             .locate(path)
@@ -94,7 +100,7 @@ impl PreopenedFilesystem {
         }
         let root = if path.starts_with('/') { "/" } else { "." };
         let found = join_all(&join_all(root, &location.matched), reached.found);
-        let mut opened = opened(preopen, &below, directory, found);
+        let mut opened = opened(preopen, &below, directory, found, new_owner);
         opened.missing = reached.missing;
         Ok(opened)
     }
@@ -121,25 +127,18 @@ impl PreopenedFilesystem {
 impl Filesystem for PreopenedFilesystem {
     fn open(&self, path: &str) -> Result<Opened, Fault> {
         let path = &self.wasi_path(path, Operation::Open)?;
-        let mut opened = match self.open_as_spelled(path)? {
+        let new_owner = owners::new_owner(path);
+        let mut opened = match self.open_as_spelled(path, new_owner)? {
             Some(opened) => opened,
-            None => self.open_nearest_existing(path)?,
+            None => self.open_nearest_existing(path, new_owner)?,
         };
-        opened.other_owner = other_owner(path);
+        opened.other_owner = owners::other_owner(path);
         Ok(opened)
     }
 
     fn sets_modes(&self) -> bool {
         std::env::var_os(HOST_SETS_MODES).is_some()
     }
-}
-
-/// Returns the owner that the sandbox host lists for `path` in [`HOST_OWNERS`].
-fn other_owner(path: &str) -> Option<VolumeOwner> {
-    let owners = std::env::var(HOST_OWNERS).ok()?;
-    let mut entries = owners.split('\n').filter_map(|line| line.split_once(':'));
-    let (owner, _) = entries.find(|(_, owned)| *owned == path)?;
-    VolumeOwner::parse(owner)
 }
 
 impl InputFiles for PreopenedFilesystem {
@@ -193,10 +192,17 @@ fn refuse_empty(path: &str, operation: Operation) -> Result<(), Fault> {
     Ok(())
 }
 
-fn opened(preopen: &Preopen, below: &str, directory: OwnedFd, path: String) -> Opened {
+fn opened(
+    preopen: &Preopen,
+    below: &str,
+    directory: OwnedFd,
+    path: String,
+    new_owner: Option<Owner>,
+) -> Opened {
     let above = ancestor_identities(preopen, below, &directory);
-    let directory = Box::new(GuestDirectory::new(directory).with_location(preopen.handle, below));
-    Opened::new(directory, path, Vec::new(), above)
+    let mut directory = GuestDirectory::new(directory).with_location(preopen.handle, below);
+    directory.new_owner = new_owner;
+    Opened::new(Box::new(directory), path, Vec::new(), above)
 }
 
 /// Opens a directory, following symbolic links. A preopened directory is opened again, as `.`. A

@@ -9,6 +9,8 @@ mod directory;
 mod exit;
 #[cfg(target_os = "wasi")]
 mod filesystem;
+#[cfg(target_os = "wasi")]
+mod owners;
 #[cfg(any(target_os = "wasi", test))]
 mod preopen_index;
 #[cfg(target_os = "wasi")]

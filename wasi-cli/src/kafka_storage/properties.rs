@@ -58,6 +58,8 @@ fn write_atomically(
     let unavailable = |error| Refusal::new(Code::NoEntropy, error);
     let random = u128::from_be_bytes(context.form.draw().map_err(unavailable)?);
     let temporary = format!(".{random:032x}.tmp");
+    // Only its owner may read the file, and the node must be able to (INV-16).
+    opened.directory.inherit_owner();
     replace(&*opened.directory, &temporary, name, bytes).map_err(failed)?;
     if !context.form.filesystem().sets_modes() {
         let text = format!(

@@ -124,6 +124,12 @@ fn log_directory(directory: &DirectoryReport, lines: &mut Vec<String>) {
         "    to be formatted as {}, directory id {directory_id}",
         directory.role.description()
     ));
+    if let Some(owner) = directory.owner {
+        lines.push(format!(
+            "    to be owned by user {} and group {}",
+            owner.user, owner.group
+        ));
+    }
     for file in &directory.files {
         lines.push(format!(
             "    {} ({} bytes)",

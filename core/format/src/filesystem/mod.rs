@@ -114,10 +114,10 @@ pub struct Identity {
 /// A handle on one directory. Apart from [`open_parent`](Self::open_parent) and
 /// [`sync_parent`](Self::sync_parent), its methods reach nothing outside of the directory.
 ///
-/// Apart from deprecated methods, only [`access`](Self::access), [`copy_file`](Self::copy_file) and
-/// [`repairable`](Self::repairable) have defaults: every implementation has to state what its
-/// platform can do. If a platform may lack an operation, the method has a result that says so, such
-/// as [`Lock::Unsupported`] or [`Durability::BestEffort`].
+/// Apart from deprecated methods, only [`access`](Self::access), [`copy_file`](Self::copy_file),
+/// [`inherit_owner`](Self::inherit_owner) and [`repairable`](Self::repairable) have defaults: every
+/// implementation has to state what its platform can do. If a platform may lack an operation, the
+/// method has a result that says so, such as [`Lock::Unsupported`] or [`Durability::BestEffort`].
 pub trait Directory: core::fmt::Debug {
     /// Identifies the directory that this handle is open on (`fstat`).
     ///
@@ -331,6 +331,17 @@ pub trait Directory: core::fmt::Debug {
 
     /// Returns the operations that `repair` needs, or `None` if the platform cannot lock a node.
     fn repairable(&self) -> Option<&dyn Repairable> {
+        None
+    }
+
+    /// Makes this handle, and the handles that it opens, give each new entry the user and group of
+    /// this directory. Returns that owner, or `None` if new entries stay as the platform creates
+    /// them: the process is not root, has that owner already, or may not set owners here.
+    ///
+    /// # After a crash
+    /// A new directory outside a log directory has the owner as soon as it has its name. Any other
+    /// new entry is a leftover until `meta.properties` is published, and has the owner by then.
+    fn inherit_owner(&self) -> Option<Owner> {
         None
     }
 

@@ -1,9 +1,11 @@
 //! The directory operations that only `repair` needs. They are not available under WASI.
 
+use serde::{Deserialize, Serialize};
+
 use super::{Fault, Readers};
 
 /// The user and the group that an entry belongs to.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 #[non_exhaustive]
 pub struct Owner {
     /// The id of the user.

@@ -10,8 +10,7 @@ const ROOT: u32 = 0;
 /// The mode bit of a directory that all users share, such as `/tmp`.
 const STICKY: u32 = 0o1000;
 
-/// The mode bits that Kubernetes sets on a volume for `fsGroup`: set-group-id, and group write.
-const SHARED_WITH_GROUP: u32 = 0o2020;
+const GROUP_MAY_WRITE: u32 = 0o020;
 
 /// The user or the group that a directory was set up for.
 #[doc(hidden)]
@@ -29,14 +28,15 @@ impl VolumeOwner {
     /// Returns the owner of a directory, if that owner could not write the files of `process_user`.
     /// A format creates files that only their own user and root may write.
     pub fn other_than(process_user: u32, owner: Owner, mode: u32) -> Option<Self> {
-        if mode & STICKY != 0 {
+        // Any user of a shared directory may be the node's. Root is only provisioning it.
+        if mode & STICKY != 0 && process_user != ROOT {
             return None;
         }
         if owner.user != ROOT {
             return (owner.user != process_user).then_some(Self::User(owner.user));
         }
         // A non-root user who can write here is in the group, and may be the node's own user.
-        let is_for_group = owner.group != ROOT && mode & SHARED_WITH_GROUP == SHARED_WITH_GROUP;
+        let is_for_group = owner.group != ROOT && mode & GROUP_MAY_WRITE != 0;
         (is_for_group && process_user == ROOT).then_some(Self::Group(owner.group))
     }
 
@@ -65,7 +65,10 @@ mod tests {
             (1000, 1000, 0, 0o700, None),
             (1000, 0, 0, 0o777, None),
             (0, 0, 1000, 0o755, None),
-            (0, 65534, 65534, 0o1777, None),
+            (0, 0, 1000, 0o770, Some(Group(1000))),
+            (0, 0, 0, 0o1777, None),
+            (0, 1000, 1000, 0o1775, Some(User(1000))),
+            (1000, 65534, 65534, 0o1777, None),
         ] {
             let found = VolumeOwner::other_than(process_user, Owner::new(user, group), mode);
             assert_eq!(found, expected, "{process_user} in {user}:{group} {mode:o}");

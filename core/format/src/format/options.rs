@@ -32,6 +32,9 @@ pub struct RunOptions {
     pub strict: bool,
     /// The warnings that a strict run accepts. They are still reported.
     pub ignored: Vec<Code>,
+    /// True if a run as root gives what it creates to the user and group of the nearest existing
+    /// directory, so that the node's user can use it. The command line always sets this.
+    pub inherit_owner: bool,
 }
 
 impl RunOptions {

@@ -17,7 +17,7 @@ use super::restore_report::Restored;
 use crate::Code;
 use crate::exit_code::ExitCode;
 use crate::features::{Feature, MetadataVersion};
-use crate::filesystem::Durability;
+use crate::filesystem::{Durability, Owner};
 use crate::ids::{ClusterId, DirectoryId, NodeId, Uuid};
 use crate::json::{encoded, with_exit_code};
 use crate::layout::{DirectoryKind, Layout, ZERO_CHECKPOINT};
@@ -159,6 +159,10 @@ pub struct DirectoryReport {
     /// The files that the run writes, with `meta.properties` last. Empty if the run does not format
     /// the directory.
     pub files: Vec<PlannedFile>,
+    /// The owner that a run as root gives to what it creates for this directory. `None` if that
+    /// belongs to the process.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub owner: Option<Owner>,
 }
 
 /// An error, as plain text.
@@ -273,6 +277,7 @@ impl Report {
                     directory_id,
                     directory_id_source: directory_id.map(|_| IdSource::Kept),
                     files: Vec::new(),
+                    owner: directory.new_owner,
                 }
             })
             .collect();

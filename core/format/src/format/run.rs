@@ -119,6 +119,9 @@ impl<'a> Run<'a> {
 
         let mut survey = observe(&self.request, platform)?;
         let locked = lock(&mut survey, self.options);
+        if self.options.inherit_owner {
+            survey.inherit_owners();
+        }
         self.report.add_survey(&self.request, &survey);
         if self.options.dry_run {
             self.lock_conflict = locked.err();

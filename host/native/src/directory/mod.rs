@@ -1,31 +1,32 @@
 //! Uses cap-std to implement the core's handle on a directory.
 
+mod owner;
 mod rename_limits;
 mod repairable;
+mod system_calls;
 
-use std::cell::{OnceCell, RefCell};
+use std::cell::{Cell, OnceCell, RefCell};
 use std::collections::BTreeMap;
 use std::io::{self, Write};
 
 use cap_fs_ext::{DirExt, FollowSymlinks, OpenOptionsFollowExt, OpenOptionsSyncExt};
-use cap_std::fs::{
-    Dir, DirBuilder, DirBuilderExt, DirEntry, File, FileType, OpenOptions, OpenOptionsExt,
-};
+use cap_std::fs::{Dir, DirEntry, File, FileType, OpenOptions, OpenOptionsExt};
 use krabka_format_formatter::filesystem::{
     Access, Directory, Durability, Entry, EntryKind, ErrorKind, Fault, Holder, Identity, Lock,
-    Operation, ReadFile, Readers, Repairable, Room, in_blocks,
+    Operation, Owner, ReadFile, Readers, Repairable, Room, in_blocks,
 };
+use krabka_format_formatter::layout::METADATA_PARTITION;
 use krabka_format_os::{OpenFile, fault, read_bounded};
-use rustix::io::Errno;
 
 use crate::ambient;
 use crate::lock::{
     DirectoryLock, RecordLock, directory_lock_holder, is_locked_by_this_process, record_lock_holder,
 };
 use crate::room::{access_to, room};
+use system_calls::{make_directory, move_exclusively, sync_directory};
 
-/// The permissions of a new directory, less the umask.
-const DIRECTORY_MODE: u32 = 0o755;
+pub use owner::inheritable_owner;
+pub use system_calls::{open_for_sync, rename_exclusively, sync_to_disk};
 
 /// Returns the permissions of a new file, less the umask.
 const fn file_mode(readers: Readers) -> u32 {
@@ -43,6 +44,8 @@ pub struct NativeDirectory {
     lock: OnceCell<DirectoryLock>,
     /// The locks that this handle holds on files, by their names.
     file_locks: RefCell<BTreeMap<String, RecordLock>>,
+    /// The owner of new entries, if that is not this process.
+    new_owner: Cell<Option<Owner>>,
 }
 
 impl NativeDirectory {
@@ -52,7 +55,13 @@ impl NativeDirectory {
             directory,
             lock: OnceCell::new(),
             file_locks: RefCell::default(),
+            new_owner: Cell::new(None),
         }
+    }
+
+    fn create_empty_file(&self, name: &str, readers: Readers) -> Result<File, Fault> {
+        let created = create_file_for(&self.directory, name, readers, self.new_owner.get());
+        created.map_err(to_fault(Operation::Create))
     }
 }
 
@@ -92,7 +101,9 @@ impl Directory for NativeDirectory {
             } => Fault::new(operation, ErrorKind::NotADirectory),
             other => other,
         })?;
-        Ok(Box::new(Self::new(directory)))
+        let child = Self::new(directory);
+        child.new_owner.set(self.new_owner.get());
+        Ok(Box::new(child))
     }
 
     fn read(&self, name: &str, max_bytes: usize) -> Result<Vec<u8>, Fault> {
@@ -108,12 +119,12 @@ impl Directory for NativeDirectory {
     }
 
     fn create_directory(&self, name: &str) -> Result<(), Fault> {
-        create_directory(&self.directory, name).map_err(to_fault(Operation::Create))
+        create_directory_for(&self.directory, name, self.new_owner.get())
+            .map_err(to_fault(Operation::Create))
     }
 
     fn create_file(&self, name: &str, bytes: &[u8], readers: Readers) -> Result<(), Fault> {
-        let created = create_file(&self.directory, name, readers);
-        let mut file = created.map_err(to_fault(Operation::Create))?;
+        let mut file = self.create_empty_file(name, readers)?;
         file.write_all(bytes).map_err(to_fault(Operation::Write))?;
         sync_to_disk(&file).map_err(to_fault(Operation::Sync))
     }
@@ -125,8 +136,7 @@ impl Directory for NativeDirectory {
         size: u64,
         readers: Readers,
     ) -> Result<(), Fault> {
-        let created = create_file(&self.directory, name, readers);
-        let mut file = created.map_err(to_fault(Operation::Create))?;
+        let mut file = self.create_empty_file(name, readers)?;
         in_blocks(source, size, &mut |block| {
             file.write_all(block).map_err(to_fault(Operation::Write))
         })?;
@@ -160,12 +170,14 @@ impl Directory for NativeDirectory {
     }
 
     fn sync(&self) -> Result<Durability, Fault> {
-        sync_directory(open_for_sync(&self.directory))
+        let synced = open_for_sync(&self.directory).and_then(|opened| sync_directory(&opened));
+        synced.map_err(to_fault(Operation::Sync))
     }
 
     fn sync_parent(&self) -> Result<Durability, Fault> {
         let parent = ambient::open_parent(&self.directory);
-        sync_directory(parent.and_then(|parent| open_for_sync(&parent)))
+        let synced = parent.and_then(|parent| sync_directory(&open_for_sync(&parent)?));
+        synced.map_err(to_fault(Operation::Sync))
     }
 
     fn open_parent(&self) -> Option<Box<dyn Directory>> {
@@ -214,40 +226,28 @@ impl Directory for NativeDirectory {
     fn repairable(&self) -> Option<&dyn Repairable> {
         Some(self)
     }
-}
 
-/// Syncs a file or a directory. On macOS, `sync_all` uses `F_FULLFSYNC`, which network file systems
-/// reject. `fsync` is the strongest sync that those offer.
-pub fn sync_to_disk(file: &File) -> io::Result<()> {
-    let is_rejected = |error: &io::Error| {
-        let errors = [Errno::NOTSUP, Errno::OPNOTSUPP, Errno::NOTTY, Errno::INVAL];
-        Errno::from_io_error(error).is_some_and(|errno| errors.contains(&errno))
-    };
-    match file.sync_all() {
-        Err(error) if cfg!(target_vendor = "apple") && is_rejected(&error) => {
-            Ok(rustix::fs::fsync(file)?)
-        }
-        result => result,
-    }
-}
-
-fn sync_directory(opened: io::Result<File>) -> Result<Durability, Fault> {
-    match sync_to_disk(&opened.map_err(to_fault(Operation::Sync))?) {
-        Ok(()) => Ok(Durability::Durable),
-        Err(error) => match fault(Operation::Sync, &error) {
-            // EINVAL, ENOSYS, ENOTSUP: this file system cannot sync a directory.
-            Fault {
-                kind: ErrorKind::Unsupported,
-                ..
-            } => Ok(Durability::BestEffort),
-            other => Err(other),
-        },
+    fn inherit_owner(&self) -> Option<Owner> {
+        self.new_owner.set(inheritable_owner(&self.directory));
+        self.new_owner.get()
     }
 }
 
 /// Creates the directory `name` in `directory`.
 pub fn create_directory(directory: &Dir, name: &str) -> io::Result<()> {
-    directory.create_dir_with(name, DirBuilder::new().mode(DIRECTORY_MODE))
+    make_directory(directory, name)
+}
+
+/// Creates a directory as [`create_directory`] does, for `owner` if there is one.
+pub fn create_directory_for(directory: &Dir, name: &str, owner: Option<Owner>) -> io::Result<()> {
+    match owner {
+        // A temporary name would make a log directory foreign. The directory of the metadata log
+        // gets its owner with its first file instead.
+        Some(owner) if name != METADATA_PARTITION => {
+            owner::make_directory_for(directory, name, owner)
+        }
+        _ => make_directory(directory, name),
+    }
 }
 
 /// Creates the file `name` in `directory` and opens it for writing. The file must
@@ -259,31 +259,18 @@ pub fn create_file(directory: &Dir, name: &str, readers: Readers) -> io::Result<
     directory.open_with(name, &options)
 }
 
-/// Renames the entry `from` of `directory` to `to`, and fails if `to` exists. Some
-/// systems and file systems cannot do this in one step. There, this function looks
-/// for `to` before it renames.
-pub fn rename_exclusively(directory: &Dir, from: &str, to: &str) -> io::Result<()> {
-    move_exclusively(directory, from, directory, to)
-}
-
-/// Moves an entry between two directories, and fails if `to` exists. See [`rename_exclusively`].
-fn move_exclusively(directory: &Dir, from: &str, target: &Dir, to: &str) -> io::Result<()> {
-    #[cfg(any(target_os = "linux", target_os = "android", target_vendor = "apple"))]
-    match rustix::fs::renameat_with(
-        directory,
-        from,
-        target,
-        to,
-        rustix::fs::RenameFlags::NOREPLACE,
-    ) {
-        Err(Errno::INVAL | Errno::NOSYS | Errno::NOTSUP) => {}
-        renamed => return renamed.map_err(io::Error::from),
+/// Creates a file as [`create_file`] does, for `owner` if there is one.
+pub fn create_file_for(
+    directory: &Dir,
+    name: &str,
+    readers: Readers,
+    owner: Option<Owner>,
+) -> io::Result<File> {
+    let file = create_file(directory, name, readers)?;
+    if let Some(owner) = owner {
+        owner::give_file(directory, &file, owner)?;
     }
-    match target.symlink_metadata(to) {
-        Ok(_) => Err(Errno::EXIST.into()),
-        Err(error) if error.kind() == io::ErrorKind::NotFound => directory.rename(from, target, to),
-        Err(error) => Err(error),
-    }
+    Ok(file)
 }
 
 /// Opens the entry `name` of `directory` for reading, without following a
@@ -293,11 +280,6 @@ fn open_for_reading(directory: &Dir, name: &str) -> io::Result<File> {
     options.read(true).nonblock(true);
     options.follow(FollowSymlinks::No);
     directory.open_with(name, &options)
-}
-
-/// Opens `directory` again as a file, which can be synced. The handle itself cannot be synced.
-pub fn open_for_sync(directory: &Dir) -> io::Result<File> {
-    directory.open(".")
 }
 
 /// Opens the regular file `name`. An entry of another kind is refused before it is

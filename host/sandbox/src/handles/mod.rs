@@ -4,6 +4,7 @@
 pub(crate) mod arguments;
 mod bytes_to_dump;
 pub(crate) mod configurations;
+pub(crate) mod owners;
 pub(crate) mod restore;
 
 use std::collections::BTreeMap;
@@ -13,7 +14,9 @@ use cap_std::fs::Dir;
 use krabka_format_cli::fault;
 use krabka_format_disks::doctor::node_user;
 use krabka_format_disks::dump::Form;
-use krabka_format_formatter::filesystem::{Directory, ErrorKind, Fault, Identity, Operation};
+use krabka_format_formatter::filesystem::{
+    Directory, ErrorKind, Fault, Identity, Operation, Owner,
+};
 use krabka_format_formatter::layout::Layout;
 use krabka_format_formatter::meta_properties::FILE_NAME;
 use krabka_format_native::directory::NativeDirectory;
@@ -48,6 +51,8 @@ pub(crate) struct Preopens {
     named: BTreeMap<String, Preopen>,
     /// The locks of this run on log directories.
     locks: Arc<DirectoryLocks>,
+    /// The owner of the entries that the guest creates in a directory, if that is not this process.
+    pub(crate) new_owners: BTreeMap<Identity, Owner>,
 }
 
 enum Preopen {
@@ -338,15 +343,27 @@ impl Preopens {
                     Box::new(ReadOnlyTree::new(directory, allowances)?)
                 }
                 Preopen::Input(path) => Box::new(InputFile::new(path, allowances)),
-                Preopen::Granted(found, grant) => Box::new(
-                    GuestDirectory::new(found.directory, found.above, grant, allowances)?
-                        .with_locks(&locks),
-                ),
+                Preopen::Granted(found, grant) => {
+                    let new_owner = new_owner_in(&found.directory, &self.new_owners)?;
+                    let directory =
+                        GuestDirectory::new(found.directory, found.above, grant, allowances)?;
+                    Box::new(directory.with_locks(&locks).with_new_owner(new_owner))
+                }
             };
             Ok((name, handle))
         });
         handles.collect()
     }
+}
+
+fn new_owner_in(
+    directory: &Dir,
+    owners: &BTreeMap<Identity, Owner>,
+) -> Result<Option<Owner>, Error> {
+    if owners.is_empty() {
+        return Ok(None);
+    }
+    Ok(owners.get(&ambient::identity(directory)?).copied())
 }
 
 fn guest_name(path: &str) -> String {

@@ -62,6 +62,7 @@ impl FormatInvocation {
             restore: None,
             invalid_arguments: Vec::new(),
         };
+        invocation.options.inherit_owner = true;
         let fail_after = inputs.fail_after.as_ref();
         invocation.options.fail_after = fail_after.map(|name| name.to_string_lossy().into_owned());
         if let Some(text) = &inputs.source_date_epoch {

@@ -5,12 +5,13 @@ use alloc::vec::Vec;
 use super::Note;
 use super::declare::declare_notes;
 use crate::diagnostics::{MetadataLogState, NodeFacts};
-use crate::filesystem::{VolumeOwner, join};
+use crate::filesystem::{Readers, VolumeOwner, join};
 use crate::format::options::RunOptions;
+use crate::format::plan::Plan;
 use crate::format::request::Request;
 use crate::ids::NodeId;
 use crate::layout::REMOTE_INDEX_CACHE;
-use crate::log_directories::{AllowedParents, KeptContent, Survey, SurveyedDirectory};
+use crate::log_directories::{AllowedParents, KeptContent, Step, Survey, SurveyedDirectory};
 use crate::partition_name::PartitionName;
 use crate::shown::Shown;
 
@@ -40,8 +41,8 @@ declare_notes! {
         "the SCRAM credentials of this format have no effect, since {path} already has a metadata \
          log. Use kafka-configs once the cluster runs.";
 
-    /// The volume's owner is neither root nor the current user, or root formats a volume that has
-    /// an `fsGroup`.
+    /// The new files cannot be given to the volume's owner, or root creates a directory or
+    /// credentials in a volume that a group shares, as with `fsGroup`.
     #[note(Warning, OwnerMismatch)]
     fn owner_mismatch(path: Shown<'_>, owner: VolumeOwner) =
         "the volume of {path} belongs to {owner}, who cannot write the files of this format. Run the \
@@ -59,6 +60,7 @@ pub(super) fn check(
     request: &Request,
     options: &RunOptions,
     survey: &Survey,
+    plan: &Plan,
     node: &NodeFacts,
 ) -> Vec<Note> {
     let mut warnings = check_new_disks_of_used_node(request, options, survey, node);
@@ -76,7 +78,7 @@ pub(super) fn check(
             warnings.push(credentials_beside_log(Shown(&directory.path)));
         }
     }
-    warnings.extend(check_owner(survey));
+    warnings.extend(check_owner(survey, plan));
     // The cause is always printed, and krabka's specification allows only that one line. So the
     // warning is added only for `--strict`.
     if options.strict {
@@ -148,9 +150,34 @@ fn check_subdirectory_names(directory: &SurveyedDirectory) -> Option<Note> {
 
 /// Warns if a volume's owner could not write the new files. Formatted directories count too: their
 /// owner is the node's user, even if an added disk still belongs to root.
-fn check_owner(survey: &Survey) -> Option<Note> {
+fn check_owner(survey: &Survey, plan: &Plan) -> Option<Note> {
     survey.directories.iter().find_map(|directory| {
         let (_, opened) = directory.opened.as_ref()?;
-        Some(owner_mismatch(Shown(&directory.path), opened.other_owner?))
+        let owner = opened.other_owner?;
+        let is_locked_out = match owner {
+            VolumeOwner::User(user) => !gives_everything_to(user, survey),
+            VolumeOwner::Group(_) => plan.steps.iter().any(excludes_group),
+        };
+        is_locked_out.then(|| owner_mismatch(Shown(&directory.path), owner))
     })
+}
+
+fn gives_everything_to(user: u32, survey: &Survey) -> bool {
+    let directories = survey.directories.iter();
+    directories
+        .filter(|directory| directory.is_new())
+        .all(|directory| directory.new_owner.is_some_and(|owner| owner.user == user))
+}
+
+/// Returns whether a step creates an entry that the members of its group cannot use. A node writes
+/// to directories, but only reads the files of a format.
+fn excludes_group(step: &Step) -> bool {
+    matches!(
+        step,
+        Step::CreateDirectory { .. }
+            | Step::WriteFile {
+                readers: Readers::Owner,
+                ..
+            }
+    )
 }

@@ -106,7 +106,7 @@ fn check_writes(
     for directory in &plan.directories {
         notes.extend(arguments::check_path(&directory.path));
     }
-    notes.extend(directories::check(request, options, survey, node));
+    notes.extend(directories::check(request, options, survey, plan, node));
     notes
 }
 

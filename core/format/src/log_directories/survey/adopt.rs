@@ -11,6 +11,7 @@ use super::{Leftovers, State, Survey, SurveyedDirectory};
 use crate::filesystem::{Directory, Entry, EntryKind, Fault, components};
 use crate::layout::{
     BOOTSTRAP_CHECKPOINT, METADATA_PARTITION, ZERO_CHECKPOINT, is_unfinished_zero_checkpoint,
+    temporary_directory_name,
 };
 use crate::log_directories::unfinished::reads_as_left;
 use crate::meta_properties::{FILE_NAME, TEMPORARY_FILE_NAME};
@@ -65,16 +66,19 @@ impl Survey {
     }
 
     /// Returns whether `entry` of `outer` is another log directory of this run, or an ancestor of
-    /// one.
+    /// one. An interrupted run may have left either under its temporary name.
     pub(super) fn leads_to_log_directory(&self, outer: &SurveyedDirectory, entry: &Entry) -> bool {
-        let mut entry_path = components(&outer.path);
-        entry_path.push(&entry.name);
+        let outer_path = components(&outer.path);
+        let is_entry =
+            |name: &&str| entry.name == *name || entry.name == temporary_directory_name(name);
+        let is_below_entry = |path: &String| {
+            let inner_path = components(path);
+            let below = inner_path.strip_prefix(outer_path.as_slice());
+            path.starts_with('/') == outer.path.starts_with('/')
+                && below.and_then(<[&str]>::first).is_some_and(is_entry)
+        };
         let mut paths = self.directories.iter().map(|inner| &inner.path);
-        entry.kind == EntryKind::Directory
-            && paths.any(|path| {
-                path.starts_with('/') == outer.path.starts_with('/')
-                    && components(path).starts_with(&entry_path)
-            })
+        entry.kind == EntryKind::Directory && paths.any(is_below_entry)
     }
 }
 

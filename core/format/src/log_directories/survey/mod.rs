@@ -110,6 +110,8 @@ pub struct SurveyedDirectory {
     pub(crate) kept: Option<KeptContent>,
     /// The subdirectories among the foreign entries.
     pub(crate) subdirectories: Subdirectories,
+    /// The owner that the run gives to what it creates here, if that is not the process's own.
+    pub(crate) new_owner: Option<filesystem::Owner>,
     /// The opened directory, or its nearest existing ancestor. `None` if neither could be opened.
     #[doc(hidden)]
     pub opened: Option<(Identity, Opened)>,
@@ -286,6 +288,16 @@ impl Survey {
             Some(SurveyError::InUse { path, holder })
         });
         conflicts.next().map_or(Ok(()), Err)
+    }
+
+    /// Gives everything that the run creates to the owner of the nearest existing directory
+    /// (INV-16), wherever the platform can.
+    pub(crate) fn inherit_owners(&mut self) {
+        for directory in &mut self.directories {
+            if let Some((_, opened)) = directory.opened.as_ref().filter(|_| directory.is_new()) {
+                directory.new_owner = opened.directory.inherit_owner();
+            }
+        }
     }
 
     fn detect_temporary_files(&mut self) {
@@ -582,6 +594,7 @@ fn classify(opened_path: OpenedPath, layout: Layout) -> SurveyedDirectory {
         holds_metadata_log: false,
         kept: None,
         subdirectories: Subdirectories::default(),
+        new_owner: None,
         opened: opened.ok(),
     }
 }

@@ -9,7 +9,9 @@ use async_trait::async_trait;
 use cap_fs_ext::DirExt;
 use cap_std::fs::Dir;
 use krabka_format_cli::OpenFile;
-use krabka_format_formatter::filesystem::{ErrorKind, Identity, Operation as FsOperation, Readers};
+use krabka_format_formatter::filesystem::{
+    ErrorKind, Identity, Operation as FsOperation, Owner, Readers,
+};
 use krabka_format_formatter::log_directories::unfinished::{TELLING_BYTES, reads_as_left};
 use wasi_common::dir::{OpenResult, ReaddirCursor, WasiDir};
 use wasi_common::file::{FdFlags, Filestat, OFlags};
@@ -26,7 +28,7 @@ use crate::grant::{Grant, ITSELF, Operation, PARENT};
 use crate::limits::{Allowances, OpenHandle, PATH_LIMIT};
 use krabka_format_native::ambient;
 use krabka_format_native::directory::{
-    create_directory, create_file, open_for_sync, open_regular, rename_exclusively,
+    create_directory_for, create_file_for, open_for_sync, open_regular, rename_exclusively,
 };
 use krabka_format_native::lock::record_lock_holder;
 use krabka_format_native::room::{access_to, room};
@@ -49,6 +51,8 @@ pub(crate) struct GuestDirectory {
     created: Mutex<BTreeSet<(String, Identity)>>,
     /// The locks of this run on log directories.
     locks: Arc<DirectoryLocks>,
+    /// The owner of the entries that the guest creates, if that is not this process.
+    new_owner: Option<Owner>,
 }
 
 impl GuestDirectory {
@@ -72,12 +76,19 @@ impl GuestDirectory {
             listing: Listing::default(),
             created: Mutex::default(),
             locks: Arc::default(),
+            new_owner: None,
         })
     }
 
     /// Uses these locks for the log directories that the guest enters through this handle.
     pub(crate) fn with_locks(mut self, locks: &Arc<DirectoryLocks>) -> Self {
         self.locks = Arc::clone(locks);
+        self
+    }
+
+    /// Gives this owner to the entries that the guest creates through this handle, and below it.
+    pub(crate) fn with_new_owner(mut self, owner: Option<Owner>) -> Self {
+        self.new_owner = owner;
         self
     }
 
@@ -92,6 +103,7 @@ impl GuestDirectory {
             listing: Listing::default(),
             created: Mutex::default(),
             locks: Arc::clone(&self.locks),
+            new_owner: self.new_owner,
         })
     }
 
@@ -198,7 +210,8 @@ impl GuestDirectory {
         } else {
             Readers::Everybody
         };
-        let file = create_file(&self.directory, name, readers).map_err(error)?;
+        let file =
+            create_file_for(&self.directory, name, readers, self.new_owner).map_err(error)?;
         let created = identity(&file.metadata().map_err(error)?);
         self.created().insert((name.to_owned(), created));
         Ok(GuestFile::new(file, true, handle).with_seal(&self.seal))
@@ -400,7 +413,7 @@ impl WasiDir for GuestDirectory {
 
     async fn create_dir(&self, path: &str) -> Result<(), Error> {
         self.require_change(path, Operation::CreateDirectory)?;
-        create_directory(&self.directory, path).map_err(error)
+        create_directory_for(&self.directory, path, self.new_owner).map_err(error)
     }
 
     async fn readdir(&self, cursor: ReaddirCursor) -> Result<Box<Entities>, Error> {
