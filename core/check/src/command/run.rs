@@ -70,13 +70,12 @@ pub fn run(request: &Request, kafka: &Kafka, inputs: &dyn Inputs) -> Result<Answ
         files.has_configuration = true;
     }
     // An unknown version matters only if some node fell back to it.
-    let uses_dialect = |result: &Checked| result.releases.contains(&dialect.display_name());
-    if let Some(version) = kafka
-        .unknown_version()
-        .filter(|_| results.iter().any(uses_dialect))
-    {
+    let uses_dialect = |result: &&mut Checked| result.releases.contains(&dialect.display_name());
+    if let Some(version) = kafka.unknown_version() {
         let note = ConfigFinding::new(&Place::file(first_path), version_unknown(&version));
-        results.push(single_finding_result(&note));
+        for result in results.iter_mut().filter(uses_dialect) {
+            result.add_to_each_cluster(Finding::from_config_finding(&note));
+        }
     }
     let mut checked = Checked::joined(results);
     checked.gitignored_paths = files.gitignored_paths;

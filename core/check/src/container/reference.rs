@@ -1,15 +1,11 @@
 //! Derives the image family and the Kafka version from an image reference, such as
 //! `apache/kafka:4.1.0`.
 
-use alloc::format;
-
-use krabka_format_formatter::features::KafkaRelease;
-
 use super::text::UNKNOWN;
 use crate::image_table::Image;
 use crate::image_table::traits::ImageTraits;
 use crate::properties::dialect::Dialect;
-use crate::properties::release::parse_version;
+use crate::properties::version::{Numbering, ParsedVersion};
 
 const NATIVE_REPOSITORY: &str = "apache/kafka-native";
 
@@ -65,30 +61,27 @@ impl KafkaImage {
             let registry = repository.strip_suffix(known);
             registry.is_some_and(|before| before.is_empty() || before.ends_with(['/', UNKNOWN]))
         })?;
-        let mut numbers = tag.split(['.', '-']).map(str::parse::<u16>);
-        let major = numbers.next().and_then(Result::ok);
-        let version = major.zip(numbers.next().and_then(Result::ok));
         // Confluent's 3.x and 4.x are much older than Kafka's.
-        let is_confluent = !matches!(image, Image::Apache | Image::Bitnami);
-        let is_newer = |(major, minor): (u16, u16)| {
-            // Confluent's 8.x is Kafka 4.x.
-            let major = major.saturating_sub(if is_confluent { 4 } else { 0 });
-            KafkaRelease::is_later(&format!("{major}.{minor}"))
-        };
-        let release = match parse_version(tag, "") {
-            Ok(dialect) if is_confluent == tag.starts_with(['7', '8']) => {
-                ImageVersion::Known(dialect)
+        let numbering = match image {
+            Image::Apache | Image::Bitnami => Numbering::Apache,
+            Image::Confluent | Image::ConfluentLocal | Image::ConfluentServer => {
+                Numbering::Confluent
             }
-            _ if version.is_some_and(is_newer) => ImageVersion::Newer,
-            _ if version.is_some() => ImageVersion::Older,
-            _ if matches!(tag, "" | "latest") && name == text => ImageVersion::Latest,
-            _ => ImageVersion::Unspecified,
+        };
+        let release = match ParsedVersion::parse_as(tag, numbering) {
+            ParsedVersion::Known(dialect) => ImageVersion::Known(dialect),
+            ParsedVersion::Newer => ImageVersion::Newer,
+            ParsedVersion::TooOld => ImageVersion::Older,
+            ParsedVersion::Invalid if matches!(tag, "" | "latest") && name == text => {
+                ImageVersion::Latest
+            }
+            ParsedVersion::Invalid => ImageVersion::Unspecified,
         };
         Some(Self {
             image,
             release,
             is_native: known == NATIVE_REPOSITORY,
-            is_withdrawn: major.is_some()
+            is_withdrawn: tag.starts_with(|first: char| first.is_ascii_digit())
                 && matches!(repository, "bitnami/kafka" | "docker.io/bitnami/kafka"),
         })
     }

@@ -41,6 +41,7 @@ pub(crate) mod surroundings;
 #[cfg(test)]
 pub(crate) mod testing;
 pub(crate) mod values;
+pub(crate) mod version;
 mod windows_path;
 
 pub use dialect::Dialect;

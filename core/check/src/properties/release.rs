@@ -1,5 +1,5 @@
-//! Parses the target Kafka version. It is never guessed, because a node does not start with a
-//! `metadata.version` that is too new.
+//! The target Kafka version, or the reason why it is not known. It is never guessed, because a node
+//! does not start with a `metadata.version` that is too new.
 
 use alloc::format;
 use alloc::string::String;
@@ -10,6 +10,7 @@ use krabka_format_formatter::features::KafkaRelease;
 
 use super::dialect::Dialect;
 use super::refusal::Refusal;
+use super::version::ParsedVersion;
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -74,47 +75,16 @@ pub(crate) fn newer_kafka_advice() -> String {
 
 /// Parses `4.1`, `4.1.1` or `7.9.0-ccs`. `source` says where the version came from, for errors.
 pub fn parse_version(version: &str, source: &str) -> Result<Dialect, Refusal> {
-    parse_dialect(without_tag_prefix(version)).ok_or_else(|| {
-        let latest = KafkaRelease::LATEST.name();
-        let refusal = Refusal::from(version_unknown(
-            source,
-            version,
-            latest,
-            &newer_kafka_advice(),
-        ));
-        if KafkaRelease::is_later(without_tag_prefix(version)) {
-            refusal.about_newer_kafka()
-        } else {
-            refusal
-        }
-    })
-}
-
-/// Removes the `v` of a version that is spelled like a tag, as in `v4.3.1`.
-pub(crate) fn without_tag_prefix(version: &str) -> &str {
-    version.strip_prefix('v').unwrap_or(version)
-}
-
-pub(crate) fn parse_dialect(version: &str) -> Option<Dialect> {
-    // Bitnami's tags, such as `4.1.0-debian-12-r3`, have Apache's own build.
-    let version = version
-        .split_once("-debian-")
-        .map_or(version, |(upstream, _)| upstream);
-    let mut numbers = version.split(['.', '-']).map(str::parse::<u16>);
-    let major = numbers.next()?.ok()?;
-    let minor = numbers.next()?.ok()?;
-    // A vendor's build has a suffix after the patch version.
-    let patch = numbers.next().and_then(Result::ok);
-    let has_suffix = numbers.next().is_some();
-    let patch = if has_suffix { None } else { patch };
-    let mut dialect = match major {
-        // Confluent's 7.x is Kafka 3.x, and its 8.x is Kafka 4.x.
-        7 => Dialect::new(KafkaRelease::new(3, minor)?, None),
-        8 => Dialect::new(KafkaRelease::new(4, minor)?, None),
-        _ => Dialect::new(KafkaRelease::new(major, minor)?, patch),
-    };
-    dialect.is_vendor_build = has_suffix || major >= 7;
-    Some(dialect)
+    let latest = KafkaRelease::LATEST.name();
+    let refusal = |advice: &str| Refusal::from(version_unknown(source, version, latest, &advice));
+    match ParsedVersion::parse(version) {
+        ParsedVersion::Known(dialect) => Ok(dialect),
+        ParsedVersion::Newer => Err(refusal(&newer_kafka_advice()).about_newer_kafka()),
+        ParsedVersion::TooOld => Err(refusal(
+            "Before Kafka 3.3 and Confluent Platform 7.3, use the tools of that release.",
+        )),
+        ParsedVersion::Invalid => Err(refusal("Write a released version, such as 4.3.1.")),
+    }
 }
 
 #[cfg(test)]

@@ -310,6 +310,15 @@ impl Checked {
         merged
     }
 
+    /// Adds a finding that concerns all clusters of this result.
+    pub(crate) fn add_to_each_cluster(&mut self, finding: Finding) {
+        for cluster in &mut self.clusters {
+            cluster.findings.push(self.findings.len());
+        }
+        self.findings.push(finding);
+        self.update_verdicts();
+    }
+
     /// Marks the findings with these codes as ignored.
     #[doc(hidden)]
     pub fn ignore(&mut self, codes: &[Code]) {

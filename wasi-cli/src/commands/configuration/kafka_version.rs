@@ -5,9 +5,8 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_check::properties::{Dialect, Kafka, Refusal, parse_version};
+use krabka_format_check::properties::{Dialect, Kafka, Refusal, TargetKafka, parse_version};
 use krabka_format_formatter::Code;
-use krabka_format_formatter::features::KafkaRelease;
 use krabka_format_formatter::filesystem::join;
 use krabka_format_formatter::shown::Shown;
 
@@ -43,8 +42,8 @@ pub(crate) fn parse(version: &str) -> Result<Kafka, Refusal> {
 
 /// Like [`parse`], with an error message for clap.
 pub(crate) fn parse_flag(version: &str) -> Result<Kafka, String> {
-    let oldest = KafkaRelease::OLDEST.name();
-    parse(version).map_err(|_| format!("it must be a version of Apache Kafka from {oldest} on"))
+    version.parse::<TargetKafka>()?;
+    parse(version).map_err(|refusal| refusal.text)
 }
 
 /// Returns the dialect of the installed jars, if they all belong to one known Kafka version.

@@ -15,7 +15,8 @@ use krabka_format_formatter::voters::{ListenerName, parse_initial_controllers};
 use crate::properties::dialect::Dialect;
 use crate::properties::node::NodeConfig;
 use crate::properties::refusal::Refusal;
-use crate::properties::release::{newer_kafka_advice, parse_dialect, without_tag_prefix};
+use crate::properties::release::newer_kafka_advice;
+use crate::properties::version::{ParsedVersion, without_tag_prefix};
 use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
@@ -62,11 +63,15 @@ impl FromStr for TargetKafka {
     type Err = &'static str;
 
     fn from_str(text: &str) -> Result<Self, Self::Err> {
-        let text = without_tag_prefix(text);
-        match parse_dialect(text) {
-            Some(dialect) => Ok(Self::Known(dialect)),
-            None if KafkaRelease::is_later(text) => Ok(Self::Later(text.into())),
-            None => Err("it must be a version of Apache Kafka from 3.3 on, such as 4.3.1"),
+        match ParsedVersion::parse(text) {
+            ParsedVersion::Known(dialect) => Ok(Self::Known(dialect)),
+            ParsedVersion::Newer => Ok(Self::Later(without_tag_prefix(text).into())),
+            ParsedVersion::TooOld => Err(
+                "it must be a version of Apache Kafka from 3.3 on, or of Confluent Platform from 7.3 on",
+            ),
+            ParsedVersion::Invalid => {
+                Err("it must be a version of Apache Kafka from 3.3 on, such as 4.3.1")
+            }
         }
     }
 }

@@ -1,0 +1,105 @@
+//! Parses the text of a Kafka version, for every flag, variable, jar name and image tag.
+
+use krabka_format_formatter::features::KafkaRelease;
+
+use super::dialect::Dialect;
+
+/// Confluent Platform 7.x is Kafka 3.x, and 8.x is Kafka 4.x.
+const CONFLUENT_MAJOR_OFFSET: u16 = 4;
+
+/// The product whose releases a version counts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Numbering {
+    Apache,
+    Confluent,
+}
+
+/// What the text of a version means to this program.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub(crate) enum ParsedVersion {
+    Known(Dialect),
+    /// Later than every known release.
+    Newer,
+    /// Earlier than the first release whose KRaft mode is fit for production.
+    TooOld,
+    /// Not a version, or one that no release has.
+    Invalid,
+}
+
+impl ParsedVersion {
+    /// Parses `4.1`, `v4.1.1` or `7.9.0-ccs`. The text shows whose numbering it has.
+    pub(crate) fn parse(text: &str) -> Self {
+        let is_confluent = matches!(
+            without_tag_prefix(text).split_once('.'),
+            Some(("7" | "8", _))
+        ) || text.ends_with("-ccs")
+            || text.ends_with("-ce");
+        let numbering = if is_confluent {
+            Numbering::Confluent
+        } else {
+            Numbering::Apache
+        };
+        Self::parse_as(text, numbering)
+    }
+
+    /// Parses a version whose numbering is known, as that of an image tag is.
+    pub(crate) fn parse_as(text: &str, numbering: Numbering) -> Self {
+        let text = without_tag_prefix(text);
+        // Bitnami's tags, such as `4.1.0-debian-12-r3`, have Apache's own build.
+        let text = text
+            .split_once("-debian-")
+            .map_or(text, |(upstream, _)| upstream);
+        let mut numbers = text.split(['.', '-']).map(str::parse::<u16>);
+        let (Some(Ok(major)), Some(Ok(minor))) = (numbers.next(), numbers.next()) else {
+            return Self::Invalid;
+        };
+        let patch = numbers.next().and_then(Result::ok);
+        // A vendor's build has a suffix after the patch version.
+        let is_vendor_build = numbers.next().is_some() || numbering == Numbering::Confluent;
+        let major = match numbering {
+            Numbering::Apache => major,
+            Numbering::Confluent => major.saturating_sub(CONFLUENT_MAJOR_OFFSET),
+        };
+        match KafkaRelease::new(major, minor) {
+            Some(release) => {
+                let mut dialect = Dialect::new(release, patch.filter(|_| !is_vendor_build));
+                dialect.is_vendor_build = is_vendor_build;
+                Self::Known(dialect)
+            }
+            None if (major, minor) > KafkaRelease::LATEST.numbers() => Self::Newer,
+            None if (major, minor) < KafkaRelease::OLDEST.numbers() => Self::TooOld,
+            None => Self::Invalid,
+        }
+    }
+}
+
+/// Removes the `v` of a version that is spelled like a tag, as in `v4.3.1`.
+pub(crate) fn without_tag_prefix(version: &str) -> &str {
+    version.strip_prefix('v').unwrap_or(version)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::ParsedVersion::{Invalid, Known, Newer, TooOld};
+    use super::*;
+
+    #[test]
+    fn classifies_a_version_by_the_kafka_that_it_contains() {
+        for (texts, expected) in [
+            (["3.2.1", "2.8", "7.2.0", "7.0.1-ccs", "6.2.0-ce"], TooOld),
+            (["99.0", "v5.0.0", "4.99", "8.99.0", "9.0.0-ccs"], Newer),
+            (["", "4", "banana", "3.10.0", "7.10"], Invalid),
+        ] {
+            for text in texts {
+                assert_eq!(ParsedVersion::parse(text), expected, "{text}");
+            }
+        }
+        for text in ["3.3", "v3.3.2", "7.3.0", "7.3.1-ccs"] {
+            let parsed = ParsedVersion::parse(text);
+            assert!(
+                matches!(parsed, Known(dialect) if dialect.release.name() == "3.3"),
+                "{text}"
+            );
+        }
+    }
+}
