@@ -1,12 +1,13 @@
 //! `krabka-format initial-controllers`: prints a value for `--initial-controllers`.
 
 use clap::{Parser, ValueHint};
-use krabka_format_check::cluster::{InitialControllers, VoterList};
+use krabka_format_check::cluster::InitialControllers;
 use krabka_format_check::properties::Refusal;
 use krabka_format_formatter::ExitCode;
 use krabka_format_formatter::filesystem::Fault;
+use krabka_format_formatter::format::Remark;
 use krabka_format_formatter::json::{encoded, object};
-use krabka_format_formatter::voters::Voter;
+use krabka_format_formatter::voters::{Voter, VoterSet};
 
 use super::configuration::{CommandContext, NodeOptions, kafka_version, load};
 use super::json_result::JsonResult;
@@ -85,42 +86,46 @@ impl InitialControllersInvocation {
             form,
             console,
             |context| {
-                let list = self.voter_list(context)?;
-                Ok(print(&list, context))
+                let mut controllers = InitialControllers::default();
+                let voters = self.collect_voters(&mut controllers, context);
+                for note in controllers.notes() {
+                    context.console.print(&render::remark(note));
+                }
+                Ok(print(&voters?, controllers.notes(), context))
             },
         )
     }
 
-    fn voter_list(&self, context: &mut CommandContext<'_>) -> Result<VoterList, Refusal> {
+    fn collect_voters(
+        &self,
+        controllers: &mut InitialControllers,
+        context: &mut CommandContext<'_>,
+    ) -> Result<VoterSet, Refusal> {
         let dialect = kafka_version::detect(context)?.dialect;
-        let mut controllers = InitialControllers::default();
         for operand in &self.controllers {
             if InitialControllers::is_value(operand) {
                 controllers.add_values(operand)?;
             } else {
                 context.node.config = Some(operand.clone());
-                controllers.add_file(operand, &load::properties(context, dialect)?.file)?;
+                controllers.add_file(operand, load::properties(context, dialect)?.file)?;
             }
         }
         controllers.finish(context.form)
     }
 }
 
-fn print(list: &VoterList, context: &mut CommandContext<'_>) -> ExitCode {
-    for note in &list.notes {
-        context.console.print(&render::remark(note));
-    }
-    let entries: Vec<String> = list.voters.iter().map(Voter::to_string).collect();
+fn print(voters: &VoterSet, notes: &[Remark], context: &mut CommandContext<'_>) -> ExitCode {
+    let entries: Vec<String> = voters.iter().map(Voter::to_string).collect();
     let value = entries.join(",");
     if !context.is_json {
         context.print_data(value);
         return finish(ExitCode::Success, context.console);
     }
-    let voters: Vec<String> = list.voters.iter().map(voter_json).collect();
+    let voters: Vec<String> = voters.iter().map(voter_json).collect();
     let members = vec![
         ("initialControllers", encoded(&value)),
         ("voters", format!("[{}]", voters.join(","))),
-        ("notes", encoded(&list.notes)),
+        ("notes", encoded(&notes)),
     ];
     JsonResult(members).print(context.console)
 }

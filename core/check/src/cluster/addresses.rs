@@ -7,7 +7,7 @@ use core::ptr;
 
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::voters::reachability::{Destination, is_own_machine};
+use krabka_format_formatter::voters::reachability::{Destination, is_own_machine, is_wildcard};
 
 use super::node::{ClusterNode, brokers};
 use crate::properties::address::is_unknown_host;
@@ -71,11 +71,6 @@ fn is_inter_broker(node: &ClusterNode, listener: &Listener) -> bool {
     node.config.roles.is_broker && listener.name == node.config.inter_broker_listener
 }
 
-/// For a wildcard host, Kafka advertises the machine's name, or refuses the configuration.
-fn is_wildcard_host(host: &str) -> bool {
-    matches!(host, "" | "0.0.0.0" | "::")
-}
-
 /// Returns the listeners that the node advertises. A static voter's controller listener is not
 /// included, because other nodes take its address from `controller.quorum.voters`.
 fn advertised_listeners(node: &ClusterNode) -> Vec<Listener> {
@@ -99,7 +94,8 @@ fn destination(node: &ClusterNode, listener: &Listener) -> Option<Destination> {
     if is_unknown_host(&listener.host) {
         return None;
     }
-    let host = if is_wildcard_host(&listener.host) {
+    // For a wildcard host, Kafka advertises the machine's name, or refuses the configuration.
+    let host = if is_wildcard(&listener.host) {
         node.machine()?
     } else {
         &listener.host
@@ -180,7 +176,7 @@ fn inter_node_hosts(node: &ClusterNode, has_other_brokers: bool) -> Vec<HostRefe
         } else {
             has_other_brokers && is_inter_broker(node, listener)
         };
-        if is_inter_node && !is_wildcard_host(&listener.host) {
+        if is_inter_node && !is_wildcard(&listener.host) {
             hosts.push(reference(key, &listener.host));
         }
     }

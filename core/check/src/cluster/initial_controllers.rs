@@ -14,7 +14,9 @@ use krabka_format_formatter::format::Remark;
 use krabka_format_formatter::ids::{Entropy, NodeId, Uuid};
 use krabka_format_formatter::pasted;
 use krabka_format_formatter::shown::{Refused, Shown};
-use krabka_format_formatter::voters::reachability::{Destination, is_valid_host};
+use krabka_format_formatter::voters::reachability::{
+    Destination, HostKind, expand_short_ipv4, is_valid_host,
+};
 use krabka_format_formatter::voters::{ListenerName, VoterSet, parse_initial_controllers};
 
 use super::node::{ClusterNode, controllers};
@@ -23,7 +25,9 @@ use crate::properties::address::Address;
 use crate::properties::keys::{BOOTSTRAP_SERVERS, LISTENERS, VOTERS};
 use crate::properties::node::NodeConfig;
 use crate::properties::refusal::Refusal;
+use crate::properties::review::Review;
 use crate::properties::server_properties::ServerProperties;
+use crate::properties::surroundings::Surroundings;
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -61,13 +65,6 @@ pub struct InitialControllers {
     notes: Vec<Remark>,
 }
 
-/// The voters, and the notes on the operands.
-#[derive(Debug)]
-pub struct VoterList {
-    pub voters: VoterSet,
-    pub notes: Vec<Remark>,
-}
-
 #[derive(Debug)]
 struct ControllerAddress {
     node_id: NodeId,
@@ -91,7 +88,9 @@ impl InitialControllers {
 
     /// Adds `ID@HOST:PORT`, or a comma-separated list of such values.
     pub fn add_values(&mut self, list: &str) -> Result<(), Refusal> {
-        for value in list.split(',').map(|value| value.trim_matches(' ')) {
+        // As in `--initial-controllers`, a comma may end the list.
+        let values = list.split(',').map(|value| value.trim_matches(' '));
+        for value in values.filter(|value| !value.is_empty()) {
             let address = ControllerAddress::parse(value).ok_or_else(|| malformed(value))?;
             self.addresses.push(address);
         }
@@ -99,15 +98,28 @@ impl InitialControllers {
     }
 
     /// Adds the configuration of a node. A broker is compared with the others, but is not listed.
-    pub fn add_file(&mut self, path: &str, file: &ServerProperties<'_>) -> Result<(), Refusal> {
-        let config = NodeConfig::read(file).map_err(|found| refusal(&found))?;
+    ///
+    /// The findings of `check` become notes. Only an error that affects the list refuses the file.
+    pub fn add_file(&mut self, path: &str, mut file: ServerProperties<'_>) -> Result<(), Refusal> {
+        let config = NodeConfig::read(&file);
+        // An error in reading the file may hide the key that has the controller's address.
+        let mut read_findings = file.findings().into_iter();
+        let read_error = read_findings.find(|found| !found.severity().is_note());
+        let config = read_error.map_or(config, Err);
+        let review = Review::from_borrowed(&mut file, &Surroundings::default());
+        let others = review
+            .findings
+            .iter()
+            .filter(|found| config.as_ref().err() != Some(found));
+        self.notes.extend(others.map(ConfigFinding::remark));
+        let config = config.map_err(|found| refusal(&found))?;
         if config.quorum.is_static() {
             return Err(refusal(&file.finding(VOTERS, static_quorum())));
         }
         match config.listeners.controller_endpoints().first() {
             Some(listener) if config.roles.is_controller => {
                 let port = u16::try_from(listener.port).ok().filter(|port| *port != 0);
-                let Some(port) = port.filter(|_| is_valid_host(&listener.host)) else {
+                let Some(port) = port.filter(|_| can_be_voter_host(&listener.host)) else {
                     return Err(refusal(
                         &file.finding(LISTENERS, host_unknown(&listener.name)),
                     ));
@@ -130,7 +142,7 @@ impl InitialControllers {
     }
 
     /// Compares the controllers, and gives each a new directory id.
-    pub fn finish(mut self, entropy: &mut dyn Entropy) -> Result<VoterList, Refusal> {
+    pub fn finish(&mut self, entropy: &mut dyn Entropy) -> Result<VoterSet, Refusal> {
         if self.addresses.is_empty() {
             let text = "no file has the controller role. Pass the controllers' server.properties.";
             return Err(Refusal::new(Code::NoFirstVoter, text));
@@ -145,6 +157,7 @@ impl InitialControllers {
         }
         self.refuse_duplicates()?;
         self.notes.extend(self.unlisted_server_notes());
+        self.notes.extend(self.loopback_note());
 
         let mut directory_ids = Vec::new();
         let mut entries = Vec::new();
@@ -156,10 +169,12 @@ impl InitialControllers {
         }
         // Parse the list as a format would, so that the format accepts it.
         let voters = parse_initial_controllers(&entries.join(","), &ListenerName::default());
-        Ok(VoterList {
-            voters: voters.map_err(|error| Refusal::new(error.code(), error))?,
-            notes: self.notes,
-        })
+        voters.map_err(|error| Refusal::new(error.code(), error))
+    }
+
+    /// Returns the notes on the operands so far. They may explain a refusal.
+    pub fn notes(&self) -> &[Remark] {
+        &self.notes
     }
 
     fn refuse_duplicates(&self) -> Result<(), Refusal> {
@@ -183,6 +198,23 @@ impl InitialControllers {
             }
         }
         Ok(())
+    }
+
+    /// Returns a note if only some controllers have a loopback address. A proxy on each machine
+    /// could make that work.
+    fn loopback_note(&self) -> Option<Remark> {
+        let with_kind = |kind| {
+            self.addresses
+                .iter()
+                .find(|address| HostKind::of(&address.host) == kind)
+        };
+        let local = with_kind(HostKind::Loopback)?;
+        let remote = with_kind(HostKind::Other)?;
+        let text = format!(
+            "{local} is a different machine on each node, but {remote} is not. Unless all nodes run \
+             on one machine, use hosts that every node can resolve."
+        );
+        Some(Remark::new(Code::VotersOnOwnMachine, text))
     }
 
     /// Returns a note for each bootstrap server that is not in the list. It may be a forgotten
@@ -215,10 +247,9 @@ impl ControllerAddress {
             .strip_prefix('[')
             .and_then(|rest| rest.strip_suffix(']'));
         let host = in_brackets.or(Some(host).filter(|host| !host.contains(':')))?;
-        let is_reachable = is_valid_host(host) && !matches!(host, "0.0.0.0" | "::");
         Some(Self {
             node_id: NodeId::new(node_id.parse().ok()?).ok()?,
-            host: is_reachable.then(|| host.into())?,
+            host: can_be_voter_host(host).then(|| host.into())?,
             port: port.parse().ok().filter(|port| *port != 0)?,
             source: Shown(value).to_string(),
         })
@@ -245,9 +276,21 @@ impl core::fmt::Display for ControllerAddress {
     }
 }
 
+/// Returns whether other nodes can use a host, exactly as it is written, to reach a controller.
+fn can_be_voter_host(host: &str) -> bool {
+    is_valid_host(host)
+        && HostKind::of(host) != HostKind::Wildcard
+        && expand_short_ipv4(host).is_none()
+}
+
 fn malformed(value: &str) -> Refusal {
     let invisible = pasted::invisible_character(value);
-    let cause = invisible.map_or(String::new(), |found| format!(" It includes {found}."));
+    let expanded = value.split(['@', ':']).nth(1).and_then(expand_short_ipv4);
+    let cause = match (invisible, expanded) {
+        (Some(found), _) => format!(" It includes {found}."),
+        (None, Some(address)) => format!(" Kafka would read the host as {address}."),
+        (None, None) => String::new(),
+    };
     let text = format!(
         "'{}' is not ID@HOST:PORT, as in 1@c1:9093 or 1@[fd00::1]:9093. Use the host at which other \
          nodes reach the controller, and no directory id.{cause}",

@@ -31,7 +31,7 @@ use crate::properties::server_properties::ServerProperties;
 use crate::properties::surroundings::Surroundings;
 use crate::report::result::Checked;
 pub use flags::CheckedNode;
-pub use initial_controllers::{InitialControllers, VoterList};
+pub use initial_controllers::InitialControllers;
 pub(crate) use node::ClusterNode;
 pub use outside::OutsideName;
 use report::ClusterReport;

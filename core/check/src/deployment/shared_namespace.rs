@@ -4,6 +4,7 @@ use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::voters::reachability::is_wildcard;
 
 use super::member::Member;
 use crate::properties::keys::LISTENERS;
@@ -29,7 +30,6 @@ pub(super) fn port_conflicts(members: &[Member]) -> Vec<ConfigFinding> {
             let (first, host) = *first_with_port
                 .entry(port)
                 .or_insert((member, &listener.host));
-            let is_wildcard = |host: &str| host.is_empty() || host == "0.0.0.0";
             let hosts_overlap =
                 *host == listener.host || is_wildcard(host) || is_wildcard(&listener.host);
             let runs_together = first

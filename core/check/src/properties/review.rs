@@ -64,7 +64,7 @@ impl Review {
     }
 
     /// Like [`Self::of`], but borrows the file. Moves the file's notes into the result.
-    pub(super) fn from_borrowed(
+    pub(crate) fn from_borrowed(
         file: &mut ServerProperties<'_>,
         surroundings: &Surroundings,
     ) -> Self {

@@ -2,11 +2,10 @@
 
 use alloc::borrow::ToOwned as _;
 use alloc::string::String;
-use core::net::IpAddr;
 use core::str::FromStr;
 
-use super::host::{parse_ip, parse_ipv6, split_scope};
 use super::listener_name::ListenerName;
+use super::reachability::{is_ip_literal, is_wildcard};
 use super::voter_set::Endpoint;
 use crate::java::number::parse_digits;
 use crate::shown::Shown;
@@ -163,22 +162,11 @@ fn split_bracketed<'a>(
     let Some((host, port)) = bracketed.split_once("]:") else {
         return Err(ControllerListenerError::BracketNotClosed { text: text.into() });
     };
-    let (literal, scope) = split_scope(host);
-    let scope_is_plain = scope.is_none_or(|scope| {
-        !scope.is_empty()
-            && scope
-                .bytes()
-                .all(|b| b.is_ascii_alphanumeric() || b"-._".contains(&b))
-    });
-    if parse_ipv6(literal).is_some() && scope_is_plain {
+    if host.contains(':') && is_ip_literal(host) {
         Ok((host, port))
     } else {
         Err(ControllerListenerError::NotIpv6 { host: host.into() })
     }
-}
-
-fn is_wildcard(host: &str) -> bool {
-    host.is_empty() || parse_ip(host).is_some_and(|address| IpAddr::is_unspecified(&address))
 }
 
 #[cfg(test)]

@@ -18,22 +18,58 @@ pub fn is_valid_host(host: &str) -> bool {
     is_ip_literal(host) || is_host_name(host)
 }
 
-/// Returns whether a host always means the connecting machine itself: `localhost`, a loopback
-/// address or a wildcard address.
-pub fn is_own_machine(host: &str) -> bool {
-    if let Some(address) = parse_ip(split_scope(host).0) {
-        return address.is_loopback() || IpAddr::is_unspecified(&address);
+/// Where a host leads, in any spelling that Java accepts.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum HostKind {
+    /// All interfaces: no host, `0.0.0.0` or `::`. A listener can bind it, but it names no machine.
+    Wildcard,
+    /// `localhost`, or a loopback address.
+    Loopback,
+    Other,
+}
+
+impl HostKind {
+    /// Classifies a host name or an IP literal, with or without brackets and a scope.
+    pub fn of(host: &str) -> Self {
+        let literal = split_scope(host.trim_start_matches('[').trim_end_matches(']')).0;
+        match parse_ip(literal) {
+            Some(address) if address.is_unspecified() => Self::Wildcard,
+            Some(address) if address.is_loopback() => Self::Loopback,
+            None if host.is_empty() => Self::Wildcard,
+            None if is_localhost(host) => Self::Loopback,
+            Some(_) | None => Self::Other,
+        }
     }
+}
+
+fn is_localhost(host: &str) -> bool {
     let name = host.strip_suffix('.').unwrap_or(host).as_bytes();
     let last_label = name.rsplit(|byte| *byte == b'.').next().unwrap_or(name);
     last_label.eq_ignore_ascii_case(b"localhost")
         || name.eq_ignore_ascii_case(b"localhost.localdomain")
 }
 
+/// Returns whether a host always means the connecting machine itself: `localhost`, a loopback
+/// address or a wildcard address. For an empty host, Kafka advertises the machine's name instead.
+pub fn is_own_machine(host: &str) -> bool {
+    !host.is_empty() && HostKind::of(host) != HostKind::Other
+}
+
 /// Returns whether a listener on this host accepts only local connections.
 pub fn is_loopback(host: &str) -> bool {
-    let address = parse_ip(split_scope(host).0);
-    is_own_machine(host) && !address.is_some_and(|address| address.is_unspecified())
+    HostKind::of(host) == HostKind::Loopback
+}
+
+/// Returns whether a listener on this host accepts connections on all interfaces.
+pub fn is_wildcard(host: &str) -> bool {
+    HostKind::of(host) == HostKind::Wildcard
+}
+
+/// Returns the address that Java makes of an IPv4 literal with fewer than four parts. `10.0.1` is
+/// `10.0.0.1`, so a dropped part leads to another machine. `127.1` is a common abbreviation.
+pub fn expand_short_ipv4(host: &str) -> Option<IpAddr> {
+    let is_short = !host.contains(':') && host.split('.').count() < 4;
+    parse_ip(host).filter(|_| is_short && HostKind::of(host) == HostKind::Other)
 }
 
 /// A normalised host and port, so that different spellings of one address compare equal.
@@ -62,8 +98,13 @@ impl Destination {
 pub fn is_ip_literal(host: &str) -> bool {
     match split_scope(host) {
         (literal, None) => parse_ip(literal).is_some(),
-        (literal, Some(scope)) => !scope.is_empty() && parse_ipv6(literal).is_some(),
+        (literal, Some(scope)) => is_interface_name(scope) && parse_ipv6(literal).is_some(),
     }
+}
+
+fn is_interface_name(scope: &str) -> bool {
+    let is_allowed = |byte: u8| byte.is_ascii_alphanumeric() || b"-._".contains(&byte);
+    !scope.is_empty() && scope.bytes().all(is_allowed)
 }
 
 fn is_host_name(host: &str) -> bool {
@@ -169,8 +210,17 @@ mod tests {
 
     #[test]
     fn no_spelling_of_a_wildcard_is_loopback() {
-        for host in ["0.0.0.0", "::", "::0", "0:0:0:0:0:0:0:0"] {
-            assert!(!is_loopback(host), "{host}");
+        for host in [
+            "",
+            "0",
+            "0.0.0.0",
+            "::",
+            "[::]",
+            "::0",
+            "::%1",
+            "::ffff:0.0.0.0",
+        ] {
+            assert_eq!(HostKind::of(host), HostKind::Wildcard, "{host}");
         }
         assert!(is_loopback("::1") && is_loopback("localhost"));
     }

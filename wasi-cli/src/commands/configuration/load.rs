@@ -28,7 +28,11 @@ fn read_file<'a>(
 }
 
 fn unreadable(context: &CommandContext<'_>, path: &str, fault: Fault) -> ConfigFinding {
-    let code = fault.code();
+    // An oversized file is a mistaken argument, as for `check`, and says nothing about a disk.
+    let code = match fault.kind {
+        ErrorKind::FileTooLarge => Code::Usage,
+        _ => fault.code(),
+    };
     let shown = Shown(path);
     let text = match fault.kind {
         ErrorKind::NotFound if context.syntax == Syntax::Kafka => {
