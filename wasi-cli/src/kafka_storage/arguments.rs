@@ -237,6 +237,10 @@ impl Flag {
         }
     }
 
+    pub(super) fn required_message(self) -> String {
+        format!("{} is required", self.error_label())
+    }
+
     const fn is_quorum_mode(self) -> bool {
         matches!(
             self,
@@ -362,7 +366,12 @@ impl Parser<'_> {
         let has = |flag: Flag| self.given.iter().any(|(given, _)| *given == flag);
         let environment = Flag::FromEnvironment.error_label();
         let required = Command::flags(self.command).required;
-        match required.iter().find(|flag| !has(**flag)) {
+        // Whether the node needs a cluster id is decided once its configuration is read.
+        let is_needed = |flag: Flag| flag != Flag::ClusterId || !has(Flag::KafkaVersion);
+        match required
+            .iter()
+            .find(|flag| !has(**flag) && is_needed(**flag))
+        {
             _ if has(Flag::FromEnvironment) && has(Flag::Config) => Err(format!(
                 "{environment}: not allowed with {}",
                 Flag::Config.error_label()
@@ -372,7 +381,7 @@ impl Parser<'_> {
                 "{}: needs {environment}",
                 Flag::Image.error_label()
             )),
-            Some(flag) => Err(format!("{} is required", flag.error_label())),
+            Some(flag) => Err(flag.required_message()),
             None => Ok(()),
         }
     }

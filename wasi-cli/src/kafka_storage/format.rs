@@ -15,10 +15,10 @@ use krabka_format_formatter::json::{encoded, with_exit_code};
 use krabka_format_formatter::meta_properties::FILE_NAME;
 use krabka_format_formatter::{Code, ExitCode};
 
-use super::arguments::{Arguments, Flag};
+use super::arguments::{Arguments, Command, Flag};
 use super::format_options::{self, flags};
 use super::format_output::{error_message, lines};
-use super::missing_flags;
+use super::{help, missing_flags};
 use crate::commands::configuration::{CommandContext, environment, kafka_version, load};
 use crate::commands::doctor;
 use crate::commands::format::{Prepared, hint, prepare};
@@ -45,7 +45,7 @@ pub(super) fn print_missing_flags(arguments: &Arguments, context: &mut CommandCo
         .then(|| load::parsed_config(context, kafka.dialect).ok())
         .flatten();
     let config = parsed.and_then(|parsed| parsed.config.ok());
-    let command = FormatCommand::new(flags(arguments, ""), &kafka, context);
+    let command = FormatCommand::new(flags(arguments, None), &kafka, context);
     let missing = missing_flags::list(arguments, &command, config.as_ref());
     missing_flags::print(&missing, context);
 }
@@ -62,10 +62,20 @@ pub(super) fn run(
     let configuration = Configuration::read(context, kafka.dialect);
     let configuration =
         configuration.map_err(|refusal| detected.clone().err().unwrap_or(refusal))?;
+    let cluster_id = environment::cluster_id(context, kafka.dialect)?.map(|id| id.text);
+    let command = FormatCommand::new(flags(arguments, cluster_id.as_deref()), &kafka, context);
+    // An invalid configuration has its own error, and a rerun keeps the stored id.
+    let config = configuration.parsed.config.as_ref().ok();
+    let may_omit_id = arguments.has(Flag::KafkaVersion)
+        && config.is_none_or(|config| command.is_sole_voter(config));
+    if cluster_id.is_none() && !may_omit_id {
+        let missing = missing_flags::list(arguments, &command, config);
+        return refuse_without_cluster_id(&missing, context);
+    }
     let validated = validate(
         arguments,
         context,
-        &kafka,
+        &command,
         detected.err(),
         &configuration.parsed,
     );
@@ -101,6 +111,22 @@ pub(super) fn run(
             context,
         ),
     })
+}
+
+fn refuse_without_cluster_id(
+    missing: &[&str],
+    context: &mut CommandContext<'_>,
+) -> Result<ExitCode, Refusal> {
+    if context.node.is_from_environment {
+        return Err(environment::cluster_id_not_set(context));
+    }
+    missing_flags::print(missing, context);
+    let text = Flag::ClusterId.required_message();
+    Ok(help::print_usage_error(
+        Some(Command::Format),
+        &text,
+        context,
+    ))
 }
 
 /// Appends advice, because Kafka's message often says what is wrong, but not how to fix it.
@@ -168,12 +194,10 @@ impl From<Refusal> for ValidationError {
 fn validate(
     arguments: &Arguments,
     context: &CommandContext<'_>,
-    kafka: &Kafka,
+    command: &FormatCommand<'_>,
     invalid_version: Option<Refusal>,
     parsed: &ParsedConfig,
 ) -> Result<ValidatedFormat, ValidationError> {
-    let cluster_id = environment::required_cluster_id(context, kafka.dialect)?;
-    let command = FormatCommand::new(flags(arguments, &cluster_id), kafka, context);
     let storage = parsed.storage.as_ref();
     let mut missing_flags = Vec::new();
     let identity = || command.identity_settings(storage?);
@@ -183,10 +207,10 @@ fn validate(
             refusal.clone(),
             storage.and_then(|it| command.despite(refusal, it)),
         ),
-        (None, Ok(config)) => match validate_all_values(arguments, context, &command, config) {
+        (None, Ok(config)) => match validate_all_values(arguments, context, command, config) {
             Ok(validated) => return Ok(validated),
             Err(refusal) => {
-                missing_flags = missing_flags::list(arguments, &command, Some(config));
+                missing_flags = missing_flags::list(arguments, command, Some(config));
                 (refusal, identity())
             }
         },
@@ -306,7 +330,13 @@ fn print_result(
     } else if report.dry_run {
         context.console.print_all(&render::findings(&report));
     } else if error.is_none() {
-        for line in lines(&validated.prepared.request, &report, kafka.dialect) {
+        let is_terminal = context.console.screen().is_some();
+        for line in lines(
+            &validated.prepared.request,
+            &report,
+            kafka.dialect,
+            is_terminal,
+        ) {
             context.console.print(&render::prose(line));
         }
     }

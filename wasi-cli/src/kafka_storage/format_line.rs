@@ -115,12 +115,18 @@ fn checked_node(
     };
     let file = properties(arguments, &kafka, context)?;
     let config = ParsedConfig::of(&file).config?;
-    let cluster_id = arguments.get(Flag::ClusterId).unwrap_or_default();
+    let cluster_id = arguments.get(Flag::ClusterId);
     let command = FormatCommand::new(
         format_options::flags(arguments, cluster_id),
         &kafka,
         &EmptyDisks,
     );
+    if cluster_id.is_none() && !command.is_sole_voter(&config) {
+        return Err(Refusal::new(
+            Code::Usage,
+            Flag::ClusterId.required_message(),
+        ));
+    }
     let chosen = command
         .choose(&config)
         .map_err(|refusal| match refusal.code {

@@ -11,9 +11,10 @@ use crate::form::Inputs;
 use crate::usage::Usage;
 
 /// Returns the flags that Kafka's own tool has.
-pub(super) fn flags<'a>(arguments: &'a Arguments, cluster_id: &'a str) -> FormatFlags<'a> {
+pub(super) fn flags<'a>(arguments: &'a Arguments, cluster_id: Option<&'a str>) -> FormatFlags<'a> {
     let mut flags = FormatFlags::default();
-    flags.cluster_id = cluster_id;
+    flags.cluster_id = cluster_id.unwrap_or_default();
+    flags.omits_cluster_id = cluster_id.is_none();
     flags.release = arguments.get(Flag::Release);
     flags.features = arguments.all(Flag::Feature).collect();
     flags.ignore_formatted = arguments.has(Flag::IgnoreFormatted);

@@ -9,6 +9,7 @@ use krabka_format_formatter::log_directories::DirectoryState;
 use krabka_format_formatter::shown::Shown;
 
 use super::java;
+use crate::render;
 
 fn paths_in_state(report: &Report, state: DirectoryState) -> Vec<&str> {
     let directories = report
@@ -30,8 +31,14 @@ pub(super) fn error_message(error: &FormatError, report: &Report) -> String {
     }
 }
 
-/// Returns the lines of a successful run.
-pub(super) fn lines(request: &Request, report: &Report, dialect: Dialect) -> Vec<String> {
+/// Returns the lines of a successful run. Scripts get all of Kafka's lines, but a terminal is spared
+/// the one with the bootstrap records, which fills half a screen.
+pub(super) fn lines(
+    request: &Request,
+    report: &Report,
+    dialect: Dialect,
+    is_terminal: bool,
+) -> Vec<String> {
     let ignored = |path| {
         format!(
             "I/O error trying to read log directory {}. Ignoring...",
@@ -53,7 +60,7 @@ pub(super) fn lines(request: &Request, report: &Report, dialect: Dialect) -> Vec
         lines.push("All of the log directories are already formatted.".into());
         return lines;
     }
-    if dialect.tool().prints_bootstrap_metadata {
+    if dialect.tool().prints_bootstrap_metadata && !is_terminal {
         lines.push(bootstrap_metadata(request));
     }
     for path in java::hash_map_order(planned.keys().copied().collect()) {
@@ -68,6 +75,10 @@ pub(super) fn lines(request: &Request, report: &Report, dialect: Dialect) -> Vec
             "Formatting {kind}{} with metadata.version {version}.",
             Shown(path)
         ));
+    }
+    // Kafka's tool is always given the id, so it has no line for one that the user has not seen.
+    if request.cluster_id().is_none() {
+        lines.push(render::format_summary(report));
     }
     lines
 }

@@ -1,9 +1,13 @@
-//! The help and version texts of `kafka-storage`.
+//! The help, the usage errors and the version of `kafka-storage`.
 
 use std::fmt::Write as _;
 
+use krabka_format_formatter::{Code, ExitCode};
+
 use super::arguments::{Command, CommandFlags, Flag, FlagNames};
+use crate::commands::configuration::{CommandContext, Syntax};
 use crate::commands::names;
+use crate::render;
 
 pub(super) const VERSION: &str = concat!(
     "kafka-storage of krabka-format ",
@@ -29,6 +33,9 @@ const fn flag_help(command: Option<Command>, flag: Flag) -> &'static str {
     match flag {
         Flag::Strict if is_format => "Treat warnings as errors, before anything is written",
         Flag::Ignore if is_format => "Let --strict accept the warning with this code; repeatable",
+        Flag::ClusterId if is_format => {
+            "The cluster id, used exactly as typed. With --kafka-version, a sole voter needs none"
+        }
         Flag::Help => "Print this help",
         Flag::Config => "The node's server.properties",
         Flag::ClusterId => "The cluster id, used exactly as typed",
@@ -87,7 +94,27 @@ fn flag_syntax(flag: Flag) -> String {
     format!("{long} {value}").trim_end().into()
 }
 
-pub(super) fn usage(command: Option<Command>) -> String {
+/// Prints the usage and what is wrong, and returns the exit code of the process.
+pub(super) fn print_usage_error(
+    command: Option<Command>,
+    text: &str,
+    context: &mut CommandContext<'_>,
+) -> ExitCode {
+    if command.is_none_or(Command::exists_in_kafka) {
+        context.syntax = Syntax::Kafka;
+    }
+    // The output of `properties` is a configuration file.
+    if context.inputs.has("--json") && command != Some(Command::Properties) {
+        context.print_data(context.syntax.refusal_json(Code::Usage, text));
+    }
+    let text = format!("{}\nkafka-storage: error: {text}", usage(command));
+    context
+        .console
+        .print_all(&render::ending(Code::Usage, &text));
+    context.syntax.exit_code(ExitCode::Usage)
+}
+
+fn usage(command: Option<Command>) -> String {
     let mut line = format!(
         "usage: kafka-storage {}",
         command.map_or("COMMAND", Command::name)

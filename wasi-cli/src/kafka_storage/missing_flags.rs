@@ -20,9 +20,11 @@ pub(super) fn list(
     config: Option<&NodeConfig>,
 ) -> Vec<&'static str> {
     let lacks = |flag| !arguments.has(flag) && !arguments.has(Flag::FromEnvironment);
+    let is_sole_voter = config.is_some_and(|config| command.is_sole_voter(config));
+    let needs_cluster_id = !(is_sole_voter && arguments.has(Flag::KafkaVersion));
     let all = [
         lacks(Flag::Config).then_some(CONFIG),
-        lacks(Flag::ClusterId).then_some(CLUSTER_ID),
+        (lacks(Flag::ClusterId) && needs_cluster_id).then_some(CLUSTER_ID),
         command.lacks_release(config).then_some(RELEASE),
         command.lacks_quorum_flag(config).then_some(QUORUM),
     ];

@@ -3,7 +3,7 @@
 use std::ffi::OsString;
 
 use krabka_format_check::properties::Refusal;
-use krabka_format_formatter::{Code, ExitCode};
+use krabka_format_formatter::ExitCode;
 
 use super::arguments::{self, Arguments, Command, Flag, Parsed};
 use super::{features, format, help, info, options, properties};
@@ -21,22 +21,6 @@ use crate::render;
 fn print_help(text: String, console: &mut dyn Console) -> u8 {
     console.print(&render::prose(text));
     finish(ExitCode::Success, console).number().min(1)
-}
-
-/// Prints the usage and what is wrong, and returns the exit code.
-fn print_usage_error(command: Option<Command>, text: &str, context: &mut CommandContext<'_>) -> u8 {
-    if command.is_none_or(Command::exists_in_kafka) {
-        context.syntax = Syntax::Kafka;
-    }
-    // The output of `properties` is a configuration file.
-    if context.inputs.has("--json") && command != Some(Command::Properties) {
-        context.print_data(context.syntax.refusal_json(Code::Usage, text));
-    }
-    let text = format!("{}\nkafka-storage: error: {text}", help::usage(command));
-    context
-        .console
-        .print_all(&render::ending(Code::Usage, &text));
-    context.syntax.exit_code(ExitCode::Usage).number()
 }
 
 /// Runs the program, and returns its exit code. Kafka's commands end with 0 or 1, as in Kafka.
@@ -121,9 +105,11 @@ pub(super) fn run_with(
         Parsed::Incomplete(arguments, text) => {
             context.node = options::node(&arguments);
             format::print_missing_flags(&arguments, &mut context);
-            return print_usage_error(Some(arguments.command), &text, &mut context);
+            return help::print_usage_error(Some(arguments.command), &text, &mut context).number();
         }
-        Parsed::Refused(command, text) => return print_usage_error(command, &text, &mut context),
+        Parsed::Refused(command, text) => {
+            return help::print_usage_error(command, &text, &mut context).number();
+        }
     };
     context.node = options::node(&arguments);
     context.is_json = arguments.has(Flag::Json);

@@ -73,7 +73,7 @@ pub(super) fn restored(report: &Report) -> Option<String> {
     ))
 }
 
-fn summary(report: &Report) -> String {
+pub(crate) fn summary(report: &Report) -> String {
     let directories = counted(report.planned(), "log directory", "log directories");
     let records = match report.seeded.records {
         0 => String::new(),

@@ -27,6 +27,7 @@ pub(crate) use diagnostic::SourceFiles;
 pub(crate) use doctor::{examination, examination_on_screen};
 pub(crate) use explain::{code_explanation, rule_explanation};
 pub(crate) use features::dependency;
+pub(crate) use format::summary as format_summary;
 pub(crate) use info::{info, meta_properties};
 pub(crate) use narrow_help::with_narrow_help;
 pub(crate) use quorum::quorum_result;

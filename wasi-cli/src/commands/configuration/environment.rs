@@ -99,19 +99,11 @@ pub(crate) fn cluster_id(
     }))
 }
 
-/// Returns the cluster id of a format, which needs one.
-pub(crate) fn required_cluster_id(
-    context: &CommandContext<'_>,
-    dialect: Dialect,
-) -> Result<String, Refusal> {
-    if let Some(id) = cluster_id(context, dialect)? {
-        return Ok(id.text);
-    }
-    let name = match image(context)? {
-        Image::Bitnami => "KAFKA_CLUSTER_ID",
+/// Returns the error for a format that needs a cluster id, but finds none in the environment.
+pub(crate) fn cluster_id_not_set(context: &CommandContext<'_>) -> Refusal {
+    let name = match image(context) {
+        Ok(Image::Bitnami) => "KAFKA_CLUSTER_ID",
         _ => "CLUSTER_ID",
     };
-    Err(usage_error(format!(
-        "{name} is not set. Set it, or pass --cluster-id."
-    )))
+    usage_error(format!("{name} is not set. Set it, or pass --cluster-id."))
 }

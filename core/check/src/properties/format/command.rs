@@ -38,6 +38,9 @@ pub struct FormatFlags<'a> {
     pub ignore_formatted: bool,
     /// True if there is an `--add-scram`.
     pub adds_scram: bool,
+    /// True if there is no `--cluster-id`, so that the stored id is kept, or a new one is
+    /// generated. Only [a sole voter](FormatCommand::is_sole_voter) may omit the flag.
+    pub omits_cluster_id: bool,
 }
 
 /// The ids in the `meta.properties` of a formatted directory.

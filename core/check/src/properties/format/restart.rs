@@ -52,7 +52,9 @@ impl FormatCommand<'_> {
             (self.flags.cluster_id.into(), node_id)
         };
         let mut settings = storage.settings(node_id);
-        settings.cluster_id = Some(GivenClusterId::as_typed(&cluster_id));
+        if !self.flags.omits_cluster_id {
+            settings.cluster_id = Some(GivenClusterId::as_typed(&cluster_id));
+        }
         settings.ignore_formatted = true;
         settings.is_kafka_known = self.kafka.dialect.is_known;
         let version = self.stored_version(&storage.metadata_log_dir, false)?;

@@ -14,7 +14,9 @@ use krabka_format_formatter::features::{
 use krabka_format_formatter::format::{QuorumSettings, Settings};
 use krabka_format_formatter::ids::{GivenClusterId, Uuid};
 use krabka_format_formatter::shown::Refused;
-use krabka_format_formatter::voters::{ControllerListener, ListenerName};
+use krabka_format_formatter::voters::{
+    ControllerListener, ListenerName, parse_initial_controllers,
+};
 
 use super::command::{FormatCommand, QuorumFlag};
 use crate::properties::dialect::Dialect;
@@ -141,7 +143,9 @@ impl FormatCommand<'_> {
         self.refuse_unsupported_flags()?;
         let mut settings = config.settings();
         settings.ignore_formatted = self.flags.ignore_formatted;
-        settings.cluster_id = Some(self.kafka.dialect.cluster_id(self.flags.cluster_id)?);
+        if !self.flags.omits_cluster_id {
+            settings.cluster_id = Some(self.kafka.dialect.cluster_id(self.flags.cluster_id)?);
+        }
         let release = self.given_release(config)?;
         let features = self.given_features()?;
         self.choose_quorum(config, &mut settings)?;
@@ -167,6 +171,22 @@ impl FormatCommand<'_> {
             settings,
             has_levels,
         })
+    }
+
+    /// Returns whether the node is the only voter of its cluster, so that no other node has to agree
+    /// on the cluster id beforehand.
+    pub fn is_sole_voter(&self, config: &NodeConfig) -> bool {
+        let node_id = config.node_id.get();
+        let is_alone_in_config = config.quorum.voters.keys().all(|id| *id == node_id);
+        let is_alone_in_flags = match self.flags.quorum {
+            QuorumFlag::Standalone => true,
+            QuorumFlag::InitialControllers(list) => {
+                let voters = parse_initial_controllers(list, &ListenerName::default());
+                voters.is_ok_and(|voters| voters.iter().all(|voter| voter.node_id == node_id))
+            }
+            QuorumFlag::Absent | QuorumFlag::NoInitialControllers => config.quorum.is_static(),
+        };
+        config.roles.is_controller && is_alone_in_config && is_alone_in_flags
     }
 
     /// Returns whether a controller gets no voters from a flag or the file, and so would never be
