@@ -126,6 +126,7 @@ register! {
     crate::properties::listeners::parse,
     crate::properties::listeners::releases,
     crate::properties::node,
+    crate::properties::own_addresses,
     crate::properties::persistence,
     crate::properties::providers,
     crate::properties::quorum,

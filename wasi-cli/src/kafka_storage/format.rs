@@ -4,7 +4,7 @@
 //! examines the planned result, and each failure that it predicts becomes a warning (INV-14).
 
 use krabka_format_check::properties::{
-    Dialect, FormatCommand, Kafka, NodeConfig, ParsedConfig, Refusal, Review,
+    Dialect, FormatCommand, Kafka, NodeConfig, ParsedConfig, Refusal, Review, Surroundings,
 };
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::filesystem::join;
@@ -164,13 +164,23 @@ impl Configuration {
             })
         });
         let review = (may_write && parsed.config.is_ok())
-            .then(|| Review::of(loaded.file, &load::surroundings(context)));
+            .then(|| Review::of(loaded.file, &format_surroundings(context)));
         Ok(Self {
             parsed,
             review,
             notes,
         })
     }
+}
+
+/// Describes the node's environment. A provisioning script does not have the Java options of the
+/// node's service (INV-16), unless the variables are the node's configuration.
+fn format_surroundings(context: &CommandContext<'_>) -> Surroundings {
+    let mut surroundings = load::surroundings(context);
+    surroundings
+        .java_options
+        .take_if(|_| !context.node.is_from_environment);
+    surroundings
 }
 
 /// The reason why a format is invalid, and the flags that it lacks.

@@ -8,6 +8,7 @@ use alloc::sync::Arc;
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::ConfigFinding;
+use krabka_format_formatter::Code;
 use krabka_format_formatter::shown::joined;
 
 use super::node::ClusterNode;
@@ -138,8 +139,27 @@ impl ClusterReport {
         });
     }
 
+    /// Drops a note on one node's addresses, if its file has copied the id or the address of another
+    /// node. That error is the cause.
+    fn drop_notes_on_copied_settings(&mut self) {
+        for (cause, rule) in [
+            (Code::NodeIdRepeated, "node/address-of-other-voter"),
+            (
+                Code::AddressAdvertisedTwice,
+                "listeners/advertised-port-not-bound",
+            ),
+        ] {
+            let causes = self.rows.iter().filter(|row| row.finding.code == cause);
+            let files: BTreeSet<usize> = causes.map(|row| row.file).collect();
+            self.rows.retain(|row| {
+                row.finding.rule.as_deref() != Some(rule) || !files.contains(&row.file)
+            });
+        }
+    }
+
     pub(super) fn finish(mut self) -> Checked {
         self.drop_notes_on_refused_keys();
+        self.drop_notes_on_copied_settings();
         self.rows.sort_by_key(|row| (row.file, row.finding.line));
         let clusters = if self.groups.len() > 1 {
             self.verdict_per_group()

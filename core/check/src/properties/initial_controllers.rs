@@ -8,7 +8,6 @@ use krabka_format_disks::config_finding::{
     ClusterFacts, ConfigFinding, Expectation, Expected, Place, PlannedBootstrap, Suspicion,
 };
 use krabka_format_disks::startup::ConfiguredQuorum;
-use krabka_format_formatter::voters::reachability::Destination;
 
 use super::address::Address;
 use super::keys::{BOOTSTRAP_SERVERS, LISTENERS, ROLES, VOTERS};
@@ -123,12 +122,10 @@ impl NodeConfig {
     }
 
     pub(crate) fn configured_quorum(&self) -> ConfiguredQuorum {
-        let own = self.listeners.controller_endpoints().into_iter().next();
-        let own = own.and_then(|own| Some(Destination::new(&own.host, own.port.try_into().ok()?)));
         let servers = self.quorum.bootstrap_servers.iter();
         ConfiguredQuorum {
             is_static: self.quorum.is_static(),
-            own,
+            own: self.controller_address(),
             bootstrap_servers: servers.map(Address::destination).collect(),
         }
     }

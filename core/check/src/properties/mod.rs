@@ -25,6 +25,7 @@ pub(crate) mod keys;
 pub(crate) mod line_findings;
 pub(crate) mod listeners;
 pub(crate) mod node;
+pub(crate) mod own_addresses;
 pub(crate) mod parsed;
 pub(crate) mod partial;
 pub(crate) mod persistence;

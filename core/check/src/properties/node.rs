@@ -9,6 +9,7 @@ use krabka_format_formatter::features::KafkaVersion;
 use krabka_format_formatter::format::{QuorumSettings, Settings};
 use krabka_format_formatter::ids::NodeId;
 use krabka_format_formatter::layout::Layout;
+use krabka_format_formatter::voters::reachability::Destination;
 
 use super::dialect::Dialect;
 use super::identity::{self, Roles};
@@ -136,10 +137,19 @@ impl NodeConfig {
         Some(version)
     }
 
+    /// Returns the address at which other nodes reach the node's controller listener, if it has one.
+    pub(crate) fn controller_address(&self) -> Option<Destination> {
+        let own = self.listeners.controller_endpoints().into_iter().next()?;
+        Some(Destination::new(&own.host, own.port.try_into().ok()?))
+    }
+
     /// Returns the format settings that follow from the configuration alone, without any flag.
     pub(crate) fn settings(&self) -> Settings {
         let mut settings = self.storage.settings(self.node_id);
         settings.features.unstable = self.is_unstable;
+        settings.own_address = self
+            .controller_address()
+            .filter(|_| self.roles.is_controller);
         if !self.quorum.is_static() {
             settings.quorum = QuorumSettings::NoInitialControllers;
         }

@@ -18,7 +18,7 @@ use super::partial::{NodeView, PartialConfig};
 use super::server_properties::ServerProperties;
 use super::storage::Storage;
 use super::surroundings::Surroundings;
-use super::{persistence, security, values};
+use super::{own_addresses, persistence, security, values};
 use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
@@ -100,6 +100,11 @@ impl Review {
         if let Some(config) = &mut config {
             config.plain_logins = security::sasl::plain_logins(file, config.view());
             findings.suspicions.extend(config.voter_expectations());
+            // The rules about a deployment know which ports of a container are forwarded.
+            if surroundings.container.is_none() {
+                findings.extend(own_addresses::check_static_voters(file, config));
+                findings.extend(own_addresses::check_advertised_port(file, config));
+            }
         }
         for note in mem::take(&mut file.edit_notes) {
             findings.add(note);

@@ -3,6 +3,7 @@
 
 use alloc::vec::Vec;
 
+use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::Filesystem;
 use krabka_format_formatter::format::{Plan, Remark};
 
@@ -41,7 +42,9 @@ fn warning(entry: &Entry, reported: &[Remark]) -> Option<Remark> {
     if let Some(finding) = &entry.config_finding {
         // Many configuration rules share a code, so only the text identifies one.
         let is_new = !reported.any(|remark| remark.message.ends_with(finding.text()));
-        return (is_new && finding.is_format_warning()).then(|| finding.remark());
+        // Only the node's environment, which the format cannot see, decides whether these work.
+        let may_fail = matches!(finding.code(), Code::LoginNotSeen | Code::ListenerUnusable);
+        return (is_new && (finding.is_format_warning() || may_fail)).then(|| finding.remark());
     }
     let is_prediction = !matches!(entry.consequence, Effect::Note | Effect::Unknown);
     if !is_prediction || reported.any(|remark| remark.code == entry.code) {

@@ -70,8 +70,21 @@ pub(super) const WARNINGS: Section = Section {
         ExplainedCodes {
             codes: &[Code::OwnerMismatch],
             meaning: "The volume belongs to another user or group, who could not write the new \
-                      files.",
+                      files. Only root can give them away, and not as `.wasm`.",
             help: "Run the format as the node's user. If it already is, ignore the warning.",
+        },
+        ExplainedCodes {
+            codes: &[Code::AddressOfOtherVoter],
+            meaning: "The voters have this controller's address under another node id, so that \
+                      voter is never reached.",
+            help: "Give each voter the `node.id` of the controller at its address. A template may \
+                   count from 0 in one place, and from 1 in another.",
+        },
+        ExplainedCodes {
+            codes: &[Code::LiteralWildcard],
+            meaning: "The name of a group or a transactional id in an ACL contains `*`, which is a \
+                      wildcard only as the whole name.",
+            help: "Use `TYPE:PREFIX:Prefixed` for a prefix, or `TYPE:*` for all names.",
         },
         ExplainedCodes {
             codes: &[Code::CredentialsIgnored],

@@ -502,6 +502,9 @@ codes! {
     EntryForNoTopic "entry-for-no-topic" Note;
     // Segments of a backup in a live partition directory
     ExpiredSegments "expired-segments" Finding;
+    // Likely mistakes in voters and ACLs
+    AddressOfOtherVoter "address-of-other-voter" Note;
+    LiteralWildcard "literal-wildcard" Note;
 }
 
 impl Code {

@@ -19,6 +19,7 @@ use crate::layout::{DirectoryKind, Layout};
 use crate::log_directories::{AllowedParents, Nesting, distinct_paths};
 use crate::records::{FeatureLevel, MetadataRecord, ScramMechanism};
 use crate::seed::{AclSpecification, ScramSpecification};
+use crate::voters::reachability::Destination;
 use crate::voters::{self, ControllerListener, Endpoint, ListenerName, Voter, VoterSet};
 
 /// The settings of one run. The values are not yet checked against each other. The release, the
@@ -78,6 +79,9 @@ pub struct Settings {
     /// defaults of the newest known release.
     #[doc(hidden)]
     pub is_kafka_newer: bool,
+    /// The address at which the node's configuration has its controller listener.
+    #[doc(hidden)]
+    pub own_address: Option<Destination>,
 }
 
 /// The requested kind of quorum (KIP-853).
@@ -142,6 +146,7 @@ impl Settings {
             is_initial_controller: None,
             is_kafka_known: false,
             is_kafka_newer: false,
+            own_address: None,
         }
     }
 
@@ -236,7 +241,15 @@ impl Settings {
             quorum,
             Quorum::Standalone(_) | Quorum::InitialControllers(_)
         );
+        let given_address = unrecorded_endpoint
+            .as_ref()
+            .map(|own| Destination::new(&own.host, own.port));
         let mut request = Request {
+            own_address: self.own_address.or(given_address),
+            short_hosts: match &self.quorum {
+                QuorumSettings::InitialControllers(list) => voters::short_ipv4_hosts(list),
+                _ => Vec::new(),
+            },
             log_directories: distinct_paths(self.metadata_log_directory, self.log_directories),
             nesting,
             node_id: self.node_id,
@@ -426,6 +439,10 @@ pub struct Request {
     pub(super) quorum: Quorum,
     /// `--controller-listener`, if the quorum mode does not record it.
     pub(super) unrecorded_endpoint: Option<Endpoint>,
+    /// The address of the controller listener, from the configuration or from that flag.
+    pub(super) own_address: Option<Destination>,
+    /// The hosts of `--initial-controllers` that are IPv4 literals with fewer than four parts.
+    pub(super) short_hosts: Vec<String>,
     /// True if `--controller-listener-name` was given.
     pub(super) has_listener_name: bool,
     /// `--controller-listener-name`, if the quorum mode does not record it.

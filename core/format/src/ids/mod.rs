@@ -17,5 +17,6 @@ pub use argument::NotAnId;
 pub use cluster_id::{ClusterId, GivenClusterId, InvalidClusterId};
 pub use directory_id::{DirectoryId, InvalidDirectoryId};
 pub use entropy::{Entropy, EntropyError};
+pub(crate) use mistake::id_in_pasted_text;
 pub use node_id::{NegativeNodeId, NodeId};
 pub use uuid::{Uuid, UuidError};

@@ -1,9 +1,11 @@
 //! Parses `--initial-controllers` with the grammar of Kafka's `DynamicVoters` and `DynamicVoter`
 //! (KIP-853).
 
+use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::listener_name::ListenerName;
+use super::reachability::expand_short_ipv4;
 use super::voter_set::{Endpoint, Voter, VoterSet, VoterSetError};
 use crate::Code;
 use crate::ids::{Uuid, UuidError};
@@ -112,6 +114,16 @@ pub fn parse_initial_controllers(
 /// valid, but together they are not a voter set.
 pub(crate) fn first_malformed_voter<'a>(text: &'a str, listener: &ListenerName) -> Option<&'a str> {
     items(text).find(|item| parse_voter(item, listener).is_err())
+}
+
+/// Finds the hosts of a list that Kafka expands to other IPv4 addresses. A parsed voter has only the
+/// expanded address.
+pub(crate) fn short_ipv4_hosts(text: &str) -> Vec<String> {
+    let hosts = items(text).filter_map(|item| Some(split_host(item.split_once('@')?.1).ok()?.0));
+    hosts
+        .filter(|host| expand_short_ipv4(host).is_some())
+        .map(String::from)
+        .collect()
 }
 
 /// Splits a list into the texts of its voters.

@@ -10,7 +10,7 @@ use super::declare::declare_notes;
 use super::{Note, seed};
 use crate::format::options::RunOptions;
 use crate::format::request::{Quorum, Request};
-use crate::ids::{DirectoryId, Uuid};
+use crate::ids::{DirectoryId, Uuid, id_in_pasted_text};
 use crate::layout::Layout;
 use crate::pasted::{self, Artifact, Field};
 use crate::shown::Refused;
@@ -62,10 +62,15 @@ pub(super) fn check_cluster_id(request: &Request) -> Option<Note> {
     if Uuid::parse(text).is_ok() {
         return None;
     }
-    Some(match pasted::find(text, Field::Name)? {
-        Artifact::Template => unexpanded("the cluster id", Refused(text)),
-        artifact => cluster_id_malformed(Refused(text), &format!("{artifact}.")),
-    })
+    let problem = match pasted::find(text, Field::Name) {
+        Some(Artifact::Template) => return Some(unexpanded("the cluster id", Refused(text))),
+        Some(artifact) => format!("{artifact}."),
+        None => format!(
+            "is probably {}, with a label or a typographic dash.",
+            id_in_pasted_text(text)?
+        ),
+    };
+    Some(cluster_id_malformed(Refused(text), &problem))
 }
 
 /// Checks the path of a directory that the run formats.

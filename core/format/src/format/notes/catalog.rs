@@ -5,7 +5,7 @@ use alloc::vec::Vec;
 use super::declare::{Declaration, Severity};
 use super::{
     ClusterIdNote, Difference, ListNote, Note, RefusedValue, SeedNote, VoterNote, arguments,
-    cluster_id, differences, directories, on_plan, on_refusal, on_survey, seed,
+    cluster_id, differences, directories, on_plan, on_refusal, on_survey, seed, voters,
 };
 use crate::Code;
 
@@ -25,6 +25,7 @@ const DECLARED: &[&[Declaration]] = &[
     on_refusal::DECLARED,
     on_survey::DECLARED,
     seed::DECLARED,
+    voters::DECLARED,
 ];
 
 /// A warning that a format can print.

@@ -286,6 +286,14 @@ impl Note {
         }
     }
 
+    /// Returns a note with the same code and text, which no strict run refuses.
+    fn without_warning(self) -> Self {
+        if !self.is_warning() {
+            return self;
+        }
+        Self::Other(Remark::new(self.code(), self.to_string()))
+    }
+
     fn from_kind(kind: NoteKind, message: Arguments<'_>) -> Self {
         Self::Other(Remark {
             code: kind.code,

@@ -3,7 +3,7 @@
 use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
-use core::net::{IpAddr, Ipv6Addr};
+use core::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 
 use super::Note;
 use super::declare::{declare_notes, note_enum};
@@ -21,6 +21,9 @@ const CLUSTER: &str = "kafka-cluster";
 /// The feature level of 4.4-IV1, the first `metadata.version` whose brokers all support ranges of
 /// addresses.
 const MIN_LEVEL_FOR_CIDR: i16 = 32;
+
+/// `Topic.MAX_NAME_LENGTH`.
+const MAX_TOPIC_LENGTH: usize = 249;
 
 const ANY_ADDRESS: &str = "a client's IP address, or * for all clients";
 
@@ -46,7 +49,7 @@ note_enum! {
             /// The principal.
             principal: String,
         },
-        /// The host of an ACL is neither `*` nor an IP address as Java spells it.
+        /// The host of an ACL is neither `*` nor a client's IP address as Java spells it.
         #[note(Warning, EntryForNoHost)]
         #[display(
             "the host '{}' of --add-acl number {number} matches no client. Use {}.",
@@ -107,7 +110,8 @@ note_enum! {
 }
 
 declare_notes! {
-    /// The principal of an ACL has an empty name, or spells `User` in another case.
+    /// The principal of an ACL has an empty name, spells `User` in another case, or has a `*` that
+    /// is no wildcard.
     #[note(Warning, EntryForNoPrincipal)]
     fn no_principal(principal: Refused<'_>, number: usize) =
         "the principal '{principal}' of --add-acl number {number} matches no client. Use User:NAME, \
@@ -119,6 +123,18 @@ declare_notes! {
         "the resource '{name}' of --add-acl number {number} matches no topic: topic names have only \
          letters, digits, '.', '_' and '-'. Use Topic:PREFIX:Prefixed for a prefix, or Topic:* for \
          all topics.";
+
+    /// An ACL has a `*` in the name or the prefix of a group or a transactional id.
+    #[note(Warning, LiteralWildcard)]
+    fn literal_wildcard(name: Refused<'_>, number: usize, kind: ResourceType) =
+        "the resource '{name}' of --add-acl number {number} matches only names that contain a *. Use \
+         {kind:?}:PREFIX:Prefixed for a prefix, or {kind:?}:* for all.";
+
+    /// An ACL names a topic that is `.`, `..`, or longer than any topic name.
+    #[note(Warning, EntryForNoTopic)]
+    fn reserved_topic(number: usize) =
+        "the resource of --add-acl number {number} matches no topic: a topic name has at most \
+         {MAX_TOPIC_LENGTH} characters, and is neither '.' nor '..'.";
 
     /// A later credential replaces an earlier one of the same user.
     #[note(Warning, CredentialsIgnored)]
@@ -152,8 +168,9 @@ pub(super) fn check(request: &Request) -> Vec<Note> {
         notes.extend(check_principal(number, &entry.principal));
         notes.extend(check_host(number, &entry.host, request).map(Note::Seed));
         notes.extend(check_resource(number, &entry).map(Note::Seed));
-        if !looks_like_list && matches_no_topic(&entry) {
-            notes.push(no_topic(Refused(&entry.resource_name), number));
+        // A list and pasted text have their own warnings.
+        if !looks_like_list && pasted::find(&entry.resource_name, Field::Name).is_none() {
+            notes.extend(check_resource_name(number, &entry));
         }
     }
     notes
@@ -204,7 +221,9 @@ fn check_principal(number: usize, principal: &str) -> Option<Note> {
         return Some(Note::Seed(SeedNote::NoPrincipalType { number, principal }));
     };
     let is_misspelled = kind != "User" && kind.eq_ignore_ascii_case("User");
-    (kind.is_empty() || name.is_empty() || is_misspelled)
+    // The only wildcard is `User:*`. A `*` inside a name may come from a wildcard certificate.
+    let has_literal_wildcard = principal != "User:*" && (kind.contains('*') || name.ends_with('*'));
+    (kind.is_empty() || name.is_empty() || is_misspelled || has_literal_wildcard)
         .then(|| no_principal(Refused(principal), number))
 }
 
@@ -237,16 +256,25 @@ fn check_resource(number: usize, entry: &AccessControlEntry) -> Option<SeedNote>
     })
 }
 
-/// Returns whether a topic ACL has a character that no topic name can have. `*` is a wildcard only
-/// as a whole literal name (`StandardAuthorizerData`). Pasted text has a separate warning.
-fn matches_no_topic(entry: &AccessControlEntry) -> bool {
-    let name = &entry.resource_name;
+/// Warns about a name that no resource can have, or is meant to have. `*` is a wildcard only as a
+/// whole literal name (`StandardAuthorizerData`).
+fn check_resource_name(number: usize, entry: &AccessControlEntry) -> Option<Note> {
+    let name = entry.resource_name.as_str();
+    let is_literal = entry.pattern_type == PatternType::Literal;
+    if name == "*" && is_literal || entry.resource_type == ResourceType::Cluster {
+        return None;
+    }
+    if entry.resource_type != ResourceType::Topic {
+        return name
+            .contains('*')
+            .then(|| literal_wildcard(Refused(name), number, entry.resource_type));
+    }
     let is_legal = |byte: u8| byte.is_ascii_alphanumeric() || b"._-".contains(&byte);
-    let is_wildcard = name == "*" && entry.pattern_type == PatternType::Literal;
-    entry.resource_type == ResourceType::Topic
-        && !is_wildcard
-        && !name.bytes().all(is_legal)
-        && pasted::find(name, Field::Name).is_none()
+    if !name.bytes().all(is_legal) {
+        return Some(no_topic(Refused(name), number));
+    }
+    let is_reserved = is_literal && matches!(name, "." | "..");
+    (is_reserved || name.len() > MAX_TOPIC_LENGTH).then(|| reserved_topic(number))
 }
 
 /// Returns whether the host of an entry is a range of addresses, such as `10.0.0.0/8`
@@ -269,7 +297,7 @@ fn is_cidr_range(host: &str) -> bool {
 fn check_client_address(number: usize, host: &str) -> Option<SeedNote> {
     let spelled = recorded_host(host);
     let is_address = match spelled.split_once('%') {
-        None => spelled.parse::<IpAddr>().is_ok(),
+        None => spelled.parse().is_ok_and(can_be_client),
         // Java adds the network interface to a link-local address.
         Some((address, scope)) => !scope.is_empty() && address.parse::<Ipv6Addr>().is_ok(),
     };
@@ -279,6 +307,11 @@ fn check_client_address(number: usize, host: &str) -> Option<SeedNote> {
         host: host.into(),
         spelled: is_address.then_some(spelled),
     })
+}
+
+/// Returns whether a connection can come from this address.
+fn can_be_client(address: IpAddr) -> bool {
+    !address.is_unspecified() && !address.is_multicast() && address != Ipv4Addr::BROADCAST
 }
 
 fn matches_cluster_name(entry: &AccessControlEntry) -> bool {

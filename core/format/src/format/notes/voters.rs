@@ -8,13 +8,14 @@ use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
 use super::Note;
-use super::declare::note_enum;
+use super::declare::{declare_notes, note_enum};
 use super::name_list::NameList;
 use crate::format::request::{Quorum, Request};
 use crate::ids::{DirectoryId, NodeId};
 use crate::log_directories::AllowedParents;
 use crate::shown::Shown;
-use crate::voters::{Endpoint, Voter, VoterSet, is_own_machine, is_valid_host};
+use crate::voters::reachability::Destination;
+use crate::voters::{Endpoint, Voter, VoterSet, is_own_machine, is_valid_host, recorded_host};
 
 note_enum! {
     /// A note about the voters that are recorded.
@@ -103,9 +104,23 @@ note_enum! {
     }
 }
 
+declare_notes! {
+    /// `--initial-controllers` has this node's address under another node id.
+    #[note(Warning, AddressOfOtherVoter)]
+    fn address_of_other_voter(other: i32, address: &Destination, node_id: NodeId) =
+        "voter {other} of --initial-controllers has {address}, which is the address of this node, \
+         node {node_id}. Give each voter the node id of the controller at its address.";
+
+    /// The host of a voter is an IPv4 address with fewer than four parts.
+    #[note(Warning, VoterWithoutHost)]
+    fn short_address(host: Shown<'_>, recorded: &str) =
+        "--initial-controllers has the host '{host}', which Kafka reads as {recorded}. Write all four \
+         parts of the address.";
+}
+
 /// Returns the notes about the voters of a request, in the order in which they are printed.
 pub(super) fn check(request: &Request) -> Vec<Note> {
-    let notes = match request.quorum() {
+    match request.quorum() {
         Quorum::Static | Quorum::NoInitialControllers => Vec::new(),
         Quorum::Standalone(endpoint) => {
             let node_id = request.node_id().get();
@@ -114,12 +129,43 @@ pub(super) fn check(request: &Request) -> Vec<Note> {
             } else {
                 "--controller-listener"
             };
-            let note = check_host(source, node_id, endpoint);
-            note.into_iter().collect()
+            Vec::from_iter(check_host(source, node_id, endpoint).map(Note::Voters))
         }
-        Quorum::InitialControllers(voters) => check_initial_controllers(voters, request),
-    };
-    notes.into_iter().map(Note::Voters).collect()
+        Quorum::InitialControllers(voters) => check_list(voters, request),
+    }
+}
+
+fn check_list(voters: &VoterSet, request: &Request) -> Vec<Note> {
+    let notes = check_initial_controllers(voters, request).into_iter();
+    let mut notes: Vec<Note> = notes.map(Note::Voters).collect();
+    notes.extend(check_own_address(voters, request));
+    for host in &request.short_hosts {
+        notes.push(short_address(Shown(host), &recorded_host(host)));
+    }
+    // Scripts pass one list to all nodes. A broker gets the voters from the quorum's leader, so only
+    // the controllers' own formats can tell whether the list does harm (INV-16).
+    if request.is_known_broker() && request.listed_voter().is_none() {
+        return notes.into_iter().map(Note::without_warning).collect();
+    }
+    notes
+}
+
+/// Finds this node's address under another id. If its own entry has that address too, the two
+/// voters are reported as [`VoterNote::SameAddress`].
+fn check_own_address(voters: &VoterSet, request: &Request) -> Option<Note> {
+    let own = request.own_address.as_ref()?;
+    let has_own_address =
+        |voter: &Voter| Destination::new(&voter.endpoint.host, voter.endpoint.port) == *own;
+    if request.listed_voter().is_some_and(has_own_address) {
+        return None;
+    }
+    let other = voters.iter().find(|voter| has_own_address(voter))?;
+    let note = address_of_other_voter(other.node_id, own, request.node_id());
+    // A controller that is not in the list may have taken over the address of a retired voter.
+    Some(match request.listed_voter() {
+        Some(_) => note,
+        None => note.without_warning(),
+    })
 }
 
 fn check_initial_controllers(voters: &VoterSet, request: &Request) -> Vec<VoterNote> {
@@ -135,10 +181,11 @@ fn check_initial_controllers(voters: &VoterSet, request: &Request) -> Vec<VoterN
             voters: node_ids(&duplicates),
             directory_id: DirectoryId(directory_id),
         };
-        // A broker registers the metadata log directory only if it also holds partitions.
+        // A broker registers the metadata log directory only if it also holds partitions. A node
+        // that is no voter has a directory id of its own.
         notes.push(match request.nesting.outer {
-            AllowedParents::None => note,
-            AllowedParents::Metadata | AllowedParents::All => {
+            AllowedParents::None if request.listed_voter().is_some() => note,
+            AllowedParents::None | AllowedParents::Metadata | AllowedParents::All => {
                 VoterNote::SameUnregisteredDirectoryId(note.into())
             }
         });
