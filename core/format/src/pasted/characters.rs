@@ -50,7 +50,39 @@ pub(super) const fn is_quote(character: char) -> bool {
     )
 }
 
-pub(super) fn is_invisible(character: char) -> bool {
+/// Returns the first invisible character that has no effect on the characters around it.
+pub(super) fn first_invisible(text: &str) -> Option<char> {
+    let mut base = ' ';
+    let mut characters = text.chars().peekable();
+    while let Some(character) = characters.next() {
+        if !is_invisible(character) {
+            base = character;
+        } else if !modifies(character, base, characters.peek().copied()) {
+            return Some(character);
+        }
+    }
+    None
+}
+
+/// Returns whether an invisible character changes how the visible character `base` before it is
+/// drawn. Emoji and scripts such as Persian and Devanagari cannot be written without these.
+fn modifies(character: char, base: char, next: Option<char>) -> bool {
+    const KEYCAP: char = '\u{20e3}';
+    const BLACK_FLAG: char = '\u{1f3f4}';
+    // Latin, Greek and Cyrillic letters come before Hebrew, and are never joined.
+    let is_shaped = base >= '\u{590}' || matches!(base, '©' | '®');
+    match character {
+        // The zero-width non-joiner and joiner.
+        '\u{200c}' | '\u{200d}' => is_shaped,
+        // Variation selectors.
+        '\u{fe00}'..='\u{fe0f}' | '\u{e0100}'..='\u{e01ef}' => is_shaped || next == Some(KEYCAP),
+        // Tags, which spell the region of a flag.
+        '\u{e0020}'..='\u{e007f}' => base == BLACK_FLAG,
+        _ => false,
+    }
+}
+
+fn is_invisible(character: char) -> bool {
     if character.is_ascii() {
         return character.is_ascii_control();
     }

@@ -5,6 +5,7 @@
 //! passwords.
 
 mod characters;
+mod randomness;
 mod templates;
 #[cfg(test)]
 mod tests;
@@ -15,6 +16,7 @@ use alloc::vec::Vec;
 
 pub use characters::NamedCharacter;
 use characters::is_quote;
+use randomness::is_typed_quotation;
 
 /// The texts that jq, Python, JavaScript and Go templates print for a missing value.
 const MISSING_VALUES: [&str; 5] = ["null", "None", "undefined", "<nil>", "<no value>"];
@@ -68,11 +70,10 @@ pub fn find(text: &str, field: Field) -> Option<Artifact> {
     (has_space && field != Field::Password).then_some(Artifact::Space)
 }
 
-/// Returns the first character that an editor does not show, or shows as an ordinary space.
+/// Returns the first character that an editor does not show, or shows as an ordinary space. One that
+/// shapes an emoji or a word does not count.
 pub fn invisible_character(text: &str) -> Option<NamedCharacter> {
-    text.chars()
-        .find(|character| characters::is_invisible(*character))
-        .map(NamedCharacter)
+    characters::first_invisible(text).map(NamedCharacter)
 }
 
 /// Undoes Java's reading of a UTF-8 properties file as ISO-8859-1, so that a message can name the
@@ -97,7 +98,7 @@ fn surrounding_quote(text: &str, field: Field) -> Option<char> {
         Field::Path => opening_quote(text)
             .or_else(|| closing_quote(text).filter(|quote| *quote != '\''))
             .or_else(|| text.split('/').find_map(enclosing_quote)),
-        Field::Password => enclosing_quote(text),
+        Field::Password => enclosing_quote(text).filter(|quote| is_typed_quotation(text, *quote)),
     }
 }
 

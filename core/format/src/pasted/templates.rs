@@ -1,6 +1,7 @@
 //! Recognises unexpanded references of shells, Kubernetes and template engines, such as `${ID}`.
 
 use super::Field;
+use super::randomness::{is_conventional_name, is_typed_quotation, looks_typed};
 
 /// The text before and after a reference.
 #[derive(Clone, Copy)]
@@ -50,6 +51,9 @@ const PLACEHOLDER_DELIMITERS: [Delimiters; 4] = [
     delimiters("<", ">"),
 ];
 
+/// The characters that templates and shells put around a name.
+const DECORATION: [char; 9] = [' ', '.', '/', '-', '<', '=', '@', '$', ':'];
+
 pub(super) fn has_reference(text: &str, field: Field) -> bool {
     match field {
         Field::Name => name_has_reference(text),
@@ -79,18 +83,53 @@ fn name_has_reference(text: &str) -> bool {
 
 /// Real passwords often contain `$` and brackets, so most forms count only as the whole password.
 fn password_has_reference(password: &str) -> bool {
-    let is_variable =
-        |name: &str| is_identifier(name) && name.contains('_') || is_upper_case_name(name);
-    let has_expression = |pair: &Delimiters| pair.contents(password).any(is_expression);
+    let is_variable = |name: &str| {
+        is_conventional_name(name)
+            && (is_identifier(name) && name.contains('_') || is_upper_case_name(name))
+    };
     let is_whole_expression =
-        |pair: &Delimiters| pair.enclosed(password).is_some_and(is_expression);
+        |pair: &Delimiters| pair.enclosed(password).is_some_and(is_written_expression);
     let is_placeholder = |pair: &Delimiters| pair.enclosed(password).is_some_and(is_variable);
-    DISTINCTIVE.iter().any(has_expression)
-        || LESS_DISTINCTIVE.iter().any(is_whole_expression)
+    let is_phrase = || looks_typed(password) || !password.contains(char::is_lowercase);
+    DISTINCTIVE
+        .iter()
+        .any(|pair| has_inner_reference(password, *pair))
+        || DISTINCTIVE
+            .iter()
+            .chain(&LESS_DISTINCTIVE)
+            .any(is_whole_expression)
         || PLACEHOLDER_DELIMITERS.iter().any(is_placeholder)
-        || is_documentation_placeholder(password)
-        || is_backquoted(password)
+        || is_documentation_placeholder(password) && is_phrase()
+        || is_backquoted(password) && is_typed_quotation(password, '`')
         || password.strip_prefix('$').is_some_and(is_variable)
+}
+
+/// Returns whether a reference stands among other characters of a password. A short name counts
+/// only if those are ordinary text, as in `prefix-${PW}`.
+fn has_inner_reference(password: &str, pair: Delimiters) -> bool {
+    const MIN_DISTINCTIVE_LENGTH: usize = 6;
+    let is_text = |byte: &u8| matches!(byte, b'a'..=b'z' | b'0'..=b'9' | b'-' | b'_' | b'.' | b'!');
+    let count_others = |text: &str| text.bytes().filter(|byte| !is_text(byte)).count();
+    let in_password = count_others(password)
+        .saturating_sub(pair.open.len())
+        .saturating_sub(pair.close.len());
+    pair.contents(password).any(|content| {
+        let name = content.trim_matches(DECORATION);
+        let is_among_text = in_password <= count_others(content).saturating_add(1);
+        let is_long = name.len() >= MIN_DISTINCTIVE_LENGTH;
+        // A generated password has no spaces.
+        is_expression(content) && content.contains(' ')
+            || is_conventional_name(name) && (is_long || is_among_text)
+            || is_expression(content) && is_long && is_among_text && looks_typed(name)
+    })
+}
+
+/// Returns whether a reference's content has only the characters that names and commands have.
+fn is_written_expression(content: &str) -> bool {
+    let is_written = |character: char| {
+        character.is_ascii_alphanumeric() || character == '_' || DECORATION.contains(&character)
+    };
+    is_expression(content) && (content.contains(' ') || content.chars().all(is_written))
 }
 
 impl Delimiters {
@@ -127,7 +166,7 @@ fn is_backquoted(text: &str) -> bool {
 /// Returns whether a reference's content begins like a variable, command or template field.
 fn is_expression(content: &str) -> bool {
     content
-        .trim_start_matches([' ', '.', '/', '-', '<', '=', '@', '$', ':'])
+        .trim_start_matches(DECORATION)
         .starts_with(starts_identifier)
 }
 

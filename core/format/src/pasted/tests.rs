@@ -121,9 +121,82 @@ fn accepts_passwords_with_special_characters() {
         "<a1b>",
         " two words ",
         "pässwörd",
+        "x7${Qm%T!9}k#2%Z",
+        "I❤\u{fe0f}Kafka",
+        "👩\u{200d}👩\u{200d}👧",
+        "❤\u{fe0f}\u{200d}🔥",
+        "1\u{fe0f}\u{20e3}",
+        "🏴\u{e0067}\u{e0062}\u{e0073}\u{e0063}\u{e0074}\u{e007f}",
+        "می\u{200c}خواهم",
     ] {
         assert_eq!(find(password, Field::Password), None, "{password}");
     }
+}
+
+#[test]
+fn finds_references_and_quotes_around_real_passwords() {
+    for password in [
+        "pre-${PW}",
+        "Xy#7${DB_PASSWORD}",
+        "${adminPassword}",
+        "${var.admin}x",
+        "$K8S_PASSWORD",
+        "'tulip-4471'",
+        "'Secret123!'",
+        "'Zq9HUNTER2'",
+        "'q1Z9mXc3T0uYw8Lr5bN2/+A='",
+        "ab\u{200d}c",
+        "ab\u{fe0f}",
+        "❤\u{200b}",
+    ] {
+        assert!(find(password, Field::Password).is_some(), "{password}");
+    }
+}
+
+/// The punctuation that usual password generators add to letters and digits.
+const GENERATORS: [&str; 6] = [
+    // `openssl rand -base64`
+    "+/",
+    // Ansible's `password` lookup
+    ".,:-_",
+    // Bitwarden
+    "!@#$%^&*",
+    // Terraform's `random_password`
+    "!@#$%&*()-_=+[]{}<>:?",
+    // Django's `get_random_secret_key`
+    "!@#$%^&*(-_=+)",
+    // `pwgen -sy`, KeePass, AWS Secrets Manager and Python's `string.punctuation`
+    "!\"#$%&'()*+,-./:;<=>?@[\\]^_`{|}~",
+];
+
+/// Returns the generated passwords that get a warning.
+fn false_warnings(punctuation: &str, length: usize, count: usize) -> Vec<String> {
+    let alphanumeric = ('0'..='z').filter(char::is_ascii_alphanumeric);
+    let alphabet: Vec<char> = alphanumeric.chain(punctuation.chars()).collect();
+    // Knuth's linear congruential generator, with a fixed seed.
+    let mut state = 106_u64;
+    let mut draw = || {
+        state = state
+            .wrapping_mul(6_364_136_223_846_793_005)
+            .wrapping_add(1_442_695_040_888_963_407);
+        let number = usize::try_from(state >> 33).unwrap();
+        alphabet[number.checked_rem(alphabet.len()).unwrap()]
+    };
+    let passwords = (0..count).map(|_| (0..length).map(|_| draw()).collect::<String>());
+    passwords
+        .filter(|password| find(password, Field::Password).is_some())
+        .collect()
+}
+
+#[test]
+fn slow_accepts_all_but_1_in_100_000_generated_passwords() {
+    let mut refused = Vec::new();
+    for punctuation in GENERATORS {
+        for length in [12, 16, 20, 32, 64] {
+            refused.extend(false_warnings(punctuation, length, 10_000));
+        }
+    }
+    assert!(refused.len() <= 3, "{refused:?}");
 }
 
 #[test]
