@@ -18,6 +18,7 @@ mod invocation;
 pub mod kafka_storage;
 pub mod render;
 mod run;
+mod secret_arguments;
 mod usage;
 
 #[doc(hidden)]

@@ -1,19 +1,19 @@
 //! Help, the version and usage errors. No error repeats a secret.
 
+use std::borrow::Cow;
 use std::fmt::Display;
 
 use clap::Command;
 use clap::error::{ContextKind, ContextValue, ErrorKind};
 use krabka_format_formatter::ExitCode;
+use krabka_format_formatter::mask::HIDDEN;
 use krabka_format_formatter::pasted::{self, NamedCharacter};
-use krabka_format_formatter::shown::{NOT_SHOWN, Shown, looks_like_a_credential};
+use krabka_format_formatter::shown::{NOT_SHOWN, Refused, Shown};
 
-use crate::command_line::tips;
+use crate::command_line::tips::{self, context_text};
 use crate::commands::names;
 use crate::form::Inputs;
-
-/// The flag whose value is the path of a file of credentials.
-const SCRAM_FILE: &str = "--add-scram-file";
+use crate::secret_arguments::{self, HiddenArgument};
 
 /// Help, the version or a usage error: text that is printed instead of running a command.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -40,26 +40,34 @@ impl Inputs {
             .is_some_and(|word| word == command)
     }
 
-    /// Returns whether the arguments contain a text that is or may be a credential. The path
-    /// of a file with credentials does not count.
+    /// Returns whether any argument may be a secret, or a part of one.
     pub(crate) fn may_contain_secret(&self) -> bool {
-        let mut arguments = self.arguments.iter().map(|word| word.to_string_lossy());
-        while let Some(argument) = arguments.next() {
-            let path = if argument == SCRAM_FILE {
-                arguments.next()
-            } else if let Some(path) = argument.strip_prefix(SCRAM_FILE) {
-                Some(path.to_owned().into())
-            } else if is_scram_flag(&argument) || looks_like_a_credential(&argument) {
-                return true;
-            } else {
-                continue;
-            };
-            // A value with an equals sign is probably a credential instead of a path.
-            if path.is_some_and(|path| path.trim_start_matches('=').contains('=')) {
-                return true;
+        secret_arguments::may_contain_secret(&self.typed_words())
+    }
+
+    /// Finds the position of the argument from which clap has taken a rejected text. That is the
+    /// whole argument, its name or its value, or one letter of bundled short flags.
+    fn position_of(&self, rejected: &str) -> Option<usize> {
+        let words = self.typed_words();
+        let is_stray = |index: &usize| {
+            index
+                .checked_sub(1)
+                .is_none_or(|before| !words[before].starts_with('-'))
+        };
+        let mut equal = (0..words.len()).filter(|index| words[*index] == rejected);
+        let letter = rejected
+            .strip_prefix('-')
+            .filter(|letter| letter.chars().count() == 1);
+        let has_part = |word: &Cow<'_, str>| match letter {
+            Some(letter) => {
+                word.starts_with('-') && !word.starts_with("--") && word.contains(letter)
             }
-        }
-        false
+            None => word.starts_with('-') && word.contains(rejected),
+        };
+        let index = equal.clone().find(is_stray).or_else(|| equal.next());
+        index
+            .or_else(|| words.iter().rposition(has_part))
+            .map(|index| index + 1)
     }
 }
 
@@ -81,8 +89,11 @@ impl Usage {
         };
         let advice = tips::for_error(&error, inputs);
         let invisible = invisible_character(&error);
-        if inputs.may_contain_secret() && exit_code == ExitCode::Usage {
-            error = redact_user_input(&error);
+        // `check` masks every word that it does not know, before it parses a command line.
+        let is_masked = context_text(&error, ContextKind::InvalidSubcommand) == Some(HIDDEN)
+            || context_text(&error, ContextKind::InvalidArg) == Some(HIDDEN);
+        if exit_code == ExitCode::Usage && (is_masked || inputs.may_contain_secret()) {
+            error = redact_user_input(&error, inputs);
         }
         escape_user_input(&mut error);
         if let Some(advice) = advice {
@@ -110,7 +121,7 @@ impl Usage {
     pub(crate) fn invalid_value(value: &str, flag: &str, cause: impl Display) -> Self {
         Self::new(format!(
             "invalid value '{}' for '{flag}': {cause}",
-            Shown(value)
+            Refused(value)
         ))
     }
 
@@ -151,27 +162,22 @@ fn invisible_character(error: &clap::Error) -> Option<NamedCharacter> {
     typed.find_map(|value| pasted::invisible_character(&value.to_string()))
 }
 
-/// Returns whether an argument has the flag `-S`, alone or after short flags that take no value. An
-/// `S` in the value of another flag, such as a cluster id, does not count.
-fn is_scram_flag(argument: &str) -> bool {
-    let flags = argument.strip_prefix('-').unwrap_or_default();
-    let flags = flags.trim_start_matches(['s', 'N', 'g', 'q', 'h', 'V']);
-    flags.starts_with('S')
-}
-
-/// Removes the typed text from a usage message, because this text may be a secret. The cause
-/// of an invalid value is removed too, because Kafka's texts repeat the value.
-fn redact_user_input(error: &clap::Error) -> clap::Error {
+/// Replaces the typed text in a usage message by its position, because this text may be a secret.
+/// The cause of an invalid value is removed, because Kafka's texts repeat the value.
+fn redact_user_input(error: &clap::Error, inputs: &Inputs) -> clap::Error {
     without_suggestions(error, |kind, value| {
         let is_user_input = match kind {
             ContextKind::InvalidArg => error.kind() == ErrorKind::UnknownArgument,
             ContextKind::InvalidValue | ContextKind::InvalidSubcommand => true,
             _ => false,
         };
-        if is_user_input {
-            ContextValue::String(NOT_SHOWN.to_owned())
-        } else {
-            value.clone()
+        match value {
+            // An empty text is clap's sign for a missing value.
+            ContextValue::String(typed) if is_user_input && !typed.is_empty() => {
+                let hidden = inputs.position_of(typed).map(HiddenArgument);
+                ContextValue::String(hidden.map_or(NOT_SHOWN.into(), |hidden| hidden.to_string()))
+            }
+            _ => value.clone(),
         }
     })
 }

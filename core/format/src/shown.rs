@@ -52,11 +52,27 @@ pub const NOT_SHOWN: &str = "(not shown, since it may be a secret)";
 #[display("{}", Shown(if looks_like_a_credential(_0) { NOT_SHOWN } else { _0 }))]
 pub struct Refused<'a>(pub &'a str);
 
-/// Returns whether text looks like a SCRAM credential, or like its password part. White space is
-/// ignored, since a credential may have some around its keys.
+/// Returns whether text looks like a SCRAM credential, like its password part, or like an address
+/// with a password. White space is ignored, since a credential may have some around its keys.
 pub fn looks_like_a_credential(text: &str) -> bool {
+    if text
+        .split([',', ';', ' ', '\n'])
+        .any(has_password_before_host)
+    {
+        return true;
+    }
     let text = text.replace(is_blank, "").to_ascii_lowercase();
     text.contains("scram") || text.contains("password=")
+}
+
+/// Returns whether an address is like `USER:PASSWORD@HOST:PORT`.
+fn has_password_before_host(address: &str) -> bool {
+    let Some((user_info, host)) = address.rsplit_once('@') else {
+        return false;
+    };
+    let mut after_colons = host.split(':').skip(1);
+    user_info.contains(':')
+        && after_colons.any(|port| port.starts_with(|first: char| first.is_ascii_digit()))
 }
 
 /// Returns `singular` if `count` is 1, and `plural` otherwise.

@@ -214,7 +214,7 @@ fn wrongly_suggests_krabka(error: &clap::Error) -> bool {
             .is_some_and(|flag| !flag.starts_with("--krab"))
 }
 
-fn context_text(error: &clap::Error, kind: ContextKind) -> Option<&str> {
+pub(crate) fn context_text(error: &clap::Error, kind: ContextKind) -> Option<&str> {
     match error.get(kind) {
         Some(ContextValue::String(typed)) => Some(typed),
         _ => None,

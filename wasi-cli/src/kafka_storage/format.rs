@@ -101,16 +101,19 @@ pub(super) fn run(
         configuration,
         &validated.prepared,
     );
-    Ok(match run.finish(result) {
-        Ok(report) => print_result(report, None, &validated, &kafka, context),
-        Err(failed) => print_result(
-            failed.report,
-            Some(failed.error),
-            &validated,
-            &kafka,
-            context,
-        ),
-    })
+    let (mut report, error) = match run.finish(result) {
+        Ok(report) => (report, None),
+        Err(failed) => (failed.report, Some(failed.error)),
+    };
+    // A rerun reports as notes the values that a first format rejects.
+    for note in report
+        .notes
+        .iter_mut()
+        .filter(|note| note.code == Code::RefusalWaived)
+    {
+        note.message = arguments.hide_secrets(&note.message);
+    }
+    Ok(print_result(report, error, &validated, &kafka, context))
 }
 
 fn refuse_without_cluster_id(

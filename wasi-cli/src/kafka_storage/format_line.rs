@@ -13,8 +13,9 @@ use krabka_format_formatter::Code;
 use krabka_format_formatter::format::FormatError;
 use krabka_format_formatter::shown::Refused;
 
-use super::arguments::{self, Arguments, Command, Flag, Parsed};
+use super::arguments::{Arguments, Command, Flag};
 use super::format_options;
+use super::parser::{self, Parsed};
 use crate::InputFiles;
 use crate::commands::configuration::kafka_version;
 use crate::commands::format::check_first_format;
@@ -70,8 +71,11 @@ pub(crate) fn check_line(
     line: usize,
     context: &LineContext<'_>,
 ) -> Result<CheckedNode, Box<Finding>> {
-    let checked = parse(words, context.files).and_then(|it| checked_node(&it, line, context));
-    checked.map_err(|refusal| Finding::new(line, refusal.code, refusal.text).into())
+    let arguments = parse(words, context.files)
+        .map_err(|refusal| Finding::new(line, refusal.code, refusal.text))?;
+    checked_node(&arguments, line, context).map_err(|refusal| {
+        Finding::new(line, refusal.code, arguments.hide_secrets(&refusal.text)).into()
+    })
 }
 
 fn not_checked(what: impl std::fmt::Display) -> Refusal {
@@ -91,7 +95,7 @@ fn parse(words: &[String], files: &dyn InputFiles) -> Result<Arguments, Refusal>
             .collect(),
         ..Inputs::default()
     };
-    let parsed = arguments::parse(&inputs.arguments, files);
+    let parsed = parser::parse(&inputs.arguments, files);
     inputs.wipe();
     match parsed {
         Parsed::Command(arguments) if arguments.command == Command::Format => Ok(arguments),

@@ -94,7 +94,8 @@ fn set_ignored(arguments: &Arguments, options: &mut RunOptions) -> Result<(), Us
     let parse = |name: &str| {
         Code::from_name(name).ok_or("it must be the code of a warning, which --codes shows")
     };
-    options.ignored = ignored(arguments, parse).map_err(|refused| Usage::bare(refused.text))?;
+    options.ignored = ignored(arguments, parse)
+        .map_err(|refused| Usage::bare(arguments.hide_secrets(&refused.text)))?;
     Ok(())
 }
 

@@ -16,6 +16,7 @@ mod java;
 mod meta_properties;
 mod missing_flags;
 mod options;
+mod parser;
 mod program;
 mod properties;
 mod repair;

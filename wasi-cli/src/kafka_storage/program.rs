@@ -5,7 +5,8 @@ use std::ffi::OsString;
 use krabka_format_check::properties::Refusal;
 use krabka_format_formatter::ExitCode;
 
-use super::arguments::{self, Arguments, Command, Flag, Parsed};
+use super::arguments::{Arguments, Command, Flag};
+use super::parser::{self, Parsed};
 use super::{features, format, help, info, options, properties};
 use crate::commands::configuration::{CommandContext, NodeOptions, Syntax, Variables, variable};
 use crate::commands::configured::{self, Task};
@@ -98,7 +99,7 @@ pub(super) fn run_with(
         };
         return exit_code.number();
     }
-    let arguments = match arguments::parse(&inputs.arguments, context.form) {
+    let arguments = match parser::parse(&inputs.arguments, context.form) {
         Parsed::Command(arguments) => arguments,
         Parsed::Help(command) => return print_help(help::help(command), context.console),
         Parsed::Version => return print_help(help::VERSION.into(), context.console),
@@ -116,7 +117,13 @@ pub(super) fn run_with(
     if arguments.command.exists_in_kafka() {
         context.syntax = Syntax::Kafka;
     }
-    context.run(|context| execute(&arguments, context)).number()
+    let without_secrets = |mut refusal: Refusal| {
+        refusal.text = arguments.hide_secrets(&refusal.text);
+        refusal
+    };
+    context
+        .run(|context| execute(&arguments, context).map_err(without_secrets))
+        .number()
 }
 
 fn execute(arguments: &Arguments, context: &mut CommandContext<'_>) -> Result<ExitCode, Refusal> {

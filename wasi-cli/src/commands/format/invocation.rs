@@ -14,7 +14,7 @@ use krabka_format_formatter::format::{NeededFor, QuorumSettings, RunOptions, Set
 use krabka_format_formatter::ids::NegativeNodeId;
 use krabka_format_formatter::java::properties::LAST_SECOND;
 use krabka_format_formatter::layout::Layout;
-use krabka_format_formatter::shown::{Refused, Shown};
+use krabka_format_formatter::shown::Shown;
 
 use super::arguments::{Arguments, NegativeNumber, format_only_command, matches, parse_warning};
 use super::found_until;
@@ -22,6 +22,7 @@ use super::rerun::{InvalidArgument, parse_without_invalid_values};
 use super::secret::SecretText;
 use crate::commands::directories::{log_directories, metadata_log_directory};
 use crate::form::Inputs;
+use crate::secret_arguments::check_split_credential;
 use crate::usage::Usage;
 
 /// One invocation of `format`.
@@ -125,6 +126,7 @@ impl FormatInvocation {
         inputs: &Inputs,
         invalid_arguments: Vec<InvalidArgument>,
     ) -> Result<Self, Usage> {
+        check_split_credential(&inputs.typed_words()).map_err(Usage::new)?;
         let mut arguments = Arguments::from_arg_matches(matches)
             .map_err(|error| Usage::from_clap(error, inputs))?;
         let mut invocation = Self::from_settings(settings(&arguments, inputs)?, inputs)?;
@@ -151,8 +153,7 @@ impl FormatInvocation {
         self.options.dry_run = arguments.dry_run;
         self.options.strict = arguments.strict;
         for name in &arguments.ignore {
-            let refused =
-                |why| Usage::invalid_value(&Refused(name).to_string(), "--ignore <CODE>", why);
+            let refused = |why| Usage::invalid_value(name, "--ignore <CODE>", why);
             let code = self.defer(
                 parse_warning(name).map_err(refused),
                 NeededFor::AnyDirectory,

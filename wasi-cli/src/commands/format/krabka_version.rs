@@ -1,6 +1,7 @@
 //! `KRABKA_VERSION`, the default of `--krabka-version`. The variable becomes an argument before the
 //! command line is parsed. So the sandbox's guest gets it too, and the library never reads it.
 
+use std::borrow::Cow;
 use std::ffi::OsString;
 
 use krabka_format_formatter::features::KrabkaRelease;
@@ -16,15 +17,27 @@ impl Inputs {
     #[doc(hidden)]
     #[must_use]
     pub fn with_krabka_version(mut self) -> Self {
-        let variable = std::env::var("KRABKA_VERSION").unwrap_or_default();
-        if let Ok(version) = variable.parse::<KrabkaRelease>()
+        if let Some(flag) = flag_from_variable()
             && !self.names_target()
             && let Some(at) = self.format_flags_index()
         {
-            let flag = format!("{FLAG}={version}");
             self.arguments.insert(at, flag.into());
         }
         self
+    }
+
+    /// Returns the arguments after the name of the program, without the one that
+    /// [`Self::with_krabka_version`] has added.
+    pub(crate) fn typed_words(&self) -> Vec<Cow<'_, str>> {
+        let words = self
+            .arguments
+            .iter()
+            .skip(1)
+            .map(|word| word.to_string_lossy());
+        let is_added = |word: &str| {
+            word.starts_with(FLAG) && flag_from_variable().is_some_and(|flag| flag == word)
+        };
+        words.filter(|word| !is_added(word)).collect()
     }
 
     fn names_target(&self) -> bool {
@@ -53,4 +66,9 @@ impl Inputs {
         let is_format = word.as_encoded_bytes().starts_with(b"-") && self.has_flag("--log-dir");
         is_format.then_some(at)
     }
+}
+
+fn flag_from_variable() -> Option<String> {
+    let version: KrabkaRelease = std::env::var("KRABKA_VERSION").ok()?.parse().ok()?;
+    Some(format!("{FLAG}={version}"))
 }

@@ -1,0 +1,341 @@
+//! Parses the command line of `kafka-storage` as argparse4j does for Kafka's tool, including
+//! abbreviations, `@FILE` and the wording of errors.
+
+use std::collections::VecDeque;
+use std::ffi::OsString;
+
+use krabka_format_formatter::shown::Shown;
+use zeroize::Zeroizing;
+
+use super::arguments::{Arguments, Command, CommandFlags, Flag, GivenFlag};
+use crate::InputFiles;
+use crate::commands::names;
+use crate::form::MAX_INPUT_BYTES;
+use crate::secret_arguments::{HiddenArgument, check_split_credential, may_contain_secret};
+
+/// The maximum number of `@FILE` arguments. A file may name itself.
+const MAX_ARGUMENT_FILES: usize = 16;
+
+/// The result of parsing a command line.
+pub(super) enum Parsed {
+    Command(Arguments),
+    /// `--help`, of a command or of the program.
+    Help(Option<Command>),
+    Version,
+    /// A format without a required flag, and Kafka's message.
+    Incomplete(Arguments, String),
+    /// A usage error: the command, if it was recognised, and the message.
+    Refused(Option<Command>, String),
+}
+
+pub(super) fn parse(words: &[OsString], files: &dyn InputFiles) -> Parsed {
+    let words = words.iter().skip(1).map(|word| word.to_str());
+    let Some(words) = words.collect::<Option<Vec<&str>>>() else {
+        return Parsed::Refused(None, "an argument is not valid UTF-8".into());
+    };
+    let mut parser = Parser {
+        words: (1..)
+            .zip(&words)
+            .map(|(position, text)| Word::new(text, position))
+            .collect(),
+        position: 0,
+        has_secret: may_contain_secret(&words),
+        files,
+        argument_file_count: 0,
+        command: None,
+        given: Vec::new(),
+        operands: Vec::new(),
+        has_ended_flags: false,
+    };
+    let parsed = parser
+        .parse()
+        .and_then(|parsed| check_split_credential(&words).map(|()| parsed));
+    parsed.unwrap_or_else(|text| Parsed::Refused(parser.command, text))
+}
+
+/// An argument, or a line of an argument file.
+struct Word {
+    text: Zeroizing<String>,
+    /// The position of the argument. The lines of a file have that of their `@FILE`.
+    position: usize,
+}
+
+impl Word {
+    fn new(text: &str, position: usize) -> Self {
+        let text = Zeroizing::new(text.to_owned());
+        Self { text, position }
+    }
+}
+
+struct Parser<'a> {
+    words: VecDeque<Word>,
+    /// The position of the word that was read last.
+    position: usize,
+    /// True if the command line, or an argument file so far, may have a secret.
+    has_secret: bool,
+    files: &'a dyn InputFiles,
+    argument_file_count: usize,
+    command: Option<Command>,
+    given: Vec<GivenFlag>,
+    operands: Vec<String>,
+    has_ended_flags: bool,
+}
+
+impl Parser<'_> {
+    fn parse(&mut self) -> Result<Parsed, String> {
+        while let Some(word) = self.next()? {
+            match self.command {
+                _ if *word == "--" && !self.has_ended_flags => self.has_ended_flags = true,
+                _ if self.is_flag(&word) => self.parse_flag(&word)?,
+                None if *word == names::HELP => return self.help(),
+                None => self.command = Some(self.parse_command(&word)?),
+                Some(Command::Check) => self.operands.push(word.to_string()),
+                Some(_) => return Err(self.unrecognized(&word)),
+            }
+            // One word can add several flags, as in `-gh`.
+            for given in self.given.iter().rev().take(word.len()) {
+                match given.flag {
+                    Flag::Help => return Ok(Parsed::Help(self.command)),
+                    Flag::Version => return Ok(Parsed::Version),
+                    _ => {}
+                }
+            }
+        }
+        let required = self.check_required();
+        if self.command != Some(Command::Format) {
+            required.clone()?;
+        }
+        let arguments = Arguments {
+            command: self.command.ok_or("too few arguments")?,
+            given: std::mem::take(&mut self.given),
+            files: std::mem::take(&mut self.operands),
+        };
+        Ok(match required {
+            Ok(()) => Parsed::Command(arguments),
+            Err(text) => Parsed::Incomplete(arguments, text),
+        })
+    }
+
+    /// Parses what follows the word `help`.
+    fn help(&mut self) -> Result<Parsed, String> {
+        let about = self.next()?.map(|word| self.parse_command(&word));
+        Ok(Parsed::Help(about.transpose()?))
+    }
+
+    /// Checks that the required flags are present. `--from-environment` replaces them.
+    fn check_required(&self) -> Result<(), String> {
+        let has = |flag: Flag| self.given.iter().any(|given| given.flag == flag);
+        let environment = Flag::FromEnvironment.error_label();
+        let required = Command::flags(self.command).required;
+        // Whether the node needs a cluster id is decided once its configuration is read.
+        let is_needed = |flag: Flag| flag != Flag::ClusterId || !has(Flag::KafkaVersion);
+        match required
+            .iter()
+            .find(|flag| !has(**flag) && is_needed(**flag))
+        {
+            _ if has(Flag::FromEnvironment) && has(Flag::Config) => Err(format!(
+                "{environment}: not allowed with {}",
+                Flag::Config.error_label()
+            )),
+            _ if has(Flag::FromEnvironment) => Ok(()),
+            _ if has(Flag::Image) => Err(format!(
+                "{}: needs {environment}",
+                Flag::Image.error_label()
+            )),
+            Some(flag) => Err(flag.required_message()),
+            None => Ok(()),
+        }
+    }
+
+    /// Returns the next word. `@FILE` stands for the lines of the file.
+    fn next(&mut self) -> Result<Option<Zeroizing<String>>, String> {
+        while let Some(Word {
+            text: word,
+            position,
+        }) = self.words.pop_front()
+        {
+            self.position = position;
+            let Some(path) = word.strip_prefix('@').filter(|path| !path.is_empty()) else {
+                return Ok(Some(word));
+            };
+            self.argument_file_count += 1;
+            if self.argument_file_count > MAX_ARGUMENT_FILES {
+                return Err(format!(
+                    "more than {MAX_ARGUMENT_FILES} argument files were passed"
+                ));
+            }
+            let read = self.files.read_input_file(path, MAX_INPUT_BYTES);
+            let bytes = Zeroizing::new(read.map_err(|fault| {
+                format!(
+                    "Could not read arguments from file '{}': {}",
+                    self.shown(path),
+                    fault.kind
+                )
+            })?);
+            let text = str::from_utf8(&bytes)
+                .ok()
+                .filter(|text| !text.contains(['\0', '\u{feff}']));
+            let text = text.ok_or_else(|| {
+                format!(
+                    "{} is not UTF-8 without a byte order mark",
+                    self.shown(path)
+                )
+            })?;
+            let lines: Vec<&str> = text.lines().flat_map(|line| line.split('\r')).collect();
+            self.has_secret |= may_contain_secret(&lines);
+            for line in lines.into_iter().rev() {
+                self.words.push_front(Word::new(line, position));
+            }
+        }
+        Ok(None)
+    }
+
+    fn value_follows(&mut self) -> Result<bool, String> {
+        let Some(word) = self.next()? else {
+            return Ok(false);
+        };
+        let is_value = !self.is_flag(&word);
+        self.words.push_front(Word::new(&word, self.position));
+        Ok(is_value)
+    }
+
+    fn is_flag(&self, word: &str) -> bool {
+        let name = word.strip_prefix('-').unwrap_or_default();
+        let is_number = name.bytes().all(|byte| byte.is_ascii_digit());
+        !self.has_ended_flags && !is_number
+    }
+
+    fn parse_flag(&mut self, word: &str) -> Result<(), String> {
+        let CommandFlags { required, optional } = Command::flags(self.command);
+        let flags = || {
+            required
+                .iter()
+                .chain(optional)
+                .copied()
+                .chain([Flag::Codes])
+        };
+        let (name, value) = word
+            .split_once('=')
+            .map_or((word, None), |(a, b)| (a, Some(b)));
+        let find = |name: &str| {
+            flags().find(|flag| [flag.names().long, flag.names().short].contains(&name))
+        };
+        if let Some(flag) = find(name) {
+            // In Kafka's tool, `--ignore` without a value abbreviates `--ignore-formatted`.
+            let may_abbreviate = flag == Flag::Ignore && self.command == Some(Command::Format);
+            if may_abbreviate && value.is_none() && !self.value_follows()? {
+                return self.add_flag(Flag::IgnoreFormatted, None);
+            }
+            return self.add_flag(flag, value);
+        }
+        if word.starts_with("--") {
+            // Only flags with a short form can be abbreviated. That includes all of Kafka's flags,
+            // so the added ones do not make its abbreviations ambiguous.
+            let is_match =
+                |flag: &Flag| flag.names().long.starts_with(name) && !flag.names().short.is_empty();
+            let candidates: Vec<Flag> = flags().filter(is_match).collect();
+            return match candidates[..] {
+                [] => Err(self.unrecognized(word)),
+                [flag] => self.add_flag(flag, value),
+                _ => {
+                    let mut names: Vec<&str> =
+                        candidates.iter().map(|flag| flag.names().long).collect();
+                    names.sort_unstable();
+                    Err(format!(
+                        "ambiguous option: {} could match {}",
+                        self.shown(name),
+                        names.join(", ")
+                    ))
+                }
+            };
+        }
+        let mut letters = word.chars();
+        letters.next();
+        while let Some(letter) = letters.next() {
+            let flag = find(&format!("-{letter}")).ok_or_else(|| self.unrecognized(word))?;
+            if !flag.names().value.is_empty() {
+                return self.add_flag(flag, Some(letters.as_str()).filter(|rest| !rest.is_empty()));
+            }
+            self.add_flag(flag, None)?;
+        }
+        Ok(())
+    }
+
+    fn add_flag(&mut self, flag: Flag, attached: Option<&str>) -> Result<(), String> {
+        let mut modes = self
+            .given
+            .iter()
+            .map(|given| given.flag)
+            .filter(|other| other.is_quorum_mode());
+        if let Some(other) = modes.find(|other| flag.is_quorum_mode() && *other != flag) {
+            return Err(format!(
+                "{}: not allowed with {}",
+                flag.error_label(),
+                other.error_label()
+            ));
+        }
+        let value = match (flag.names().value, attached) {
+            ("", None) => Zeroizing::default(),
+            ("", Some(value)) => {
+                return Err(format!(
+                    "{}: ignore implicit argument '{}'",
+                    flag.error_label(),
+                    self.shown(value)
+                ));
+            }
+            (_, Some(value)) => Zeroizing::new(value.into()),
+            (_, None) => {
+                let value = self.next()?.filter(|word| !self.is_flag(word));
+                value.ok_or_else(|| format!("{}: expected one argument", flag.error_label()))?
+            }
+        };
+        let position = self.position;
+        self.given.push(GivenFlag {
+            flag,
+            value,
+            position,
+        });
+        Ok(())
+    }
+
+    /// Returns a rejected part of the last word for a message, or its position if it may be a secret.
+    fn shown(&self, text: &str) -> String {
+        if self.has_secret {
+            return HiddenArgument(self.position).to_string();
+        }
+        Shown(text).to_string()
+    }
+
+    fn unrecognized(&self, word: &str) -> String {
+        format!("unrecognized arguments: '{}'", self.shown(word))
+    }
+
+    fn parse_command(&self, word: &str) -> Result<Command, String> {
+        let is_match = |candidate: &Command| {
+            candidate.name() == word
+                || candidate.exists_in_kafka() && candidate.name().starts_with(word)
+        };
+        let candidates: Vec<Command> = Command::ALL.into_iter().filter(is_match).collect();
+        let mut names: Vec<&str> = candidates
+            .iter()
+            .map(|candidate| candidate.name())
+            .collect();
+        names.sort_unstable();
+        match candidates[..] {
+            [command] => Ok(command),
+            [] => {
+                let all = Command::ALL.map(|candidate| format!("'{}'", candidate.name()));
+                Err(format!(
+                    "invalid choice: '{}' (choose from {})",
+                    self.shown(word),
+                    all.join(", ")
+                ))
+            }
+            _ => Err(format!(
+                "ambiguous command: {} could match {}",
+                self.shown(word),
+                names.join(", ")
+            )),
+        }
+    }
+}

@@ -1,0 +1,104 @@
+//! The rule that keeps passwords out of usage errors, for both parsers and for `check`.
+//!
+//! A shell splits an unquoted password at its spaces, and any piece can then look like a flag, a
+//! value or an `@FILE`. So if a command line may have a secret, a rejected argument is named by its
+//! position. Positions count from 1, after the name of the program.
+
+use std::fmt;
+
+use krabka_format_formatter::shown::{NOT_SHOWN, looks_like_a_credential};
+
+const SCRAM_FLAG: &str = "--add-scram";
+const SCRAM_FILE_FLAG: &str = "--add-scram-file";
+const OVERRIDE_FLAG: &str = "--override";
+
+/// The first words of the keys about a node's identity, directories and addresses. No such key of
+/// Kafka has a secret.
+const HARMLESS_NAMESPACES: [&str; 8] = [
+    "advertised",
+    "broker",
+    "controller",
+    "listeners",
+    "log",
+    "metadata",
+    "node",
+    "process",
+];
+
+/// The position of an argument, which a message shows instead of its text.
+#[derive(Debug, Clone, Copy)]
+pub(crate) struct HiddenArgument(pub(crate) usize);
+
+impl fmt::Display for HiddenArgument {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "argument {} {NOT_SHOWN}", self.0)
+    }
+}
+
+/// Returns whether any of these arguments is a secret, or is a flag that takes one.
+pub(crate) fn may_contain_secret(arguments: &[impl AsRef<str>]) -> bool {
+    let mut words = arguments.iter().map(AsRef::as_ref);
+    while let Some(word) = words.next() {
+        let (name, attached) = word
+            .split_once('=')
+            .map_or((word, None), |(name, value)| (name, Some(value)));
+        let mut value = || attached.or_else(|| words.next()).unwrap_or_default();
+        let is_secret = match name {
+            // A value with an equals sign is probably a credential instead of a path.
+            SCRAM_FILE_FLAG => value().contains('='),
+            OVERRIDE_FLAG => is_secret_setting(value()),
+            _ => is_scram_flag(name) || mentions_password(word) || looks_like_a_credential(word),
+        };
+        if is_secret {
+            return true;
+        }
+    }
+    false
+}
+
+/// Returns whether the `KEY=VALUE` of `--override` may have a secret.
+pub(crate) fn is_secret_setting(setting: &str) -> bool {
+    let namespace = setting.split(['.', '=']).next().unwrap_or_default();
+    !HARMLESS_NAMESPACES.contains(&namespace) || mentions_password(setting)
+}
+
+fn mentions_password(word: &str) -> bool {
+    word.as_bytes()
+        .windows("password".len())
+        .any(|part| part.eq_ignore_ascii_case(b"password"))
+}
+
+/// Returns whether a flag is `--add-scram`, an abbreviation of it, or `-S` after any short flags that
+/// take no value. An `S` in the value of another flag, such as a cluster id, does not count.
+fn is_scram_flag(name: &str) -> bool {
+    let letters = name.strip_prefix('-').unwrap_or_default();
+    let is_short = letters
+        .trim_start_matches(['s', 'N', 'g', 'q', 'h', 'V'])
+        .starts_with('S');
+    is_short || name.starts_with("--a") && SCRAM_FLAG.starts_with(name)
+}
+
+/// Returns the error for a credential that ends in a later argument than it begins.
+///
+/// A parser accepts the pieces if they happen to be a flag and its value. Later messages would
+/// print that value, and a rerun would even use it.
+pub(crate) fn check_split_credential(arguments: &[impl AsRef<str>]) -> Result<(), String> {
+    let is_credential = |word: &str| word.contains("=[") && looks_like_a_credential(word);
+    let mut last_credential = None;
+    for (position, word) in (1..).zip(arguments) {
+        let word = word.as_ref().trim_end();
+        if is_credential(word) {
+            last_credential = Some((position, word));
+        } else if let Some((first, credential)) = last_credential
+            && word.ends_with(']')
+            && (!credential.ends_with(']') || word.matches(']').count() > word.matches('[').count())
+        {
+            return Err(format!(
+                "the credential in argument {first} continues up to {}. Put the whole credential in \
+                 single quotes",
+                HiddenArgument(position)
+            ));
+        }
+    }
+    Ok(())
+}
