@@ -3,14 +3,17 @@
 use std::ffi::OsString;
 
 use krabka_format_check::cluster::CheckedNode;
+use krabka_format_check::discovery::program_name;
 use krabka_format_check::properties::{
     Disks, Entry, FormatCommand, Kafka, ParsedConfig, Refusal, Review, ServerProperties, Sources,
     StoredIds, Surroundings,
 };
 use krabka_format_check::report::Finding;
-use krabka_format_disks::config_finding::{ConfigFinding, Place, PlannedBootstrap};
+use krabka_format_disks::config_finding::{Place, PlannedBootstrap};
 use krabka_format_formatter::Code;
+use krabka_format_formatter::filesystem::{ErrorKind, Fault};
 use krabka_format_formatter::format::FormatError;
+use krabka_format_formatter::pasted::invisible_character;
 use krabka_format_formatter::shown::Refused;
 
 use super::arguments::{Arguments, Command, Flag};
@@ -20,14 +23,16 @@ use crate::InputFiles;
 use crate::commands::configuration::kafka_version;
 use crate::commands::format::check_first_format;
 use crate::commands::names;
-use crate::form::Inputs;
+use crate::form::{Inputs, MAX_INPUT_BYTES};
+
+pub(crate) type ReadConfig<'a> = &'a dyn Fn(&str) -> Result<Vec<u8>, Fault>;
 
 /// The Kafka version and the files against which a command is checked.
 pub(crate) struct LineContext<'a> {
     /// The Kafka of a command without `--kafka-version`.
     pub(crate) kafka: &'a Kafka,
-    /// Returns the file of `--config`, or `None` if it is not among the checked files.
-    pub(crate) config: &'a dyn Fn(&str) -> Option<Vec<u8>>,
+    /// Returns the file of `--config`, if it is among the checked files.
+    pub(crate) config: ReadConfig<'a>,
     pub(crate) sources: &'a dyn Sources,
     pub(crate) files: &'a dyn InputFiles,
 }
@@ -48,12 +53,11 @@ impl Disks for EmptyDisks {
 /// Returns the words after the program, if they are a command of `kafka-storage`.
 pub(crate) fn drop_in_arguments(words: &[String]) -> Option<&[String]> {
     let words = match words {
-        [first, rest @ ..] if first == "krabka-format" => rest,
+        [first, rest @ ..] if program_name(first) == "krabka-format" => rest,
         all => all,
     };
     let (program, arguments) = words.split_first()?;
-    let name = program.rsplit('/').next()?;
-    matches!(name, "kafka-storage" | "kafka-storage.sh").then_some(arguments)
+    (program_name(program) == names::KAFKA_STORAGE).then_some(arguments)
 }
 
 /// Returns the value of `--config` of a command.
@@ -118,7 +122,9 @@ fn checked_node(
         None => context.kafka.clone(),
     };
     let file = properties(arguments, &kafka, context)?;
-    let config = ParsedConfig::of(&file).config?;
+    let config = ParsedConfig::of(&file)
+        .config
+        .map_err(|refusal| with_notes(refusal, &file))?;
     let cluster_id = arguments.get(Flag::ClusterId);
     let command = FormatCommand::new(
         format_options::flags(arguments, cluster_id),
@@ -155,7 +161,6 @@ fn checked_node(
     if let Some(options) = &node.options {
         review.add_strict_refusals(options, &command_line);
     }
-    review.findings.retain(ConfigFinding::is_format_warning);
     node.config_findings = review.findings;
     node.is_static_voter = config.is_static_voter();
     Ok(node)
@@ -168,11 +173,36 @@ fn properties<'a>(
 ) -> Result<ServerProperties<'a>, Refusal> {
     let path = arguments.get(Flag::Config);
     let path = path.ok_or_else(|| not_checked("the variables of its container"))?;
-    let missing = || not_checked(format_args!("the file {}", Refused(path)));
-    let bytes = (context.config)(path).ok_or_else(missing)?;
+    let bytes = (context.config)(path).map_err(|fault| unread_config(path, &fault))?;
     let mut file = ServerProperties::of_file(path, bytes, kafka.dialect, context.sources)?;
     for pair in arguments.all(Flag::Override) {
         file.set(Entry::of_override(pair)?);
     }
     Ok(file)
+}
+
+fn unread_config(path: &str, fault: &Fault) -> Refusal {
+    let shown = Refused(path);
+    match invisible_character(path) {
+        _ if fault.kind == ErrorKind::FileTooLarge => Refusal::new(
+            Code::Usage,
+            format!("{shown} is longer than {} MiB", MAX_INPUT_BYTES >> 20),
+        ),
+        Some(character) => not_checked(format_args!(
+            "the file {shown}, whose name includes {character}"
+        )),
+        None => not_checked(format_args!("the file {shown}")),
+    }
+}
+
+/// Appends the notes on a file to its refusal, which a byte order mark, for example, may explain.
+fn with_notes(mut refusal: Refusal, file: &ServerProperties<'_>) -> Refusal {
+    for note in file.findings() {
+        refusal.text = format!(
+            "{}. {}",
+            refusal.text.trim_end_matches('.'),
+            note.remark().message
+        );
+    }
+    refusal
 }

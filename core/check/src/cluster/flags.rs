@@ -34,7 +34,7 @@ pub struct CheckedNode {
     /// The run options, such as `--strict`.
     #[doc(hidden)]
     pub options: Option<RunOptions>,
-    /// The errors and warnings about the `--config` file of a `kafka-storage format` command.
+    /// The findings about the `--config` file of a `kafka-storage format` command.
     #[doc(hidden)]
     pub config_findings: Vec<ConfigFinding>,
     /// True if that configuration makes the node a static voter, whatever its quorum flag is.

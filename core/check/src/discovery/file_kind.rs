@@ -172,17 +172,15 @@ impl FileKind {
         let any_line = |predicate: fn(&[u8]) -> bool| lines.iter().copied().any(predicate);
         // Only the first line counts, since a compose file may have flags in a command.
         let first = lines.first().copied().unwrap_or_default().trim_ascii();
-        if has_flags(first) {
+        let is_script = bytes.starts_with(b"#!/") || has_extension(path, &["sh"]);
+        if has_flags(first) && (!is_script || has_only_format_commands(&lines)) {
             return Some(Self::Flags);
         }
         if has_extension(path, &TEMPLATE_EXTENSIONS) {
             return Some(Self::Unsupported(Unsupported::Template));
         }
         let is_command = |start: &&str| first.starts_with(start.as_bytes());
-        if bytes.starts_with(b"#!/")
-            || has_extension(path, &["sh"])
-            || SCRIPT_PREFIXES.iter().any(is_command)
-        {
+        if is_script || SCRIPT_PREFIXES.iter().any(is_command) {
             return Some(Self::Unsupported(Unsupported::Script));
         }
         let is_properties =
@@ -272,13 +270,43 @@ fn has_flags(line: &[u8]) -> bool {
     let after_dashes = line.strip_prefix(b"--").or(line.strip_prefix(b"-"));
     let is_flag =
         after_dashes.is_some_and(|name| name.first().is_some_and(u8::is_ascii_alphabetic));
-    let commands: [&[u8]; 4] = [
-        b"krabka-format ",
-        b"format -",
-        b"kafka-storage format ",
-        b"kafka-storage.sh format ",
-    ];
-    is_flag || commands.iter().any(|command| line.starts_with(command))
+    let mut words = line.split(|byte| *byte == b' ').map(str::from_utf8);
+    let program = words.next().and_then(Result::ok).map(program_name);
+    is_flag
+        || match (program, words.next().and_then(Result::ok)) {
+            (Some("krabka-format"), Some(_)) | (Some("kafka-storage"), Some("format")) => true,
+            (Some("format"), Some(flag)) => flag.starts_with('-'),
+            _ => false,
+        }
+}
+
+/// Returns whether a script does nothing but run formats, without variables. It can then be checked
+/// as a flag file.
+fn has_only_format_commands(lines: &[&[u8]]) -> bool {
+    let mut commands = lines.split_inclusive(|line| !line.trim_ascii_end().ends_with(b"\\"));
+    let has_variable = |line: &&[u8]| {
+        line.windows(2)
+            .any(|pair| matches!(pair, [b' ' | b'"' | b'=', b'$']))
+    };
+    !lines.iter().any(has_variable)
+        && commands.all(|command| {
+            command
+                .first()
+                .is_some_and(|line| has_flags(line.trim_ascii()))
+        })
+}
+
+/// Returns the program that the first word of a command runs, without its folder and extension.
+pub fn program_name(word: &str) -> &str {
+    // An assignment, such as a key of a properties file, may end in the path of a program.
+    if word.contains('=') {
+        return word;
+    }
+    let name = word.rsplit(['/', '\\']).next().unwrap_or(word);
+    let mut extensions = [".sh", ".bat", ".exe"].into_iter();
+    extensions
+        .find_map(|extension| name.strip_suffix(extension))
+        .unwrap_or(name)
 }
 
 /// Returns whether a line looks like a Kafka property: almost all keys are dotted and lower case.

@@ -14,7 +14,7 @@ pub(crate) mod selector;
 pub(crate) mod unsupported;
 pub(crate) mod walk;
 
-pub use file_kind::FileKind;
+pub use file_kind::{FileKind, program_name};
 pub(crate) use index::NameIndex;
 pub use request::{Inputs, MAX_FILE_BYTES, Program, Request};
 pub use selector::Selector;

@@ -226,15 +226,13 @@ pub enum FormatError {
     #[error(transparent)]
     Restore(RestoreError),
     /// A strict run has warnings that the user has not accepted. The report has their messages.
-    #[error(
-        "--strict refuses this format, and nothing was written. Fix the warnings, or accept them \
-         with --ignore {}.",
-        codes.iter().map(|code| code.name()).collect::<Vec<_>>().join(",")
-    )]
+    #[error("--strict refuses this format, and nothing was written.{}", strict_advice(codes, *node_id))]
     #[non_exhaustive]
     Strict {
         /// The codes of the warnings, each once.
         codes: Vec<Code>,
+        /// The id of the node.
+        node_id: NodeId,
     },
     /// The command line has an invalid value that this run needs. A rerun may do without it.
     #[error("{message}")]
@@ -253,6 +251,23 @@ pub enum FormatError {
         KafkaRelease::LATEST.name()
     )]
     NewerKafka,
+}
+
+/// Says how to accept each warning. A new disk is accepted for one node, because `--ignore` would stay
+/// in a script that all nodes share, and accept every disk that fails to mount.
+fn strict_advice(codes: &[Code], node_id: NodeId) -> String {
+    let others = codes.iter().filter(|code| **code != Code::NewDirectory);
+    let names: Vec<&str> = others.map(|code| code.name()).collect();
+    let for_others = (!names.is_empty()).then(|| {
+        format!(
+            " Fix the warnings, or accept them with --ignore {}.",
+            names.join(",")
+        )
+    });
+    let for_disk = codes.contains(&Code::NewDirectory).then(|| {
+        format!(" Check the mounts. If the disk is new, pass --replaced-nodes {node_id}.")
+    });
+    for_others.into_iter().chain(for_disk).collect()
 }
 
 impl From<&FormatError> for ExitCode {

@@ -23,5 +23,8 @@ pub(super) fn enforce(
     if codes.is_empty() || plan.directories.is_empty() {
         return Ok(());
     }
-    Err(FormatError::Strict { codes })
+    Err(FormatError::Strict {
+        codes,
+        node_id: plan.node_id,
+    })
 }

@@ -3,6 +3,7 @@
 //! The real arguments decide whether the command is valid. Secrets are masked only in the message.
 
 use krabka_format_check::cluster::CheckedNode;
+use krabka_format_check::discovery::program_name;
 use krabka_format_check::report::Finding;
 use krabka_format_check::source_mask::{HiddenWords, masked_arguments};
 use krabka_format_formatter::Code;
@@ -93,7 +94,7 @@ fn parse(words: &[String], line: usize, files: &dyn InputFiles) -> CheckResult {
     let typed = words
         .iter()
         .map(String::as_str)
-        .skip_while(|word| *word == PROGRAM);
+        .skip_while(|word| !word.starts_with('-') && program_name(word) == PROGRAM);
     let inputs = Inputs {
         arguments: std::iter::once(PROGRAM)
             .chain(typed)

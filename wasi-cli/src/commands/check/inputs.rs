@@ -8,8 +8,9 @@ use krabka_format_check::deployment::format::FormatParser;
 use krabka_format_check::discovery::{Inputs, MAX_FILE_BYTES};
 use krabka_format_check::properties::{Kafka, Sources};
 use krabka_format_check::report::{Checked, Finding};
+use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::filesystem::{ErrorKind, Fault, Filesystem};
+use krabka_format_formatter::filesystem::{ErrorKind, Fault, Filesystem, Operation};
 use zeroize::Zeroizing;
 
 use super::flag_file;
@@ -18,7 +19,7 @@ use crate::commands::configuration::CommandContext;
 use crate::commands::names;
 use crate::commands::sandbox_inputs::WITHHELD_VARIABLES;
 use crate::form::MAX_INPUT_BYTES;
-use crate::kafka_storage::format_line::{LineContext, check_line};
+use crate::kafka_storage::format_line::{LineContext, ReadConfig, check_line};
 use crate::render::SourceFiles;
 
 pub(super) struct CheckInputs<'a, 'c> {
@@ -44,7 +45,7 @@ impl<'a, 'c> CheckInputs<'a, 'c> {
         }
     }
 
-    fn line_context<'l>(&'l self, config: &'l dyn Fn(&str) -> Option<Vec<u8>>) -> LineContext<'l> {
+    fn line_context<'l>(&'l self, config: ReadConfig<'l>) -> LineContext<'l> {
         LineContext {
             kafka: self.kafka,
             config,
@@ -100,7 +101,7 @@ impl Inputs for CheckInputs<'_, '_> {
     }
 
     fn check_flags(&self, path: &str, bytes: &[u8]) -> Checked {
-        let config = |name: &str| self.file(&flag_file::resolve_relative(path, name)).ok();
+        let config = |name: &str| self.file(&flag_file::resolve_relative(path, name));
         flag_file::check(bytes, &self.line_context(&config))
     }
 }
@@ -139,9 +140,17 @@ impl FormatParser for CheckInputs<'_, '_> {
         arguments: &[String],
         config: &dyn Fn(&str) -> Option<Vec<u8>>,
     ) -> Option<Result<CheckedNode, Finding>> {
-        match check_line(arguments, 1, &self.line_context(config)) {
+        let read =
+            |path: &str| config(path).ok_or(Fault::new(Operation::Open, ErrorKind::NotFound));
+        match check_line(arguments, 1, &self.line_context(&read)) {
             Err(finding) if finding.code == Code::NotChecked => None,
-            checked => Some(checked.map_err(|finding| *finding)),
+            Err(finding) => Some(Err(*finding)),
+            Ok(mut node) => {
+                // The node's own container reports the notes on its configuration.
+                node.config_findings
+                    .retain(ConfigFinding::is_format_warning);
+                Some(Ok(node))
+            }
         }
     }
 }

@@ -73,7 +73,8 @@ declare_rules! {
         severity: Error,
         message: "requirement failed: The listeners config must only contain KRaft controller \
             listeners from controller.listener.names when process.roles=controller",
-        advice: "Remove the broker listeners from this controller's listeners.",
+        advice: "Remove the broker listeners from this controller's listeners, and write \
+                 controller.listener.names in upper case.",
     }
 
     fn controller_has_none() {
@@ -82,7 +83,8 @@ declare_rules! {
         severity: Error,
         message: "requirement failed: controller.listener.names must contain at least one value \
             appearing in the 'listeners' configuration when running the KRaft controller role",
-        advice: "Add the listener from controller.listener.names to listeners.",
+        advice: "Write controller.listener.names in upper case, to which Kafka converts the names in \
+                 listeners. Each of its names must be in listeners.",
     }
 
     fn controller_lacks_one() {
@@ -91,7 +93,8 @@ declare_rules! {
         severity: Error,
         message: "requirement failed: controller.listener.names must only contain values \
             appearing in the 'listeners' configuration when running the KRaft controller role",
-        advice: "Define each name of controller.listener.names in listeners.",
+        advice: "Write each name of controller.listener.names in upper case, and define it in \
+                 listeners.",
     }
 
     fn broker_has_controllers() {

@@ -4,12 +4,13 @@
 use alloc::vec::Vec;
 
 use krabka_format_disks::config_finding::{Expectation, Expected, Suspicion};
+use krabka_format_formatter::pasted::reinterpret_as_utf8;
 use krabka_format_formatter::records::ScramMechanism;
 
 use super::sasl::{self, ENABLED_MECHANISMS};
 use super::settings::{ListenerSettings, UnknownValue};
 use crate::properties::findings::NodeFindings;
-use crate::rule::declare_rules;
+use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
     fn broker_user_missing(listener: &str, mechanism: &str) {
@@ -21,13 +22,15 @@ declare_rules! {
         help: "Add the credential with --add-scram or --add-scram-file.",
     }
 
-    fn own_password_differs(listener: &str, mechanism: &str) {
+    fn own_password_differs(listener: &str, mechanism: &str, remedy: StaticText) {
         name: "formatter/own-password-differs",
         code: ListenerUnusable,
         severity: Warning,
         message: "the {mechanism} login entry of the listener {listener} has another password than \
                   the format has for that user, so this node's own login fails.",
-        help: "Use the same password in both places.",
+        help: "{remedy}",
+        advice: "Use the same password in both places. In a properties file, write a non-ASCII \
+                 character as a Unicode escape.",
     }
 
     fn mechanism_not_enabled() {
@@ -90,7 +93,12 @@ fn expect_own_login(
         expect(Expected::Credential { mechanism, user }, problem);
     }
     if let (Some(user), Some(password)) = (user, sasl::outbound_password(listener)) {
-        let problem = own_password_differs(&listener.name, mechanism.name());
+        let remedy = if reinterpret_as_utf8(&password) == **password {
+            "Use the same password in both places."
+        } else {
+            "Kafka reads the file as ISO-8859-1: write each non-ASCII character as \\uXXXX."
+        };
+        let problem = own_password_differs(&listener.name, mechanism.name(), StaticText(remedy));
         expect(
             Expected::Password {
                 mechanism,

@@ -13,7 +13,7 @@ use crate::format::error::FormatError;
 use crate::format::request::{QuorumSettings, Settings};
 use crate::layout::Layout;
 use crate::pasted::{self, NamedCharacter};
-use crate::seed::{ScramError, ScramFileError, ScramFileFault};
+use crate::seed::{AclError, ScramError, ScramFileError, ScramFileFault};
 use crate::shown::{Refused, Shown, looks_like_a_credential};
 use crate::voters::{VoterError, first_malformed_voter};
 
@@ -134,6 +134,14 @@ pub fn note_on_syntax(error: &FormatError, max_file_bytes: usize) -> Option<Note
         FormatError::ScramFile(error) if error.fault.kind == ErrorKind::FileTooLarge => {
             Some(file_limit(max_file_bytes >> 20))
         }
+        // The attributes of a distinguished name are upper case, and the keys of an ACL are not.
+        FormatError::Acl {
+            cause: AclError::UnknownKey(key),
+            ..
+        } if !key.contains(char::is_lowercase) => Some(syntax(
+            "a value of --add-acl cannot contain a comma, as an X.500 name does. Shorten the name with \
+             ssl.principal.mapping.rules, or add the ACL with kafka-acls once the cluster runs.",
+        )),
         _ => scram_example(error).map(syntax),
     }
 }
