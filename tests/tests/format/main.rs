@@ -13,6 +13,7 @@ mod kafka_disks;
 mod kafka_layout;
 mod kafka_version;
 mod krabka_version;
+mod owners;
 mod parallel;
 mod pasted_text;
 mod regressions;
@@ -38,6 +39,7 @@ fn main() -> ExitCode {
         .group("kafka_layout", &Form::FOREIGN, kafka_layout::cases)
         .group("kafka_version", &Form::FOREIGN, kafka_version::cases)
         .group("krabka_version", &Form::FOREIGN, krabka_version::cases)
+        .group("owners", &[], owners::cases)
         .group("parallel", &Form::FOREIGN, parallel::cases)
         .group("pasted_text", &Form::FOREIGN, pasted_text::cases)
         .group("regressions", &[], regressions::cases)

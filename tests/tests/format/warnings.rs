@@ -1,11 +1,8 @@
 //! The warnings of a format with flags, and `--strict`. `kafka_storage/warnings.rs` has
 //! `kafka-storage`.
 
-use std::fs;
-use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, chown};
-
 use krabka_format_tests::command_line::{CLUSTER, invocation};
-use krabka_format_tests::forms::{Form, Run, Unavailable};
+use krabka_format_tests::forms::Run;
 use krabka_format_tests::golden::{shell, unpack};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
@@ -27,13 +24,6 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         .case("warnings_are_accepted_one_by_one", ignore)
         .case("warnings_let_an_interrupted_format_finish", interrupted)
         .case("warnings_are_predicted_by_check", check)
-        .case_where(
-            &may_chown(),
-            &[Form::Native, Form::Sandboxed],
-            "WASI shows no owners",
-            "warnings_about_the_owner_of_a_volume",
-            owner,
-        )
 }
 
 /// Runs a command line in an environment that names no version of krabka.
@@ -67,14 +57,19 @@ fn warnings(run: &Run) -> Vec<String> {
 /// Asserts that `--strict` refuses a command line without writing, that `--ignore` accepts it, that a
 /// plain run only warns, and that `--strict` then lets the node restart.
 #[track_caller]
-fn assert_mistake(context: &Context, line: &str, code: &str) {
+pub(crate) fn assert_mistake(context: &Context, line: &str, code: &str) {
     let run = |flags: &str| typed(context, &format!("{line} --json {flags}"));
     let before = context.tree();
+    let way_out = if code.contains("new-directory") {
+        "--replaced-nodes 1".to_owned()
+    } else {
+        format!("--ignore {code}")
+    };
     for flags in ["--strict", "--strict --dry-run"] {
         let refused = run(flags);
         refused
             .assert_code(3)
-            .assert_stderr_contains(&format!("--ignore {code}. [strict-refusal]"));
+            .assert_stderr_contains(&format!("{way_out}. [strict-refusal]"));
         assert_eq!(warnings(&refused).join(","), code, "{refused}");
     }
     run(&format!("--strict --dry-run --ignore {code}")).assert_code(0);
@@ -86,7 +81,7 @@ fn assert_mistake(context: &Context, line: &str, code: &str) {
 }
 
 #[track_caller]
-fn assert_correct(context: &Context, line: &str) {
+pub(crate) fn assert_correct(context: &Context, line: &str) {
     let run = typed(context, &format!("{line} --json --strict"));
     run.assert_code(0)
         .assert_stdout_contains("\"result\":\"formatted\"");
@@ -106,6 +101,7 @@ fn arguments(context: &Context) {
     let rows = [
         ("-t prod-$(ENV)", "unexpanded-variable"),
         ("-t null", "cluster-id-malformed"),
+        (&format!("-t ID={CLUSTER}"), "cluster-id-malformed"),
         ("-N", "cluster-id-generated"),
         ("--log-dir @/one;/two", "list-as-one-value"),
         ("-t {{cluster_id}}", "unexpanded-variable"),
@@ -273,34 +269,4 @@ fn check(context: &Context) {
             "{run}"
         );
     }
-}
-
-fn may_chown() -> Result<(), Unavailable> {
-    let directory = tempfile::tempdir().unwrap();
-    chown(directory.path(), Some(12345), None).map_err(|_| Unavailable {
-        missing: "no chown",
-        remedy: "run the test as root".into(),
-    })
-}
-
-fn owner(context: &Context) {
-    for (volume, user, mode) in [("of-user", 1000, 0o755), ("of-group", 0, 0o2775)] {
-        context.create(volume);
-        chown(context.path(volume), Some(user), Some(1000)).unwrap();
-        fs::set_permissions(context.path(volume), fs::Permissions::from_mode(mode)).unwrap();
-        assert_mistake(
-            context,
-            &format!("{KAFKA} --log-dir @/{volume}/node"),
-            "owner-mismatch",
-        );
-        let created = fs::metadata(context.path(&format!("{volume}/node"))).unwrap();
-        assert!(created.uid() == 0 && created.mode() & 0o022 == 0);
-    }
-    assert_correct(context, &format!("{KAFKA} --log-dir @/d1"));
-    shell("chown -R 1000 d1", context.dir());
-    assert_mistake(
-        context,
-        &format!("{KAFKA} --log-dir @/d1,@/d2"),
-        "owner-mismatch",
-    );
 }

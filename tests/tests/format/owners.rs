@@ -1,0 +1,194 @@
+//! The owners of what root formats (INV-16). `faults/system_calls/owners.rs` has the crashes.
+
+use std::fs;
+use std::os::unix::fs::MetadataExt as _;
+use std::path::Path;
+
+use krabka_format::{NodeId, RunOptions, Settings};
+use krabka_format_tests::command_line::{invocation, run_typed};
+use krabka_format_tests::forms::{Form, require_root};
+use krabka_format_tests::golden::shell;
+use krabka_format_tests::schema::assert_valid;
+use krabka_format_tests::suite::{Context, Suite};
+use serde_json::{Value, json};
+
+use crate::warnings::{assert_correct, assert_mistake};
+
+const KAFKA: &str = "--kafka-version 4.3.1 --node-id 1 -g";
+const KRABKA: &str = "--krabka-version 1.0 --node-id 1 -g";
+/// These flags add a subdirectory, and a file that only its owner can read.
+const VOTER: &str = "-s --controller-listener c1:9093 -S SCRAM-SHA-256=[name=a,password=example]";
+
+const ROOT: &str = "0:0";
+
+type Case = fn(&Context);
+
+pub(crate) fn cases(mut suite: Suite) -> Suite {
+    let root = require_root("only root can change owners");
+    let forms = [Form::Native, Form::Sandboxed];
+    let cases: [(&str, Case); 7] = [
+        ("new_entries_get_the_owner_of_the_volume", new_entries),
+        ("each_volume_has_its_own_owner", several_volumes),
+        ("existing_entries_keep_their_owner", existing_entries),
+        ("no_link_is_followed", links),
+        ("a_dry_run_names_the_owner", dry_run),
+        ("a_refusal_of_the_system_is_a_warning", refused),
+        ("a_node_that_is_locked_out_is_a_warning", locked_out),
+    ];
+    for (name, case) in cases {
+        suite = suite.case_where(&root, &forms, "WASI has no owners", name, case);
+    }
+    let name = "the_library_sets_owners_only_on_request";
+    suite.case_where(&root, &[Form::Native], "a library", name, library)
+}
+
+fn owner(path: &Path) -> String {
+    let metadata = fs::symlink_metadata(path).unwrap();
+    format!("{}:{}", metadata.uid(), metadata.gid())
+}
+
+#[track_caller]
+fn assert_tree_belongs_to(path: &Path, expected: &str) {
+    assert_eq!(owner(path), expected, "{}", path.display());
+    if path.is_dir() {
+        for entry in fs::read_dir(path).unwrap() {
+            assert_tree_belongs_to(&entry.unwrap().path(), expected);
+        }
+    }
+}
+
+fn create_volume(context: &Context, name: &str, owner: &str, mode: &str) {
+    let script = format!("mkdir {name}; chown {owner} {name}; chmod {mode} {name}");
+    shell(&script, context.dir());
+}
+
+fn new_entries(context: &Context) {
+    let mut number = 0;
+    for layout in [KAFKA, KRABKA] {
+        for mode in ["700", "1775", "2770"] {
+            for below in ["", "/a/b"] {
+                number += 1;
+                let volume = format!("v{number}");
+                create_volume(context, &volume, "1000:2000", mode);
+                let line = format!("{layout} {VOTER} --log-dir @/{volume}{below}");
+                assert_correct(context, &line);
+                assert_tree_belongs_to(&context.dir().join(volume), "1000:2000");
+            }
+        }
+    }
+}
+
+fn several_volumes(context: &Context) {
+    create_volume(context, "a", "1000:1000", "755");
+    create_volume(context, "b", "1000:2000", "755");
+    let directories = "--metadata-log-dir @/a/m --log-dir @/a/m/1,@/a/m/2,@/b/x/1,@/b/x/2";
+    assert_correct(context, &format!("{KAFKA} {VOTER} {directories}"));
+    assert_tree_belongs_to(&context.dir().join("a"), "1000:1000");
+    assert_tree_belongs_to(&context.dir().join("b"), "1000:2000");
+}
+
+fn existing_entries(context: &Context) {
+    create_volume(context, "volume", "1000:1000", "755");
+    shell("mkdir volume/lost+found; touch volume/file", context.dir());
+    assert_correct(context, &format!("{KAFKA} {VOTER} --log-dir @/volume/data"));
+    for name in [".", "volume/lost+found", "volume/file"] {
+        assert_eq!(owner(&context.dir().join(name)), ROOT, "{name}");
+    }
+
+    // The nearest directory decides, even if it belongs to root.
+    context.create("volume/of-root");
+    let line = format!("{KAFKA} {VOTER} --log-dir @/volume/of-root/data");
+    assert_correct(context, &line);
+    assert_tree_belongs_to(&context.dir().join("volume/of-root"), ROOT);
+}
+
+/// The owner of a volume can put a link in the place of anything that a format creates.
+fn links(context: &Context) {
+    shell("mkdir target; touch file", context.dir());
+    for (number, link) in [
+        "ln -s ../target __cluster_metadata-0",
+        "ln -s ../file meta.properties.tmp",
+        "ln -s ../file bootstrap.checkpoint",
+        "ln ../file meta.properties.tmp",
+        "ln ../file bootstrap.checkpoint",
+    ]
+    .into_iter()
+    .enumerate()
+    {
+        create_volume(context, &format!("v{number}"), "1000:1000", "755");
+        shell(&format!("cd v{number}; {link}"), context.dir());
+        run_typed(context, &format!("{KAFKA} {VOTER} --log-dir @/v{number}"));
+        assert_tree_belongs_to(&context.dir().join("target"), ROOT);
+        assert_eq!(owner(&context.dir().join("file")), ROOT, "{link}");
+    }
+
+    create_volume(context, "volume", "1000:1000", "755");
+    let temporary = krabka_format_formatter::layout::temporary_directory_name("data");
+    shell(
+        &format!("ln -s ../target volume/{temporary}"),
+        context.dir(),
+    );
+    run_typed(context, &format!("{KAFKA} --log-dir @/volume/data")).assert_code(4);
+    assert_tree_belongs_to(&context.dir().join("target"), ROOT);
+}
+
+fn dry_run(context: &Context) {
+    create_volume(context, "volume", "1000:2000", "755");
+    let before = context.tree();
+    let line = format!("{KAFKA} --log-dir @/volume/data --strict --dry-run");
+    run_typed(context, &line)
+        .assert_code(0)
+        .assert_stdout_contains("owned by user 1000 and group 2000");
+    let run = run_typed(context, &format!("{line} --json"));
+    let report: Value = serde_json::from_str(&run.stdout).unwrap();
+    assert_valid("report", &report);
+    let expected = json!({"user": 1000, "group": 2000});
+    assert_eq!(report["directories"][0]["owner"], expected);
+    context.assert_unchanged(&before);
+}
+
+/// A container often runs as root without `CAP_CHOWN`.
+fn refused(context: &Context) {
+    create_volume(context, "volume", "1000:1000", "755");
+    let run = |flags: &str| {
+        invocation(context, &format!("{KAFKA} --log-dir @/volume/data{flags}"))
+            .under(["setpriv", "--bounding-set=-chown", "--inh-caps=-chown"])
+            .run()
+    };
+    let before = context.tree();
+    run(" --strict")
+        .assert_code(3)
+        .assert_stderr_contains("[owner-mismatch]");
+    context.assert_unchanged(&before);
+    run("")
+        .assert_code(0)
+        .assert_stderr_contains("[owner-mismatch]");
+    assert_tree_belongs_to(&context.dir().join("volume/data"), ROOT);
+}
+
+fn locked_out(context: &Context) {
+    // With `fsGroup`, the node's user is only a member of the volume's group.
+    create_volume(context, "of-group", "0:1000", "2775");
+    let line = format!("{KAFKA} --log-dir @/of-group/node");
+    assert_mistake(context, &line, "owner-mismatch");
+
+    // An added disk still belongs to root.
+    create_volume(context, "d1", "1000:1000", "755");
+    assert_correct(context, &format!("{KAFKA} --log-dir @/d1"));
+    let line = format!("{KAFKA} --log-dir @/d1,@/d2");
+    assert_mistake(context, &line, "owner-mismatch");
+}
+
+fn library(context: &Context) {
+    create_volume(context, "volume", "1000:1000", "755");
+    let mut inheriting = RunOptions::default();
+    inheriting.inherit_owner = true;
+    for (name, options, expected) in [
+        ("volume/default", RunOptions::default(), ROOT),
+        ("volume/inherited", inheriting, "1000:1000"),
+    ] {
+        let settings = Settings::new([context.path(name)], NodeId::new(1).unwrap());
+        krabka_format::format(&settings.check().unwrap(), &options).unwrap();
+        assert_tree_belongs_to(&context.dir().join(name), expected);
+    }
+}
