@@ -127,7 +127,10 @@ fn disagreeing(context: &Context) {
         write_files(context, lines);
         let run = run_typed(context, FILES);
         assert_ne!(run.code, 0, "{run}");
-        assert_eq!(codes(run.assert_stdout("")), [code], "{run}");
+        // The appended lines replace earlier ones, which is a note.
+        let mut found = codes(run.assert_stdout(""));
+        found.retain(|found| *found != "repeated-key");
+        assert_eq!(found, [code], "{run}");
     }
 }
 

@@ -14,8 +14,13 @@ fn assert_mistake(home: &Home, flags: &str, codes: &str) {
     let code = codes.split(',').next().unwrap();
     let run = |more: &str| home.bash(&format!("{FORMAT} -g --codes {flags} {more}"));
     let before = Tree::capture(home.path());
+    let way_out = if codes.contains("new-directory") {
+        "--replaced-nodes 1".to_owned()
+    } else {
+        format!("--ignore {codes}")
+    };
     for more in ["--strict", "--strict --dry-run"] {
-        run(more).assert_output(1, &format!("--ignore {codes}. [strict-refusal]"));
+        run(more).assert_output(1, &format!("{way_out}. [strict-refusal]"));
     }
     run(&format!("--strict --ignore {codes} --dry-run")).assert_output(0, "Warning: ");
     assert_eq!(before.differences(&Tree::capture(home.path())), "");

@@ -1,0 +1,51 @@
+//! Runs the model-labelled commands of provisioning scripts in `tests/data/provisioning`.
+
+use krabka_format_tests::forms::require_root;
+use krabka_format_tests::golden;
+use krabka_format_tests::storage::{Home, ScriptOutput};
+use krabka_format_tests::tools::report_missing;
+
+/// The answers of the rows whose column `why` describes them.
+fn assert_described(name: &str, ran: &ScriptOutput) {
+    let (exit, text) = match name {
+        "kafka-before-3.3" => (1, "Before Kafka 3.3"),
+        "advertised-port-forgotten" => (0, "advertises port 9092"),
+        "lower-case-controller-listener" => (1, "upper case"),
+        "short-ipv4-rewritten" => (2, "10.0.0.1"),
+        "localhost-among-values" => (0, "localhost"),
+        "nodes-windows-script" => (0, "1 node checked"),
+        "x500-principal-message" => (2, "comma"),
+        "oversized-config-exit-code" => (2, "1 MiB"),
+        _ => panic!("{name} has no expected text"),
+    };
+    ran.assert_output(exit, text);
+}
+
+fn assert_rows(needs_root: bool) {
+    let table = golden::text("provisioning/cases.tsv");
+    let rows = table.lines().skip(1);
+    for row in rows.filter(|row| row.starts_with("root-") == needs_root) {
+        let [name, command, answer, why, _basis] = row.split('\t').collect::<Vec<_>>()[..] else {
+            panic!("{row}");
+        };
+        let ran = Home::bare().bash(command);
+        match answer {
+            "pass" => assert_eq!(ran.exit, 0, "{name}: {why}: {ran:#?}"),
+            "refuse" => assert!((1..=5).contains(&ran.exit), "{name}: {why}: {ran:#?}"),
+            _ => assert_described(name, &ran),
+        }
+    }
+}
+
+#[test]
+fn each_row_has_its_answer() {
+    assert_rows(false);
+}
+
+#[test]
+fn each_row_for_root_has_its_answer() {
+    match require_root("only root can change owners") {
+        Ok(()) => assert_rows(true),
+        Err(_) => report_missing("root"),
+    }
+}

@@ -1,0 +1,133 @@
+//! Moves and splits a planted password through generated command lines. Neither parser may print a
+//! piece of it, and neither may `check`.
+
+use krabka_format_tests::combined_node::{COMBINED, DYNAMIC, ID};
+use krabka_format_tests::memory::MemoryFilesystem;
+use krabka_format_tests::platform::MemoryPlatform;
+use krabka_format_tests::random::Random;
+
+const CASES: u64 = 500;
+
+/// Each piece of the password has this text.
+const MARKER: &str = "zq9hunter";
+
+/// What a piece after a space may begin with. Each makes a parser read the piece in another way.
+const BEGINNINGS: [&str; 14] = [
+    "", "", "", "-", "--", "@", "-t", "-c", "-f", "--x=", "-r ", "-t ", "-- ", "a=",
+];
+
+/// The places of a password, with `{}` for it.
+const CREDENTIALS: [&str; 3] = [
+    "SCRAM-SHA-512=[name=a,password={}]",
+    "SCRAM-SHA-256=[password={},name=a]",
+    "SCRAM-SHA-512=[name=a, password={}]",
+];
+const SETTINGS: [&str; 2] = ["ssl.key.password={}", "ssl.key.password {}"];
+
+/// The right flags for a credential, misspelled ones, other flags, and none.
+const CREDENTIAL_FLAGS: [&str; 14] = [
+    "-S ",
+    "-S",
+    "--add-scram ",
+    "--add-scram=",
+    "-gS ",
+    "--add-scarm ",
+    "--add-scram-file ",
+    "-f ",
+    "-r ",
+    "-I ",
+    "--ignore ",
+    "--found-until ",
+    "--replaced-nodes ",
+    "",
+];
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+enum Parser {
+    Flags,
+    KafkaStorage,
+}
+
+fn password(random: &mut Random) -> String {
+    let mut password = MARKER.to_owned();
+    for _ in 0..random.below(4) {
+        password.extend([" ", random.pick(&BEGINNINGS), MARKER]);
+    }
+    password
+}
+
+fn command_line(random: &mut Random, parser: Parser) -> String {
+    let cluster_id = format!("-t {ID}");
+    let mut parts = vec!["--kafka-version 4.3.1", &cluster_id, "-s", "--strict"];
+    parts.extend(match parser {
+        Parser::Flags => &["--node-id 1", "--log-dir /d", "--controller-listener c:1"][..],
+        Parser::KafkaStorage => &["-c server.properties"],
+    });
+    let secret = if parser == Parser::KafkaStorage && random.below(4) == 0 {
+        format!("--override {}", random.pick(&SETTINGS))
+    } else {
+        [random.pick(&CREDENTIAL_FLAGS), random.pick(&CREDENTIALS)].concat()
+    };
+    let mut secret = secret.replace("{}", &password(random));
+    // A setting has no closing bracket, so nothing tells such a piece from a valid cluster id.
+    if secret.starts_with("--override") {
+        secret = secret.replace(" -t", " -f");
+    }
+    let place = random.below(u64::try_from(parts.len()).unwrap() + 1);
+    parts.insert(place, &secret);
+    if parser == Parser::KafkaStorage {
+        parts.insert(0, "kafka-storage format");
+    }
+    parts.join(" ")
+}
+
+/// Returns everything that a command prints. `line` is also the content of `a.nodes`.
+fn output(command: &str, line: &str) -> String {
+    let config = [COMBINED, DYNAMIC, "log.dirs=/d\n"].concat();
+    let mut platform = MemoryPlatform::new(&MemoryFilesystem::new())
+        .input("server.properties", config)
+        .input("a.nodes", line);
+    let arguments: Vec<&str> = command.split(' ').collect();
+    match arguments.split_first() {
+        Some((&"kafka-storage", rest)) => platform.run_storage(rest),
+        _ => platform.run(&arguments),
+    };
+    [platform.stdout, platform.stderr].concat().join("\n")
+}
+
+#[test]
+fn no_piece_of_a_password_is_printed() {
+    let mut leaks = Vec::new();
+    let mut by_position = 0;
+    for seed in 0..CASES {
+        let mut random = Random::new(seed);
+        let parser = [Parser::Flags, Parser::KafkaStorage][random.below(2)];
+        let line = command_line(&mut random, parser);
+        let as_json = format!("{line} --json");
+        for command in [&line, &as_json, "check a.nodes", "check --json a.nodes"] {
+            let printed = output(command, &line);
+            by_position += u64::from(printed.contains("may be a secret"));
+            if printed.to_lowercase().contains(MARKER) {
+                leaks.push(format!("{line}\n{command}\n{printed}"));
+            }
+        }
+    }
+    let first = &leaks[..leaks.len().min(10)];
+    assert!(leaks.is_empty(), "{}:\n{}", leaks.len(), first.join("\n\n"));
+    assert!(by_position > CASES, "only {by_position} hidden arguments");
+}
+
+/// The opposite risk: a usage error that hides a harmless argument is hard to act on.
+#[test]
+fn a_line_without_a_secret_names_the_rejected_argument() {
+    for line in [
+        "--node-id 1 --log-dir /d --stirct",
+        "--node-id 1 --log-dir /d --add-scram-file users --stirct",
+        "kafka-storage format -t id -c server.properties --override node.id=2 --stirct",
+    ] {
+        for command in [line, "check a.nodes"] {
+            let printed = output(command, line);
+            assert!(printed.contains("--stirct"), "{command}: {printed}");
+        }
+    }
+}
