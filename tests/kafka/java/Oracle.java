@@ -19,6 +19,7 @@ import java.io.PrintStream;
 import java.io.StringWriter;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.net.InetAddress;
 import java.nio.charset.StandardCharsets;
 import java.text.SimpleDateFormat;
 import java.util.ArrayList;
@@ -26,15 +27,36 @@ import java.util.Base64;
 import java.util.Date;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.TimeZone;
 import org.apache.kafka.common.DirectoryId;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.VotersRecord;
 import org.apache.kafka.common.metadata.UserScramCredentialRecord;
+import org.apache.kafka.common.metrics.Metrics;
+import org.apache.kafka.common.metrics.internals.PluginMetricsImpl;
+import org.apache.kafka.common.network.ClientInformation;
+import org.apache.kafka.common.network.ListenerName;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.requests.RequestContext;
+import org.apache.kafka.common.requests.RequestHeader;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.Resource;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
+import org.apache.kafka.common.security.auth.KafkaPrincipal;
+import org.apache.kafka.common.security.auth.SecurityProtocol;
+import org.apache.kafka.metadata.authorizer.StandardAcl;
+import org.apache.kafka.metadata.authorizer.StandardAuthorizer;
 import org.apache.kafka.raft.DynamicVoters;
+import org.apache.kafka.server.authorizer.Action;
+import org.apache.kafka.server.authorizer.AuthorizationResult;
 import org.apache.kafka.server.common.ApiMessageAndVersion;
 import org.apache.kafka.server.common.Feature;
 import org.apache.kafka.server.common.MetadataVersion;
@@ -82,6 +104,7 @@ public final class Oracle {
             case "release": return release(request);
             case "voters": return voters(request);
             case "scram": return scram(request.get("text").asText());
+            case "acl-matches": return JSON.getNodeFactory().booleanNode(Acls.matchesAnyRequest(request));
             case "negative-node-id": return negativeNodeId(request.get("node_id").asInt());
             case "boot": return boot(request.get("config").asText());
             default: throw new AssertionError("no such question: " + question);
@@ -347,6 +370,67 @@ public final class Oracle {
         answer.put("server_key", base64(record.serverKey()));
         answer.put("iterations", record.iterations());
         return answer;
+    }
+
+    // Access control entries
+
+    /** A class of its own, since earlier releases lack some of the classes that it uses. */
+    private static final class Acls {
+        /** Returns whether an entry decides any request of the given users from the given addresses. */
+        static boolean matchesAnyRequest(JsonNode request) throws Exception {
+            ResourceType type = ResourceType.fromString(request.get("type").asText());
+            String name = request.get("name").asText();
+            AclPermissionType permission = AclPermissionType.fromString(request.get("permission").asText());
+            try (Metrics metrics = new Metrics(); StandardAuthorizer authorizer = new StandardAuthorizer()) {
+                authorizer.configure(Map.of());
+                authorizer.withPluginMetrics(new PluginMetricsImpl(metrics, Map.of()));
+                authorizer.addAcl(Uuid.randomUuid(), new StandardAcl(
+                    type, name, PatternType.fromString(request.get("pattern").asText()),
+                    request.get("principal").asText(), request.get("host").asText(), AclOperation.ALL, permission));
+                AuthorizationResult effect = AuthorizationResult.ALLOWED;
+                if (permission == AclPermissionType.DENY) {
+                    effect = AuthorizationResult.DENIED;
+                    authorizer.addAcl(Uuid.randomUuid(), new StandardAcl(
+                        type, "*", PatternType.LITERAL, "User:*", "*", AclOperation.ALL, AclPermissionType.ALLOW));
+                }
+                authorizer.completeInitialLoad();
+                List<Action> actions = actions(type, name);
+                for (JsonNode user : request.get("users")) {
+                    for (JsonNode address : request.get("addresses")) {
+                        if (authorizer.authorize(client(user.asText(), address.asText()), actions).contains(effect)) {
+                            return true;
+                        }
+                    }
+                }
+                return false;
+            }
+        }
+
+        /** Returns requests for the name, a longer name and another name, as far as those can exist. */
+        private static List<Action> actions(ResourceType type, String name) {
+            List<Action> actions = new ArrayList<>();
+            for (String resource : List.of(name, name + "1", Resource.CLUSTER_NAME)) {
+                boolean canExist;
+                switch (type) {
+                    case TOPIC: canExist = Topic.isValid(resource); break;
+                    case CLUSTER: canExist = resource.equals(Resource.CLUSTER_NAME); break;
+                    // Kafka accepts a * in an id, but nobody who writes one into an entry means that.
+                    default: canExist = !resource.isEmpty() && !resource.contains("*");
+                }
+                if (canExist) {
+                    ResourcePattern pattern = new ResourcePattern(type, resource, PatternType.LITERAL);
+                    actions.add(new Action(AclOperation.DESCRIBE, pattern, 1, false, false));
+                }
+            }
+            return actions;
+        }
+
+        private static RequestContext client(String user, String address) throws Exception {
+            return new RequestContext(
+                new RequestHeader(ApiKeys.METADATA, (short) 0, "client", 0), "connection",
+                InetAddress.getByName(address), new KafkaPrincipal(KafkaPrincipal.USER_TYPE, user),
+                new ListenerName("CLIENT"), SecurityProtocol.SASL_PLAINTEXT, ClientInformation.EMPTY, false);
+        }
     }
 
     // Common

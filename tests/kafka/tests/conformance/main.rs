@@ -10,6 +10,7 @@
     reason = "the suite uses the real file system itself, not through the tested programs"
 )]
 
+mod acls;
 mod boots;
 mod both;
 mod bytes;
