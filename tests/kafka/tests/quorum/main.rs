@@ -1,6 +1,7 @@
 //! Processes of Apache Kafka on log directories that krabka-format formatted,
 //! and dumps of the files that such processes leave.
 
+mod ansible;
 mod data_directories;
 mod dump;
 mod examples;
