@@ -2,6 +2,7 @@
 
 .PHONY: help run unit test lint build
 .PHONY: test-tools test-programs test-kafka test-krabka test-nodes test-platforms check-compatible advisories
+.PHONY: init-container npm image deb wheel
 .PHONY: dist check-dist check-release wasm bench size fuzz reference troubleshooting
 
 CARGO ?= cargo
@@ -32,6 +33,11 @@ Against the real thing:
   make test-platforms     run deploy/ under systemd, Kubernetes and Compose, in qemu; needs root
   make test-krabka        read the written records with krabka's own crates
   make check-compatible   check that programs for earlier releases still work
+
+One user's files, into dist/:
+  make init-container     the .wasm that only formats, its component and its image
+  make npm                the .wasm with all commands, and its npm package
+  make image, deb, wheel  the static binaries in that package, for this machine or one ARCHITECTURE=…
 
 For a release:
   make dist               build its files into dist/, or those for one ARCHITECTURE=…
@@ -119,6 +125,9 @@ advisories:
 	scripts/advisories
 
 # docs/internals/releasing.md lists the files.
+init-container npm image deb wheel:
+	@packaging/parts/$@ $(ARCHITECTURE)
+
 dist:
 	packaging/dist $(ARCHITECTURE)
 
