@@ -21,7 +21,7 @@ TALLY := PATH="$(CURDIR)/target/runtimes/bin:$$PATH" scripts/tally
 
 define HELP
 Every day:
-  make run ARGS='…'       build what is missing, and run krabka-format with these arguments
+  make run                build what is missing, and format a node under $(TARGET)/, or run ARGS='…'
   make unit TEST=…        run the core's unit tests with this in their name, or those of one CRATE=…
   make test               run the suites that need no JVM; SLOW=yes adds their long tables
   make lint               check formatting, lints, docs and licences
@@ -65,11 +65,13 @@ help:
 ifeq ($(filter --sandbox%,$(ARGS)),)
 RUN_FEATURES := --no-default-features --exclude krabka-format-consumer --exclude krabka-format-kafka-tests
 endif
+EXAMPLE_ARGS := --kafka-version 4.3.1 --strict --ignore-formatted --log-dir $(TARGET)/node-1 --node-id 1 \
+	--standalone --controller-listener localhost:9093
 run:
 	@$(if $(RUN_FEATURES),,$(WASM_TARGET))
 	@CARGO_BUILD_BUILD_DIR='$(abspath $(TARGET))' \
 		$(CARGO) build $(SHARED) $(RUN_FEATURES) --bin krabka-format --target-dir $(TARGET)/run
-	@$(TARGET)/run/debug/krabka-format $(ARGS)
+	$(if $(ARGS),@)$(TARGET)/run/debug/krabka-format $(or $(ARGS),$(EXAMPLE_ARGS))
 
 CRATE := formatter disks check
 unit:
