@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // Runs krabka-format.wasm as the binary would run: with the working directory and the environment.
 
-import { accessSync, constants } from 'node:fs';
+import { opendirSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 
@@ -23,7 +23,8 @@ function directories() {
   for (; path !== dirname(path); name += '/..') {
     path = dirname(path);
     try {
-      accessSync(path, constants.R_OK);
+      // On Windows, access() ignores ACLs.
+      opendirSync(path).closeSync();
     } catch {
       break;
     }
