@@ -12,45 +12,12 @@ use krabka_format_tests::guide::has_prompt;
 use krabka_format_tests::suite::{Context, Suite};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case_in(
-            &[Form::Native],
-            "a shell runs the installed program",
-            "the_examples_of_the_documents_succeed",
-            documents,
-        )
-        .case_in(
-            &[Form::Native],
-            "`make run` runs the native binary",
-            "the_first_command_of_the_readme_prints_what_it_shows",
-            first_command,
-        )
-}
-
-fn first_command(context: &Context) {
-    let readme = include_str!("../../../README.md");
-    let blocks = blocks(readme);
-    let arguments = blocks[0]
-        .strip_prefix("make run ARGS='")
-        .and_then(|rest| rest.strip_suffix("'\nmake test\n"))
-        .expect("the README begins with the commands that run and test");
-    context.create("clone");
-    let output = Command::new(binary())
-        .args(arguments.split(' '))
-        .current_dir(context.path("clone"))
-        .output()
-        .expect("it starts");
-    assert!(
-        output.status.success() && output.stderr.is_empty(),
-        "{output:?}"
-    );
-    let without_id = |text: &str| {
-        let (before, id_and_rest) = text.split_once("cluster id ").expect("a summary");
-        let (_, rest) = id_and_rest.split_once(' ').expect("an id");
-        format!("{before}{rest}")
-    };
-    let printed = String::from_utf8_lossy(&output.stdout);
-    assert_eq!(without_id(&printed), without_id(&blocks[1]));
+    suite.case_in(
+        &[Form::Native],
+        "a shell runs the installed program",
+        "the_examples_of_the_documents_succeed",
+        documents,
+    )
 }
 
 /// The documents whose examples read a log directory that has been in use.
@@ -82,7 +49,7 @@ fn documents(context: &Context) {
         // variables of an earlier example.
         run(context, &folder, &document, &examples.concat());
     }
-    assert!(count >= 5, "{count} examples");
+    assert!(count >= 4, "{count} examples");
 }
 
 /// Returns the paths of the documents, relative to the repository.
@@ -104,7 +71,7 @@ fn all(repository: &Path) -> Vec<String> {
 }
 
 /// Returns the indented blocks.
-fn blocks(text: &str) -> Vec<String> {
+pub(crate) fn blocks(text: &str) -> Vec<String> {
     let mut blocks = vec![String::new()];
     for line in text.lines() {
         match line.strip_prefix("    ") {

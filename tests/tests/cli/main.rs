@@ -11,6 +11,7 @@ mod features;
 mod guides;
 mod initial_controllers;
 mod json_results;
+mod readme;
 mod same_in_all_forms;
 mod scripts;
 mod smoke;
@@ -39,6 +40,7 @@ fn main() -> ExitCode {
         .group("scripts", &Form::FOREIGN, scripts::cases)
         .group("smoke", &[], smoke::cases)
         .group("guides", &Form::FOREIGN, guides::cases)
+        .group("readme", &Form::FOREIGN, readme::cases)
         .group("terminal", &Form::FOREIGN, terminal::cases)
         .group("wasi", &[], wasi::cases)
         .run()

@@ -19,9 +19,9 @@ fn examples(text: &str) -> Vec<String> {
         line.contains("--kafka-version 4") || line.contains("krabka-format kafka-storage format -t")
     });
     let arguments = |line: &str| {
-        let mut programs = ["ARGS='", ".wasm ", "krabka-format "].into_iter();
+        let mut programs = [".wasm ", "krabka-format "].into_iter();
         let (_, rest) = programs.find_map(|end| line.split_once(end)).expect(line);
-        rest.trim_end_matches('\'').to_owned()
+        rest.to_owned()
     };
     commands.map(arguments).collect()
 }
@@ -29,8 +29,10 @@ fn examples(text: &str) -> Vec<String> {
 fn all_examples() -> Vec<String> {
     let context = Context::new(Form::Native);
     let help = |flag| context.run(&[flag]).stdout;
-    let found = [README, &help("--help"), &help("-h")].map(examples);
-    assert_eq!(found.each_ref().map(Vec::len), [4, 3, 1], "{found:?}");
+    // The later sections of the README show mistakes.
+    let (readme, _) = README.split_once("## In CI").unwrap();
+    let found = [readme, &help("--help"), &help("-h")].map(examples);
+    assert_eq!(found.each_ref().map(Vec::len), [3, 3, 1], "{found:?}");
     found.concat()
 }
 
@@ -60,7 +62,7 @@ fn format(example: &str, settings: &Settings) {
         .replace("localhost:9093", controller)
         .replace("host1:9093", controller)
         .replace("target/node-1", "$LOG_DIR")
-        .replace("node-4", "$LOG_DIR")
+        .replace("volume/node", "$LOG_DIR")
         .replace("/data/node", "$LOG_DIR")
         .replace("-c server.properties", "-c $CONFIG")
         .replace("-t ID -c FILE", "-t $CLUSTER_ID -c $CONFIG");
