@@ -46,12 +46,13 @@ fn recorded_cluster(release: &str) -> Cluster {
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
 fn released_kits_are_applied_verified_and_finished() {
-    for release in ["e69b76dc", "bb833c8b", "37354a14"] {
-        finish_kit_of(release);
-    }
+    finish_kit_of("e69b76dc", "");
+    finish_kit_of("bb833c8b", "");
+    // From this release on, the script turns unclean elections back on only if it is asked to.
+    finish_kit_of("37354a14", "--release-all");
 }
 
-fn finish_kit_of(release: &str) {
+fn finish_kit_of(release: &str, script_flags: &str) {
     let mut base = Base::of_disks(recorded_cluster(release));
     base.trial("ReleasedKit", |base| {
         let had = audit::on_disks(&base.cluster, "");
@@ -63,7 +64,7 @@ fn finish_kit_of(release: &str) {
         // The script of 0.4.0 does not wait for the replicas.
         base.start_as_it_was();
         let topics = base.rebalance();
-        steps::run_script(&base.cluster, "sh", "").assert_output(0, steps::FINISHED);
+        steps::run_script(&base.cluster, "sh", script_flags).assert_output(0, steps::FINISHED);
         let served = audit::consume(&base.cluster, &topics, "-o beginning");
         audit::assert_has(&served, &had, "the cluster");
         format!(
