@@ -6,7 +6,7 @@ use krabka_format_tests::memory::MemoryFilesystem;
 use krabka_format_tests::platform::MemoryPlatform;
 use krabka_format_tests::random::Random;
 
-const CASES: u64 = 500;
+const CASES: u64 = 1500;
 
 /// Each piece of the password has this text.
 const MARKER: &str = "zq9hunter";

@@ -1,6 +1,6 @@
 //! The commands and flags of `kafka-storage`, and the arguments of one call.
 
-use std::iter;
+use std::cmp::Reverse;
 
 use krabka_format_formatter::shown::{Shown, looks_like_a_credential};
 use zeroize::Zeroizing;
@@ -279,24 +279,20 @@ impl Arguments {
     pub(super) fn hide_secrets(&self, message: &str) -> String {
         // A shorter text would also match Kafka's own words and numbers.
         const MIN_LENGTH: usize = 4;
-        let mut message = message.to_owned();
-        for GivenFlag {
-            value, position, ..
-        } in self.possible_secrets()
-        {
+        let mut parts = Vec::new();
+        for given in self.possible_secrets() {
+            let value = given.value.as_str();
             let (name, level) = value.split_once('=').unwrap_or_default();
             // A message may quote one item of a list, or one side of `NAME=LEVEL`.
-            let parts = iter::once(value.as_str())
-                .chain(value.split(','))
-                .chain([level, name]);
-            for part in parts.map(str::trim) {
-                if part.len() >= MIN_LENGTH {
-                    message = message.replace(
-                        &Shown(part).to_string(),
-                        &HiddenArgument(*position).to_string(),
-                    );
-                }
-            }
+            let quotable = value.split(',').chain([value, level, name]).map(str::trim);
+            let distinctive = quotable.filter(|part| part.len() >= MIN_LENGTH);
+            parts.extend(distinctive.map(|part| (part, HiddenArgument(given.position))));
+        }
+        // Once a short part is replaced, a longer one that contains it would no longer be found.
+        parts.sort_by_key(|(part, _)| Reverse(part.len()));
+        let mut message = message.to_owned();
+        for (part, hidden) in parts {
+            message = message.replace(&Shown(part).to_string(), &hidden.to_string());
         }
         message
     }
