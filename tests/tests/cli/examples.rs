@@ -49,7 +49,7 @@ fn documents(context: &Context) {
         // variables of an earlier example.
         run(context, &folder, &document, &examples.concat());
     }
-    assert!(count >= 4, "{count} examples");
+    assert!(count >= 5, "{count} examples");
 }
 
 /// Returns the paths of the documents, relative to the repository.

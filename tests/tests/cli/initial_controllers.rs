@@ -127,10 +127,13 @@ fn disagreeing(context: &Context) {
         write_files(context, lines);
         let run = run_typed(context, FILES);
         assert_ne!(run.code, 0, "{run}");
-        // The appended lines replace earlier ones, which is a note.
-        let mut found = codes(run.assert_stdout(""));
-        found.retain(|found| *found != "repeated-key");
-        assert_eq!(found, [code], "{run}");
+        // Each appended line gets a note if it replaces an earlier one. Only the voters are new.
+        let replacing = lines
+            .lines()
+            .filter(|line| !line.starts_with("controller.quorum.voters"));
+        let mut expected = vec!["repeated-key"; replacing.count()];
+        expected.push(code);
+        assert_eq!(codes(run.assert_stdout("")), expected, "{run}");
     }
 }
 

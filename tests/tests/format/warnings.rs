@@ -60,10 +60,11 @@ fn warnings(run: &Run) -> Vec<String> {
 pub(crate) fn assert_mistake(context: &Context, line: &str, code: &str) {
     let run = |flags: &str| typed(context, &format!("{line} --json {flags}"));
     let before = context.tree();
-    let way_out = if code.contains("new-directory") {
-        "--replaced-nodes 1".to_owned()
-    } else {
-        format!("--ignore {code}")
+    let new_disk = "Check the mounts. If the disk is new, pass --replaced-nodes 1";
+    let way_out = match code.strip_prefix("new-directory") {
+        None => format!("--ignore {code}"),
+        Some("") => format!("nothing was written. {new_disk}"),
+        Some(others) => format!("--ignore {}. {new_disk}", others.trim_start_matches(',')),
     };
     for flags in ["--strict", "--strict --dry-run"] {
         let refused = run(flags);

@@ -14,10 +14,11 @@ fn assert_mistake(home: &Home, flags: &str, codes: &str) {
     let code = codes.split(',').next().unwrap();
     let run = |more: &str| home.bash(&format!("{FORMAT} -g --codes {flags} {more}"));
     let before = Tree::capture(home.path());
-    let way_out = if codes.contains("new-directory") {
-        "--replaced-nodes 1".to_owned()
-    } else {
-        format!("--ignore {codes}")
+    let new_disk = "Check the mounts. If the disk is new, pass --replaced-nodes 1";
+    let way_out = match codes.strip_prefix("new-directory") {
+        None => format!("--ignore {codes}"),
+        Some("") => format!("nothing was written. {new_disk}"),
+        Some(others) => format!("--ignore {}. {new_disk}", others.trim_start_matches(',')),
     };
     for more in ["--strict", "--strict --dry-run"] {
         run(more).assert_output(1, &format!("{way_out}. [strict-refusal]"));
