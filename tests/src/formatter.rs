@@ -9,7 +9,7 @@ use krabka_format_core::format::{self, FormatError, Plan, Request};
 use krabka_format_core::ids::{Entropy, EntropyError};
 use krabka_format_core::log_directories::{self, Survey, Walk, confirm, observe};
 
-use crate::memory::MemoryFilesystem;
+use crate::memory::SimulatedFilesystem;
 use crate::platform::FIXED_MS;
 
 const PARTITION: &str = "__cluster_metadata-0";
@@ -21,7 +21,7 @@ pub type Planned = OnceCell<(Survey, Plan)>;
 #[allow(missing_debug_implementations, reason = "it is never printed")]
 pub struct Formatter<'a> {
     /// The disk, as the process of this run sees it.
-    disk: MemoryFilesystem,
+    disk: SimulatedFilesystem,
     request: Request,
     entropy: ProcessEntropy,
     planned: &'a Planned,
@@ -44,7 +44,7 @@ impl<'a> Formatter<'a> {
     /// Creates a run that has not begun, in the process with this number. Each process draws its
     /// own ids.
     pub fn new(
-        disk: &MemoryFilesystem,
+        disk: &SimulatedFilesystem,
         process: u8,
         request: Request,
         planned: &'a Planned,

@@ -12,7 +12,7 @@ use krabka_format_core::filesystem::{ErrorKind, Fault, Filesystem, Operation, Re
 use krabka_format_core::format::Platform;
 use krabka_format_core::ids::{Entropy, EntropyError};
 
-use crate::memory::MemoryFilesystem;
+use crate::memory::SimulatedFilesystem;
 use crate::random::Random;
 
 /// The default time of a run: 2024-01-02T03:04:05.678Z.
@@ -29,8 +29,8 @@ pub const FIXED_MS: i64 = 1_704_164_645_678;
 /// use krabka_format::{
 ///     Error, MetadataRecord, NodeId, RunOptions, Seed, Settings, Uuid, format_on,
 /// };
-/// use krabka_format_tests::memory::MemoryFilesystem;
-/// use krabka_format_tests::platform::MemoryPlatform;
+/// use krabka_format_tests::memory::SimulatedFilesystem;
+/// use krabka_format_tests::platform::SimulatedPlatform;
 ///
 /// let topic = |name: &str, id| {
 ///     MetadataRecord::Topic(Topic {
@@ -46,8 +46,8 @@ pub const FIXED_MS: i64 = 1_704_164_645_678;
 /// let settings = Settings::new(["/data"], NodeId::new(1)?);
 /// let request = settings.check()?.with_seed(seed)?;
 ///
-/// let disk = MemoryFilesystem::new();
-/// let mut platform = MemoryPlatform::new(&disk);
+/// let disk = SimulatedFilesystem::new();
+/// let mut platform = SimulatedPlatform::new(&disk);
 /// let report = format_on(&request, &RunOptions::default(), &mut platform, &mut |_| {})?;
 /// assert!(report.changed);
 ///
@@ -59,8 +59,8 @@ pub const FIXED_MS: i64 = 1_704_164_645_678;
 /// The platform has a file system in memory, a stopped clock and predictable entropy. It keeps the
 /// lines that were printed.
 #[derive(Debug)]
-pub struct MemoryPlatform {
-    disk: MemoryFilesystem,
+pub struct SimulatedPlatform {
+    disk: SimulatedFilesystem,
     now_ms: i64,
     source: EntropySource,
     drawn: Vec<[u8; 16]>,
@@ -101,9 +101,9 @@ enum EntropySource {
     Failing(String),
 }
 
-impl MemoryPlatform {
+impl SimulatedPlatform {
     /// Creates a platform over `disk`, with the seed 1.
-    pub fn new(disk: &MemoryFilesystem) -> Self {
+    pub fn new(disk: &SimulatedFilesystem) -> Self {
         Self {
             disk: disk.clone(),
             now_ms: FIXED_MS,
@@ -236,7 +236,7 @@ pub(crate) fn inputs(arguments: &[&str]) -> Inputs {
     }
 }
 
-impl Platform for MemoryPlatform {
+impl Platform for SimulatedPlatform {
     fn filesystem(&self) -> &dyn Filesystem {
         &self.disk
     }
@@ -246,7 +246,7 @@ impl Platform for MemoryPlatform {
     }
 }
 
-impl Entropy for MemoryPlatform {
+impl Entropy for SimulatedPlatform {
     fn draw(&mut self) -> Result<[u8; 16], EntropyError> {
         let bytes = match &mut self.source {
             EntropySource::Seeded(random) => random.bytes(),
@@ -272,7 +272,7 @@ impl Entropy for Counting {
     }
 }
 
-impl InputFiles for MemoryPlatform {
+impl InputFiles for SimulatedPlatform {
     fn read_input_file(&self, path: &str, _max_bytes: usize) -> Result<Vec<u8>, Fault> {
         let input = self.inputs.get(path).cloned();
         input.ok_or_else(|| Fault::new(Operation::Read, ErrorKind::NotFound))

@@ -3,8 +3,8 @@
 use std::sync::LazyLock;
 
 use crate::golden::{shell, unpack};
-use crate::memory::{Content, Contents, MemoryFilesystem};
-use crate::platform::MemoryPlatform;
+use crate::memory::{Content, Contents, SimulatedFilesystem};
+use crate::platform::SimulatedPlatform;
 use crate::tree::Tree;
 
 /// Node 1 is lost. Node 0 has the only `t-0`, with a damaged batch. Node 2 has a damaged `t-1`, and
@@ -39,21 +39,21 @@ pub const STEPS: [&str; 7] = [
 ];
 
 /// Returns a disk with these files and directories.
-pub fn disk_with(contents: &Contents) -> MemoryFilesystem {
-    let add = |disk: MemoryFilesystem, (path, content): (&String, &Content)| match content {
+pub fn disk_with(contents: &Contents) -> SimulatedFilesystem {
+    let add = |disk: SimulatedFilesystem, (path, content): (&String, &Content)| match content {
         Content::File(bytes) => disk.file(path, bytes.clone()),
         _ => disk.directory(path),
     };
-    contents.iter().fold(MemoryFilesystem::new(), add)
+    contents.iter().fold(SimulatedFilesystem::new(), add)
 }
 
 /// Runs `restore`, and returns its exit code and its combined output.
-pub fn restore(disk: &MemoryFilesystem, arguments: &str) -> (u8, String) {
+pub fn restore(disk: &SimulatedFilesystem, arguments: &str) -> (u8, String) {
     let words: Vec<&str> = ["restore"]
         .into_iter()
         .chain(arguments.split(' '))
         .collect();
-    let mut platform = MemoryPlatform::new(disk);
+    let mut platform = SimulatedPlatform::new(disk);
     (
         platform.run(&words),
         [platform.stdout, platform.stderr].concat().join("\n"),

@@ -10,7 +10,7 @@ use krabka_format_core::log_directories::Progress;
 use super::run::Fault;
 use super::script::Script;
 use super::tree::{DIRECTORIES, Tree, check_foreign_unchanged, read_meta_properties};
-use crate::memory::{Contents, MemoryFilesystem};
+use crate::memory::{Contents, SimulatedFilesystem};
 use crate::platform::{Counting, FIXED_MS};
 
 /// The maximum number of crash states that are tried.
@@ -63,7 +63,7 @@ fn settings(script: &mut Script) -> BootSettings {
     BootSettings::new(metadata, script.choice(&sets).iter().copied(), node)
 }
 
-fn boot(settings: &BootSettings, disk: &MemoryFilesystem) -> Result<Node, BootError> {
+fn boot(settings: &BootSettings, disk: &SimulatedFilesystem) -> Result<Node, BootError> {
     let Ok(findings) = boot::observe(disk, settings) else {
         return Err(BootError::NoneReadable);
     };

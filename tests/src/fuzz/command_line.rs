@@ -5,8 +5,8 @@ use std::os::unix::ffi::OsStringExt as _;
 
 use krabka_format_cli::Inputs;
 
-use crate::memory::MemoryFilesystem;
-use crate::platform::MemoryPlatform;
+use crate::memory::SimulatedFilesystem;
+use crate::platform::SimulatedPlatform;
 
 /// Runs a command line. The first two lines of `bytes` are environment variables,
 /// and the other lines are the arguments. Every run must end with one of the exit
@@ -27,9 +27,9 @@ pub(super) fn check(bytes: &[u8]) {
         source_date_epoch,
         fail_after,
     };
-    let disk = MemoryFilesystem::new();
+    let disk = SimulatedFilesystem::new();
     let before = disk.snapshot();
-    let mut platform = MemoryPlatform::new(&disk);
+    let mut platform = SimulatedPlatform::new(&disk);
     let code = platform.run_inputs(&inputs);
     let is_info = inputs.has("info");
     assert!(

@@ -3,8 +3,8 @@
 use serde_json::Value;
 
 use super::assert_printable;
-use crate::memory::MemoryFilesystem;
-use crate::platform::MemoryPlatform;
+use crate::memory::SimulatedFilesystem;
+use crate::platform::SimulatedPlatform;
 
 /// The files into which the input is split at NUL bytes.
 const FILES: [&str; 6] = [
@@ -21,9 +21,9 @@ const FILES: [&str; 6] = [
 pub(super) fn check(bytes: &[u8]) {
     let contents = bytes.splitn(FILES.len(), |byte| *byte == 0);
     let files: Vec<(&str, &[u8])> = FILES.into_iter().zip(contents).collect();
-    let disk = MemoryFilesystem::new();
+    let disk = SimulatedFilesystem::new();
     let run = |arguments: &[&str]| {
-        let mut platform = MemoryPlatform::new(&disk);
+        let mut platform = SimulatedPlatform::new(&disk);
         for (path, content) in &files {
             platform = platform.input(path, *content);
         }

@@ -10,8 +10,8 @@ use super::run::arguments;
 use super::script::Script;
 use super::tree::{DIRECTORIES, Tree, check_foreign_unchanged, check_ids, read_meta_properties};
 use crate::formatter::{Formatter, Planned};
-use crate::memory::{Content, Contents, MemoryFilesystem};
-use crate::platform::{MemoryPlatform, inputs};
+use crate::memory::{Content, Contents, SimulatedFilesystem};
+use crate::platform::{SimulatedPlatform, inputs};
 
 /// Checks INV-1 to INV-3, INV-5 and INV-6 for two concurrent runs.
 pub(super) fn check(bytes: &[u8]) {
@@ -33,7 +33,7 @@ pub(super) fn check(bytes: &[u8]) {
     };
 
     let undisturbed = tree.build();
-    let undisturbed_code = MemoryPlatform::new(&undisturbed).run(&commands[0]);
+    let undisturbed_code = SimulatedPlatform::new(&undisturbed).run(&commands[0]);
     let disk = tree.build();
     let initial = disk.contents();
     let planned = [Planned::new(), Planned::new()];
@@ -68,7 +68,7 @@ pub(super) fn check(bytes: &[u8]) {
     if first == second && undisturbed_code == 0 {
         // INV-2: a rerun finishes the set of directories, or finds that the set is
         // formatted.
-        let mut platform = MemoryPlatform::new(&disk).seeded(3);
+        let mut platform = SimulatedPlatform::new(&disk).seeded(3);
         let code = platform.run(&commands[0]);
         let last_line = platform.stderr.last().map_or("", String::as_str);
         let was_formatted = code == 3 && last_line.contains("is already formatted");
@@ -82,7 +82,7 @@ pub(super) fn check(bytes: &[u8]) {
 
 /// Returns the request of a command, if the command succeeds on an empty disk.
 fn request(command: &[&str]) -> Option<Request> {
-    let code = MemoryPlatform::new(&MemoryFilesystem::new()).run(command);
+    let code = SimulatedPlatform::new(&SimulatedFilesystem::new()).run(command);
     if code != 0 {
         return None;
     }
@@ -171,12 +171,12 @@ fn check_finished(before: &Contents, undisturbed: &Contents, after: &Contents) {
 }
 
 /// Checks INV-5: a rerun after a successful run changes nothing.
-fn check_rerun_changes_nothing(command: &[&str], disk: &MemoryFilesystem) {
+fn check_rerun_changes_nothing(command: &[&str], disk: &SimulatedFilesystem) {
     let before = disk.snapshot();
     let mut again: Vec<&str> = command.to_vec();
     again.retain(|argument| !["--dry-run", "--ignore-formatted"].contains(argument));
     again.push("--ignore-formatted");
-    let mut platform = MemoryPlatform::new(disk).seeded(4);
+    let mut platform = SimulatedPlatform::new(disk).seeded(4);
     let code = platform.run(&again);
     assert_eq!(code, 0, "INV-5: {:?}", platform.stderr);
     assert_eq!(disk.snapshot(), before, "INV-5");

@@ -12,8 +12,8 @@ use super::assert_printable;
 use super::dump::{assert_well_formed, fix_checksums, parse_json};
 use super::script::Script;
 use crate::dumped::CapturedDump;
-use crate::memory::{Content, Contents, MemoryFilesystem};
-use crate::platform::{MemoryPlatform, invocation};
+use crate::memory::{Content, Contents, SimulatedFilesystem};
+use crate::platform::{SimulatedPlatform, invocation};
 
 const DIRECTORY: &str = "/d";
 const META_PROPERTIES: &str = "/d/meta.properties";
@@ -58,14 +58,14 @@ impl Node {
             "-g",
         ];
         let command = invocation(&[&common, flags].concat());
-        let disk = MemoryFilesystem::new();
-        assert_eq!(MemoryPlatform::new(&disk).execute(&command), 0);
+        let disk = SimulatedFilesystem::new();
+        assert_eq!(SimulatedPlatform::new(&disk).execute(&command), 0);
         let written = disk.contents();
         Self { command, written }
     }
 
-    fn disk(&self) -> MemoryFilesystem {
-        let mut disk = MemoryFilesystem::new();
+    fn disk(&self) -> SimulatedFilesystem {
+        let mut disk = SimulatedFilesystem::new();
         for (path, content) in &self.written {
             if let Content::File(bytes) = content {
                 disk = disk.file(path, bytes.clone());
@@ -102,7 +102,7 @@ pub(super) fn check(bytes: &[u8]) {
         assert!(!info.problems.is_empty(), "{info:?}\n{verdicts:?}");
     }
 
-    let mut rerun = MemoryPlatform::new(&disk);
+    let mut rerun = SimulatedPlatform::new(&disk);
     let code = rerun.execute(&node.command);
     assert!(
         code == 0 || (code == 3 && path == META_PROPERTIES),
@@ -116,7 +116,7 @@ pub(super) fn check(bytes: &[u8]) {
 }
 
 /// Dumps the log directory in this form, with the options that `set` chooses.
-fn dump(disk: &MemoryFilesystem, form: Form, set: impl FnOnce(&mut Options)) -> CapturedDump {
+fn dump(disk: &SimulatedFilesystem, form: Form, set: impl FnOnce(&mut Options)) -> CapturedDump {
     let mut options = Options::default();
     options.form = form;
     set(&mut options);
@@ -128,7 +128,7 @@ fn dump(disk: &MemoryFilesystem, form: Form, set: impl FnOnce(&mut Options)) -> 
 
 /// Runs `dump --verify`. The file must get exactly one verdict, and the directory may be reported
 /// as sound only if the file is.
-fn verify(disk: &MemoryFilesystem, path: &str) -> CapturedDump {
+fn verify(disk: &SimulatedFilesystem, path: &str) -> CapturedDump {
     let verdicts = dump(disk, Form::Verdict, |_| {});
     let is_sound = |path: &str| {
         let name = format!("{path}: ");
@@ -143,7 +143,7 @@ fn verify(disk: &MemoryFilesystem, path: &str) -> CapturedDump {
 }
 
 /// Checks that the records are JSON, and that a sound directory has no record with a fault.
-fn check_records(disk: &MemoryFilesystem, verdicts: &CapturedDump) {
+fn check_records(disk: &SimulatedFilesystem, verdicts: &CapturedDump) {
     let records = dump(disk, Form::Json, |options| {
         options.redact = true;
         options.summary = true;
@@ -158,7 +158,7 @@ fn check_records(disk: &MemoryFilesystem, verdicts: &CapturedDump) {
 }
 
 /// Checks that the state is one JSON object, and that its text reports the same faults.
-fn check_state(disk: &MemoryFilesystem, last: Option<i64>) {
+fn check_state(disk: &SimulatedFilesystem, last: Option<i64>) {
     let [text, json] = [false, true].map(|as_json| {
         dump(disk, Form::State, |options| {
             options.filter.to = last;

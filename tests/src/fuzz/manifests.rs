@@ -3,8 +3,8 @@
 use serde_json::Value;
 
 use super::assert_printable;
-use crate::memory::MemoryFilesystem;
-use crate::platform::MemoryPlatform;
+use crate::memory::SimulatedFilesystem;
+use crate::platform::SimulatedPlatform;
 
 /// The files into which the input is split at a NUL byte.
 const FILES: [&str; 2] = ["a/k.yaml", "b/k.yaml"];
@@ -25,8 +25,8 @@ const DIRECTORY_FILES: [&str; 7] = [
 pub(super) fn check(bytes: &[u8]) {
     let contents = bytes.splitn(FILES.len(), |byte| *byte == 0);
     let files: Vec<(&str, &[u8])> = FILES.into_iter().zip(contents).collect();
-    let disk = MemoryFilesystem::new();
-    let mut platform = MemoryPlatform::new(&disk);
+    let disk = SimulatedFilesystem::new();
+    let mut platform = SimulatedPlatform::new(&disk);
     let mut arguments = vec!["check", "--json", "--strict"];
     for (path, content) in &files {
         platform = platform.input(path, *content);
@@ -52,11 +52,11 @@ pub(super) fn check(bytes: &[u8]) {
 fn check_directory(files: &[(&str, &[u8])]) {
     let contents = files.iter().map(|(_, content)| *content).cycle();
     let named: Vec<(&str, &[u8])> = DIRECTORY_FILES.into_iter().zip(contents).collect();
-    let mut disk = MemoryFilesystem::new();
+    let mut disk = SimulatedFilesystem::new();
     for (path, content) in &named {
         disk = disk.file(path, *content);
     }
-    let mut platform = MemoryPlatform::new(&disk);
+    let mut platform = SimulatedPlatform::new(&disk);
     for (path, content) in &named {
         platform = platform.input(path, *content);
     }

@@ -9,8 +9,8 @@ use super::assert_printable;
 use super::dump::{fix_checksums, parse_json};
 use super::script::Script;
 use crate::golden::unpack;
-use crate::memory::MemoryFilesystem;
-use crate::platform::MemoryPlatform;
+use crate::memory::SimulatedFilesystem;
+use crate::platform::SimulatedPlatform;
 
 /// The paths and contents of the node's files, plus two empty files of kinds that it lacks.
 pub(super) static FILES: LazyLock<Vec<(String, Vec<u8>)>> = LazyLock::new(|| {
@@ -75,13 +75,13 @@ pub(super) fn check(bytes: &[u8]) {
             && !name.ends_with("swap")
     };
     let files = FILES.iter().filter(|(name, _)| is_kept(name));
-    let disk = files.fold(MemoryFilesystem::new(), |disk, (name, bytes)| {
+    let disk = files.fold(SimulatedFilesystem::new(), |disk, (name, bytes)| {
         disk.file(name, bytes.clone())
     });
     let disk = disk.file(&path, new);
     let before = disk.snapshot();
 
-    let mut text = MemoryPlatform::new(&disk);
+    let mut text = SimulatedPlatform::new(&disk);
     let code = text.run(&["doctor", "/d1", "/d2"]);
     text.stdout.iter().for_each(|line| assert_printable(line));
     let codes: &[u8] = match text.stdout[0].as_str() {
@@ -92,7 +92,7 @@ pub(super) fn check(bytes: &[u8]) {
         other => panic!("{other} is no verdict"),
     };
     assert!(codes.contains(&code), "{code}: {:?}", text.stdout);
-    let mut deep = MemoryPlatform::new(&disk);
+    let mut deep = SimulatedPlatform::new(&disk);
     let deep_code = deep.run(&["doctor", "--deep", "--json", "/d1", "/d2"]);
     assert_eq!(parse_json(&deep.stdout.concat())["exitCode"], deep_code);
     assert!(
@@ -105,7 +105,7 @@ pub(super) fn check(bytes: &[u8]) {
 }
 
 /// Runs `quorum` on the changed disk, together with an unchanged copy that poses as node 2.
-fn check_quorum(disk: MemoryFilesystem) {
+fn check_quorum(disk: SimulatedFilesystem) {
     let disk = FILES.iter().fold(disk, |disk, (name, bytes)| {
         let text = || String::from_utf8_lossy(bytes).replace("node.id=1", "node.id=2");
         match name.strip_prefix("/d1/") {
@@ -118,8 +118,8 @@ fn check_quorum(disk: MemoryFilesystem) {
         }
     });
     let before = disk.snapshot();
-    let mut text = MemoryPlatform::new(&disk);
-    let mut json = MemoryPlatform::new(&disk);
+    let mut text = SimulatedPlatform::new(&disk);
+    let mut json = SimulatedPlatform::new(&disk);
     let code = text.run(&["quorum", "/d1", "/other"]);
     text.stdout.iter().for_each(|line| assert_printable(line));
     assert_eq!(

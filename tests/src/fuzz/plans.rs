@@ -7,7 +7,7 @@ use krabka_format_core::voters::Addresses;
 
 use super::assert_printable;
 use crate::dumped::MemoryFile;
-use crate::memory::MemoryFilesystem;
+use crate::memory::SimulatedFilesystem;
 
 const PATHS: [&str; 4] = ["/0", "/1", "/2", "/3"];
 
@@ -57,7 +57,7 @@ fn parse_flag_values(line: &str) -> Circumstances {
 }
 
 fn describe(circumstances: &Circumstances, reports: &[Vec<u8>]) -> Description {
-    let mut disk = MemoryFilesystem::new();
+    let mut disk = SimulatedFilesystem::new();
     let mut paths = Vec::new();
     for path in &PATHS[..reports.len()] {
         disk = disk.file(path, "");

@@ -2,8 +2,8 @@
 
 use super::assert_printable;
 use super::dump::parse_json;
-use crate::memory::{Content, Contents, MemoryFilesystem};
-use crate::platform::MemoryPlatform;
+use crate::memory::{Content, Contents, SimulatedFilesystem};
+use crate::platform::SimulatedPlatform;
 
 const REPAIR_FOLDER: &str = "/n/d1/__cluster_metadata-0.aside-stray/99a00af3";
 const META_PROPERTIES: &str = "version=1\ncluster.id=AQIDBAUGBwgJCgsMDQ4PEA\nnode.id=1\n";
@@ -34,8 +34,8 @@ pub(super) fn check(bytes: &[u8]) {
 }
 
 /// Returns a node on which an earlier run has moved `t-0` aside. The directory `d3` is absent.
-fn node() -> MemoryFilesystem {
-    MemoryFilesystem::new()
+fn node() -> SimulatedFilesystem {
+    SimulatedFilesystem::new()
         .file("/n/server.properties", "node.id=1\n")
         .file("/n/d1/meta.properties", META_PROPERTIES)
         .file("/n/d1/bootstrap.checkpoint", "seed")
@@ -45,9 +45,9 @@ fn node() -> MemoryFilesystem {
         .link("/n/d2/out", "/n")
 }
 
-fn repair(disk: &MemoryFilesystem, flag: &str) -> Vec<String> {
+fn repair(disk: &SimulatedFilesystem, flag: &str) -> Vec<String> {
     let line = format!("repair -f 99a00af3 --mounted=yes --stopped=yes {flag} /n/d1 /n/d2 /n/d3");
-    let mut platform = MemoryPlatform::new(disk);
+    let mut platform = SimulatedPlatform::new(disk);
     let code = platform.run(&line.split(' ').collect::<Vec<_>>());
     assert!([0, 3, 4].contains(&code), "{code}: {:?}", platform.stderr);
     platform.stdout

@@ -7,8 +7,8 @@ use krabka_format_core::filesystem::ErrorKind;
 use super::assert_printable;
 use super::script::Script;
 use super::tree::{KAFKA_MARK, Tree, check_foreign_unchanged, check_ids};
-use crate::memory::MemoryFilesystem;
-use crate::platform::MemoryPlatform;
+use crate::memory::SimulatedFilesystem;
+use crate::platform::SimulatedPlatform;
 
 /// The maximum number of crash states that are tried.
 const MAX_CRASH_STATES: usize = 8;
@@ -51,9 +51,9 @@ pub(super) fn check(bytes: &[u8]) {
 }
 
 /// Runs the command, and checks that a refusal changes nothing (INV-4).
-fn run(disk: &MemoryFilesystem, arguments: &[&str]) -> u8 {
+fn run(disk: &SimulatedFilesystem, arguments: &[&str]) -> u8 {
     let before = disk.snapshot();
-    let mut platform = MemoryPlatform::new(disk);
+    let mut platform = SimulatedPlatform::new(disk);
     let code = platform.run(arguments);
     if [2, 3, 5].contains(&code) {
         assert_eq!(disk.snapshot(), before, "INV-4: {:?}", platform.stderr);
@@ -134,7 +134,7 @@ impl Fault {
         }
     }
 
-    pub(super) fn inject(&self, disk: &MemoryFilesystem) {
+    pub(super) fn inject(&self, disk: &SimulatedFilesystem) {
         match self {
             Self::Nothing => {}
             Self::Fail(step, kind) => disk.fail_at(*step, kind.clone()),

@@ -4,8 +4,8 @@
 use super::assert_printable;
 use super::dump::{fix_checksums, parse_json};
 use super::nodes::FILES;
-use crate::memory::{Contents, MemoryFilesystem};
-use crate::platform::MemoryPlatform;
+use crate::memory::{Contents, SimulatedFilesystem};
+use crate::platform::SimulatedPlatform;
 
 const LOST_SEGMENT: &str = "/d2/orders-1/00000000000000000013.log";
 
@@ -29,12 +29,12 @@ pub(super) fn check(bytes: &[u8]) {
     let kept = FILES
         .iter()
         .filter(|(path, _)| !path.starts_with(LOST_SEGMENT));
-    let disk = kept.fold(MemoryFilesystem::new(), |disk, (path, bytes)| {
+    let disk = kept.fold(SimulatedFilesystem::new(), |disk, (path, bytes)| {
         disk.file(path, bytes.clone())
     });
     let disk = disk.file(MISPLACED_PATHS[usize::from(choice % 4)], content);
     let before = disk.contents();
-    let mut doctor = MemoryPlatform::new(&disk);
+    let mut doctor = SimulatedPlatform::new(&disk);
     doctor.run(&["doctor", "--json", "/d1", "/d2"]);
     assert_printable(&doctor.stdout[0]);
     assert_eq!(disk.contents(), before);
@@ -42,7 +42,7 @@ pub(super) fn check(bytes: &[u8]) {
     let Some(command) = answer.get("command").and_then(|line| line.as_str()) else {
         return;
     };
-    let mut repair = MemoryPlatform::new(&disk);
+    let mut repair = SimulatedPlatform::new(&disk);
     let code = repair.run(&command.split(' ').skip(1).collect::<Vec<_>>());
     assert_eq!(code, 0, "{:?}", repair.stderr);
     let after = disk.contents();

@@ -1,8 +1,8 @@
 //! Fuzzes `kafka-storage` with a command line and a `server.properties`.
 
 use super::assert_printable;
-use crate::memory::MemoryFilesystem;
-use crate::platform::MemoryPlatform;
+use crate::memory::SimulatedFilesystem;
+use crate::platform::SimulatedPlatform;
 
 /// Checks that no run panics or prints a control character, that a failed run formats nothing, and
 /// that a formatted node can restart.
@@ -17,9 +17,9 @@ pub(super) fn check(bytes: &[u8]) {
         .split(' ')
         .filter(|one| !one.contains("password"))
         .collect();
-    let disk = MemoryFilesystem::new();
+    let disk = SimulatedFilesystem::new();
     let run = |arguments: &[&str]| {
-        let mut platform = MemoryPlatform::new(&disk).input("f", file);
+        let mut platform = SimulatedPlatform::new(&disk).input("f", file);
         let code = platform.run_storage(arguments);
         let texts = platform.stdout.iter().chain(&platform.stderr);
         texts

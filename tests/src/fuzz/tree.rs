@@ -6,7 +6,7 @@ use krabka_format_core::log_directories::unfinished::{TELLING_BYTES, can_be_left
 use krabka_format_core::meta_properties::MetaProperties;
 
 use super::script::Script;
-use crate::memory::{Content, Contents, MemoryFilesystem};
+use crate::memory::{Content, Contents, SimulatedFilesystem};
 
 /// The log directories.
 pub(super) const DIRECTORIES: [&str; 4] = ["/d1", "/d2", "/x/d3", "/x/y/d4"];
@@ -160,8 +160,8 @@ impl Tree {
         Self(nodes)
     }
 
-    pub(super) fn build(&self) -> MemoryFilesystem {
-        let mut disk = MemoryFilesystem::new();
+    pub(super) fn build(&self) -> SimulatedFilesystem {
+        let mut disk = SimulatedFilesystem::new();
         for (path, node) in &self.0 {
             disk = match node {
                 Node::Directory => disk.directory(path),

@@ -13,8 +13,8 @@ use krabka_format_core::voters::{
 
 use super::assert_printable;
 use super::script::Script;
-use crate::memory::MemoryFilesystem;
-use crate::platform::MemoryPlatform;
+use crate::memory::SimulatedFilesystem;
+use crate::platform::SimulatedPlatform;
 use crate::text_encodings;
 
 /// Checks that an id has one canonical spelling, which is parsed as the same
@@ -160,7 +160,7 @@ fn check_encodings(text: &str) {
 
 /// Checks that `check` handles any file of format flags, and explains a refusal.
 fn check_flag_file(bytes: &[u8]) {
-    let mut platform = MemoryPlatform::new(&MemoryFilesystem::new()).input("nodes", bytes);
+    let mut platform = SimulatedPlatform::new(&SimulatedFilesystem::new()).input("nodes", bytes);
     let code = platform.run(&["check", "nodes"]);
     assert!(code == 0 || !platform.stderr.is_empty(), "{code}");
     for line in &platform.stderr {

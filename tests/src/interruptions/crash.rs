@@ -1,8 +1,8 @@
 //! Crashes a format at a chosen step, and lists the disk states that the crash may leave.
 
 use super::expected::{Expected, check_durable};
-use crate::memory::{CrashState, MemoryFilesystem};
-use crate::platform::MemoryPlatform;
+use crate::memory::{CrashState, SimulatedFilesystem};
+use crate::platform::SimulatedPlatform;
 
 /// The maximum number of states that are visited after the second crash.
 const MAX_SECOND_CRASH_STATES: usize = 6;
@@ -17,7 +17,7 @@ pub fn states(
 ) -> Vec<CrashState> {
     let disk = disk(expected, skipped);
     disk.crash_at(step);
-    let code = MemoryPlatform::new(&disk).execute(&expected.invocation);
+    let code = SimulatedPlatform::new(&disk).execute(&expected.invocation);
     assert_eq!(code, 4, "{}, step {step}", expected.run.name);
     disk.crash_states_up_to(max_states)
 }
@@ -28,13 +28,13 @@ pub fn states(
 /// Describes the violated invariant.
 pub fn check_end(expected: &Expected, skipped: Option<usize>) -> Result<(), String> {
     let disk = disk(expected, skipped);
-    let code = MemoryPlatform::new(&disk).execute(&expected.invocation);
+    let code = SimulatedPlatform::new(&disk).execute(&expected.invocation);
     assert_eq!(code, 0, "{}", expected.run.name);
     check_durable(&disk)
 }
 
 /// Returns the initial disk of the run. The disk leaves out step `skipped`.
-pub fn disk(expected: &Expected, skipped: Option<usize>) -> MemoryFilesystem {
+pub fn disk(expected: &Expected, skipped: Option<usize>) -> SimulatedFilesystem {
     let disk = (expected.run.build)();
     if let Some(skipped) = skipped {
         disk.skip_at(skipped);
@@ -49,7 +49,7 @@ pub fn crash_again(expected: &Expected, first: &CrashState) -> usize {
     for step in 0.. {
         let disk = copy(&first.disk);
         disk.crash_at(step);
-        MemoryPlatform::new(&disk)
+        SimulatedPlatform::new(&disk)
             .seeded(2)
             .execute(&expected.invocation);
         if disk.steps().len() <= step {
@@ -72,7 +72,7 @@ pub fn crash_again(expected: &Expected, first: &CrashState) -> usize {
 }
 
 /// Copies a durable disk. The copy is the only state that a crash can leave.
-pub fn copy(disk: &MemoryFilesystem) -> MemoryFilesystem {
+pub fn copy(disk: &SimulatedFilesystem) -> SimulatedFilesystem {
     let mut states = disk.crash_states();
     assert_eq!(states.len(), 1, "only a durable disk is copied");
     states.remove(0).disk

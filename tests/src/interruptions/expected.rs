@@ -8,8 +8,8 @@ use krabka_format_core::filesystem::join;
 use krabka_format_core::meta_properties::MetaProperties;
 
 use super::run::Run;
-use crate::memory::{Content, Contents, MemoryFilesystem};
-use crate::platform::{MemoryPlatform, invocation};
+use crate::memory::{Content, Contents, SimulatedFilesystem};
+use crate::platform::{SimulatedPlatform, invocation};
 
 /// The purpose for which a run generated a random id.
 #[derive(Debug, Clone, Copy)]
@@ -38,7 +38,7 @@ impl Expected {
         invocation.settings.like_kafka_storage = run.name.starts_with("kafka-storage");
         let disk = (run.build)();
         let initial = disk.contents();
-        let mut platform = MemoryPlatform::new(&disk);
+        let mut platform = SimulatedPlatform::new(&disk);
         let code = platform.execute(&invocation);
         assert_eq!(code, 0, "{}: {:?}", run.name, platform.stderr);
         let left = disk.contents();
@@ -62,11 +62,11 @@ impl Expected {
     ///
     /// # Errors
     /// Describes the violated invariant.
-    pub fn check(&self, disk: &MemoryFilesystem, seed: u64) -> Result<(), String> {
+    pub fn check(&self, disk: &SimulatedFilesystem, seed: u64) -> Result<(), String> {
         let left = disk.contents();
         self.check_foreign_unchanged(&left)?;
         self.check_formatted(&left)?;
-        let mut platform = MemoryPlatform::new(disk).seeded(seed);
+        let mut platform = SimulatedPlatform::new(disk).seeded(seed);
         let code = platform.execute(&self.invocation);
         self.check_rerun_exit(&left, code, &platform)?;
         let done = disk.contents();
@@ -92,7 +92,7 @@ impl Expected {
             found.unwrap_or(*bytes)
         });
         let disk = (self.run.build)();
-        let code = MemoryPlatform::new(&disk)
+        let code = SimulatedPlatform::new(&disk)
             .drawing(draws)
             .execute(&self.invocation);
         assert_eq!(code, 0, "{}", self.run.name);
@@ -159,7 +159,7 @@ impl Expected {
         &self,
         left: &Contents,
         code: u8,
-        platform: &MemoryPlatform,
+        platform: &SimulatedPlatform,
     ) -> Result<(), String> {
         let first = self.run.directories.first().expect("a directory");
         let all = |path: &&str| is_formatted(left, path);
@@ -227,7 +227,7 @@ fn below(contents: &Contents, path: &str) -> Contents {
 ///
 /// # Errors
 /// Describes the violated invariant.
-pub fn check_durable(disk: &MemoryFilesystem) -> Result<(), String> {
+pub fn check_durable(disk: &SimulatedFilesystem) -> Result<(), String> {
     let done = disk.contents();
     for state in disk.crash_states_up_to(64) {
         compare(&done, &state.disk.contents())

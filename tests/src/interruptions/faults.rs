@@ -4,10 +4,10 @@
 use krabka_format_core::filesystem::{ErrorKind, Operation, join};
 
 use super::expected::Expected;
-use crate::platform::MemoryPlatform;
+use crate::platform::SimulatedPlatform;
 
 /// The possible errors of each kind of step. The key is the first word of the step's line in
-/// [`crate::memory::MemoryFilesystem::steps`], such as `write`.
+/// [`crate::memory::SimulatedFilesystem::steps`], such as `write`.
 const ERRORS_BY_STEP: [(&str, &[ErrorKind]); 9] = [
     ("create_directory", CREATE_ERRORS),
     ("create", CREATE_ERRORS),
@@ -124,7 +124,7 @@ fn check(expected: &Expected, step: usize, kind: &ErrorKind, halfway: bool) {
     } else {
         disk.fail_at(step, kind.clone());
     }
-    let mut platform = MemoryPlatform::new(&disk);
+    let mut platform = SimulatedPlatform::new(&disk);
     let code = platform.execute(&expected.invocation);
     let line = &expected.steps[step];
     let context = format!("{}, {line}, {kind}", expected.run.name);

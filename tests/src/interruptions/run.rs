@@ -1,6 +1,6 @@
 //! A run that a test interrupts.
 
-use crate::memory::MemoryFilesystem;
+use crate::memory::SimulatedFilesystem;
 
 /// A command line, and the disk on which it runs.
 #[derive(Debug, Clone)]
@@ -8,7 +8,7 @@ pub struct Run {
     /// The name in failure messages.
     pub name: &'static str,
     /// The disk before the run.
-    pub build: fn() -> MemoryFilesystem,
+    pub build: fn() -> SimulatedFilesystem,
     /// The arguments, after `--node-id 1`.
     pub arguments: &'static [&'static str],
     /// The log directories that are formatted in the end, the metadata log

@@ -5,10 +5,10 @@
 
 use krabka_format_core::filesystem::{ErrorKind, Room, components};
 
-use super::MemoryFilesystem;
+use super::SimulatedFilesystem;
 use super::image::{Body, Image, Inode, ROOT};
 
-impl MemoryFilesystem {
+impl SimulatedFilesystem {
     /// Adds a directory.
     #[must_use]
     pub fn directory(self, path: &str) -> Self {

@@ -16,14 +16,14 @@ use std::cell::Cell;
 use std::collections::BTreeSet;
 use std::fmt;
 
-use super::MemoryFilesystem;
+use super::SimulatedFilesystem;
 use super::image::Body;
 use super::pending::Change;
 use super::snapshot::Contents;
 use super::state::State;
 use crate::random::Random;
 
-/// The maximum number of states that [`MemoryFilesystem::crash_states`] lists. If there are more
+/// The maximum number of states that [`SimulatedFilesystem::crash_states`] lists. If there are more
 /// states, it draws this number of states at random.
 pub const MAX_CRASH_STATES: usize = 4096;
 
@@ -33,16 +33,16 @@ pub const SEED_VARIABLE: &str = "KRABKA_FORMAT_SEED";
 /// One state that a crash may leave.
 #[derive(Debug)]
 pub struct CrashState {
-    /// The argument with which [`MemoryFilesystem::crash_state`] returns this state again, after a
+    /// The argument with which [`SimulatedFilesystem::crash_state`] returns this state again, after a
     /// run of the same steps. It begins with the number of steps begun. A digit for each pending
     /// change follows (1 if it was kept). Then comes a letter for each unsynced file (`l` lost, `c`
     /// cut, `f` cut and filled with zeros, `z` zeros, `k` kept).
     pub id: String,
     /// The disk after the crash. All of it is durable, and no step is counted yet.
-    pub disk: MemoryFilesystem,
+    pub disk: SimulatedFilesystem,
 }
 
-impl MemoryFilesystem {
+impl SimulatedFilesystem {
     /// Returns the states that a crash may leave now, without duplicates.
     ///
     /// If there may be more than [`MAX_CRASH_STATES`] states, it draws this number of them at
@@ -203,7 +203,7 @@ impl CrashOutcome {
         let mut found = State::new(image, state.working_directory);
         found.syncs_directories = state.syncs_directories;
         found.locks_directories = state.locks_directories;
-        let disk = MemoryFilesystem::new();
+        let disk = SimulatedFilesystem::new();
         *disk.state.borrow_mut() = found;
         CrashState {
             id: format!("{}.{self}", state.steps.len()),

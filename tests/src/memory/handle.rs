@@ -12,7 +12,7 @@ use krabka_format_core::filesystem::{
 use super::image::{Body, Image, Inode, ROOT};
 use super::state::{Existing, State};
 use super::walk::walk;
-use super::{MemoryFilesystem, Process};
+use super::{Process, SimulatedFilesystem};
 use crate::dumped::MemoryFile;
 
 /// A handle on one directory in memory.
@@ -86,13 +86,13 @@ impl Handle {
         }
     }
 
-    /// Runs the callback that [`MemoryFilesystem::meanwhile`] registered for `operation`.
+    /// Runs the callback that [`SimulatedFilesystem::meanwhile`] registered for `operation`.
     fn meanwhile(&self, operation: Operation) {
         let mut state = self.state.borrow_mut();
         let due = state.meanwhile.take_if(|(at, _)| *at == operation);
         drop(state);
         if let Some((_, interfere)) = due {
-            interfere(&MemoryFilesystem {
+            interfere(&SimulatedFilesystem {
                 state: Rc::clone(&self.state),
                 process: Process::MAX,
             });

@@ -1,6 +1,6 @@
 //! A file system in memory, with the faults and crashes of a real file system.
 //!
-//! [`MemoryFilesystem`] implements the core's `Filesystem` and hands out
+//! [`SimulatedFilesystem`] implements the core's `Filesystem` and hands out
 //! `Directory` handles. It keeps two images of the disk. Calls see the *live*
 //! image. The *durable* image has only what is certain to survive a power failure.
 //! The changes between the two images are pending. Each [`CrashState`] is one
@@ -13,9 +13,9 @@
 //!
 //! ```
 //! use krabka_format_core::filesystem::{Filesystem as _, Readers};
-//! use krabka_format_tests::memory::MemoryFilesystem;
+//! use krabka_format_tests::memory::SimulatedFilesystem;
 //!
-//! let disk = MemoryFilesystem::new().directory("/d");
+//! let disk = SimulatedFilesystem::new().directory("/d");
 //! let opened = disk.open("/d").unwrap();
 //! opened.directory.create_file("a", b"text", Readers::Everybody).unwrap();
 //! assert_eq!(disk.operations(), ["create_file /d/a 4"]);
@@ -49,18 +49,18 @@ use state::State;
 
 /// A file system in memory. A clone is another handle on the same file system.
 #[derive(Debug, Clone, Default)]
-pub struct MemoryFilesystem {
+pub struct SimulatedFilesystem {
     state: Rc<RefCell<State>>,
     process: Process,
 }
 
 /// A change that another process makes in the file system.
-pub(crate) type Interference = fn(&MemoryFilesystem);
+pub(crate) type Interference = fn(&SimulatedFilesystem);
 
 /// A process that has handles on the file system.
 pub(crate) type Process = u8;
 
-impl MemoryFilesystem {
+impl SimulatedFilesystem {
     /// Creates a file system with an empty root, which is also the working
     /// directory.
     pub fn new() -> Self {
@@ -158,7 +158,7 @@ impl MemoryFilesystem {
     }
 }
 
-impl Filesystem for MemoryFilesystem {
+impl Filesystem for SimulatedFilesystem {
     fn open(&self, path: &str) -> Result<Opened, Fault> {
         handle::open(&self.state, self.process, path)
     }

@@ -4,7 +4,7 @@
 use krabka_format_core::boot::{self, Boot, BootError, BootSettings, Findings, Node};
 use krabka_format_core::ids::NodeId;
 use krabka_format_core::log_directories::Progress;
-use krabka_format_tests::memory::MemoryFilesystem;
+use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::Counting;
 
 /// Mon Nov 30 06:10:30 UTC 2026.
@@ -36,31 +36,31 @@ pub(crate) fn old_meta() -> Vec<u8> {
 }
 
 /// Creates a disk on which all three directories are formatted.
-pub(crate) fn formatted() -> MemoryFilesystem {
+pub(crate) fn formatted() -> SimulatedFilesystem {
     only_metadata()
         .file("/a/meta.properties", meta(CLUSTER, ID_A, 1))
         .file("/b/meta.properties", meta(CLUSTER, ID_B, 1))
 }
 
 /// Creates a disk that has only the metadata log directory.
-pub(crate) fn only_metadata() -> MemoryFilesystem {
-    MemoryFilesystem::new().file("/m/meta.properties", meta(CLUSTER, ID_M, 1))
+pub(crate) fn only_metadata() -> SimulatedFilesystem {
+    SimulatedFilesystem::new().file("/m/meta.properties", meta(CLUSTER, ID_M, 1))
 }
 
 pub(crate) fn settings() -> BootSettings {
     BootSettings::new("/m", ["/a", "/b"], NodeId::new(1).unwrap())
 }
 
-pub(crate) fn observe(disk: &MemoryFilesystem) -> Findings {
+pub(crate) fn observe(disk: &SimulatedFilesystem) -> Findings {
     boot::observe(disk, &settings()).unwrap()
 }
 
-pub(crate) fn check(disk: &MemoryFilesystem) -> Result<Boot, BootError> {
+pub(crate) fn check(disk: &SimulatedFilesystem) -> Result<Boot, BootError> {
     boot::check(&settings(), &observe(disk), &mut Counting(0), NOW_MS)
 }
 
 /// Boots the node, and returns it with the lines that were logged.
-pub(crate) fn boot(disk: &MemoryFilesystem) -> Result<(Node, Vec<String>), BootError> {
+pub(crate) fn boot(disk: &SimulatedFilesystem) -> Result<(Node, Vec<String>), BootError> {
     let findings = observe(disk);
     let boot = boot::check(&settings(), &findings, &mut Counting(0), NOW_MS)?;
     let mut lines = Vec::new();

@@ -3,7 +3,7 @@
 use krabka_format_core::boot::{self, BootError, ChangeKind, Node};
 use krabka_format_core::filesystem::{Durability, ErrorKind};
 use krabka_format_core::log_directories::Progress;
-use krabka_format_tests::memory::MemoryFilesystem;
+use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::Counting;
 
 use crate::broker::{
@@ -13,7 +13,7 @@ use crate::broker::{
 const ZERO_CHECKPOINT: &str = "/a/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint";
 
 /// Returns the paths below the log directories, except each `meta.properties`.
-fn others(disk: &MemoryFilesystem) -> Vec<String> {
+fn others(disk: &SimulatedFilesystem) -> Vec<String> {
     let mut paths: Vec<String> = disk.contents().into_keys().collect();
     paths.retain(|path| path.matches('/').count() > 1 && !path.ends_with("/meta.properties"));
     paths
@@ -48,12 +48,12 @@ fn writes_only_meta_properties_to_an_added_disk() {
     }
 }
 
-fn formatted_but_a() -> MemoryFilesystem {
+fn formatted_but_a() -> SimulatedFilesystem {
     only_metadata().file("/b/meta.properties", meta(CLUSTER, ID_B, 1))
 }
 
 /// Boots a node with two added directories, whose parent is missing.
-fn boot_below_new(disk: &MemoryFilesystem) -> Result<Node, BootError> {
+fn boot_below_new(disk: &SimulatedFilesystem) -> Result<Node, BootError> {
     let mut settings = broker::settings();
     settings.log_directories = vec!["/mnt/new/x".to_owned(), "/mnt/new/y".to_owned()];
     let findings = boot::observe(disk, &settings).unwrap();
@@ -329,7 +329,7 @@ fn adopts_an_added_disk_that_is_mounted_at_its_root() {
 #[test]
 fn lost_and_found_excuses_nothing_else() {
     let mounted = || formatted_but_a().directory("/a/lost+found");
-    let data = MemoryFilesystem::new().file("/b/meta.properties", meta(CLUSTER, ID_B, 1));
+    let data = SimulatedFilesystem::new().file("/b/meta.properties", meta(CLUSTER, ID_B, 1));
     for (disk, named) in [
         (mounted().file("/a/topic-0/0.log", ""), "topic-0"),
         (mounted().file("/a/meta.properties.tmp", "foreign"), ".tmp"),

@@ -4,7 +4,7 @@ use std::error::Error as _;
 
 use krabka_format_core::boot;
 use krabka_format_core::ids::{Entropy, EntropyError};
-use krabka_format_tests::memory::MemoryFilesystem;
+use krabka_format_tests::memory::SimulatedFilesystem;
 
 use crate::broker::{
     self, CLUSTER, ID_A, ID_B, ID_M, NOW_MS, OTHER_CLUSTER, formatted, meta, only_metadata,
@@ -37,7 +37,7 @@ const METADATA_ERROR: &str = "Encountered I/O error in metadata log directory /m
 
 /// Checks that a boot is refused with this message, and touches nothing.
 #[track_caller]
-fn refused(name: &str, disk: &MemoryFilesystem, message: &str) {
+fn refused(name: &str, disk: &SimulatedFilesystem, message: &str) {
     let before = disk.snapshot();
     let error = broker::boot(disk).expect_err(name);
     assert_eq!(error.to_string(), message, "{name}");
@@ -46,7 +46,7 @@ fn refused(name: &str, disk: &MemoryFilesystem, message: &str) {
 
 #[test]
 fn refuses_directories_that_are_unreadable_or_disagree() {
-    let disk = MemoryFilesystem::new;
+    let disk = SimulatedFilesystem::new;
     let data_b = |text: String| formatted().file("/b/meta.properties", text);
     for (name, disk, message) in [
         (
@@ -155,15 +155,15 @@ fn refuses_directories_with_unexpected_content() {
 }
 
 /// Creates a disk on which the data directories are formatted.
-fn formatted_data() -> MemoryFilesystem {
-    MemoryFilesystem::new()
+fn formatted_data() -> SimulatedFilesystem {
+    SimulatedFilesystem::new()
         .file("/a/meta.properties", meta(CLUSTER, ID_A, 1))
         .file("/b/meta.properties", meta(CLUSTER, ID_B, 1))
 }
 
 #[test]
 fn checks_in_kafkas_order() {
-    let foreign = || MemoryFilesystem::new().file("/a/topic-0/0.log", "");
+    let foreign = || SimulatedFilesystem::new().file("/a/topic-0/0.log", "");
     // Each disk fails one check, and as many later checks as possible. The
     // message must be that of the first failed check.
     for (name, disk, message) in [

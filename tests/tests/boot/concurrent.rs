@@ -5,7 +5,7 @@ use std::error::Error as _;
 use krabka_format_core::boot::{self, BootError};
 use krabka_format_core::filesystem::{Filesystem as _, Readers};
 use krabka_format_core::log_directories::{Journal, Progress};
-use krabka_format_tests::memory::MemoryFilesystem;
+use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::Counting;
 
 use crate::broker::{self, DRAWN_1, NOW_MS, formatted, old_meta, only_metadata};
@@ -34,7 +34,7 @@ fn keeps_the_directory_id_that_another_boot_added() {
 }
 
 /// A listener that replaces the temporary file of a directory right after the boot has written it.
-struct Replacing(MemoryFilesystem, &'static str);
+struct Replacing(SimulatedFilesystem, &'static str);
 
 impl Journal for Replacing {
     fn begins(&mut self, _progress: &Progress) {}
@@ -92,7 +92,7 @@ fn stops_if_another_process_has_locked_a_directory() {
 /// the node must not start without it. The next boot uses the directory.
 #[test]
 fn stops_if_another_boot_has_changed_a_data_directory() {
-    let builds: [fn() -> MemoryFilesystem; 3] = [
+    let builds: [fn() -> SimulatedFilesystem; 3] = [
         only_metadata,
         || only_metadata().directory("/a"),
         || formatted().file("/a/meta.properties", old_meta()),

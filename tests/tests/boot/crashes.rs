@@ -5,12 +5,12 @@ use std::collections::BTreeSet;
 use krabka_format_core::boot::Node;
 use krabka_format_core::filesystem::ErrorKind;
 use krabka_format_core::meta_properties::MetaProperties;
-use krabka_format_tests::memory::MemoryFilesystem;
+use krabka_format_tests::memory::SimulatedFilesystem;
 
 use crate::broker::{self, CLUSTER, ID_B, meta, old_meta, only_metadata};
 
 /// Returns disks on which a boot has something to write.
-fn disks() -> [(&'static str, MemoryFilesystem); 4] {
+fn disks() -> [(&'static str, SimulatedFilesystem); 4] {
     [
         (
             "a disk was mounted",
@@ -19,7 +19,7 @@ fn disks() -> [(&'static str, MemoryFilesystem); 4] {
         ("disks were added", only_metadata().directory("/b")),
         (
             "ids are missing",
-            MemoryFilesystem::new()
+            SimulatedFilesystem::new()
                 .file("/m/meta.properties", old_meta())
                 .file("/a/meta.properties", old_meta())
                 .file("/b/meta.properties", meta(CLUSTER, ID_B, 1)),
@@ -35,12 +35,12 @@ fn disks() -> [(&'static str, MemoryFilesystem); 4] {
     ]
 }
 
-fn disk(index: usize) -> MemoryFilesystem {
+fn disk(index: usize) -> SimulatedFilesystem {
     disks().into_iter().nth(index).unwrap().1
 }
 
 /// Boots a node on the disk of an interrupted boot.
-fn boot_again(context: &str, left: &MemoryFilesystem) -> Node {
+fn boot_again(context: &str, left: &SimulatedFilesystem) -> Node {
     // INV-1: a file with its final name is complete.
     for path in ["/m", "/a", "/b"] {
         if let Some(bytes) = left.bytes(&format!("{path}/meta.properties")) {
@@ -55,7 +55,7 @@ fn boot_again(context: &str, left: &MemoryFilesystem) -> Node {
 }
 
 /// Checks that each directory has its own id (INV-6), and holds only its `meta.properties` (INV-2).
-fn check_ready(context: &str, disk: &MemoryFilesystem, node: &Node) {
+fn check_ready(context: &str, disk: &SimulatedFilesystem, node: &Node) {
     let ids: BTreeSet<_> = ["/m", "/a", "/b"]
         .iter()
         .map(|path| {

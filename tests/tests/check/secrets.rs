@@ -4,8 +4,8 @@ use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
 use krabka_format_check::source_mask::masked_lines;
 use krabka_format_tests::combined_node::{FORMAT, ID, STATIC, node};
-use krabka_format_tests::memory::MemoryFilesystem;
-use krabka_format_tests::platform::MemoryPlatform;
+use krabka_format_tests::memory::SimulatedFilesystem;
+use krabka_format_tests::platform::SimulatedPlatform;
 use krabka_format_tests::random::Random;
 use krabka_format_tests::storage::Home;
 
@@ -213,8 +213,8 @@ fn damage(lines: &mut Vec<String>, random: &mut Random) {
 
 /// Returns all that the commands print about a file.
 fn outputs(name: &str, text: &str) -> Vec<String> {
-    let disk = MemoryFilesystem::new();
-    let mut platform = MemoryPlatform::new(&disk).input(name, text);
+    let disk = SimulatedFilesystem::new();
+    let mut platform = SimulatedPlatform::new(&disk).input(name, text);
     let mut checked = name;
     if name == "k.env" {
         checked = "compose.yaml";
@@ -529,8 +529,8 @@ fn prints_no_comment_and_no_piece_of_a_swallowed_line() {
             "\\\nvendor.login=qzxA,qzx.B,/tmp/qzxC",
         ] {
             let text = keys.replace(line, &format!("# qzxD\n! qzxE\n{line}{end}"));
-            let disk = MemoryFilesystem::new();
-            let mut platform = MemoryPlatform::new(&disk).input("a.properties", text.as_str());
+            let disk = SimulatedFilesystem::new();
+            let mut platform = SimulatedPlatform::new(&disk).input("a.properties", text.as_str());
             platform.run(&["check", "--json", "a.properties"]);
             platform.run_on_screen(&["check", "a.properties"]);
             assert_no_secret(&[platform.stdout, platform.stderr].concat(), &text);

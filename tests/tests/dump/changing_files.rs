@@ -4,7 +4,7 @@
 use krabka_format_core::dump::{Form, Options};
 use krabka_format_core::filesystem::{ErrorKind, Filesystem as _, Operation};
 use krabka_format_tests::dumped::{CapturedDump, MemoryFile};
-use krabka_format_tests::memory::MemoryFilesystem;
+use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::{forms, golden};
 use std::os::unix::fs::symlink;
@@ -134,7 +134,7 @@ fn bounded() {
 /// Checks a log directory whose logs are read up to a limit of bytes. The records after the limit
 /// are not missing.
 fn partly_read() {
-    let disk = MemoryFilesystem::new()
+    let disk = SimulatedFilesystem::new()
         .file("/d/meta.properties", PROPERTIES)
         .file(
             "/d/__cluster_metadata-0/00000000000000000000.log",
@@ -144,7 +144,7 @@ fn partly_read() {
             "/d/__cluster_metadata-0/00000000000000000003.log",
             batch_at(3),
         );
-    let within = |disk: &MemoryFilesystem, most| {
+    let within = |disk: &SimulatedFilesystem, most| {
         let mut options = Options::default();
         options.form = Form::Verdict;
         options.max_bytes = Some(most);
@@ -193,11 +193,11 @@ const OF_PARTITION: [&str; 4] = [
     "00000000000000000003.log",
 ];
 
-fn partition() -> MemoryFilesystem {
+fn partition() -> SimulatedFilesystem {
     let [snapshot, segments @ ..] = OF_PARTITION;
     let snapshot = format!("{PARTITION}/{snapshot}");
     let bytes = golden::bytes("kafka-4.3.1/static/d2/bootstrap.checkpoint");
-    let disk = MemoryFilesystem::new().file(&snapshot, bytes);
+    let disk = SimulatedFilesystem::new().file(&snapshot, bytes);
     (1..).zip(segments).fold(disk, |disk, (offset, name)| {
         disk.file(&format!("{PARTITION}/{name}"), batch_at(offset))
     })
@@ -205,7 +205,7 @@ fn partition() -> MemoryFilesystem {
 
 /// Verifies the partition. Returns the exit code, and the outcome for each file and for the
 /// directory.
-fn verified(disk: &MemoryFilesystem) -> (u8, Vec<String>) {
+fn verified(disk: &SimulatedFilesystem) -> (u8, Vec<String>) {
     let mut options = Options::default();
     options.form = Form::Verdict;
     let told = dumped_directory(disk, PARTITION, &options);
@@ -217,7 +217,7 @@ fn verified(disk: &MemoryFilesystem) -> (u8, Vec<String>) {
 }
 
 /// Removes files as a running node does.
-type Removal = fn(&MemoryFilesystem);
+type Removal = fn(&SimulatedFilesystem);
 
 /// Checks a running node that removes old files after the directory was listed.
 fn removed() {
@@ -263,7 +263,7 @@ fn removed_from_dump() {
     }
 }
 
-fn remove(disk: &MemoryFilesystem, names: &[&str]) {
+fn remove(disk: &SimulatedFilesystem, names: &[&str]) {
     let opened = disk.open(PARTITION).expect("it is there");
     for name in names {
         opened.directory.remove_file(name).expect("it is there");

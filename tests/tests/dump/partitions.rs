@@ -10,7 +10,7 @@ use std::path::Path;
 use krabka_format_core::dump::{self, Options};
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::golden;
-use krabka_format_tests::memory::MemoryFilesystem;
+use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::suite::{Context, Suite};
 
 use super::support::{EVERY_TYPE, SEGMENT, batch_at, dumped_directory, log};
@@ -503,7 +503,7 @@ fn not_listed(context: &Context) {
 /// Checks every form of a dump in a WASI runtime that cannot list names that are not UTF-8. The
 /// listing then has a single entry, named U+FFFD.
 fn nameless() {
-    let disk = MemoryFilesystem::new().fifo("/d/orders-0/\u{fffd}");
+    let disk = SimulatedFilesystem::new().fifo("/d/orders-0/\u{fffd}");
     for form in [
         dump::Form::Text,
         dump::Form::Json,

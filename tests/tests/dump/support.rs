@@ -8,7 +8,7 @@ use krabka_format_core::dump::{Dump, Options};
 use krabka_format_core::filesystem::Filesystem as _;
 use krabka_format_tests::dumped::CapturedDump;
 use krabka_format_tests::golden;
-use krabka_format_tests::memory::MemoryFilesystem;
+use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::suite::Context;
 
 /// The folder with the logs that Kafka 4.4.0 dumped. Each log has its own
@@ -35,7 +35,7 @@ pub(crate) fn batch_at(offset: u64) -> Vec<u8> {
 
 /// Dumps the directory `path` of a file system in memory.
 pub(crate) fn dumped_directory(
-    disk: &MemoryFilesystem,
+    disk: &SimulatedFilesystem,
     path: &str,
     options: &Options,
 ) -> CapturedDump {

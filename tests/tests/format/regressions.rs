@@ -6,7 +6,7 @@ use std::os::unix::ffi::OsStrExt as _;
 use krabka_format_cli::{Inputs, Invocation};
 use krabka_format_core::format::plan;
 use krabka_format_core::log_directories::{Progress, apply, observe};
-use krabka_format_tests::memory::MemoryFilesystem;
+use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::platform::Counting;
 use krabka_format_tests::suite::{Context, Suite};
 
@@ -29,7 +29,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
 /// Checks steps 1 to 3 of `docs/internals/durability.md`. Before the first rename, each directory that got a
 /// new directory or file is synced once.
 fn syncs_a_parent_of_several_log_directories_once() {
-    let disk = MemoryFilesystem::new().directory("/data");
+    let disk = SimulatedFilesystem::new().directory("/data");
     let arguments = "krabka-format --log-dir /data/a,/data/b/c,/data/b/d --node-id 1";
     let inputs = Inputs {
         arguments: arguments.split(' ').map(Into::into).collect(),

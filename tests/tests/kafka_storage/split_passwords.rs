@@ -2,8 +2,8 @@
 //! piece of it, and neither may `check`.
 
 use krabka_format_tests::combined_node::{COMBINED, DYNAMIC, ID};
-use krabka_format_tests::memory::MemoryFilesystem;
-use krabka_format_tests::platform::MemoryPlatform;
+use krabka_format_tests::memory::SimulatedFilesystem;
+use krabka_format_tests::platform::SimulatedPlatform;
 use krabka_format_tests::random::Random;
 
 const CASES: u64 = 1500;
@@ -84,7 +84,7 @@ fn command_line(random: &mut Random, parser: Parser) -> String {
 /// Returns everything that a command prints. `line` is also the content of `a.nodes`.
 fn output(command: &str, line: &str) -> String {
     let config = [COMBINED, DYNAMIC, "log.dirs=/d\n"].concat();
-    let mut platform = MemoryPlatform::new(&MemoryFilesystem::new())
+    let mut platform = SimulatedPlatform::new(&SimulatedFilesystem::new())
         .input("server.properties", config)
         .input("a.nodes", line);
     let arguments: Vec<&str> = command.split(' ').collect();

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 
 use krabka_format_core::filesystem::{ErrorKind, Operation};
 use krabka_format_tests::golden::{node_state, shell};
-use krabka_format_tests::memory::{Content, Contents, MemoryFilesystem};
-use krabka_format_tests::platform::MemoryPlatform;
+use krabka_format_tests::memory::{Content, Contents, SimulatedFilesystem};
+use krabka_format_tests::platform::SimulatedPlatform;
 use krabka_format_tests::stopped_cluster::disk_with;
 use krabka_format_tests::tree::Tree;
 use serde_json::Value;
@@ -79,7 +79,7 @@ impl Case {
         node_state("clean", folder.path());
         shell(damage.script, folder.path());
         let disk = disk_with(&Tree::capture(folder.path()).contents());
-        let mut doctor = MemoryPlatform::new(&disk);
+        let mut doctor = SimulatedPlatform::new(&disk);
         let question = format!("doctor --json {}", damage.directories);
         doctor.run(&question.split(' ').collect::<Vec<_>>());
         let answer: Value = serde_json::from_str(&doctor.stdout[0]).unwrap();
@@ -108,20 +108,20 @@ impl Case {
         case
     }
 
-    fn disk(&self) -> MemoryFilesystem {
+    fn disk(&self) -> SimulatedFilesystem {
         disk_with(&self.before)
     }
 
-    fn run(&self, disk: &MemoryFilesystem) -> u8 {
+    fn run(&self, disk: &SimulatedFilesystem) -> u8 {
         let words: Vec<&str> = self.command.iter().map(String::as_str).collect();
-        let code = MemoryPlatform::new(disk).run(&words);
+        let code = SimulatedPlatform::new(disk).run(&words);
         let removals = disk.operations().into_iter();
         assert_eq!(removals.filter(|it| it.starts_with("remove")).count(), 0);
         code
     }
 
     /// Returns the disk after a run that was killed at a step.
-    fn killed_at(&self, step: usize) -> MemoryFilesystem {
+    fn killed_at(&self, step: usize) -> SimulatedFilesystem {
         let disk = self.disk();
         disk.crash_at(step);
         assert_ne!(self.run(&disk), 0, "{}: {step}", self.name);
@@ -155,7 +155,7 @@ impl Case {
     }
 
     /// Checks what an interrupted run has left, and that the same command finishes the job.
-    fn check(&self, disk: &MemoryFilesystem) -> Result<(), String> {
+    fn check(&self, disk: &SimulatedFilesystem) -> Result<(), String> {
         self.check_left(&disk.contents())?;
         disk.revive();
         match self.run(disk) {

@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 
 use krabka_format_core::filesystem::ErrorKind;
-use krabka_format_tests::memory::{Contents, MemoryFilesystem};
+use krabka_format_tests::memory::{Contents, SimulatedFilesystem};
 use krabka_format_tests::stopped_cluster::{STAGES, STEPS, disk_with, lost_file, restore};
 
 struct Case {
@@ -42,7 +42,7 @@ fn seen(contents: &Contents, below: &str) -> Contents {
 }
 
 impl Case {
-    fn check(&self, disk: &MemoryFilesystem, what: &str) {
+    fn check(&self, disk: &SimulatedFilesystem, what: &str) {
         let (left, what) = (disk.contents(), format!("{}: {what}", self.command));
         assert_eq!(lost_file(&left), None, "{what}");
         for node in ["/n0/", "/n1/a/", "/n2/"] {

@@ -4,15 +4,15 @@
 use std::collections::BTreeSet;
 
 use krabka_format_core::filesystem::{Directory, ErrorKind, Filesystem as _, Readers};
-use krabka_format_tests::memory::{MAX_CRASH_STATES, MemoryFilesystem};
+use krabka_format_tests::memory::{MAX_CRASH_STATES, SimulatedFilesystem};
 
-fn root(disk: &MemoryFilesystem) -> Box<dyn Directory> {
+fn root(disk: &SimulatedFilesystem) -> Box<dyn Directory> {
     disk.open("/").unwrap().directory
 }
 
 /// Formats a state as the sorted list of its files and directories, such as
 /// `a=text d/`.
-fn shown(disk: &MemoryFilesystem) -> String {
+fn shown(disk: &SimulatedFilesystem) -> String {
     use krabka_format_tests::memory::Content;
     let shown: Vec<String> = disk
         .contents()
@@ -26,7 +26,7 @@ fn shown(disk: &MemoryFilesystem) -> String {
     shown.join(" ")
 }
 
-fn states(disk: &MemoryFilesystem) -> BTreeSet<String> {
+fn states(disk: &SimulatedFilesystem) -> BTreeSet<String> {
     disk.crash_states()
         .iter()
         .map(|state| shown(&state.disk))
@@ -51,13 +51,13 @@ fn unsynced() -> BTreeSet<String> {
 
 #[test]
 fn keeps_the_initial_entries_after_a_crash() {
-    let disk = MemoryFilesystem::new().file("/d/f", "text");
+    let disk = SimulatedFilesystem::new().file("/d/f", "text");
     assert_eq!(states(&disk), set(&["d/ d/f=text"]));
 }
 
 #[test]
 fn loses_or_keeps_a_rename_until_the_directory_is_synced() {
-    let disk = MemoryFilesystem::new().file("/final", "old");
+    let disk = SimulatedFilesystem::new().file("/final", "old");
     root(&disk)
         .create_file("tmp", b"new", Readers::Everybody)
         .unwrap();
@@ -73,7 +73,7 @@ fn loses_or_keeps_a_rename_until_the_directory_is_synced() {
 
 #[test]
 fn shows_a_skipped_sync_of_a_file_in_the_states() {
-    let disk = MemoryFilesystem::new();
+    let disk = SimulatedFilesystem::new();
     disk.skip_at(2);
     root(&disk)
         .create_file("f", b"0123", Readers::Everybody)
@@ -89,7 +89,7 @@ fn shows_a_skipped_sync_of_a_file_in_the_states() {
 
 #[test]
 fn shows_a_skipped_sync_of_a_directory_in_the_states() {
-    let disk = MemoryFilesystem::new();
+    let disk = SimulatedFilesystem::new();
     disk.skip_at(3);
     root(&disk)
         .create_file("f", b"0123", Readers::Everybody)
@@ -101,7 +101,7 @@ fn shows_a_skipped_sync_of_a_directory_in_the_states() {
 
 #[test]
 fn loses_entries_independently() {
-    let disk = MemoryFilesystem::new().file("/old", "");
+    let disk = SimulatedFilesystem::new().file("/old", "");
     root(&disk)
         .create_file("a", b"a", Readers::Everybody)
         .unwrap();
@@ -116,7 +116,7 @@ fn loses_entries_independently() {
 
 #[test]
 fn keeps_the_order_of_changes_of_one_name() {
-    let disk = MemoryFilesystem::new().file("/f", "1");
+    let disk = SimulatedFilesystem::new().file("/f", "1");
     root(&disk).remove_file("f").unwrap();
     root(&disk)
         .create_file("f", b"2", Readers::Everybody)
@@ -125,7 +125,7 @@ fn keeps_the_order_of_changes_of_one_name() {
     assert_eq!(states(&disk), set(&["f=1", "", "f=2", "g=2"]));
 
     // The order is also kept for the new name of a renamed file.
-    let disk = MemoryFilesystem::new().file("/a", "1").file("/b", "2");
+    let disk = SimulatedFilesystem::new().file("/a", "1").file("/b", "2");
     root(&disk).rename_replacing("a", "b").unwrap();
     root(&disk).remove_file("b").unwrap();
     assert_eq!(states(&disk), set(&["a=1 b=2", "b=1", ""]));
@@ -133,7 +133,7 @@ fn keeps_the_order_of_changes_of_one_name() {
 
 #[test]
 fn syncs_one_directory_only() {
-    let disk = MemoryFilesystem::new();
+    let disk = SimulatedFilesystem::new();
     root(&disk).create_directory("d").unwrap();
     let d = root(&disk).open_directory("d").unwrap();
     d.create_file("f", b"text", Readers::Everybody).unwrap();
@@ -147,7 +147,7 @@ fn syncs_one_directory_only() {
 
 #[test]
 fn brings_back_a_removed_directory_with_or_without_its_file() {
-    let disk = MemoryFilesystem::new().file("/d/f", "text");
+    let disk = SimulatedFilesystem::new().file("/d/f", "text");
     let d = disk.open("/d").unwrap().directory;
     d.remove_file("f").unwrap();
     root(&disk).remove_directory("d").unwrap();
@@ -162,7 +162,7 @@ fn leaves_any_part_of_a_file_after_a_crash_amid_its_creation() {
         (2, &unsynced() | &set(&[""])),
         (3, set(&["", "f=0123"])),
     ] {
-        let disk = MemoryFilesystem::new();
+        let disk = SimulatedFilesystem::new();
         disk.crash_at(step);
         let root = root(&disk);
         let result = root
@@ -176,7 +176,7 @@ fn leaves_any_part_of_a_file_after_a_crash_amid_its_creation() {
 
 #[test]
 fn makes_the_names_of_a_synced_file_durable_without_directory_sync() {
-    let disk = MemoryFilesystem::new().without_directory_sync();
+    let disk = SimulatedFilesystem::new().without_directory_sync();
     root(&disk).create_directory("d").unwrap();
     assert_eq!(states(&disk), set(&["", "d/"]));
     let d = root(&disk).open_directory("d").unwrap();
@@ -198,7 +198,7 @@ fn makes_the_names_of_a_synced_file_durable_without_directory_sync() {
 
 #[test]
 fn starts_with_a_new_disk_after_a_crash() {
-    let disk = MemoryFilesystem::new();
+    let disk = SimulatedFilesystem::new();
     disk.crash_at(1);
     root(&disk)
         .create_file("f", b"text", Readers::Everybody)
@@ -215,7 +215,7 @@ fn starts_with_a_new_disk_after_a_crash() {
 
 #[test]
 fn finds_each_state_by_its_id() {
-    let disk = MemoryFilesystem::new();
+    let disk = SimulatedFilesystem::new();
     disk.crash_at(5);
     root(&disk)
         .create_file("a", b"text", Readers::Everybody)
@@ -239,7 +239,7 @@ fn finds_each_state_by_its_id() {
     }
     // The model has no state with a rename but without the creation of the
     // renamed file.
-    let disk = MemoryFilesystem::new();
+    let disk = SimulatedFilesystem::new();
     root(&disk)
         .create_file("a", b"", Readers::Everybody)
         .unwrap();
@@ -249,7 +249,7 @@ fn finds_each_state_by_its_id() {
 
 #[test]
 fn limits_the_number_of_states_and_keeps_both_extremes() {
-    let disk = MemoryFilesystem::new();
+    let disk = SimulatedFilesystem::new();
     for name in 'a'..='m' {
         root(&disk).create_directory(&name.to_string()).unwrap();
     }

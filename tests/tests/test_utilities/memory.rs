@@ -3,9 +3,9 @@
 use krabka_format_core::filesystem::{
     Directory, Durability, EntryKind, ErrorKind, Fault, Filesystem as _, Operation, Readers,
 };
-use krabka_format_tests::memory::{CRASHED, Content, MemoryFilesystem};
+use krabka_format_tests::memory::{CRASHED, Content, SimulatedFilesystem};
 
-fn root(disk: &MemoryFilesystem) -> Box<dyn Directory> {
+fn root(disk: &SimulatedFilesystem) -> Box<dyn Directory> {
     disk.open("/").unwrap().directory
 }
 
@@ -15,7 +15,7 @@ fn kind<T: std::fmt::Debug>(result: Result<T, Fault>) -> ErrorKind {
 
 #[test]
 fn opens_a_directory_or_its_nearest_ancestor() {
-    let disk = MemoryFilesystem::new()
+    let disk = SimulatedFilesystem::new()
         .directory("/x/d")
         .file("/x/file", "")
         .fifo("/x/fifo")
@@ -76,7 +76,7 @@ fn opens_a_directory_or_its_nearest_ancestor() {
 fn refuses_to_open_anything_but_a_directory() {
     let long = format!("/x/{}", "n".repeat(256));
     let longest = format!("/x/{}", "n".repeat(255));
-    let disk = MemoryFilesystem::new()
+    let disk = SimulatedFilesystem::new()
         .file("/x/file", "")
         .fifo("/x/fifo")
         .link("/dangling", "nowhere")
@@ -113,7 +113,7 @@ fn refuses_to_open_anything_but_a_directory() {
 
 #[test]
 fn lists_every_directory_above_up_to_the_root() {
-    let disk = MemoryFilesystem::new()
+    let disk = SimulatedFilesystem::new()
         .directory("/a/b/c")
         .directory("/mount")
         .device("/mount", 7)
@@ -128,7 +128,7 @@ fn lists_every_directory_above_up_to_the_root() {
 
 #[test]
 fn looks_up_entries_without_following_links() {
-    let disk = MemoryFilesystem::new()
+    let disk = SimulatedFilesystem::new()
         .file("/file", "text")
         .directory("/directory")
         .link("/link", "file")
@@ -179,7 +179,7 @@ fn looks_up_entries_without_following_links() {
 
 #[test]
 fn creates_nothing_over_an_existing_entry() {
-    let disk = MemoryFilesystem::new()
+    let disk = SimulatedFilesystem::new()
         .file("/file", "text")
         .link("/link", "nowhere");
     let root = root(&disk);
@@ -204,7 +204,7 @@ fn creates_nothing_over_an_existing_entry() {
 
 #[test]
 fn replaces_only_a_file_by_a_rename() {
-    let disk = MemoryFilesystem::new()
+    let disk = SimulatedFilesystem::new()
         .file("/a", "a")
         .file("/b", "b")
         .directory("/d");
@@ -228,7 +228,9 @@ fn replaces_only_a_file_by_a_rename() {
 
 #[test]
 fn never_removes_recursively() {
-    let disk = MemoryFilesystem::new().file("/d/f", "").link("/link", "d");
+    let disk = SimulatedFilesystem::new()
+        .file("/d/f", "")
+        .link("/link", "d");
     let root = root(&disk);
     assert_eq!(kind(root.remove_file("d")), ErrorKind::IsADirectory);
     assert_eq!(
@@ -254,7 +256,7 @@ fn never_removes_recursively() {
 
 #[test]
 fn refuses_every_change_in_an_unchangeable_directory() {
-    let disk = MemoryFilesystem::new()
+    let disk = SimulatedFilesystem::new()
         .file("/d/f", "text")
         .directory("/d/e")
         .unchangeable("/d", ErrorKind::ReadOnly);
@@ -274,7 +276,7 @@ fn refuses_every_change_in_an_unchangeable_directory() {
 
 #[test]
 fn shows_a_rewrite_with_the_same_bytes_in_a_snapshot() {
-    let disk = MemoryFilesystem::new()
+    let disk = SimulatedFilesystem::new()
         .file("/d/f", "text")
         .file("/other", "");
     let d = disk.open("/d").unwrap().directory;
@@ -302,7 +304,7 @@ fn shows_a_rewrite_with_the_same_bytes_in_a_snapshot() {
 }
 
 /// Runs several operations. The tests compare their steps, and make each step fail.
-fn script(disk: &MemoryFilesystem) -> Result<(), Fault> {
+fn script(disk: &SimulatedFilesystem) -> Result<(), Fault> {
     let root = disk.open("/").unwrap().directory;
     root.create_directory("d")?;
     let d = root.open_directory("d")?;
@@ -317,7 +319,7 @@ fn script(disk: &MemoryFilesystem) -> Result<(), Fault> {
 
 #[test]
 fn logs_operations_and_steps_in_order() {
-    let disk = MemoryFilesystem::new();
+    let disk = SimulatedFilesystem::new();
     script(&disk).unwrap();
     assert_eq!(
         disk.operations(),
@@ -349,10 +351,10 @@ fn logs_operations_and_steps_in_order() {
 
 #[test]
 fn fails_any_step_before_it_does_anything() {
-    let whole = MemoryFilesystem::new();
+    let whole = SimulatedFilesystem::new();
     script(&whole).unwrap();
     for step in 0..whole.steps().len() {
-        let failed = MemoryFilesystem::new();
+        let failed = SimulatedFilesystem::new();
         failed.fail_at(step, ErrorKind::NoSpace);
         assert_eq!(
             script(&failed).unwrap_err().kind,
@@ -361,13 +363,13 @@ fn fails_any_step_before_it_does_anything() {
         );
         assert_eq!(failed.steps(), whole.steps()[..=step], "{step}");
 
-        let crashed = MemoryFilesystem::new();
+        let crashed = SimulatedFilesystem::new();
         crashed.crash_at(step);
         let expected = ErrorKind::Other(CRASHED.to_owned());
         assert_eq!(script(&crashed).unwrap_err().kind, expected, "{step}");
         assert_eq!(crashed.contents(), failed.contents(), "{step}");
     }
-    let beyond = MemoryFilesystem::new();
+    let beyond = SimulatedFilesystem::new();
     beyond.fail_at(whole.steps().len(), ErrorKind::NoSpace);
     script(&beyond).unwrap();
 }
@@ -379,7 +381,7 @@ fn names_the_failed_part_of_creating_a_file() {
         (1, Operation::Write, Some(&b""[..])),
         (2, Operation::Sync, Some(&b"0123456789"[..])),
     ] {
-        let disk = MemoryFilesystem::new();
+        let disk = SimulatedFilesystem::new();
         disk.fail_at(step, ErrorKind::InputOutput);
         let fault = root(&disk)
             .create_file("f", b"0123456789", Readers::Everybody)
@@ -391,7 +393,7 @@ fn names_the_failed_part_of_creating_a_file() {
 
 #[test]
 fn fails_a_write_halfway() {
-    let disk = MemoryFilesystem::new();
+    let disk = SimulatedFilesystem::new();
     disk.fail_halfway_at(1, ErrorKind::NoSpace);
     let fault = root(&disk)
         .create_file("f", b"0123456789", Readers::Everybody)
@@ -407,7 +409,7 @@ fn fails_a_write_halfway() {
 
 #[test]
 fn fails_every_call_after_a_crash() {
-    let disk = MemoryFilesystem::new().file("/f", "");
+    let disk = SimulatedFilesystem::new().file("/f", "");
     let root = root(&disk);
     disk.crash_at(0);
     let crashed = ErrorKind::Other(CRASHED.to_owned());
@@ -420,10 +422,10 @@ fn fails_every_call_after_a_crash() {
 
 #[test]
 fn reports_a_platform_without_directory_sync() {
-    let disk = MemoryFilesystem::new().without_directory_sync();
+    let disk = SimulatedFilesystem::new().without_directory_sync();
     assert_eq!(root(&disk).sync(), Ok(Durability::BestEffort));
     assert_eq!(
-        root(&MemoryFilesystem::new()).sync(),
+        root(&SimulatedFilesystem::new()).sync(),
         Ok(Durability::Durable)
     );
 }

@@ -8,11 +8,11 @@ use std::process::Command;
 use krabka_format_core::filesystem::{Directory, Fault, Filesystem, Readers, clean, join};
 use krabka_format_native::NativeFilesystem;
 use krabka_format_tests::forms::Form;
-use krabka_format_tests::memory::{Contents, MemoryFilesystem};
+use krabka_format_tests::memory::{Contents, SimulatedFilesystem};
 use krabka_format_tests::suite::Context;
 
 /// Creates the same directory tree on the disk and in memory.
-fn both() -> (Context, MemoryFilesystem) {
+fn both() -> (Context, SimulatedFilesystem) {
     let context = Context::new(Form::Native);
     let path = |name: &str| context.path(name);
     context.write("d/file", "text");
@@ -24,7 +24,7 @@ fn both() -> (Context, MemoryFilesystem) {
     let made = Command::new("mkfifo").arg(path("d/fifo")).status().unwrap();
     assert!(made.success());
 
-    let mut memory = MemoryFilesystem::new()
+    let mut memory = SimulatedFilesystem::new()
         .file(&path("d/file"), "text")
         .file(&path("d/full/inside"), "")
         .directory(&path("d/empty"))

@@ -3,8 +3,8 @@
 
 use krabka_format_kafka_tests::oracle::ask;
 use krabka_format_kafka_tests::release::Release;
-use krabka_format_tests::memory::MemoryFilesystem;
-use krabka_format_tests::platform::MemoryPlatform;
+use krabka_format_tests::memory::SimulatedFilesystem;
+use krabka_format_tests::platform::SimulatedPlatform;
 use krabka_format_tests::random::Random;
 use serde_json::{Value, json};
 
@@ -118,7 +118,7 @@ impl Entry {
             self.name,
             self.pattern,
         );
-        let mut platform = MemoryPlatform::new(&MemoryFilesystem::new());
+        let mut platform = SimulatedPlatform::new(&SimulatedFilesystem::new());
         let exit_code = platform.run(&line.split(' ').collect::<Vec<_>>());
         assert_eq!(exit_code, 0, "{line}: {:?}", platform.stderr);
         let mut lines = platform.stderr.iter();

@@ -8,7 +8,7 @@ use krabka_format_core::format::plan;
 use krabka_format_core::ids::{Entropy, EntropyError, Uuid};
 use krabka_format_core::log_directories::observe;
 use krabka_format_tests::forms::Form;
-use krabka_format_tests::memory::MemoryFilesystem;
+use krabka_format_tests::memory::SimulatedFilesystem;
 use krabka_format_tests::suite::Suite;
 
 use super::support::{
@@ -263,7 +263,7 @@ fn made_of(byte: u8) -> String {
 /// id twice.
 fn never_one_of_the_set() {
     let [formatted, own, other] = [1, 2, 3].map(made_of);
-    let disk = MemoryFilesystem::new().file(
+    let disk = SimulatedFilesystem::new().file(
         "/formatted/meta.properties",
         properties(CLUSTER, 1, &formatted),
     );

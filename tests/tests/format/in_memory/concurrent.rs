@@ -11,21 +11,21 @@ use krabka_format_core::filesystem::{Filesystem as _, Operation, join};
 use krabka_format_core::ids::ClusterId;
 use krabka_format_core::meta_properties::MetaProperties;
 use krabka_format_tests::formatter::{Formatter, Planned, hash};
-use krabka_format_tests::memory::{Content, Contents, MemoryFilesystem};
-use krabka_format_tests::platform::{MemoryPlatform, invocation};
+use krabka_format_tests::memory::{Content, Contents, SimulatedFilesystem};
+use krabka_format_tests::platform::{SimulatedPlatform, invocation};
 
 use crate::runs::{marker, unfinished, with_directories};
 
 /// Two commands, and the disk on which they run.
 struct Pair {
     name: &'static str,
-    build: fn() -> MemoryFilesystem,
+    build: fn() -> SimulatedFilesystem,
     commands: [&'static [&'static str]; 2],
 }
 
 const TWO: &[&str] = &["--node-id=1", "--log-dir=/d1,/d2"];
 
-fn two() -> MemoryFilesystem {
+fn two() -> SimulatedFilesystem {
     with_directories(&["/d1", "/d2"])
 }
 
@@ -160,7 +160,7 @@ fn explore(pair: &Pair, locks: bool) -> Explored {
 fn alone(pair: &Pair) -> [Contents; 2] {
     pair.commands.map(|command| {
         let disk = (pair.build)();
-        let code = MemoryPlatform::new(&disk).run(command);
+        let code = SimulatedPlatform::new(&disk).run(command);
         assert_eq!(code, 0, "{}: {command:?}", pair.name);
         disk.contents()
     })
@@ -228,11 +228,11 @@ fn check_state(contents: &Contents, alone: &[Contents; 2]) -> Result<(), String>
 
 /// Checks INV-2: one of the two commands finishes the job, or has finished it.
 /// The disk then has every entry that this command alone creates.
-fn check_end(pair: &Pair, disk: &MemoryFilesystem, alone: &[Contents; 2]) -> Result<(), String> {
+fn check_end(pair: &Pair, disk: &SimulatedFilesystem, alone: &[Contents; 2]) -> Result<(), String> {
     let left = disk.contents();
     let mut answers = Vec::new();
     for (command, expected) in pair.commands.iter().zip(alone) {
-        let mut platform = MemoryPlatform::new(disk).seeded(3);
+        let mut platform = SimulatedPlatform::new(disk).seeded(3);
         let code = platform.run(command);
         let answer = platform.stderr.last().cloned().unwrap_or_default();
         let done = disk.contents();
@@ -319,11 +319,11 @@ fn slow_leaves_one_set_without_locks_except_for_listed_pairs() {
 fn never_publishes_a_data_directory_with_the_metadata_log_of_another_run() {
     let disk = two().without_directory_locks();
     // The run reads its files again right before it publishes `/d2`.
-    disk.meanwhile(Operation::Read, |disk: &MemoryFilesystem| {
+    disk.meanwhile(Operation::Read, |disk: &SimulatedFilesystem| {
         let d2 = disk.open("/d2").unwrap().directory;
         d2.create_directory("__cluster_metadata-0").unwrap();
     });
-    let mut platform = MemoryPlatform::new(&disk);
+    let mut platform = SimulatedPlatform::new(&disk);
     assert_eq!(
         platform.run(&[TWO, &["--krabka-version=1.0"]].concat()),
         4,
@@ -339,7 +339,7 @@ fn never_publishes_a_data_directory_with_the_metadata_log_of_another_run() {
     );
     assert_eq!(markers(&disk.contents()).len(), 0);
 
-    let mut platform = MemoryPlatform::new(&disk).seeded(3);
+    let mut platform = SimulatedPlatform::new(&disk).seeded(3);
     assert_eq!(platform.run(TWO), 0, "{:?}", platform.stderr);
     let contents = disk.contents();
     assert_eq!(markers(&contents).len(), 2);

@@ -3,7 +3,7 @@
 
 use krabka_format_tests::interruptions::{Expected, check_end, disk, states};
 use krabka_format_tests::memory::CrashState;
-use krabka_format_tests::platform::MemoryPlatform;
+use krabka_format_tests::platform::SimulatedPlatform;
 
 use crate::runs;
 
@@ -34,7 +34,7 @@ fn replay(id: &str) -> Option<(Expected, CrashState)> {
     let expected = Expected::record(run);
     let disk = disk(&expected, None);
     disk.crash_at(begun.checked_sub(1)?);
-    MemoryPlatform::new(&disk).execute(&expected.invocation);
+    SimulatedPlatform::new(&disk).execute(&expected.invocation);
     let state = disk.crash_state(state)?;
     Some((expected, state))
 }

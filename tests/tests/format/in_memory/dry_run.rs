@@ -1,20 +1,20 @@
 //! Dry runs, which end like the real run: with the same exit code, and for the same reason.
 
 use krabka_format_core::filesystem::{ErrorKind, Filesystem as _, Room};
-use krabka_format_tests::memory::{Content, MemoryFilesystem};
-use krabka_format_tests::platform::MemoryPlatform;
+use krabka_format_tests::memory::{Content, SimulatedFilesystem};
+use krabka_format_tests::platform::SimulatedPlatform;
 
 use crate::runs;
 
 /// Runs the command as a dry run, which must change nothing, and then for real. Both runs must end
 /// with the same exit code and for the same reason. Returns the exit code.
-fn dry_then_real(disk: &MemoryFilesystem, arguments: &[&str], what: &str) -> u8 {
+fn dry_then_real(disk: &SimulatedFilesystem, arguments: &[&str], what: &str) -> u8 {
     let before = disk.snapshot();
-    let mut dry = MemoryPlatform::new(disk);
+    let mut dry = SimulatedPlatform::new(disk);
     let code = dry.run(&[arguments, &["--dry-run"]].concat());
     assert_eq!(disk.snapshot(), before, "{what}");
     assert_eq!(disk.operations(), [""; 0], "{what}");
-    let mut real = MemoryPlatform::new(disk);
+    let mut real = SimulatedPlatform::new(disk);
     assert_eq!(real.run(arguments), code, "{what}: {:?}", real.stderr);
     assert_eq!(reason(&dry, code), reason(&real, code), "{what}");
     code
@@ -22,7 +22,7 @@ fn dry_then_real(disk: &MemoryFilesystem, arguments: &[&str], what: &str) -> u8 
 
 /// Returns the lines that say why a run failed: the last line, and with exit code 4 also the line
 /// before it.
-fn reason(platform: &MemoryPlatform, code: u8) -> Vec<&str> {
+fn reason(platform: &SimulatedPlatform, code: u8) -> Vec<&str> {
     let lines = match code {
         0 => 0,
         4 => 2,
@@ -33,7 +33,7 @@ fn reason(platform: &MemoryPlatform, code: u8) -> Vec<&str> {
 }
 
 /// Returns the directories of a disk.
-fn directories(disk: &MemoryFilesystem) -> Vec<String> {
+fn directories(disk: &SimulatedFilesystem) -> Vec<String> {
     let contents = disk.contents().into_iter();
     let directories = contents.filter(|(_, content)| *content == Content::Directory);
     directories.map(|(path, _)| path).collect()
@@ -92,7 +92,7 @@ fn counts_the_free_space_that_each_directory_reports() {
         let disk = runs::with_directories(&["/d1", "/d2"])
             .free_space("/d1", room(d1))
             .free_space("/d2", room(d2));
-        let mut platform = MemoryPlatform::new(&disk);
+        let mut platform = SimulatedPlatform::new(&disk);
         let found = platform.run(&["--node-id=1", "--log-dir=/d1,/d2", "--dry-run"]);
         assert_eq!(found, code, "{d1} {d2}: {:?}", platform.stderr);
     }

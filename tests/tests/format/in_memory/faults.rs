@@ -3,8 +3,8 @@
 
 use krabka_format_core::filesystem::ErrorKind;
 use krabka_format_tests::interruptions::{Expected, check_each};
-use krabka_format_tests::memory::MemoryFilesystem;
-use krabka_format_tests::platform::MemoryPlatform;
+use krabka_format_tests::memory::SimulatedFilesystem;
+use krabka_format_tests::platform::SimulatedPlatform;
 
 use crate::runs::{self, marker};
 
@@ -18,7 +18,7 @@ fn slow_finishes_the_job_after_a_fault_at_any_step() {
 
 #[test]
 fn fails_if_a_formatted_directory_cannot_be_synced() {
-    let build = || MemoryFilesystem::new().file("/d1/meta.properties", marker(1));
+    let build = || SimulatedFilesystem::new().file("/d1/meta.properties", marker(1));
     let arguments = ["--node-id=1", "--log-dir=/d1"];
     for (step, operation, path) in [
         (0, "sync_file /d1/meta.properties", "/d1/meta.properties"),
@@ -28,7 +28,7 @@ fn fails_if_a_formatted_directory_cannot_be_synced() {
             let arguments: Vec<&str> = arguments.into_iter().chain(flag).collect();
             let disk = build();
             disk.fail_at(step, ErrorKind::InputOutput);
-            let mut platform = MemoryPlatform::new(&disk);
+            let mut platform = SimulatedPlatform::new(&disk);
             assert_eq!(platform.run(&arguments), 4, "{operation}");
             let message = format!("cannot sync {path}: input/output error");
             let retry = "A retry can help if the device recovers: check the system log.";
@@ -38,7 +38,7 @@ fn fails_if_a_formatted_directory_cannot_be_synced() {
 
             let disk = build();
             disk.fail_at(step, ErrorKind::ReadOnly);
-            let mut platform = MemoryPlatform::new(&disk);
+            let mut platform = SimulatedPlatform::new(&disk);
             assert_eq!(platform.run(&arguments), otherwise, "{operation}");
         }
     }
@@ -48,10 +48,10 @@ fn fails_if_a_formatted_directory_cannot_be_synced() {
 /// and a note says that directories cannot be synced.
 #[test]
 fn accepts_a_formatted_directory_that_may_not_be_opened() {
-    let disk = MemoryFilesystem::new().file("/d1/meta.properties", marker(1));
+    let disk = SimulatedFilesystem::new().file("/d1/meta.properties", marker(1));
     let before = disk.snapshot();
     disk.fail_at(1, ErrorKind::PermissionDenied);
-    let mut platform = MemoryPlatform::new(&disk);
+    let mut platform = SimulatedPlatform::new(&disk);
     let arguments = ["--node-id=1", "--log-dir=/d1", "--ignore-formatted"];
     assert_eq!(platform.run(&arguments), 0);
     assert_eq!(disk.steps().last().unwrap(), "sync /d1");
@@ -65,18 +65,18 @@ fn accepts_a_formatted_directory_that_may_not_be_opened() {
     assert_eq!(disk.snapshot(), before);
 
     // If the marker itself may not be opened, the run fails.
-    let disk = MemoryFilesystem::new().file("/d1/meta.properties", marker(1));
+    let disk = SimulatedFilesystem::new().file("/d1/meta.properties", marker(1));
     disk.fail_at(0, ErrorKind::PermissionDenied);
-    assert_eq!(MemoryPlatform::new(&disk).run(&arguments), 4);
+    assert_eq!(SimulatedPlatform::new(&disk).run(&arguments), 4);
 }
 
 #[test]
 fn prints_one_note_if_directories_cannot_be_synced() {
-    let disk = MemoryFilesystem::new()
+    let disk = SimulatedFilesystem::new()
         .directory("/d1")
         .directory("/d2")
         .without_directory_sync();
-    let mut platform = MemoryPlatform::new(&disk);
+    let mut platform = SimulatedPlatform::new(&disk);
     assert_eq!(
         platform.run(&["--node-id=1", "--log-dir=/d1,/d2", "--krabka-version=1.0"]),
         0

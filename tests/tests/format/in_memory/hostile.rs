@@ -1,8 +1,8 @@
 //! Hostile directory trees, entropy and clocks. A run never panics. If it is
 //! refused, it changes nothing.
 
-use krabka_format_tests::memory::MemoryFilesystem;
-use krabka_format_tests::platform::MemoryPlatform;
+use krabka_format_tests::memory::SimulatedFilesystem;
+use krabka_format_tests::platform::SimulatedPlatform;
 
 use crate::runs::marker;
 
@@ -24,9 +24,9 @@ const NAMES: [&str; 5] = [
 
 /// Runs the formatter on `disk`. Checks the exit code, and that nothing was
 /// changed. Returns standard error.
-fn refused(disk: &MemoryFilesystem, code: u8) -> Vec<String> {
+fn refused(disk: &SimulatedFilesystem, code: u8) -> Vec<String> {
     let before = disk.snapshot();
-    let mut platform = MemoryPlatform::new(disk);
+    let mut platform = SimulatedPlatform::new(disk);
     assert_eq!(platform.run(&ARGUMENTS), code, "{:?}", platform.stderr);
     assert_eq!(disk.snapshot(), before);
     assert_eq!(disk.operations(), [""; 0]);
@@ -36,8 +36,8 @@ fn refused(disk: &MemoryFilesystem, code: u8) -> Vec<String> {
     platform.stderr
 }
 
-fn crowded() -> MemoryFilesystem {
-    MemoryFilesystem::new().empty_files((0..5000).map(|number| format!("/d1/{number:04}")))
+fn crowded() -> SimulatedFilesystem {
+    SimulatedFilesystem::new().empty_files((0..5000).map(|number| format!("/d1/{number:04}")))
 }
 
 #[test]
@@ -60,7 +60,7 @@ fn keeps_the_leftovers_in_a_crowded_directory() {
 
 #[test]
 fn escapes_names() {
-    let disk = MemoryFilesystem::new()
+    let disk = SimulatedFilesystem::new()
         .file("/d1/a\nb", "")
         .file("/d1/\u{1b}[2J", "")
         .file("/d1/\u{9b}\u{7f}", "");
@@ -70,7 +70,7 @@ fn escapes_names() {
     for shown in ["a\\nb", "\\u{1b}[2J", "\\u{9b}\\u{7f}"] {
         assert!(line.contains(shown), "{line}");
     }
-    let mut platform = MemoryPlatform::new(&disk);
+    let mut platform = SimulatedPlatform::new(&disk);
     platform.run(&["--node-id=1", "--log-dir=/new\n\u{1b}c"]);
     assert_eq!(
         platform.stdout[0],
@@ -82,7 +82,7 @@ fn escapes_names() {
 fn refuses_a_symbolic_link_with_a_name_of_the_formatter() {
     for name in NAMES {
         for target in ["/elsewhere", "/elsewhere/file", "nowhere", name] {
-            let disk = MemoryFilesystem::new()
+            let disk = SimulatedFilesystem::new()
                 .file("/elsewhere/file", "precious")
                 .link(&format!("/d1/{name}"), target);
             let [line] = &refused(&disk, 3)[..] else {
@@ -100,7 +100,7 @@ fn refuses_a_symbolic_link_with_a_name_of_the_formatter() {
 #[test]
 fn refuses_a_link_in_place_of_the_zero_checkpoint() {
     let checkpoint = "/d1/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint";
-    let disk = MemoryFilesystem::new()
+    let disk = SimulatedFilesystem::new()
         .file("/elsewhere/file", "precious")
         .link(checkpoint, "/elsewhere/file");
     let [line] = &refused(&disk, 3)[..] else {
@@ -113,11 +113,11 @@ fn refuses_a_link_in_place_of_the_zero_checkpoint() {
 fn refuses_entries_of_the_wrong_type() {
     for name in NAMES {
         let path = format!("/d1/{name}");
-        let mut disks = vec![MemoryFilesystem::new().fifo(&path)];
+        let mut disks = vec![SimulatedFilesystem::new().fifo(&path)];
         if name == "__cluster_metadata-0" {
-            disks.push(MemoryFilesystem::new().file(&path, ""));
+            disks.push(SimulatedFilesystem::new().file(&path, ""));
         } else {
-            disks.push(MemoryFilesystem::new().directory(&path));
+            disks.push(SimulatedFilesystem::new().directory(&path));
         }
         for disk in disks {
             let lines = refused(&disk, 3);
@@ -128,7 +128,7 @@ fn refuses_entries_of_the_wrong_type() {
 
 #[test]
 fn never_clears_the_metadata_log_of_a_running_node() {
-    let disk = MemoryFilesystem::new()
+    let disk = SimulatedFilesystem::new()
         .file("/d1/bootstrap.json", "")
         .file(
             "/d1/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint",
@@ -147,7 +147,7 @@ fn never_clears_the_metadata_log_of_a_running_node() {
 /// Only the first entries of a directory are listed, and `.lock` may not be among them.
 #[test]
 fn finds_a_running_broker_with_many_partitions() {
-    let mut disk = MemoryFilesystem::new().file("/d1/.lock", "");
+    let mut disk = SimulatedFilesystem::new().file("/d1/.lock", "");
     for number in 0..200 {
         disk = disk.directory(&format!("/d1/orders-{number}"));
     }
@@ -171,7 +171,7 @@ fn refuses_an_invalid_marker() {
         (nul, "cannot read /d1/meta.properties: "),
         (Vec::new(), "cannot read /d1/meta.properties: "),
     ] {
-        let disk = MemoryFilesystem::new().file("/d1/meta.properties", bytes);
+        let disk = SimulatedFilesystem::new().file("/d1/meta.properties", bytes);
         let [line, refusal] = &refused(&disk, 3)[..] else {
             panic!("there are not two lines")
         };
@@ -179,25 +179,25 @@ fn refuses_an_invalid_marker() {
         assert!(refusal.ends_with("/d1. Cannot continue."), "{refusal}");
     }
     // A marker of the maximum size is read.
-    let disk = MemoryFilesystem::new().file("/d1/meta.properties", padded);
-    let mut platform = MemoryPlatform::new(&disk);
+    let disk = SimulatedFilesystem::new().file("/d1/meta.properties", padded);
+    let mut platform = SimulatedPlatform::new(&disk);
     assert_eq!(platform.run(&ARGUMENTS), 3);
     assert!(platform.stderr[0].contains("is already formatted"));
 }
 
 #[test]
 fn fails_if_entropy_fails_or_repeats_itself() {
-    let two = || MemoryFilesystem::new().directory("/d1").directory("/d2");
+    let two = || SimulatedFilesystem::new().directory("/d1").directory("/d2");
     let arguments = ["--node-id=1", "--log-dir=/d1,/d2"];
     for (platform, disk, cause) in [
         {
             let disk = two();
-            let platform = MemoryPlatform::new(&disk).without_entropy("no\nluck");
+            let platform = SimulatedPlatform::new(&disk).without_entropy("no\nluck");
             (platform, disk, "no random bytes: no\\nluck")
         },
         {
             let disk = two();
-            let platform = MemoryPlatform::new(&disk).repeating([7; 16]);
+            let platform = SimulatedPlatform::new(&disk).repeating([7; 16]);
             (platform, disk, "the random source gave only unusable ids")
         },
     ] {
@@ -215,8 +215,8 @@ fn fails_if_entropy_fails_or_repeats_itself() {
 
 #[test]
 fn needs_no_entropy_if_all_ids_are_given() {
-    let disk = MemoryFilesystem::new().directory("/d1");
-    let mut platform = MemoryPlatform::new(&disk).without_entropy("none");
+    let disk = SimulatedFilesystem::new().directory("/d1");
+    let mut platform = SimulatedPlatform::new(&disk).without_entropy("none");
     let id = "AQIDBAUGBwgJCgsMDQ4PEA";
     let given = [
         "--node-id=1",
@@ -246,13 +246,13 @@ fn accepts_any_time() {
         (253_402_300_800_000, last),
         (i64::MAX, last),
     ] {
-        let disk = MemoryFilesystem::new().directory("/d1");
-        let mut platform = MemoryPlatform::new(&disk).at(now_ms);
+        let disk = SimulatedFilesystem::new().directory("/d1");
+        let mut platform = SimulatedPlatform::new(&disk).at(now_ms);
         assert_eq!(platform.run(&ARGUMENTS), 0, "{now_ms}");
         let text = String::from_utf8(disk.bytes("/d1/meta.properties").unwrap()).unwrap();
         assert_eq!(text.lines().nth(1), Some(date), "{now_ms}");
         assert_eq!(
-            MemoryPlatform::new(&disk).run(&ARGUMENTS),
+            SimulatedPlatform::new(&disk).run(&ARGUMENTS),
             3,
             "the marker is invalid"
         );

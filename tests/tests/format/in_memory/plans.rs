@@ -4,15 +4,15 @@
 //! Nothing is synced twice in a row.
 
 use krabka_format_tests::interruptions::{Expected, Run};
-use krabka_format_tests::memory::MemoryFilesystem;
-use krabka_format_tests::platform::MemoryPlatform;
+use krabka_format_tests::memory::SimulatedFilesystem;
+use krabka_format_tests::platform::SimulatedPlatform;
 
 use crate::runs;
 
 /// Returns the operations of a run, without the sizes of files.
 fn operations(run: &Run) -> Vec<String> {
-    let disk: MemoryFilesystem = (run.build)();
-    let code = MemoryPlatform::new(&disk).run(&run.arguments());
+    let disk: SimulatedFilesystem = (run.build)();
+    let code = SimulatedPlatform::new(&disk).run(&run.arguments());
     assert_eq!(code, 0, "{}", run.name);
     disk.operations()
         .iter()

@@ -3,8 +3,8 @@
 //! directories.
 
 use krabka_format_core::filesystem::{ErrorKind, Filesystem as _, Operation, Readers};
-use krabka_format_tests::memory::MemoryFilesystem;
-use krabka_format_tests::platform::MemoryPlatform;
+use krabka_format_tests::memory::SimulatedFilesystem;
+use krabka_format_tests::platform::SimulatedPlatform;
 
 use crate::runs::marker;
 
@@ -12,17 +12,17 @@ use crate::runs::marker;
 /// advice about a retry may follow the message.
 type Refusal = (
     &'static str,
-    fn() -> MemoryFilesystem,
+    fn() -> SimulatedFilesystem,
     &'static [&'static str],
     u8,
     &'static str,
 );
 
-fn disk() -> MemoryFilesystem {
-    MemoryFilesystem::new().directory("/d1")
+fn disk() -> SimulatedFilesystem {
+    SimulatedFilesystem::new().directory("/d1")
 }
 
-fn formatted() -> MemoryFilesystem {
+fn formatted() -> SimulatedFilesystem {
     disk().file("/d2/meta.properties", marker(2))
 }
 
@@ -160,7 +160,7 @@ fn changes_nothing_in_a_refused_run() {
     for (name, build, arguments, code, message) in REFUSALS {
         let disk = build();
         let before = disk.snapshot();
-        let mut platform = MemoryPlatform::new(&disk);
+        let mut platform = SimulatedPlatform::new(&disk);
         let found = platform.run(&with_node_id(arguments));
         let mut lines = platform.stderr.iter().rev();
         let last = lines
@@ -185,7 +185,7 @@ fn changes_nothing_in_a_refused_run() {
 fn changes_nothing_over_formatted_directories_and_exits_0() {
     let disk = formatted().file("/d1/meta.properties", marker(1));
     let before = disk.snapshot();
-    let mut platform = MemoryPlatform::new(&disk);
+    let mut platform = SimulatedPlatform::new(&disk);
     assert_eq!(platform.run(&["--node-id=1", "--log-dir=/d1,/d2", "-g"]), 0);
     assert_eq!(
         platform.stdout.last().unwrap(),
@@ -208,7 +208,7 @@ fn does_not_even_sync_in_a_dry_run() {
     for build in [disk, formatted] {
         let disk = build();
         let before = disk.snapshot();
-        MemoryPlatform::new(&disk).run(&["--node-id=1", "--log-dir=/d1,/d2,/new", "--dry-run"]);
+        SimulatedPlatform::new(&disk).run(&["--node-id=1", "--log-dir=/d1,/d2,/new", "--dry-run"]);
         assert_eq!(disk.snapshot(), before);
         assert_eq!(disk.operations(), [""; 0]);
     }
@@ -229,7 +229,7 @@ fn fails_if_a_data_directory_cannot_be_inspected() {
                 .directory("/d3")
                 .inaccessible(inaccessible, kind.clone());
             let before = disk.snapshot();
-            let mut platform = MemoryPlatform::new(&disk);
+            let mut platform = SimulatedPlatform::new(&disk);
             let code = platform.run(&["--node-id=1", "--log-dir=/d1,/d2,/d3"]);
             assert_eq!(code, 4, "{inaccessible}: {kind}: {:?}", platform.stderr);
             let [cause, retry] = platform.stderr.as_slice() else {
@@ -255,7 +255,7 @@ fn leaves_out_a_data_directory_that_cannot_be_read() {
         };
         for inaccessible in ["/d2/meta.properties", "/d2"] {
             let disk = build().inaccessible(inaccessible, kind.clone());
-            let mut platform = MemoryPlatform::new(&disk);
+            let mut platform = SimulatedPlatform::new(&disk);
             let code = platform.run(&[
                 "--node-id=1",
                 "--log-dir=/d1,/d2,/d3",
@@ -276,7 +276,7 @@ fn leaves_out_a_data_directory_that_cannot_be_read() {
             assert!(elsewhere, "{:?}", disk.operations());
 
             let disk = build().inaccessible(inaccessible, kind.clone());
-            let mut platform = MemoryPlatform::new(&disk);
+            let mut platform = SimulatedPlatform::new(&disk);
             assert_eq!(platform.run(&["--node-id=1", "--log-dir=/d2,/d1"]), 3);
             assert_eq!(disk.operations(), [""; 0]);
         }
@@ -287,15 +287,15 @@ fn leaves_out_a_data_directory_that_cannot_be_read() {
 /// The run must not report a state that mixes the results of both reads.
 #[test]
 fn reports_a_directory_as_formatted_if_it_is_published_meanwhile() {
-    let publish = |disk: &MemoryFilesystem| {
+    let publish = |disk: &SimulatedFilesystem| {
         let d1 = disk.open("/d1").unwrap().directory;
         d1.create_file("meta.properties", &marker(1), Readers::Everybody)
             .unwrap();
     };
     for (flag, code) in [(None, 3), (Some("--ignore-formatted"), 0)] {
-        let disk = MemoryFilesystem::new().directory("/d1");
+        let disk = SimulatedFilesystem::new().directory("/d1");
         disk.meanwhile(Operation::List, publish);
-        let mut platform = MemoryPlatform::new(&disk);
+        let mut platform = SimulatedPlatform::new(&disk);
         let arguments: Vec<&str> = ["--node-id=1", "--log-dir=/d1"]
             .into_iter()
             .chain(flag)
@@ -313,19 +313,19 @@ fn reports_a_directory_as_formatted_if_it_is_published_meanwhile() {
 /// directory. The answer must be the same as if the other run had ended before this run began.
 #[test]
 fn refuses_a_metadata_log_that_appears_after_the_survey() {
-    let format = |disk: &MemoryFilesystem| {
-        let mut other = MemoryPlatform::new(disk).seeded(7);
+    let format = |disk: &SimulatedFilesystem| {
+        let mut other = SimulatedPlatform::new(disk).seeded(7);
         let code = other.run(&["--node-id=1", "--log-dir=/d1", "-N"]);
         assert_eq!(code, 0, "{:?}", other.stderr);
     };
     for is_raced in [false, true] {
-        let disk = MemoryFilesystem::new().directory("/d1").directory("/d2");
+        let disk = SimulatedFilesystem::new().directory("/d1").directory("/d2");
         if is_raced {
             disk.meanwhile(Operation::Lock, format);
         } else {
             format(&disk);
         }
-        let mut platform = MemoryPlatform::new(&disk);
+        let mut platform = SimulatedPlatform::new(&disk);
         let code = platform.run(&["--node-id=1", "--log-dir=/d2,/d1", "-g"]);
         assert_eq!(code, 3, "{is_raced}: {:?}", platform.stderr);
         assert_eq!(
@@ -344,7 +344,7 @@ fn refuses_a_metadata_log_that_appears_after_the_survey() {
 /// unfinished run. The other run also locks the directory.
 #[test]
 fn reports_the_lock_if_the_metadata_log_is_removed_meanwhile() {
-    let clear = |disk: &MemoryFilesystem| {
+    let clear = |disk: &SimulatedFilesystem| {
         let d2 = disk.open("/d2").unwrap().directory;
         d2.remove_directory("__cluster_metadata-0").unwrap();
         let other = disk.for_process(7).open("/d2").unwrap().directory;
@@ -352,13 +352,13 @@ fn reports_the_lock_if_the_metadata_log_is_removed_meanwhile() {
         // The other run keeps the lock until its process ends.
         std::mem::forget(other);
     };
-    let disk = MemoryFilesystem::new()
+    let disk = SimulatedFilesystem::new()
         .directory("/d1")
         .directory("/d2/__cluster_metadata-0");
     // The next directory that is opened by its name is the directory of the
     // metadata log.
     disk.meanwhile(Operation::Open, clear);
-    let mut platform = MemoryPlatform::new(&disk);
+    let mut platform = SimulatedPlatform::new(&disk);
     let code = platform.run(&["--node-id=1", "--log-dir=/d1,/d2"]);
     assert_eq!(code, 4, "{:?}", platform.stderr);
     assert_eq!(
@@ -373,14 +373,14 @@ fn reports_the_lock_if_the_metadata_log_is_removed_meanwhile() {
 /// The user loses the permission after the survey.
 #[test]
 fn fails_if_a_directory_becomes_unreadable_before_it_is_locked() {
-    let deny = |disk: &MemoryFilesystem| {
+    let deny = |disk: &SimulatedFilesystem| {
         drop(disk.clone().denied("/d2"));
     };
     for directories in ["--log-dir=/d1,/d2", "--log-dir=/d2,/d1"] {
-        let disk = MemoryFilesystem::new().directory("/d1").directory("/d2");
+        let disk = SimulatedFilesystem::new().directory("/d1").directory("/d2");
         let before = disk.contents();
         disk.meanwhile(Operation::Lock, deny);
-        let mut platform = MemoryPlatform::new(&disk);
+        let mut platform = SimulatedPlatform::new(&disk);
         assert_eq!(platform.run(&["--node-id=1", directories]), 4);
         assert_eq!(
             platform.stderr,

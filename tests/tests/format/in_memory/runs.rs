@@ -3,8 +3,8 @@
 use krabka_format_core::ids::{ClusterId, DirectoryId, NodeId, Uuid};
 use krabka_format_core::meta_properties::MetaProperties;
 use krabka_format_tests::interruptions::Run;
-use krabka_format_tests::memory::MemoryFilesystem;
-use krabka_format_tests::platform::{FIXED_MS, MemoryPlatform};
+use krabka_format_tests::memory::SimulatedFilesystem;
+use krabka_format_tests::platform::{FIXED_MS, SimulatedPlatform};
 
 /// The cluster of the directories that are formatted before a run.
 pub(crate) const CLUSTER: [u8; 16] = *b"\x10cluster\x40\0\x80\0....";
@@ -26,22 +26,22 @@ pub(crate) fn marker(number: u8) -> Vec<u8> {
 }
 
 /// Creates a disk with foreign files beside the log directories.
-fn disk() -> MemoryFilesystem {
-    MemoryFilesystem::new()
+fn disk() -> SimulatedFilesystem {
+    SimulatedFilesystem::new()
         .file("/neighbour/data", "not ours")
         .file("/d10/meta.properties.tmp", "nor this")
 }
 
-pub(crate) fn with_directories(paths: &[&str]) -> MemoryFilesystem {
+pub(crate) fn with_directories(paths: &[&str]) -> SimulatedFilesystem {
     paths.iter().fold(disk(), |disk, path| disk.directory(path))
 }
 
-fn two() -> MemoryFilesystem {
+fn two() -> SimulatedFilesystem {
     with_directories(&["/d1", "/d2"])
 }
 
 /// Adds every file of an unfinished run, some of them incomplete.
-pub(crate) fn unfinished(disk: MemoryFilesystem, path: &str) -> MemoryFilesystem {
+pub(crate) fn unfinished(disk: SimulatedFilesystem, path: &str) -> SimulatedFilesystem {
     disk.file(&format!("{path}/bootstrap.json"), "{\n")
         .file(&format!("{path}/bootstrap.records.bin"), "")
         .file(&format!("{path}/meta.properties.tmp"), "#\n#Tue")
@@ -52,7 +52,7 @@ pub(crate) fn unfinished(disk: MemoryFilesystem, path: &str) -> MemoryFilesystem
 }
 
 /// Adds a formatted data directory that has data.
-fn formatted(disk: MemoryFilesystem, path: &str, number: u8) -> MemoryFilesystem {
+fn formatted(disk: SimulatedFilesystem, path: &str, number: u8) -> SimulatedFilesystem {
     disk.file(&format!("{path}/meta.properties"), marker(number))
         .file(&format!("{path}/topic-0/00000000000000000000.log"), "data")
 }
@@ -116,7 +116,7 @@ pub(crate) fn of_both_programs() -> Vec<Run> {
 
 fn run(
     name: &'static str,
-    build: fn() -> MemoryFilesystem,
+    build: fn() -> SimulatedFilesystem,
     arguments: &'static [&'static str],
     directories: &'static [&'static str],
 ) -> Run {
@@ -439,14 +439,14 @@ fn for_kafka() -> [Run; 4] {
 
 /// Returns the disk after a run that was killed before the step `line`. The
 /// machine kept running, so unsynced changes are still pending.
-fn killed_before(arguments: &[&str], line: &str) -> MemoryFilesystem {
+fn killed_before(arguments: &[&str], line: &str) -> SimulatedFilesystem {
     let arguments: Vec<&str> = ["--node-id=1"].iter().chain(arguments).copied().collect();
     let whole = disk();
-    assert_eq!(MemoryPlatform::new(&whole).run(&arguments), 0);
+    assert_eq!(SimulatedPlatform::new(&whole).run(&arguments), 0);
     let step = whole.steps().iter().position(|step| step == line);
     let killed = disk();
     killed.crash_at(step.unwrap_or_else(|| panic!("no step is {line}")));
-    assert_eq!(MemoryPlatform::new(&killed).run(&arguments), 4);
+    assert_eq!(SimulatedPlatform::new(&killed).run(&arguments), 4);
     killed.revive();
     killed
 }

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use krabka_format_core::filesystem::ErrorKind;
 use krabka_format_tests::interruptions::{Expected, check_durable, check_end, states};
-use krabka_format_tests::memory::MemoryFilesystem;
-use krabka_format_tests::platform::MemoryPlatform;
+use krabka_format_tests::memory::SimulatedFilesystem;
+use krabka_format_tests::platform::SimulatedPlatform;
 
 use crate::runs;
 
@@ -186,7 +186,7 @@ fn syncs_a_directory_that_a_failed_run_published() {
     let arguments = ["--node-id=1", "--log-dir=/d1"];
     for syncs_directories in [true, false] {
         let build = || {
-            let disk = MemoryFilesystem::new().directory("/d1");
+            let disk = SimulatedFilesystem::new().directory("/d1");
             if syncs_directories {
                 disk
             } else {
@@ -197,12 +197,12 @@ fn syncs_a_directory_that_a_failed_run_published() {
         // needs the sync of the directory.
         let needed = [!syncs_directories, syncs_directories];
         let whole = build();
-        assert_eq!(MemoryPlatform::new(&whole).run(&arguments), 0);
+        assert_eq!(SimulatedPlatform::new(&whole).run(&arguments), 0);
         let steps = whole.steps().len();
         for skipped in [None, Some(0), Some(1)] {
             let disk = build();
             disk.fail_at(steps - 1, ErrorKind::InputOutput);
-            assert_eq!(MemoryPlatform::new(&disk).run(&arguments), 4);
+            assert_eq!(SimulatedPlatform::new(&disk).run(&arguments), 4);
             assert!(
                 check_durable(&disk).is_err(),
                 "the first run left a durable disk"
@@ -210,7 +210,7 @@ fn syncs_a_directory_that_a_failed_run_published() {
             if let Some(skipped) = skipped {
                 disk.skip_at(steps + skipped);
             }
-            assert_eq!(MemoryPlatform::new(&disk).run(&arguments), 3);
+            assert_eq!(SimulatedPlatform::new(&disk).run(&arguments), 3);
             let holds = skipped.is_none_or(|skipped| !needed[skipped]);
             assert_eq!(check_durable(&disk).is_ok(), holds, "{skipped:?}");
         }

@@ -7,7 +7,7 @@ use krabka_format_core::ExitCode;
 use krabka_format_core::format::{self, Plan};
 use krabka_format_core::log_directories::{Progress, Step, apply, confirm, observe};
 use krabka_format_tests::interruptions::Expected;
-use krabka_format_tests::memory::{Contents, CrashState, MemoryFilesystem};
+use krabka_format_tests::memory::{Contents, CrashState, SimulatedFilesystem};
 use krabka_format_tests::platform::{Counting, FIXED_MS};
 
 use crate::runs;
@@ -74,7 +74,7 @@ const PARTITION: &str = "__cluster_metadata-0";
 /// the exit code.
 fn run_swapped(
     expected: &Expected,
-    disk: &MemoryFilesystem,
+    disk: &SimulatedFilesystem,
     swapped: Option<(usize, usize)>,
 ) -> Result<Plan, ExitCode> {
     let request = expected.invocation.settings.clone().check().unwrap();

@@ -5,8 +5,8 @@ use std::collections::BTreeSet;
 use krabka_format_tests::interruptions::{
     Expected, check_each, check_end, copy, crash_again, is_formatted, states,
 };
-use krabka_format_tests::memory::{CrashState, MemoryFilesystem};
-use krabka_format_tests::platform::{MemoryPlatform, invocation};
+use krabka_format_tests::memory::{CrashState, SimulatedFilesystem};
+use krabka_format_tests::platform::{SimulatedPlatform, invocation};
 use serde_json::Value;
 
 use super::runs::{self, ZERO_CHECKPOINT, log_of};
@@ -65,7 +65,7 @@ fn slow_finishes_the_restore_after_a_kill_and_then_a_power_cut() {
             for step in [killed, cut] {
                 disk.revive();
                 disk.crash_at(step);
-                MemoryPlatform::new(&disk).execute(&expected.invocation);
+                SimulatedPlatform::new(&disk).execute(&expected.invocation);
             }
             for state in disk.crash_states_up_to(4) {
                 if met.insert(state.disk.contents()) {
@@ -104,7 +104,7 @@ fn no_other_run_touches_half_a_log() {
         for state in half_logs(&expected) {
             for other in &others {
                 let disk = copy(&state.disk);
-                let mut platform = MemoryPlatform::new(&disk);
+                let mut platform = SimulatedPlatform::new(&disk);
                 assert_eq!(platform.execute(other), 3, "{}", state.id);
                 assert_eq!(disk.steps(), [""; 0], "{}", state.id);
                 let refusal = platform.stderr.join("\n");
@@ -123,8 +123,8 @@ fn no_other_run_touches_half_a_log() {
     assert!(tried > 100, "{tried}");
 }
 
-fn answer(disk: &MemoryFilesystem, arguments: &[&str]) -> Value {
-    let mut platform = MemoryPlatform::new(disk);
+fn answer(disk: &SimulatedFilesystem, arguments: &[&str]) -> Value {
+    let mut platform = SimulatedPlatform::new(disk);
     assert_eq!(platform.run(arguments), 3, "{:?}", platform.stdout);
     serde_json::from_str(&platform.stdout.concat()).unwrap()
 }
@@ -170,7 +170,7 @@ fn publishes_no_log_that_was_written_wrongly() {
         for (step, line) in writes {
             let disk = (expected.run.build)();
             disk.skip_at(step);
-            let mut platform = MemoryPlatform::new(&disk);
+            let mut platform = SimulatedPlatform::new(&disk);
             assert_eq!(platform.execute(&expected.invocation), 4, "{line}");
             let printed = platform.stderr.join("\n");
             assert!(printed.contains("failed verification"), "{printed}");

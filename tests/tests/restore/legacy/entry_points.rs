@@ -6,7 +6,7 @@ use krabka_format_cli::{Inputs, prepare, run_init};
 use krabka_format_core::format::{self, RunOptions, Settings};
 use krabka_format_core::ids::NodeId;
 use krabka_format_core::{Code, ExitCode, restore};
-use krabka_format_tests::platform::{MemoryPlatform, invocation};
+use krabka_format_tests::platform::{SimulatedPlatform, invocation};
 
 use super::runs::ONE_DIRECTORY;
 
@@ -19,7 +19,7 @@ fn the_init_program_points_to_the_full_one() {
         ..Inputs::default()
     };
     let mut lines = Vec::new();
-    let code = run_init(&inputs, &mut MemoryPlatform::new(&disk), &mut lines);
+    let code = run_init(&inputs, &mut SimulatedPlatform::new(&disk), &mut lines);
     assert_eq!(code, ExitCode::Usage);
     assert!(lines[0].text().contains("without -init"), "{lines:?}");
     assert_eq!(disk.steps(), [""; 0]);
@@ -28,7 +28,7 @@ fn the_init_program_points_to_the_full_one() {
 #[test]
 fn a_plain_format_refuses_the_request_of_a_restore() {
     let disk = (ONE_DIRECTORY.build)();
-    let platform = &mut MemoryPlatform::new(&disk);
+    let platform = &mut SimulatedPlatform::new(&disk);
     let typed = invocation(&ONE_DIRECTORY.arguments());
     let prepared = prepare(&typed, Vec::new(), platform).unwrap();
     for request in [prepared.request, typed.settings.check().unwrap()] {
@@ -44,7 +44,7 @@ fn the_library_restores_no_directory_of_krabka() {
     let log = invocation(&ONE_DIRECTORY.arguments()).restore.unwrap();
     let request = Settings::new(["/d1"], NodeId::new(1).unwrap());
     let (request, options) = (request.check().unwrap(), RunOptions::default());
-    let platform = &mut MemoryPlatform::new(&disk);
+    let platform = &mut SimulatedPlatform::new(&disk);
     let failed = restore::run(&request, &log, &options, platform, &mut |_| {}, &|_| {});
     assert_eq!(failed.unwrap_err().error.code(), Code::Usage);
     assert_eq!(disk.steps(), [""; 0]);

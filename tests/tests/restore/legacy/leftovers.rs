@@ -1,8 +1,8 @@
 //! Tests which files `--restore-from` treats as leftovers of an interrupted run, and which it must
 //! keep (INV-3).
 
-use krabka_format_tests::memory::MemoryFilesystem;
-use krabka_format_tests::platform::MemoryPlatform;
+use krabka_format_tests::memory::SimulatedFilesystem;
+use krabka_format_tests::platform::SimulatedPlatform;
 
 use super::runs::{ONE_DIRECTORY, log_of};
 
@@ -10,8 +10,8 @@ const COMMENT: &str = "#restored from a metadata log\n";
 const MARKER: &str = "/d1/meta.properties.tmp";
 const SEGMENT: &str = "/d1/__cluster_metadata-0/00000000000000000000.log";
 
-fn restore(disk: &MemoryFilesystem) -> u8 {
-    MemoryPlatform::new(disk).run(&ONE_DIRECTORY.arguments())
+fn restore(disk: &SimulatedFilesystem) -> u8 {
+    SimulatedPlatform::new(disk).run(&ONE_DIRECTORY.arguments())
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::sync::LazyLock;
 
 use krabka_format_tests::golden;
 use krabka_format_tests::interruptions::Run;
-use krabka_format_tests::memory::{Content, Contents, MemoryFilesystem};
+use krabka_format_tests::memory::{Content, Contents, SimulatedFilesystem};
 use krabka_format_tests::tree::Tree;
 use krabka_format_tests::used_disks::killed_cluster;
 
@@ -41,7 +41,7 @@ fn quorum(name: &str) -> Tree {
 
 /// Adds the files of a directory, without partitions, indexes and deleted files: each state of the
 /// suites is a copy of the whole disk.
-fn with(disk: MemoryFilesystem, tree: &Tree, from: &str, to: &str) -> MemoryFilesystem {
+fn with(disk: SimulatedFilesystem, tree: &Tree, from: &str, to: &str) -> SimulatedFilesystem {
     tree.paths().into_iter().fold(disk, |disk, path| {
         let Some((name, bytes)) = path.strip_prefix(from).zip(tree.bytes(path)) else {
             return disk;
@@ -61,8 +61,8 @@ fn with(disk: MemoryFilesystem, tree: &Tree, from: &str, to: &str) -> MemoryFile
     })
 }
 
-fn source(tree: &Tree, from: &str) -> MemoryFilesystem {
-    with(MemoryFilesystem::new(), tree, from, "/old")
+fn source(tree: &Tree, from: &str) -> SimulatedFilesystem {
+    with(SimulatedFilesystem::new(), tree, from, "/old")
 }
 
 pub(super) const ONE_DIRECTORY: Run = Run {
@@ -142,7 +142,7 @@ pub(super) const ALL: [Run; 4] = [
 ];
 
 /// Returns the files in the metadata log of `/d1`.
-pub(super) fn log_of(disk: &MemoryFilesystem) -> Contents {
+pub(super) fn log_of(disk: &SimulatedFilesystem) -> Contents {
     let mut log = disk.contents();
     log.retain(|path, content| {
         path.starts_with("/d1/__cluster_metadata-0/") && matches!(content, Content::File(_))

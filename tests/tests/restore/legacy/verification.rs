@@ -7,7 +7,7 @@ use krabka_format_cli::prepare;
 use krabka_format_core::Code;
 use krabka_format_core::records::crc32c;
 use krabka_format_disks::restore::legacy;
-use krabka_format_tests::platform::{MemoryPlatform, invocation};
+use krabka_format_tests::platform::{SimulatedPlatform, invocation};
 
 use super::runs::{TWO_DIRECTORIES, log_of};
 
@@ -18,7 +18,7 @@ const COPIED: usize = 1;
 /// Returns the text of the refusal.
 fn refusal(segment: usize, change: fn(&mut [u8])) -> String {
     let disk = (TWO_DIRECTORIES.build)();
-    let platform = &mut MemoryPlatform::new(&disk);
+    let platform = &mut SimulatedPlatform::new(&disk);
     let typed = invocation(&TWO_DIRECTORIES.arguments());
     let prepared = prepare(&typed, Vec::new(), platform).unwrap();
     let is_changed = Cell::new(false);
