@@ -22,7 +22,7 @@ use crate::properties::server_properties::ServerProperties;
 
 impl Refusal {
     /// Attaches a line number to the refusal.
-    #[deprecated(note = "use `ConfigFinding`")]
+    #[deprecated(since = "0.3.0", note = "use `ConfigFinding`")]
     pub fn in_line(self, line: usize) -> RefusedLine {
         RefusedLine {
             line,
@@ -33,7 +33,7 @@ impl Refusal {
 
 impl Entry {
     /// Creates an entry.
-    #[deprecated(note = "use `at`")]
+    #[deprecated(since = "0.3.0", note = "use `at`")]
     pub const fn new(line: usize, key: String, value: Option<Zeroizing<String>>) -> Self {
         Self::at(Place::Numbered(line), key, value)
     }
@@ -41,7 +41,7 @@ impl Entry {
 
 impl Variable {
     /// Creates a variable.
-    #[deprecated(note = "use `at`")]
+    #[deprecated(since = "0.3.0", note = "use `at`")]
     pub const fn new(line: usize, name: String, value: Option<Zeroizing<String>>) -> Self {
         Self::at(Place::Numbered(line), name, value)
     }
@@ -49,7 +49,7 @@ impl Variable {
 
 impl<'a> Container<'a> {
     /// Creates a container that has only these variables, and whose files cannot be read.
-    #[deprecated(note = "use `at`")]
+    #[deprecated(since = "0.3.0", note = "use `at`")]
     pub const fn new(line: usize, variables: &'a [Variable]) -> Self {
         Self {
             line,
@@ -59,7 +59,7 @@ impl<'a> Container<'a> {
 }
 
 /// Simulates an image's start script, up to the point where it starts Kafka.
-#[deprecated(note = "use `run_script`")]
+#[deprecated(since = "0.3.0", note = "use `run_script`")]
 pub fn translate(
     image: Image,
     dialect: Dialect,
@@ -79,7 +79,7 @@ pub fn translate(
 
 impl<'a> ServerProperties<'a> {
     /// Parses the bytes of a file as `java.util.Properties` does. `path` is only for messages.
-    #[deprecated(note = "use `of_file`")]
+    #[deprecated(since = "0.3.0", note = "use `of_file`")]
     pub fn parse(
         path: &str,
         bytes: Vec<u8>,
@@ -90,13 +90,13 @@ impl<'a> ServerProperties<'a> {
     }
 
     /// Creates a configuration from entries. The last entry for a key wins.
-    #[deprecated(note = "use `of_keys`")]
+    #[deprecated(since = "0.3.0", note = "use `of_keys`")]
     pub fn of_entries(entries: Vec<Entry>, dialect: Dialect, sources: &'a dyn Sources) -> Self {
         Self::of_keys(Place::Numbered(1), entries, dialect, sources)
     }
 
     /// Returns the notes on the values that have been read so far.
-    #[deprecated(note = "use `into_findings`")]
+    #[deprecated(since = "0.3.0", note = "use `into_findings`")]
     pub fn into_notes(self) -> Vec<ValueNote> {
         let note = |finding: ConfigFinding| ValueNote {
             line: finding.place().number(),
@@ -108,7 +108,7 @@ impl<'a> ServerProperties<'a> {
 
 impl Cluster {
     /// Adds the file of a node, or the reason why it cannot be read.
-    #[deprecated(note = "use `add_file`")]
+    #[deprecated(since = "0.3.0", note = "use `add_file`")]
     pub fn add(&mut self, path: &str, file: Result<ServerProperties<'_>, RefusedLine>) {
         let file = match file {
             Ok(mut file) => {
@@ -127,7 +127,7 @@ impl Cluster {
 impl NodeConfig {
     /// Builds the `doctor` request for this node, with the findings of `review`. `place` turns a
     /// line number into the location that messages show.
-    #[deprecated(note = "use `question_with`")]
+    #[deprecated(since = "0.3.0", note = "use `question_with`")]
     pub fn question_after(
         &self,
         mut review: Review,

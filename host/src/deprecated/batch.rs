@@ -29,7 +29,10 @@ macro_rules! with_header {
 
 /// A record batch.
 #[derive(Debug, Clone, PartialEq, Eq)]
-#[deprecated(note = "use `records::kafka::batch` to write, and `Snapshot::decode` to read")]
+#[deprecated(
+    since = "0.1.0",
+    note = "use `records::kafka::batch` to write, and `Snapshot::decode` to read"
+)]
 pub struct Batch {
     /// The offset of the first record. Not covered by the checksum.
     pub base_offset: i64,
@@ -56,7 +59,10 @@ pub struct Batch {
 /// An error in decoding a record batch. The messages are Kafka's, if it has an equivalent.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
-#[deprecated(note = "use `records::kafka::batch` to write, and `Snapshot::decode` to read")]
+#[deprecated(
+    since = "0.1.0",
+    note = "use `records::kafka::batch` to write, and `Snapshot::decode` to read"
+)]
 pub enum BatchError {
     /// The bytes end inside the header.
     #[error("the header of a record batch has 61 bytes, but only {0} are left")]
@@ -187,7 +193,10 @@ fn read_records(bytes: &[u8], count: i32) -> Result<Vec<Record>, BatchError> {
 /// A record of a batch. `Debug` shows only the lengths of the key and the value, which may hold a
 /// credential.
 #[derive(Clone, PartialEq, Eq, Default, derive_more::Debug)]
-#[deprecated(note = "use `records::kafka::batch` to write, and `Snapshot::decode` to read")]
+#[deprecated(
+    since = "0.1.0",
+    note = "use `records::kafka::batch` to write, and `Snapshot::decode` to read"
+)]
 pub struct Record {
     /// The attributes, which are unused.
     pub attributes: i8,
@@ -207,7 +216,10 @@ pub struct Record {
 
 /// A header of a record.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
-#[deprecated(note = "use `records::kafka::batch` to write, and `Snapshot::decode` to read")]
+#[deprecated(
+    since = "0.1.0",
+    note = "use `records::kafka::batch` to write, and `Snapshot::decode` to read"
+)]
 pub struct Header {
     /// The key.
     pub key: Vec<u8>,

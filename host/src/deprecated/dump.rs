@@ -12,7 +12,7 @@ use krabka_format_core::{ExitCode, meta_properties};
 const MAX_ENTRIES: usize = 100_000;
 
 /// The destination of a dump.
-#[deprecated(note = "use `krabka_format_core::dump::Output`")]
+#[deprecated(since = "0.1.0", note = "use `krabka_format_core::dump::Output`")]
 pub trait Output {
     /// Prints a line to standard output.
     fn line(&mut self, line: &str);
@@ -74,7 +74,10 @@ impl dump::Output for OutputAdapter<'_> {
 
 /// A dump of any number of files.
 #[derive(Debug)]
-#[deprecated(note = "use `run_from_args` or `krabka_format_core::dump::Dump`")]
+#[deprecated(
+    since = "0.1.0",
+    note = "use `run_from_args` or `krabka_format_core::dump::Dump`"
+)]
 pub struct Dump<'a>(RefCell<dump::Dump<'a>>);
 
 impl<'a> Dump<'a> {
@@ -122,7 +125,7 @@ impl<'a> Dump<'a> {
 ///
 /// # Errors
 /// The directory cannot be listed, or has more than 100,000 entries.
-#[deprecated(note = "use `Directory::list`")]
+#[deprecated(since = "0.1.0", note = "use `Directory::list`")]
 pub fn files(directory: &dyn Directory) -> Result<Vec<String>, Fault> {
     let mut names = Vec::new();
     for fixed in [

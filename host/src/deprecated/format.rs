@@ -8,7 +8,7 @@ use krabka_format_core::log_directories::{self, Journal, StepError, Survey, Surv
 ///
 /// # Errors
 /// [`SurveyError`].
-#[deprecated(note = "use `log_directories::observe`")]
+#[deprecated(since = "0.1.0", note = "use `log_directories::observe`")]
 pub fn observe(filesystem: &dyn Filesystem, request: &Request) -> Result<Survey, SurveyError> {
     log_directories::observe(filesystem, request.log_directories(), request.layout())
 }
@@ -17,7 +17,7 @@ pub fn observe(filesystem: &dyn Filesystem, request: &Request) -> Result<Survey,
 ///
 /// # Errors
 /// [`StepError`].
-#[deprecated(note = "use `format` or `log_directories::apply`")]
+#[deprecated(since = "0.1.0", note = "use `format` or `log_directories::apply`")]
 pub fn apply(
     plan: &Plan,
     survey: &Survey,
@@ -28,7 +28,7 @@ pub fn apply(
 
 /// A plan that is carried out one step at a time.
 #[derive(Debug)]
-#[deprecated(note = "use `log_directories::Walk`")]
+#[deprecated(since = "0.1.0", note = "use `log_directories::Walk`")]
 pub struct Walk<'a>(log_directories::Walk<'a>);
 
 impl<'a> Walk<'a> {
@@ -51,7 +51,10 @@ impl<'a> Walk<'a> {
 }
 
 /// Returns whether `inner` lies below `outer`, by the text of the paths alone.
-#[deprecated(note = "compare the results of `filesystem::components`")]
+#[deprecated(
+    since = "0.1.0",
+    note = "compare the results of `filesystem::components`"
+)]
 pub fn contains(outer: &str, inner: &str) -> bool {
     let above = components(outer);
     let below = components(inner);

@@ -3,7 +3,7 @@
 #![expect(deprecated, reason = "the deprecated items use each other")]
 
 mod batch;
-#[deprecated(note = "use the modules at the root of the crate")]
+#[deprecated(since = "0.1.0", note = "use the modules at the root of the crate")]
 pub mod core;
 mod dump;
 mod format;

@@ -9,7 +9,7 @@ pub use schema::PayloadError as RecordError;
 /// An error in decoding a payload. The messages are those of `kafka-dump-log`.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
-#[deprecated(note = "use `records::kafka::schema::PayloadError`")]
+#[deprecated(since = "0.1.0", note = "use `records::kafka::schema::PayloadError`")]
 pub enum PayloadError {
     /// The value of a metadata record cannot be decoded.
     #[error(transparent)]
@@ -23,7 +23,10 @@ pub enum PayloadError {
 ///
 /// # Errors
 /// [`PayloadError::Metadata`].
-#[deprecated(note = "use `records::kafka::schema::decode_metadata`")]
+#[deprecated(
+    since = "0.1.0",
+    note = "use `records::kafka::schema::decode_metadata`"
+)]
 pub fn decode_metadata(payload: Option<&[u8]>) -> Result<Message, PayloadError> {
     Ok(schema::decode_metadata(payload)?)
 }
@@ -32,7 +35,7 @@ pub fn decode_metadata(payload: Option<&[u8]>) -> Result<Message, PayloadError> 
 ///
 /// # Errors
 /// [`PayloadError::Control`].
-#[deprecated(note = "use `records::kafka::schema::decode_control`")]
+#[deprecated(since = "0.1.0", note = "use `records::kafka::schema::decode_control`")]
 pub fn decode_control(kind: ControlType, value: &[u8]) -> Result<Message, PayloadError> {
     Ok(schema::decode_control(kind, value)?)
 }
@@ -41,7 +44,7 @@ pub fn decode_control(kind: ControlType, value: &[u8]) -> Result<Message, Payloa
 ///
 /// # Errors
 /// [`ControlError`].
-#[deprecated(note = "use `records::kafka::control::decode`")]
+#[deprecated(since = "0.1.0", note = "use `records::kafka::control::decode`")]
 pub fn control_record(key: &[u8], value: &[u8]) -> Result<ControlRecord, ControlError> {
     control::decode(Some(key), Some(value))
 }
@@ -50,7 +53,10 @@ pub fn control_record(key: &[u8], value: &[u8]) -> Result<ControlRecord, Control
 ///
 /// # Errors
 /// [`RecordError`].
-#[deprecated(note = "use `Snapshot::decode` or `records::kafka::schema::decode_metadata`")]
+#[deprecated(
+    since = "0.1.0",
+    note = "use `Snapshot::decode` or `records::kafka::schema::decode_metadata`"
+)]
 pub fn metadata_record(value: &[u8]) -> Result<(MetadataRecord, i16), RecordError> {
     let message = schema::decode_metadata(Some(value))?;
     let api_key = message.api_key();

@@ -13,7 +13,7 @@ use krabka_format_native::NativeFilesystem;
 const MAX_INPUT_BYTES: usize = 1 << 20;
 
 /// The trait that 0.1.0 calls `Platform`.
-#[deprecated(note = "use `Platform` and `format_on`")]
+#[deprecated(since = "0.1.0", note = "use `Platform` and `format_on`")]
 pub trait LegacyPlatform {
     /// The file system that the log directories are on.
     fn filesystem(&self) -> &dyn Filesystem;
@@ -78,7 +78,7 @@ pub trait LegacyPlatform {
 
 /// Access to the files on the command line. It is separate from the log directories, because a
 /// platform may grant different access to each.
-#[deprecated(note = "use `Platform` and `format_on`")]
+#[deprecated(since = "0.1.0", note = "use `Platform` and `format_on`")]
 pub trait InputFiles {
     /// Reads a whole file, following symbolic links.
     ///
@@ -108,7 +108,7 @@ impl InputFiles for NativeFilesystem {
 
 /// A file system, with the clock, the entropy and the streams of this process.
 #[derive(Debug)]
-#[deprecated(note = "use `format`, or implement `Platform`")]
+#[deprecated(since = "0.1.0", note = "use `format`, or implement `Platform`")]
 pub struct ThisProcess<F> {
     filesystem: F,
     streams: Option<ProcessStreams>,

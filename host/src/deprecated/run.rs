@@ -11,13 +11,13 @@ use super::platform::{LegacyPlatform, ThisProcess};
 use crate::library::{Outcome, format_on};
 
 /// Carries out a request on the operating system's file system.
-#[deprecated(note = "use `format`")]
+#[deprecated(since = "0.1.0", note = "use `format`")]
 pub fn run_request(request: &Request, options: &RunOptions) -> Outcome {
     run_request_on(request, options, &mut ThisProcess::new(NativeFilesystem))
 }
 
 /// Carries out a request on the caller's platform, without printing.
-#[deprecated(note = "use `format_on`")]
+#[deprecated(since = "0.1.0", note = "use `format_on`")]
 pub fn run_request_on(
     request: &Request,
     options: &RunOptions,
@@ -70,7 +70,7 @@ impl Platform for PlatformAdapter<'_> {
 
 impl Outcome {
     /// Creates an outcome without a report.
-    #[deprecated(note = "`run_from_args` returns an outcome")]
+    #[deprecated(since = "0.1.0", note = "`run_from_args` returns an outcome")]
     pub fn new(exit_code: ExitCode, lines: Vec<Line>) -> Self {
         Self {
             exit_code,
@@ -80,7 +80,7 @@ impl Outcome {
     }
 
     /// Calls `run` with a platform that keeps its lines instead of printing them.
-    #[deprecated(note = "use `format_on`")]
+    #[deprecated(since = "0.1.0", note = "use `format_on`")]
     pub fn of(
         platform: &mut dyn LegacyPlatform,
         run: impl FnOnce(&mut dyn LegacyPlatform) -> ExitCode,

@@ -76,7 +76,7 @@ pub enum Stream {
 
 impl Line {
     /// Creates a line.
-    #[deprecated(note = "only runs create lines")]
+    #[deprecated(since = "0.1.0", note = "only runs create lines")]
     pub fn new(stream: Stream, text: impl Into<String>) -> Self {
         Self::on_stream(stream, text)
     }

@@ -345,27 +345,27 @@ pub trait Directory: core::fmt::Debug {
         None
     }
 
-    /// Deprecated since 0.1.0. Use [`rename_replacing`](Self::rename_replacing).
+    /// The earlier name of [`rename_replacing`](Self::rename_replacing).
     ///
     /// # Errors
     /// The same as `rename_replacing`.
-    #[deprecated(note = "use `rename_replacing`")]
+    #[deprecated(since = "0.1.0", note = "use `rename_replacing`")]
     fn rename(&self, from: &str, to: &str) -> Result<(), Fault> {
         self.rename_replacing(from, to)
     }
 
-    /// Deprecated since 0.1.0. Use [`rename_exclusively`](Self::rename_exclusively).
+    /// The earlier name of [`rename_exclusively`](Self::rename_exclusively).
     ///
     /// # Errors
     /// The same as `rename_exclusively`.
-    #[deprecated(note = "use `rename_exclusively`")]
+    #[deprecated(since = "0.1.0", note = "use `rename_exclusively`")]
     fn publish(&self, from: &str, to: &str) -> Result<(), Fault> {
         self.rename_exclusively(from, to)
     }
 
-    /// Deprecated since 0.1.0. Returns whether [`file_locked_by`](Self::file_locked_by) finds a
+    /// Returns whether [`file_locked_by`](Self::file_locked_by) finds a
     /// process.
-    #[deprecated(note = "use `file_locked_by`")]
+    #[deprecated(since = "0.1.0", note = "use `file_locked_by`")]
     fn is_locked(&self, name: &str) -> bool {
         self.file_locked_by(name).is_some()
     }

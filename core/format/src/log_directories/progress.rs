@@ -48,9 +48,9 @@ pub trait Journal {
         self.announce(&progress.to_string());
     }
 
-    /// Deprecated since 0.1.0. Receives the text of the change, unless [`begins`](Self::begins) is
+    /// Receives the text of the change, unless [`begins`](Self::begins) is
     /// implemented.
-    #[deprecated(note = "implement `begins`")]
+    #[deprecated(since = "0.1.0", note = "implement `begins`")]
     fn announce(&mut self, _line: &str) {}
 
     /// Returns whether the run must fail after it has written a file with this name. Only tests

@@ -60,11 +60,17 @@ pub enum PayloadError {
     },
     /// The record type is not a bootstrap record.
     #[error("metadata record type {0} is not a bootstrap record")]
-    #[deprecated(note = "only the deprecated `metadata::decode` returns it")]
+    #[deprecated(
+        since = "0.1.0",
+        note = "only the deprecated `metadata::decode` returns it"
+    )]
     UnsupportedType(i16),
     /// The version of the record's schema is not known.
     #[error("metadata record type {api_key} has no version {version}")]
-    #[deprecated(note = "only the deprecated `metadata::decode` returns it")]
+    #[deprecated(
+        since = "0.1.0",
+        note = "only the deprecated `metadata::decode` returns it"
+    )]
     UnsupportedVersion {
         /// The type of the record.
         api_key: i16,
