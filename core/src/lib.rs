@@ -175,6 +175,11 @@ pub mod log_directories {
     }
 }
 
+/// A file system in memory, and a platform for it.
+pub mod memory {
+    pub use krabka_format_formatter::memory::{MemoryEntry, MemoryFilesystem, MemoryPlatform};
+}
+
 /// The reader and the writer of `meta.properties`, the file that names the cluster and the
 /// node of a log directory.
 pub mod meta_properties {

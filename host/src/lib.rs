@@ -92,8 +92,8 @@ pub use krabka_format_core::voters::{ControllerListener, ListenerName};
 pub use krabka_format_core::{Code, Error, ExitCode, Retry};
 #[doc(inline)]
 pub use krabka_format_core::{
-    boot, check, doctor, features, filesystem, ids, log_directories, meta_properties, quorum,
-    records, seed, voters,
+    boot, check, doctor, features, filesystem, ids, log_directories, memory, meta_properties,
+    quorum, records, seed, voters,
 };
 
 pub use diagnostics::{CheckError, CheckOptions, check, doctor, doctor_log, quorum};

@@ -58,6 +58,7 @@ pub mod layout;
 pub mod log_directories;
 #[doc(hidden)]
 pub mod mask;
+pub mod memory;
 pub mod meta_properties;
 pub mod partition_name;
 #[doc(hidden)]

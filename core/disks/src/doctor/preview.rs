@@ -17,6 +17,7 @@ use krabka_format_formatter::filesystem::{
 use krabka_format_formatter::format::Plan;
 use krabka_format_formatter::layout::{METADATA_PARTITION, ZERO_CHECKPOINT};
 use krabka_format_formatter::log_directories::{Progress, Step};
+use krabka_format_formatter::memory::MemoryFile;
 use krabka_format_formatter::meta_properties::{FILE_NAME, TEMPORARY_FILE_NAME};
 
 /// An overlay of a format plan on the real file system.
@@ -217,10 +218,7 @@ impl Directory for PlannedDirectory {
 
     fn open_file(&self, name: &str) -> Result<Box<dyn ReadFile>, Fault> {
         match self.changes.files.get(name) {
-            Some(bytes) => Ok(Box::new(PlannedFile {
-                bytes: Rc::clone(bytes),
-                position: 0,
-            })),
+            Some(bytes) => Ok(Box::new(MemoryFile::new(Rc::clone(bytes)))),
             None => self.existing(name)?.open_file(name),
         }
     }
@@ -293,27 +291,5 @@ impl Directory for PlannedDirectory {
             Some(name) => self.real_if_unchanged(name)?.access(Some(name)),
             None => self.real.as_ref()?.access(None),
         }
-    }
-}
-
-#[derive(Debug)]
-struct PlannedFile {
-    bytes: Rc<[u8]>,
-    position: usize,
-}
-
-impl ReadFile for PlannedFile {
-    fn size(&self) -> u64 {
-        u64::try_from(self.bytes.len()).unwrap_or(u64::MAX)
-    }
-
-    fn read(&mut self, buffer: &mut [u8]) -> Result<usize, Fault> {
-        let unread = self.bytes.get(self.position..).unwrap_or_default();
-        for (target, byte) in buffer.iter_mut().zip(unread) {
-            *target = *byte;
-        }
-        let length = buffer.len().min(unread.len());
-        self.position = self.position.saturating_add(length);
-        Ok(length)
     }
 }

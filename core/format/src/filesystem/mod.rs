@@ -382,6 +382,16 @@ pub enum Readers {
     Owner,
 }
 
+impl Readers {
+    /// Returns the permission bits of a new file, before the umask.
+    pub const fn mode(self) -> u32 {
+        match self {
+            Self::Everybody => 0o644,
+            Self::Owner => 0o600,
+        }
+    }
+}
+
 /// The result of locking a directory.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Lock {

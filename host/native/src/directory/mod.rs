@@ -28,14 +28,6 @@ use system_calls::{make_directory, move_exclusively, sync_directory};
 pub use owner::inheritable_owner;
 pub use system_calls::{open_for_sync, rename_exclusively, sync_to_disk};
 
-/// Returns the permissions of a new file, less the umask.
-const fn file_mode(readers: Readers) -> u32 {
-    match readers {
-        Readers::Everybody => 0o644,
-        Readers::Owner => 0o600,
-    }
-}
-
 /// A handle on one directory of the operating system.
 #[derive(Debug)]
 pub struct NativeDirectory {
@@ -255,7 +247,7 @@ pub fn create_directory_for(directory: &Dir, name: &str, owner: Option<Owner>) -
 pub fn create_file(directory: &Dir, name: &str, readers: Readers) -> io::Result<File> {
     let mut options = OpenOptions::new();
     options.write(true).create_new(true);
-    options.mode(file_mode(readers)).follow(FollowSymlinks::No);
+    options.mode(readers.mode()).follow(FollowSymlinks::No);
     directory.open_with(name, &options)
 }
 

@@ -1,0 +1,15 @@
+//! A file system in memory, and a [`Platform`](crate::format::Platform) for it.
+//!
+//! With them, a program validates a format without a disk, or builds the files of a volume image.
+//! The [front page](crate) has an example.
+
+mod directory;
+mod file;
+mod filesystem;
+mod platform;
+mod tree;
+
+#[doc(hidden)]
+pub use file::MemoryFile;
+pub use filesystem::{MemoryEntry, MemoryFilesystem};
+pub use platform::MemoryPlatform;
