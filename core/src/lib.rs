@@ -74,9 +74,9 @@ pub mod dump {
 pub mod features {
     pub use krabka_format_formatter::features::{
         Dependency, DependencyError, Feature, FeatureArgumentError, FeatureError, FeatureSettings,
-        FinalizedFeatures, InvalidKrabkaRelease, KrabkaRelease, MetadataVersion, QuorumKind,
-        UnknownRelease, bootstrap_levels, feature_dependency, parse_feature_argument, resolve,
-        version_mapping,
+        FinalizedFeatures, InvalidKafkaVersion, InvalidKrabkaRelease, KafkaVersionError,
+        KrabkaRelease, MetadataVersion, QuorumKind, TargetKafka, UnknownRelease, bootstrap_levels,
+        feature_dependency, parse_feature_argument, resolve, version_mapping,
     };
     #[doc(hidden)]
     pub use krabka_format_formatter::features::{KafkaRelease, KafkaVersion};
@@ -340,7 +340,7 @@ pub mod text_file {
 pub mod voters {
     pub use krabka_format_formatter::voters::{
         Addresses, AddressesError, ControllerListener, ControllerListenerError, Endpoint,
-        ListenerName, ListenerNameError, Voter, VoterError, VoterSet, VoterSetError,
-        parse_initial_controllers, recorded_host,
+        InitialController, ListenerName, ListenerNameError, Voter, VoterError, VoterSet,
+        VoterSetError, parse_initial_controllers, recorded_host,
     };
 }

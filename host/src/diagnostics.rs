@@ -39,6 +39,57 @@ pub struct CheckOptions {
     pub variables: BTreeMap<String, String>,
 }
 
+impl CheckOptions {
+    /// Sets [`kafka_version`](Self::kafka_version).
+    #[must_use]
+    pub fn with_kafka_version(mut self, version: impl Into<String>) -> Self {
+        self.kafka_version = Some(version.into());
+        self
+    }
+
+    /// Sets [`each`](Self::each).
+    #[must_use]
+    pub const fn with_each(mut self, each: bool) -> Self {
+        self.each = each;
+        self
+    }
+
+    /// Sets [`strict`](Self::strict).
+    #[must_use]
+    pub const fn with_strict(mut self, strict: bool) -> Self {
+        self.strict = strict;
+        self
+    }
+
+    /// Sets [`ignore`](Self::ignore).
+    #[must_use]
+    pub fn with_ignore(mut self, names: impl IntoIterator<Item: Into<String>>) -> Self {
+        self.ignore = names.into_iter().map(Into::into).collect();
+        self
+    }
+
+    /// Sets [`exclude`](Self::exclude).
+    #[must_use]
+    pub fn with_exclude(mut self, patterns: impl IntoIterator<Item: Into<String>>) -> Self {
+        self.exclude = patterns.into_iter().map(Into::into).collect();
+        self
+    }
+
+    /// Sets [`outside_names`](Self::outside_names).
+    #[must_use]
+    pub fn with_outside_names(mut self, hosts: impl IntoIterator<Item: Into<String>>) -> Self {
+        self.outside_names = hosts.into_iter().map(Into::into).collect();
+        self
+    }
+
+    /// Adds one of the [`variables`](Self::variables).
+    #[must_use]
+    pub fn with_variable(mut self, name: impl Into<String>, value: impl Into<String>) -> Self {
+        self.variables.insert(name.into(), value.into());
+        self
+    }
+}
+
 /// The reason why a check has no verdict: an option is wrong, or its only path cannot be read.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[error("{message}")]

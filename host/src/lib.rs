@@ -71,7 +71,7 @@ pub mod dispatch;
 #[doc(hidden)]
 pub mod process;
 
-pub use krabka_format_core::features::{Feature, FeatureSettings, MetadataVersion};
+pub use krabka_format_core::features::{Feature, FeatureSettings, MetadataVersion, TargetKafka};
 pub use krabka_format_core::format::{
     ClusterIdNote, Difference, DirectoryReport, DirectoryState, Event, FailedRun, Failure,
     FormatError, IdSource, Note, PlannedFile, Platform, Quorum, QuorumMode, QuorumSettings,
@@ -88,7 +88,7 @@ pub use krabka_format_core::log_directories::{Journal, Progress};
 pub use krabka_format_core::meta_properties::MetaProperties;
 pub use krabka_format_core::records::MetadataRecord;
 pub use krabka_format_core::seed::{AclSpecification, ScramSpecification};
-pub use krabka_format_core::voters::{ControllerListener, ListenerName};
+pub use krabka_format_core::voters::{ControllerListener, InitialController, ListenerName};
 pub use krabka_format_core::{Code, Error, ExitCode, Retry};
 #[doc(inline)]
 pub use krabka_format_core::{

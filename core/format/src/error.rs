@@ -4,10 +4,10 @@ use alloc::boxed::Box;
 
 use crate::Code;
 use crate::boot::BootError;
-use crate::features::{FeatureError, UnknownRelease};
+use crate::features::{FeatureError, InvalidKafkaVersion, InvalidKrabkaRelease, UnknownRelease};
 use crate::filesystem::FsError;
 use crate::format::{FailedRun, FormatError};
-use crate::ids::{InvalidClusterId, InvalidDirectoryId, NegativeNodeId, UuidError};
+use crate::ids::{EntropyError, InvalidClusterId, InvalidDirectoryId, NegativeNodeId, UuidError};
 use crate::log_directories::SurveyError;
 use crate::meta_properties::{ReadError, StoreError};
 use crate::seed::{AclError, ScramError};
@@ -54,6 +54,12 @@ pub enum Error {
     Acl(#[from] AclError),
     #[error(transparent)]
     Store(#[from] StoreError),
+    #[error(transparent)]
+    KafkaVersion(#[from] InvalidKafkaVersion),
+    #[error(transparent)]
+    KrabkaVersion(#[from] InvalidKrabkaRelease),
+    #[error(transparent)]
+    Entropy(#[from] EntropyError),
 }
 
 impl From<FormatError> for Error {

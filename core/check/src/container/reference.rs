@@ -2,10 +2,11 @@
 //! `apache/kafka:4.1.0`.
 
 use super::text::UNKNOWN;
+use krabka_format_formatter::features::{Numbering, ParsedVersion};
+
 use crate::image_table::Image;
 use crate::image_table::traits::ImageTraits;
 use crate::properties::dialect::Dialect;
-use crate::properties::version::{Numbering, ParsedVersion};
 
 const NATIVE_REPOSITORY: &str = "apache/kafka-native";
 
@@ -69,7 +70,10 @@ impl KafkaImage {
             }
         };
         let release = match ParsedVersion::parse_as(tag, numbering) {
-            ParsedVersion::Known(dialect) => ImageVersion::Known(dialect),
+            ParsedVersion::Known {
+                version,
+                is_vendor_build,
+            } => ImageVersion::Known(Dialect::of_build(version, is_vendor_build)),
             ParsedVersion::Newer => ImageVersion::Newer,
             ParsedVersion::TooOld => ImageVersion::Older,
             ParsedVersion::Invalid if matches!(tag, "" | "latest") && name == text => {

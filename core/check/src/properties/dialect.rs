@@ -63,10 +63,22 @@ impl Dialect {
         }
     }
 
+    /// Creates the dialect of a parsed version.
+    pub(crate) const fn of_build(version: KafkaVersion, is_vendor_build: bool) -> Self {
+        Self {
+            is_vendor_build,
+            ..Self::new(version.release, version.patch)
+        }
+    }
+
     /// Returns the version, if it is known.
     pub fn version(self) -> Option<KafkaVersion> {
-        self.is_known
-            .then_some(KafkaVersion::new(self.release, self.patch))
+        self.is_known.then_some(self.assumed_version())
+    }
+
+    /// Returns the version whose rules apply: the latest one, if the version is unknown.
+    pub(crate) const fn assumed_version(self) -> KafkaVersion {
+        KafkaVersion::new(self.release, self.patch)
     }
 
     /// Returns the version's configuration key definitions, if this program has them.
@@ -127,7 +139,7 @@ impl Dialect {
     /// Returns whether `controller.quorum.voters`, rather than a format flag, decides between a
     /// static and a dynamic quorum. An unknown patch version counts as the first one.
     pub(crate) fn has_quorum_in_config(self) -> bool {
-        self.has_patch_in(self.tool().takes_quorum_from_config) == Some(true)
+        self.assumed_version().has_quorum_in_config()
     }
 
     pub(crate) fn has_typed_lists(self) -> bool {
@@ -147,7 +159,6 @@ impl Dialect {
 
     /// Returns the default of `--release-version`.
     pub(crate) fn default_version(self, is_unstable: bool) -> MetadataVersion {
-        self.release
-            .latest(is_unstable && self.tool().defaults_to_unstable)
+        self.assumed_version().default_version(is_unstable)
     }
 }

@@ -42,12 +42,13 @@ pub(crate) mod surroundings;
 #[cfg(test)]
 pub(crate) mod testing;
 pub(crate) mod values;
-pub(crate) mod version;
 mod windows_path;
 
 pub use dialect::Dialect;
 pub use entry::Entry;
-pub use format::{Chosen, Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds, TargetKafka};
+pub use format::{
+    Chosen, Disks, FormatCommand, FormatFlags, QuorumFlag, StoredIds, check_newer_kafka,
+};
 pub use line_findings::{RefusedLine, ValueNote};
 pub use node::NodeConfig;
 /// The name of [`ParsedConfig`] before 0.3.0.

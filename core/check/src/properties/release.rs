@@ -6,11 +6,10 @@ use alloc::string::String;
 
 use krabka_format_formatter::Code;
 use krabka_format_formatter::diagnostics::Detail;
-use krabka_format_formatter::features::KafkaRelease;
+use krabka_format_formatter::features::{KafkaRelease, ParsedVersion};
 
 use super::dialect::Dialect;
 use super::refusal::Refusal;
-use super::version::ParsedVersion;
 use crate::rule::declare_rules;
 
 declare_rules! {
@@ -78,7 +77,10 @@ pub fn parse_version(version: &str, source: &str) -> Result<Dialect, Refusal> {
     let latest = KafkaRelease::LATEST.name();
     let refusal = |advice: &str| Refusal::from(version_unknown(source, version, latest, &advice));
     match ParsedVersion::parse(version) {
-        ParsedVersion::Known(dialect) => Ok(dialect),
+        ParsedVersion::Known {
+            version,
+            is_vendor_build,
+        } => Ok(Dialect::of_build(version, is_vendor_build)),
         ParsedVersion::Newer => Err(refusal(&newer_kafka_advice()).about_newer_kafka()),
         ParsedVersion::TooOld => Err(refusal(
             "Before Kafka 3.3 and Confluent Platform 7.3, use the tools of that release.",

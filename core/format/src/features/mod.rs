@@ -8,11 +8,13 @@ mod finalized;
 mod kafka_version;
 mod krabka_release;
 mod metadata_version;
+mod parsed_version;
 mod queries;
 #[rustfmt::skip]
 mod recorded_versions;
 mod releases;
 mod resolve;
+mod target_kafka;
 
 pub use argument::{FeatureArgumentError, parse_feature_argument};
 pub use error::FeatureError;
@@ -24,6 +26,8 @@ pub use kafka_version::KafkaVersion;
 pub use kafka_version::Support;
 pub use krabka_release::{InvalidKrabkaRelease, KrabkaRelease};
 pub use metadata_version::{MetadataVersion, UnknownRelease};
+#[doc(hidden)]
+pub use parsed_version::{Numbering, ParsedVersion};
 pub use queries::{Dependency, DependencyError, feature_dependency, version_mapping};
 #[doc(hidden)]
 pub use releases::{
@@ -33,3 +37,4 @@ pub use releases::{
 #[doc(hidden)]
 pub use resolve::resolve_for_kafka;
 pub use resolve::{FeatureSettings, QuorumKind, resolve};
+pub use target_kafka::{InvalidKafkaVersion, KafkaVersionError, TargetKafka};

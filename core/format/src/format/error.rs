@@ -5,7 +5,7 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::restore_report::RestoreError;
-use crate::features::{FeatureError, KafkaRelease};
+use crate::features::{FeatureError, KafkaRelease, KafkaVersionError};
 use crate::filesystem::FsError;
 use crate::ids::{DirectoryId, EntropyError, InvalidClusterId, InvalidDirectoryId, NodeId};
 use crate::log_directories::{
@@ -251,6 +251,9 @@ pub enum FormatError {
         KafkaRelease::LATEST.name()
     )]
     NewerKafka,
+    /// The Kafka version of the settings does not support another setting.
+    #[error(transparent)]
+    KafkaVersion(#[from] KafkaVersionError),
 }
 
 /// Says how to accept each warning. A new disk is accepted for one node, because `--ignore` would stay
@@ -313,9 +316,10 @@ impl FormatError {
         match self {
             Self::Feature(error) => error.code(),
             Self::Voters(error) => error.code(),
-            Self::NoLogDirectory | Self::InvalidDirectoryId(_) | Self::InvalidClusterId(_) => {
-                Code::Usage
-            }
+            Self::NoLogDirectory
+            | Self::InvalidDirectoryId(_)
+            | Self::InvalidClusterId(_)
+            | Self::KafkaVersion(_) => Code::Usage,
             Self::VoterDirectoryId { .. } => Code::VoterDirectoryIdMismatch,
             Self::ScramUnsupported => Code::ScramUnsupported,
             Self::ReleaseRequired => Code::ReleaseRequired,

@@ -33,6 +33,7 @@ mod report;
 mod request;
 mod restore_report;
 mod run;
+mod setters;
 mod strict;
 
 pub use crate::log_directories::DirectoryState;

@@ -11,16 +11,18 @@ use super::caller_records;
 use super::deferred::{Deferred, NeededFor};
 use super::error::FormatError;
 use crate::features::{
-    self, Feature, FeatureError, FeatureSettings, FinalizedFeatures, KafkaRelease, MetadataVersion,
-    QuorumKind,
+    self, Feature, FeatureError, FeatureSettings, FinalizedFeatures, KafkaRelease,
+    KafkaVersionError, MetadataVersion, QuorumKind, TargetKafka,
 };
 use crate::ids::{DirectoryId, GivenClusterId, InvalidDirectoryId, NodeId};
 use crate::layout::{DirectoryKind, Layout};
 use crate::log_directories::{AllowedParents, Nesting, distinct_paths};
 use crate::records::{FeatureLevel, MetadataRecord, ScramMechanism};
 use crate::seed::{AclSpecification, ScramSpecification};
-use crate::voters::reachability::Destination;
-use crate::voters::{self, ControllerListener, Endpoint, ListenerName, Voter, VoterSet};
+use crate::voters::reachability::{Destination, expand_short_ipv4};
+use crate::voters::{
+    self, ControllerListener, Endpoint, InitialController, ListenerName, Voter, VoterSet,
+};
 
 /// The settings of one run. The values are not yet checked against each other. The release, the
 /// feature names and the initial controllers are still text.
@@ -55,8 +57,12 @@ pub struct Settings {
     pub unrecorded_controller_listener: Option<ControllerListener>,
     /// True if directories that are formatted already are left as they are.
     pub ignore_formatted: bool,
-    /// The layout of the metadata log directory.
+    /// The layout of the metadata log directory. For Apache Kafka, set `kafka_version` instead.
     pub layout: Layout,
+    /// The lowest Kafka version that the nodes run, exactly as `--kafka-version`. It selects Kafka's
+    /// layout and this version's default feature levels, and refuses settings that the version
+    /// cannot start with. Without it, the files are for krabka.
+    pub kafka_version: Option<TargetKafka>,
     /// True if the node is known to be only a controller. Its log directories may then be nested.
     #[doc(hidden)]
     pub is_only_controller: bool,
@@ -96,16 +102,32 @@ pub enum QuorumSettings {
     InitialControllers(String),
     /// `--no-initial-controllers`.
     NoInitialControllers,
+    /// The same as [`InitialControllers`](Self::InitialControllers), with values instead of text.
+    Voters(Vec<InitialController>),
 }
 
 impl QuorumSettings {
+    /// Finds the voters' hosts that Kafka expands to other IPv4 addresses.
+    fn short_ipv4_hosts(&self) -> Vec<String> {
+        let hosts: Vec<&str> = match self {
+            Self::InitialControllers(list) => voters::given_hosts(list).collect(),
+            Self::Voters(voters) => voters.iter().map(|voter| voter.host.as_str()).collect(),
+            Self::Static | Self::Standalone(_) | Self::NoInitialControllers => Vec::new(),
+        };
+        let short = hosts
+            .into_iter()
+            .filter(|host| expand_short_ipv4(host).is_some());
+        short.map(String::from).collect()
+    }
+
     #[doc(hidden)]
     pub const fn kind(&self) -> QuorumKind {
         match self {
             Self::Static => QuorumKind::Static,
-            Self::Standalone(_) | Self::InitialControllers(_) | Self::NoInitialControllers => {
-                QuorumKind::Dynamic
-            }
+            Self::Standalone(_)
+            | Self::InitialControllers(_)
+            | Self::NoInitialControllers
+            | Self::Voters(_) => QuorumKind::Dynamic,
         }
     }
 }
@@ -118,9 +140,10 @@ impl Settings {
     /// use krabka_format_formatter::format::Settings;
     /// use krabka_format_formatter::ids::NodeId;
     ///
-    /// let mut settings = Settings::new(["/data/1", "/data/2"], NodeId::new(1)?);
-    /// settings.features.release = Some("4.2".to_owned());
-    /// let request = settings.check()?;
+    /// let request = Settings::new(["/data/1", "/data/2"], NodeId::new(1)?)
+    ///     .with_kafka_version("4.3.1".parse()?)
+    ///     .with_release("4.2")
+    ///     .check()?;
     /// assert_eq!(request.features().metadata_version().name(), "4.2-IV1");
     /// # Ok::<(), Box<dyn std::error::Error>>(())
     /// ```
@@ -140,6 +163,7 @@ impl Settings {
             unrecorded_controller_listener: None,
             ignore_formatted: false,
             layout: Layout::default(),
+            kafka_version: None,
             is_only_controller: false,
             like_kafka_storage: false,
             restores: false,
@@ -175,6 +199,39 @@ impl Settings {
         self.layout == Layout::Kafka && self.ignore_formatted && !self.is_kafka_known
     }
 
+    /// Replaces `kafka_version` with the settings that it implies. The command line calls this
+    /// before [`Self::check`], to report an error as one of its usage.
+    #[doc(hidden)]
+    pub fn apply_kafka_version(&mut self) -> Result<(), KafkaVersionError> {
+        let Some(target) = self.kafka_version.take() else {
+            return Ok(());
+        };
+        self.layout = Layout::Kafka;
+        let Some(kafka) = target.known else {
+            self.is_kafka_newer = true;
+            self.features.default_version = Some(KafkaRelease::LATEST.latest(false));
+            return Ok(());
+        };
+        self.is_kafka_known = true;
+        self.features.kafka = Some(kafka.release);
+        self.features.default_version = Some(kafka.default_version(self.features.unstable));
+        if let Some(given) = &mut self.cluster_id
+            && !kafka.release.tool().compares_ids
+        {
+            *given = kafka.cluster_id(&given.kafka_text())?;
+        }
+        let quorum = self.quorum.kind();
+        if quorum == QuorumKind::Dynamic && !kafka.release.has_dynamic_quorum() {
+            let release = kafka.release.name();
+            return Err(KafkaVersionError::DynamicQuorum { release });
+        }
+        match features::resolve_for_kafka(&self.features, quorum) {
+            Ok(levels) => kafka.check_levels(&levels, self.log_directories.len()),
+            // `check_features` reports this with its own code and note.
+            Err(_) => Ok(()),
+        }
+    }
+
     /// Resolves the feature levels. In place of invalid ones, a rerun continues with the defaults.
     fn check_features(
         &mut self,
@@ -195,18 +252,22 @@ impl Settings {
     /// Parses the voters. In place of an invalid list, a rerun continues without voters.
     fn check_quorum(&self, deferred: &mut Deferred) -> Result<Quorum, FormatError> {
         let listener_name = self.listener_name();
-        Ok(match &self.quorum {
-            QuorumSettings::Static => Quorum::Static,
+        let voters = match &self.quorum {
+            QuorumSettings::Static => return Ok(Quorum::Static),
+            QuorumSettings::NoInitialControllers => return Ok(Quorum::NoInitialControllers),
             QuorumSettings::Standalone(listener) => {
-                Quorum::Standalone(listener.endpoint(&listener_name))
+                return Ok(Quorum::Standalone(listener.endpoint(&listener_name)));
             }
             QuorumSettings::InitialControllers(text) => {
-                let voters = voters::parse_initial_controllers(text, &listener_name);
-                let voters = deferred.check(voters.map_err(FormatError::from))?;
-                voters.map_or(Quorum::NoInitialControllers, Quorum::InitialControllers)
+                voters::parse_initial_controllers(text, &listener_name)
             }
-            QuorumSettings::NoInitialControllers => Quorum::NoInitialControllers,
-        })
+            QuorumSettings::Voters(controllers) => {
+                let voters = controllers.iter().map(|one| one.voter(&listener_name));
+                VoterSet::new(voters.collect::<Vec<Voter>>()).map_err(Into::into)
+            }
+        };
+        let voters = deferred.check(voters.map_err(FormatError::from))?;
+        Ok(voters.map_or(Quorum::NoInitialControllers, Quorum::InitialControllers))
     }
 
     /// Checks the settings, in the order of docs/reference/format.md: the release and the features,
@@ -217,11 +278,19 @@ impl Settings {
     /// run, and only if it would write them.
     ///
     /// # Errors
-    /// The first [`FormatError::Feature`], [`FormatError::ReleaseRequired`],
+    /// The first [`FormatError::KafkaVersion`], [`FormatError::Feature`], [`FormatError::ReleaseRequired`],
     /// [`FormatError::InvalidClusterId`], [`FormatError::Voters`],
     /// [`FormatError::InvalidDirectoryId`], [`FormatError::VoterDirectoryId`] or
     /// [`FormatError::NoLogDirectory`].
     pub fn check(mut self) -> Result<Request, FormatError> {
+        let supported = self.apply_kafka_version();
+        let mut deferred = Deferred::new(self.ignore_formatted, self.layout);
+        match supported {
+            Err(error) if error.is_only_for_bootstrap() => {
+                deferred.add(error.into(), NeededFor::Bootstrap)?;
+            }
+            supported => supported?,
+        }
         if self.layout == Layout::Krabka
             && let Some(given) = &self.cluster_id
             && let Some(error) = given.free_form_error()
@@ -230,7 +299,6 @@ impl Settings {
         }
         let nesting = self.nesting();
         let accepts_newer_kafka = self.accepts_newer_kafka();
-        let mut deferred = Deferred::new(self.ignore_formatted, self.layout);
         let features = self.check_features(&mut deferred)?;
         let quorum = self.check_quorum(&mut deferred)?;
         let listener_name = self.listener_name();
@@ -246,10 +314,7 @@ impl Settings {
             .map(|own| Destination::new(&own.host, own.port));
         let mut request = Request {
             own_address: self.own_address.or(given_address),
-            short_hosts: match &self.quorum {
-                QuorumSettings::InitialControllers(list) => voters::short_ipv4_hosts(list),
-                _ => Vec::new(),
-            },
+            short_hosts: self.quorum.short_ipv4_hosts(),
             log_directories: distinct_paths(self.metadata_log_directory, self.log_directories),
             nesting,
             node_id: self.node_id,
@@ -358,11 +423,11 @@ fn check_for_kafka(
 /// ```
 /// use krabka_format_formatter::format::{Seed, Settings};
 /// use krabka_format_formatter::ids::NodeId;
+/// use krabka_format_formatter::records::ScramMechanism;
 /// use krabka_format_formatter::seed::ScramSpecification;
 ///
-/// let mut seed = Seed::default();
-/// let text = "SCRAM-SHA-256=[name=alice,password=secret]";
-/// seed.credentials.push(ScramSpecification::parse(text)?);
+/// let alice = ScramSpecification::new(ScramMechanism::Sha256, "alice", "secret")?;
+/// let seed = Seed::default().with_credential(alice);
 /// let request = Settings::new(["/data"], NodeId::new(1)?).check()?.with_seed(seed)?;
 /// assert_eq!(request.seed().credentials.len(), 1);
 /// # Ok::<(), Box<dyn std::error::Error>>(())

@@ -83,6 +83,67 @@ struct Resource {
 }
 
 impl AclSpecification {
+    /// Creates an entry that allows `principal` an operation on one resource, from any host.
+    ///
+    /// The names are taken as they are. So unlike the text of `--add-acl`, they may have commas and
+    /// colons.
+    ///
+    /// ```
+    /// use krabka_format_formatter::records::{AclOperation, PatternType, ResourceType};
+    /// use krabka_format_formatter::seed::AclSpecification;
+    ///
+    /// let principal = "User:CN=orders,OU=shop,O=Example";
+    /// let entry = AclSpecification::allow(principal, AclOperation::Read, ResourceType::Topic, "orders.")
+    ///     .with_pattern(PatternType::Prefixed)
+    ///     .with_host("10.0.0.7");
+    /// ```
+    pub fn allow(
+        principal: impl Into<String>,
+        operation: AclOperation,
+        resource_type: ResourceType,
+        resource_name: impl Into<String>,
+    ) -> Self {
+        Self {
+            resource: Resource {
+                kind: resource_type,
+                name: resource_name.into(),
+                pattern: PatternType::Literal,
+            },
+            principal: principal.into(),
+            host: "*".into(),
+            operation,
+            permission: AclPermission::Allow,
+            repeated: RepeatedKey::default(),
+        }
+    }
+
+    /// Creates an entry that denies what [`allow`](Self::allow) allows.
+    pub fn deny(
+        principal: impl Into<String>,
+        operation: AclOperation,
+        resource_type: ResourceType,
+        resource_name: impl Into<String>,
+    ) -> Self {
+        Self {
+            permission: AclPermission::Deny,
+            ..Self::allow(principal, operation, resource_type, resource_name)
+        }
+    }
+
+    /// Limits the entry to clients with this IP address.
+    #[must_use]
+    pub fn with_host(mut self, host: impl Into<String>) -> Self {
+        self.host = host.into();
+        self
+    }
+
+    /// Sets whether the resource's name is a whole name, which is the default, or a prefix.
+    #[must_use]
+    pub const fn with_pattern(mut self, pattern: PatternType) -> Self {
+        self.resource.pattern = pattern;
+        self
+    }
+
     /// Reads `KEY=VALUE,…`, with the keys in any order, as krabka 1.x does.
     ///
     /// - `principal`: e.g. `User:alice`; not checked

@@ -5,12 +5,48 @@ use alloc::string::String;
 use alloc::vec::Vec;
 
 use super::listener_name::ListenerName;
-use super::reachability::expand_short_ipv4;
 use super::voter_set::{Endpoint, Voter, VoterSet, VoterSetError};
 use crate::Code;
-use crate::ids::{Uuid, UuidError};
+use crate::ids::{DirectoryId, NodeId, Uuid, UuidError};
 use crate::java::number::parse_i32;
 use crate::java::text as java_text;
+
+/// A controller that is a voter from the start: one item of `--initial-controllers`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+#[non_exhaustive]
+pub struct InitialController {
+    /// The controller's node id.
+    pub node_id: NodeId,
+    /// The host name or IP address of its controller listener. An IPv6 address needs no brackets.
+    pub host: String,
+    /// The port of that listener.
+    pub port: u16,
+    /// The id of its metadata log directory.
+    pub directory_id: DirectoryId,
+}
+
+impl InitialController {
+    /// Creates a controller. [`DirectoryId::generate`] gives a new directory id.
+    pub fn new(
+        node_id: NodeId,
+        host: impl Into<String>,
+        port: u16,
+        directory_id: DirectoryId,
+    ) -> Self {
+        Self {
+            node_id,
+            host: host.into(),
+            port,
+            directory_id,
+        }
+    }
+
+    /// Returns the voter that is recorded for this controller.
+    pub(crate) fn voter(&self, listener: &ListenerName) -> Voter {
+        let endpoint = Endpoint::new(listener, &self.host, self.port);
+        Voter::new(self.node_id.get(), self.directory_id.0, endpoint)
+    }
+}
 
 /// The reason why a text is not a voter set. The messages are Kafka's, except for
 /// [`VoterSetError::ReservedDirectoryId`].
@@ -116,14 +152,9 @@ pub(crate) fn first_malformed_voter<'a>(text: &'a str, listener: &ListenerName) 
     items(text).find(|item| parse_voter(item, listener).is_err())
 }
 
-/// Finds the hosts of a list that Kafka expands to other IPv4 addresses. A parsed voter has only the
-/// expanded address.
-pub(crate) fn short_ipv4_hosts(text: &str) -> Vec<String> {
-    let hosts = items(text).filter_map(|item| Some(split_host(item.split_once('@')?.1).ok()?.0));
-    hosts
-        .filter(|host| expand_short_ipv4(host).is_some())
-        .map(String::from)
-        .collect()
+/// Returns the hosts of a list as they are spelled. A parsed voter has only the recorded host.
+pub(crate) fn given_hosts(text: &str) -> impl Iterator<Item = &str> {
+    items(text).filter_map(|item| Some(split_host(item.split_once('@')?.1).ok()?.0))
 }
 
 /// Splits a list into the texts of its voters.

@@ -1,6 +1,7 @@
 //! Parses `--controller-listener`, the address of this node's controller listener.
 
 use alloc::borrow::ToOwned as _;
+use alloc::format;
 use alloc::string::String;
 use core::str::FromStr;
 
@@ -86,6 +87,19 @@ pub enum ControllerListenerError {
 }
 
 impl ControllerListener {
+    /// Creates the address as [`parse`](Self::parse) does. An IPv6 address needs no brackets.
+    ///
+    /// # Errors
+    ///
+    /// [`ControllerListenerError`], if the host is invalid or the port is 0.
+    pub fn new(host: &str, port: u16) -> Result<Self, ControllerListenerError> {
+        if host.contains(':') && !host.starts_with('[') {
+            Self::parse(&format!("[{host}]:{port}"))
+        } else {
+            Self::parse(&format!("{host}:{port}"))
+        }
+    }
+
     /// Parses `HOST:PORT` or `[IPv6]:PORT`.
     ///
     /// An empty host or a wildcard address becomes `localhost`, as with Kafka's `--standalone`.

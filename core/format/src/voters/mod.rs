@@ -11,8 +11,8 @@ mod voter_set;
 
 pub use addresses::{Addresses, AddressesError};
 pub use host::recorded_host;
-pub use initial_controllers::{VoterError, parse_initial_controllers};
-pub(crate) use initial_controllers::{first_malformed_voter, short_ipv4_hosts};
+pub use initial_controllers::{InitialController, VoterError, parse_initial_controllers};
+pub(crate) use initial_controllers::{first_malformed_voter, given_hosts};
 pub use listener::{ControllerListener, ControllerListenerError};
 pub use listener_name::{ListenerName, ListenerNameError};
 pub(crate) use reachability::{is_own_machine, is_valid_host};

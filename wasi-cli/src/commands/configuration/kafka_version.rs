@@ -5,8 +5,9 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_check::properties::{Dialect, Kafka, Refusal, TargetKafka, parse_version};
+use krabka_format_check::properties::{Dialect, Kafka, Refusal, parse_version};
 use krabka_format_formatter::Code;
+use krabka_format_formatter::features::{InvalidKafkaVersion, TargetKafka};
 use krabka_format_formatter::filesystem::join;
 use krabka_format_formatter::shown::Shown;
 
@@ -42,7 +43,9 @@ pub(crate) fn parse(version: &str) -> Result<Kafka, Refusal> {
 
 /// Like [`parse`], with an error message for clap.
 pub(crate) fn parse_flag(version: &str) -> Result<Kafka, String> {
-    version.parse::<TargetKafka>()?;
+    version
+        .parse::<TargetKafka>()
+        .map_err(InvalidKafkaVersion::requirement)?;
     parse(version).map_err(|refusal| refusal.text)
 }
 

@@ -3,9 +3,10 @@
 use std::ffi::OsString;
 
 use clap::{Arg, ArgAction, ArgGroup, ArgMatches, Command, CommandFactory as _, Parser};
-use krabka_format_check::properties::TargetKafka;
 use krabka_format_formatter::Code;
-use krabka_format_formatter::features::{KrabkaRelease, parse_feature_argument};
+use krabka_format_formatter::features::{
+    InvalidKafkaVersion, KrabkaRelease, TargetKafka, parse_feature_argument,
+};
 use krabka_format_formatter::ids::{DirectoryId, GivenClusterId, NodeId};
 use krabka_format_formatter::voters::{ControllerListener, ListenerName};
 
@@ -37,7 +38,7 @@ use crate::usage::Usage;
 pub(crate) struct Arguments {
     /// The lowest Kafka version that the nodes run, such as 4.3.1. Always pass it for Apache Kafka:
     /// without it, the files are for krabka
-    #[arg(long, value_name = "VERSION", value_parser = str::parse::<TargetKafka>, conflicts_with = "krabka_version", help_heading = "Target")]
+    #[arg(long, value_name = "VERSION", value_parser = parse_kafka_version, conflicts_with = "krabka_version", help_heading = "Target")]
     pub(crate) kafka_version: Option<TargetKafka>,
 
     /// The lowest krabka version that the nodes run. Not for Apache Kafka [default:
@@ -274,6 +275,10 @@ fn without_verb(arguments: &[OsString]) -> Option<impl Iterator<Item = &OsString
         .enumerate()
         .filter(move |(index, _)| *index != at);
     Some(others.map(|(_, word)| word))
+}
+
+fn parse_kafka_version(text: &str) -> Result<TargetKafka, &'static str> {
+    text.parse().map_err(InvalidKafkaVersion::requirement)
 }
 
 /// Parses a value of `--ignore`.

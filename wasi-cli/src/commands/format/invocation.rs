@@ -7,7 +7,7 @@ use std::ffi::OsStr;
 use std::mem;
 
 use clap::{ArgMatches, FromArgMatches as _};
-use krabka_format_check::properties::Refusal;
+use krabka_format_check::properties::{Refusal, check_newer_kafka};
 use krabka_format_disks::restore::legacy::Restore;
 use krabka_format_formatter::features::KafkaRelease;
 use krabka_format_formatter::format::{NeededFor, QuorumSettings, RunOptions, Settings};
@@ -137,16 +137,21 @@ impl FormatInvocation {
         invocation.scram_file = arguments.add_scram_file.take();
         invocation.acls = mem::take(&mut arguments.add_acl);
         invocation.set_options(&arguments)?;
-        if let Some(kafka) = &arguments.kafka_version {
-            let usage = |refusal: Refusal| Usage::new(refusal.text);
-            kafka.apply(&mut invocation.settings).map_err(usage)?;
-            let has_deadline = invocation.options.found_until_ms.is_some();
-            let checked = kafka
-                .check_bootstrap(&invocation.settings, has_deadline)
-                .map_err(usage);
-            invocation.defer(checked, NeededFor::Bootstrap)?;
-        }
+        invocation.apply_kafka_version()?;
         Ok(invocation)
+    }
+
+    /// Applies the version before the other checks, so that its errors are errors of usage.
+    fn apply_kafka_version(&mut self) -> Result<(), Usage> {
+        let usage = |refusal: Refusal| Usage::new(refusal.text);
+        let has_deadline = self.options.found_until_ms.is_some();
+        let checked = match self.settings.apply_kafka_version() {
+            Ok(()) => check_newer_kafka(&self.settings, has_deadline),
+            Err(error) if error.is_only_for_bootstrap() => Err(error.into()),
+            Err(error) => return Err(usage(error.into())),
+        };
+        self.defer(checked.map_err(usage), NeededFor::Bootstrap)?;
+        Ok(())
     }
 
     fn set_options(&mut self, arguments: &Arguments) -> Result<(), Usage> {
@@ -199,6 +204,7 @@ fn settings(arguments: &Arguments, inputs: &Inputs) -> Result<Settings, Usage> {
     settings.features.features.clone_from(&arguments.feature);
     settings.features.unstable = arguments.unstable_feature_versions_enable;
     settings.features.krabka = arguments.krabka_version;
+    settings.kafka_version = arguments.kafka_version;
     settings
         .controller_listener_name
         .clone_from(&arguments.controller_listener_name);

@@ -16,7 +16,7 @@ use crate::properties::refusal::Refusal;
 use crate::rule::{StaticText, declare_rules};
 
 declare_rules! {
-    fn several_directories(version: Detail<'_>, first: StaticText) {
+    pub(super) fn several_directories(version: Detail<'_>, first: StaticText) {
         name: "command/several-directories",
         code: Usage,
         severity: Error,
@@ -72,45 +72,6 @@ declare_rules! {
     }
 }
 
-/// The first version with directory ids (KIP-858).
-const FIRST_JBOD_VERSION: &str = "3.7-IV2";
-
-/// The level of 3.9-IV0, the first version with a dynamic quorum (KIP-853).
-const FIRST_DYNAMIC_QUORUM_LEVEL: i16 = 21;
-
-impl Dialect {
-    /// Applies the feature level checks that only older Kafka versions have. `data_directories` is
-    /// the number of directories that hold partitions.
-    pub(super) fn check_levels(
-        self,
-        features: &FinalizedFeatures,
-        data_directories: usize,
-    ) -> Result<(), Refusal> {
-        let version = features.metadata_version();
-        // Kafka dropped this entry of `KRaftVersion.dependencies` when `controller.quorum.voters`
-        // began to select the kind of quorum.
-        let level = features.kraft_version();
-        if level > 0
-            && !self.has_quorum_in_config()
-            && version.feature_level() < FIRST_DYNAMIC_QUORUM_LEVEL
-        {
-            let error = FeatureError::UnmetDependency {
-                feature: Feature::KRaftVersion,
-                level,
-                on: Feature::MetadataVersion,
-                minimum: FIRST_DYNAMIC_QUORUM_LEVEL,
-            };
-            return Err(Refusal::new(error.code(), error));
-        }
-        let checks_directories = self.tool().checks_directory_count;
-        let has_several = data_directories > 1;
-        if checks_directories && has_several && version.find_release(FIRST_JBOD_VERSION).is_none() {
-            return Err(several_directories(&version, StaticText(FIRST_JBOD_VERSION)).into());
-        }
-        Ok(())
-    }
-}
-
 impl FormatCommand<'_> {
     /// Applies the feature level checks that only older Kafka versions have.
     pub fn check_levels(
@@ -123,7 +84,8 @@ impl FormatCommand<'_> {
         } else {
             0
         };
-        self.kafka.dialect.check_levels(features, data_directories)
+        let kafka = self.kafka.dialect.assumed_version();
+        Ok(kafka.check_levels(features, data_directories)?)
     }
 
     /// Converts a format error into a refusal, worded as in this Kafka version.

@@ -3,7 +3,7 @@
 
 use alloc::collections::BTreeMap;
 use alloc::format;
-use alloc::string::{String, ToString as _};
+use alloc::string::String;
 use core::fmt::Display;
 
 use krabka_format_formatter::Code;
@@ -12,8 +12,7 @@ use krabka_format_formatter::features::{
     Feature, FeatureFlag, KafkaRelease, MetadataVersion, parse_feature_argument,
 };
 use krabka_format_formatter::format::{QuorumSettings, Settings};
-use krabka_format_formatter::ids::{GivenClusterId, Uuid};
-use krabka_format_formatter::shown::Refused;
+use krabka_format_formatter::ids::GivenClusterId;
 use krabka_format_formatter::voters::{
     ControllerListener, ListenerName, parse_initial_controllers,
 };
@@ -71,7 +70,7 @@ declare_rules! {
         advice: "Remove either --release-version or --feature.",
     }
 
-    fn cluster_id_malformed(id: Detail<'_>, why: Detail<'_>) {
+    pub(super) fn cluster_id_malformed(id: Detail<'_>, why: Detail<'_>) {
         name: "command/cluster-id-malformed",
         code: Usage,
         severity: Error,
@@ -127,13 +126,7 @@ fn usage(text: impl Display) -> Refusal {
 impl Dialect {
     /// Returns the cluster id as the release stores it: as typed, or before 3.7 as a parsed UUID.
     pub(super) fn cluster_id(self, text: &str) -> Result<GivenClusterId, Refusal> {
-        if self.compares_ids() {
-            return Ok(GivenClusterId::as_typed(text));
-        }
-        match Uuid::parse(text) {
-            Ok(id) => Ok(GivenClusterId::as_typed(&id.to_string())),
-            Err(cause) => Err(cluster_id_malformed(&Refused(text), &cause).into()),
-        }
+        Ok(self.assumed_version().cluster_id(text)?)
     }
 }
 

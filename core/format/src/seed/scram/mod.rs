@@ -61,6 +61,80 @@ enum Secret {
 }
 
 impl ScramSpecification {
+    /// Creates the credential of a user, with a random salt and 4096 iterations. The password is
+    /// taken as it is, whatever characters it has.
+    ///
+    /// ```
+    /// use krabka_format_formatter::records::ScramMechanism;
+    /// use krabka_format_formatter::seed::ScramSpecification;
+    ///
+    /// let alice = ScramSpecification::new(ScramMechanism::Sha512, "alice", r#"a,b="c"]"#)?
+    ///     .with_iterations(8192)?;
+    /// # Ok::<(), krabka_format_formatter::Error>(())
+    /// ```
+    ///
+    /// # Errors
+    /// [`ScramError::EmptyPassword`], [`ScramError::ControlCharacterInName`].
+    pub fn new(mechanism: ScramMechanism, user: &str, password: &str) -> Result<Self, ScramError> {
+        let secret = Secret::Password(Zeroizing::new(password.into()), None);
+        Self::from_secret(mechanism, user, secret)
+    }
+
+    /// Creates the credential of a user whose password was salted elsewhere, with `salt` and
+    /// `iterations`.
+    ///
+    /// # Errors
+    /// [`ScramError::EmptySaltedPassword`], [`ScramError::ControlCharacterInName`], and those of
+    /// [`with_iterations`](Self::with_iterations).
+    pub fn from_salted_password(
+        mechanism: ScramMechanism,
+        user: &str,
+        salted_password: &[u8],
+        salt: &[u8],
+        iterations: u32,
+    ) -> Result<Self, ScramError> {
+        let secret = Secret::SaltedPassword(Zeroizing::new(salted_password.into()), salt.into());
+        Self::from_secret(mechanism, user, secret)?.with_iterations(iterations)
+    }
+
+    /// Sets the number of iterations, from 4096 to 16384.
+    ///
+    /// # Errors
+    /// [`ScramError::TooFewIterations`], [`ScramError::TooManyIterations`].
+    pub fn with_iterations(mut self, iterations: u32) -> Result<Self, ScramError> {
+        let given = i32::try_from(iterations).unwrap_or(i32::MAX);
+        self.iterations = check_iterations(Some(given), self.mechanism)?;
+        Ok(self)
+    }
+
+    /// Sets the salt, so that the same password always gives the same credential.
+    #[must_use]
+    pub fn with_salt(mut self, salt: &[u8]) -> Self {
+        match &mut self.secret {
+            Secret::Password(_, own) => *own = Some(salt.into()),
+            Secret::SaltedPassword(_, own) => *own = salt.into(),
+        }
+        self
+    }
+
+    fn from_secret(
+        mechanism: ScramMechanism,
+        user: &str,
+        secret: Secret,
+    ) -> Result<Self, ScramError> {
+        secret.check_not_empty()?;
+        if user.contains(char::is_control) {
+            return Err(ScramError::ControlCharacterInName);
+        }
+        Ok(Self {
+            user: user.into(),
+            mechanism,
+            secret,
+            iterations: DEFAULT_ITERATIONS,
+            repeated: RepeatedKey::default(),
+        })
+    }
+
     /// Returns the user, Kafka's numeric code for the mechanism, and the iteration count.
     #[doc(hidden)]
     pub fn described(&self) -> (&str, i8, u32) {
@@ -69,7 +143,8 @@ impl ScramSpecification {
 
     /// Parses `SCRAM-SHA-256=[KEY=VALUE,…]` or `SCRAM-SHA-512=[KEY=VALUE,…]`, in the syntax of
     /// krabka 1.x. Kafka's `ScramParser` has the same keys, but treats quotes, escapes and blanks
-    /// differently.
+    /// differently. Do not build the text from a password, whose commas would end the value: use
+    /// [`new`](Self::new).
     ///
     /// | Key | Value |
     /// |---|---|
@@ -120,16 +195,10 @@ impl ScramSpecification {
             return Err(ScramError::UnknownKeys);
         }
         let iterations = check_iterations(iterations, mechanism)?;
-        secret.check_not_empty()?;
-        if user.contains(char::is_control) {
-            return Err(ScramError::ControlCharacterInName);
-        }
         Ok(Self {
-            user: user.as_str().into(),
-            mechanism,
-            secret,
             iterations,
             repeated,
+            ..Self::from_secret(mechanism, &user, secret)?
         })
     }
 

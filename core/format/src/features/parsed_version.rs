@@ -1,23 +1,27 @@
 //! Parses the text of a Kafka version, for every flag, variable, jar name and image tag.
 
-use krabka_format_formatter::features::KafkaRelease;
-
-use super::dialect::Dialect;
+use super::{KafkaRelease, KafkaVersion};
 
 /// Confluent Platform 7.x is Kafka 3.x, and 8.x is Kafka 4.x.
 const CONFLUENT_MAJOR_OFFSET: u16 = 4;
 
 /// The product whose releases a version counts.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum Numbering {
+#[doc(hidden)]
+pub enum Numbering {
     Apache,
     Confluent,
 }
 
 /// What the text of a version means to this program.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub(crate) enum ParsedVersion {
-    Known(Dialect),
+#[doc(hidden)]
+pub enum ParsedVersion {
+    Known {
+        version: KafkaVersion,
+        /// True for a vendor's build, whose own patch number is left out.
+        is_vendor_build: bool,
+    },
     /// Later than every known release.
     Newer,
     /// Earlier than the first release whose KRaft mode is fit for production.
@@ -28,7 +32,7 @@ pub(crate) enum ParsedVersion {
 
 impl ParsedVersion {
     /// Parses `4.1`, `v4.1.1` or `7.9.0-ccs`. The text shows whose numbering it has.
-    pub(crate) fn parse(text: &str) -> Self {
+    pub fn parse(text: &str) -> Self {
         let is_confluent = matches!(
             without_tag_prefix(text).split_once('.'),
             Some(("7" | "8", _))
@@ -43,7 +47,7 @@ impl ParsedVersion {
     }
 
     /// Parses a version whose numbering is known, as that of an image tag is.
-    pub(crate) fn parse_as(text: &str, numbering: Numbering) -> Self {
+    pub fn parse_as(text: &str, numbering: Numbering) -> Self {
         let text = without_tag_prefix(text);
         // Bitnami's tags, such as `4.1.0-debian-12-r3`, have Apache's own build.
         let text = text
@@ -61,11 +65,10 @@ impl ParsedVersion {
             Numbering::Confluent => major.saturating_sub(CONFLUENT_MAJOR_OFFSET),
         };
         match KafkaRelease::new(major, minor) {
-            Some(release) => {
-                let mut dialect = Dialect::new(release, patch.filter(|_| !is_vendor_build));
-                dialect.is_vendor_build = is_vendor_build;
-                Self::Known(dialect)
-            }
+            Some(release) => Self::Known {
+                version: KafkaVersion::new(release, patch.filter(|_| !is_vendor_build)),
+                is_vendor_build,
+            },
             None if (major, minor) > KafkaRelease::LATEST.numbers() => Self::Newer,
             None if (major, minor) < KafkaRelease::OLDEST.numbers() => Self::TooOld,
             None => Self::Invalid,
@@ -74,7 +77,7 @@ impl ParsedVersion {
 }
 
 /// Removes the `v` of a version that is spelled like a tag, as in `v4.3.1`.
-pub(crate) fn without_tag_prefix(version: &str) -> &str {
+fn without_tag_prefix(version: &str) -> &str {
     version.strip_prefix('v').unwrap_or(version)
 }
 
@@ -97,7 +100,7 @@ mod tests {
         for text in ["3.3", "v3.3.2", "7.3.0", "7.3.1-ccs"] {
             let parsed = ParsedVersion::parse(text);
             assert!(
-                matches!(parsed, Known(dialect) if dialect.release.name() == "3.3"),
+                matches!(parsed, Known { version, .. } if version.release.name() == "3.3"),
                 "{text}"
             );
         }
