@@ -5,7 +5,8 @@
 //!   records of the caller, such as restored topics;
 //! - [`check()`], [`doctor()`], [`doctor_log`] and [`quorum()`] run those commands;
 //! - [`MetaProperties`] is a `meta.properties`, which [`StoredFile`] loads, compares and stores;
-//! - [`boot`] decides what a broker does with its log directories when it starts.
+//! - [`boot`] decides what a broker does with its log directories when it starts;
+//! - [`memory`] has a file system for [`format_on`] that touches no disk.
 //!
 //! These functions neither print anything, nor read the environment, nor end the process.
 //!
@@ -14,7 +15,7 @@
 //! ```
 //! use krabka_format::boot::{self, BootSettings};
 //! use krabka_format::{
-//!     Error, NativeFilesystem, NodeId, Progress, RunOptions, Settings, SystemEntropy, format,
+//!     Error, NativeFilesystem, NodeId, RunOptions, Settings, SystemEntropy, format,
 //! };
 //!
 //! # fn main() -> Result<(), Error> {
@@ -30,8 +31,7 @@
 //! let findings = boot::observe(&NativeFilesystem, &settings)?;
 //! let now_ms = 1_764_460_800_000;
 //! let checked = boot::check(&settings, &findings, &mut SystemEntropy, now_ms)?;
-//! let mut log = |progress: &Progress| println!("{progress}");
-//! let started = boot::apply(&checked, &findings, &mut log)?;
+//! let started = checked.apply(&findings, &mut |progress| println!("{progress}"))?;
 //! assert_eq!(started.directories.len(), 2);
 //! # Ok(())
 //! # }

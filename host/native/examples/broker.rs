@@ -10,9 +10,8 @@
 
 use krabka_format_formatter::Error;
 use krabka_format_formatter::boot::{self, BootSettings, Node};
-use krabka_format_formatter::format::{self, Platform as _, RunOptions, Settings};
+use krabka_format_formatter::format::{self, RunOptions, Settings};
 use krabka_format_formatter::ids::NodeId;
-use krabka_format_formatter::log_directories::Progress;
 use krabka_format_native::{NativeFilesystem, ThisProcess};
 
 const USAGE: &str = "usage: broker CLUSTER_ID NODE_ID METADATA_DIR [LOG_DIR...]";
@@ -36,17 +35,15 @@ fn start(cluster_id: &str, config: &BootSettings) -> Result<Node, Error> {
 
     let mut paths = vec![config.metadata_log_directory.clone()];
     paths.extend_from_slice(&config.log_directories);
-    let mut settings = Settings::new(paths, config.node_id);
-    settings.cluster_id = Some(cluster_id.parse()?);
-    settings.ignore_formatted = true;
-    let request = settings.check()?;
+    let request = Settings::new(paths, config.node_id)
+        .with_cluster_id(cluster_id.parse()?)
+        .with_ignore_formatted(true)
+        .check()?;
     format::run(&request, &RunOptions::default(), &mut platform, &mut |_| {})?;
 
-    let findings = boot::observe(&NativeFilesystem, config)?;
-    let now_ms = platform.now_ms();
-    let checked = boot::check(config, &findings, &mut platform, now_ms)?;
-    let mut log = |progress: &Progress| println!("{progress}");
-    Ok(boot::apply(&checked, &findings, &mut log)?)
+    Ok(boot::run(config, &mut platform, &mut |progress| {
+        println!("{progress}")
+    })?)
 }
 
 #[test]

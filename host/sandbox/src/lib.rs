@@ -63,7 +63,7 @@ pub enum SandboxError {
     NotUtf8,
     /// There are too many arguments, or they are too long.
     #[error("the arguments cannot be passed to the sandbox: {0}")]
-    Arguments(#[from] StringArrayError),
+    Arguments(StringArrayError),
     /// The process has too little address space for the guest's memory.
     #[error(
         "the sandbox can't be set up: it needs 4 GiB of address space. Raise ulimit -v, or run without --sandbox"
@@ -74,7 +74,7 @@ pub enum SandboxError {
     Setup(wasmtime::Error),
     /// The guest exceeded a limit.
     #[error("stopped in the sandbox: {0}")]
-    Limit(#[from] Limit),
+    Limit(Limit),
     /// The guest trapped.
     #[error("stopped in the sandbox: {0}")]
     Trapped(wasmtime::Error),
@@ -84,6 +84,18 @@ pub enum SandboxError {
     /// The host panicked. wasmtime does so if certain system calls fail.
     #[error("stopped in the sandbox: {}", Shown(.0))]
     Panicked(String),
+}
+
+impl From<StringArrayError> for SandboxError {
+    fn from(cause: StringArrayError) -> Self {
+        Self::Arguments(cause)
+    }
+}
+
+impl From<Limit> for SandboxError {
+    fn from(cause: Limit) -> Self {
+        Self::Limit(cause)
+    }
 }
 
 impl SandboxError {

@@ -104,12 +104,12 @@ pub enum BatchError {
     #[error("Incorrect declared batch size, records still remaining in file")]
     RemainingRecords,
     /// A field of a record cannot be decoded.
-    #[error("record {index} of the batch cannot be decoded: {source}")]
+    #[error("record {index} of the batch cannot be decoded: {}", .r#source)]
     Record {
         /// The zero-based index of the record in the batch.
         index: i32,
         /// The cause.
-        source: FieldError,
+        r#source: FieldError,
     },
     /// A record has bytes after its last field.
     #[error("record {index} of the batch has {left} trailing byte(s)")]

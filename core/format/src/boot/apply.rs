@@ -9,7 +9,7 @@ use super::findings::Findings;
 use crate::filesystem::{Durability, ErrorKind};
 use crate::ids::{ClusterId, DirectoryId, NodeId};
 use crate::log_directories::{
-    Executor, Journal, StepError, classify_concurrent_change, sync_formatted_directory,
+    Executor, Journal, Progress, StepError, classify_concurrent_change, sync_formatted_directory,
 };
 
 /// A node whose log directories are ready.
@@ -37,6 +37,20 @@ pub struct LogDirectory {
     pub path: String,
     /// The directory id.
     pub directory_id: DirectoryId,
+}
+
+impl Boot {
+    /// Calls [`apply`] with a closure, whose parameter then needs no type.
+    ///
+    /// # Errors
+    /// Those of [`apply`].
+    pub fn apply(
+        &self,
+        findings: &Findings,
+        mut on_progress: &mut dyn FnMut(&Progress),
+    ) -> Result<Node, BootError> {
+        apply(self, findings, &mut on_progress)
+    }
 }
 
 /// Makes the log directories ready for the broker.

@@ -5,7 +5,7 @@ use alloc::string::String;
 use crate::Code;
 use crate::filesystem::FsError;
 use crate::ids::EntropyError;
-use crate::log_directories::{EnsembleError, ForeignDirectory, StepError, Unreadable};
+use crate::log_directories::{EnsembleError, ForeignDirectory, StepError, SurveyError, Unreadable};
 use crate::shown::Shown;
 
 /// The reason why a node does not start: one variant per cause, in the order of the
@@ -16,7 +16,8 @@ use crate::shown::Shown;
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 #[non_exhaustive]
 pub enum BootError {
-    /// No log directory has a readable `meta.properties`.
+    /// No log directory has a readable `meta.properties`: the node is not formatted, or none of its
+    /// disks can be read. The [`Findings`](super::Findings) tell which.
     #[error("No readable meta.properties files found.")]
     NoneReadable,
     /// The formatted directories belong to different clusters or to another node, or have a
@@ -74,10 +75,13 @@ pub enum BootError {
     /// The next boot finishes the job.
     #[error(transparent)]
     ConcurrentChange(StepError),
+    /// The log directories cannot be inspected. Only [`run`](super::run) returns this.
+    #[error(transparent)]
+    Survey(#[from] SurveyError),
 }
 
 impl BootError {
-    /// Returns the stable code of the cause, if it has one.
+    /// Returns the stable code of the cause. Every variant has one.
     pub fn code(&self) -> Option<Code> {
         match self {
             Self::Ensemble(error) => Some(error.code()),
@@ -90,8 +94,9 @@ impl BootError {
             Self::Unreachable(error) => Some(error.fault.code()),
             Self::MisplacedMetadata { .. } => Some(Code::MisplacedMetadataLog),
             Self::MetadataLogDirectory { .. } => Some(Code::MetadataLogDirectoryUnreadable),
-            Self::NotFormatted { .. } => Some(Code::NotFormatted),
-            Self::NoneReadable | Self::Entropy(_) => None,
+            Self::NotFormatted { .. } | Self::NoneReadable => Some(Code::NotFormatted),
+            Self::Entropy(_) => Some(Code::NoEntropy),
+            Self::Survey(error) => Some(error.code()),
         }
     }
 }

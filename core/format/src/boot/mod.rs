@@ -6,7 +6,7 @@
 //! BootSettings --observe(fs)--> Findings --check--> Boot --apply(fs)--> Node
 //! ```
 //!
-//! `Findings` holds the observed state of each directory.
+//! [`run`] takes all three steps. `Findings` holds the observed state of each directory.
 //!
 //! [`check`] is a pure function of the settings, the findings, entropy and the
 //! time. Nothing is written until it has decided that the node may start.
@@ -48,20 +48,13 @@
 //! # Example
 //! ```
 //! use krabka_format_formatter::boot::{self, BootSettings, Node};
-//! use krabka_format_formatter::filesystem::Filesystem;
-//! use krabka_format_formatter::log_directories::Progress;
-//! use krabka_format_formatter::ids::{Entropy, NodeId};
+//! use krabka_format_formatter::format::Platform;
+//! use krabka_format_formatter::{Error, ids::NodeId};
 //!
-//! fn node(
-//!     filesystem: &dyn Filesystem,
-//!     entropy: &mut dyn Entropy,
-//!     now_ms: i64,
-//! ) -> Result<Node, Box<dyn std::error::Error>> {
+//! fn node(platform: &mut dyn Platform) -> Result<Node, Error> {
 //!     let disks = ["/disk1/krabka", "/disk2/krabka"];
 //!     let settings = BootSettings::new("/krabka/metadata", disks, NodeId::new(1)?);
-//!     let findings = boot::observe(filesystem, &settings)?;
-//!     let boot = boot::check(&settings, &findings, entropy, now_ms)?;
-//!     let node = boot::apply(&boot, &findings, &mut |progress: &Progress| println!("{progress}"))?;
+//!     let node = boot::run(&settings, platform, &mut |progress| println!("{progress}"))?;
 //!     for directory in &node.unusable {
 //!         eprintln!("log directory {} is offline: {}", directory.path, directory.cause);
 //!     }
@@ -73,8 +66,10 @@ mod apply;
 mod check;
 mod error;
 mod findings;
+mod run;
 
 pub use apply::{LogDirectory, Node, apply};
 pub use check::{Boot, Change, ChangeKind, UsableDirectory, check};
 pub use error::{BootError, Unusable, UnusableDirectory};
 pub use findings::{BootSettings, Findings, observe};
+pub use run::run;

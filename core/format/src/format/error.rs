@@ -66,7 +66,6 @@ pub enum FormatError {
         /// The position among the credentials of the command line, from 1.
         number: usize,
         /// The fault.
-        #[source]
         cause: ScramError,
     },
     /// A file of SCRAM credentials cannot be read.
@@ -78,7 +77,6 @@ pub enum FormatError {
         /// The path, as it was given.
         path: String,
         /// The fault.
-        #[source]
         cause: ScramFileError,
     },
     /// An entry of the access control list is malformed.
@@ -87,7 +85,6 @@ pub enum FormatError {
         /// The position among the entries of the command line, from 1.
         number: usize,
         /// The fault.
-        #[source]
         cause: AclError,
     },
     /// The caller's records have another level of a feature than the request.
@@ -123,7 +120,8 @@ pub enum FormatError {
     /// A directory has entries that this run does not accept.
     #[error(transparent)]
     Foreign(#[from] ForeignDirectory),
-    /// The metadata log directory cannot be read. A separate line has the reason.
+    /// The metadata log directory cannot be read. The reason is the `source()` of the
+    /// [`FailedRun`](super::FailedRun).
     #[error(
         "Encountered I/O error in metadata log directory {}. Cannot continue.",
         Shown(path)
@@ -210,7 +208,7 @@ pub enum FormatError {
     /// The feature levels among the caller's records are unknown or unstable, or do not fit each
     /// other or the layout.
     #[error("Correct the feature levels of the given records, or omit them: {0}")]
-    RestoredFeatures(#[source] FeatureError),
+    RestoredFeatures(FeatureError),
     /// The caller's records have the configuration of a topic, and no earlier record has the topic.
     #[error(
         "The given records have a configuration of topic {}, but no earlier record of this \

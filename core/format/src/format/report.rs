@@ -215,15 +215,25 @@ impl Refusal {
 }
 
 /// A run that did not succeed: its error, and its report.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{error}")]
+#[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
+#[display("{error}")]
 #[non_exhaustive]
 pub struct FailedRun {
     /// The cause.
-    #[source]
     pub error: FormatError,
     /// The report up to the failure.
     pub report: Report,
+    /// The reason why the metadata log directory cannot be read. Kafka's message omits it.
+    unreadable_metadata: Option<Unreadable>,
+}
+
+impl core::error::Error for FailedRun {
+    fn source(&self) -> Option<&(dyn core::error::Error + 'static)> {
+        match (&self.error, &self.unreadable_metadata) {
+            (FormatError::MetadataLogDirectory { .. }, Some(cause)) => Some(cause),
+            (error, _) => error.source(),
+        }
+    }
 }
 
 impl Report {
@@ -372,7 +382,11 @@ impl Report {
     }
 
     /// Ends the report on a run that did not succeed.
-    pub(super) fn into_failed_run(mut self, error: FormatError) -> FailedRun {
+    pub(super) fn into_failed_run(
+        mut self,
+        error: FormatError,
+        unreadable_metadata: Option<Unreadable>,
+    ) -> FailedRun {
         let failure = Failure::of(&error);
         self.result = if failure.code.is_refusal() {
             RunResult::Refused
@@ -383,6 +397,7 @@ impl Report {
         FailedRun {
             error,
             report: self,
+            unreadable_metadata,
         }
     }
 

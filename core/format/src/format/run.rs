@@ -20,14 +20,14 @@ use crate::filesystem::{Durability, Filesystem};
 use crate::layout::Layout;
 use crate::log_directories::{
     Adoption, AllowedParents, Journal, PathSource, Progress, Survey, SurveyError,
-    SurveyedDirectory, Walk, confirm, observe_nested, rehearse,
+    SurveyedDirectory, Unreadable, Walk, confirm, observe_nested, rehearse,
 };
 
 /// Carries out a request.
 ///
 /// Every check comes before the first change; `docs/reference/format.md` has the order of the
 /// checks. `emit` is called for each event when it happens. The report has the same information as
-/// the events.
+/// the events. The [front page](crate) has an example.
 ///
 /// # Errors
 /// [`FailedRun`], with the report up to the failure.
@@ -68,6 +68,7 @@ pub struct Run<'a> {
     /// The lock that would stop the real run. A dry run shows its plan before it ends with this
     /// error.
     lock_conflict: Option<SurveyError>,
+    unreadable_metadata: Option<Unreadable>,
 }
 
 impl<'a> Run<'a> {
@@ -101,6 +102,7 @@ impl<'a> Run<'a> {
             emit,
             report,
             lock_conflict: None,
+            unreadable_metadata: None,
         }
     }
 
@@ -277,7 +279,9 @@ impl<'a> Run<'a> {
         let error = self.lock_conflict.map(FormatError::from).or(result.err());
         match error {
             None => Ok(self.report),
-            Some(error) => Err(Box::new(self.report.into_failed_run(error))),
+            Some(error) => Err(Box::new(
+                self.report.into_failed_run(error, self.unreadable_metadata),
+            )),
         }
     }
 
@@ -299,6 +303,10 @@ impl<'a> Run<'a> {
         match &error {
             FormatError::Ensemble(mismatch) => {
                 self.emit_notes(note_on_id_mismatch(mismatch, survey));
+            }
+            FormatError::MetadataLogDirectory { .. } => {
+                let unreadable = survey.unreadable_metadata();
+                self.unreadable_metadata = unreadable.map(|(_, cause)| cause.clone());
             }
             // "Already formatted" has to remain true after a power failure.
             FormatError::AlreadyFormatted { .. } if !self.options.dry_run => {

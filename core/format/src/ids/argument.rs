@@ -15,7 +15,6 @@ pub struct NotAnId {
     /// The text.
     pub text: String,
     /// The reason why the text is not an id in Kafka's form.
-    #[source]
     pub cause: UuidError,
 }
 

@@ -26,7 +26,13 @@ pub struct ClusterId(pub Uuid);
 /// A command-line value that is not a valid cluster id.
 #[derive(Debug, Clone, PartialEq, Eq, Error)]
 #[error("invalid cluster id: {0}")]
-pub struct InvalidClusterId(#[from] pub NotAnId);
+pub struct InvalidClusterId(pub NotAnId);
+
+impl From<NotAnId> for InvalidClusterId {
+    fn from(cause: NotAnId) -> Self {
+        Self(cause)
+    }
+}
 
 impl ClusterId {
     /// Reads a cluster id from the command line: Kafka's form, or the hyphenated form.

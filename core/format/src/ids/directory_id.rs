@@ -27,13 +27,19 @@ pub struct DirectoryId(pub Uuid);
 pub enum InvalidDirectoryId {
     /// The text has neither Kafka's form nor the hyphenated form.
     #[error("invalid directory id: {0}")]
-    NotAnId(#[from] NotAnId),
+    NotAnId(NotAnId),
     /// The id is reserved by Kafka.
     #[error(
         "directory id {0} is reserved: no broker starts with it. Pass another id, or omit the \
          flag to generate one"
     )]
     Reserved(DirectoryId),
+}
+
+impl From<NotAnId> for InvalidDirectoryId {
+    fn from(cause: NotAnId) -> Self {
+        Self::NotAnId(cause)
+    }
 }
 
 impl DirectoryId {

@@ -41,6 +41,10 @@ pub enum Progress {
 }
 
 /// A listener for the progress of a run. Closures implement it.
+///
+/// Rust cannot infer the parameter of such a closure, so write `&mut |_: &Progress| {}`.
+/// [`boot::run`](crate::boot::run), [`Boot::apply`](crate::boot::Boot::apply) and
+/// [`Plan::apply`](crate::format::Plan::apply) take a closure itself, such as `&mut |_| {}`.
 pub trait Journal {
     /// Reports a change that is about to begin.
     fn begins(&mut self, progress: &Progress) {

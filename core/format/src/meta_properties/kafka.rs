@@ -64,7 +64,7 @@ pub enum KafkaMetaPropertiesError {
     NotANumber(&'static str),
     /// `directory.id` is not an id.
     #[error("Unable to read directory.id as a Uuid: {0}")]
-    DirectoryId(#[source] UuidError),
+    DirectoryId(UuidError),
     /// Version 1 requires `cluster.id`.
     #[error("cluster.id was not found.")]
     NoClusterId,

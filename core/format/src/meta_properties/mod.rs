@@ -73,7 +73,6 @@ pub enum MetaPropertiesError {
         /// The text in the file.
         text: String,
         /// The reason why the text is not an id.
-        #[source]
         cause: UuidError,
     },
     /// Kafka reads the file, but no node starts with it.
@@ -101,7 +100,13 @@ pub enum ReadError {
     File(Fault),
     /// The content is invalid.
     #[error("cannot read {FILE_NAME}: {0}")]
-    Content(#[from] MetaPropertiesError),
+    Content(MetaPropertiesError),
+}
+
+impl From<MetaPropertiesError> for ReadError {
+    fn from(cause: MetaPropertiesError) -> Self {
+        Self::Content(cause)
+    }
 }
 
 impl MetaProperties {

@@ -5,10 +5,11 @@ use alloc::vec::Vec;
 
 use serde::{Deserialize, Serialize};
 
+use crate::filesystem::Durability;
 use crate::format::planned_file::PlannedFile;
 use crate::ids::{ClusterId, DirectoryId, NodeId};
 use crate::layout::DirectoryKind;
-use crate::log_directories::{Place, PlaceOrigin, Step};
+use crate::log_directories::{Place, PlaceOrigin, Progress, Step, StepError, Survey, apply};
 use crate::records::MetadataRecord;
 use crate::voters::VoterSet;
 
@@ -48,6 +49,19 @@ impl Plan {
     pub fn formats_metadata(&self) -> bool {
         let mut directories = self.directories.iter();
         directories.any(|directory| directory.kind != DirectoryKind::Data)
+    }
+
+    /// Carries out the steps on the directories of `survey`, as [`apply`] does, but with a closure
+    /// whose parameter needs no type.
+    ///
+    /// # Errors
+    /// [`StepError`].
+    pub fn apply(
+        &self,
+        survey: &Survey,
+        mut on_progress: &mut dyn FnMut(&Progress),
+    ) -> Result<Durability, StepError> {
+        apply(&self.steps, &self.places, survey, &mut on_progress)
     }
 
     /// Returns the path of a directory that a step refers to.

@@ -34,7 +34,13 @@ pub enum FileError {
     TruncatedRecord,
     /// A record cannot be decoded.
     #[error("decode: {0}")]
-    Record(#[from] DecodeError),
+    Record(DecodeError),
+}
+
+impl From<DecodeError> for FileError {
+    fn from(cause: DecodeError) -> Self {
+        Self::Record(cause)
+    }
 }
 
 /// Encodes the file.

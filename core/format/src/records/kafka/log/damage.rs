@@ -83,7 +83,7 @@ pub enum LogDamage {
         found: i32,
     },
     /// A record is malformed, so the rest of its batch is not read.
-    #[error("{0}")]
+    #[error(transparent)]
     Record(#[from] RecordError),
     /// A record does not have the expected offset.
     #[error("the record has offset {found} instead of {expected}")]

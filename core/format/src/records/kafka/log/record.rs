@@ -64,7 +64,13 @@ pub enum RecordError {
     #[error("Invalid negative header key size {0}")]
     HeaderKey(i32),
     #[error("Failed to decompress record stream: {0}")]
-    Decompress(#[from] DecompressError),
+    Decompress(DecompressError),
+}
+
+impl From<DecompressError> for RecordError {
+    fn from(cause: DecompressError) -> Self {
+        Self::Decompress(cause)
+    }
 }
 
 impl RecordError {

@@ -60,11 +60,11 @@ pub enum SnapshotRecords {
 }
 
 /// The reason why bytes are not a snapshot in Kafka's form.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[derive(Debug, Clone, PartialEq, Eq, derive_more::Display)]
 #[non_exhaustive]
 pub enum SnapshotError {
     /// A batch is damaged.
-    #[error("the snapshot is unreadable from position {position}: {damage}")]
+    #[display("the snapshot is unreadable from position {position}: {damage}")]
     Log {
         /// The position in the file.
         position: u64,
@@ -72,10 +72,10 @@ pub enum SnapshotError {
         damage: LogDamage,
     },
     /// A batch is valid, but Kafka writes it differently in a snapshot.
-    #[error("the batch at position {0} is valid, but Kafka writes snapshot batches differently")]
+    #[display("the batch at position {_0} is valid, but Kafka writes snapshot batches differently")]
     UnusualBatch(u64),
     /// A control record cannot be decoded.
-    #[error("the control record at offset {offset} cannot be decoded: {source}")]
+    #[display("the control record at offset {offset} cannot be decoded: {source}")]
     Control {
         /// The record's offset.
         offset: i64,
@@ -83,7 +83,7 @@ pub enum SnapshotError {
         source: ControlError,
     },
     /// A metadata record cannot be decoded.
-    #[error("the record at offset {offset} cannot be decoded: {source}")]
+    #[display("the record at offset {offset} cannot be decoded: {source}")]
     Metadata {
         /// The record's offset.
         offset: i64,
@@ -91,17 +91,33 @@ pub enum SnapshotError {
         source: PayloadError,
     },
     /// The record at this offset is not a bootstrap record.
-    #[error("the record at offset {0} is not a bootstrap record")]
+    #[display("the record at offset {_0} is not a bootstrap record")]
     OtherRecord(i64),
     /// The first record is not the header.
-    #[error("the snapshot does not begin with its header")]
+    #[display("the snapshot does not begin with its header")]
     NoHeader,
     /// The last batch is not the footer.
-    #[error("the snapshot does not end with its footer")]
+    #[display("the snapshot does not end with its footer")]
     NoFooter,
     /// There is a header or a footer in the middle of the snapshot.
-    #[error("the control record at offset {0} is out of place")]
+    #[display("the control record at offset {_0} is out of place")]
     Misplaced(i64),
+}
+
+/// A message includes that of its cause, so the chain continues with the cause's own source.
+impl core::error::Error for SnapshotError {
+    fn source(&self) -> Option<&(dyn core::error::Error + 'static)> {
+        match self {
+            Self::Log { damage, .. } => damage.source(),
+            Self::Control { source, .. } => source.source(),
+            Self::Metadata { source, .. } => source.source(),
+            Self::UnusualBatch(_)
+            | Self::OtherRecord(_)
+            | Self::NoHeader
+            | Self::NoFooter
+            | Self::Misplaced(_) => None,
+        }
+    }
 }
 
 impl SnapshotError {
