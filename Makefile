@@ -87,6 +87,7 @@ wasm: build
 test-programs:
 	@$(WASM_TARGET)
 	$(CARGO) build $(TESTED) $(PROGRAMS)
+	$(CARGO) build --locked -p krabka-format-wasi-conformance --target wasm32-wasip1
 
 # Outside CI, a program that cannot be fetched only keeps its own tests from running.
 test-tools:

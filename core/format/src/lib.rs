@@ -1,15 +1,41 @@
-//! Formats the log directories of a KRaft node, and checks them when a broker starts.
+//! Formats the log directories of a KRaft node, for Apache Kafka or krabka, and checks them when a
+//! broker starts.
 //!
-//! This crate is `no_std` + `alloc`. It has no I/O, clock, environment or entropy of its own: the
-//! caller passes them in, and the same inputs give the same bytes. It reads and changes directories
-//! through the [`filesystem`] traits, which `krabka-format-native` implements.
+//! The crate is `no_std` + `alloc`. It has no I/O, clock or entropy of its own: the caller passes
+//! them in, and the same inputs give the same bytes as the program `krabka-format`.
 //!
-//! ```text
-//! Settings --check--> Request --observe(fs)--> Survey --plan--> Plan --apply(fs)--> Report
+//! This example formats a Kafka node with a SCRAM user in memory, lists its files, and checks it as
+//! a broker does:
+//!
+//! ```
+#![doc = include_str!("../doc/example.rs")]
 //! ```
 //!
-//! Start with [`format::run`] and [`boot`]. The documented items have the same paths in
-//! `krabka-format-core`, and are as stable. Hidden items are only for the project's other crates.
+//! To format a real disk, pass `ThisProcess::new(NativeFilesystem)` of `krabka-format-native` as the
+//! platform.
+//!
+//! # The modules that you need
+//!
+//! | To | Use |
+//! |---|---|
+//! | Describe a node, and format it | [`mod@format`], with values from [`ids`], [`seed`] and [`voters`] |
+//! | Work without a disk, or build a volume image | [`memory`] |
+//! | Check the directories when a broker starts | [`boot`] |
+//! | Implement another file system | [`filesystem`] |
+//! | Handle a failure | [`Error`], and its stable [`Code`] |
+//!
+//! The other modules have the parts that these are made of, such as the encodings of [`records`].
+//! Where a page or a message names a flag such as `--node-id`, the field of
+//! [`Settings`](format::Settings) or [`RunOptions`](format::RunOptions) has the same name. Hidden
+//! items are internal.
+//!
+//! # Features
+//!
+//! Both are off by default.
+//!
+//! - `conformance` adds the module of that name, which checks an implementation of [`filesystem`].
+//! - `hardware-crc` computes checksums with the processor's own instructions. It needs `std`, and
+//!   matters only for reading large logs. `krabka-format-native` turns it on.
 #![no_std]
 #![forbid(unsafe_code)]
 #![warn(
@@ -41,6 +67,8 @@ extern crate std;
 pub mod append;
 pub mod boot;
 mod code;
+#[cfg(feature = "conformance")]
+pub mod conformance;
 #[doc(hidden)]
 pub mod definitions;
 #[doc(hidden)]

@@ -9,7 +9,7 @@ use std::fmt;
 
 pub(crate) use invocation::is_root;
 pub use invocation::{Invocation, Stdout};
-pub use programs::{BINARY_VARIABLE, GUEST_VARIABLE, binary, guest};
+pub use programs::{BINARY_VARIABLE, GUEST_VARIABLE, binary, guest, wasi_conformance};
 pub use run::Run;
 
 /// One form of the program.

@@ -67,6 +67,30 @@ pub(super) fn runner(form: Form, options: &[OsString]) -> Command {
     }
 }
 
+/// Returns the command that runs the conformance check of the guest's file system in a foreign
+/// runtime. `make test-programs` builds that module.
+pub fn wasi_conformance(form: Form, scratch: &str) -> Command {
+    let module = target().join("wasm32-wasip1/debug/wasi-conformance.wasm");
+    assert!(
+        module.exists(),
+        "run `make test-programs` to build {}",
+        module.display()
+    );
+    let mut command = match form {
+        Form::Node => {
+            let mut node = Command::new("node");
+            node.arg("--no-turbo-fast-api-calls");
+            node.arg(runners().join("node_run.mjs"));
+            node
+        }
+        Form::Wasmtime => Command::new(wasmtime()),
+        Form::Native | Form::Sandboxed => panic!("the {form} form has no runner"),
+    };
+    command.arg("--dir").arg(format!("{scratch}::/scratch"));
+    command.arg(module);
+    command
+}
+
 /// Returns the guest, compiled for wasmtime. Compiling is slow, so all suites share the file. Its
 /// name has the checksum of the guest, and `scripts/test-tools` removes it with an older wasmtime.
 fn precompiled() -> &'static Path {

@@ -1,7 +1,7 @@
 //! Tests the `.wasm` in Node.js and wasmtime: preopened directories, their names in the guest, the
 //! message if none is suitable, and how a failed run exits.
 
-use krabka_format_tests::forms::{Form, Invocation, Run};
+use krabka_format_tests::forms::{Form, Invocation, Run, wasi_conformance};
 use krabka_format_tests::suite::{Context, Suite};
 
 const REASON: &str = "nothing is preopened for a form of the native binary";
@@ -12,7 +12,7 @@ const CLUSTER_ID: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
 type Case = (&'static str, fn(&Context));
 
 pub(crate) fn cases(mut suite: Suite) -> Suite {
-    let cases: [Case; 13] = [
+    let cases: [Case; 14] = [
         ("formats_a_preopened_directory_itself", itself),
         ("formats_a_directory_below_a_preopened_one", below),
         (
@@ -38,6 +38,7 @@ pub(crate) fn cases(mut suite: Suite) -> Suite {
         ),
         ("refuses_every_path_if_nothing_is_preopened", none_at_all),
         ("ignores_the_flag_sandbox", sandbox_flag),
+        ("the_file_system_keeps_the_contract", conformance),
     ];
     for (name, case) in cases {
         suite = suite.case_in(&Form::FOREIGN, REASON, name, case);
@@ -282,4 +283,19 @@ fn trap(context: &Context) {
     );
     asked.assert_stderr_contains("unreachable");
     assert_ne!(asked.code, 0, "{asked}");
+}
+
+fn conformance(context: &Context) {
+    context.create("host");
+    let mut command = wasi_conformance(context.form(), &context.path("host"));
+    let output = command.output().unwrap();
+    assert!(output.status.success(), "{output:?}");
+    let report = String::from_utf8(output.stdout).unwrap();
+    let lines: Vec<&str> = report.lines().collect();
+    // WASI has no locks. Every other rule is checked.
+    assert!(
+        matches!(lines[..], [skipped, passed]
+            if skipped.starts_with("skipped: `Directory::lock`") && passed.ends_with("rules hold")),
+        "{report}"
+    );
 }

@@ -8,11 +8,11 @@ use std::fs::File;
 use std::io;
 use std::os::fd::{BorrowedFd, OwnedFd};
 
-use krabka_format_cli::{OpenFile, fault, read_bounded};
 use krabka_format_formatter::filesystem::{
     Access, Directory, Durability, Entry, EntryKind, ErrorKind, Fault, Holder, Identity, Lock,
     Operation, Owner, ReadFile, Readers, Room, in_blocks, join,
 };
+use krabka_format_os::{OpenFile, fault, read_bounded};
 use rustix::fs::{
     AtFlags, Dir, DirEntry, FileType, Mode, OFlags, Stat, fcntl_setfl, fstat, fsync, mkdirat,
     openat, renameat, statat, unlinkat,

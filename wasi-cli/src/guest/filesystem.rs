@@ -3,11 +3,11 @@
 use std::fs::File;
 use std::os::fd::OwnedFd;
 
-use krabka_format_cli::{InputFiles, OpenFile, fault, read_bounded};
 use krabka_format_formatter::filesystem::{
     ErrorKind, Fault, Filesystem, Identity, Opened, Operation, Owner, ReadFile, clean, join_all,
     nearest,
 };
+use krabka_format_os::{InputFiles, OpenFile, fault, read_bounded};
 use rustix::fs::{AtFlags, FileType, Mode, OFlags, fstat, openat, statat};
 use rustix::io::Errno;
 

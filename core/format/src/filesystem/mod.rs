@@ -2,11 +2,14 @@
 //!
 //! Each platform (native, WASI) implements [`Filesystem`] and [`Directory`]. Every method documents
 //! its result, its errors by kind, and its guarantees after a crash. `docs/internals/durability.md`
-//! describes the fault model behind these guarantees.
+//! describes the fault model behind these guarantees. [`MemoryFilesystem`] is a short
+//! implementation to start from, and the module `conformance` checks a new one.
 //!
 //! Names given to [`Directory`] methods are single path components: never
 //! empty, `.` or `..`, and never with a `/`. No method follows a symbolic link
 //! in that component.
+//!
+//! [`MemoryFilesystem`]: crate::memory::MemoryFilesystem
 
 mod access;
 mod fault;

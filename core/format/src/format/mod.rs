@@ -2,21 +2,21 @@
 //!
 //! A [`Request`] has the checked settings, and a [`Survey`](crate::log_directories::Survey) has the
 //! state of the log directories. From both, a run computes a [`Plan`], which it then applies.
-//!
-//! | module | owns |
-//! |---|---|
-//! | `request` | the settings, checked against each other |
-//! | `deferred` | the invalid values that a rerun does not need |
-//! | `bootstrap_deadline` | `--found-until` and `--replaced-nodes` |
-//! | `caller_records` | the bootstrap records that a library caller supplies |
-//! | `plan` | the steps of a run, as a value |
-//! | `notes` | the notes and warnings that a run prints besides its result |
-//! | `strict` | the refusal of a run that has warnings |
-//! | `run`, `options`, `platform` | one run, from the request to the report |
-//! | `host_check` | the checks that the sandbox's guest cannot make |
-//! | `report` | the result of a run, as a value |
-//! | `planned_file`, `remark`, `restore_report` | parts of a report |
-//! | `error` | the reasons why a run fails |
+
+// | module | owns |
+// |---|---|
+// | `request` | the settings, checked against each other |
+// | `deferred` | the invalid values that a rerun does not need |
+// | `bootstrap_deadline` | `--found-until` and `--replaced-nodes` |
+// | `caller_records` | the bootstrap records that a library caller supplies |
+// | `plan` | the steps of a run, as a value |
+// | `notes` | the notes and warnings that a run prints besides its result |
+// | `strict` | the refusal of a run that has warnings |
+// | `run`, `options`, `platform` | one run, from the request to the report |
+// | `host_check` | the checks that the sandbox's guest cannot make |
+// | `report` | the result of a run, as a value |
+// | `planned_file`, `remark`, `restore_report` | parts of a report |
+// | `error` | the reasons why a run fails |
 
 mod bootstrap_deadline;
 mod caller_records;

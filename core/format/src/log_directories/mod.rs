@@ -3,14 +3,14 @@
 //! A *survey* records the state of each directory. Changes are planned as [`Step`]s. A directory is
 //! first *staged*: its files are written, with `meta.properties` under a temporary name. It is then
 //! *published* by renaming that file, after which it counts as formatted.
-//!
-//! | module | owns |
-//! |---|---|
-//! | `survey` | the state of each log directory: one of six states |
-//! | `ensemble` | the reasons why formatted directories do not belong to one node |
-//! | `unfinished` | the recognition of files that an interrupted run left |
-//! | `steps`, `progress` | the changes and their progress, as values |
-//! | `apply` | the execution of the steps |
+
+// | module | owns |
+// |---|---|
+// | `survey` | the state of each log directory: one of six states |
+// | `ensemble` | the reasons why formatted directories do not belong to one node |
+// | `unfinished` | the recognition of files that an interrupted run left |
+// | `steps`, `progress` | the changes and their progress, as values |
+// | `apply` | the execution of the steps |
 
 mod apply;
 mod ensemble;
