@@ -41,9 +41,8 @@ fn start(cluster_id: &str, config: &BootSettings) -> Result<Node, Error> {
         .check()?;
     format::run(&request, &RunOptions::default(), &mut platform, &mut |_| {})?;
 
-    Ok(boot::run(config, &mut platform, &mut |progress| {
-        println!("{progress}")
-    })?)
+    let node = boot::run(config, &mut platform, &mut |step| println!("{step}"))?;
+    Ok(node)
 }
 
 #[test]

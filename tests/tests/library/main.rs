@@ -4,6 +4,13 @@
     reason = "the tests write the files that the library reads"
 )]
 
+mod broken_filesystem;
+mod conformance;
+mod errors;
+mod memory;
+mod same_bytes;
+mod typed_values;
+
 use std::{env, fs};
 
 use krabka_format::meta_properties::{Comparison, StoreError};

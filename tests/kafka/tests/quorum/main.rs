@@ -7,6 +7,7 @@ mod dump;
 mod examples;
 mod format_guide;
 mod history;
+mod in_memory;
 mod kafka_layout;
 mod layouts;
 mod login;

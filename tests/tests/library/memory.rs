@@ -1,0 +1,138 @@
+//! Tests the file system in memory as an embedder uses it.
+
+use std::convert::Infallible;
+
+use krabka_format::filesystem::{ErrorKind, Filesystem as _};
+use krabka_format::log_directories::observe;
+use krabka_format::memory::{MemoryFilesystem, MemoryPlatform};
+use krabka_format::records::ScramMechanism;
+use krabka_format::{
+    Code, NodeId, Platform, RunOptions, RunResult, ScramSpecification, Seed, Settings, boot,
+};
+use krabka_format_formatter::format::{plan, run};
+use krabka_format_tests::random::Random;
+
+use crate::IDS;
+
+pub(crate) fn platform(disk: &MemoryFilesystem) -> impl Platform + use<> {
+    let mut random = Random::new(1);
+    MemoryPlatform::new(disk, 0, move |bytes: &mut [u8]| {
+        bytes.copy_from_slice(&random.bytes());
+        Ok::<(), Infallible>(())
+    })
+}
+
+pub(crate) fn kafka_node(path: &str) -> Settings {
+    Settings::new([path], NodeId::new(1).unwrap()).with_kafka_version("4.3.1".parse().unwrap())
+}
+
+#[test]
+fn only_the_owner_may_read_a_file_with_credentials() {
+    let alice = ScramSpecification::new(ScramMechanism::Sha256, "alice", "secret").unwrap();
+    let seed = Seed::default().with_credential(alice);
+    let request = kafka_node("a/b").check().unwrap().with_seed(seed).unwrap();
+    let disk = MemoryFilesystem::new();
+    run(
+        &request,
+        &RunOptions::default(),
+        &mut platform(&disk),
+        &mut |_| {},
+    )
+    .unwrap();
+
+    let entries = disk.entries();
+    let modes: Vec<(&str, u32)> = entries.iter().map(|one| (&*one.path, one.mode)).collect();
+    let expected = [
+        ("/a", 0o755),
+        ("/a/b", 0o755),
+        ("/a/b/bootstrap.checkpoint", 0o600),
+        ("/a/b/meta.properties", 0o644),
+    ];
+    assert_eq!(modes, expected);
+    assert!(!format!("{disk:?} {entries:?}").contains("bytes"));
+}
+
+#[test]
+fn validates_a_format_against_existing_files() {
+    let [cluster, other] = IDS;
+    let disk = MemoryFilesystem::new();
+    let stored = format!("version=1\nnode.id=1\ncluster.id={cluster}\n");
+    disk.add_file("/data/meta.properties", stored, 0o640)
+        .unwrap();
+    let before = disk.entries();
+    let format = |id: &str| {
+        let settings = kafka_node("/data").with_cluster_id(id.parse().unwrap());
+        let request = settings.with_ignore_formatted(true).check().unwrap();
+        run(
+            &request,
+            &RunOptions::default(),
+            &mut platform(&disk),
+            &mut |_| {},
+        )
+    };
+    assert_eq!(format(cluster).unwrap().result, RunResult::Unchanged);
+    assert_eq!(
+        format(other).unwrap_err().error.code(),
+        Code::ClusterIdMismatch
+    );
+    assert_eq!(disk.entries(), before);
+}
+
+#[test]
+fn a_dry_run_and_a_failed_source_of_entropy_write_nothing() {
+    let disk = MemoryFilesystem::new();
+    let request = kafka_node("/data").check().unwrap();
+    let options = RunOptions::default().with_dry_run(true);
+    let report = run(&request, &options, &mut platform(&disk), &mut |_| {}).unwrap();
+    assert_eq!(report.result, RunResult::Planned);
+
+    let mut platform = MemoryPlatform::new(&disk, 0, |_| Err("no device"));
+    let failed = run(&request, &RunOptions::default(), &mut platform, &mut |_| {}).unwrap_err();
+    assert_eq!(failed.error.code(), Code::NoEntropy);
+    assert!(failed.to_string().ends_with("no device"));
+    assert_eq!(disk.entries(), []);
+}
+
+#[test]
+fn refuses_a_path_that_no_disk_accepts_and_creates_nothing() {
+    let disk = MemoryFilesystem::new();
+    disk.add_file("/d/file", "text", 0o644).unwrap();
+    let before = disk.entries();
+    for (path, kind) in [
+        ("/d/file/below".to_owned(), ErrorKind::NotADirectory),
+        (String::new(), ErrorKind::NotFound),
+        ("/new/a\0b".to_owned(), ErrorKind::InvalidName),
+        (format!("/new/{}", "n".repeat(256)), ErrorKind::NameTooLong),
+        ("/n".repeat(2048), ErrorKind::NameTooLong),
+    ] {
+        assert_eq!(disk.open(&path).unwrap_err().kind, kind);
+        assert_eq!(disk.add_directory(&path).unwrap_err().fault.kind, kind);
+        assert_eq!(
+            disk.add_file(&path, "", 0o644).unwrap_err().fault.kind,
+            kind
+        );
+    }
+    for directory in ["/", "/d"] {
+        let refused = disk.add_file(directory, "", 0o644).unwrap_err();
+        assert_eq!(refused.fault.kind, ErrorKind::IsADirectory);
+    }
+    assert_eq!(disk.entries(), before);
+}
+
+#[test]
+fn each_step_takes_a_closure_without_types() {
+    let disk = MemoryFilesystem::new();
+    let mut platform = platform(&disk);
+    let request = kafka_node("/data").check().unwrap();
+    let survey = observe(&disk, request.log_directories(), request.layout()).unwrap();
+    let mut changes = 0;
+    let plan = plan(&request, &survey, &mut platform, 0).unwrap();
+    plan.apply(&survey, &mut |_| changes += 1).unwrap();
+
+    let settings = boot::BootSettings::new("/data", ["/added"], request.node_id());
+    let findings = boot::observe(&disk, &settings).unwrap();
+    let checked = boot::check(&settings, &findings, &mut platform, 0).unwrap();
+    checked.apply(&findings, &mut |_| changes += 1).unwrap();
+    assert_eq!(changes, 2);
+    assert_eq!(disk.files().len(), 3);
+}
