@@ -56,8 +56,8 @@ fn make_run(context: &Context) {
 }
 
 fn rust_example(log_dir: String) -> Result<(), Box<dyn Error>> {
-    let request = Settings::new([log_dir], NodeId::new(1)?).check()?;
-    let report = format(&request, &RunOptions::default())?;
+    let settings = Settings::new([log_dir], NodeId::new(1)?).with_kafka_version("4.3.1".parse()?);
+    let report = format(&settings.check()?, &RunOptions::default())?;
     assert!(report.changed);
 
     // Each line of the example is a line of this file.
