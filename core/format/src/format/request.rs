@@ -604,8 +604,11 @@ impl Request {
     /// known.
     pub fn with_seed(mut self, mut seed: Seed) -> Result<Self, FormatError> {
         extract_feature_levels(&mut seed.records, &mut self)?;
-        if seed.holds_credentials() {
-            self.check_scram()?;
+        if seed.holds_credentials()
+            && let Err(error) = self.check_scram()
+        {
+            // An invalid setting comes first, as on the command line.
+            return Err(self.deferred.first_error().cloned().unwrap_or(error));
         }
         caller_records::check_configs_and_quotas(&mut seed.records)?;
         caller_records::fill_missing_fields(&mut seed.records)?;
