@@ -210,7 +210,19 @@ fn finds_a_node_at_any_place_in_a_long_file() {
     assert_eq!(verdicts(&home, ".").len(), paddings.count());
 }
 
-/// pre-commit passes each changed file by name.
+/// `packaging/check-hooks` runs the hooks themselves, with pre-commit.
+#[test]
+fn the_command_of_the_hook_passes_a_repository_without_any_configuration() {
+    let home = Home::bare();
+    home.write("src/main.c", "int main() {}\n");
+    let command = "kafka-storage check . --kafka-version 4.3.1";
+    assert_ne!(home.bash(command).exit, 0);
+    home.write(".git/HEAD", "ref: refs/heads/main\n");
+    home.bash(command)
+        .assert_output(0, "no file here describes a Kafka node");
+}
+
+/// A hook of an earlier release passes each changed file by name.
 #[test]
 fn excludes_a_named_file_by_its_directory() {
     let home = Home::bare();

@@ -94,7 +94,7 @@ pub(crate) struct DiscoveredFiles {
     pub(crate) charts: Vec<Chart>,
     /// The "not checked" notes for paths that could not be read or followed.
     pub(crate) unchecked: Vec<ConfigFinding>,
-    /// True if any file is named like a configuration, whatever its content.
+    /// True if any file is named like a configuration, or if the directory is a Git repository.
     pub(crate) has_candidates: bool,
     /// The number of directories and configuration files that a `.gitignore` excluded.
     pub(crate) gitignored_paths: usize,
@@ -181,6 +181,8 @@ impl<'a> DirectoryWalk<'a> {
         }
         entries.sort_unstable();
         let has = |name: &str| entries.iter().any(|entry| entry.name == name);
+        // A hook checks any repository, even one without a single configuration file.
+        self.found.has_candidates |= has(".git");
         let inherited_count = self.gitignores.len();
         if has(GITIGNORE) {
             self.read_ignore_file(directory, path);

@@ -1,0 +1,5 @@
+services:
+  bus:
+    environment:
+      KAFKA_LOG_RETENTION_HOURS: 168
+      KAFKA_CONTROLLER_LISTENER_NAMES: CONTROLLER
