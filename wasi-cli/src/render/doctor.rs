@@ -247,8 +247,12 @@ fn assumed(node: &Assumed) -> String {
         }
     };
     let voters: Vec<String> = node.voters.iter().map(i32::to_string).collect();
+    let broker = node.broker.owner();
     let parts = [
-        Some(marked("broker", node.broker.owner().into())),
+        Some(match &node.oldest_kafka_version {
+            Some(oldest) => format!("{broker} {oldest} or later"),
+            None => marked("broker", broker.into()),
+        }),
         (node.kafka_version.as_ref()).map(|version| format!("version {version}")),
         Some(marked("roles", node.roles.join(" and "))),
         node.node_id

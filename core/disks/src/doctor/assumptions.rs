@@ -9,7 +9,7 @@ use krabka_format_formatter::layout::Layout;
 
 use super::Question;
 use super::examination::Assumed;
-use crate::startup::{CheckScope, GivenConfig, Roles, Startup};
+use crate::startup::{CheckScope, GivenConfig, Roles, Startup, release};
 
 /// Converts the user's options into the input of the startup checks.
 pub(super) fn given(question: &Question) -> GivenConfig<'_> {
@@ -44,6 +44,10 @@ pub(super) fn describe(question: &Question, start: &Startup<'_>) -> Assumed {
     let shows_locks = start
         .log_dirs()
         .any(|directory| directory.disk.shows_access);
+    let lacks_version = start.node.broker == Layout::Kafka
+        && question.kafka.is_none()
+        && question.unknown_release.is_none();
+    let oldest_kafka = lacks_version.then(|| release::oldest_reader(start));
     Assumed {
         broker: start.node.broker,
         roles: roles.into_iter().flatten().map(String::from).collect(),
@@ -52,6 +56,7 @@ pub(super) fn describe(question: &Question, start: &Startup<'_>) -> Assumed {
         voters: start.voters.clone(),
         dedicated_metadata_directory: !start.metadata_holds_partitions,
         kafka_version: question.kafka.map(KafkaVersion::name),
+        oldest_kafka_version: oldest_kafka.flatten().map(|release| release.name().into()),
         running: shows_locks.then_some(start.is_running),
         user: start.owner,
         given: given.map(|(name, _)| name.into()).collect(),

@@ -101,6 +101,10 @@ pub struct Assumed {
     /// The version of Apache Kafka, if it was given or found.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub kafka_version: Option<String>,
+    /// Without a version, the oldest Apache Kafka that supports the feature levels and the records
+    /// on the disks.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub oldest_kafka_version: Option<String>,
     /// Whether a node runs on the directories, if the platform shows it.
     pub running: Option<bool>,
     /// The uid whose permissions were checked, if `doctor` ran as root.

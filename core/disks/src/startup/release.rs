@@ -8,7 +8,9 @@ use alloc::vec::Vec;
 
 use krabka_format_formatter::diagnostics::Consequence::{self, Fails, Note, Unknown};
 use krabka_format_formatter::diagnostics::{Finding, Remedy, Target, problems};
-use krabka_format_formatter::features::{Feature, KafkaVersion, MetadataVersion, Support};
+use krabka_format_formatter::features::{
+    Feature, KafkaRelease, KafkaVersion, MetadataVersion, Support,
+};
 use krabka_format_formatter::layout::BOOTSTRAP_CHECKPOINT;
 use krabka_format_formatter::shown::Shown;
 
@@ -66,6 +68,19 @@ pub(super) fn check(startup: &Startup<'_>, kafka: KafkaVersion) -> Vec<Finding> 
     }
     findings.extend(checker.check_bootstrap_file());
     findings
+}
+
+/// Returns the oldest release from which on every known Kafka can read the disks. Returns `None` if
+/// the latest cannot, or if the disks have no feature levels.
+pub(crate) fn oldest_reader(startup: &Startup<'_>) -> Option<KafkaRelease> {
+    if startup.log.is_none() && startup.bootstrap_checkpoint.is_none() {
+        return None;
+    }
+    let can_read = |release: &KafkaRelease| {
+        let findings = check(startup, KafkaVersion::new(*release, None));
+        findings.iter().all(|finding| finding.consequence() == Note)
+    };
+    KafkaRelease::all().rev().take_while(can_read).last()
 }
 
 fn describe_level(RequiredLevel { feature, level }: &RequiredLevel) -> String {

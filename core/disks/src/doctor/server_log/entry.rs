@@ -8,7 +8,7 @@ use krabka_format_formatter::Code;
 use memchr::{memmem, memrchr_iter};
 
 use super::line::{Level, Line};
-use super::matcher::Matcher;
+use super::matcher::{Matcher, Pattern};
 use crate::explain::causes::CauseKind;
 
 /// The maximum number of bytes to quote on each side of a match.
@@ -98,8 +98,30 @@ impl CauseMatch {
 #[derive(Debug)]
 struct SeenFragment {
     id: usize,
+    /// True if the fragment occurs only in stack frames.
+    is_in_frame: bool,
     /// The line with the fragment, if the fragment is the last one of some pattern.
     quote: Option<Quote>,
+}
+
+/// The most telling part of an entry that a pattern matches, the best first.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Evidence {
+    /// The words of the error.
+    Message,
+    /// The class of an exception, or a summary that follows many errors.
+    Class,
+    /// Only the code that was running.
+    Frame,
+}
+
+/// A pattern that an entry matches. The least one has precedence.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+struct Candidate {
+    cause_index: usize,
+    /// The index of the pattern's last fragment among the seen ones.
+    position: usize,
+    evidence: Evidence,
 }
 
 /// The entry whose lines are being read.
@@ -146,9 +168,21 @@ impl LogEntry {
         }
     }
 
-    pub(super) fn add_fragment(&mut self, id: usize, quote: impl FnOnce() -> Option<Quote>) {
-        if self.seen.len() < MAX_FRAGMENTS && self.seen.iter().all(|seen| seen.id != id) {
-            self.seen.push(SeenFragment { id, quote: quote() });
+    pub(super) fn add_fragment(
+        &mut self,
+        id: usize,
+        is_in_frame: bool,
+        quote: impl FnOnce() -> Option<Quote>,
+    ) {
+        if let Some(seen) = self.seen.iter_mut().find(|seen| seen.id == id) {
+            seen.is_in_frame &= is_in_frame;
+        } else if self.seen.len() < MAX_FRAGMENTS {
+            let quote = quote();
+            self.seen.push(SeenFragment {
+                id,
+                is_in_frame,
+                quote,
+            });
         }
     }
 
@@ -171,43 +205,86 @@ impl LogEntry {
         }
     }
 
-    /// Ends the entry, and returns the first cause in the table that it matches.
+    /// Ends the entry, and returns the first cause in the table that it matches. If only a stack
+    /// frame shows that cause, the first cause that the message shows takes its place.
     pub(super) fn close(&mut self, matcher: &Matcher) -> Option<CauseMatch> {
         if self.seen.is_empty() {
             return None;
         }
-        let has = |id: &usize| self.seen.iter().any(|seen| seen.id == *id);
-        let mut best: Option<(usize, usize)> = None;
+        let mut first: Option<Candidate> = None;
+        let mut first_in_message: Option<Candidate> = None;
         for (position, seen) in self.seen.iter().enumerate() {
-            for pattern in matcher
+            let patterns = matcher
                 .fragment(seen.id)
                 .into_iter()
-                .flat_map(|fragment| &fragment.patterns)
+                .flat_map(|fragment| &fragment.patterns);
+            for candidate in
+                patterns.filter_map(|pattern| self.candidate(pattern, position, matcher))
             {
-                let kind = matcher
-                    .causes
-                    .get(pattern.cause_index)
-                    .map(|cause| cause.kind);
-                let applies = self.is_error() || kind.is_some_and(CauseKind::matches_at_any_level);
-                if applies
-                    && pattern.fragments.iter().all(has)
-                    && best.is_none_or(|(cause_index, _)| pattern.cause_index < cause_index)
-                {
-                    best = Some((pattern.cause_index, position));
+                first = first.into_iter().chain([candidate]).min();
+                if candidate.evidence == Evidence::Message {
+                    first_in_message = first_in_message.into_iter().chain([candidate]).min();
                 }
             }
         }
-        let hit = best.and_then(|(cause_index, position)| {
+        let best = first.map(|first| match first.evidence {
+            Evidence::Frame => first_in_message.unwrap_or(first),
+            Evidence::Message | Evidence::Class => first,
+        });
+        let hit = best.and_then(|best| {
+            let cause = matcher.causes.get(best.cause_index)?;
             Some(CauseMatch {
-                cause_index,
-                kind: matcher.causes.get(cause_index)?.kind,
-                code: *matcher.causes.get(cause_index)?.codes.first()?,
-                quote: self.seen.get_mut(position)?.quote.take()?,
+                cause_index: best.cause_index,
+                kind: cause.kind,
+                code: *cause.codes.first()?,
+                quote: self.seen.get_mut(best.position)?.quote.take()?,
             })
         });
         self.seen.clear();
         hit
     }
+
+    /// Matches a pattern whose last fragment is at `position` in `seen`.
+    fn candidate(
+        &self,
+        pattern: &Pattern,
+        position: usize,
+        matcher: &Matcher,
+    ) -> Option<Candidate> {
+        let kind = matcher.causes.get(pattern.cause_index)?.kind;
+        if !self.is_error() && !kind.matches_at_any_level() {
+            return None;
+        }
+        let mut evidence = Evidence::Frame;
+        for id in &pattern.fragments {
+            let seen = self.seen.iter().find(|seen| seen.id == *id)?;
+            let text = matcher.fragment(*id)?.text;
+            evidence = evidence.min(match text {
+                // Every stack trace has this word.
+                "Exception" => Evidence::Frame,
+                _ if seen.is_in_frame => Evidence::Frame,
+                _ if text.ends_with("Exception") || kind == CauseKind::Summary => Evidence::Class,
+                _ => Evidence::Message,
+            });
+        }
+        Some(Candidate {
+            cause_index: pattern.cause_index,
+            position,
+            evidence,
+        })
+    }
+}
+
+/// Returns whether the byte at `position` is in a stack frame, `at METHOD(FILE)`.
+pub(super) fn is_in_stack_frame(message: &[u8], position: usize) -> bool {
+    let (before, after) = message.split_at_checked(position).unwrap_or_default();
+    let mut earlier_words = before.rsplit(u8::is_ascii_whitespace);
+    let word_parts = [
+        earlier_words.next(),
+        after.split(u8::is_ascii_whitespace).next(),
+    ];
+    let has_parenthesis = word_parts.iter().flatten().any(|part| part.contains(&b'('));
+    earlier_words.next() == Some(b"at") && has_parenthesis
 }
 
 /// Returns whether a line begins with the name of an exception.

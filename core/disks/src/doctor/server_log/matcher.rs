@@ -11,7 +11,7 @@ use aho_corasick::automaton::Automaton;
 use aho_corasick::nfa::contiguous::NFA;
 
 use super::sampled_search::{MIN_TEXT_BYTES, SampledSearch};
-use crate::explain::causes::{self, Cause, MARKS, Mark};
+use crate::explain::causes::{self, Cause, MARKS, Mark, VERSION_PREFIXES};
 
 /// Strings that only a Kafka node or its formatter prints. They identify its service in a shared
 /// log.
@@ -35,6 +35,7 @@ pub(super) struct Fragment {
     pub(super) text: &'static str,
     pub(super) mark: Option<Mark>,
     pub(super) identifies_kafka: bool,
+    pub(super) precedes_version: bool,
     /// The patterns whose last fragment this is.
     pub(super) patterns: Vec<Pattern>,
     /// True if it is also searched for in `INFO` and `WARN` lines.
@@ -87,6 +88,12 @@ impl Matcher {
         for text in KAFKA_IDENTIFIERS {
             add(text, &mut |fragment| {
                 fragment.identifies_kafka = true;
+                fragment.is_for_any_level = true;
+            });
+        }
+        for text in VERSION_PREFIXES {
+            add(text, &mut |fragment| {
+                fragment.precedes_version = true;
                 fragment.is_for_any_level = true;
             });
         }

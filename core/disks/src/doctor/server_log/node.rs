@@ -4,10 +4,11 @@
 use alloc::vec::Vec;
 use core::mem;
 
+use krabka_format_formatter::features::{KafkaVersion, ParsedVersion};
 use memchr::memmem;
 use smallvec::SmallVec;
 
-use super::entry::{CauseMatch, LogEntry, Quote};
+use super::entry::{CauseMatch, LogEntry, Quote, is_in_stack_frame};
 use super::line::{Level, Line, Origin};
 use super::matcher::Matcher;
 use super::start::{Outcome, StartAttempt};
@@ -42,6 +43,8 @@ pub(super) struct NodeSummary {
     pub(super) has_beginning: bool,
     /// True if the last start has formatted a directory.
     pub(super) has_formatted: bool,
+    /// The version that the last start has logged. An earlier start may have run another one.
+    pub(super) version: Option<KafkaVersion>,
     pub(super) previous: Option<Outcome>,
     pub(super) earlier_starts: u64,
 }
@@ -119,6 +122,10 @@ impl Node {
                 self.operator = Some("Strimzi");
             }
             self.has_kafka_output |= fragment.identifies_kafka;
+            if fragment.precedes_version && self.start.version.is_none() {
+                self.start.version =
+                    version_at(line.message, at.saturating_add(fragment.text.len()));
+            }
             // A script has appended an uncaught exception to a harmless line. Treat it as a new
             // line.
             if fragment.mark == Some(Mark::Uncaught)
@@ -142,7 +149,8 @@ impl Node {
             let quote = || {
                 (!fragment.patterns.is_empty()).then(|| Quote::new(line_number, line.message, at))
             };
-            self.entry.add_fragment(id, quote);
+            let is_in_frame = self.entry.is_error() && is_in_stack_frame(line.message, at);
+            self.entry.add_fragment(id, is_in_frame, quote);
         }
         if self.entry.is_error() && self.start.lacks_error() {
             self.entry.update_error(line_number, line);
@@ -202,9 +210,22 @@ impl Node {
             is_understood: self.is_understood,
             has_beginning: self.start.has_beginning(),
             has_formatted: self.start.has_formatted,
+            version: self.start.version,
             last: self.start.outcome(),
             previous: self.previous,
             earlier_starts: self.earlier_starts,
         }
+    }
+}
+
+/// Parses the version that begins at `position`, as in `4.1.1.jar:?]`.
+fn version_at(message: &[u8], position: usize) -> Option<KafkaVersion> {
+    let mut words = message
+        .get(position..)?
+        .split(|byte| b" :]\"".contains(byte));
+    let word = str::from_utf8(words.next()?).ok()?;
+    match ParsedVersion::parse(word.trim_end().trim_end_matches(".jar")) {
+        ParsedVersion::Known { version, .. } => Some(version),
+        ParsedVersion::Newer | ParsedVersion::TooOld | ParsedVersion::Invalid => None,
     }
 }

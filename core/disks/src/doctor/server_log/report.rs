@@ -16,17 +16,17 @@ use super::node::{Node, NodeSummary};
 use super::start::Outcome;
 use crate::doctor::server_log::mask::{Trust, masked_log_line};
 use crate::doctor::{Effect, Entry, Examination, Verdict};
-use crate::explain::causes::{Cause, CauseKind, RUN_CHECK};
+use crate::explain::causes::{Cause, CauseKind, RUN_CHECK, VERSION_FLAG};
 
-const RUN_OTHER_CHECKS: &str = "Run krabka-format check on the configuration, and krabka-format \
-    doctor on the disks of the stopped node. Delete nothing before that.";
+const RUN_OTHER_CHECKS: &str = "Run krabka-format check{version} on the configuration, and \
+    krabka-format doctor{version} on the disks of the stopped node. Delete nothing before that.";
 const PASS_LATER_LINES: &str = "Run doctor again with more of the log. kubectl logs --previous \
     shows the previous start. A killed process logs nothing: check kubectl describe pod or dmesg.";
 const BEGINNING_MISSING: &str = "The log does not include the beginning of startup, and the rest \
     shows no cause.";
 const PASS_EARLIER_LINES: &str = "Run doctor again with more of the log, from the beginning of \
     startup: use kubectl logs --tail=-1, a longer time range, or the rotated file before this one. \
-    If there is no more, run krabka-format check on the configuration. Delete nothing.";
+    If there is no more, run krabka-format check{version} on the configuration. Delete nothing.";
 const ONLY_FORMAT: &str = "The log shows a format without an error, and no start of the node.";
 const START_THE_NODE: &str = "Start the node. If that fails, pass its log.";
 const NOT_UNDERSTOOD: &str = "No line was understood: the input is empty, or is not a Kafka log in a \
@@ -123,10 +123,15 @@ impl<'a> ReportBuilder<'a> {
                 .note
                 .as_ref()
                 .map(|hit| self.match_finding(hit, Effect::Note, ""));
+            let version = summary.version.map(|version| version.name());
+            let flag = version.map_or_else(String::new, |name| format!(" --kafka-version {name}"));
             for mut new in self.node_findings(summary).into_iter().chain(note) {
                 new.entry.path = (path != "-").then(|| path.into());
-                if let Some((remedy, operator)) = new.entry.remedy.as_mut().zip(operator) {
-                    *remedy = remedy_for_operator(remedy, operator);
+                if let Some(remedy) = &mut new.entry.remedy {
+                    if let Some(operator) = operator {
+                        *remedy = remedy_for_operator(remedy, operator);
+                    }
+                    *remedy = remedy.replace(VERSION_FLAG, &flag);
                 }
                 self.merge(new, name.clone());
             }
@@ -347,7 +352,9 @@ fn remedy_for_operator(remedy: &str, operator: &str) -> String {
     let review =
         format!("Review the {operator} resources from which the configuration is generated.");
     if remedy == RUN_OTHER_CHECKS {
-        return format!("{review} Run krabka-format doctor on the disks of the stopped node.");
+        return format!(
+            "{review} Run krabka-format doctor{VERSION_FLAG} on the disks of the stopped node."
+        );
     }
     remedy.replace(RUN_CHECK, &review)
 }

@@ -7,6 +7,7 @@
 use alloc::vec::Vec;
 
 use krabka_format_formatter::Code;
+use krabka_format_formatter::features::KafkaVersion;
 
 use super::entry::{CauseMatch, Quote};
 use crate::explain::causes::{CauseKind, Mark, Stage};
@@ -111,6 +112,7 @@ pub(super) struct StartAttempt {
     error: Option<Quote>,
     has_initialized: bool,
     pub(super) has_formatted: bool,
+    pub(super) version: Option<KafkaVersion>,
     /// The reasons why data is not served, one for each code.
     degradations: Vec<CauseMatch>,
     /// The number of the latest entry with [`Mark::DirectoryError`].

@@ -82,7 +82,8 @@ causes! {
     Fatal LevelNotSupported | RecordNotSupported,
         "No MetadataVersion with" | "but this controller only supports" | "Unknown metadata id"
             | "Can't read version" | "which is not supported by this" | "Unsupported metadata.version",
-        "The metadata has a feature level or a record that this Kafka version does not support.",
+        "The metadata has a feature level or a record that this Kafka version does not support. \
+         Usually, this Kafka is older than the one that wrote the disks.",
         "Start the Kafka version that last ran on these disks. To check another version, run \
          krabka-format doctor --kafka-version VERSION.", KEEP_FILES;
 

@@ -39,6 +39,15 @@ pub(crate) enum Mark {
 
 pub(crate) const STRIMZI_BANNER: &str = "STRIMZI_BROKER_ID=";
 
+/// The texts that precede Kafka's version: in its banner, and in the jar names of a stack trace.
+pub(crate) const VERSION_PREFIXES: [&str; 5] = [
+    "Kafka version: ",
+    "[kafka_2.12-",
+    "[kafka_2.13-",
+    "[kafka-metadata-",
+    "[kafka-server-common-",
+];
+
 /// Each substring of a log line, with the event that it marks.
 pub(crate) const MARKS: &[(&str, Mark)] = &[
     ("===> User", Mark::Begins(Stage::Script)),

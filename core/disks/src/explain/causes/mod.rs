@@ -3,7 +3,8 @@
 //!
 //! A *pattern* is one or more literal fragments, separated by `…`. All fragments must occur in the
 //! same log entry, which is a line with its stack trace. The line with the last fragment is quoted.
-//! If an entry matches several rows, the first one wins, so specific rows precede general ones.
+//! If an entry matches several rows, the first one wins, so specific rows precede general ones. But a
+//! pattern that matches only a stack frame yields to one that matches the error's message.
 
 use alloc::collections::BTreeMap;
 use alloc::vec::Vec;
@@ -40,14 +41,17 @@ mod quorum;
 mod scripts;
 mod security;
 
-pub(crate) use marks::{MARKS, Mark, STRIMZI_BANNER, Stage};
+pub(crate) use marks::{MARKS, Mark, STRIMZI_BANNER, Stage, VERSION_PREFIXES};
+
+/// The place in an advice for `--kafka-version`, if the log shows the version.
+pub(crate) const VERSION_FLAG: &str = "{version}";
 
 /// A log cannot show that changing a disk is safe, so the advice is to inspect the disks.
 const RUN_DOCTOR: &str =
-    "Stop the node, and run krabka-format doctor -c server.properties on its disks.";
+    "Stop the node, and run krabka-format doctor{version} -c server.properties on its disks.";
 const RUN_QUORUM: &str = "Stop the nodes, and run krabka-format quorum on their log directories.";
 pub(crate) const RUN_CHECK: &str =
-    "Run krabka-format check on the server.properties, compose file or manifests.";
+    "Run krabka-format check{version} on the server.properties, compose file or manifests.";
 
 // These warn against the popular fixes, which lose data.
 const KEEP_IDENTITY: &str = "Do not delete meta.properties or the data, and do not format: the node \
