@@ -91,6 +91,7 @@ register! {
     crate::discovery::walk,
     crate::images::apache,
     crate::images::bitnami::format,
+    crate::images::bitnami::names,
     crate::images::bitnami::passwords,
     crate::images::bitnami::security,
     crate::images::bitnami::validation,

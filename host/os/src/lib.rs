@@ -15,3 +15,6 @@ pub use process::{SystemEntropy, ThisProcess, read_bounded};
 pub use read_file::OpenFile;
 #[doc(hidden)]
 pub use read_file::OpenStream;
+
+/// The variable by which the npm package says that it runs on Windows.
+pub const HOST_WINDOWS_PATHS: &str = "KRABKA_FORMAT_HOST_WINDOWS_PATHS";

@@ -80,7 +80,8 @@ fn a_controller_on_every_interface_is_a_fault_only_in_3_9_0() {
         ("3.9.0", 2, true),
         ("3.9.1", 0, false),
         ("3.9", 0, true),
-        ("7.9.0", 0, true),
+        ("7.9.0", 2, true),
+        ("7.9.1", 0, true),
     ] {
         let check = format!("kafka-storage check --kafka-version {version} server.properties");
         let ran = home.bash(&check);

@@ -14,6 +14,7 @@ mod compose_merge;
 mod compose_projects;
 mod deployments;
 mod file_coverage;
+mod first_starts;
 mod images;
 mod init_container;
 mod keys;

@@ -7,7 +7,7 @@ use krabka_format_formatter::filesystem::{
     ErrorKind, Fault, Filesystem, Identity, Opened, Operation, Owner, ReadFile, clean, join_all,
     nearest,
 };
-use krabka_format_os::{InputFiles, OpenFile, fault, read_bounded};
+use krabka_format_os::{HOST_WINDOWS_PATHS, InputFiles, OpenFile, fault, read_bounded};
 use rustix::fs::{AtFlags, FileType, Mode, OFlags, fstat, openat, statat};
 use rustix::io::Errno;
 
@@ -22,9 +22,6 @@ const MAX_ANCESTORS: usize = 256;
 
 /// The variable by which the sandbox's host says that it sets the modes of new files.
 const HOST_SETS_MODES: &str = "KRABKA_FORMAT_HOST_SETS_MODES";
-
-/// The variable by which the npm package says that it runs on Windows.
-const HOST_WINDOWS_PATHS: &str = "KRABKA_FORMAT_HOST_WINDOWS_PATHS";
 
 /// The directories that the runtime preopened. A path outside of them does not
 /// exist for the guest.

@@ -333,13 +333,15 @@ pub(crate) fn listed_files(
     let separator = scope
         .variable("COMPOSE_PATH_SEPARATOR", files)
         .unwrap_or_default();
+    let is_windows = sources.has_windows_paths();
     let separator = Some(separator.known()?)
         .filter(|text| !text.is_empty())
-        .unwrap_or(":");
-    let paths = list
-        .known()?
-        .split(separator)
-        .filter(|path| !path.is_empty());
+        .unwrap_or(if is_windows { ";" } else { ":" });
+    let list = match list.known()? {
+        list if is_windows => list.replace('\\', "/"),
+        list => list.into(),
+    };
+    let paths = list.split(separator).filter(|path| !path.is_empty());
     Some(paths.map(|path| resolve(folder, path)).collect())
 }
 

@@ -300,7 +300,9 @@ fn validate(
 /// service. In a guessed combination of files, it marks only its own.
 fn fragments(project: &Project, files: &FileCache<'_>) -> BTreeSet<Option<usize>> {
     let services = project.services.values();
-    let is_refused = project.has_all_files && !services.clone().all(Service::can_run);
+    // Compose does not validate a service whose profile is off.
+    let is_invalid = |service: &Service| !service.can_run() && service.items("profiles").is_empty();
+    let is_refused = project.has_all_files && services.clone().any(is_invalid);
     let incomplete = services.filter(|service| is_refused || !service.can_run());
     incomplete
         .map(|service| files.position(&service.place))

@@ -70,10 +70,9 @@ impl KafkaImage {
             }
         };
         let release = match ParsedVersion::parse_as(tag, numbering) {
-            ParsedVersion::Known {
-                version,
-                is_vendor_build,
-            } => ImageVersion::Known(Dialect::of_build(version, is_vendor_build)),
+            ParsedVersion::Known { version, build } => {
+                ImageVersion::Known(Dialect::of_build(version, build))
+            }
             ParsedVersion::Newer => ImageVersion::Newer,
             ParsedVersion::TooOld => ImageVersion::Older,
             ParsedVersion::Invalid if matches!(tag, "" | "latest") && name == text => {

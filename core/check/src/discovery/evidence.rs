@@ -60,6 +60,19 @@ pub(crate) fn defines_node(path: &str, text: &[u8]) -> bool {
     configures_node(path, text) || (has_server_image(text) && !runs_client_tool(text))
 }
 
+/// Returns whether a file has a key with which a Compose service gets its image or its variables.
+pub(super) fn describes_container(text: &[u8]) -> bool {
+    let keys = [
+        "image",
+        "build",
+        "extends",
+        "include",
+        "environment",
+        "env_file",
+    ];
+    fields(text).any(|field| keys.contains(&field.key))
+}
+
 pub(crate) fn has_server_image(text: &[u8]) -> bool {
     fields(text)
         .any(|field| matches!(field.key, "image" | "repository") && is_server_name(field.value))

@@ -6,7 +6,7 @@ use alloc::vec::Vec;
 use krabka_format_disks::doctor::{HEAD_BYTES, is_server_log};
 use krabka_format_formatter::text_file::TextFile;
 
-use super::evidence::{defines_node, has_server_image, is_playbook};
+use super::evidence::{defines_node, describes_container, has_server_image, is_playbook};
 use super::keywords::{contains_text, has_node_keywords, searchable};
 use super::unsupported::Unsupported;
 use crate::container::limits::MAX_COMPOSE_BYTES;
@@ -110,6 +110,10 @@ impl FileKind {
             }
             Self::Compose if lowercase_file_name(path).starts_with(".gitlab-ci") => {
                 has_node_keywords(text).then_some(Self::Compose)
+            }
+            // An application's own template may have the key `services`, and name a broker.
+            Self::Compose if !has_compose_name(path) && is_template_without_containers(text) => {
+                kind.filter(|_| defines_node(path, text))
             }
             Self::Compose if has_yaml_name(path) => kind,
             Self::Manifest => kind,
@@ -226,6 +230,10 @@ impl FileKind {
             None
         }
     }
+}
+
+fn is_template_without_containers(text: &[u8]) -> bool {
+    text.split(|byte| *byte == b'\n').any(has_placeholder) && !describes_container(text)
 }
 
 /// Returns whether a file is a server log. A script or `ConfigMap` that only quotes log lines is

@@ -7,7 +7,7 @@ use alloc::string::String;
 use krabka_format_formatter::definitions::{Definitions, Scope};
 use krabka_format_formatter::diagnostics::Problem;
 use krabka_format_formatter::features::{
-    ConfigBehavior, KafkaRelease, KafkaVersion, MetadataVersion, Patches, ToolBehavior,
+    Build, ConfigBehavior, KafkaRelease, KafkaVersion, MetadataVersion, Patches, ToolBehavior,
 };
 
 use crate::rule::declare_rules;
@@ -38,8 +38,8 @@ pub struct Dialect {
     pub release: KafkaRelease,
     /// False if the version is unknown. `release` is then the latest one.
     pub(crate) is_known: bool,
-    /// True for a vendor's build, which may accept other values than Apache's.
-    pub(crate) is_vendor_build: bool,
+    /// A vendor's build may accept other values than Apache's.
+    pub(crate) build: Build,
     /// The patch version of Apache Kafka. `None` if it is omitted, or if it is a vendor's own
     /// number.
     patch: Option<u16>,
@@ -49,7 +49,7 @@ impl Dialect {
     pub(crate) const NOT_KNOWN: Self = Self {
         release: KafkaRelease::LATEST,
         is_known: false,
-        is_vendor_build: false,
+        build: Build::Apache,
         patch: None,
     };
 
@@ -58,15 +58,15 @@ impl Dialect {
         Self {
             release,
             is_known: true,
-            is_vendor_build: false,
+            build: Build::Apache,
             patch,
         }
     }
 
     /// Creates the dialect of a parsed version.
-    pub(crate) const fn of_build(version: KafkaVersion, is_vendor_build: bool) -> Self {
+    pub(crate) const fn of_build(version: KafkaVersion, build: Build) -> Self {
         Self {
-            is_vendor_build,
+            build,
             ..Self::new(version.release, version.patch)
         }
     }
@@ -131,9 +131,14 @@ impl Dialect {
         self.patch.is_some_and(|patch| compared.contains(&patch))
     }
 
+    /// Returns whether this is a vendor's build.
+    pub(crate) const fn is_vendor_build(self) -> bool {
+        !matches!(self.build, Build::Apache)
+    }
+
     /// Returns whether this is known to be Apache's own build of its release.
     pub(crate) const fn is_apache_build(self) -> bool {
-        self.is_known && !self.is_vendor_build
+        self.is_known && matches!(self.build, Build::Apache)
     }
 
     /// Returns whether `controller.quorum.voters`, rather than a format flag, decides between a

@@ -51,6 +51,12 @@ pub trait Sources {
         false
     }
 
+    /// Returns whether the user's paths are those of Windows.
+    #[doc(hidden)]
+    fn has_windows_paths(&self) -> bool {
+        false
+    }
+
     /// Returns the bytes of a file, or the reason why they cannot be read.
     fn file(&self, path: &str) -> Result<Vec<u8>, Fault>;
 }

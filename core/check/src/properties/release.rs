@@ -77,10 +77,7 @@ pub fn parse_version(version: &str, source: &str) -> Result<Dialect, Refusal> {
     let latest = KafkaRelease::LATEST.name();
     let refusal = |advice: &str| Refusal::from(version_unknown(source, version, latest, &advice));
     match ParsedVersion::parse(version) {
-        ParsedVersion::Known {
-            version,
-            is_vendor_build,
-        } => Ok(Dialect::of_build(version, is_vendor_build)),
+        ParsedVersion::Known { version, build } => Ok(Dialect::of_build(version, build)),
         ParsedVersion::Newer => Err(refusal(&newer_kafka_advice()).about_newer_kafka()),
         ParsedVersion::TooOld => Err(refusal(
             "Before Kafka 3.3 and Confluent Platform 7.3, use the tools of that release.",

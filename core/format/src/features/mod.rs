@@ -27,7 +27,7 @@ pub use kafka_version::Support;
 pub use krabka_release::{InvalidKrabkaRelease, KrabkaRelease};
 pub use metadata_version::{MetadataVersion, UnknownRelease};
 #[doc(hidden)]
-pub use parsed_version::{Numbering, ParsedVersion};
+pub use parsed_version::{Build, Numbering, ParsedVersion};
 pub use queries::{Dependency, DependencyError, feature_dependency, version_mapping};
 #[doc(hidden)]
 pub use releases::{

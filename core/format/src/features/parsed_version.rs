@@ -13,14 +13,23 @@ pub enum Numbering {
     Confluent,
 }
 
+/// Who has built a version. A vendor's own patch number says little about Apache's patches.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[doc(hidden)]
+pub enum Build {
+    Apache,
+    /// Confluent's first build of a release, such as 7.9.0. It is older than Apache's patches.
+    FirstOfConfluent,
+    OtherVendor,
+}
+
 /// What the text of a version means to this program.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 #[doc(hidden)]
 pub enum ParsedVersion {
     Known {
         version: KafkaVersion,
-        /// True for a vendor's build, whose own patch number is left out.
-        is_vendor_build: bool,
+        build: Build,
     },
     /// Later than every known release.
     Newer,
@@ -59,15 +68,19 @@ impl ParsedVersion {
         };
         let patch = numbers.next().and_then(Result::ok);
         // A vendor's build has a suffix after the patch version.
-        let is_vendor_build = numbers.next().is_some() || numbering == Numbering::Confluent;
+        let build = match numbering {
+            Numbering::Apache if numbers.next().is_none() => Build::Apache,
+            Numbering::Confluent if patch == Some(0) => Build::FirstOfConfluent,
+            Numbering::Apache | Numbering::Confluent => Build::OtherVendor,
+        };
         let major = match numbering {
             Numbering::Apache => major,
             Numbering::Confluent => major.saturating_sub(CONFLUENT_MAJOR_OFFSET),
         };
         match KafkaRelease::new(major, minor) {
             Some(release) => Self::Known {
-                version: KafkaVersion::new(release, patch.filter(|_| !is_vendor_build)),
-                is_vendor_build,
+                version: KafkaVersion::new(release, patch.filter(|_| build == Build::Apache)),
+                build,
             },
             None if (major, minor) > KafkaRelease::LATEST.numbers() => Self::Newer,
             None if (major, minor) < KafkaRelease::OLDEST.numbers() => Self::TooOld,

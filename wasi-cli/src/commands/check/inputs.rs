@@ -11,6 +11,7 @@ use krabka_format_check::report::{Checked, Finding};
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::Code;
 use krabka_format_formatter::filesystem::{ErrorKind, Fault, Filesystem, Operation};
+use krabka_format_os::HOST_WINDOWS_PATHS;
 use zeroize::Zeroizing;
 
 use super::flag_file;
@@ -113,6 +114,10 @@ impl Sources for CheckInputs<'_, '_> {
 
     fn is_withheld(&self, name: &str) -> bool {
         self.withheld_variables.contains(name)
+    }
+
+    fn has_windows_paths(&self) -> bool {
+        self.context.variable(HOST_WINDOWS_PATHS).is_some()
     }
 
     fn file(&self, path: &str) -> Result<Vec<u8>, Fault> {

@@ -2,7 +2,7 @@
 
 pub(crate) mod format;
 mod generation;
-pub(super) mod names;
+pub(crate) mod names;
 pub(crate) mod passwords;
 pub(crate) mod security;
 pub(crate) mod validation;

@@ -7,6 +7,17 @@ use krabka_format_disks::config_finding::ConfigFinding;
 
 use super::generation::ScriptGeneration;
 use crate::images::shell::ScriptState;
+use crate::rule::declare_rules;
+
+declare_rules! {
+    fn alias_overrides(alias: &str, name: &str) {
+        name: "images/alias-overrides",
+        code: RepeatedKey,
+        severity: Note,
+        message: "{alias} overrides {name}, which has a different value.",
+        help: "Remove the unwanted variable. A node that has run must keep its id and its directories.",
+    }
+}
 
 pub(in crate::images) const PREFIX: &str = "KAFKA_CFG_";
 pub(super) const ROLES: &str = "KAFKA_CFG_PROCESS_ROLES";
@@ -204,6 +215,18 @@ fn apply_command(shell: &mut ScriptState<'_>, source: &str, name: &str) {
 }
 
 fn apply_alias(shell: &mut ScriptState<'_>, old: &str, new: &str) {
+    let is_given = shell
+        .container
+        .variables
+        .iter()
+        .any(|variable| variable.name == new);
+    if is_given
+        && shell.has_value(old)
+        && shell.has_value(new)
+        && shell.text(old) != shell.text(new)
+    {
+        shell.note(old, alias_overrides(old, new));
+    }
     if let Some(variable) = shell.get(old) {
         shell.export(new, variable.value.clone(), old);
     }

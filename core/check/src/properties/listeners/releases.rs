@@ -3,6 +3,7 @@
 
 use krabka_format_disks::config_finding::ConfigFinding;
 use krabka_format_formatter::diagnostics::Problem;
+use krabka_format_formatter::features::Build;
 
 use super::{Listener, Listeners, WILDCARD_HOST, not_routable};
 use crate::properties::dialect::refused_by_some;
@@ -58,6 +59,10 @@ impl Listeners {
             _ if dialect.release.has_dynamic_quorum() => {
                 let name = &self.unadvertised_wildcard_controller()?.name;
                 let refusal = controller_not_routable(&not_routable(), name);
+                // Confluent 7.9.0 has this rule of Kafka 3.9.0, by the reports of its users.
+                if dialect.build == Build::FirstOfConfluent {
+                    return Some(file.finding(LISTENERS, refusal));
+                }
                 (LISTENERS, refusal, "3.9.0")
             }
             _ => {

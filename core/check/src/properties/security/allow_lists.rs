@@ -24,6 +24,15 @@ declare_rules! {
         help: "Add -D{property}=URL to KAFKA_OPTS. Separate several URLs with commas.",
     }
 
+    fn keys_not_requested(key: &str, property: StaticText) {
+        name: "security/keys-not-requested",
+        code: SystemPropertyNotSeen,
+        severity: Note,
+        message: "Kafka 4.1.0 and 4.1.1 start without requesting the keys of {key}. From 4.1.2 on, \
+                  the node fails unless the system property {property} lists that URL.",
+        help: "Add -D{property}=URL to KAFKA_OPTS, and upgrade Kafka.",
+    }
+
     fn module_not_allowed(key: &str, property: StaticText) {
         name: "security/module-not-allowed",
         code: SystemProperty,
@@ -59,6 +68,7 @@ const ALLOWED_URLS: &str = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
 const JNDI: &str = "com.sun.security.auth.module.JndiLoginModule";
 const LDAP: &str = "com.sun.security.auth.module.LdapLoginModule";
 
+const KEYS_URL: &str = "sasl.oauthbearer.jwks.endpoint.url";
 const OAUTH_PACKAGE: &str = "org.apache.kafka.common.security.oauthbearer.";
 
 /// A URL that one of Kafka's built-in callback handlers opens at startup.
@@ -72,7 +82,7 @@ struct OauthEndpoint {
 
 const ENDPOINTS: [OauthEndpoint; 2] = [
     OauthEndpoint {
-        url_key: "sasl.oauthbearer.jwks.endpoint.url",
+        url_key: KEYS_URL,
         handler_key: "sasl.server.callback.handler.class",
         handler: "OAuthBearerValidatorCallbackHandler",
         plugin_key: "sasl.oauthbearer.jwt.validator.class",
@@ -143,9 +153,19 @@ pub(super) fn check_urls(
         // A URL may have a password in it.
         let key = effective_oauth_key(listener, endpoint.url_key);
         if secret(file, &key)?.is_some_and(|url| !allowed.has(trim(url.reveal()))) {
-            let refusal = url_not_allowed(&key, StaticText(ALLOWED_URLS));
+            let property = StaticText(ALLOWED_URLS);
+            let requests_keys = file.dialect.has_patch_in(behavior.requests_keys_at_startup);
+            if endpoint.url_key == KEYS_URL && requests_keys != Some(true) {
+                findings.add(file.finding(&key, keys_not_requested(&key, property)));
+                continue;
+            }
             let is_known = !matches!(allowed, SystemProperty::Unknown);
-            findings.add(error_or_note(file, &key, refusal, is_known));
+            findings.add(error_or_note(
+                file,
+                &key,
+                url_not_allowed(&key, property),
+                is_known,
+            ));
         }
     }
     Ok(())

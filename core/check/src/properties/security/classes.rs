@@ -162,8 +162,7 @@ fn check_class(file: &ServerProperties<'_>, key: &str, name: &str, findings: &mu
     let is_removed_in_3_0 = removed == "3.0";
     let may_be_removed = dialect.is_since(removed);
     // A vendor may have kept the class.
-    let is_removed =
-        is_removed_in_3_0 || may_be_removed && dialect.is_known && !dialect.is_vendor_build;
+    let is_removed = is_removed_in_3_0 || may_be_removed && dialect.is_apache_build();
     let removed = StaticText(removed);
     let successor = StaticText(class.successor);
     let unusable = if is_removed {

@@ -116,7 +116,7 @@ fn check_key_exists_in_version(
     match key.absence(definitions)? {
         Absence::RemovedIn(removal) => Some(removed(name, &removal)),
         // A vendor may have backported the key.
-        Absence::AddedIn { .. } if dialect.is_vendor_build => None,
+        Absence::AddedIn { .. } if dialect.is_vendor_build() => None,
         Absence::AddedIn {
             version: first,
             is_patch: true,

@@ -203,7 +203,7 @@ pub(crate) fn masked_log_line(line: &str, fragments: &[&str], trust: Trust) -> S
         }
         rest = after;
     }
-    escaped_and_shortened(&shown)
+    escaped_and_shortened(&shown, fragments)
 }
 
 /// Returns the furthest end of the ranges that contain `word`.
@@ -215,12 +215,36 @@ fn end_of_enclosing(ranges: &[Range<usize>], word: Range<usize>) -> Option<usize
         .max()
 }
 
-fn escaped_and_shortened(line: &str) -> String {
+/// Cuts a long line. If that would cut off the cause's own words, the middle is left out instead.
+fn escaped_and_shortened(line: &str, fragments: &[&str]) -> String {
     let shown = Shown(line).to_string();
-    match shown.char_indices().nth(MAX_SHOWN_CHARS) {
-        Some((end, _)) => [shown.get(..end).unwrap_or_default(), "…"].concat(),
-        None => shown,
+    let kept = first_chars(&shown, MAX_SHOWN_CHARS).len();
+    let matches = fragments
+        .iter()
+        .filter_map(|text| Some((shown.find(text)?, text.len())));
+    let cut_off = matches
+        .filter(|(start, length)| start.saturating_add(*length) > kept)
+        .min();
+    let parts = cut_off.and_then(|(start, _)| shown.split_at_checked(start));
+    match parts {
+        Some((head, tail)) => [head, tail]
+            .map(|part| shortened(part, MAX_SHOWN_CHARS / 2))
+            .concat(),
+        None => shortened(&shown, MAX_SHOWN_CHARS),
     }
+}
+
+fn first_chars(text: &str, count: usize) -> &str {
+    let end = text
+        .char_indices()
+        .nth(count)
+        .map_or(text.len(), |(end, _)| end);
+    text.get(..end).unwrap_or(text)
+}
+
+fn shortened(text: &str, max_chars: usize) -> String {
+    let kept = first_chars(text, max_chars);
+    [kept, if kept.len() < text.len() { "…" } else { "" }].concat()
 }
 
 /// Returns the byte ranges of the known messages in a line. One with fields is excluded if the line

@@ -35,6 +35,7 @@ pub(super) struct Node {
 }
 
 /// The result of reading one node's log.
+#[expect(clippy::struct_excessive_bools, reason = "each is a separate fact")]
 pub(super) struct NodeSummary {
     pub(super) last: Outcome,
     pub(super) note: Option<CauseMatch>,
@@ -43,6 +44,8 @@ pub(super) struct NodeSummary {
     pub(super) has_beginning: bool,
     /// True if the last start has formatted a directory.
     pub(super) has_formatted: bool,
+    /// True if the last line says that an image's script runs the format.
+    pub(super) ends_at_format: bool,
     /// The version that the last start has logged. An earlier start may have run another one.
     pub(super) version: Option<KafkaVersion>,
     pub(super) previous: Option<Outcome>,
@@ -90,7 +93,8 @@ impl Node {
         }
         // An image prints the failed format's whole output as one line. It may start with `INFO`
         // and end with the error, so its level is ignored.
-        if mem::take(&mut self.follows_format) {
+        if self.follows_format && !line.message.trim_ascii().is_empty() {
+            self.follows_format = false;
             return self.add(
                 line_number,
                 &Line {
@@ -210,6 +214,7 @@ impl Node {
             is_understood: self.is_understood,
             has_beginning: self.start.has_beginning(),
             has_formatted: self.start.has_formatted,
+            ends_at_format: self.follows_format,
             version: self.start.version,
             last: self.start.outcome(),
             previous: self.previous,

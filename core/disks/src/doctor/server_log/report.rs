@@ -5,6 +5,7 @@ use alloc::format;
 use alloc::string::{String, ToString as _};
 use alloc::vec::Vec;
 
+use krabka_format_formatter::features::KafkaVersion;
 use krabka_format_formatter::filesystem::Fault;
 use krabka_format_formatter::format::SCHEMA;
 use krabka_format_formatter::shown::{Shown, counted, joined};
@@ -27,6 +28,13 @@ const BEGINNING_MISSING: &str = "The log does not include the beginning of start
 const PASS_EARLIER_LINES: &str = "Run doctor again with more of the log, from the beginning of \
     startup: use kubectl logs --tail=-1, a longer time range, or the rotated file before this one. \
     If there is no more, run krabka-format check{version} on the configuration. Delete nothing.";
+const ONLY_HINT: &str = "The log does not include the beginning of startup, and the rest has only a \
+    hint.";
+const ENDS_AT_FORMAT: &str = "The log ends where the image's start script runs the format. If the \
+    container has exited, the format has failed, and the script has hidden its error.";
+const SHOW_FORMAT_ERROR: &str = "In Confluent 7.9.0, a common cause is a controller listener on \
+    0.0.0.0: leave its host empty. Otherwise, run krabka-format check{version} on the container's \
+    definition, or run kafka-storage format in the container to see the error.";
 const ONLY_FORMAT: &str = "The log shows a format without an error, and no start of the node.";
 const START_THE_NODE: &str = "Start the node. If that fails, pass its log.";
 const NOT_UNDERSTOOD: &str = "No line was understood: the input is empty, or is not a Kafka log in a \
@@ -123,7 +131,7 @@ impl<'a> ReportBuilder<'a> {
                 .note
                 .as_ref()
                 .map(|hit| self.match_finding(hit, Effect::Note, ""));
-            let version = summary.version.map(|version| version.name());
+            let version = summary.version.map(KafkaVersion::name);
             let flag = version.map_or_else(String::new, |name| format!(" --kafka-version {name}"));
             for mut new in self.node_findings(summary).into_iter().chain(note) {
                 new.entry.path = (path != "-").then(|| path.into());
@@ -195,12 +203,7 @@ impl<'a> ReportBuilder<'a> {
                 Effect::Unknown,
                 "The log does not show that this stops the node. ",
             ),
-            (Outcome::BeginningMissing(hit), _) => {
-                let mut finding =
-                    unknown_finding(BEGINNING_MISSING, Some(PASS_EARLIER_LINES), None);
-                set_log_line(&mut finding.entry, &hit.quote, &[], Trust::Known);
-                finding
-            }
+            (Outcome::BeginningMissing(hit), _) => self.partial_log_finding(&hit),
             (
                 Outcome::NoKnownCause {
                     started,
@@ -209,7 +212,9 @@ impl<'a> ReportBuilder<'a> {
                 },
                 previous,
             ) => {
-                if error.is_none() && !summary.is_understood {
+                if error.is_none() && summary.ends_at_format {
+                    unknown_finding(ENDS_AT_FORMAT, Some(SHOW_FORMAT_ERROR), None)
+                } else if error.is_none() && !summary.is_understood {
                     unknown_finding(NOT_UNDERSTOOD, Some(USE_KNOWN_FORMAT), None)
                 } else if started.is_none() && previous.is_none() && !summary.has_beginning {
                     if summary.has_formatted && error.is_none() {
@@ -223,6 +228,18 @@ impl<'a> ReportBuilder<'a> {
             }
         };
         Vec::from([finding])
+    }
+
+    /// A healthy node logs the same while a peer is down, so the line is only a hint, not a cause.
+    fn partial_log_finding(&self, hit: &CauseMatch) -> RankedEntry {
+        let mut finding = unknown_finding(BEGINNING_MISSING, Some(PASS_EARLIER_LINES), None);
+        set_log_line(&mut finding.entry, &hit.quote, &[], Trust::Known);
+        if let Some(cause) = self.cause(hit).filter(|_| hit.is_routine()) {
+            let advice = cause.advice.first().copied().unwrap_or_default();
+            finding.entry.message = format!("{ONLY_HINT} {}", cause.meaning);
+            finding.entry.remedy = Some(format!("{advice} {PASS_EARLIER_LINES}"));
+        }
+        finding
     }
 
     fn failure_finding(

@@ -62,7 +62,9 @@ causes! {
             | "advertised.listeners listener names must be" | "at least one broker advertised listener"
             | "at least one advertised listener",
         "listeners, advertised.listeners and controller.listener.names are inconsistent with \
-         each other or with the node's roles.", RUN_CHECK;
+         each other or with the node's roles.",
+        "A controller has its controller listener in listeners, and a broker does not. A broker \
+         advertises at least one other listener, with a name that listeners has.", RUN_CHECK;
     Fatal ServerProperties, "port out of range" | "invalid port number",
         "A listener's port is above 65535.", "Correct the port.";
 
@@ -71,12 +73,14 @@ causes! {
         "A topic has a stored setting that this Kafka version rejects.",
         "Start the previous Kafka version again, and change the setting there.", RUN_DOCTOR, KEEP_FILES;
     Fatal ServerProperties, "Missing required configuration",
-        "A key that Kafka needs is not set.", RUN_CHECK;
+        "A key that Kafka needs is not set.",
+        "Set the key that the line names. In an image, node.id is the variable KAFKA_NODE_ID.", RUN_CHECK;
     Fatal ServerProperties,
         "Invalid value…for configuration" | ".ConfigException"
             | "KafkaConfig…requirement failed" | "KafkaConfig…IllegalArgumentException"
             | "KafkaConfig…NumberFormatException" | "IllegalArgumentException: requirement failed"
             | "Invalid rule" | "PatternSyntaxException" | "principalType:principalName"
             | "No enum constant" | "Malformed \\uxxxx encoding",
-        "Kafka rejects a configuration value.", RUN_CHECK;
+        "Kafka rejects a configuration value.",
+        "Correct the value of the key that the line names, or of its KAFKA_ variable.", RUN_CHECK;
 }

@@ -165,3 +165,16 @@ pub(crate) fn all() -> Vec<Cause> {
     causes.extend(general::ROWS.iter().map(from_row));
     causes
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    /// A user of Testcontainers has a log, but no file to check.
+    #[test]
+    fn no_advice_only_sends_to_check() {
+        for cause in all() {
+            assert_ne!(cause.advice, [RUN_CHECK], "{}", cause.meaning);
+        }
+    }
+}

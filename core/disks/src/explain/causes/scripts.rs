@@ -28,7 +28,8 @@ causes! {
         "environment variable…is not set" | "environment variable not set" | "dub ensure…FAILED"
             | "CLUSTER_ID is required" | "KRaft requires KAFKA_" | "KRaft mode requires"
             | "requires at least one process role" | ": unbound variable",
-        "A variable that the start script needs is not set, or cannot be parsed.", RUN_CHECK;
+        "A variable that the start script needs is not set, or cannot be parsed.",
+        "Set the variable that the line names in the container's environment.", RUN_CHECK;
     Fatal StartScript, "is not supported on a KRaft controller",
         "The image rejects KAFKA_ADVERTISED_LISTENERS on a dedicated controller.",
         "Remove the variable from the controller.";
@@ -73,10 +74,18 @@ causes! {
     Fatal CommandFails, "exec format error",
         "The image is for a different CPU architecture, or a script has no #! line.",
         "Use an image for this architecture.";
+    Fatal CommandFails,
+        "/etc/kafka/docker/run: No such file" | "/etc/kafka/docker/run: not found"
+            | "/etc/confluent/docker/run: No such file" | "/etc/confluent/docker/run: not found"
+            | "/opt/bitnami/scripts/kafka/run.sh: No such file" | "/opt/bitnami/scripts/kafka/run.sh: not found",
+        "The container's command runs the start script of another vendor's image.",
+        "apache/kafka has /etc/kafka/docker/run, and cp-kafka has /etc/confluent/docker/run. In \
+         Testcontainers, use KafkaContainer for Apache's image, and ConfluentKafkaContainer for Confluent's.";
     FatalWithInput CommandFails,
         "command not found" | "sh: …: not found" | "executable file not found" | "syntax error",
         "The container's command does not run.",
         "Correct the command. The names and paths of Kafka's tools differ between images.", RUN_CHECK;
     Fatal StartScript, "ERROR ==> ",
-        "Bitnami's start script refuses the container's variables.", RUN_CHECK;
+        "Bitnami's start script refuses the container's variables.",
+        "Change the variable as the line says.", RUN_CHECK;
 }

@@ -36,7 +36,8 @@ causes! {
             | "SSL key store is specified, but" | "SSL trust store certs can be specified only"
             | "Both SSL trust store location" | "SSL trust store password cannot be specified"
             | "SSL trust store is not specified, but",
-        "The key store or trust store settings are contradictory or incomplete.", RUN_CHECK;
+        "The key store or trust store settings are contradictory or incomplete.",
+        "Give each store either as a file with its password, or as PEM text with the type PEM.", RUN_CHECK;
 
     // Handshakes
     Fatal TlsHandshake, "No name matching" | "No subject alternative",
@@ -85,10 +86,14 @@ causes! {
     Fatal ClassNotKnown, "No LoginModule found" | "unable to find LoginModule class",
         "Java cannot find the login module of a JAAS entry.",
         "Correct its name, or add its jar to the class path.";
-    Fatal SystemProperty,
-        "LoginModule is not allowed" | "org.apache.kafka.sasl.oauthbearer.allowed.urls",
-        "Kafka uses this login module or URL only if a system property allows it.",
-        "Add that property to KAFKA_OPTS.", RUN_CHECK;
+    Fatal SystemProperty, "org.apache.kafka.sasl.oauthbearer.allowed.urls",
+        "Kafka opens an OAuth URL only if a system property allows it.",
+        "Add -Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=URL to KAFKA_OPTS. Separate several URLs \
+         with commas.";
+    Fatal SystemProperty, "LoginModule is not allowed",
+        "Kafka uses this login module only if a system property allows it.",
+        "Use another module. To allow this one, add it to -Dorg.apache.kafka.allowed.login.modules in \
+         KAFKA_OPTS if that is set, or else set -Dorg.apache.kafka.disallowed.login.modules without it.";
 
     // Logins between nodes
     Fatal LoginRefused | ScramBetweenVoters, "invalid credentials with SASL mechanism SCRAM",

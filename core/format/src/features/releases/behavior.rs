@@ -65,6 +65,8 @@ pub struct ConfigBehavior {
     pub has_allowed_urls: Patches,
     /// No OAuth URL is allowed unless `org.apache.kafka.sasl.oauthbearer.allowed.urls` is set.
     pub allows_no_url_by_default: bool,
+    /// The default validator of OAuth tokens requests its keys when the node starts.
+    pub requests_keys_at_startup: Patches,
 }
 
 /// The behaviour of a node at startup and at run time.

@@ -44,6 +44,7 @@ pub(super) static RELEASES: &[Row] = &[
             has_allowed_login_modules: false,
             has_allowed_urls: Patches::None,
             allows_no_url_by_default: false,
+            requests_keys_at_startup: Patches::All,
         },
         node: NodeBehavior {
             reads_levels_before_3_3_iv3: true,
@@ -83,6 +84,7 @@ pub(super) static RELEASES: &[Row] = &[
             has_allowed_login_modules: false,
             has_allowed_urls: Patches::None,
             allows_no_url_by_default: false,
+            requests_keys_at_startup: Patches::All,
         },
         node: NodeBehavior {
             reads_levels_before_3_3_iv3: true,
@@ -122,6 +124,7 @@ pub(super) static RELEASES: &[Row] = &[
             has_allowed_login_modules: false,
             has_allowed_urls: Patches::None,
             allows_no_url_by_default: false,
+            requests_keys_at_startup: Patches::All,
         },
         node: NodeBehavior {
             reads_levels_before_3_3_iv3: true,
@@ -161,6 +164,7 @@ pub(super) static RELEASES: &[Row] = &[
             has_allowed_login_modules: false,
             has_allowed_urls: Patches::None,
             allows_no_url_by_default: false,
+            requests_keys_at_startup: Patches::All,
         },
         node: NodeBehavior {
             reads_levels_before_3_3_iv3: true,
@@ -200,6 +204,7 @@ pub(super) static RELEASES: &[Row] = &[
             has_allowed_login_modules: false,
             has_allowed_urls: Patches::None,
             allows_no_url_by_default: false,
+            requests_keys_at_startup: Patches::All,
         },
         node: NodeBehavior {
             reads_levels_before_3_3_iv3: true,
@@ -239,6 +244,7 @@ pub(super) static RELEASES: &[Row] = &[
             has_allowed_login_modules: false,
             has_allowed_urls: Patches::None,
             allows_no_url_by_default: false,
+            requests_keys_at_startup: Patches::All,
         },
         node: NodeBehavior {
             reads_levels_before_3_3_iv3: true,
@@ -278,6 +284,7 @@ pub(super) static RELEASES: &[Row] = &[
             has_allowed_login_modules: false,
             has_allowed_urls: Patches::From(1),
             allows_no_url_by_default: false,
+            requests_keys_at_startup: Patches::All,
         },
         node: NodeBehavior {
             reads_levels_before_3_3_iv3: true,
@@ -317,6 +324,7 @@ pub(super) static RELEASES: &[Row] = &[
             has_allowed_login_modules: false,
             has_allowed_urls: Patches::All,
             allows_no_url_by_default: true,
+            requests_keys_at_startup: Patches::All,
         },
         node: NodeBehavior {
             reads_levels_before_3_3_iv3: false,
@@ -356,6 +364,7 @@ pub(super) static RELEASES: &[Row] = &[
             has_allowed_login_modules: false,
             has_allowed_urls: Patches::All,
             allows_no_url_by_default: true,
+            requests_keys_at_startup: Patches::From(2),
         },
         node: NodeBehavior {
             reads_levels_before_3_3_iv3: false,
@@ -395,6 +404,7 @@ pub(super) static RELEASES: &[Row] = &[
             has_allowed_login_modules: true,
             has_allowed_urls: Patches::All,
             allows_no_url_by_default: true,
+            requests_keys_at_startup: Patches::All,
         },
         node: NodeBehavior {
             reads_levels_before_3_3_iv3: false,
@@ -434,6 +444,7 @@ pub(super) static RELEASES: &[Row] = &[
             has_allowed_login_modules: true,
             has_allowed_urls: Patches::All,
             allows_no_url_by_default: true,
+            requests_keys_at_startup: Patches::All,
         },
         node: NodeBehavior {
             reads_levels_before_3_3_iv3: false,
@@ -473,6 +484,7 @@ pub(super) static RELEASES: &[Row] = &[
             has_allowed_login_modules: true,
             has_allowed_urls: Patches::All,
             allows_no_url_by_default: true,
+            requests_keys_at_startup: Patches::All,
         },
         node: NodeBehavior {
             reads_levels_before_3_3_iv3: false,
