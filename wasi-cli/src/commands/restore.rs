@@ -148,8 +148,8 @@ struct PlanArguments {
     #[arg(long, value_name = "N", default_value_t = 0)]
     earlier_restores: u8,
 
-    /// Treat the metadata as out of date: suspend retention and compaction until finish.sh releases
-    /// them
+    /// The survivors are backups, or stopped before the other nodes. Suspends retention and
+    /// compaction until finish.sh releases them
     #[arg(long)]
     from_backups: bool,
 

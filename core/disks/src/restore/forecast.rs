@@ -24,6 +24,7 @@ pub(super) struct IncompleteLog {
 
 #[derive(Debug, Default, Serialize)]
 #[serde(rename_all = "camelCase")]
+#[expect(clippy::struct_excessive_bools, reason = "each is a separate fact")]
 pub(super) struct Forecast {
     pub(super) survivors: Vec<i32>,
     pub(super) lost_nodes: Vec<i32>,
@@ -53,6 +54,9 @@ pub(super) struct Forecast {
     /// True if an earlier restore has not released unclean elections.
     #[serde(skip)]
     pub(super) elections_stay_off: bool,
+    /// True with `--from-backups`.
+    #[serde(skip)]
+    pub(super) has_backups: bool,
 }
 
 #[derive(Debug, Serialize)]

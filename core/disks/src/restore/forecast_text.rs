@@ -62,10 +62,10 @@ impl Forecast {
                  Its finish.facts lists the original settings.",
             );
         }
-        if !self.cleanup_suspended {
+        if !self.has_backups {
             answer.add_summary(
-                "If the cluster kept running after that, as it does after a backup, add \
-                 --from-backups.",
+                "If the cluster kept running after that, add --from-backups. That is for a backup, \
+                 and for a survivor that stopped before the others.",
             );
         }
     }
@@ -155,8 +155,9 @@ impl Forecast {
         }
         if self.cleanup_suspended {
             let text = "the metadata may be out of date, and no survivor shows which records, \
-                        topics or settings came later. Retention and compaction are suspended, \
-                        so disks fill until you run finish.sh --release. Pause topic operators, \
+                        topics or settings came later. Newer groups and commits may have \
+                        vanished. Retention and compaction are suspended, so \
+                        disks fill until you run finish.sh --release. Pause topic operators, \
                         which would revert the suspension. Review users and ACLs: revoked ones \
                         may be back.";
             warnings.push(Remark::new(Code::CleanupHeld, text.into()));

@@ -244,6 +244,7 @@ impl Planner<'_> {
             source_end_offset: end.offset,
             source_ends_at: IsoTime(self.time_ms()).to_string(),
             cleanup_suspended: is_stale,
+            has_backups: self.options.has_backups,
             elections_stay_off: unclean::is_still_suspended(&self.image.metadata),
             quick_nodes: self
                 .reports

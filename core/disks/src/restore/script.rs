@@ -85,6 +85,7 @@ impl Facts<'_> {
                 .iter()
                 .map(|id| format!("retired {id}")),
         );
+        rows.extend(self.forecast.cleanup_suspended.then(|| "stale".into()));
         self.add_throttles(&mut rows);
         self.add_unclean_elections(&mut rows);
         for log in &self.forecast.incomplete_group_logs {

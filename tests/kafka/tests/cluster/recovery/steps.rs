@@ -2,6 +2,7 @@
 //! `finish.sh`.
 
 use std::collections::BTreeSet;
+use std::fs;
 use std::thread::sleep;
 use std::time::{Duration, Instant};
 
@@ -145,6 +146,7 @@ pub(super) fn finish_in(cluster: &Cluster, shell: &str, flags: &str) -> String {
             said.extend([word, " "]);
         }
         assert_eq!(ran.exit == 0, ran.stdout.contains(FINISHED), "{ran:#?}");
+        assert_closing_lines(cluster, &ran);
         if ran.exit == 0 {
             return said;
         }
@@ -164,6 +166,28 @@ pub(super) fn finish_in(cluster: &Cluster, shell: &str, flags: &str) -> String {
         }
         assert!(begun.elapsed() < TRANSACTION_EXPIRY, "{ran:#?}");
         sleep(Duration::from_secs(5));
+    }
+}
+
+/// Asserts that a run ends with what is still true, whatever the earlier runs have said.
+fn assert_closing_lines(cluster: &Cluster, ran: &ScriptOutput) {
+    let jar = fs::read(cluster.home.path().join("aside/kit/finish.jar")).unwrap();
+    // The kit of an earlier release keeps its own script.
+    if jar != include_bytes!("../../../../../core/disks/finish/finish.jar") {
+        return;
+    }
+    let may_be_stale = cluster
+        .home
+        .bash("grep -x stale aside/kit/finish.facts")
+        .exit
+        == 0;
+    let mut last_lines = ran.stdout.lines().rev().take(2);
+    let warns = last_lines.any(|line| line.contains("groups and commits have vanished"));
+    assert_eq!(warns, may_be_stale, "{ran:#?}");
+    if ran.exit == 0 {
+        let has_saved = cluster.home.bash("ls aside/kit/finish-*/*.jsonl*").exit == 0;
+        let last_line = ran.stdout.lines().last().unwrap();
+        assert_eq!(last_line.contains(".jsonl"), has_saved, "{ran:#?}");
     }
 }
 

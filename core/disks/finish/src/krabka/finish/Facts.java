@@ -22,6 +22,8 @@ final class Facts {
     long leaderEpoch;
     boolean clientsWait;
     boolean lossy;
+    /** True if the cluster may have run on after the survivors stopped. */
+    boolean mayBeStale;
     final Set<Integer> lostNodes = new TreeSet<>();
     final Set<Integer> retiredBrokers = new TreeSet<>();
     final Map<String, Uuid> topicIds = new TreeMap<>();

@@ -84,6 +84,9 @@ final class FactsParser {
             case "lost":
                 facts.lostNodes.add(Math.toIntExact(number()));
                 break;
+            case "stale":
+                facts.mayBeStale = true;
+                break;
             case "retired":
                 facts.retiredBrokers.add(Math.toIntExact(number()));
                 break;

@@ -65,9 +65,6 @@ final class Finish {
             completeRestore(voters, areSaved);
             transactions.reminder().ifPresent(outcome::add);
         }
-        if (outcome.exitCode() == 0) {
-            report.say("The restore is finished. Remove all copies of the kit: they hold keys.");
-        }
     }
 
     /** An open transaction blocks read_committed. It also calls for another run, which checks again. */
@@ -133,7 +130,6 @@ final class Finish {
         if (!suspended.isEmpty()) {
             report.say("Outdated settings could delete records, so correct them with kafka-configs before a release.");
             report.say("Set max.compaction.lag.ms together with min.compaction.lag.ms. Review users and ACLs too.");
-            report.say("If the cluster outlived these disks, newer groups have vanished: set their offsets again.");
             remaining.add("retention is suspended for " + Text.counted("topic", suspended)
                     + ", so disks fill until you add --release TOPIC or --release-all");
         }

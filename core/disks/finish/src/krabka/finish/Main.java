@@ -27,6 +27,7 @@ public final class Main {
             outcome.add(explain(e));
         }
         outcome.messages().forEach(message -> System.err.println(Text.printable(message)));
+        outcome.closingLines().forEach(line -> System.out.println(Text.printable(line)));
         // A login plugin may have left threads running.
         System.exit(outcome.exitCode());
     }
@@ -43,11 +44,18 @@ public final class Main {
                         + "Only nodes that have lost their disks can be absent.");
             }
         }
+        Path folder = kit.resolve("finish-" + facts.epoch);
+        if (facts.mayBeStale) {
+            outcome.closeWith(ClosingLines.MAY_HAVE_VANISHED);
+        }
         Properties client = clientProperties(options);
         Admin admin = connect(client);
         try {
             LiveCluster cluster = new LiveCluster(admin, facts, options.absentNodes);
-            new Finish(cluster, options, kit.resolve("finish-" + facts.epoch), outcome).run(client);
+            new Finish(cluster, options, folder, outcome).run(client);
+            if (outcome.exitCode() == 0) {
+                outcome.closeWith(ClosingLines.finished(folder));
+            }
         } finally {
             admin.close(Duration.ofSeconds(1));
         }

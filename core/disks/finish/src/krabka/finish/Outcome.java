@@ -9,6 +9,16 @@ import org.apache.kafka.common.KafkaException;
 /** Collects what keeps the restore from finishing, so that one problem does not skip independent steps. */
 final class Outcome {
     private final List<Stop> problems = new ArrayList<>();
+    private final List<String> closingLines = new ArrayList<>();
+
+    /** Adds a line that is printed after all problems. */
+    void closeWith(String line) {
+        closingLines.add(line);
+    }
+
+    List<String> closingLines() {
+        return closingLines;
+    }
 
     void add(Stop problem) {
         problems.add(problem);

@@ -19,7 +19,7 @@ import org.junit.rules.TemporaryFolder;
 /** Also the parser's fuzzer: scripts/finish-jar sets the properties fuzz.seconds and fuzz.seed. */
 public final class FactsParserTest {
     private static final String BODY = String.join("\n", "facts 2", "cluster my%20caf%C3%A9%2B%0D", "epoch 20000",
-            "leader-epoch 1000000", "clients-wait true", "lossy false", "lost 2", "retired 7",
+            "leader-epoch 1000000", "clients-wait true", "lossy false", "lost 2", "stale", "retired 7",
             "throttle brokers default leader.replication.throttled.rate 10",
             "throttle topics t leader.replication.throttled.replicas", "unclean brokers 3 true",
             "unclean brokers default unset", "incomplete __consumer_offsets 4",
@@ -46,7 +46,7 @@ public final class FactsParserTest {
         Facts facts = FactsParser.parse(sealed(BODY));
         assertEquals("my caf\u00e9+\r", facts.clusterId);
         assertEquals("[__consumer_offsets-4]", facts.incompleteLogs.toString());
-        assertTrue(facts.clientsWait && !facts.lossy);
+        assertTrue(facts.clientsWait && !facts.lossy && facts.mayBeStale);
         assertEquals(Collections.singleton(2), facts.lostNodes);
         assertEquals(Collections.singleton(7), facts.retiredBrokers);
         assertEquals("10", facts.throttles.get(Settings.BROKER_DEFAULTS).get("leader.replication.throttled.rate"));
@@ -75,7 +75,7 @@ public final class FactsParserTest {
         assertDamaged(sealed(BODY.replace("facts 2", "facts 3")), "line 1 ");
         for (String row : Arrays.asList("open ../t 0 9 6", "lost 1 2", "lost 2147483648", "epoch 1",
                 "throttle topics t retention.ms 1", "topic t hAAFyDFfTOyRWdJE1nuOsA 1")) {
-            assertDamaged(sealed(BODY + row + "\n"), "line 17 ");
+            assertDamaged(sealed(BODY + row + "\n"), "line 18 ");
         }
     }
 
