@@ -12,6 +12,7 @@ mod commands;
 mod compose;
 mod compose_merge;
 mod compose_projects;
+mod dead_ends;
 mod deployments;
 mod file_coverage;
 mod first_starts;

@@ -1,7 +1,7 @@
 //! Renders the result of `quorum`.
 
 use krabka_format_disks::doctor::Entry;
-use krabka_format_disks::quorum::{Broker, Description, Recovery, Row};
+use krabka_format_disks::quorum::{Broker, Description, NO_METADATA_ADVICE, Recovery, Row};
 use krabka_format_formatter::Code;
 use krabka_format_formatter::shown::{Shown, counted};
 
@@ -128,6 +128,11 @@ fn verdict(answer: &Description, screen: Option<Screen>) -> Vec<Line> {
         None if all == 0 => "None of the given disks lists the voters.".into(),
         None => "It is not known whether the given disks can elect a leader.".into(),
     }));
+    let has_records = answer.nodes.iter().any(|row| row.log_end_offset > Some(0));
+    if !has_records && answer.brokers.iter().any(|broker| broker.replicas > 0) {
+        let text = format!("None of them has a metadata log with records. {NO_METADATA_ADVICE}");
+        lines.extend(text_block(&text, screen));
+    }
     lines.extend(answer.recovery.iter().flat_map(|one| recovery(one, screen)));
     if answer.recovery.is_none() && (has(Code::LeaderLacksRecords) || has(Code::ReplicasDiffer)) {
         lines.extend(text_block(RESTORE, screen));

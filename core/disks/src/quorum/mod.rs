@@ -376,3 +376,10 @@ pub(crate) fn holdings_in(
     let scanned = partitions::scan_broker(replicas.all.last_mut()?, others, files, output)?;
     Some(scanned.holdings)
 }
+
+/// What is left to do if no node has metadata records. No command can rebuild them.
+#[doc(hidden)]
+pub const NO_METADATA_ADVICE: &str = "If no other node or backup has one, the topics, settings and \
+    users are lost, and krabka-format cannot rebuild them. Do not start the nodes: Kafka would rename \
+    every partition to -stray, and serve nothing. The records are still on the disks, so keep them. \
+    Read the segments with kafka-dump-log --print-data-log, and produce the records to a new cluster.";

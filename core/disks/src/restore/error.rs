@@ -8,6 +8,7 @@ use krabka_format_formatter::ids::Uuid;
 use krabka_format_formatter::shown::Shown;
 
 use crate::cluster::recovery::PlanRefusal;
+use crate::quorum::NO_METADATA_ADVICE;
 use crate::repair::RepairError;
 use crate::restore::new_log::error::RestoreRefusal;
 
@@ -185,6 +186,8 @@ pub(super) enum KitError {
         "No survivor has a valid metadata log. {0}. Keep all disks, and run krabka-format doctor."
     )]
     NoValidLog(String),
+    #[error("No survivor has a metadata log with records. {NO_METADATA_ADVICE}")]
+    NoMetadata,
     #[error(
         "The plan was not stored, since it takes readable records out of service. To accept the \
          losses in the kit's forecast.txt, rerun restore plan with --accept-loss={0}"
@@ -235,7 +238,8 @@ impl KitError {
             | Self::BrokersNotCollected(_)
             | Self::RetiredVoter(_)
             | Self::NotOneCluster(_)
-            | Self::NoValidLog(_) => Code::NoPlan,
+            | Self::NoValidLog(_)
+            | Self::NoMetadata => Code::NoPlan,
             Self::LossNotAccepted(_) => Code::LossNotAccepted,
             Self::Restore(error) => error.code(),
             Self::Repair(error) => error.code(),

@@ -115,9 +115,7 @@ impl MetadataLogs {
             .filter(|log| log.summary.coverage == Coverage::Whole);
         let Some(source) = replayed.next() else {
             let reason = self.damaged.first().map(|log| log.reason.clone());
-            return Err(KitError::NoValidLog(
-                reason.unwrap_or_else(|| "No metadata log has records".into()),
-            ));
+            return Err(reason.map_or(KitError::NoMetadata, KitError::NoValidLog));
         };
         check_source(quorum, source).map_err(PlanRefusal::from)?;
         if let Some(other) = reports

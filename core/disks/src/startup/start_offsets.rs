@@ -1,5 +1,5 @@
-//! Detects partitions that were moved to another log directory by hand, without their log start
-//! offsets.
+//! Detects partitions that were moved or copied to another log directory by hand, without their log
+//! start offsets.
 //!
 //! Kafka reads a log start offset only from the checkpoint beside the partition
 //! (`LogManager.loadLog`). Without the entry, it serves the deleted records of the first segment.
@@ -23,6 +23,9 @@ problems! {
     left_behind(partition: Shown<'_>, offset: i64, origin: Shown<'_>, more: &str) => OffsetCheckpoint,
         "lacks the log start offset of {partition}, {offset}, which is in the checkpoint of \
          {origin}{more}. Kafka would serve deleted records again";
+    lost(partition: Shown<'_>, offset: i64) => OffsetCheckpoint,
+        "is missing, and the first leader epoch of {partition} begins at offset {offset}, inside its \
+         first segment. If the records before that offset were deleted, Kafka would serve them again";
 }
 
 struct MovedPartition<'a> {
@@ -36,6 +39,8 @@ pub(super) struct StartOffsets<'a> {
     /// The partitions of which Kafka is moving or deleting a copy. Their entries may be outdated.
     in_transition: BTreeSet<String>,
     by_disk: BTreeMap<usize, Vec<MovedPartition<'a>>>,
+    /// The findings about log start offsets that no checkpoint has any more.
+    lost: Vec<Finding>,
 }
 
 impl<'a> StartOffsets<'a> {
@@ -50,6 +55,7 @@ impl<'a> StartOffsets<'a> {
                 .map(|name| partition_key(name.topic, name.partition))
                 .collect(),
             by_disk: BTreeMap::new(),
+            lost: Vec::new(),
         }
     }
 
@@ -100,6 +106,21 @@ impl<'a> StartOffsets<'a> {
         });
         if let Some(moved) = moved {
             self.by_disk.entry(log_dir.number).or_default().push(moved);
+        } else if !log_dir.disk.listing.has(LOG_START_OFFSETS)
+            // Kafka moves the start of the first epoch up to the log start offset.
+            && let Some(epoch) = folder.files.epochs.first()
+            && (first < epoch.offset && epoch.offset <= end)
+        {
+            let checkpoint = log_dir.target(LOG_START_OFFSETS).path();
+            let finding = startup
+                .unless_comparing_nodes(Degraded)
+                .at(&checkpoint, lost(Shown(name), epoch.offset));
+            // The epochs may be incomplete instead. So no repair writes an offset, which would
+            // delete records.
+            self.lost.push(finding.with(Remedy::new(
+                "Copy the file from the old disk before starting the node. If it is gone, and those \
+                 records were deleted, delete them again with kafka-delete-records after the start.",
+            )));
         }
     }
 
@@ -108,6 +129,7 @@ impl<'a> StartOffsets<'a> {
         self.by_disk
             .iter()
             .filter_map(|(disk, moved)| checkpoint_finding(startup, startup.disk(*disk)?, moved))
+            .chain(self.lost.iter().cloned())
     }
 }
 

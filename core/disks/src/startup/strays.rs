@@ -16,7 +16,7 @@ use krabka_format_formatter::shown::Shown;
 
 use super::files::LogFolder;
 use super::{AssignedReplica, PartitionDirectory, Startup, loss_finding};
-use crate::node::{CheckpointedOffsets, partition_key};
+use crate::node::{CheckpointedOffsets, LoadedLog, partition_key};
 use crate::remedy::{partitions as remedy, peers};
 
 problems! {
@@ -181,25 +181,33 @@ pub(super) fn describe_renamed(
     topic: &str,
     end: i64,
 ) -> Finding {
-    let reason = match folder.files.stored_topic_id() {
-        None => "It has no topic id",
-        Some(id)
-            if startup
-                .log
-                .is_some_and(|log| log.records.topics.is_deleted(id)) =>
-        {
-            "The topic was deleted"
-        }
-        id if has_topic(startup, id) => "This node's metadata has that topic",
-        Some(_) => "This node's metadata has no topic with its id",
+    let id = folder.files.stored_topic_id();
+    let log = startup.log.filter(|log| log.records.has_metadata_version());
+    let is_deleted = id
+        .zip(startup.log)
+        .is_some_and(|(id, log)| log.records.topics.is_deleted(id));
+    // A cluster that has served records has topics, so metadata without any belongs to a new one.
+    let has_no_topics = log
+        .and_then(LoadedLog::image)
+        .is_some_and(|image| image.metadata.topics.iter().next().is_none());
+    let (consequence, reason) = match id {
+        None => (Note, "It has no topic id"),
+        Some(_) if is_deleted => (Note, "The topic was deleted"),
+        id if has_topic(startup, id) => (Note, "This node's metadata has that topic"),
+        Some(_) if has_no_topics && end > 0 => (
+            Degraded,
+            "This node's metadata has no topic at all, as after a start without the old metadata log",
+        ),
+        Some(_) => (Note, "This node's metadata has no topic with its id"),
     };
     let content = match end {
         0 => "no records".into(),
         end => format!("records up to offset {}", end.saturating_sub(1)),
     };
-    Note.at(
-        &folder.path(),
-        renamed_to_stray(&content, Shown(topic), reason),
-    )
-    .with(remedy::keep_the_stray())
+    consequence
+        .at(
+            &folder.path(),
+            renamed_to_stray(&content, Shown(topic), reason),
+        )
+        .with(remedy::keep_the_stray())
 }
