@@ -10,6 +10,7 @@ mod log_evidence;
 mod log_formats;
 mod logs;
 mod misplaced_records;
+mod next_steps;
 mod old_records;
 mod stale_state;
 mod used_disks;
@@ -46,6 +47,7 @@ fn main() -> ExitCode {
         .group("logs", &Form::FOREIGN, logs::cases)
         .group("consistency", &Form::FOREIGN, consistency::cases)
         .group("stale_state", &Form::FOREIGN, stale_state::cases)
+        .group("next_steps", &Form::FOREIGN, next_steps::cases)
         .group("old_records", &Form::FOREIGN, old_records::cases)
         .group("used_disks", &Form::FOREIGN, used_disks::cases)
         .group("verdicts", &Form::FOREIGN, verdicts::cases)

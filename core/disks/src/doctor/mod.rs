@@ -14,6 +14,7 @@ mod group;
 mod preview;
 mod repair_flags;
 mod repairs;
+mod saved_copies;
 mod server_log;
 mod unlocked;
 pub(crate) mod walk;

@@ -1,6 +1,7 @@
 //! Adds `repair` commands to the result of `doctor`: one for each entry, and one that combines all
 //! safe remedies.
 
+use alloc::format;
 use alloc::string::String;
 use alloc::vec::Vec;
 use core::cell::LazyCell;
@@ -8,9 +9,11 @@ use core::cell::LazyCell;
 use krabka_format_formatter::diagnostics::Action;
 use krabka_format_formatter::filesystem::{Filesystem, join};
 use krabka_format_formatter::meta_properties::{FILE_NAME, MetaProperties};
+use krabka_format_formatter::shown::Shown;
 
 use super::group::Group;
 use super::repair_flags::{self, RepairFlags};
+use super::saved_copies::SavedCopies;
 use super::work_planner::WorkPlanner;
 use super::{Entry, Question, may_run_unlocked};
 use crate::node::names::is_auxiliary;
@@ -64,6 +67,9 @@ impl<'a> StoppedNode<'a> {
         let paths = &self.question.paths;
         let ignored = repair_flags::ignored_codes_found(self.question, groups);
         let is_unlocked = LazyCell::new(|| may_run_unlocked(filesystem, paths));
+        let saved_copies = LazyCell::new(|| {
+            SavedCopies::find(filesystem, paths, last_segment(self.start).as_ref())
+        });
         self.add_chown_command(groups);
         let planner = WorkPlanner {
             paths,
@@ -81,6 +87,13 @@ impl<'a> StoppedNode<'a> {
                 continue;
             }
             let offer = self.offer(assignment.work, assignment.consent, &assignment.losses);
+            if offer.work.changes().next().is_none()
+                && let Some(folders) = saved_copies.folders_of(&offer.work)
+            {
+                entry.remedy = Some(advice_after_copy(&folders));
+                offers.push(offer);
+                continue;
+            }
             if let Some(line) = self.flags.line(&offer, &ignored) {
                 if offer.consent != Some(Consent::Loss) {
                     add_sentence(entry, &offer.work.describe(paths));
@@ -232,6 +245,15 @@ fn last_segment(start: &Startup<'_>) -> Option<LastSegment> {
         name: last.name.clone(),
         size: last.size,
     })
+}
+
+/// Returns what is left to decide once the damaged files have their copy.
+fn advice_after_copy(folders: &[String]) -> String {
+    format!(
+        "A repair has saved a copy in {}. No command brings the damaged records back. Restore them \
+         from a backup, or accept their loss and start the node.",
+        Shown(&folders.join(" and "))
+    )
 }
 
 fn add_sentence(entry: &mut Entry, sentence: &str) {

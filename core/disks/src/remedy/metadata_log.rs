@@ -11,6 +11,20 @@ pub(crate) fn from_backup() -> Remedy {
     Remedy::new("Keep the log, and restore its files from a backup.")
 }
 
+pub(crate) fn keep_the_damaged_log() -> Remedy {
+    Remedy::new(
+        "No command brings the damaged records back. Keep a copy of the log, since a start removes \
+         them. Only a backup can show what they changed.",
+    )
+}
+
+pub(crate) fn fill_the_empty_log() -> Remedy {
+    Remedy::new(
+        "Keep the directories. If this is the only controller, restore the files of the log from a \
+         backup before starting the node.",
+    )
+}
+
 pub(crate) fn mount_the_target() -> Remedy {
     Remedy::new("Mount the disk that the symlink points to.")
 }

@@ -37,3 +37,9 @@ pub(crate) use work::{ByteRange, Change, Edit, EntryPath, LogFile, RestoredLog, 
 /// A placeholder for the finding's path in advice. Findings with equal advice are listed together,
 /// so `doctor` substitutes the path only after it has grouped them.
 pub(crate) const PATH: &str = "the reported path";
+
+/// The record in the folder of a finished repair.
+pub(crate) const REPAIR_DONE: &str = "done.json";
+
+/// The directory for copies in the folder of a repair.
+pub(crate) const REPAIR_COPIES: &str = "copied";

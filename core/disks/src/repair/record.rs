@@ -25,13 +25,15 @@ use serde::{Deserialize, Serialize};
 use super::RepairError;
 use super::disks::Disks;
 use super::folder::Folder;
-use crate::remedy::{Change, Edit, EntryPath, FindingId, LastSegment, Work};
+use crate::remedy::{
+    Change, Edit, EntryPath, FindingId, LastSegment, REPAIR_COPIES, REPAIR_DONE, Work,
+};
 
 pub(super) const BEGUN: &str = REPAIR_BEGUN;
-pub(super) const DONE: &str = "done.json";
+pub(super) const DONE: &str = REPAIR_DONE;
 pub(super) const MOVED: &str = "moved";
 pub(super) const REPLACED: &str = "replaced";
-pub(super) const COPIED: &str = "copied";
+pub(super) const COPIED: &str = REPAIR_COPIES;
 pub(super) const REVERTED: &str = "reverted.json";
 pub(super) const STAGED: &str = "staged";
 pub(super) const STAGED_COPY: &str = "copy";

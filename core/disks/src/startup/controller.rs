@@ -19,7 +19,7 @@ use super::{LogDir, Startup, newer_format, raft, seed};
 use crate::metadata_log::verdict::State;
 use crate::node::{LoadedLog, ReplayedFile};
 use crate::remedy::directories::drop_bootstrap_file;
-use crate::remedy::metadata_log::{mount_the_target, put_directory_back};
+use crate::remedy::metadata_log::{fill_the_empty_log, mount_the_target, put_directory_back};
 
 problems! {
     bootstrap_not_read(why: Detail<'_>) => BootstrapRecords, "was not read: {why}";
@@ -136,7 +136,8 @@ fn check_orphans(startup: &Startup<'_>, facts: &DirectoryFacts) -> Option<Findin
         let has_records = startup.log.is_some_and(LoadedLog::has_had_records);
         let is_lost = !has_records && startup.has_partitions() && facts.properties().is_some();
         let path = join(&facts.path, METADATA_PARTITION);
-        return (is_lost && may_be_sole_voter).then(|| Unknown.at(&path, without_records()));
+        let finding = Unknown.at(&path, without_records());
+        return (is_lost && may_be_sole_voter).then(|| finding.with(fill_the_empty_log()));
     };
     let consequence = match orphans.cause {
         OrphanCause::LogMissing if may_be_sole_voter => Unknown,

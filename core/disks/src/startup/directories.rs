@@ -13,6 +13,7 @@ use krabka_format_formatter::meta_properties::FILE_NAME;
 use super::{LogDir, Startup, newer_format};
 use crate::node::{AccessProblems, InvalidCheckpoint, ShutdownMark};
 use crate::remedy::directories as remedy;
+use crate::remedy::metadata_log::mount_the_target;
 
 problems! {
     locked_by_node(holder: Detail<'_>) => NodeRunning, "is locked by {holder}: the node is running";
@@ -195,7 +196,8 @@ pub(super) fn check_access(
         return Some(access_denied_finding(startup, disk, path));
     }
     if let Some(error) = &obstacles.fault {
-        return Some(Finding::unread(error));
+        let dangles = error.fault.kind == ErrorKind::DanglingLink;
+        return Some(Finding::unread(error).with(dangles.then(mount_the_target)));
     }
     let path = obstacles.denied_to_owner.as_ref()?;
     let owner = startup.owner?;

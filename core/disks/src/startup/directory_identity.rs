@@ -24,6 +24,7 @@ use super::replica_inventory::AssignmentCounts;
 use super::unused::holds_no_data;
 use super::{Startup, directories, newer_format};
 use crate::remedy::directories::{self as remedy, NewMetaProperties};
+use crate::remedy::metadata_log::mount_the_target;
 use crate::remedy::{peers, release};
 
 problems! {
@@ -234,7 +235,9 @@ impl IdentityChecker<'_> {
                     {
                         return None;
                     }
-                    Code::MetaPropertiesLinked => Fails.at(marker, marker_dangles()),
+                    Code::MetaPropertiesLinked => {
+                        Fails.at(marker, marker_dangles()).with(mount_the_target())
+                    }
                     Code::BrokerDirectory => rewritten(Fails.at(marker, marker_lost())),
                     _ => Fails.about(path, foreign.logged_as_unformatted()).with(
                         self.lost_metadata_disk(disk)

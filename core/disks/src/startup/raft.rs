@@ -321,9 +321,10 @@ impl LogLoadChecker<'_> {
         let (finding, remedy) = if cut.lost_records == 0 {
             let problem = cut_without_loss(cut.offset);
             if self.drops_records(cut) {
+                let for_voter = (!startup.is_observer()).then(remedy::keep_the_damaged_log);
                 (
                     self.loss_consequence().at(path, problem),
-                    self.start_last_remedy(),
+                    self.start_last_remedy().or(for_voter),
                 )
             } else {
                 (Note.at(path, problem), None)

@@ -21,6 +21,8 @@ use crate::explain::causes::{Cause, CauseKind, RUN_CHECK, VERSION_FLAG};
 
 const RUN_OTHER_CHECKS: &str = "Run krabka-format check{version} on the configuration, and \
     krabka-format doctor{version} on the disks of the stopped node. Delete nothing before that.";
+const SEARCH_FOR_ERROR: &str = "doctor does not know this error, and cannot tell whether it \
+    matters. If the node misbehaves, search Kafka's issue tracker for its text. Delete nothing.";
 const PASS_LATER_LINES: &str = "Run doctor again with more of the log. kubectl logs --previous \
     shows the previous start. A killed process logs nothing: check kubectl describe pod or dmesg.";
 const BEGINNING_MISSING: &str = "The log does not include the beginning of startup, and the rest \
@@ -412,7 +414,7 @@ fn no_cause_finding(
         ),
         (Some(_), _, Some(_)) => (
             "The last start succeeded. This is the first error after it.",
-            None,
+            Some(SEARCH_FOR_ERROR),
         ),
         (None, _, Some(_)) => (
             "No known cause matches. This is the first error of the last start.",
