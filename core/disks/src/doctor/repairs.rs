@@ -247,11 +247,12 @@ fn last_segment(start: &Startup<'_>) -> Option<LastSegment> {
     })
 }
 
-/// Returns what is left to decide once the damaged files have their copy.
+/// Returns what is left to decide once the damaged files have their copy. It does not advise a
+/// start, which another finding may forbid.
 fn advice_after_copy(folders: &[String]) -> String {
     format!(
-        "A repair has saved a copy in {}. No command brings the damaged records back. Restore them \
-         from a backup, or accept their loss and start the node.",
+        "A repair has saved a copy in {}. No command brings the damaged records back. Unless you \
+         restore them from a backup first, a start removes them.",
         Shown(&folders.join(" and "))
     )
 }
