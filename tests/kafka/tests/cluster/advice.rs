@@ -183,7 +183,8 @@ impl Operator<'_> {
             Step::CheckReplica => return self.damaged(paths).iter().all(|row| self.is_sound(row)),
             Step::CopyTopicId => {
                 for path in paths {
-                    let (name, other) = (partition_in(path).unwrap(), self.other_broker());
+                    let name = partition_in(path).unwrap();
+                    let other = self.other_broker();
                     self.run(&format!(
                         "cp ../n{other}/d?/{name}/partition.metadata {path}"
                     ));
@@ -284,7 +285,8 @@ impl Operator<'_> {
 
     fn replace_voter(&mut self) {
         self.cluster.start(&self.cluster.nodes());
-        let (node, id) = (self.node, self.node.to_string());
+        let node = self.node;
+        let id = self.node.to_string();
         let voters = self.ledger.call(self.cluster, "quorum", &json!({}));
         let former = format!("-d={}", voters[&id]["directoryId"].as_str().unwrap());
         let remove = ["remove-controller", "-i", &id, &former];

@@ -102,8 +102,12 @@ impl Base {
     /// Returns the kind of the cluster.
     pub(crate) fn name(&self) -> String {
         let cluster = &self.cluster;
-        let (release, roles, quorum) = (cluster.release, cluster.roles, cluster.quorum);
-        format!("{release} {roles:?} {quorum:?} {:?}", self.history)
+        let release = cluster.release;
+        let roles = cluster.roles;
+        format!(
+            "{release} {roles:?} {:?} {:?}",
+            cluster.quorum, self.history
+        )
     }
 
     /// Runs one trial on a copy of the disks, and prints its row. A failure ends only this trial.
@@ -112,7 +116,8 @@ impl Base {
         if !env::var("DAMAGE").map_or(true, is_chosen) {
             return println!("{what}: left out by DAMAGE");
         }
-        let (begun, name) = (Instant::now(), format!("{}: {what}", self.name()));
+        let begun = Instant::now();
+        let name = format!("{}: {what}", self.name());
         self.cluster.rewind();
         let contents = self.ledger.contents();
         let result = catch_unwind(AssertUnwindSafe(|| act(self))).unwrap_or_else(|_| {
@@ -130,7 +135,8 @@ impl Base {
     }
 
     pub(crate) fn assert_all_kept(&mut self, gone: Option<&str>) -> String {
-        let (lost, size) = (self.ledger.lost(&self.cluster, gone), self.ledger.size());
+        let lost = self.ledger.lost(&self.cluster, gone);
+        let size = self.ledger.size();
         assert!(
             lost.is_empty(),
             "{} of {size} are lost: {}, …",

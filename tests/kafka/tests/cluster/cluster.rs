@@ -323,7 +323,8 @@ impl Cluster {
 
     /// Runs `kafka-metadata-quorum` with the configuration of a controller.
     pub(crate) fn metadata_quorum(&self, id: u32, command: &[&str]) {
-        let (controllers, file) = (self.controllers(), format!("node-{id}.properties"));
+        let controllers = self.controllers();
+        let file = format!("node-{id}.properties");
         let mut arguments = vec!["--bootstrap-controller", &controllers];
         if command[0] == "add-controller" {
             arguments.extend(["--command-config", &file]);

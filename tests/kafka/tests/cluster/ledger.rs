@@ -77,7 +77,8 @@ impl Ledger {
     /// Starts the cluster, and fills it.
     pub(crate) fn fill(cluster: &mut Cluster, history: History) -> Self {
         let mut ledger = Self::new(cluster);
-        let (nodes, brokers) = (cluster.nodes(), cluster.brokers());
+        let nodes = cluster.nodes();
+        let brokers = cluster.brokers();
         // The last combined node has no quorum to hand its partitions to.
         let controlled = &brokers[..if cluster.roles == Roles::Combined {
             2
@@ -110,7 +111,8 @@ impl Ledger {
 
     /// Stops the cluster, and takes no more entries.
     pub(crate) fn close(&mut self, cluster: &mut Cluster, history: History) {
-        let (nodes, brokers) = (cluster.nodes(), cluster.brokers());
+        let nodes = cluster.nodes();
+        let brokers = cluster.brokers();
         if history == History::Scattered {
             self.entries = self.acknowledged();
             self.leave_behind(cluster, brokers[2]);
@@ -183,7 +185,8 @@ impl Ledger {
     }
 
     pub(crate) fn go_back_to(&mut self, contents: Contents) {
-        (self.entries, self.partitions) = (contents.entries, contents.partitions);
+        self.entries = contents.entries;
+        self.partitions = contents.partitions;
         self.acknowledged();
     }
 

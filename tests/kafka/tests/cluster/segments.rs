@@ -37,7 +37,8 @@ pub(crate) fn last_batch(folder: &str) -> Option<End> {
     let number = |batch: &[u8], at: usize| u32::from_be_bytes(batch[at..][..4].try_into().unwrap());
     files(folder, "log").iter().rev().find_map(|segment| {
         let bytes = fs::read(segment).ok()?;
-        let (mut rest, mut last) = (&bytes[..], None);
+        let mut rest = &bytes[..];
+        let mut last = None;
         while rest.len() > 12
             && let Some(batch) = rest.split_off(..12 + number(rest, 8) as usize)
         {
@@ -92,7 +93,8 @@ pub(crate) fn append(folder: &str, values: &[&[u8]]) {
     ]
     .concat();
     for (delta, value) in values.iter().enumerate() {
-        let (size, no_key) = (value.len(), 1);
+        let size = value.len();
+        let no_key = 1;
         checked.extend([zigzag(size + 6), 0, 0, zigzag(delta), no_key, zigzag(size)]);
         checked.extend(value.iter().chain(&[0]));
     }

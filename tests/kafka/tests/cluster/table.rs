@@ -87,7 +87,8 @@ impl Base {
     /// snapshot has, and one other replica lacks records. All nodes are killed, and the others have
     /// run again, as pods do, before anybody asks.
     fn restart_without(&mut self, node: u32) {
-        let (cluster, ledger) = (&mut self.cluster, &mut self.ledger);
+        let cluster = &mut self.cluster;
+        let ledger = &mut self.ledger;
         cluster.set_all(
             "metadata.log.max.record.bytes.between.snapshots",
             "20971520",

@@ -450,7 +450,8 @@ fn bytes_in_the_layout_of_kafka_are_those_of_4_3() {
                 Some(at_one_time(file, kafkas.second * 1000))
             };
             for path in &paths {
-                let (right, ours) = (of(&kafkas.tree, path), of(&ours, path));
+                let right = of(&kafkas.tree, path);
+                let ours = of(&ours, path);
                 assert!(right == ours, "{path}: {node:?}\n{right:?}\n{ours:?}");
             }
             let contained = &ours.bytes(&paths[1]).expect("it is written")[73..81];

@@ -128,7 +128,8 @@ fn compare(comparison: &mut Comparison, scene: &Scene, release: Release, set: &S
     };
 
     let case = || format!("{release}: {set:?}\n{both}");
-    let (right, ours) = (set.right(scene, &both), ours(&both));
+    let right = set.right(scene, &both);
+    let ours = ours(&both);
     let done = matches!(right, Outcome::Done(_));
     comparison.equal(case(), &right, &ours);
     if comparison.cases().is_multiple_of(20) {
@@ -342,7 +343,9 @@ fn sets_that_the_product_formats_start_in_kafka() {
 fn sets_from_a_list_match_kafka() {
     let mut comparison = Comparison::new();
     let scene = Scene::new();
-    let (a, b, c) = (scene.path("a"), scene.path("b"), scene.path("c"));
+    let a = scene.path("a");
+    let b = scene.path("b");
+    let c = scene.path("c");
     let lists = [
         a.clone(),
         format!("{a},{b}"),

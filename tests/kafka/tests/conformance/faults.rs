@@ -140,7 +140,9 @@ fn command_lines_with_many_faults_are_refused_as_by_kafka() {
     let mut comparison = Comparison::new();
     let mut random = comparison.random();
     let scene = Scene::new();
-    let (mut taken, mut same, mut others) = (0, 0, 0);
+    let mut taken = 0;
+    let mut same = 0;
+    let mut others = 0;
     for _ in 0..260 {
         let (flags, quorum) = flags(&mut random);
         let mut node = node(&scene, &[]);

@@ -219,7 +219,8 @@ fn properties_are_stored_as_java_stores_them() {
         "~",
     ];
     for _ in 0..800 {
-        let (key, value) = (text(&mut random, &pieces, 5), text(&mut random, &pieces, 7));
+        let key = text(&mut random, &pieces, 5);
+        let value = text(&mut random, &pieces, 7);
         let question = json!({"question": "store", "key": key, "value": value});
         let right = ask(Release::V4_4_0, &question).expect("Java stores any text");
         let ours = store(&[(&key, &value)], "");

@@ -121,7 +121,8 @@ fn voter(random: &mut Random) -> String {
         0 => random.pick(&NODE_IDS).to_owned(),
         _ => random.below(200_000).to_string(),
     };
-    let (host, port) = (random.pick(&HOSTS), sound(random, &PORTS));
+    let host = random.pick(&HOSTS);
+    let port = sound(random, &PORTS);
     let id = match random.below(4) {
         0 => random.pick(&IDS).to_owned(),
         _ => Uuid::from_bytes(random.bytes()).to_string(),
@@ -191,10 +192,8 @@ fn voters_differ_from_kafkas_as_listed() {
             );
             assert!(refused, "{list}");
         }
-        let (hyphenated, same) = (
-            "1@h:1:01020304-0506-0708-090a-0b0c0d0e0f10",
-            format!("1@h:1:{ID}"),
-        );
+        let hyphenated = "1@h:1:01020304-0506-0708-090a-0b0c0d0e0f10";
+        let same = format!("1@h:1:{ID}");
         let message = "Failed to parse directory ID in dynamic voter string.";
         assert_eq!(
             kafka(release, hyphenated),

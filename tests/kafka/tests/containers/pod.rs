@@ -103,7 +103,8 @@ impl Pod {
     }
 
     fn config(&self) -> Value {
-        let (init, security) = (self.set.init(), self.security());
+        let init = self.set.init();
+        let security = self.security();
         let restrictions = &init["securityContext"];
         assert_eq!(restrictions["capabilities"], json!({"drop": ["ALL"]}));
         assert_eq!(init.get("command"), None);

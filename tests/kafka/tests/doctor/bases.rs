@@ -66,7 +66,8 @@ pub(crate) fn format(release: Release, home: &Path, node: &Properties, flags: &[
 fn fill(disk: &Disk, replicas: &[u32]) {
     let scratch = tempfile::tempdir().unwrap();
     let host = |name| Host::new(RELEASE, &scratch.path().join(name));
-    let (mut first, mut peers) = (host("first.log"), host("peers.log"));
+    let mut first = host("first.log");
+    let mut peers = host("peers.log");
     let mut nodes = disk.nodes();
     for node in &mut nodes {
         node.remove("initial.broker.registration.timeout.ms");

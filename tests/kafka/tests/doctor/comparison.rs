@@ -49,7 +49,8 @@ impl Comparison {
     ) -> Self {
         let disagree = |what: String| println!("disagreement: {release} {state}: {what}");
         let disk = Disk::of(state);
-        let (report, plain) = (Report::deep(&disk), Report::ask(&disk, &[]));
+        let report = Report::deep(&disk);
+        let plain = Report::ask(&disk, &[]);
         let node = judge.trial(&disk);
         // A row has a command, and no code. The disk shows what it has planted.
         let planted = if node.verdict == Verdict::Fails {

@@ -85,7 +85,8 @@ impl Disk {
 
     /// Returns the relative paths of all files and directories, sorted. Links are not followed.
     pub(crate) fn paths(&self) -> Vec<String> {
-        let (mut paths, mut open) = (Vec::new(), entries(self.path()));
+        let mut paths = Vec::new();
+        let mut open = entries(self.path());
         while let Some(path) = open.pop() {
             if !path.is_symlink() {
                 open.extend(entries(&path));

@@ -23,7 +23,8 @@ fn only_a_full_metadata_disk_is_sure_to_stop_a_node() {
                  {name} && cp -a old/. {name} && cd {name} && ! {fill} 2>/dev/null"
             );
             shell(&command, disk.path());
-            let (report, node) = (Report::deep(&disk), judge.trial(&disk));
+            let report = Report::deep(&disk);
+            let node = judge.trial(&disk);
             shell(&format!("umount --lazy {name}"), disk.path());
             println!("{name}, {fill}: {node}");
             assert_eq!(report.verdict(), expected, "{report}");

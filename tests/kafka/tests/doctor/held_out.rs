@@ -53,7 +53,8 @@ fn score(one: &Recovery) -> Score {
 #[ignore = "make test-nodes SUITE=doctor runs it"]
 fn no_remedy_does_harm() {
     let all = Recovery::all(Row::selected(Row::all("unseen")), Moment::AtOnce);
-    let (mut right, mut scores) = (0, BTreeMap::<Score, usize>::new());
+    let mut right = 0;
+    let mut scores = BTreeMap::<Score, usize>::new();
     for one in &all {
         let is_right =
             Verdict::parse(one.judgement.followed.first.verdict()) == Some(untreated(one));

@@ -57,10 +57,8 @@ fn assert_starts_twice(judge: &mut NodeRunner, disk: &Disk, operator: &Operator,
     let followed = operator.follow_remedies();
     assert!(followed.failures.is_empty(), "{:?}", followed.failures);
     let aside = || {
-        let (prefix, log) = (
-            format!("{repaired}/__cluster_metadata-"),
-            "__cluster_metadata-0/",
-        );
+        let prefix = format!("{repaired}/__cluster_metadata-");
+        let log = "__cluster_metadata-0/";
         let mut paths = disk.paths();
         paths.retain(|path| path.starts_with(&prefix) && !format!("{path}/").contains(log));
         paths

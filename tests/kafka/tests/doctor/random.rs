@@ -150,7 +150,8 @@ fn change(dice: &mut Dice, disk: &Disk) -> (&'static str, String) {
 
 fn state(dice: &mut Dice, number: usize) -> State {
     let disk = Disk::unpacked("base");
-    let (mut names, mut commands) = (Vec::new(), Vec::new());
+    let mut names = Vec::new();
+    let mut commands = Vec::new();
     let mut apply = |(name, command): (&'static str, String)| {
         golden::shell(&command, disk.path());
         names.push(name);

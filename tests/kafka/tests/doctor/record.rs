@@ -27,7 +27,8 @@ fn results() {
         let mut rows = table::all();
         rows.retain(|row| row.table == state.table);
         let row = rows.iter_mut().find(|row| row.name == state.name).unwrap();
-        (row.node, row.fatal_line) = (Some(outcome.verdict), outcome.fatal_line);
+        row.node = Some(outcome.verdict);
+        row.fatal_line = outcome.fatal_line;
         table::write(state.table, &rows);
     });
 }

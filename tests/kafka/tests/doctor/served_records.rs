@@ -51,7 +51,8 @@ impl Census {
     pub(crate) fn of(runner: &mut NodeRunner, ledger: &'static Ledger, disk: &Disk) -> Self {
         let result = consume(runner, ledger, disk);
         let unchanged = unchanged(runner, ledger);
-        let (stop, records) = (result.clone().err(), result.unwrap_or_default());
+        let stop = result.clone().err();
+        let records = result.unwrap_or_default();
         let is_aborted = |(name, offset): &Record| {
             TRANSACTIONAL.contains(name)
                 && ledger.logs[*name]

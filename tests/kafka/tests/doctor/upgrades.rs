@@ -150,7 +150,8 @@ impl Site {
 
     /// Asks both programs, which have to agree.
     fn ask(&self, trial: &Trial) -> Value {
-        let (version, disks) = (trial.to, trial.disks.join(" "));
+        let version = trial.to;
+        let disks = trial.disks.join(" ");
         let plain = format!("krabka-format doctor --json --kafka-version {version} {disks}");
         let plain = self.home.bash(&plain).json();
         let stand_in = "kafka-storage doctor --json -c node-1.properties";

@@ -20,7 +20,8 @@ pub(crate) fn each<T: Sync, R: Send>(
     let judges = env::var("JUDGES").map_or(JUDGES, |number| number.parse().expect("JUDGES"));
     let next = AtomicUsize::new(0);
     let worker = || {
-        let (mut judge, mut results) = (NodeRunner::new(release), Vec::new());
+        let mut judge = NodeRunner::new(release);
+        let mut results = Vec::new();
         loop {
             let index = next.fetch_add(1, Ordering::Relaxed);
             let Some(item) = items.get(index) else {

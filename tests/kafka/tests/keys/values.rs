@@ -158,8 +158,11 @@ fn assert_agrees(release: Release) {
     let answers = kafkas_answers(release);
     let trials: Vec<Trial<'_>> = answers.lines().map(Trial::parse).collect();
     assert_each_key_is_tried(release, &trials);
-    let (mut agreed, mut refused, mut worded) = (0, 0, 0);
-    let (mut report, mut unexplained) = (String::new(), BTreeSet::new());
+    let mut agreed = 0;
+    let mut refused = 0;
+    let mut worded = 0;
+    let mut report = String::new();
+    let mut unexplained = BTreeSet::new();
     for trial in &trials {
         let faults = trial.our_faults(release);
         if trial.refusal.is_some() == faults.is_empty() {

@@ -167,10 +167,8 @@ fn doctor_reports_that_3_9_1_keeps_the_records_out_of_its_log() {
 #[test]
 fn doctor_reports_a_refused_bootstrap_file_after_a_failed_start() {
     let case = Case::new(Release::V4_4_0);
-    let (data, address) = (
-        case.context.path("data"),
-        case.settings.controller_address(),
-    );
+    let data = case.context.path("data");
+    let address = case.settings.controller_address();
     let format = format!(
         "{CLUSTER_ID} --node-id=1 --log-dir={data} --kafka-layout -r 4.5-IV0 \
          --unstable-feature-versions-enable --standalone --controller-listener={address}"

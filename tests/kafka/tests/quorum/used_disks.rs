@@ -33,7 +33,8 @@ impl Site {
     /// Runs the command of an init container, and gives the node the same log directories.
     fn format(&mut self, names: &[&str], flags: &[&str]) -> Run {
         let paths: Vec<String> = names.iter().map(|name| self.context.path(name)).collect();
-        let (paths, address) = (paths.join(","), self.settings.controller_address());
+        let paths = paths.join(",");
+        let address = self.settings.controller_address();
         self.settings.set("log.dirs", &paths);
         let common = ["-gs", "--kafka-layout", "-r4.3", "--node-id=1", "--codes"];
         let own = ["--log-dir", &paths, "--controller-listener", &address];

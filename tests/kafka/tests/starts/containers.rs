@@ -219,7 +219,8 @@ impl Case {
 
     /// Formats and starts both nodes. Returns whether they become ready.
     fn start(&self, home: &Home, host: &mut Host) -> bool {
-        let (own, root) = ([ports::free(), ports::free()], home.path().display());
+        let own = [ports::free(), ports::free()];
+        let root = home.path().display();
         let patience_ms = if self.starts { 90_000 } else { 15_000 };
         for (id, port) in [1, 2].into_iter().zip(own) {
             let values = [
@@ -273,11 +274,13 @@ fn check_gives_each_case_its_code() {
 #[test]
 #[ignore = "starts 36 nodes: make test-nodes SUITE=starts"]
 fn real_nodes_do_what_each_case_says() {
-    let (logs, mut differences) = (tempfile::tempdir().unwrap(), 0);
+    let logs = tempfile::tempdir().unwrap();
+    let mut differences = 0;
     let mut host = Host::new(Release::V4_3_1, &logs.path().join("host.log"));
     for case in CASES {
         let home = Home::bare();
-        let (is_ready, log) = (case.start(&home, &mut host), host.log());
+        let is_ready = case.start(&home, &mut host);
+        let log = host.log();
         host.stop();
         let agrees = is_ready == case.starts && log.contains(case.logged);
         let is_trouble = |line: &&str| line.contains("Exception") || line.contains("ERROR");

@@ -66,7 +66,8 @@ fn assert_agreement(release: Release) {
     let mut line = || {
         let mut parts = SOUND.to_vec();
         for _ in 0..=random.below(3) {
-            let (at, piece) = (random.below(11), random.pick(&PIECES));
+            let at = random.below(11);
+            let piece = random.pick(&PIECES);
             if random.below(3) == 0 {
                 parts[at] = piece;
             } else {
@@ -90,7 +91,8 @@ fn assert_agreement(release: Release) {
             differing.push(format!("{line:?}: {refusal:?}"));
         }
     }
-    let (count, first) = (differing.len(), &differing[..differing.len().min(20)]);
+    let count = differing.len();
+    let first = &differing[..differing.len().min(20)];
     assert_eq!(count, 0, "{release}: {first:#?}");
 }
 

@@ -45,10 +45,8 @@ const OPTIONS: [&str; 34] = [
 
 #[test]
 fn refuses_the_options_that_java_refuses() {
-    let (home, sound) = (
-        Home::bare(),
-        golden::text("deployments/java-3-heap/compose.yaml"),
-    );
+    let home = Home::bare();
+    let sound = golden::text("deployments/java-3-heap/compose.yaml");
     for options in OPTIONS {
         let mut java = Command::new("java");
         // As in `kafka-run-class.sh`, only blanks split the words.

@@ -155,7 +155,8 @@ fn alone(release: Release) {
 
 /// So a probe of that kind is a fault of `check`. The warning in the log is no cause.
 fn assert_no_answer_to_http(address: &str) {
-    let (mut connection, mut answer) = (TcpStream::connect(address).unwrap(), Vec::new());
+    let mut connection = TcpStream::connect(address).unwrap();
+    let mut answer = Vec::new();
     connection
         .write_all(b"GET / HTTP/1.1\r\nHost: node\r\n\r\n")
         .unwrap();

@@ -116,7 +116,8 @@ impl Judge {
 
     /// Returns how the nodes, and `doctor` on their disk, differ from the table.
     fn differences(&mut self, case: &Case) -> Vec<String> {
-        let (site, recorded) = (self.site(case), case.outcome(self.release.version()));
+        let site = self.site(case);
+        let recorded = case.outcome(self.release.version());
         let mut trial = case.trial;
         if let Some(earlier) = &case.earlier {
             self.host.name_jaas_file(None);
@@ -162,7 +163,8 @@ impl Judge {
         if !agrees {
             let is_trouble = |line: &&str| line.contains("Exception") || line.contains("ERROR");
             let trouble: Vec<&str> = said.lines().filter(is_trouble).take(8).collect();
-            let (name, trouble) = (case.name, trouble.join("\n"));
+            let name = case.name;
+            let trouble = trouble.join("\n");
             differences.push(format!("{name}: not {recorded:?}: {error:?}\n{trouble}"));
         }
         differences

@@ -147,7 +147,8 @@ pub(crate) fn assert_conform(cases: &[Case]) -> usize {
 
 /// Does what [`assert_conform`] does, for these releases.
 pub(crate) fn assert_conform_to(releases: &[Release], cases: &[Case]) -> usize {
-    let (mut succeeded, mut differences) = (0, Vec::new());
+    let mut succeeded = 0;
+    let mut differences = Vec::new();
     for case in cases {
         for release in releases
             .iter()

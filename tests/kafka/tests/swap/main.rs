@@ -17,10 +17,8 @@ mod wrapper;
 /// Returns the settings that concern storage, roles, listeners and the quorum in one of the
 /// configurations that Kafka ships.
 fn shipped(name: &str, [client, controller]: [u16; 2], log_dir: &str) -> String {
-    let (plain, quorum) = (
-        format!("PLAINTEXT://:{client}"),
-        format!("CONTROLLER://:{controller}"),
-    );
+    let plain = format!("PLAINTEXT://:{client}");
+    let quorum = format!("CONTROLLER://:{controller}");
     let (roles, id, listeners) = match name {
         "broker" => ("broker", 2, plain.replace("//", "//localhost")),
         "controller" => ("controller", 1, quorum),

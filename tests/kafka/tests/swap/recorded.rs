@@ -59,7 +59,8 @@ fn record(asked: &[Release]) {
             versions,
         ) in groups
         {
-            let (name, versions) = (&case.name, versions.join(" "));
+            let name = &case.name;
+            let versions = versions.join(" ");
             writeln!(table, "{name}\t{versions}\t{restart}\t{info}\t{first}").unwrap();
         }
     }

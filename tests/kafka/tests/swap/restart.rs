@@ -23,7 +23,9 @@ struct Swap {
 
 impl Swap {
     fn write_config(&self, home: &Home, client: u16) -> String {
-        let (keys, end, controller) = (self.keys, self.listeners_end, ports::free());
+        let keys = self.keys;
+        let end = self.listeners_end;
+        let controller = ports::free();
         let properties = format!(
             "process.roles=broker,controller\nnode.id=1\ncontroller.listener.names=CONTROLLER\n\
              listeners=PLAINTEXT://localhost:{client},CONTROLLER://localhost:PORT{end}\n\
@@ -38,7 +40,8 @@ impl Swap {
     /// Runs the same start script three times: with Kafka's tool, with ours after a clean stop, and
     /// with ours while the node runs.
     fn assert_serves_its_records(&self) {
-        let (home, port) = (Home::bare(), ports::free());
+        let home = Home::bare();
+        let port = ports::free();
         symlink(self.release.jars(), home.path().join("libs")).unwrap();
         let config = self.write_config(&home, port);
         let words = |line: &str| -> Vec<String> {

@@ -108,7 +108,8 @@ fn meets_what_is_on_the_disk() {
 }
 
 fn command_lines() -> Vec<Case> {
-    let (voters, both) = (format!("-I {VOTERS}"), format!("-s -I {VOTERS}"));
+    let voters = format!("-I {VOTERS}");
+    let both = format!("-s -I {VOTERS}");
     let unstable = "unstable.feature.versions.enable=true\n";
     let mut cases = Vec::new();
     for properties in [

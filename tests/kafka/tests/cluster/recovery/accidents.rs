@@ -117,7 +117,8 @@ fn lose_markers(cluster: &Cluster) {
     cluster.run("for own in n1/d?/pair-?; do rm -rf n[23]/d?/${own##*/}; done");
     for name in cluster.run("ls n1/d?/pair-?/*.log").lines() {
         let path = cluster.home.path().join(name);
-        let (mut bytes, mut at) = (fs::read(&path).unwrap(), 0);
+        let mut bytes = fs::read(&path).unwrap();
+        let mut at = 0;
         while let Some(header) = bytes.get(at..at + 23) {
             let is_marker = header[22] & CONTROL != 0;
             at += 12 + u32::from_be_bytes(header[8..12].try_into().unwrap()) as usize;

@@ -45,7 +45,8 @@ pub(super) fn consume<'a>(
     topics: impl IntoIterator<Item = &'a String>,
     flags: &str,
 ) -> Records {
-    let (servers, mut all) = (&cluster.client()["bootstrap.servers"], Records::new());
+    let servers = &cluster.client()["bootstrap.servers"];
+    let mut all = Records::new();
     for topic in topics {
         let lines = cluster.run(&format!(
             "timeout 90 kcat -b {servers} -C -e -q -t {topic} -f '%t-%p %o %s\\n' -X check.crcs=true \
@@ -184,7 +185,8 @@ impl Base {
     }
 
     pub(super) fn assert_new_records_arrive(&mut self, topics: &BTreeSet<String>) -> usize {
-        let (cluster, ledger) = (&self.cluster, &mut self.ledger);
+        let cluster = &self.cluster;
+        let ledger = &mut self.ledger;
         ledger.acknowledged();
         // So many that a stale offset lies among them, and is not merely out of range.
         for topic in topics {

@@ -19,7 +19,8 @@ impl Base {
     fn a_day_later(&mut self) -> Living {
         self.start_as_it_was();
         self.ledger.forget("again-0");
-        let (cluster, ledger) = (&mut self.cluster, &mut self.ledger);
+        let cluster = &mut self.cluster;
+        let ledger = &mut self.ledger;
         ledger.call(cluster, "deleteTopic", &json!({"topic": "again"}));
         for topic in ["again", "late"] {
             let topic = json!({"topic": topic, "assignment": [[5, 6], [6, 4]]});

@@ -73,7 +73,8 @@ pub(crate) fn restore(cluster: &Cluster, flags: &str) -> Restored {
 
 pub(super) fn plan(cluster: &Cluster, flags: &str) -> Restored {
     cluster.run("cd aside; rm -rf kept kit*; mkdir kept kit");
-    let (mut empty, mut plan) = (Vec::new(), vec![format!("plan aside/kit {flags}")]);
+    let mut empty = Vec::new();
+    let mut plan = vec![format!("plan aside/kit {flags}")];
     for id in cluster.nodes() {
         if cluster
             .home

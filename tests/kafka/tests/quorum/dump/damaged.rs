@@ -178,7 +178,9 @@ fn random() -> Random {
 fn dumps_a_damaged_log_as_kafka_does_and_continues_after_kafkas_exception() {
     let logs = &history::shared().logs;
     let mut disagreements = Vec::new();
-    let (mut all, mut ended, mut gone_on) = (0, 0, 0);
+    let mut all = 0;
+    let mut ended = 0;
+    let mut gone_on = 0;
     for file in [&logs[0], &logs[logs.len() - 1]] {
         let log = Log::of(file);
         let scene = Scene::of([file]);
@@ -193,7 +195,9 @@ fn dumps_a_damaged_log_as_kafka_does_and_continues_after_kafkas_exception() {
             let mut wrong = String::new();
             log.check(&damage, path, &kafkas, &ours, &mut wrong);
             if !wrong.is_empty() {
-                let (name, thrown, stderr) = (&damage.name, &kafkas.uncaught, &ours.stderr);
+                let name = &damage.name;
+                let thrown = &kafkas.uncaught;
+                let stderr = &ours.stderr;
                 disagreements.push(format!("{name}: {wrong}{thrown:?}\n{stderr}"));
             }
         }

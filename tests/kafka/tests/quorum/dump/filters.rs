@@ -83,7 +83,8 @@ fn dumps_the_records_between_two_offsets() {
     ] {
         let is_chosen = |line: &str| (from..=to).contains(&number(line, "| offset"));
         let expected: String = texts.iter().map(|text| chosen(text, is_chosen)).collect();
-        let (from, to) = (from.to_string(), to.to_string());
+        let from = from.to_string();
+        let to = to.to_string();
         assert_chosen(&scene, &["--from", &from, "--to", &to], &expected);
     }
 }
@@ -139,8 +140,10 @@ fn summarizes_the_records_that_kafka_prints() {
 /// Derives the summary from Kafka's lines.
 fn summary(texts: &[String]) -> Value {
     let mut types = BTreeMap::<String, u64>::new();
-    let (mut offsets, mut epochs) = (Vec::new(), Vec::new());
-    let (mut leaders, mut brokers) = (Vec::new(), BTreeSet::new());
+    let mut offsets = Vec::new();
+    let mut epochs = Vec::new();
+    let mut leaders = Vec::new();
+    let mut brokers = BTreeSet::new();
     let mut topics = BTreeMap::new();
     for batch in texts.iter().flat_map(|text| batches(text).1) {
         let epoch = number(batch.line, "partitionLeaderEpoch");

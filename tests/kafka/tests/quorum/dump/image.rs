@@ -48,7 +48,8 @@ fn compare(context: &Context, arguments: &[String]) -> usize {
         let mut state = serde_json::from_str(&run.stdout).expect("it is JSON");
         schema::assert_valid("state", &state);
         state.as_object_mut().expect("an object").remove("exitCode");
-        let (ours, kafkas) = (fields("", &state), fields("", &kafkas["state"]));
+        let ours = fields("", &state);
+        let kafkas = fields("", &kafkas["state"]);
         for at in 0..ours.len().max(kafkas.len()) {
             assert_eq!(ours.get(at), kafkas.get(at), "{argument}");
         }

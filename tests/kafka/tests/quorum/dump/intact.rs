@@ -172,7 +172,8 @@ fn every_intact_file_is_sound() {
         let text = kafka_dump::text(path, &[]);
         let (_, batches) = batches(&text);
         let records: usize = batches.iter().map(|batch| batch.records.len()).sum();
-        let (first, last) = (&batches[0], &batches[batches.len() - 1]);
+        let first = &batches[0];
+        let last = &batches[batches.len() - 1];
         let written = writeln!(
             expected,
             "{path}: sound, {} in {}, offsets {} to {}",

@@ -84,7 +84,8 @@ pub(crate) struct Batch<'a> {
 
 /// Returns the lines before the first batch, and the batches.
 pub(crate) fn batches(text: &str) -> (Vec<&str>, Vec<Batch<'_>>) {
-    let (mut head, mut batches) = (Vec::new(), Vec::<Batch<'_>>::new());
+    let mut head = Vec::new();
+    let mut batches = Vec::<Batch<'_>>::new();
     for line in text.lines() {
         if line.starts_with("baseOffset: ") {
             let records = Vec::new();

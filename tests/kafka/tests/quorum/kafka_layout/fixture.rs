@@ -117,7 +117,8 @@ impl Site {
     /// the access control entry.
     #[track_caller]
     pub(super) fn assert_begins_as(&self, ours: &str, kafkas: &str) {
-        let (mut ours, kafkas) = (self.beginning(ours), self.beginning(kafkas));
+        let mut ours = self.beginning(ours);
+        let kafkas = self.beginning(kafkas);
         let is_entry = |record: &String| record.contains("\"ACCESS_CONTROL_ENTRY_RECORD\"");
         assert_eq!(ours.iter().filter(|record| is_entry(record)).count(), 1);
         ours.retain(|record| !is_entry(record));

@@ -124,7 +124,8 @@ impl TestQuorum {
 
     /// Runs `kafka-metadata-quorum` for a controller.
     pub(super) fn reconfigure(&self, id: u32, command: &str) {
-        let (file, addresses) = (self.settings[&id].write(), self.addresses().join(","));
+        let file = self.settings[&id].write();
+        let addresses = self.addresses().join(",");
         let mut arguments = vec!["--bootstrap-controller", &addresses];
         if command == "add-controller" {
             arguments.extend(["--command-config", file.to_str().unwrap()]);

@@ -101,7 +101,8 @@ fn follower_stops(release: Release, founding: InitialVoters) {
         &mut site,
         &format!("{founding:?}-follower-stopped").to_lowercase(),
     ));
-    let (stopped, end) = (before[0].progress[0], reported[3].progress[0]);
+    let stopped = before[0].progress[0];
+    let end = reported[3].progress[0];
     assert_eq!(
         reported[early as usize - 1].progress,
         [stopped, end - stopped]

@@ -65,10 +65,8 @@ fn nodes_form_a_dynamic_quorum_and_the_first_user_logs_in() {
 fn a_restart_changes_nothing_and_a_lost_volume_founds_nothing() {
     let mut project = Project::create();
     project.prepare(1);
-    let (before, founder) = (
-        Tree::capture(&project.path(1, VOLUME)),
-        directory_id(&project, 1),
-    );
+    let before = Tree::capture(&project.path(1, VOLUME));
+    let founder = directory_id(&project, 1);
     project.prepare(1);
     end_founding(&mut project);
     project.prepare(1);
