@@ -3,9 +3,12 @@
 use krabka_format_tests::golden;
 use krabka_format_tests::storage::Home;
 
+use crate::rules::OUTPUT_HEADING;
+
 /// Checks an input after one replacement, and returns whether `rule` is among the findings.
 fn reports(rule: &str, input: &str, old: &str, new: &str) -> bool {
     let text = golden::text(&format!("rules/{input}.txt"));
+    let (text, _) = text.split_once(OUTPUT_HEADING).unwrap();
     assert!(text.contains(old), "{input} lacks {old}");
     let home = Home::bare();
     for file in text.replace(old, new).split("\n==> ").skip(1) {

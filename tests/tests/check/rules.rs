@@ -1,20 +1,21 @@
-//! Each rule of `check` has a small input in `tests/data/rules`, and a snapshot of the answer
-//! beside it.
+//! Tests each rule of `check` with a file in `tests/data/rules`, which holds a small input and its
+//! expected output. `INSTA_UPDATE=always` writes the last section.
 //!
 //! ```text
-//! expects: node/temporary                      the rule of a finding, or `nothing`
-//! says: the system empties                     words in it, if the rule is a part of another's text
-//! run: krabka-format check server.properties   a line for bash, which gets --json
-//! ==> server.properties                        each file, with its lines
+//! expects: node/temporary                      the rule that must be reported, or `nothing`
+//! says: the system empties                     optional text that its message must contain
+//! run: krabka-format check server.properties   a bash command, to which --json is appended
+//! ==> server.properties                        starts an input file
+//! <== expected output                          starts the exit code, node count and findings
 //! ```
 //!
-//! The folder `variants` has further ways to meet a rule, and sound inputs that come close to one.
+//! `variants/` has other ways to trigger a rule, and valid inputs that nearly trigger one.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
-use std::fs;
 use std::panic::catch_unwind;
 use std::path::{Path, PathBuf};
+use std::{env, fs};
 
 use krabka_format_check::discovery::Selector;
 use krabka_format_check::registry::{code_named, rule_explanation, rule_list};
@@ -24,9 +25,8 @@ use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::storage::Home;
 use serde_json::Value;
 
-fn folder() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("data/rules")
-}
+/// The line between the input and the expected output of a case file.
+pub(crate) const OUTPUT_HEADING: &str = "<== expected output\n";
 
 fn entries(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
     let entries = fs::read_dir(folder).unwrap();
@@ -37,17 +37,19 @@ fn stem(path: &Path) -> &str {
     path.file_stem().unwrap().to_str().unwrap()
 }
 
-/// Returns the files with an extension, by the names of their rules.
-fn files(extension: &str) -> BTreeMap<String, PathBuf> {
-    let tables = entries(&folder()).filter(|path| path.is_dir());
-    let files = tables.flat_map(|table| entries(&table));
-    let files = files.filter(|path| path.extension().is_some_and(|own| own == extension));
-    let name = |path: &Path| [stem(path.parent().unwrap()), stem(path)].join("/");
-    files.map(|path| (name(&path), path)).collect()
+/// Returns the path of each case file, by the name of its rule.
+fn case_files() -> BTreeMap<String, PathBuf> {
+    let rule_name = |path: &Path| [stem(path.parent().unwrap()), stem(path)].join("/");
+    entries(&golden::path("rules"))
+        .filter(|path| path.is_dir())
+        .flat_map(|category| entries(&category))
+        .filter(|path| path.extension() == Some("txt".as_ref()))
+        .map(|path| (rule_name(&path), path))
+        .collect()
 }
 
-/// Runs an input, asserts what it expects, and returns the answer in short.
-fn answer(input: &str) -> String {
+/// Runs an input, asserts its `expects` and `says` fields, and returns a summary of the output.
+fn run_input(input: &str) -> String {
     let mut parts = input.split("\n==> ");
     let fields = parts.next().unwrap().lines();
     let fields: BTreeMap<&str, &str> = fields.map(|line| line.split_once(": ").unwrap()).collect();
@@ -60,47 +62,47 @@ fn answer(input: &str) -> String {
     let checked = ran.json();
     assert_valid("check", &checked);
     let text = |value: &Value| value.as_str().unwrap_or("-").to_owned();
-    let (mut answer, mut is_met) = (
-        format!("exit {}, nodes {}\n", ran.exit, checked["nodes"]),
-        false,
-    );
+    let mut summary = format!("exit {}, nodes {}\n", ran.exit, checked["nodes"]);
     let findings = checked["findings"].as_array().unwrap().iter();
     let findings: Vec<&Value> = findings.filter(|found| found["ignored"] != true).collect();
-    is_met |= fields["expects"] == "nothing" && findings.is_empty() && checked["nodes"] != 0;
+    let mut is_expected =
+        fields["expects"] == "nothing" && findings.is_empty() && checked["nodes"] != 0;
     for found in findings {
         let [file, code, rule, message] =
             ["file", "code", "rule", "message"].map(|key| text(&found[key]));
-        is_met |= rule == fields["expects"] && message.contains(fields.get("says").unwrap_or(&""));
+        is_expected |=
+            rule == fields["expects"] && message.contains(fields.get("says").unwrap_or(&""));
         writeln!(
-            answer,
+            summary,
             "\n{file}:{} {code} {rule}\n{message}",
             found["line"]
         )
         .unwrap();
     }
-    assert!(is_met, "not {fields:?}, but {answer}");
-    answer
+    assert!(is_expected, "not {fields:?}, but {summary}");
+    summary
 }
 
 #[test]
-fn each_input_gets_the_answer_of_its_snapshot() {
-    let mut failed = Vec::new();
-    for (rule, path) in files("txt") {
-        let mut settings = insta::Settings::clone_current();
-        settings.set_snapshot_path(path.parent().unwrap());
-        settings.set_prepend_module_to_snapshot(false);
-        settings.set_omit_expression(true);
-        let _bound = settings.bind_to_scope();
-        let input = fs::read_to_string(&path).unwrap();
-        if catch_unwind(|| insta::assert_snapshot!(stem(&path), answer(&input))).is_err() {
-            failed.push(rule);
+fn each_input_produces_its_expected_output() {
+    let should_update = env::var("INSTA_UPDATE").is_ok_and(|mode| mode == "always");
+    let mut failures = Vec::new();
+    for (rule, path) in case_files() {
+        let text = fs::read_to_string(&path).unwrap();
+        let (input, expected) = text.split_once(OUTPUT_HEADING).unwrap_or((&text, ""));
+        match catch_unwind(|| run_input(input)) {
+            Ok(actual) if actual.trim_end() == expected.trim_end() => {}
+            Ok(actual) if should_update => {
+                let input = input.strip_suffix('\n').unwrap_or(input);
+                fs::write(&path, format!("{input}\n{OUTPUT_HEADING}{actual}")).unwrap();
+            }
+            Ok(actual) => failures.push(format!(
+                "{rule}\n--- expected\n{expected}--- actual\n{actual}"
+            )),
+            Err(_) => failures.push(format!("{rule} panicked: see above")),
         }
     }
-    assert!(failed.is_empty(), "{failed:#?}");
-    assert!(
-        files("txt").keys().eq(files("snap").keys()),
-        "a snapshot has no input"
-    );
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
 /// Returns the name in each declaration of a rule, from the source files at or below a path.
@@ -133,7 +135,7 @@ fn registered_names() -> BTreeSet<String> {
 #[test]
 fn each_declared_rule_is_registered_under_a_unique_name() {
     let mut registered = registered_names();
-    for name in declared_names(&folder().join("../../../core")) {
+    for name in declared_names(&golden::path("../../core")) {
         assert!(
             code_named(&name).is_ok(),
             "add the file that declares {name} to registry.rs"
@@ -145,8 +147,8 @@ fn each_declared_rule_is_registered_under_a_unique_name() {
 
 #[test]
 fn each_rule_has_an_input_or_a_reason() {
-    let reasons = fs::read_to_string(folder().join("without-input.tsv")).unwrap();
-    let mut covered: BTreeSet<String> = files("txt").into_keys().collect();
+    let reasons = golden::text("rules/without-input.tsv");
+    let mut covered: BTreeSet<String> = case_files().into_keys().collect();
     covered.retain(|name| !name.starts_with("variants/"));
     for line in reasons.lines().skip(1) {
         let (rule, _reason) = line.split_once('\t').unwrap();
