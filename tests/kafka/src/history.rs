@@ -61,7 +61,7 @@ pub fn shared() -> &'static HistoryFiles {
         let history = make();
         HistoryFiles {
             logs: history.logs.iter().map(|log| read(log)).collect(),
-            snapshots: history.snapshots.iter().map(|one| read(one)).collect(),
+            snapshots: history.snapshots.iter().map(|path| read(path)).collect(),
             partition_log: read(&history.partition_log),
         }
     });
@@ -334,11 +334,11 @@ impl Workload {
     fn wait_for_snapshots(&mut self, context: &Context) {
         let metadata = context.dir().join("data-1/__cluster_metadata-0");
         until("snapshots", || {
-            let taken = files(&metadata, "checkpoint").len() >= 3;
+            let has_snapshots = files(&metadata, "checkpoint").len() >= 3;
             let value =
                 json!({"type": "TOPIC", "name": "ledger", "key": "retention.ms", "value": "1000"});
             self.succeed("alterConfig", value);
-            taken.then_some(())
+            has_snapshots.then_some(())
         });
     }
 }

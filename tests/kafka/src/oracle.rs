@@ -56,8 +56,8 @@ impl ToolRun {
     }
 }
 
-/// Asks Kafka's classes of `release`. `java/Oracle.java` has the questions and
-/// their members. Releases before 4.3 can only run tools.
+/// Calls Kafka's classes of `release`. `java/Oracle.java` has the questions and their members.
+/// Releases before 4.3 can only run tools.
 ///
 /// # Errors
 /// If the classes threw an exception.

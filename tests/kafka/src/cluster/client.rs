@@ -65,9 +65,9 @@ impl Client {
     /// Makes a call that must succeed, and returns its value.
     #[track_caller]
     pub fn succeed(&mut self, config: &Value, call: &str, members: Value) -> Value {
-        let members_shown = members.to_string();
+        let members_json = members.to_string();
         self.call(config, call, members)
-            .unwrap_or_else(|refusal| panic!("{call} {members_shown}: {refusal}"))
+            .unwrap_or_else(|error| panic!("{call} {members_json}: {error}"))
     }
 }
 

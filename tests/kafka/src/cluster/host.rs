@@ -65,7 +65,7 @@ impl Host {
     }
 
     /// Sets or removes the Java option that names a JAAS file, for the next nodes.
-    pub fn name_jaas_file(&mut self, path: Option<&Path>) {
+    pub fn set_jaas_file(&mut self, path: Option<&Path>) {
         self.call_or_start(&json!({"call": "jaas", "path": path}));
     }
 

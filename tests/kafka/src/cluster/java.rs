@@ -45,7 +45,7 @@ pub(super) fn archived_program(
     draft: &Path,
     name: &str,
 ) -> (Command, Option<PathBuf>) {
-    let classes = zipped(&compiled(release, name));
+    let classes = zip_classes(&compiled(release, name));
     let archive = classes.with_extension("jsa");
     let mut command = release.java_with(&[classes]);
     let missing = (!archive.exists()).then(|| archive.clone());
@@ -58,18 +58,18 @@ pub(super) fn archived_program(
 }
 
 /// Returns a zip file of a directory of classes: Java archives no classes from directories.
-fn zipped(classes: &Path) -> PathBuf {
+fn zip_classes(classes: &Path) -> PathBuf {
     let zip = classes.with_extension("zip");
     if !zip.exists() {
         let scratch = tempfile::tempdir_in(zip.parent().expect("classes lie in a directory"));
         let scratch = scratch.expect("a directory for the zip file is created");
-        let made = scratch.path().join("classes.zip");
+        let staged = scratch.path().join("classes.zip");
         let mut jar = Command::new("java");
         jar.args(["-m", "jdk.jartool/sun.tools.jar.Main", "cf"]);
-        let status = jar.arg(&made).arg(".").current_dir(classes).status();
+        let status = jar.arg(&staged).arg(".").current_dir(classes).status();
         assert!(status.expect("java starts").success());
         // This fails if another test was faster. An archive is valid only for the first file.
-        let _linked = fs::hard_link(made, &zip);
+        let _linked = fs::hard_link(staged, &zip);
     }
     zip
 }
@@ -89,8 +89,8 @@ pub(super) fn program_as_user(
         r#"mkdir -p lib; cp -u "$1"/*.jar "$2"/* lib; chmod -R a+rX lib"#,
         "sh",
     ]);
-    let copied = copy.args([release.jars(), classes]).current_dir(directory);
-    assert!(copied.status().expect("sh starts").success());
+    let copy_command = copy.args([release.jars(), classes]).current_dir(directory);
+    assert!(copy_command.status().expect("sh starts").success());
     let mut command = Command::new("java");
     command.args(["-cp", "lib/*:lib"]).current_dir(directory);
     command.uid(user).gid(user);
@@ -120,7 +120,7 @@ pub(crate) fn compiled(release: Release, name: &str) -> PathBuf {
     let classes = format!("classes-{name}-{:016x}", hasher.finish());
     let classes = release.jars().join(classes);
     if !classes.exists() {
-        let made =
+        let staged =
             tempfile::tempdir_in(release.jars()).expect("a directory for the classes is created");
         // Without `-cp` and `CLASSPATH`, the compiler uses the class path of
         // its JVM.
@@ -130,13 +130,13 @@ pub(crate) fn compiled(release: Release, name: &str) -> PathBuf {
             .args(["-m", "jdk.compiler/com.sun.tools.javac.Main"])
             // Java 17 would take the encoding from the locale.
             .args(["-encoding", "UTF-8", "-d"])
-            .args([made.path(), source.as_path()])
+            .args([staged.path(), source.as_path()])
             .output()
             .expect("java starts");
         assert!(output.status.success(), "{name} of {release}: {output:?}");
         // The rename fails if another test has compiled the program meanwhile.
         // Both tests have the same classes.
-        let _renamed = fs::rename(made.path(), &classes);
+        let _renamed = fs::rename(staged.path(), &classes);
     }
     classes
 }

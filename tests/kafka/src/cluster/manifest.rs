@@ -51,7 +51,9 @@ impl StatefulSet {
     /// Reads the manifest `file` in `deploy/`, and creates the volumes of its pods in `directory`.
     pub fn deploy(file: &str, directory: &Path) -> Self {
         let objects = objects(file);
-        let object = objects.iter().find(|one| one["kind"] == "StatefulSet");
+        let object = objects
+            .iter()
+            .find(|object| object["kind"] == "StatefulSet");
         let object = object.expect("the manifest has a StatefulSet");
         let mut set = Self {
             name: text(&object["metadata"]["name"]).to_owned(),
@@ -169,14 +171,14 @@ impl StatefulSet {
         self.directory.join(self.pod_name(pod)).join(name)
     }
 
-    /// Replaces each address and each absolute path in `given` by the local one.
-    pub fn localize(&self, pod: usize, container: &Value, given: &str) -> String {
-        self.replace(pod, given, |path| self.local_path(pod, container, path))
+    /// Replaces each address and each absolute path in `input` by the local one.
+    pub fn localize(&self, pod: usize, container: &Value, input: &str) -> String {
+        self.replace(pod, input, |path| self.local_path(pod, container, path))
     }
 
-    fn replace(&self, pod: usize, given: &str, new_path: impl Fn(&str) -> String) -> String {
+    fn replace(&self, pod: usize, input: &str, new_path: impl Fn(&str) -> String) -> String {
         let mut local = String::new();
-        for piece in given.split_inclusive(SEPARATORS) {
+        for piece in input.split_inclusive(SEPARATORS) {
             let word = piece.trim_end_matches(SEPARATORS);
             if word == self.found_until {
                 local.push_str(word);
@@ -204,7 +206,8 @@ impl StatefulSet {
     }
 
     fn object(&self, kind: &str, name: &Value) -> &Value {
-        let is_match = |one: &&Value| one["kind"] == kind && one["metadata"]["name"] == *name;
+        let is_match =
+            |object: &&Value| object["kind"] == kind && object["metadata"]["name"] == *name;
         let object = self.objects.iter().find(is_match);
         object.unwrap_or_else(|| panic!("the manifest has no {kind} {name}"))
     }
@@ -294,10 +297,10 @@ impl StatefulSet {
         Some([&[local.as_str()], &parts[port + 1..]].concat().join(":"))
     }
 
-    /// Returns the pod that `host` means inside the pod `asking`.
-    fn resolve(&self, asking: usize, host: &str) -> usize {
+    /// Returns the pod that `host` means inside the pod `from_pod`.
+    fn resolve(&self, from_pod: usize, host: &str) -> usize {
         if matches!(host, "" | "0.0.0.0") {
-            return asking;
+            return from_pod;
         }
         let service = text(&self.spec["serviceName"]);
         let short = host

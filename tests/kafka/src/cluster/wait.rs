@@ -11,9 +11,8 @@ pub(super) const TIMEOUT: Duration = Duration::from_mins(3);
 
 const POLL_INTERVAL: Duration = Duration::from_millis(50);
 
-/// Calls `answer` again and again until it returns a value. Panics if it
-/// returns no value within the time limit. `what` names the awaited thing for
-/// the message.
+/// Calls `answer` repeatedly until it returns a value. Panics if it returns no value within the
+/// time limit. `what` names the awaited thing for the message.
 #[track_caller]
 pub fn until<T>(what: &str, mut answer: impl FnMut() -> Option<T>) -> T {
     let started = Instant::now();

@@ -12,7 +12,7 @@ use crate::segments::LOG;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Step {
-    /// A reason, or a condition that holds in every trial.
+    /// An explanation, or a condition that holds in every trial.
     Nothing,
     Wait,
     CheckTopics,
@@ -125,7 +125,7 @@ pub(crate) struct Advice {
 
 impl Advice {
     /// Returns the remedies of an answer that involve other nodes. Panics on an unknown sentence.
-    pub(crate) fn of(answer: &Value) -> Vec<Self> {
+    pub(crate) fn parse_all(answer: &Value) -> Vec<Self> {
         let find = |sentence: &str| {
             let known = SENTENCES.iter().find(|(text, _)| *text == sentence);
             known.map(|(_, step)| *step)
@@ -134,8 +134,8 @@ impl Advice {
             let remedy = finding["remedy"].as_str()?;
             let sentences = remedy.trim_end_matches('.').split(". ");
             let steps: Vec<Option<Step>> = sentences.map(find).collect();
-            let acts = |step: &Option<Step>| step.is_some_and(|step| step != Step::Nothing);
-            steps.iter().any(acts).then(|| Self {
+            let is_action = |step: &Option<Step>| step.is_some_and(|step| step != Step::Nothing);
+            steps.iter().any(is_action).then(|| Self {
                 steps: Option::from_iter(steps)
                     .unwrap_or_else(|| panic!("no trial has followed all of: {remedy}")),
                 paths: serde_json::from_value(finding["paths"].clone()).unwrap(),
@@ -156,14 +156,14 @@ pub(crate) struct Operator<'a> {
 }
 
 impl Operator<'_> {
-    /// Follows the advice, and starts the node. Returns false if a condition says not to go on.
+    /// Follows the advice, and starts the node. Returns false if a precondition fails.
     pub(crate) fn follow(&mut self, all: &[Advice]) -> bool {
         let steps = all.iter().flat_map(|advice| {
             let steps = advice.steps.iter();
             steps.map(|step| (*step, &advice.paths[..]))
         });
         for (step, paths) in steps {
-            if !self.take(step, paths) {
+            if !self.perform(step, paths) {
                 return false;
             }
         }
@@ -171,16 +171,21 @@ impl Operator<'_> {
         true
     }
 
-    fn take(&mut self, step: Step, paths: &[String]) -> bool {
+    fn perform(&mut self, step: Step, paths: &[String]) -> bool {
         match step {
             // Several findings may have steps. The node starts after all of them.
             Step::Nothing | Step::StartLast => {}
             Step::Wait => return self.has_other_leaders(),
             Step::CheckTopics => {
-                let shown = self.ledger.describe(self.cluster);
-                return shown.keys().eq(&self.ledger.partitions);
+                let partitions = self.ledger.describe(self.cluster);
+                return partitions.keys().eq(&self.ledger.partitions);
             }
-            Step::CheckReplica => return self.damaged(paths).iter().all(|row| self.is_sound(row)),
+            Step::CheckReplica => {
+                return self
+                    .affected_partitions(paths)
+                    .iter()
+                    .all(|row| self.has_intact_leader(row));
+            }
             Step::CopyTopicId => {
                 for path in paths {
                     let name = partition_in(path).unwrap();
@@ -191,7 +196,7 @@ impl Operator<'_> {
                 }
             }
             Step::DropPartition => {
-                for name in self.damaged(paths).into_keys() {
+                for name in self.affected_partitions(paths).into_keys() {
                     self.run(&format!("mv d?/{name} $(mktemp -dp .)"));
                 }
             }
@@ -209,13 +214,14 @@ impl Operator<'_> {
         if self.cluster.is_stopped() {
             return false;
         }
-        let own = until("the node to lead nothing", || {
-            let all = self.damaged(&[]);
+        let partitions = until("the node to lead nothing", || {
+            let all = self.affected_partitions(&[]);
             all.values()
                 .all(|row| row.leader() != Some(self.node))
                 .then_some(all)
         });
-        own.values()
+        partitions
+            .values()
             .all(|row| row.leader().is_some() || row.replicas.len() == 1)
     }
 
@@ -224,7 +230,7 @@ impl Operator<'_> {
         brokers.find(|id| *id != self.node).unwrap()
     }
 
-    /// Runs a script in the folder of the node.
+    /// Runs a script in the directory of the node.
     fn run(&self, script: &str) {
         let script = format!("set -e; cd n{}; {script}", self.node);
         self.cluster.home.bash(&script).assert_output(0, "");
@@ -257,7 +263,7 @@ impl Operator<'_> {
     }
 
     /// Returns the partitions that the paths name, or else all those of the node.
-    fn damaged(&mut self, paths: &[String]) -> BTreeMap<String, Partition> {
+    fn affected_partitions(&mut self, paths: &[String]) -> BTreeMap<String, Partition> {
         let named: Vec<&str> = paths.iter().filter_map(|path| partition_in(path)).collect();
         let mut all = self.ledger.describe(self.cluster);
         all.retain(|name, row| {
@@ -267,12 +273,12 @@ impl Operator<'_> {
     }
 
     fn leaderless(&mut self, paths: &[String]) -> Vec<String> {
-        let mut damaged = self.damaged(paths);
+        let mut damaged = self.affected_partitions(paths);
         damaged.retain(|_, row| row.leader().is_none());
         damaged.into_keys().collect()
     }
 
-    fn is_sound(&self, (name, row): (&String, &Partition)) -> bool {
+    fn has_intact_leader(&self, (name, row): (&String, &Partition)) -> bool {
         let verify = |leader| format!("krabka-format dump --verify n{leader}/d?/{name}");
         let leader = row.leader();
         leader.is_some_and(|leader| self.cluster.home.bash(&verify(leader)).exit == 0)
@@ -288,8 +294,8 @@ impl Operator<'_> {
         let node = self.node;
         let id = self.node.to_string();
         let voters = self.ledger.call(self.cluster, "quorum", &json!({}));
-        let former = format!("-d={}", voters[&id]["directoryId"].as_str().unwrap());
-        let remove = ["remove-controller", "-i", &id, &former];
+        let old_id = format!("-d={}", voters[&id]["directoryId"].as_str().unwrap());
+        let remove = ["remove-controller", "-i", &id, &old_id];
         self.cluster.metadata_quorum(node, &remove);
         self.cluster.metadata_quorum(node, &["add-controller"]);
         let now = self.ledger.call(self.cluster, "quorum", &json!({}));

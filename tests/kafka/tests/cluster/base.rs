@@ -13,7 +13,8 @@ use crate::cluster::{Cluster, Quorum, Roles};
 use crate::ledger::{History, Ledger};
 use crate::segments::{self, LOG};
 
-/// Settings with which a small metadata log has snapshots and several segments, and loses the old.
+/// Settings with which a small metadata log has snapshots and several segments, and deletes old
+/// ones.
 const SHORT_LOG: [(&str, &str); 3] = [
     ("metadata.log.max.record.bytes.between.snapshots", "1500"),
     ("metadata.log.segment.ms", "500"),
@@ -21,23 +22,23 @@ const SHORT_LOG: [(&str, &str); 3] = [
 ];
 
 /// A stopped cluster, from whose disks each trial begins.
-pub(crate) struct Base {
+pub(crate) struct Baseline {
     pub(crate) cluster: Cluster,
     pub(crate) ledger: Ledger,
     pub(crate) history: History,
     failures: Vec<String>,
 }
 
-pub(crate) fn ask_quorum(cluster: &Cluster, arguments: &str) -> Value {
+pub(crate) fn run_quorum(cluster: &Cluster, arguments: &str) -> Value {
     let command = format!("krabka-format quorum --json {arguments}");
     let answer = cluster.home.bash(&command).json();
     assert_valid("quorum", &answer);
     answer
 }
 
-impl Base {
+impl Baseline {
     pub(crate) fn new(release: Release, roles: Roles, quorum: Quorum, history: History) -> Self {
-        Self::filling(Cluster::new(release, roles, quorum), history, |_, _| {})
+        Self::fill_and_stop(Cluster::new(release, roles, quorum), history, |_, _| {})
     }
 
     /// Like `new`, with a snapshot in every metadata log. After a kill, the beginning is deleted too.
@@ -51,7 +52,7 @@ impl Base {
         for (key, value) in SHORT_LOG {
             cluster.set_all(key, value);
         }
-        Self::filling(cluster, history, |cluster, _| {
+        Self::fill_and_stop(cluster, history, |cluster, _| {
             for id in cluster.nodes() {
                 let log = format!("{}/{LOG}", cluster.directory(id));
                 until("a snapshot", || {
@@ -70,7 +71,7 @@ impl Base {
     }
 
     /// Fills a cluster and stops it. `before_stop` runs in between.
-    pub(crate) fn filling(
+    pub(crate) fn fill_and_stop(
         mut cluster: Cluster,
         history: History,
         before_stop: impl FnOnce(&mut Cluster, &mut Ledger),
@@ -78,8 +79,9 @@ impl Base {
         let mut ledger = Ledger::fill(&mut cluster, history);
         before_stop(&mut cluster, &mut ledger);
         ledger.close(&mut cluster, history);
+        // Two rounds of 300 records, a group offset, a user, an ACL and a setting.
         assert!(ledger.size() >= 608, "{}", ledger.size());
-        cluster.keep();
+        cluster.save_baseline();
         Self {
             cluster,
             ledger,
@@ -88,9 +90,9 @@ impl Base {
         }
     }
 
-    /// Takes disks that another cluster has written.
-    pub(crate) fn of_disks(mut cluster: Cluster) -> Self {
-        cluster.keep();
+    /// Uses recorded disks, with an empty ledger.
+    pub(crate) fn from_disks(mut cluster: Cluster) -> Self {
+        cluster.save_baseline();
         Self {
             ledger: Ledger::new(&cluster),
             cluster,
@@ -99,7 +101,7 @@ impl Base {
         }
     }
 
-    /// Returns the kind of the cluster.
+    /// Describes the cluster. The text also seeds the start order.
     pub(crate) fn name(&self) -> String {
         let cluster = &self.cluster;
         let release = cluster.release;
@@ -111,31 +113,31 @@ impl Base {
     }
 
     /// Runs one trial on a copy of the disks, and prints its row. A failure ends only this trial.
-    pub(crate) fn trial(&mut self, what: &str, act: impl FnOnce(&mut Self) -> String) {
-        let is_chosen = |chosen: String| chosen.split(',').any(|part| what.contains(part));
+    pub(crate) fn trial(&mut self, label: &str, body: impl FnOnce(&mut Self) -> String) {
+        let is_chosen = |chosen: String| chosen.split(',').any(|part| label.contains(part));
         if !env::var("DAMAGE").map_or(true, is_chosen) {
-            return println!("{what}: left out by DAMAGE");
+            return println!("{label}: left out by DAMAGE");
         }
-        let begun = Instant::now();
-        let name = format!("{}: {what}", self.name());
-        self.cluster.rewind();
+        let start_time = Instant::now();
+        let name = format!("{}: {label}", self.name());
+        self.cluster.reset_to_baseline();
         let contents = self.ledger.contents();
-        let result = catch_unwind(AssertUnwindSafe(|| act(self))).unwrap_or_else(|_| {
-            self.cluster.print_troubles();
-            if let Ok(folder) = env::var("FAILED_DISKS") {
-                let copy = format!("cp -a . $(mktemp -dp {folder})");
+        let result = catch_unwind(AssertUnwindSafe(|| body(self))).unwrap_or_else(|_| {
+            self.cluster.print_log_problems();
+            if let Ok(directory) = env::var("FAILED_DISKS") {
+                let copy = format!("cp -a . $(mktemp -dp {directory})");
                 self.cluster.home.bash(&copy);
             }
             self.failures.push(name.clone());
             "FAILED".into()
         });
         self.cluster.stop(&self.cluster.nodes());
-        self.ledger.go_back_to(contents);
-        println!("{name}: {result} ({} s)", begun.elapsed().as_secs());
+        self.ledger.reset_to(contents);
+        println!("{name}: {result} ({} s)", start_time.elapsed().as_secs());
     }
 
-    pub(crate) fn assert_all_kept(&mut self, gone: Option<&str>) -> String {
-        let lost = self.ledger.lost(&self.cluster, gone);
+    pub(crate) fn assert_no_loss(&mut self, gone: Option<&str>) -> String {
+        let lost = self.ledger.lost_entries(&self.cluster, gone);
         let size = self.ledger.size();
         assert!(
             lost.is_empty(),

@@ -30,7 +30,7 @@ pub(crate) enum Quorum {
 }
 
 /// Settings that make a node small, and a cold start short.
-const SMALL: [(&str, &str); 17] = [
+const SMALL_NODE: [(&str, &str); 17] = [
     ("auto.create.topics.enable", "false"),
     ("background.threads", "2"),
     // A heartbeat must be answered before the next is due, also on a busy machine.
@@ -41,7 +41,7 @@ const SMALL: [(&str, &str); 17] = [
     ("initial.broker.registration.timeout.ms", "300000"),
     ("log.cleaner.dedupe.buffer.size", "2097152"),
     ("log.index.size.max.bytes", "65536"),
-    // The log rests between changes, so that all nodes end at one offset.
+    // No `NoOpRecord` is written, so that all nodes end at one offset.
     ("metadata.max.idle.interval.ms", "0"),
     ("num.io.threads", "2"),
     ("num.network.threads", "1"),
@@ -64,7 +64,7 @@ const AUTHORIZER: [(&str, &str); 2] = [
 struct Member {
     settings: Settings,
     /// The settings that belong to the disks in `base`.
-    kept: Option<Settings>,
+    baseline_settings: Option<Settings>,
     host: Host,
 }
 
@@ -91,7 +91,7 @@ impl Cluster {
         crate::tools::install_run_class(release, &home);
         let member = |id| Member {
             settings: on_free_ports(roles, id, &home),
-            kept: None,
+            baseline_settings: None,
             host: Host::new(release, &home.path().join(format!("node-{id}.log"))),
         };
         let voter_count = if roles == Roles::AllVoters {
@@ -118,12 +118,12 @@ impl Cluster {
     pub(crate) fn new(release: Release, roles: Roles, quorum: Quorum) -> Self {
         let last = if roles == Roles::Combined { 3 } else { 6 };
         let cluster = Self::unformatted(release, roles, quorum, &(1..=last).collect::<Vec<_>>());
-        let founder = |id| format!("{}:{id}QIDBAUGBwgJCgsMDQ4PEA", cluster.voter(id));
-        let founders = format!("-I {}", VOTERS.map(founder).join(","));
+        let initial_voter = |id| format!("{}:{id}QIDBAUGBwgJCgsMDQ4PEA", cluster.voter(id));
+        let initial_voters = format!("-I {}", VOTERS.map(initial_voter).join(","));
         for id in cluster.nodes() {
             let flags = match (quorum, id) {
                 (Quorum::Static, _) => "",
-                (Quorum::Dynamic, 1..=3) => &founders,
+                (Quorum::Dynamic, 1..=3) => &initial_voters,
                 (Quorum::Dynamic, _) => "-N",
             };
             cluster.format(id, flags);
@@ -157,7 +157,7 @@ impl Cluster {
                 .unset("controller.quorum.bootstrap.servers")
                 .set("controller.quorum.voters", &voters),
         };
-        for (key, value) in SMALL.into_iter().chain(AUTHORIZER) {
+        for (key, value) in SMALL_NODE.into_iter().chain(AUTHORIZER) {
             settings.set(key, value);
         }
         // Without a quorum, a controlled shutdown waits for five minutes.
@@ -175,19 +175,19 @@ impl Cluster {
         }
     }
 
-    /// Copies the disks to `base`, and notes the settings.
-    pub(crate) fn keep(&mut self) {
+    /// Copies the disks to `base`, and saves the settings.
+    pub(crate) fn save_baseline(&mut self) {
         self.run("mkdir base && cp -a n? base");
         for member in self.members.values_mut() {
-            member.kept = Some(member.settings.clone());
+            member.baseline_settings = Some(member.settings.clone());
         }
     }
 
-    /// Brings back the disks and the settings that were kept.
-    pub(crate) fn rewind(&mut self) {
+    /// Restores the saved disks and settings.
+    pub(crate) fn reset_to_baseline(&mut self) {
         self.run("rm -rf n? aside && mkdir aside && cp -a base/* .");
         for member in self.members.values_mut() {
-            member.settings = member.kept.clone().unwrap();
+            member.settings = member.baseline_settings.clone().unwrap();
             member.settings.write();
         }
     }
@@ -195,9 +195,13 @@ impl Cluster {
     /// Runs a script that must succeed, and returns its output.
     #[track_caller]
     pub(crate) fn run(&self, script: &str) -> String {
-        let ran = self.home.bash(&format!("set -e; {script}"));
-        assert_eq!(ran.exit, 0, "{script}\n{}{}", ran.stdout, ran.stderr);
-        ran.stdout
+        let output = self.home.bash(&format!("set -e; {script}"));
+        assert_eq!(
+            output.exit, 0,
+            "{script}\n{}{}",
+            output.stdout, output.stderr
+        );
+        output.stdout
     }
 
     pub(crate) fn format(&self, id: u32, flags: &str) {
@@ -207,7 +211,7 @@ impl Cluster {
             .assert_output(0, "");
     }
 
-    /// Returns the folder with the log directories of a node.
+    /// Returns the directory with the log directories of a node.
     pub(crate) fn directory(&self, id: u32) -> String {
         format!("{}/n{id}", self.home.path().display())
     }
@@ -251,7 +255,7 @@ impl Cluster {
         }
     }
 
-    /// Starts those of the nodes that do not run, and does not wait for them.
+    /// Starts the stopped nodes among `ids`, and does not wait for them.
     pub(crate) fn launch(&mut self, ids: &[u32]) {
         for (id, member) in &mut self.members {
             if ids.contains(id) && self.running.insert(*id) {
@@ -260,7 +264,7 @@ impl Cluster {
         }
     }
 
-    /// Starts those of the nodes that do not run, and waits until all running nodes serve.
+    /// Starts the stopped nodes among `ids`, and waits until all running nodes serve.
     pub(crate) fn start(&mut self, ids: &[u32]) {
         self.launch(ids);
         for id in &self.running {
@@ -269,12 +273,17 @@ impl Cluster {
             while host.phase() == Phase::Starting && Instant::now() < deadline {
                 thread::sleep(Duration::from_millis(200));
             }
-            let serves = host.phase() == Phase::Ready;
+            let is_ready = host.phase() == Phase::Ready;
             let log = host.log();
-            if !serves && let Ok(folder) = env::var("FAILED_DISKS") {
-                self.home.bash(&format!("cp -a . $(mktemp -dp {folder})"));
+            if !is_ready && let Ok(directory) = env::var("FAILED_DISKS") {
+                self.home
+                    .bash(&format!("cp -a . $(mktemp -dp {directory})"));
             }
-            assert!(serves, "node {id} does not serve:\n{}", troubles(&log));
+            assert!(
+                is_ready,
+                "node {id} does not serve:\n{}",
+                log_problems(&log)
+            );
         }
     }
 
@@ -296,10 +305,10 @@ impl Cluster {
         }
     }
 
-    /// Prints what the running nodes complain of.
-    pub(crate) fn print_troubles(&self) {
+    /// Prints the last warnings and errors of each running node.
+    pub(crate) fn print_log_problems(&self) {
         for id in &self.running {
-            println!("node {id}:\n{}", troubles(&self.members[id].host.log()));
+            println!("node {id}:\n{}", log_problems(&self.members[id].host.log()));
         }
     }
 
@@ -344,7 +353,7 @@ fn on_free_ports(roles: Roles, id: u32, home: &Home) -> Settings {
 }
 
 /// Returns the last lines of a log that are not routine.
-fn troubles(log: &str) -> String {
+fn log_problems(log: &str) -> String {
     let routine = [" INFO ", " = ", "could not be established", "\tat "];
     let is_routine = |line: &&str| routine.iter().any(|text| line.contains(text));
     let lines: Vec<&str> = log.lines().filter(|line| !is_routine(line)).collect();

@@ -1,6 +1,6 @@
 //! The kinds of damage that a trial does to one node's disks, each as a shell script.
 
-/// Each kind leads to other advice, or to the same advice by another rule.
+/// Each kind leads to different advice, or to the same advice by another rule.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Damage {
     PartitionsRemoved,
@@ -18,7 +18,7 @@ pub(crate) enum Damage {
 }
 
 impl Damage {
-    /// Returns a script that runs in the folder of the node.
+    /// Returns a script that runs in the directory of the node.
     pub(crate) const fn script(self) -> &'static str {
         match self {
             Self::PartitionsRemoved => "rm -r d?/ledger-? d?/__consumer_offsets-0",

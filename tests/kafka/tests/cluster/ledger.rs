@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use crate::cluster::{Cluster, Roles};
 
-/// How the cluster came to a stop.
+/// The way in which the cluster was stopped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum History {
     /// All nodes are killed at once, while records are written.
@@ -23,8 +23,8 @@ pub(crate) enum History {
     /// also has a topic without other replicas.
     Uneven,
     /// The second broker is killed early, and the third later. The first then takes records of the
-    /// topic `split` alone. These are not in the ledger, which so has what the third broker holds.
-    /// Each broker also has a topic without other replicas.
+    /// topic `split` alone. These are not in the ledger, which therefore has what the third broker
+    /// holds. Each broker also has a topic without other replicas.
     Scattered,
 }
 
@@ -49,8 +49,8 @@ pub(crate) struct Ledger {
     pub(crate) partitions: BTreeSet<String>,
 }
 
-/// What the ledger holds at one time.
-pub(crate) struct Contents {
+/// A copy of the ledger's contents.
+pub(crate) struct LedgerSnapshot {
     entries: BTreeSet<String>,
     partitions: BTreeSet<String>,
 }
@@ -93,29 +93,29 @@ impl Ledger {
             cluster.set(*id, "controlled.shutdown.enable", "false");
         }
         ledger.create(cluster, history);
-        ledger.acknowledge(cluster, "early");
+        ledger.write_entries(cluster, "early");
         ledger.wait_until_in_sync(cluster, &|_| true);
         match history {
             History::Killed | History::Stopped => {}
-            History::Uneven => ledger.leave_behind(cluster, brokers[0]),
+            History::Uneven => ledger.kill_and_shrink_isr(cluster, brokers[0]),
             History::Scattered => {
                 ledger.write(cluster, "split", 10);
-                ledger.leave_behind(cluster, brokers[1]);
+                ledger.kill_and_shrink_isr(cluster, brokers[1]);
                 ledger.write(cluster, "split", 10);
             }
         }
-        ledger.acknowledge(cluster, "late");
+        ledger.write_entries(cluster, "late");
         ledger.partitions = ledger.describe(cluster).into_keys().collect();
         ledger
     }
 
-    /// Stops the cluster, and takes no more entries.
+    /// Stops the cluster, and records what it has acknowledged.
     pub(crate) fn close(&mut self, cluster: &mut Cluster, history: History) {
         let nodes = cluster.nodes();
         let brokers = cluster.brokers();
         if history == History::Scattered {
             self.entries = self.acknowledged();
-            self.leave_behind(cluster, brokers[2]);
+            self.kill_and_shrink_isr(cluster, brokers[2]);
             self.write(cluster, "split", 10);
             self.acknowledged();
             return cluster.kill(&nodes);
@@ -136,8 +136,8 @@ impl Ledger {
         self.entries = self.acknowledged();
     }
 
-    /// Kills a broker, and waits until it is in no ISR that has others.
-    pub(crate) fn leave_behind(&mut self, cluster: &mut Cluster, broker: u32) {
+    /// Kills a broker, and waits until it has left the ISR of every replicated partition.
+    pub(crate) fn kill_and_shrink_isr(&mut self, cluster: &mut Cluster, broker: u32) {
         cluster.kill(&[broker]);
         until("a broker to leave the ISR", || {
             let mut all = self.describe(cluster).into_values();
@@ -177,23 +177,23 @@ impl Ledger {
         assert_eq!(written, count, "{topic} takes no records");
     }
 
-    pub(crate) fn contents(&self) -> Contents {
-        Contents {
+    pub(crate) fn contents(&self) -> LedgerSnapshot {
+        LedgerSnapshot {
             entries: self.entries.clone(),
             partitions: self.partitions.clone(),
         }
     }
 
-    pub(crate) fn go_back_to(&mut self, contents: Contents) {
+    pub(crate) fn reset_to(&mut self, contents: LedgerSnapshot) {
         self.entries = contents.entries;
         self.partitions = contents.partitions;
         self.acknowledged();
     }
 
     /// Adds what the cluster has acknowledged since it was filled, to this client and to others.
-    pub(crate) fn add(&mut self, cluster: &Cluster, of_others: BTreeSet<String>) {
+    pub(crate) fn add(&mut self, cluster: &Cluster, other_entries: BTreeSet<String>) {
         let own = self.acknowledged();
-        self.entries.extend(own.into_iter().chain(of_others));
+        self.entries.extend(own.into_iter().chain(other_entries));
         self.partitions = self.describe(cluster).into_keys().collect();
     }
 
@@ -210,7 +210,7 @@ impl Ledger {
     }
 
     /// Adds 300 records, the offset of a group, a user, an ACL and a setting.
-    fn acknowledge(&mut self, cluster: &Cluster, name: &str) {
+    fn write_entries(&mut self, cluster: &Cluster, name: &str) {
         self.write(cluster, "ledger", 300);
         let offset = json!({"group": name, "partition": "ledger-0", "offset": 42});
         self.call(cluster, "commit", &offset);
@@ -228,15 +228,15 @@ impl Ledger {
         serde_json::from_value(entries).unwrap()
     }
 
-    /// Makes a call as a client does: again and again while the cluster is not ready for it.
+    /// Makes a call, and retries until the cluster accepts it.
     pub(crate) fn call(&mut self, cluster: &Cluster, call: &str, members: &Value) -> Value {
         let config = &cluster.client();
         until(call, || {
             match self.client.call(config, call, members.clone()) {
                 Ok(value) => Some(value),
-                Err(refusal) if refusal.error == "TopicExistsException" => Some(Value::Null),
-                Err(refusal) => {
-                    println!("  ({call}: {refusal})");
+                Err(error) if error.error == "TopicExistsException" => Some(Value::Null),
+                Err(error) => {
+                    println!("  ({call}: {error})");
                     sleep(Duration::from_secs(1));
                     None
                 }
@@ -245,15 +245,19 @@ impl Ledger {
     }
 
     pub(crate) fn describe(&mut self, cluster: &Cluster) -> BTreeMap<String, Partition> {
-        // A new client for each look costs processor time.
+        // Limits polling, since each call creates a new client.
         sleep(Duration::from_millis(300));
         serde_json::from_value(self.call(cluster, "partitions", &json!({}))).unwrap()
     }
 
-    pub(crate) fn wait_until_in_sync(&mut self, cluster: &Cluster, counts: &dyn Fn(&str) -> bool) {
+    pub(crate) fn wait_until_in_sync(
+        &mut self,
+        cluster: &Cluster,
+        is_included: &dyn Fn(&str) -> bool,
+    ) {
         until("all replicas to be in sync", || {
             let is_in_sync = |(name, row): (String, Partition)| {
-                !counts(&name) || row.leader().is_some() && row.isr.len() == row.replicas.len()
+                !is_included(&name) || row.leader().is_some() && row.isr.len() == row.replicas.len()
             };
             let mut all = self.describe(cluster).into_iter();
             all.all(is_in_sync).then_some(())
@@ -263,13 +267,13 @@ impl Ledger {
     /// Waits until exactly these brokers are in every ISR.
     pub(crate) fn wait_for_isr(&mut self, cluster: &Cluster, brokers: &[u32]) {
         until("the ISR to have the running brokers", || {
-            let has_them = |mut row: Partition| {
+            let has_isr = |mut row: Partition| {
                 row.isr.sort_unstable();
                 row.leader().is_some() && row.isr == brokers
             };
             self.describe(cluster)
                 .into_values()
-                .all(has_them)
+                .all(has_isr)
                 .then_some(())
         });
     }
@@ -277,9 +281,9 @@ impl Ledger {
     /// Waits until every replica is in sync, so that none has more than its leader. Adds records
     /// and a topic. Returns the entries that the cluster then lacks, apart from those of the
     /// partition `gone`.
-    pub(crate) fn lost(&mut self, cluster: &Cluster, gone: Option<&str>) -> Vec<String> {
-        let counts = |name: &str| Some(name) != gone;
-        self.wait_until_in_sync(cluster, &counts);
+    pub(crate) fn lost_entries(&mut self, cluster: &Cluster, gone: Option<&str>) -> Vec<String> {
+        let is_included = |name: &str| Some(name) != gone;
+        self.wait_until_in_sync(cluster, &is_included);
         self.acknowledged();
         let topic = json!({"topic": "new", "assignment": [cluster.brokers()]});
         self.call(cluster, "createTopic", &topic);
@@ -289,14 +293,14 @@ impl Ledger {
         let partitions = self.partitions.iter().map(String::as_str);
         let partitions: Vec<_> = partitions
             .chain(["new-0"])
-            .filter(|name| counts(name) && !name.starts_with("__"))
+            .filter(|name| is_included(name) && !name.starts_with("__"))
             .collect();
-        let wanted = json!({"partitions": partitions, "groups": GROUPS});
+        let request = json!({"partitions": partitions, "groups": GROUPS});
         let found: BTreeSet<String> =
-            serde_json::from_value(self.call(cluster, "read", &wanted)).unwrap();
+            serde_json::from_value(self.call(cluster, "read", &request)).unwrap();
         assert!(new.is_subset(&found), "new records are missing: {new:?}");
         let lost = self.entries.difference(&found);
-        lost.filter(|entry| entry.split(' ').all(counts))
+        lost.filter(|entry| entry.split(' ').all(is_included))
             .cloned()
             .collect()
     }

@@ -13,14 +13,14 @@ use crate::cluster::Cluster;
 pub(crate) type Entries = BTreeSet<String>;
 
 /// The clients end when this value is dropped.
-pub(crate) struct Living {
+pub(crate) struct LiveClients {
     client: Client,
-    /// It has all brokers, whether or not they run.
+    /// Lists all brokers, whether or not they run.
     config: Value,
 }
 
-impl Living {
-    /// Creates the topic of the transactions, for which all brokers have to run.
+impl LiveClients {
+    /// Creates `__transaction_state`, for which all brokers have to run.
     pub(crate) fn prepare(cluster: &Cluster) {
         Self::new(cluster).call("openTransactional");
     }
@@ -34,26 +34,26 @@ impl Living {
 
     /// Starts the clients, and returns what they have written, once the consumer has read it.
     pub(crate) fn start(cluster: &Cluster) -> (Self, Entries) {
-        let mut living = Self::new(cluster);
-        living.call("open");
-        living.call("openTransactional");
-        let mut written = living.entries("write");
-        written.extend(living.entries("transact"));
-        living.wait_until_consumed(&written);
-        (living, written)
+        let mut clients = Self::new(cluster);
+        clients.call("open");
+        clients.call("openTransactional");
+        let mut written = clients.entries("write");
+        written.extend(clients.entries("transact"));
+        clients.wait_until_consumed(&written);
+        (clients, written)
     }
 
-    /// Writes with new producers, and then with the living ones. Returns the acknowledged records, and
-    /// whether the transactional producer needed a restart.
-    pub(crate) fn go_on(&mut self) -> (Entries, bool) {
+    /// Writes with new producers, and then with the long-running ones. Returns the acknowledged
+    /// records, and whether the transactional producer needed a restart.
+    pub(crate) fn resume(&mut self) -> (Entries, bool) {
         let mut written = self.entries("writeAnew");
         written.extend(self.entries("write"));
         let transaction = self.client.call(&self.config, "transact", json!({}));
         let needs_restart = transaction.is_err();
         written.extend(match transaction {
             Ok(entries) => serde_json::from_value(entries).unwrap(),
-            Err(refusal) => {
-                println!("  (the transactional producer is restarted after {refusal})");
+            Err(error) => {
+                println!("  (the transactional producer is restarted after {error})");
                 self.call("openTransactional");
                 self.entries("transact")
             }

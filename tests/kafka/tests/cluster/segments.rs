@@ -1,22 +1,25 @@
 //! Reads the end of a log and appends to it, independently of the program under test.
+//!
+//! Byte positions in a batch header: base offset 0, length 8, leader epoch 12, CRC 17,
+//! attributes 21, last offset delta 23, timestamps 27 and 35.
 
 use std::fs::{self, OpenOptions};
 use std::io::Write as _;
 use std::path::PathBuf;
 
-/// The metadata log, in the folder of a node.
+/// The metadata log, in the directory of a node.
 pub(crate) const LOG: &str = "d1/__cluster_metadata-0";
 
 /// The end of a replica. The greater one is the later one.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
-pub(crate) struct End {
+pub(crate) struct LogEnd {
     pub(crate) leader_epoch: u32,
     pub(crate) last_offset: u32,
 }
 
-/// Returns the files of a folder that have this extension, in the order of their offsets.
-pub(crate) fn files(folder: &str, extension: &str) -> Vec<PathBuf> {
-    let entries = fs::read_dir(folder).into_iter().flatten();
+/// Returns the files of a directory that have this extension, in the order of their offsets.
+pub(crate) fn files(directory: &str, extension: &str) -> Vec<PathBuf> {
+    let entries = fs::read_dir(directory).into_iter().flatten();
     let mut paths: Vec<PathBuf> = entries.map(|entry| entry.unwrap().path()).collect();
     paths.retain(|path| path.extension().is_some_and(|found| found == extension));
     paths.sort();
@@ -24,8 +27,8 @@ pub(crate) fn files(folder: &str, extension: &str) -> Vec<PathBuf> {
 }
 
 /// Returns the offset at which the latest snapshot ends, or 0.
-pub(crate) fn snapshot_end(folder: &str) -> u32 {
-    let latest = files(folder, "checkpoint").pop();
+pub(crate) fn snapshot_end(directory: &str) -> u32 {
+    let latest = files(directory, "checkpoint").pop();
     latest.map_or(0, |path| {
         let name = path.file_name().unwrap().to_str().unwrap();
         name[..20].parse().unwrap()
@@ -33,18 +36,19 @@ pub(crate) fn snapshot_end(folder: &str) -> u32 {
 }
 
 /// Reads the header of the last whole batch, as `kafka-dump-log` prints it.
-pub(crate) fn last_batch(folder: &str) -> Option<End> {
-    let number = |batch: &[u8], at: usize| u32::from_be_bytes(batch[at..][..4].try_into().unwrap());
-    files(folder, "log").iter().rev().find_map(|segment| {
+pub(crate) fn last_batch(directory: &str) -> Option<LogEnd> {
+    let read_u32 =
+        |batch: &[u8], at: usize| u32::from_be_bytes(batch[at..][..4].try_into().unwrap());
+    files(directory, "log").iter().rev().find_map(|segment| {
         let bytes = fs::read(segment).ok()?;
         let mut rest = &bytes[..];
         let mut last = None;
         while rest.len() > 12
-            && let Some(batch) = rest.split_off(..12 + number(rest, 8) as usize)
+            && let Some(batch) = rest.split_off(..12 + read_u32(rest, 8) as usize)
         {
-            last = Some(End {
-                leader_epoch: number(batch, 12),
-                last_offset: number(batch, 4) + number(batch, 23),
+            last = Some(LogEnd {
+                leader_epoch: read_u32(batch, 12),
+                last_offset: read_u32(batch, 4) + read_u32(batch, 23),
             });
         }
         last
@@ -52,9 +56,9 @@ pub(crate) fn last_batch(folder: &str) -> Option<End> {
 }
 
 /// Dates each batch of a partition to the year 2100, and removes the files that have the old times.
-pub(crate) fn postdate(folder: &str) {
+pub(crate) fn postdate(directory: &str) {
     let time_ms = 4_102_444_800_000_u64.to_be_bytes();
-    for segment in files(folder, "log") {
+    for segment in files(directory, "log") {
         let mut bytes = fs::read(&segment).unwrap();
         let mut rest = &mut bytes[..];
         while !rest.is_empty() {
@@ -67,13 +71,13 @@ pub(crate) fn postdate(folder: &str) {
         }
         fs::write(segment, bytes).unwrap();
     }
-    for outdated in [files(folder, "snapshot"), files(folder, "timeindex")].concat() {
+    for outdated in [files(directory, "snapshot"), files(directory, "timeindex")].concat() {
         fs::remove_file(outdated).unwrap();
     }
 }
 
 /// Appends a batch with these short values, in the epoch of the last batch (`DefaultRecordBatch`).
-pub(crate) fn append(folder: &str, values: &[&[u8]]) {
+pub(crate) fn append(directory: &str, values: &[&[u8]]) {
     let zigzag = |number: usize| {
         u8::try_from(number * 2)
             .ok()
@@ -83,7 +87,7 @@ pub(crate) fn append(folder: &str, values: &[&[u8]]) {
     let count = u32::try_from(values.len()).unwrap();
     let time_ms = 1_700_000_000_000_u64.to_be_bytes();
     let no_producer = [0xff; 14];
-    let mut checked = [
+    let mut checksummed = [
         &[0, 0][..],
         &(count - 1).to_be_bytes(),
         &time_ms,
@@ -95,19 +99,19 @@ pub(crate) fn append(folder: &str, values: &[&[u8]]) {
     for (delta, value) in values.iter().enumerate() {
         let size = value.len();
         let no_key = 1;
-        checked.extend([zigzag(size + 6), 0, 0, zigzag(delta), no_key, zigzag(size)]);
-        checked.extend(value.iter().chain(&[0]));
+        checksummed.extend([zigzag(size + 6), 0, 0, zigzag(delta), no_key, zigzag(size)]);
+        checksummed.extend(value.iter().chain(&[0]));
     }
-    let end = last_batch(folder).unwrap();
+    let end = last_batch(directory).unwrap();
     let batch = [
         &u64::from(end.last_offset + 1).to_be_bytes()[..],
-        &u32::try_from(checked.len() + 9).unwrap().to_be_bytes(),
+        &u32::try_from(checksummed.len() + 9).unwrap().to_be_bytes(),
         &end.leader_epoch.to_be_bytes(),
         &[2],
-        &crc32c::crc32c(&checked).to_be_bytes(),
-        &checked,
+        &crc32c::crc32c(&checksummed).to_be_bytes(),
+        &checksummed,
     ];
-    let segment = files(folder, "log").pop().unwrap();
+    let segment = files(directory, "log").pop().unwrap();
     let mut file = OpenOptions::new().append(true).open(segment).unwrap();
     file.write_all(&batch.concat()).unwrap();
 }

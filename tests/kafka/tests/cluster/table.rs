@@ -8,16 +8,16 @@ use krabka_format_kafka_tests::release::Release;
 use serde_json::{Value, json};
 
 use crate::advice::{Advice, Operator};
-use crate::base::{Base, ask_quorum};
+use crate::base::{Baseline, run_quorum};
 use crate::cluster::{Cluster, Quorum, Roles, VOTERS};
 use crate::damage::Damage;
 use crate::ledger::History;
 use crate::recovery::{Disaster, Order, steps};
 
 /// Runs the commands that `doctor` prints, and returns its answer after them.
-fn ask_doctor(cluster: &Cluster, node: u32) -> Value {
-    let ask = format!("kafka-storage doctor --deep --json -c node-{node}.properties");
-    let answer = cluster.home.bash(&ask).json();
+fn run_doctor(cluster: &Cluster, node: u32) -> Value {
+    let doctor = format!("kafka-storage doctor --deep --json -c node-{node}.properties");
+    let answer = cluster.home.bash(&doctor).json();
     let findings = answer["findings"].as_array().unwrap().iter();
     for command in findings.filter_map(|finding| finding["command"].as_str()) {
         cluster
@@ -25,24 +25,24 @@ fn ask_doctor(cluster: &Cluster, node: u32) -> Value {
             .bash(&format!("set -e; MOUNTED=yes; {command}"))
             .assert_output(0, "");
     }
-    cluster.home.bash(&ask).json()
+    cluster.home.bash(&doctor).json()
 }
 
-impl Base {
+impl Baseline {
     fn damage(&self, damage: Damage, node: u32) {
         let script = format!("set -e; cd n{node}; {}", damage.script());
         self.cluster.home.bash(&script).assert_output(0, "");
     }
 
-    fn follow(&mut self, damage: Damage, node: u32) -> String {
+    fn damage_and_repair(&mut self, damage: Damage, node: u32) -> String {
         let solo = format!("solo{node}-0");
         self.damage(damage, node);
-        let is_there = self.cluster.home.bash(&format!("ls n{node}/d?/{solo}"));
+        let listing = self.cluster.home.bash(&format!("ls n{node}/d?/{solo}"));
         let answer = match damage {
-            Damage::NodeLost => ask_quorum(&self.cluster, "n?/d1"),
-            _ => ask_doctor(&self.cluster, node),
+            Damage::NodeLost => run_quorum(&self.cluster, "n?/d1"),
+            _ => run_doctor(&self.cluster, node),
         };
-        let advice = Advice::of(&answer);
+        let advice = Advice::parse_all(&answer);
         let mut operator = Operator {
             cluster: &mut self.cluster,
             ledger: &mut self.ledger,
@@ -50,42 +50,42 @@ impl Base {
             done: Vec::new(),
         };
         assert!(!advice.is_empty(), "{answer:#}");
-        let gone = (is_there.exit != 0).then_some(solo.as_str());
+        let gone = (listing.exit != 0).then_some(solo.as_str());
         if !operator.follow(&advice) {
             self.cluster.stop(&self.cluster.nodes());
             steps::restore(&self.cluster, "");
             self.cluster.start(&self.cluster.nodes());
             steps::finish(&self.cluster, "--release-all");
-            return format!("restored, {}", self.assert_all_kept(gone));
+            return format!("restored, {}", self.assert_no_loss(gone));
         }
         if matches!(damage, Damage::NodeLost | Damage::MetadataDiskLost) {
             // Now that the node has the log, its directory id can be compared with the voter set.
-            let later = Advice::of(&ask_quorum(operator.cluster, "n?/d1"));
+            let later = Advice::parse_all(&run_quorum(operator.cluster, "n?/d1"));
             assert_eq!(later.is_empty(), operator.cluster.quorum == Quorum::Static);
             assert!(operator.follow(&later));
         }
         let mut done = operator.done;
         done.dedup();
-        let kept = self.assert_all_kept(gone);
+        let kept = self.assert_no_loss(gone);
         format!("{kept} {done:?}")
     }
 
-    fn follow_while_running(&mut self, damage: Damage, node: u32) -> String {
-        self.start_as_it_was();
+    fn repair_while_running(&mut self, damage: Damage, node: u32) -> String {
+        self.start_and_sync();
         // After a kill, Kafka would cut the log at that batch.
         if damage == Damage::BatchDamaged {
             self.cluster.stop(&[node]);
         } else {
             self.cluster.kill(&[node]);
         }
-        let row = self.follow(damage, node);
+        let row = self.damage_and_repair(damage, node);
         assert!(!row.starts_with("restored"), "the other nodes had to stop");
         row
     }
 
-    /// Makes the worst day for a node that is about to lose its disks. It has a topic that no
+    /// Sets up the worst case for a node that is about to lose its disks. It has a topic that no
     /// snapshot has, and one other replica lacks records. All nodes are killed, and the others have
-    /// run again, as pods do, before anybody asks.
+    /// run again, as pods do, before the diagnosis.
     fn restart_without(&mut self, node: u32) {
         let cluster = &mut self.cluster;
         let ledger = &mut self.ledger;
@@ -101,7 +101,7 @@ impl Base {
         ledger.call(cluster, "createTopic", &topic);
         ledger.wait_until_in_sync(cluster, &|_| true);
         ledger.write(cluster, "late", 10);
-        ledger.leave_behind(cluster, others[0]);
+        ledger.kill_and_shrink_isr(cluster, others[0]);
         ledger.write(cluster, "late", 10);
         ledger.write(cluster, "ledger", 12);
         ledger.add(cluster, BTreeSet::new());
@@ -120,7 +120,7 @@ impl Base {
             .zip(self.cluster.brokers().into_iter().cycle())
         {
             self.trial(&format!("{damage:?}, node {node}"), |base| {
-                base.follow(*damage, node)
+                base.damage_and_repair(*damage, node)
             });
         }
         self
@@ -131,17 +131,17 @@ impl Base {
         for &damage in damages {
             for node in self.cluster.brokers() {
                 let what = format!("{damage:?}, node {node} of a running cluster");
-                self.trial(&what, |base| base.follow_while_running(damage, node));
+                self.trial(&what, |base| base.repair_while_running(damage, node));
             }
         }
         self
     }
 }
 
-/// The cases of CI, which share a cluster.
+/// The trials that CI runs. They share a cluster.
 #[test]
 fn neither_a_restore_nor_a_node_without_its_partitions_erases_anything() {
-    Base::new(
+    Baseline::new(
         Release::V4_4_0,
         Roles::Combined,
         Quorum::Dynamic,
@@ -149,35 +149,35 @@ fn neither_a_restore_nor_a_node_without_its_partitions_erases_anything() {
     )
     .open_transaction()
     .recovery(Disaster::OnlySurvivor(1), Order::RestoredFirst)
-    .with_living_clients()
+    .with_live_clients()
     .when_stopped(&[Damage::PartitionsRemoved])
     .assert_passed();
 }
 
-/// Shows that the judge sees a loss: merely starting the sound nodes first is not enough. On 3.9.1,
-/// this order has lost nothing in the same trials.
+/// A negative control: merely starting the intact nodes first loses records. On 3.9.1, this order
+/// has lost nothing in the same trials.
 #[test]
 #[ignore = "make test-nodes SUITE=cluster"]
 fn the_order_of_starts_alone_loses_records() {
-    let mut base = Base::new(
+    let mut base = Baseline::new(
         Release::V4_4_0,
         Roles::Combined,
         Quorum::Dynamic,
         History::Killed,
     );
-    let mut most = 0;
+    let mut max_lost = 0;
     for node in VOTERS {
         base.trial(&format!("OnlyOrder, node {node}"), |base| {
             base.damage(Damage::PartitionsRemoved, node);
             let others: Vec<u32> = VOTERS.into_iter().filter(|id| *id != node).collect();
             base.cluster.start(&others);
             base.cluster.start(&[node]);
-            let lost = base.ledger.lost(&base.cluster, None).len();
-            most = most.max(lost);
+            let lost = base.ledger.lost_entries(&base.cluster, None).len();
+            max_lost = max_lost.max(lost);
             format!("lost {lost}")
         });
     }
-    assert!(most >= 600, "{most}");
+    assert!(max_lost >= 600, "{max_lost}");
     base.assert_passed();
 }
 
@@ -195,7 +195,7 @@ fn killed(release: Release) {
         Damage::MetadataDiskLost,
         Damage::NodeLost,
     ];
-    Base::new(release, Roles::Combined, Quorum::Dynamic, History::Killed)
+    Baseline::new(release, Roles::Combined, Quorum::Dynamic, History::Killed)
         .when_running(&damages)
         .assert_passed();
 }
@@ -206,7 +206,7 @@ fn stopped(release: Release) {
         Damage::BatchDamaged,
         Damage::NodeLost,
     ];
-    Base::new(release, Roles::Combined, Quorum::Static, History::Stopped)
+    Baseline::new(release, Roles::Combined, Quorum::Static, History::Stopped)
         .when_stopped(&damages)
         .assert_passed();
 }
@@ -217,25 +217,26 @@ fn uneven(release: Release) {
         Damage::MetadataLogDamaged,
         Damage::MetadataDiskLost,
     ];
-    Base::new(release, Roles::Combined, Quorum::Static, History::Uneven)
+    Baseline::new(release, Roles::Combined, Quorum::Static, History::Uneven)
         .when_stopped(&damages)
         .when_running(&[Damage::MetadataLogDamaged])
         .assert_passed();
 }
 
 fn restarted(release: Release) {
-    let mut base = Base::with_short_log(release, Roles::Combined, Quorum::Dynamic, History::Killed);
+    let mut base =
+        Baseline::with_short_log(release, Roles::Combined, Quorum::Dynamic, History::Killed);
     for node in VOTERS {
         base.trial(&format!("NodeLost after a restart, node {node}"), |base| {
             base.restart_without(node);
-            base.follow(Damage::NodeLost, node)
+            base.damage_and_repair(Damage::NodeLost, node)
         });
     }
     base.assert_passed();
 }
 
 fn dedicated_killed(release: Release) {
-    Base::new(release, Roles::Dedicated, Quorum::Dynamic, History::Killed)
+    Baseline::new(release, Roles::Dedicated, Quorum::Dynamic, History::Killed)
         .when_running(&[Damage::MetadataLogDamaged])
         .assert_passed();
 }
@@ -245,13 +246,13 @@ macro_rules! on_both_releases {
         mod $base {
             #[test]
             #[ignore = "make test-nodes SUITE=cluster"]
-            fn on_3_9_1() {
+            fn loses_nothing_on_3_9_1() {
                 super::$base(super::Release::V3_9_1);
             }
 
             #[test]
             #[ignore = "make test-nodes SUITE=cluster"]
-            fn on_4_4_0() {
+            fn loses_nothing_on_4_4_0() {
                 super::$base(super::Release::V4_4_0);
             }
         }

@@ -1,4 +1,4 @@
-//! Puts Kafka's launchers into the `PATH` of a cluster's folder.
+//! Puts Kafka's launchers into the `PATH` of a cluster's directory.
 
 use krabka_format_kafka_tests::release::{Release, repository};
 use krabka_format_tests::storage::Home;

@@ -8,7 +8,7 @@ use krabka_format_tests::platform::SimulatedPlatform;
 use krabka_format_tests::random::Random;
 use serde_json::{Value, json};
 
-use crate::support::{Comparison, text};
+use crate::support::{Comparison, random_text};
 
 const CASES: usize = 2000;
 
@@ -78,7 +78,7 @@ impl Entry {
         let name = match random.below(10) {
             0 => "t".repeat(248 + random.below(3)),
             1 => "kafka-cluster".into(),
-            _ => random.pick(&NAME_PIECES).to_owned() + &text(random, &NAME_PIECES, 1),
+            _ => random.pick(&NAME_PIECES).to_owned() + &random_text(random, &NAME_PIECES, 1),
         };
         Self {
             principal,

@@ -1,6 +1,6 @@
-//! The checks at a node's start: `krabka_format::boot` compared with Kafka's
-//! `KafkaRaftServer.initializeLogDirs`. The cases are sets of log directories
-//! in many combinations of states.
+//! Compares the startup checks of `krabka_format::boot` with Kafka's
+//! `KafkaRaftServer.initializeLogDirs`. The cases are sets of log directories in many combinations
+//! of states.
 
 use krabka_format_cli::SystemEntropy;
 use krabka_format_core::boot::{self, BootSettings, ChangeKind};
@@ -8,16 +8,16 @@ use krabka_format_core::ids::NodeId;
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_native::NativeFilesystem;
 
-use crate::both::{NOW_S, Scene};
-use crate::state::{CLUSTER, PADDED, STATES, Set, State, name};
+use crate::both::{Fixture, NOW_S};
+use crate::state::{CLUSTER_ID, DirectorySet, PADDED, STATES, State, name};
 use crate::support::Comparison;
 
 /// The result of a start: the directories that get a directory id, or the
 /// message.
-type Start = Result<Vec<String>, String>;
+type BootResult = Result<Vec<String>, String>;
 
-fn ours(scene: &Scene, set: &Set) -> Start {
-    let node = set.node(scene);
+fn our_result(fixture: &Fixture, set: &DirectorySet) -> BootResult {
+    let node = set.node(fixture);
     let metadata = node
         .metadata_log_dir
         .unwrap_or_else(|| node.log_dirs[0].clone());
@@ -25,22 +25,25 @@ fn ours(scene: &Scene, set: &Set) -> Start {
     let settings = BootSettings::new(metadata, node.log_dirs, node_id);
     let findings = boot::observe(&NativeFilesystem, &settings).expect("it can be looked at");
     let boot = boot::check(&settings, &findings, &mut SystemEntropy, NOW_S * 1000);
-    // The product's message has the padded id from the file. For Kafka's run,
-    // the file had the same id without padding.
-    let boot = boot.map_err(|error| error.to_string().replace(PADDED, CLUSTER))?;
-    let given = boot.directories.iter().filter(|directory| {
+    // krabka-format's message has the padded id from the file. For Kafka's run, the file had the
+    // same id without padding.
+    let boot = boot.map_err(|error| error.to_string().replace(PADDED, CLUSTER_ID))?;
+    let assigned = boot.directories.iter().filter(|directory| {
         let change = directory.change.as_ref();
         change.is_some_and(|change| change.kind == ChangeKind::AddDirectoryId)
     });
-    Ok(given.map(|directory| directory.path.clone()).collect())
+    Ok(assigned.map(|directory| directory.path.clone()).collect())
 }
 
-/// Returns the result that the product must have. It follows from Kafka's
-/// result for a similar set, in which [`State::for_kafka`] has replaced some
-/// states. Listed: the product treats an unformatted data directory as a new
-/// disk, and gives it a `meta.properties`.
-fn right(scene: &Scene, set: &Set, kafka: Result<String, String>) -> Start {
-    let path = |number: usize| scene.path(&name(number));
+/// Returns the result that krabka-format must have. It follows from Kafka's result for a similar
+/// set, in which [`State::for_kafka`] has replaced some states. Listed: krabka-format treats an
+/// unformatted data directory as a new disk, and gives it a `meta.properties`.
+fn expected_result(
+    fixture: &Fixture,
+    set: &DirectorySet,
+    kafka: Result<String, String>,
+) -> BootResult {
+    let path = |number: usize| fixture.path(&name(number));
     let unformatted = |number| {
         format!(
             "No `meta.properties` found in {} (have you run `kafka-storage.sh` to format the \
@@ -65,21 +68,21 @@ fn right(scene: &Scene, set: &Set, kafka: Result<String, String>) -> Start {
         Err(message) => return Err(message),
         Ok(_) => {}
     }
-    let without = order
+    let without_id = order
         .into_iter()
         .filter(|number| set.states[*number] == State::NoDirectoryId);
-    Ok(without.map(path).collect())
+    Ok(without_id.map(path).collect())
 }
 
 #[test]
 fn boots_are_refused_as_by_kafka() {
     let mut comparison = Comparison::new();
     let mut random = comparison.random();
-    let scene = Scene::new();
+    let fixture = Fixture::new();
     let mut sets = Vec::new();
     for first in STATES {
         for second in STATES {
-            sets.push(Set {
+            sets.push(DirectorySet {
                 states: vec![first, second],
                 metadata: None,
                 ignore_formatted: false,
@@ -87,16 +90,20 @@ fn boots_are_refused_as_by_kafka() {
         }
     }
     let all: Vec<&State> = STATES.iter().collect();
-    let sound = [
+    let common_states = [
         &State::Formatted,
         &State::NoDirectoryId,
         &State::Empty,
         &State::Damaged,
     ];
     for _ in 0..150 {
-        let from: &[&State] = if random.below(2) == 0 { &all } else { &sound };
+        let from: &[&State] = if random.below(2) == 0 {
+            &all
+        } else {
+            &common_states
+        };
         let states: Vec<State> = (0..3).map(|_| *random.pick(from)).collect();
-        sets.push(Set {
+        sets.push(DirectorySet {
             states,
             metadata: Some(random.below(3)),
             ignore_formatted: false,
@@ -107,13 +114,17 @@ fn boots_are_refused_as_by_kafka() {
         .iter()
         .flat_map(|set| Release::ALL.map(|release| (set, release)))
     {
-        scene.prepare(|directory| set.build(directory, State::for_kafka));
-        let kafka = scene.boot(release, &set.node(&scene));
-        let kafka = kafka.map_err(|thrown| thrown.message);
+        fixture.prepare(|directory| set.build(directory, State::for_kafka));
+        let kafka = fixture.boot(release, &set.node(&fixture));
+        let kafka = kafka.map_err(|error| error.message);
         started += usize::from(kafka.is_ok());
-        scene.prepare(|directory| set.build(directory, |state| state));
+        fixture.prepare(|directory| set.build(directory, |state| state));
         let case = format!("{release}: {set:?}\nKafka: {kafka:?}");
-        comparison.equal(case, &right(&scene, set, kafka), &ours(&scene, set));
+        comparison.equal(
+            case,
+            &expected_result(&fixture, set, kafka),
+            &our_result(&fixture, set),
+        );
     }
     assert!(started > 20, "only {started} nodes of Kafka started");
     comparison.end(812);

@@ -16,7 +16,7 @@ use krabka_format_tests::tree::Tree;
 use serde_json::json;
 use tempfile::TempDir;
 
-/// The time of the product's runs.
+/// The time of krabka-format's runs.
 pub(crate) const NOW_S: i64 = 1_796_021_602;
 
 /// The path of the zero checkpoint below the metadata log directory.
@@ -26,21 +26,21 @@ pub(crate) const CHECKPOINT: &str =
 /// A directory in which both programs run, in turn. The log directories are
 /// created anew for each run, so both programs find the same paths and
 /// contents.
-pub(crate) struct Scene {
+pub(crate) struct Fixture {
     root: PathBuf,
-    /// Removes `root` when the scene is dropped.
+    /// Removes `root` when the fixture is dropped.
     _temporary: TempDir,
 }
 
 /// The results of both programs for one node.
-pub(crate) struct Both {
+pub(crate) struct BothRuns {
     pub(crate) kafka: ToolRun,
     pub(crate) kafka_tree: Tree,
     pub(crate) ours: Run,
     pub(crate) our_tree: Tree,
 }
 
-impl Scene {
+impl Fixture {
     pub(crate) fn new() -> Self {
         let temporary = tempfile::tempdir().expect("there is room for a directory");
         let root = fs::canonicalize(temporary.path()).expect("the directory was just created");
@@ -52,18 +52,18 @@ impl Scene {
 
     /// Returns the path of the log directory `name`, as text.
     pub(crate) fn path(&self, name: &str) -> String {
-        let path = self.set().join(name);
+        let path = self.log_root().join(name);
         path.to_str().expect("temporary paths are UTF-8").to_owned()
     }
 
     /// Returns the directory that contains the log directories.
-    pub(crate) fn set(&self) -> PathBuf {
+    pub(crate) fn log_root(&self) -> PathBuf {
         self.root.join("set")
     }
 
     /// Replaces the log directories by those that `build` creates.
     pub(crate) fn prepare(&self, build: impl FnOnce(&Path)) {
-        let set = self.set();
+        let set = self.log_root();
         if set.exists() {
             fs::remove_dir_all(&set).expect("the test can remove its directory");
         }
@@ -81,7 +81,7 @@ impl Scene {
             .to_owned()
     }
 
-    pub(crate) fn kafka(&self, release: Release, node: &Node) -> ToolRun {
+    pub(crate) fn run_kafka(&self, release: Release, node: &Node) -> ToolRun {
         let config = &self.config(node);
         run_tool(
             release,
@@ -90,11 +90,11 @@ impl Scene {
         )
     }
 
-    pub(crate) fn ours(&self, form: Form, node: &Node) -> Run {
-        self.ours_at(form, node, NOW_S)
+    pub(crate) fn run_ours(&self, form: Form, node: &Node) -> Run {
+        self.run_ours_at(form, node, NOW_S)
     }
 
-    pub(crate) fn ours_at(&self, form: Form, node: &Node, seconds: i64) -> Run {
+    pub(crate) fn run_ours_at(&self, form: Form, node: &Node, seconds: i64) -> Run {
         let invocation = Invocation::new(form, &self.root);
         invocation.arguments(node.arguments()).at(seconds).run()
     }
@@ -109,14 +109,14 @@ impl Scene {
 
     /// Formats a node with both programs. Before each run, `build` creates the
     /// log directories.
-    pub(crate) fn both(&self, release: Release, node: &Node, build: impl Fn(&Path)) -> Both {
+    pub(crate) fn both(&self, release: Release, node: &Node, build: impl Fn(&Path)) -> BothRuns {
         self.prepare(&build);
-        let kafka = self.kafka(release, node);
-        let kafka_tree = Tree::capture(&self.set());
+        let kafka = self.run_kafka(release, node);
+        let kafka_tree = Tree::capture(&self.log_root());
         self.prepare(&build);
-        let ours = self.ours(Form::Native, node);
-        let our_tree = Tree::capture(&self.set());
-        Both {
+        let ours = self.run_ours(Form::Native, node);
+        let our_tree = Tree::capture(&self.log_root());
+        BothRuns {
             kafka,
             kafka_tree,
             ours,
@@ -125,7 +125,7 @@ impl Scene {
     }
 }
 
-impl Both {
+impl BothRuns {
     /// Returns the feature levels above 0 that Kafka bootstraps with. The
     /// levels come from the line in which Kafka prints its records.
     pub(crate) fn kafka_levels(&self) -> BTreeMap<String, i16> {
@@ -139,8 +139,7 @@ impl Both {
             .collect()
     }
 
-    /// Returns the feature levels that the product wrote into the log directory
-    /// `name`.
+    /// Returns the feature levels that krabka-format wrote into the log directory `name`.
     pub(crate) fn our_levels(&self, name: &str) -> BTreeMap<String, i16> {
         let records = self
             .our_tree
@@ -155,20 +154,20 @@ impl Both {
             .collect()
     }
 
-    /// Returns the line of standard error that says why the product refused the node. Listed: a
-    /// note before this line names the flag whose value was refused, and another gives the form of a
-    /// voter. Lines after it say whether a later krabka takes the value, and whether
-    /// a retry can help.
+    /// Returns the line of standard error that says why krabka-format refused the node. Listed: a
+    /// note before this line names the flag whose value was refused, and another gives the form of
+    /// a voter. Lines after it say whether a later krabka takes the value, and whether a retry can
+    /// help.
     pub(crate) fn our_message(&self) -> &str {
-        let mut said = self.ours.stderr.trim_end_matches('\n');
+        let mut stderr = self.ours.stderr.trim_end_matches('\n');
         for addition in ["Note: ", "Note: each voter needs a directory id"] {
-            if let Some((first, rest)) = said.split_once('\n')
+            if let Some((first, rest)) = stderr.split_once('\n')
                 && first.starts_with(addition)
             {
-                said = rest;
+                stderr = rest;
             }
         }
-        let mut message = said;
+        let mut message = stderr;
         for addition in ["A retry ", "Note: this format is for krabka: "] {
             if let Some((before, last)) = message.rsplit_once('\n')
                 && last.starts_with(addition)
@@ -180,7 +179,7 @@ impl Both {
     }
 }
 
-impl Display for Both {
+impl Display for BothRuns {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         let Self {
             kafka,

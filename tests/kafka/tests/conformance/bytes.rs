@@ -1,11 +1,10 @@
 //! Compares the files of both formatters, byte for byte. The tests belong to the rows about written
 //! files in `docs/reference/kafka-compatibility.md`.
 //!
-//! Kafka's files have random ids and several different times: Kafka reads the
-//! clock for each batch of the zero checkpoint, and once for its header. So the
-//! product gets Kafka's directory id, and the time in Kafka's
-//! `meta.properties`. [`at_one_time`] writes this time into every time stamp of
-//! Kafka's checkpoint.
+//! Kafka's files have random ids and several different times: Kafka reads the clock for each batch
+//! of the zero checkpoint, and once for its header. So krabka-format gets Kafka's directory id, and
+//! the time in Kafka's `meta.properties`. [`set_timestamps`] writes this time into every time stamp
+//! of Kafka's checkpoint.
 
 use base64::Engine as _;
 use base64::engine::general_purpose::STANDARD;
@@ -20,10 +19,9 @@ use krabka_format_tests::random::Random;
 use krabka_format_tests::tree::Tree;
 use serde_json::json;
 
-use crate::both::{CHECKPOINT, Scene};
-use crate::support::{Comparison, text as drawn};
-
-const CLUSTER: &str = "4L6g3nShT-eMCtK--X86sw";
+use crate::both::{CHECKPOINT, Fixture};
+use crate::state::CLUSTER_ID;
+use crate::support::{Comparison, random_text};
 
 const ID: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
 
@@ -90,10 +88,10 @@ const FLAGS: [&[&str]; 7] = [
     ],
 ];
 
-/// Creates a node that may use unstable feature versions. With them, the product knows the same
+/// Creates a node that may use unstable feature versions. With them, krabka-format knows the same
 /// versions as Kafka 4.4.0.
-fn node(scene: &Scene, quorum: Quorum, flags: &[&str]) -> Node {
-    let mut node = Node::new(CLUSTER, &[scene.path("d1"), scene.path("d2")]);
+fn node(fixture: &Fixture, quorum: Quorum, flags: &[&str]) -> Node {
+    let mut node = Node::new(CLUSTER_ID, &[fixture.path("d1"), fixture.path("d2")]);
     node.quorum = quorum;
     node.unstable = true;
     node.flags = flags.iter().map(|&flag| flag.to_owned()).collect();
@@ -118,7 +116,7 @@ fn text(tree: &Tree, path: &str) -> String {
 
 /// Returns the time at which a `meta.properties` was written, in seconds since
 /// the epoch.
-fn second(file: &str) -> i64 {
+fn write_time(file: &str) -> i64 {
     let date = file.lines().nth(1).and_then(|line| line.strip_prefix('#'));
     let question = json!({"question": "seconds", "date": date.expect("a date")});
     let second = ask(Release::V4_4_0, &question).expect("it is Java's");
@@ -126,7 +124,7 @@ fn second(file: &str) -> i64 {
 }
 
 /// Reads `bytes`, at most eight, as a big-endian number.
-fn number(bytes: &[u8]) -> usize {
+fn big_endian(bytes: &[u8]) -> usize {
     bytes
         .iter()
         .fold(0, |number, byte| number << 8 | usize::from(*byte))
@@ -145,12 +143,12 @@ fn number(bytes: &[u8]) -> usize {
 /// The first record follows the header. Its time stamp comes after 12 other
 /// bytes: five bytes, a key of four bytes, one byte with the length of the
 /// value, and two bytes for `version`.
-fn at_one_time(file: &[u8], now_ms: i64) -> Vec<u8> {
+fn set_timestamps(file: &[u8], now_ms: i64) -> Vec<u8> {
     let mut file = file.to_vec();
     let now = now_ms.to_be_bytes();
     let mut start = 0;
     while start < file.len() {
-        let end = start + 12 + number(&file[start + 8..start + 12]);
+        let end = start + 12 + big_endian(&file[start + 8..start + 12]);
         let batch = &mut file[start..end];
         let crc = |batch: &[u8]| crc32c::crc32c(&batch[21..]).to_be_bytes();
         assert_eq!(
@@ -179,7 +177,7 @@ fn at_one_time(file: &[u8], now_ms: i64) -> Vec<u8> {
 
 /// Returns what `kafka-dump-log` prints for a file, and asserts that the tool
 /// finds no error.
-fn dumped(release: Release, path: &str) -> String {
+fn assert_kafka_dumps(release: Release, path: &str) -> String {
     let arguments = ["--cluster-metadata-decoder", "--files", path].map(str::to_owned);
     let dump = run_tool(
         release,
@@ -210,20 +208,20 @@ fn dumped(release: Release, path: &str) -> String {
 
 /// Kafka's files for a node. `second` is the time at which they were written,
 /// in seconds since the epoch.
-struct Kafkas {
+struct KafkaFiles {
     tree: Tree,
     second: i64,
     directory_ids: Vec<String>,
 }
 
-fn kafkas(scene: &Scene, release: Release, node: &Node) -> Kafkas {
-    scene.prepare(|_| ());
-    let run = scene.kafka(release, node);
+fn format_with_kafka(fixture: &Fixture, release: Release, node: &Node) -> KafkaFiles {
+    fixture.prepare(|_| ());
+    let run = fixture.run_kafka(release, node);
     assert_eq!(run.exit, 0, "{release}: {node:?}: {run:?}");
-    let tree = Tree::capture(&scene.set());
+    let tree = Tree::capture(&fixture.log_root());
     let files = ["d1", "d2"].map(|name| text(&tree, &format!("{name}/meta.properties")));
-    Kafkas {
-        second: second(&files[0]),
+    KafkaFiles {
+        second: write_time(&files[0]),
         directory_ids: files
             .iter()
             .map(|file| value(file, "directory.id"))
@@ -232,15 +230,17 @@ fn kafkas(scene: &Scene, release: Release, node: &Node) -> Kafkas {
     }
 }
 
-/// Formats the same node with the product, and returns its files. The metadata
-/// log directory gets the directory id that Kafka generated.
-fn formatted(scene: &Scene, form: Form, node: &Node, kafkas: &Kafkas) -> Tree {
-    scene.prepare(|_| ());
+/// Formats the same node with krabka-format, and returns its files. The metadata log directory gets
+/// the directory id that Kafka generated.
+fn format_with_ours(fixture: &Fixture, form: Form, node: &Node, kafka: &KafkaFiles) -> Tree {
+    fixture.prepare(|_| ());
     let mut node = node.clone();
     node.flags
-        .push(format!("--directory-id={}", kafkas.directory_ids[0]));
-    scene.ours_at(form, &node, kafkas.second).assert_code(0);
-    Tree::capture(&scene.set())
+        .push(format!("--directory-id={}", kafka.directory_ids[0]));
+    fixture
+        .run_ours_at(form, &node, kafka.second)
+        .assert_code(0);
+    Tree::capture(&fixture.log_root())
 }
 
 /// The zero checkpoint has the same bytes as that of Kafka 4.4.0 in every
@@ -248,17 +248,17 @@ fn formatted(scene: &Scene, form: Form, node: &Node, kafkas: &Kafkas) -> Tree {
 /// writes the same file.
 #[test]
 fn bytes_of_the_zero_checkpoint_match_kafka() {
-    let scene = Scene::new();
+    let fixture = Fixture::new();
     let path = format!("d1/{CHECKPOINT}");
     for (number, quorum) in modes().into_iter().enumerate() {
         for (at, flags) in FLAGS.into_iter().enumerate() {
-            let node = node(&scene, quorum.clone(), flags);
-            let kafkas = kafkas(&scene, Release::V4_4_0, &node);
-            let kafkas_file = kafkas.tree.bytes(&path).expect("Kafka writes it");
-            let mut right = at_one_time(kafkas_file, kafkas.second * 1000);
+            let node = node(&fixture, quorum.clone(), flags);
+            let kafka = format_with_kafka(&fixture, Release::V4_4_0, &node);
+            let kafka_file = kafka.tree.bytes(&path).expect("Kafka writes it");
+            let mut expected = set_timestamps(kafka_file, kafka.second * 1000);
             if quorum == Quorum::NoInitialControllers {
                 // Listed: Kafka leaves this record out.
-                right = krabka_format_tests::golden::with_empty_voters(&right);
+                expected = krabka_format_tests::golden::with_empty_voters(&expected);
             }
             let forms: &[Form] = if (number + at) % 3 == 0 {
                 &[Form::Native, Form::Sandboxed]
@@ -266,16 +266,16 @@ fn bytes_of_the_zero_checkpoint_match_kafka() {
                 &[Form::Native]
             };
             for form in forms {
-                let ours = formatted(&scene, *form, &node, &kafkas);
+                let ours = format_with_ours(&fixture, *form, &node, &kafka);
                 let ours = ours.bytes(&path).expect("it is written");
                 assert!(
-                    right == ours,
+                    expected == ours,
                     "{form}: {node:?}\nright: {}\nours:  {}",
-                    right.escape_ascii(),
+                    expected.escape_ascii(),
                     ours.escape_ascii()
                 );
                 for release in Release::ALL {
-                    dumped(release, &scene.path(&path));
+                    assert_kafka_dumps(release, &fixture.path(&path));
                 }
             }
         }
@@ -287,7 +287,7 @@ fn bytes_of_the_zero_checkpoint_match_kafka() {
 /// differs.
 #[test]
 fn bytes_of_meta_properties_match_kafka() {
-    let scene = Scene::new();
+    let fixture = Fixture::new();
     for release in Release::ALL {
         let java = ask(release, &json!({"question": "java"})).expect("a version");
         let java: u32 = java
@@ -295,15 +295,15 @@ fn bytes_of_meta_properties_match_kafka() {
             .and_then(|java| java.parse().ok())
             .expect("a number");
         for quorum in modes().into_iter().chain([Quorum::Static]) {
-            let node = node(&scene, quorum, &["--release-version=4.3"]);
-            let kafkas = kafkas(&scene, release, &node);
-            let ours = formatted(&scene, Form::Native, &node, &kafkas);
-            let right = text(&kafkas.tree, "d1/meta.properties");
+            let node = node(&fixture, quorum, &["--release-version=4.3"]);
+            let kafka = format_with_kafka(&fixture, release, &node);
+            let ours = format_with_ours(&fixture, Form::Native, &node, &kafka);
+            let expected = text(&kafka.tree, "d1/meta.properties");
             let ours = text(&ours, "d1/meta.properties");
             if java >= 18 {
-                assert_eq!(right, ours, "{release}: {node:?}");
+                assert_eq!(expected, ours, "{release}: {node:?}");
             }
-            let mut lines: Vec<&str> = right.lines().collect();
+            let mut lines: Vec<&str> = expected.lines().collect();
             lines[2..].sort_unstable();
             assert_eq!(lines.join("\n") + "\n", ours, "{release}: {node:?}");
         }
@@ -314,7 +314,7 @@ fn bytes_of_meta_properties_match_kafka() {
 /// sorted, the bytes are the same.
 #[test]
 fn bytes_of_voters_match_kafka_once_the_voters_are_sorted() {
-    let scene = Scene::new();
+    let fixture = Fixture::new();
     let path = format!("d1/{CHECKPOINT}");
     let mut unsorted = 0;
     for node_ids in [
@@ -324,16 +324,16 @@ fn bytes_of_voters_match_kafka_once_the_voters_are_sorted() {
         &[70000, 2, 3],
         &[2_147_483_647, 0, 17],
     ] {
-        let node = node(&scene, voters(node_ids), &["--release-version=4.4"]);
-        let kafkas = kafkas(&scene, Release::V4_4_0, &node);
-        let right = at_one_time(
-            kafkas.tree.bytes(&path).expect("Kafka writes it"),
-            kafkas.second * 1000,
+        let node = node(&fixture, voters(node_ids), &["--release-version=4.4"]);
+        let kafka = format_with_kafka(&fixture, Release::V4_4_0, &node);
+        let expected = set_timestamps(
+            kafka.tree.bytes(&path).expect("Kafka writes it"),
+            kafka.second * 1000,
         );
-        let mut snapshot = Snapshot::decode(&right).expect("it is a snapshot");
+        let mut snapshot = Snapshot::decode(&expected).expect("it is a snapshot");
         // Decoding and encoding change nothing by themselves.
         assert!(
-            snapshot.encode().expect("it was decoded") == right,
+            snapshot.encode().expect("it was decoded") == expected,
             "{node_ids:?}"
         );
         for batch in &mut snapshot.batches {
@@ -347,7 +347,7 @@ fn bytes_of_voters_match_kafka_once_the_voters_are_sorted() {
                 }
             }
         }
-        let ours = formatted(&scene, Form::Native, &node, &kafkas);
+        let ours = format_with_ours(&fixture, Form::Native, &node, &kafka);
         let ours = ours.bytes(&path).expect("it is written");
         let sorted = snapshot.encode().expect("it was decoded");
         assert!(
@@ -365,7 +365,7 @@ fn bytes_of_voters_match_kafka_once_the_voters_are_sorted() {
 /// checkpoint also match the table.
 #[test]
 fn bytes_are_in_the_files_that_the_table_says() {
-    let scene = Scene::new();
+    let fixture = Fixture::new();
     let checkpoint = format!("d1/{CHECKPOINT}");
     let at_4_3 = [
         "d1/bootstrap.checkpoint",
@@ -375,30 +375,29 @@ fn bytes_are_in_the_files_that_the_table_says() {
     ];
     let at_4_4 = [&checkpoint, "d1/meta.properties", "d2/meta.properties"];
     for quorum in modes().into_iter().chain([Quorum::Static]) {
-        let node = node(&scene, quorum.clone(), &["--release-version=4.3"]);
-        let mut right: Vec<&str> = at_4_3.to_vec();
+        let node = node(&fixture, quorum.clone(), &["--release-version=4.3"]);
+        let mut expected: Vec<&str> = at_4_3.to_vec();
         if matches!(quorum, Quorum::Standalone | Quorum::InitialControllers(_)) {
-            right.insert(0, &checkpoint);
+            expected.insert(0, &checkpoint);
         }
-        let kafkas_4_3 = kafkas(&scene, Release::V4_3_1, &node);
-        assert_eq!(files(&kafkas_4_3.tree), right, "4.3.1: {quorum:?}");
-        let kafkas_4_4 = kafkas(&scene, Release::V4_4_0, &node);
-        assert_eq!(files(&kafkas_4_4.tree), at_4_4, "4.4.0: {quorum:?}");
-        assert_eq!(kafkas_4_4.tree.mode(&checkpoint), Some(0o400));
+        let kafka_4_3 = format_with_kafka(&fixture, Release::V4_3_1, &node);
+        assert_eq!(files(&kafka_4_3.tree), expected, "4.3.1: {quorum:?}");
+        let kafka_4_4 = format_with_kafka(&fixture, Release::V4_4_0, &node);
+        assert_eq!(files(&kafka_4_4.tree), at_4_4, "4.4.0: {quorum:?}");
+        assert_eq!(kafka_4_4.tree.mode(&checkpoint), Some(0o400));
 
-        // Listed: the product has files of its own, and no checkpoint for a
-        // static quorum.
-        let ours = formatted(&scene, Form::Native, &node, &kafkas_4_4);
-        let mut right = vec![
+        // Listed: krabka-format has files of its own, and no checkpoint for a static quorum.
+        let ours = format_with_ours(&fixture, Form::Native, &node, &kafka_4_4);
+        let mut expected = vec![
             "d1/bootstrap.json",
             "d1/bootstrap.records.bin",
             "d1/meta.properties",
             "d2/meta.properties",
         ];
         if quorum != Quorum::Static {
-            right.insert(0, &checkpoint);
+            expected.insert(0, &checkpoint);
         }
-        assert_eq!(files(&ours), right, "{quorum:?}");
+        assert_eq!(files(&ours), expected, "{quorum:?}");
     }
 }
 
@@ -407,25 +406,25 @@ fn files(tree: &Tree) -> Vec<&str> {
     paths.filter(|path| tree.bytes(path).is_some()).collect()
 }
 
-/// The product's zero checkpoint has the records of two files of Kafka 4.3.1. Kafka writes the
+/// krabka-format's zero checkpoint has the records of two files of Kafka 4.3.1. Kafka writes the
 /// voters into its zero checkpoint, and the other records into `bootstrap.checkpoint`.
 #[test]
 fn bytes_of_the_records_are_those_of_4_3() {
-    let scene = Scene::new();
+    let fixture = Fixture::new();
     let path = format!("d1/{CHECKPOINT}");
     for flags in [&["--release-version=4.3"][..], FLAGS[6]] {
-        let node = node(&scene, voters(&[1, 2, 3]), flags);
-        let kafkas = kafkas(&scene, Release::V4_3_1, &node);
+        let node = node(&fixture, voters(&[1, 2, 3]), flags);
+        let kafka = format_with_kafka(&fixture, Release::V4_3_1, &node);
         let decoded = |tree: &Tree, path: &str| {
-            let file = at_one_time(
+            let file = set_timestamps(
                 tree.bytes(path).expect("it is written"),
-                kafkas.second * 1000,
+                kafka.second * 1000,
             );
             Snapshot::decode(&file).expect("it is a snapshot").batches
         };
-        let checkpoint = decoded(&kafkas.tree, &path);
-        let bootstrap = decoded(&kafkas.tree, "d1/bootstrap.checkpoint");
-        let ours = formatted(&scene, Form::Native, &node, &kafkas);
+        let checkpoint = decoded(&kafka.tree, &path);
+        let bootstrap = decoded(&kafka.tree, "d1/bootstrap.checkpoint");
+        let ours = format_with_ours(&fixture, Form::Native, &node, &kafka);
         let ours = decoded(&ours, &path);
         assert_eq!(ours[0].records, checkpoint[0].records, "{node:?}");
         assert_eq!(ours[1].records, bootstrap[1].records, "{node:?}");
@@ -437,22 +436,22 @@ fn bytes_of_the_records_are_those_of_4_3() {
 /// directories.
 #[test]
 fn bytes_in_the_layout_of_kafka_are_those_of_4_3() {
-    let scene = Scene::new();
+    let fixture = Fixture::new();
     let paths = [format!("d1/{CHECKPOINT}"), "d1/bootstrap.checkpoint".into()];
     for quorum in modes().into_iter().chain([Quorum::Static]) {
         for flags in [FLAGS[1], FLAGS[2], FLAGS[4], FLAGS[6]] {
-            let mut node = node(&scene, quorum.clone(), flags);
-            let kafkas = kafkas(&scene, Release::V4_3_1, &node);
+            let mut node = node(&fixture, quorum.clone(), flags);
+            let kafka = format_with_kafka(&fixture, Release::V4_3_1, &node);
             node.flags.push("--kafka-layout".to_owned());
-            let ours = formatted(&scene, Form::Native, &node, &kafkas);
-            let of = |tree: &Tree, path: &str| {
+            let ours = format_with_ours(&fixture, Form::Native, &node, &kafka);
+            let read = |tree: &Tree, path: &str| {
                 let file = tree.bytes(path)?;
-                Some(at_one_time(file, kafkas.second * 1000))
+                Some(set_timestamps(file, kafka.second * 1000))
             };
             for path in &paths {
-                let right = of(&kafkas.tree, path);
-                let ours = of(&ours, path);
-                assert!(right == ours, "{path}: {node:?}\n{right:?}\n{ours:?}");
+                let expected = read(&kafka.tree, path);
+                let ours = read(&ours, path);
+                assert!(expected == ours, "{path}: {node:?}\n{expected:?}\n{ours:?}");
             }
             let contained = &ours.bytes(&paths[1]).expect("it is written")[73..81];
             assert_eq!(contained, [0; 8], "the last contained log time is not 0");
@@ -465,15 +464,15 @@ fn bytes_in_the_layout_of_kafka_are_those_of_4_3() {
 /// credentials. 4.4.0 has the same records in its zero checkpoint.
 #[test]
 fn bytes_of_bootstrap_checkpoint_match_kafka_at_every_level() {
-    let scene = Scene::new();
+    let fixture = Fixture::new();
     let mut comparison = Comparison::new();
     let mut random = comparison.random();
     for level in 7..=34 {
         let version = MetadataVersion::from_feature_level(level).expect("it is in the table");
         let mut flags = vec![format!("--release-version={}", version.name())];
         // 3.5-IV2 is the first version with credentials.
-        let most = if level < 11 { 0 } else { random.below(4) };
-        flags.extend((0..most).map(|_| credential(&mut random)));
+        let count = if level < 11 { 0 } else { random.below(4) };
+        flags.extend((0..count).map(|_| credential(&mut random)));
         let flags: Vec<&str> = flags.iter().map(String::as_str).collect();
         for release in Release::ALL {
             // Listed: 4.3.1 has another share.version for 4.4-IV0, and does not
@@ -481,22 +480,22 @@ fn bytes_of_bootstrap_checkpoint_match_kafka_at_every_level() {
             if release == Release::V4_3_1 && level > 30 {
                 continue;
             }
-            let mut node = node(&scene, Quorum::Static, &flags);
-            let kafkas = kafkas(&scene, release, &node);
+            let mut node = node(&fixture, Quorum::Static, &flags);
+            let kafka = format_with_kafka(&fixture, release, &node);
             node.flags.push("--kafka-layout".to_owned());
-            let ours = formatted(&scene, Form::Native, &node, &kafkas);
-            let of = |tree: &Tree, path: &str| {
+            let ours = format_with_ours(&fixture, Form::Native, &node, &kafka);
+            let read = |tree: &Tree, path: &str| {
                 let file = tree.bytes(path).expect("it is written");
-                at_one_time(file, kafkas.second * 1000)
+                set_timestamps(file, kafka.second * 1000)
             };
-            let ours = of(&ours, "d1/bootstrap.checkpoint");
-            let same = if release == Release::V4_3_1 {
-                ours == of(&kafkas.tree, "d1/bootstrap.checkpoint")
+            let ours = read(&ours, "d1/bootstrap.checkpoint");
+            let is_equal = if release == Release::V4_3_1 {
+                ours == read(&kafka.tree, "d1/bootstrap.checkpoint")
             } else {
-                data(&ours) == data(&of(&kafkas.tree, &format!("d1/{CHECKPOINT}")))
+                data_records(&ours) == data_records(&read(&kafka.tree, &format!("d1/{CHECKPOINT}")))
             };
-            let said = || format!("ours: {}", ours.escape_ascii());
-            comparison.holds(format_args!("{release}: {node:?}"), same, said);
+            let details = || format!("ours: {}", ours.escape_ascii());
+            comparison.check(format_args!("{release}: {node:?}"), is_equal, details);
         }
     }
     comparison.end(52);
@@ -505,8 +504,8 @@ fn bytes_of_bootstrap_checkpoint_match_kafka_at_every_level() {
 /// Returns a random credential that both programs read in the same way.
 fn credential(random: &mut Random) -> String {
     let mechanism = random.pick(&["SCRAM-SHA-256", "SCRAM-SHA-512"]);
-    let name = drawn(random, &["a", "b", "\u{e9}", "-", "7"], 6);
-    let password = drawn(random, &["p", "\u{e2}", "=", "]", "$", "0"], 12);
+    let name = random_text(random, &["a", "b", "\u{e9}", "-", "7"], 6);
+    let password = random_text(random, &["p", "\u{e2}", "=", "]", "$", "0"], 12);
     let salt = STANDARD.encode(random.bytes());
     let iterations = 4096 + random.below(4096);
     format!(
@@ -517,10 +516,10 @@ fn credential(random: &mut Random) -> String {
 
 /// Returns the records of the only data batch in a snapshot, without the header
 /// of the batch.
-fn data(file: &[u8]) -> &[u8] {
+fn data_records(file: &[u8]) -> &[u8] {
     let mut rest = file;
     loop {
-        let (batch, next) = rest.split_at(12 + number(&rest[8..12]));
+        let (batch, next) = rest.split_at(12 + big_endian(&rest[8..12]));
         let is_control = batch[22] & 0x20 != 0;
         if !is_control {
             return &batch[61..];
@@ -533,24 +532,24 @@ fn data(file: &[u8]) -> &[u8] {
 /// formatted.
 #[test]
 fn bytes_stay_when_the_other_formatter_runs_again() {
-    let scene = Scene::new();
+    let fixture = Fixture::new();
     let modes = modes().into_iter().chain([Quorum::Static]);
     for (quorum, release) in modes.flat_map(|quorum| Release::ALL.map(|one| (quorum.clone(), one)))
     {
-        let mut node = node(&scene, quorum, &["--release-version=4.3"]);
+        let mut node = node(&fixture, quorum, &["--release-version=4.3"]);
         node.flags.push("--ignore-formatted".to_owned());
-        let kafkas = kafkas(&scene, release, &node);
+        let kafka = format_with_kafka(&fixture, release, &node);
         let mut ours = node.clone();
         ours.flags.push("--kafka-layout".to_owned());
-        scene.ours(Form::Native, &ours).assert_code(0);
-        let after = Tree::capture(&scene.set());
-        assert!(kafkas.tree.differences(&after).is_empty(), "{release}");
+        fixture.run_ours(Form::Native, &ours).assert_code(0);
+        let after = Tree::capture(&fixture.log_root());
+        assert!(kafka.tree.differences(&after).is_empty(), "{release}");
 
-        scene.prepare(|_| ());
-        scene.ours(Form::Native, &ours).assert_code(0);
-        let before = Tree::capture(&scene.set());
-        assert_eq!(scene.kafka(release, &node).exit, 0, "{release}");
-        let after = Tree::capture(&scene.set());
+        fixture.prepare(|_| ());
+        fixture.run_ours(Form::Native, &ours).assert_code(0);
+        let before = Tree::capture(&fixture.log_root());
+        assert_eq!(fixture.run_kafka(release, &node).exit, 0, "{release}");
+        let after = Tree::capture(&fixture.log_root());
         assert!(before.differences(&after).is_empty(), "{release}");
     }
 }

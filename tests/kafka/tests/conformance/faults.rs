@@ -5,14 +5,14 @@ use krabka_format_kafka_tests::node::{Node, Quorum};
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::random::Random;
 
-use crate::both::{Both, Scene};
+use crate::both::{BothRuns, Fixture};
 use crate::commands::{ID, node};
-use crate::features::listed_text;
+use crate::features::expected_message;
 use crate::scram;
 use crate::support::Comparison;
 
 /// Returns random flags and a random quorum mode, valid or not.
-fn flags(random: &mut Random) -> (Vec<String>, Quorum) {
+fn random_flags(random: &mut Random) -> (Vec<String>, Quorum) {
     const RELEASES: [&str; 8] = ["4.3", "4.3.1", "4.0", "3.3", "3.5", "4.4", "4.4-IV1", "9"];
     const FEATURES: [&str; 22] = [
         "metadata.version=7",
@@ -70,10 +70,10 @@ fn flags(random: &mut Random) -> (Vec<String>, Quorum) {
     (flags, quorum)
 }
 
-/// Returns whether the product has Kafka's message. In a usage error, the
-/// message may have other text around it.
-fn says(both: &Both, node: &Node) -> bool {
-    let message = scram::listed_text(listed_text(both.kafka.message(), node));
+/// Returns whether krabka-format has Kafka's message. In a usage error, the message may have other
+/// text around it.
+fn has_kafka_message(both: &BothRuns, node: &Node) -> bool {
+    let message = scram::expected_message(expected_message(both.kafka.message(), node));
     let line = both.our_message();
     let has_credential = node
         .flags
@@ -89,28 +89,27 @@ fn says(both: &Both, node: &Node) -> bool {
     }
 }
 
-/// Returns variants of the node, with only the flags that the product's message
-/// can be about. Listed: if there are several faults, Kafka may report a
-/// different fault first.
-fn reduced(scene: &Scene, node: &Node, both: &Both) -> Vec<Node> {
-    let keep = |quorum: &Quorum, kept: &dyn Fn(&str) -> bool| {
+/// Returns variants of the node, with only the flags that krabka-format's message can be about.
+/// Listed: if there are several faults, Kafka may report a different fault first.
+fn reduced_nodes(fixture: &Fixture, node: &Node, both: &BothRuns) -> Vec<Node> {
+    let keep = |quorum: &Quorum, keeps_flag: &dyn Fn(&str) -> bool| {
         let mut reduced = node.clone();
         reduced.quorum = quorum.clone();
-        reduced.flags.retain(|flag| kept(flag));
-        reduced.log_dirs = vec![scene.path("d")];
+        reduced.flags.retain(|flag| keeps_flag(flag));
+        reduced.log_dirs = vec![fixture.path("d")];
         reduced
     };
     let voters = &node.quorum;
-    let calm = match voters {
+    let valid_quorum = match voters {
         Quorum::InitialControllers(_) => &Quorum::NoInitialControllers,
         other => other,
     };
     match both.ours.code {
         2 => vec![
-            keep(calm, &|flag| {
+            keep(valid_quorum, &|flag| {
                 flag.starts_with("--feature=") && flag.ends_with("=x")
             }),
-            keep(calm, &|flag| flag.starts_with("--add-scram=")),
+            keep(valid_quorum, &|flag| flag.starts_with("--add-scram=")),
         ],
         4 => vec![keep(voters, &|_| false)],
         _ => {
@@ -122,30 +121,31 @@ fn reduced(scene: &Scene, node: &Node, both: &Both) -> Vec<Node> {
                         both.our_message() == message
                     })
             };
-            let all_but = |flag: &str| !flag.ends_with("=x") && !flag.starts_with("--add-scram=");
+            let is_well_formed =
+                |flag: &str| !flag.ends_with("=x") && !flag.starts_with("--add-scram=");
             vec![
-                keep(calm, &all_but),
+                keep(valid_quorum, &is_well_formed),
                 keep(&Quorum::Static, &named),
-                keep(calm, &named),
+                keep(valid_quorum, &named),
             ]
         }
     }
 }
 
-/// Both programs accept the same combinations of flags. If Kafka reports a
-/// different fault than the product, the test removes this fault. Kafka must
-/// then report the same fault as the product.
+/// Both programs accept the same combinations of flags. If Kafka reports a different fault than
+/// krabka-format, the test removes this fault. Kafka must then report the same fault as
+/// krabka-format.
 #[test]
 fn command_lines_with_many_faults_are_refused_as_by_kafka() {
     let mut comparison = Comparison::new();
     let mut random = comparison.random();
-    let scene = Scene::new();
-    let mut taken = 0;
+    let fixture = Fixture::new();
+    let mut accepted = 0;
     let mut same = 0;
     let mut others = 0;
     for _ in 0..260 {
-        let (flags, quorum) = flags(&mut random);
-        let mut node = node(&scene, &[]);
+        let (flags, quorum) = random_flags(&mut random);
+        let mut node = node(&fixture, &[]);
         node.flags = flags;
         node.quorum = quorum;
         node.unstable = random.below(2) == 0;
@@ -154,7 +154,7 @@ fn command_lines_with_many_faults_are_refused_as_by_kafka() {
         } else {
             Release::V4_3_1
         };
-        let both = scene.both(release, &node, |_| ());
+        let both = fixture.both(release, &node, |_| ());
         let case = format!(
             "{release}: {:?} {:?} unstable={}\n{both}",
             node.quorum, node.flags, node.unstable
@@ -162,21 +162,23 @@ fn command_lines_with_many_faults_are_refused_as_by_kafka() {
         comparison.equal(&case, &(both.kafka.exit == 0), &(both.ours.code == 0));
         if both.kafka.exit == 0 {
             comparison.equal(&case, &both.kafka_levels(), &both.our_levels("d"));
-            taken += 1;
-        } else if says(&both, &node) {
+            accepted += 1;
+        } else if has_kafka_message(&both, &node) {
             same += 1;
         } else {
             others += 1;
-            let told = reduced(&scene, &node, &both).iter().any(|node| {
-                let alone = scene.both(release, node, |_| ());
+            let is_reproduced = reduced_nodes(&fixture, &node, &both).iter().any(|node| {
+                let alone = fixture.both(release, node, |_| ());
                 alone.kafka.exit != 0
-                    && says(&alone, node)
+                    && has_kafka_message(&alone, node)
                     && alone.our_message() == both.our_message()
             });
-            comparison.holds(&case, told, || "Kafka has no such message".to_owned());
+            comparison.check(&case, is_reproduced, || {
+                "Kafka has no such message".to_owned()
+            });
         }
     }
-    let counts = format!("{taken} formatted, {same} same messages, {others} different messages");
-    assert!(taken > 40 && same > 60 && others > 5, "{counts}");
+    let counts = format!("{accepted} formatted, {same} same messages, {others} different messages");
+    assert!(accepted > 40 && same > 60 && others > 5, "{counts}");
     comparison.end(260);
 }

@@ -1,9 +1,9 @@
 //! Compares release versions and feature levels with Kafka's: their tables, and whole formats with
 //! every release and level.
 //!
-//! Without unstable versions, the product is compared with 4.3.1, which has the
-//! same production versions. With unstable versions, the product is compared
-//! with 4.4.0, whose table ends at the same version.
+//! Without unstable versions, krabka-format is compared with 4.3.1, which has the same production
+//! versions. With unstable versions, krabka-format is compared with 4.4.0, whose table ends at the
+//! same version.
 
 use std::collections::BTreeMap;
 
@@ -15,10 +15,9 @@ use krabka_format_kafka_tests::oracle::ask;
 use krabka_format_kafka_tests::release::Release;
 use serde_json::json;
 
-use crate::both::{Both, Scene};
+use crate::both::{BothRuns, Fixture};
+use crate::state::CLUSTER_ID;
 use crate::support::Comparison;
-
-const CLUSTER: &str = "4L6g3nShT-eMCtK--X86sw";
 
 const NAMES: [&str; 7] = [
     "metadata.version",
@@ -30,8 +29,8 @@ const NAMES: [&str; 7] = [
     "streams.version",
 ];
 
-/// Returns the release with which the product is compared.
-const fn judge(unstable: bool) -> Release {
+/// Returns the release with which krabka-format is compared.
+const fn reference_release(unstable: bool) -> Release {
     if unstable {
         Release::V4_4_0
     } else {
@@ -39,8 +38,8 @@ const fn judge(unstable: bool) -> Release {
     }
 }
 
-/// Each metadata.version of a release is the same in the product: its name,
-/// whether the records changed with it, and the defaults of every feature.
+/// Each metadata.version of a release is the same in krabka-format: its name, whether the records
+/// changed with it, and the defaults of every feature.
 #[test]
 fn release_tables_match_kafka() {
     let mut comparison = Comparison::new();
@@ -55,10 +54,10 @@ fn release_tables_match_kafka() {
             let mut defaults = row["defaults"].clone();
             // In both formatters, the quorum mode decides the level of
             // kraft.version.
-            let of_kraft = defaults
+            let kraft_default = defaults
                 .as_object_mut()
                 .and_then(|all| all.remove("kraft.version"));
-            assert!(of_kraft.is_some(), "{release}: {level}");
+            assert!(kraft_default.is_some(), "{release}: {level}");
             if release == Release::V4_3_1 && level == 31 {
                 // Listed: share.version 2 is unknown to 4.3.1.
                 assert_eq!(defaults["share.version"], 1);
@@ -77,15 +76,14 @@ fn release_tables_match_kafka() {
                     "defaults": ours.collect::<serde_json::Map<_, _>>(),
                 }),
             );
-            // Listed: the latest stable version of the product is 4.3-IV0, as
-            // in 4.3.1.
+            // Listed: the latest stable version of krabka-format is 4.3-IV0, as in 4.3.1.
             let stable = version <= MetadataVersion::LATEST_PRODUCTION;
-            let said = row["stable"].as_bool();
-            let expected = stable || release == Release::V4_4_0 && level <= 33;
+            let kafka_stable = row["stable"].as_bool();
+            let is_stable = stable || release == Release::V4_4_0 && level <= 33;
             comparison.equal(
                 format_args!("{release}: {level} stable"),
-                &said,
-                &Some(expected),
+                &kafka_stable,
+                &Some(is_stable),
             );
         }
         let end = if release == Release::V4_4_0 { 34 } else { 31 };
@@ -135,17 +133,17 @@ fn release_texts_are_looked_up_as_kafka_does() {
     let mut comparison = Comparison::new();
     for text in releases() {
         for unstable in [false, true] {
-            let release = judge(unstable);
+            let release = reference_release(unstable);
             let question = json!({"question": "release", "text": text, "unstable": unstable});
-            let right = ask(release, &question)
+            let expected = ask(release, &question)
                 .map(|level| level.as_i64().expect("a level"))
                 // Listed: messages escape control characters.
-                .map_err(|thrown| thrown.message.replace('\t', "\\t"));
+                .map_err(|error| error.message.replace('\t', "\\t"));
             let settings = settings(Some(&text), &[], unstable);
             let ours = resolve(&settings, QuorumKind::Static)
                 .map(|levels| i64::from(levels.level(Feature::MetadataVersion)))
                 .map_err(|error| error.to_string());
-            // Listed: with unstable versions, the product accepts `4.5`, which means the newest
+            // Listed: with unstable versions, krabka-format accepts `4.5`, which means the newest
             // version of that release.
             if unstable
                 && matches!(
@@ -154,14 +152,14 @@ fn release_texts_are_looked_up_as_kafka_does() {
                 )
                 && !text.ends_with('.')
                 && !text.contains('-')
-                && right.is_err()
+                && expected.is_err()
             {
                 comparison.equal(format_args!("{release}: {text:?}"), &Ok(34), &ours);
                 continue;
             }
             comparison.equal(
                 format_args!("{release} {unstable}: {text:?}"),
-                &right,
+                &expected,
                 &ours,
             );
         }
@@ -177,34 +175,33 @@ fn settings(release: Option<&str>, features: &[(String, i16)], unstable: bool) -
     settings
 }
 
-/// Returns the expected outcome, and the product's outcome. The expected
-/// outcome has Kafka's levels, or exit code 5 and Kafka's message as
-/// [`listed_text`] changes it.
-fn outcome(both: &Both, node: &Node) -> (Expected, Expected) {
-    let right = if both.kafka.exit == 0 {
-        Expected::Levels(both.kafka_levels())
+/// Returns the expected outcome, and krabka-format's outcome. The expected outcome has Kafka's
+/// levels, or exit code 5 and Kafka's message as [`expected_message`] changes it.
+fn outcomes(both: &BothRuns, node: &Node) -> (Outcome, Outcome) {
+    let expected = if both.kafka.exit == 0 {
+        Outcome::Levels(both.kafka_levels())
     } else {
-        Expected::Refused(listed_text(both.kafka.message(), node))
+        Outcome::Refused(expected_message(both.kafka.message(), node))
     };
     let ours = match both.ours.code {
-        0 => Expected::Levels(both.our_levels("d")),
-        5 => Expected::Refused(both.our_message().to_owned()),
-        _ => Expected::Other(both.ours.to_string()),
+        0 => Outcome::Levels(both.our_levels("d")),
+        5 => Outcome::Refused(both.our_message().to_owned()),
+        _ => Outcome::Other(both.ours.to_string()),
     };
-    (right, ours)
+    (expected, ours)
 }
 
 #[derive(Debug, PartialEq)]
-enum Expected {
+enum Outcome {
     Levels(BTreeMap<String, i16>),
     Refused(String),
     Other(String),
 }
 
-/// Returns the message that the product has instead of Kafka's. Listed: if
-/// kraft.version contradicts the quorum mode, the message names the quorum
-/// flags instead of `controller.quorum.voters`.
-pub(crate) fn listed_text(message: &str, node: &Node) -> String {
+/// Returns the message that krabka-format has instead of Kafka's. Listed: if kraft.version
+/// contradicts the quorum mode, the message names the quorum flags instead of
+/// `controller.quorum.voters`.
+pub(crate) fn expected_message(message: &str, node: &Node) -> String {
     let Some(rest) = message.strip_prefix("Cannot set kraft.version to ") else {
         return message.to_owned();
     };
@@ -227,8 +224,8 @@ pub(crate) fn listed_text(message: &str, node: &Node) -> String {
     }
 }
 
-fn node(scene: &Scene, quorum: Quorum, unstable: bool, flags: Vec<String>) -> Node {
-    let mut node = Node::new(CLUSTER, &[scene.path("d")]);
+fn node(fixture: &Fixture, quorum: Quorum, unstable: bool, flags: Vec<String>) -> Node {
+    let mut node = Node::new(CLUSTER_ID, &[fixture.path("d")]);
     node.quorum = quorum;
     node.unstable = unstable;
     node.flags = flags;
@@ -238,9 +235,9 @@ fn node(scene: &Scene, quorum: Quorum, unstable: bool, flags: Vec<String>) -> No
 /// Both programs accept the same levels of each feature. The cases have static
 /// and dynamic quorums, with and without unstable versions.
 #[test]
-fn feature_levels_are_taken_or_refused_as_kafka_does() {
+fn accepts_the_same_feature_levels_as_kafka() {
     let mut comparison = Comparison::new();
-    let scene = Scene::new();
+    let fixture = Fixture::new();
     for name in NAMES
         .into_iter()
         .chain(["foo.version", "test.feature.version", ""])
@@ -253,20 +250,20 @@ fn feature_levels_are_taken_or_refused_as_kafka_does() {
             for unstable in [false, true] {
                 for quorum in [Quorum::Static, Quorum::NoInitialControllers] {
                     let node = node(
-                        &scene,
+                        &fixture,
                         quorum,
                         unstable,
                         vec![format!("--feature={name}={level}")],
                     );
-                    let both = scene.both(judge(unstable), &node, |_| ());
-                    let (right, ours) = outcome(&both, &node);
+                    let both = fixture.both(reference_release(unstable), &node, |_| ());
+                    let (expected, ours) = outcomes(&both, &node);
                     let case = format!(
                         "{} unstable={unstable}: {:?} {:?}\n{both}",
-                        judge(unstable),
+                        reference_release(unstable),
                         node.quorum,
                         node.flags
                     );
-                    comparison.equal(case, &right, &ours);
+                    comparison.equal(case, &expected, &ours);
                 }
             }
         }
@@ -279,7 +276,7 @@ fn feature_levels_are_taken_or_refused_as_kafka_does() {
 #[test]
 fn release_defaults_match_kafka() {
     let mut comparison = Comparison::new();
-    let scene = Scene::new();
+    let fixture = Fixture::new();
     let names = MetadataVersion::LATEST_TESTING
         .up_to()
         .map(MetadataVersion::name);
@@ -291,46 +288,46 @@ fn release_defaults_match_kafka() {
         for unstable in [false, true] {
             for quorum in [Quorum::Static, Quorum::NoInitialControllers] {
                 let node = node(
-                    &scene,
+                    &fixture,
                     quorum,
                     unstable,
                     vec![format!("--release-version={name}")],
                 );
-                let both = scene.both(judge(unstable), &node, |_| ());
-                let (right, ours) = outcome(&both, &node);
+                let both = fixture.both(reference_release(unstable), &node, |_| ());
+                let (expected, ours) = outcomes(&both, &node);
                 let case = format!(
                     "{} unstable={unstable}: {:?} {:?}\n{both}",
-                    judge(unstable),
+                    reference_release(unstable),
                     node.quorum,
                     node.flags
                 );
-                comparison.equal(case, &right, &ours);
+                comparison.equal(case, &expected, &ours);
             }
         }
     }
     // The defaults, without a release or a feature.
     for unstable in [false, true] {
-        let node = node(&scene, Quorum::Static, unstable, Vec::new());
-        let both = scene.both(judge(unstable), &node, |_| ());
-        let (right, ours) = outcome(&both, &node);
-        comparison.equal(format_args!("unstable={unstable}"), &right, &ours);
+        let node = node(&fixture, Quorum::Static, unstable, Vec::new());
+        let both = fixture.both(reference_release(unstable), &node, |_| ());
+        let (expected, ours) = outcomes(&both, &node);
+        comparison.equal(format_args!("unstable={unstable}"), &expected, &ours);
     }
     comparison.end(150);
 }
 
-/// Listed: if a feature is repeated, Kafka uses the last level, and the product
-/// refuses the command line.
+/// Listed: if a feature is repeated, Kafka uses the last level, and krabka-format refuses the
+/// command line.
 #[test]
 fn feature_levels_that_are_repeated_differ_as_listed() {
-    let scene = Scene::new();
+    let fixture = Fixture::new();
     for release in Release::ALL {
         for levels in [[0, 1], [1, 0], [1, 1]] {
             let mut flags = vec!["--release-version=4.3".to_owned()];
             flags.extend(levels.map(|level| format!("--feature=group.version={level}")));
-            let node = node(&scene, Quorum::Static, false, flags);
-            let both = scene.both(release, &node, |_| ());
-            let kafkas = both.kafka_levels().get("group.version").copied();
-            assert_eq!(kafkas.unwrap_or(0), levels[1], "{release}: {both}");
+            let node = node(&fixture, Quorum::Static, false, flags);
+            let both = fixture.both(release, &node, |_| ());
+            let kafka_level = both.kafka_levels().get("group.version").copied();
+            assert_eq!(kafka_level.unwrap_or(0), levels[1], "{release}: {both}");
             let message = "feature group.version specified more than once";
             assert_eq!(
                 (both.ours.code, both.our_message()),

@@ -6,10 +6,10 @@ use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::random::Random;
 use serde_json::json;
 
-use crate::support::{Comparison, text};
+use crate::support::{Comparison, random_text};
 
 /// Edge cases, valid and invalid.
-const EDGES: [&str; 22] = [
+const EDGE_CASES: [&str; 22] = [
     "",
     "foo",
     "AAAAAAAAAAAAAAAAAAAAAA",
@@ -45,17 +45,17 @@ const ALPHABETS: [&[&str]; 5] = [
 
 /// Returns what Kafka reads from a text: the canonical form of the id and
 /// whether it is reserved, or the message.
-fn kafka(release: Release, text: &str) -> Result<(String, bool), String> {
+fn kafka_parse(release: Release, text: &str) -> Result<(String, bool), String> {
     match ask(release, &json!({"question": "uuid", "text": text})) {
         Ok(id) => Ok((
             id["text"].as_str().expect("a text").to_owned(),
             id["reserved"].as_bool().expect("a boolean"),
         )),
-        Err(thrown) => Err(thrown.message),
+        Err(error) => Err(error.message),
     }
 }
 
-fn ours(text: &str) -> Result<(String, bool), String> {
+fn our_parse(text: &str) -> Result<(String, bool), String> {
     Uuid::parse(text)
         .map(|id| (id.to_string(), id.is_reserved()))
         .map_err(|error| error.to_string())
@@ -64,11 +64,11 @@ fn ours(text: &str) -> Result<(String, bool), String> {
 /// Returns the texts to compare: edge cases, every length in every alphabet,
 /// valid ids, and ids with a small change.
 pub(crate) fn texts(random: &mut Random) -> Vec<String> {
-    let mut texts: Vec<String> = EDGES.iter().map(|&text| text.to_owned()).collect();
+    let mut texts: Vec<String> = EDGE_CASES.iter().map(|&text| text.to_owned()).collect();
     for length in 0..=40 {
         for alphabet in ALPHABETS {
-            let drawn = (0..length).map(|_| random.pick(alphabet)).collect();
-            texts.push(drawn);
+            let value = (0..length).map(|_| random.pick(alphabet)).collect();
+            texts.push(value);
         }
     }
     for _ in 0..200 {
@@ -76,7 +76,7 @@ pub(crate) fn texts(random: &mut Random) -> Vec<String> {
         let mut one_off: Vec<char> = id.chars().collect();
         one_off[random.below(22)] = ['-', '_', '+', '=', 'A', '\u{e9}'][random.below(6)];
         texts.push(one_off.into_iter().collect());
-        texts.push(id.clone() + &text(random, &["=", "A"], 3));
+        texts.push(id.clone() + &random_text(random, &["=", "A"], 3));
         texts.push(id);
     }
     texts
@@ -89,12 +89,16 @@ fn ids_are_read_as_kafka_reads_them() {
     let mut comparison = Comparison::new();
     for text in texts(&mut comparison.random()) {
         for release in Release::ALL {
-            let mut right = kafka(release, &text);
+            let mut expected = kafka_parse(release, &text);
             // Listed: messages escape control characters.
-            if let Err(message) = &mut right {
+            if let Err(message) = &mut expected {
                 *message = message.replace('\t', "\\t").replace('\n', "\\n");
             }
-            comparison.equal(format_args!("{release}: {text:?}"), &right, &ours(&text));
+            comparison.equal(
+                format_args!("{release}: {text:?}"),
+                &expected,
+                &our_parse(&text),
+            );
         }
     }
     comparison.end(1600);
@@ -111,32 +115,32 @@ fn ids_that_are_reserved_match_kafka() {
         ids.extend([half - 1, half, half + 1]);
     }
     ids.extend((0..50).map(|_| {
-        let drawn = u128::from_be_bytes(random.bytes());
+        let value = u128::from_be_bytes(random.bytes());
         // The high half is zero. The low half is random, and may be negative in
         // Java.
-        drawn & u128::from(u64::MAX)
+        value & u128::from(u64::MAX)
     }));
     for number in ids {
         let text = Uuid::from_bytes(number.to_be_bytes()).to_string();
         for release in Release::ALL {
             comparison.equal(
                 format_args!("{release}: {number:#x} {text}"),
-                &kafka(release, &text),
-                &ours(&text),
+                &kafka_parse(release, &text),
+                &our_parse(&text),
             );
-            // Like Kafka, the product accepts a reserved id for a cluster. Listed: the product
+            // Like Kafka, krabka-format accepts a reserved id for a cluster. Listed: krabka-format
             // refuses a reserved id in `--directory-id`.
-            let reserved = kafka(release, &text).is_ok_and(|(_, reserved)| reserved);
+            let reserved = kafka_parse(release, &text).is_ok_and(|(_, reserved)| reserved);
             let refused = DirectoryId::parse_given(&text).is_err();
             comparison.equal(format_args!("{text} for a directory"), &reserved, &refused);
-            let taken = ClusterId::parse_given(&text).is_ok();
-            comparison.equal(format_args!("{text} for a cluster"), &true, &taken);
+            let accepted = ClusterId::parse_given(&text).is_ok();
+            comparison.equal(format_args!("{text} for a cluster"), &true, &accepted);
         }
     }
     comparison.end(1000);
 }
 
-/// The product accepts every id that Kafka generates, and writes it unchanged.
+/// krabka-format accepts every id that Kafka generates, and writes it unchanged.
 #[test]
 fn ids_that_kafka_generates_are_kept() {
     let mut comparison = Comparison::new();
@@ -152,8 +156,8 @@ fn ids_that_kafka_generates_are_kept() {
     comparison.end(600);
 }
 
-/// Listed: the product also accepts the hyphenated form. It reads the same 16
-/// bytes from such an id as Java does.
+/// Listed: krabka-format also accepts the hyphenated form. It reads the same 16 bytes from such an
+/// id as Java does.
 #[test]
 fn ids_in_the_hyphenated_form_have_javas_bytes() {
     let mut comparison = Comparison::new();
@@ -167,12 +171,16 @@ fn ids_in_the_hyphenated_form_have_javas_bytes() {
             text = text.to_uppercase();
         }
         let question = json!({"question": "hyphenated", "text": text});
-        let right = ask(Release::V4_3_1, &question).expect("an id");
-        let right = right.as_str().map(str::to_owned);
+        let expected = ask(Release::V4_3_1, &question).expect("an id");
+        let expected = expected.as_str().map(str::to_owned);
         let ours = ClusterId::parse_given(&text).ok().map(|id| id.to_string());
-        comparison.equal(&text, &right, &ours);
+        comparison.equal(&text, &expected, &ours);
         // Kafka refuses this form.
-        comparison.holds(&text, kafka(Release::V4_3_1, &text).is_err(), String::new);
+        comparison.check(
+            &text,
+            kafka_parse(Release::V4_3_1, &text).is_err(),
+            String::new,
+        );
     }
     comparison.end(400);
 }
@@ -185,10 +193,10 @@ fn node_ids_that_are_negative_have_the_formatters_message() {
     for release in Release::ALL {
         for node_id in [-1, -2, i32::MIN] {
             let question = json!({"question": "negative-node-id", "node_id": node_id});
-            let thrown = ask(release, &question).expect_err("it is refused");
+            let error = ask(release, &question).expect_err("it is refused");
             let ours = krabka_format_core::ids::NodeId::new(node_id);
             let ours = ours.expect_err("it is refused").to_string();
-            comparison.equal(format_args!("{release}: {node_id}"), &thrown.message, &ours);
+            comparison.equal(format_args!("{release}: {node_id}"), &error.message, &ours);
         }
     }
     comparison.end(6);

@@ -10,7 +10,7 @@ use krabka_format_core::ExitCode;
 use krabka_format_kafka_tests::release::Release;
 
 /// Starts a Java process that locks a file, and waits until the file is locked.
-fn hold(release: Release, lock: &Path) -> Child {
+fn spawn_lock_holder(release: Release, lock: &Path) -> Child {
     let sources = Path::new(env!("CARGO_MANIFEST_DIR")).join("java");
     let mut holder = release
         .java()
@@ -35,7 +35,7 @@ fn a_directory_that_kafka_holds_is_refused_and_the_process_is_named() {
         let disk = tempfile::tempdir().expect("a temporary directory");
         let path = disk.path().to_str().expect("it is UTF-8");
         let lock = disk.path().join(".lock");
-        let refusal = |form: &[&str]| {
+        let run_refused = |form: &[&str]| {
             let arguments = ["krabka-format", "--node-id", "1", "--log-dir", path];
             let outcome = run_from_args([&arguments, form].concat());
             assert_eq!(outcome.exit_code, ExitCode::Directory, "{outcome:?}");
@@ -46,22 +46,28 @@ fn a_directory_that_kafka_holds_is_refused_and_the_process_is_named() {
             lines.join("\n")
         };
         let forms: [&[&str]; 2] = [&[], &["--sandbox"]];
-        let mut holder = hold(release, &lock);
-        let is_held = format!(
+        let mut holder = spawn_lock_holder(release, &lock);
+        let expected = format!(
             "{} is locked by process {} (java): a broker uses the directory.",
             lock.display(),
             holder.id()
         );
         for form in forms {
-            let said = refusal(form);
-            assert!(said.ends_with(&is_held), "Kafka {release}: {said}");
+            let stderr = run_refused(form);
+            assert!(stderr.ends_with(&expected), "Kafka {release}: {stderr}");
         }
         drop(holder.stdin.take());
         holder.wait().expect("it ends with its input");
         for form in forms {
-            let said = refusal(form);
-            assert!(!said.contains("is locked by"), "Kafka {release}: {said}");
-            assert!(said.contains("it holds .lock"), "Kafka {release}: {said}");
+            let stderr = run_refused(form);
+            assert!(
+                !stderr.contains("is locked by"),
+                "Kafka {release}: {stderr}"
+            );
+            assert!(
+                stderr.contains("it holds .lock"),
+                "Kafka {release}: {stderr}"
+            );
         }
     }
 }

@@ -1,6 +1,5 @@
-//! Compares krabka-format, here called the product, with Apache Kafka's own
-//! classes and tools. The tests belong to the rows of `docs/reference/kafka-compatibility.md`,
-//! and have fixed and random cases.
+//! Compares krabka-format with Apache Kafka's own classes and tools. The tests belong to the rows
+//! of `docs/reference/kafka-compatibility.md`, and have fixed and random cases.
 //!
 //! A difference that is not in `docs/reference/kafka-compatibility.md` fails the test. The word
 //! *Listed* in a comment marks a difference that is there. `KRABKA_FORMAT_SEED`

@@ -15,7 +15,7 @@ use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::random::Random;
 use serde_json::{Value, json};
 
-use crate::support::{Comparison, text};
+use crate::support::{Comparison, random_text};
 
 /// Pieces of a properties file, with and without a special meaning.
 const SYNTAX: [&str; 40] = [
@@ -76,7 +76,7 @@ const LINES: [&str; 44] = [
 fn bytes_of(text: &str) -> Vec<u8> {
     // A character is a byte, as in ISO-8859-1.
     text.chars()
-        .map(|one| u8::try_from(one).expect("ISO-8859-1"))
+        .map(|c| u8::try_from(c).expect("ISO-8859-1"))
         .collect()
 }
 
@@ -84,23 +84,23 @@ fn question(name: &str, bytes: &[u8]) -> Value {
     json!({"question": name, "bytes": STANDARD.encode(bytes)})
 }
 
-/// The product reads any bytes as Java does, with the same pairs or the same
-/// message. Listed: an unpaired surrogate becomes U+FFFD. The oracle also
-/// replaces unpaired surrogates in Java's answer.
+/// krabka-format reads any bytes as Java does, with the same pairs or the same message. Listed: an
+/// unpaired surrogate becomes U+FFFD. The oracle also replaces unpaired surrogates in Java's
+/// answer.
 #[test]
 fn properties_are_read_as_java_reads_them() {
     let mut comparison = Comparison::new();
     let mut random = comparison.random();
     for _ in 0..3000 {
-        let file = bytes_of(&text(&mut random, &SYNTAX, 14));
-        let right = ask(Release::V4_4_0, &question("properties", &file));
-        let right: Result<BTreeMap<String, String>, String> = right
+        let file = bytes_of(&random_text(&mut random, &SYNTAX, 14));
+        let expected = ask(Release::V4_4_0, &question("properties", &file));
+        let expected: Result<BTreeMap<String, String>, String> = expected
             .map(|pairs| serde_json::from_value(pairs).expect("pairs"))
-            .map_err(|thrown| thrown.message);
+            .map_err(|error| error.message);
         let ours = load(&file).map_err(|error| error.to_string());
         comparison.equal(
             format_args!("{:?}", file.escape_ascii().to_string()),
-            &right,
+            &expected,
             &ours,
         );
     }
@@ -108,7 +108,7 @@ fn properties_are_read_as_java_reads_them() {
 }
 
 /// Returns the properties in the form of the oracle's answer.
-fn told(properties: &KafkaMetaProperties) -> Value {
+fn to_json(properties: &KafkaMetaProperties) -> Value {
     let (version, node_id, directory_id, cluster_id) = match properties {
         KafkaMetaProperties::V0 {
             broker_id,
@@ -121,17 +121,17 @@ fn told(properties: &KafkaMetaProperties) -> Value {
             cluster_id,
         } => ("V1", Some(*node_id), directory_id, Some(cluster_id)),
     };
-    let mut told = json!({"version": version});
+    let mut object = json!({"version": version});
     if let Some(id) = cluster_id {
-        told["cluster.id"] = json!(id);
+        object["cluster.id"] = json!(id);
     }
     if let Some(id) = node_id {
-        told["node.id"] = json!(id);
+        object["node.id"] = json!(id);
     }
     if let Some(id) = directory_id {
-        told["directory.id"] = json!(id.to_string());
+        object["directory.id"] = json!(id.to_string());
     }
-    told
+    object
 }
 
 fn files(random: &mut Random) -> Vec<String> {
@@ -141,35 +141,34 @@ fn files(random: &mut Random) -> Vec<String> {
         let lines: Vec<&str> = (0..count).map(|_| random.pick(&LINES)).collect();
         files.push(lines.join(random.pick(&["\n", "\r\n", "\r"])));
         // A valid file with one more line, valid or not.
-        let sound = [
+        let valid = [
             "version=1",
             "node.id=1",
             "cluster.id=AQIDBAUGBwgJCgsMDQ4PEA",
         ];
-        files.push(format!("{}\n{}\n", sound.join("\n"), random.pick(&LINES)));
+        files.push(format!("{}\n{}\n", valid.join("\n"), random.pick(&LINES)));
     }
     files
 }
 
-/// The product reads every file that Kafka reads, with the same content. Other
-/// files get Kafka's message. Listed: the product refuses version 0, and a
-/// cluster id that is not an id.
+/// krabka-format reads every file that Kafka reads, with the same content. Other files get Kafka's
+/// message. Listed: krabka-format refuses version 0, and a cluster id that is not an id.
 #[test]
 fn meta_properties_are_read_as_kafka_reads_them() {
     let mut comparison = Comparison::new();
     for (number, file) in files(&mut comparison.random()).iter().enumerate() {
         let bytes = bytes_of(file);
         let release = Release::ALL[number % 2];
-        let right = ask(release, &question("meta-properties", &bytes));
-        let right = right.map_err(|thrown| thrown.message);
+        let expected = ask(release, &question("meta-properties", &bytes));
+        let expected = expected.map_err(|error| error.message);
         let ours = KafkaMetaProperties::parse(&bytes);
         let ours = ours
-            .map(|read| told(&read))
+            .map(|read| to_json(&read))
             .map_err(|error| error.to_string());
-        comparison.equal(format_args!("{release}: {file:?}"), &right, &ours);
+        comparison.equal(format_args!("{release}: {file:?}"), &expected, &ours);
 
-        let krabkas = MetaProperties::parse(&bytes);
-        let holds = match (&right, &krabkas) {
+        let parsed = MetaProperties::parse(&bytes);
+        let agrees = match (&expected, &parsed) {
             (Err(message), Err(MetaPropertiesError::Kafka(error))) => *message == error.to_string(),
             (Ok(read), Err(MetaPropertiesError::Version0)) => read["version"] == "V0",
             (Ok(read), Err(MetaPropertiesError::ClusterId { .. })) => {
@@ -177,23 +176,23 @@ fn meta_properties_are_read_as_kafka_reads_them() {
                 let known = ask(release, &json!({"question": "uuid", "text": id}));
                 read["version"] == "V1" && known.is_err()
             }
-            (Ok(read), Ok(krabkas)) => {
+            (Ok(read), Ok(parsed)) => {
                 read["version"] == "V1"
-                    && read["node.id"] == krabkas.node_id()
-                    && read["cluster.id"] == krabkas.cluster_id_text()
+                    && read["node.id"] == parsed.node_id()
+                    && read["cluster.id"] == parsed.cluster_id_text()
                     && read.get("directory.id").and_then(Value::as_str)
-                        == krabkas.directory_id().map(|id| id.to_string()).as_deref()
+                        == parsed.directory_id().map(|id| id.to_string()).as_deref()
             }
             _ => false,
         };
-        comparison.holds(format_args!("{release}: {file:?}"), holds, || {
-            format!("Kafka: {right:?}\nours:  {krabkas:?}")
+        comparison.check(format_args!("{release}: {file:?}"), agrees, || {
+            format!("Kafka: {expected:?}\nours:  {parsed:?}")
         });
     }
     comparison.end(6000);
 }
 
-/// The product writes a pair as Java does for Kafka's `PropertiesUtils`.
+/// krabka-format writes a pair as Java does for Kafka's `PropertiesUtils`.
 #[test]
 fn properties_are_stored_as_java_stores_them() {
     let mut comparison = Comparison::new();
@@ -219,20 +218,20 @@ fn properties_are_stored_as_java_stores_them() {
         "~",
     ];
     for _ in 0..800 {
-        let key = text(&mut random, &pieces, 5);
-        let value = text(&mut random, &pieces, 7);
+        let key = random_text(&mut random, &pieces, 5);
+        let value = random_text(&mut random, &pieces, 7);
         let question = json!({"question": "store", "key": key, "value": value});
-        let right = ask(Release::V4_4_0, &question).expect("Java stores any text");
+        let expected = ask(Release::V4_4_0, &question).expect("Java stores any text");
         let ours = store(&[(&key, &value)], "");
         // The comment and the date are the first two lines.
         let ours = ours.splitn(3, '\n').nth(2).map(str::to_owned);
-        let right = right.as_str().map(str::to_owned);
-        comparison.equal(format_args!("{key:?}, {value:?}"), &right, &ours);
+        let expected = expected.as_str().map(str::to_owned);
+        comparison.equal(format_args!("{key:?}, {value:?}"), &expected, &ours);
     }
     comparison.end(800);
 }
 
-/// The product writes the date in the head of the file as Java does.
+/// krabka-format writes the date in the head of the file as Java does.
 #[test]
 fn meta_properties_have_javas_date() {
     let mut comparison = Comparison::new();
@@ -248,17 +247,17 @@ fn meta_properties_have_javas_date() {
         LAST_SECOND,
     ];
     seconds.extend((0..400).map(|_| {
-        let drawn = u128::from_be_bytes(random.bytes()) % u128::from(LAST_SECOND.unsigned_abs());
-        i64::try_from(drawn).expect("a second of 64 bits")
+        let value = u128::from_be_bytes(random.bytes()) % u128::from(LAST_SECOND.unsigned_abs());
+        i64::try_from(value).expect("a second of 64 bits")
     }));
     for second in seconds {
-        let right = ask(
+        let expected = ask(
             Release::V4_4_0,
             &json!({"question": "date", "seconds": second}),
         );
-        let right = right.expect("a date").as_str().map(str::to_owned);
-        comparison.equal(second, &right, &Some(java_date(second)));
-        let back = json!({"question": "seconds", "date": right});
+        let expected = expected.expect("a date").as_str().map(str::to_owned);
+        comparison.equal(second, &expected, &Some(java_date(second)));
+        let back = json!({"question": "seconds", "date": expected});
         let back = ask(Release::V4_4_0, &back).expect("a second").as_i64();
         comparison.equal(second, &Some(second), &back);
     }
@@ -269,10 +268,10 @@ fn meta_properties_have_javas_date() {
 /// cluster ids that krabka accepts, and cluster ids that krabka refuses.
 #[test]
 fn meta_properties_cases_have_valid_and_invalid_cluster_ids() {
-    let taken = |line: &&str| {
+    let is_accepted = |line: &&str| {
         let id = line.strip_prefix("cluster.id=");
         id.is_some_and(|id| ClusterId::parse_given(id).is_ok())
     };
-    assert!(LINES.iter().any(taken));
+    assert!(LINES.iter().any(is_accepted));
     assert!(LINES.contains(&"cluster.id=foo"));
 }

@@ -7,24 +7,24 @@ use krabka_format_kafka_tests::oracle::run_tool;
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::forms::{Form, Invocation, Run};
 
-use crate::both::Scene;
+use crate::both::Fixture;
 
 const TOOL: &str = "kafka.tools.StorageTool";
 
-fn ours(scene: &Scene, arguments: &[String]) -> Run {
-    scene.prepare(|_| ());
-    Invocation::new(Form::Native, scene.set())
+fn run_ours(fixture: &Fixture, arguments: &[String]) -> Run {
+    fixture.prepare(|_| ());
+    Invocation::new(Form::Native, fixture.log_root())
         .arguments(arguments.iter().cloned())
         .run()
 }
 
-/// Asserts that both programs print the same. Listed: the product exits with 5
-/// if Kafka exits with 1.
+/// Asserts that both programs print the same. Listed: krabka-format exits with 5 if Kafka exits
+/// with 1.
 #[track_caller]
-fn assert_same(release: Release, scene: &Scene, arguments: &[&str]) {
-    let arguments: Vec<String> = arguments.iter().map(|&one| one.to_owned()).collect();
+fn assert_same(release: Release, fixture: &Fixture, arguments: &[&str]) {
+    let arguments: Vec<String> = arguments.iter().map(|&word| word.to_owned()).collect();
     let kafka = run_tool(release, TOOL, &arguments);
-    let ours = ours(scene, &arguments);
+    let ours = run_ours(fixture, &arguments);
     assert_eq!(
         ours.stdout, kafka.stdout,
         "{arguments:?}\n{ours}\n{kafka:?}"
@@ -37,23 +37,27 @@ fn assert_same(release: Release, scene: &Scene, arguments: &[&str]) {
 
 #[test]
 fn answers_about_releases_match_kafka() {
-    let scene = Scene::new();
+    let fixture = Fixture::new();
     // Listed: the default release is that of 4.3.1.
-    assert_same(Release::V4_3_1, &scene, &["version-mapping"]);
+    assert_same(Release::V4_3_1, &fixture, &["version-mapping"]);
     let versions = MetadataVersion::LATEST_TESTING.up_to();
-    // Listed: only the product accepts `4.5`, so this list leaves it out.
+    // Listed: only krabka-format accepts `4.5`, so this list leaves it out.
     let releases = ["3.3", "3.9", "3.9.1", "4.0", "4.3", "4.4", "x", ""];
     for release in versions.map(MetadataVersion::name).chain(releases) {
-        assert_same(Release::V4_4_0, &scene, &["version-mapping", "-r", release]);
+        assert_same(
+            Release::V4_4_0,
+            &fixture,
+            &["version-mapping", "-r", release],
+        );
     }
 }
 
 #[test]
 fn answers_about_features_match_kafka() {
-    let scene = Scene::new();
+    let fixture = Fixture::new();
     let check = |text: &str| {
         let arguments = ["feature-dependencies", "-f", text];
-        assert_same(Release::V4_4_0, &scene, &arguments);
+        assert_same(Release::V4_4_0, &fixture, &arguments);
     };
     for feature in Feature::ALL {
         for level in ["0", "1", "2", "3", "7", "34", "35", "-1", "x", "99999"] {
@@ -76,12 +80,12 @@ type Change = fn(&std::path::Path);
 /// same order.
 #[test]
 fn answers_about_log_directories_include_kafkas_lines() {
-    let scene = Scene::new();
+    let fixture = Fixture::new();
     let node = Node::new(
         "4L6g3nShT-eMCtK--X86sw",
-        &[scene.path("d1"), scene.path("d2")],
+        &[fixture.path("d1"), fixture.path("d2")],
     );
-    let config = scene.config(&node);
+    let config = fixture.config(&node);
     let states: [Change; 5] = [
         |set| std::fs::remove_dir_all(set.join("d2")).expect("it is there"),
         |set| std::fs::remove_file(set.join("d2/meta.properties")).expect("it is there"),
@@ -90,13 +94,13 @@ fn answers_about_log_directories_include_kafkas_lines() {
         |set| replace(set, "4L6g3nShT-eMCtK--X86sw", "AQIDBAUGBwgJCgsMDQ4PEA"),
     ];
     for (number, change) in states.into_iter().enumerate() {
-        scene.prepare(|_| ());
-        scene.ours(Form::Native, &node).assert_code(0);
-        change(&scene.set());
+        fixture.prepare(|_| ());
+        fixture.run_ours(Form::Native, &node).assert_code(0);
+        change(&fixture.log_root());
         let arguments = ["info", "--config", &config].map(str::to_owned);
         let kafka = run_tool(Release::V4_3_1, TOOL, &arguments);
-        let ours = Invocation::new(Form::Native, scene.set())
-            .arguments(["info".to_owned(), scene.path("d1"), scene.path("d2")])
+        let ours = Invocation::new(Form::Native, fixture.log_root())
+            .arguments(["info".to_owned(), fixture.path("d1"), fixture.path("d2")])
             .run();
         assert_eq!(
             ours.code == 0,

@@ -10,7 +10,7 @@ use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::random::Random;
 use serde_json::{Value, json};
 
-use crate::support::{Comparison, text};
+use crate::support::{Comparison, random_text};
 
 /// A credential, or the message if it is refused.
 type Answer = Result<Value, String>;
@@ -23,12 +23,12 @@ impl Entropy for NoEntropy {
     }
 }
 
-fn kafka(release: Release, specification: &str) -> Answer {
+fn kafka_parse(release: Release, specification: &str) -> Answer {
     let question = json!({"question": "scram", "text": specification});
-    ask(release, &question).map_err(|thrown| thrown.message)
+    ask(release, &question).map_err(|error| error.message)
 }
 
-fn ours(specification: &str) -> Result<Value, ScramError> {
+fn our_parse(specification: &str) -> Result<Value, ScramError> {
     let parsed = ScramSpecification::parse(specification)?;
     let credential = parsed.credential(&mut NoEntropy).expect("there is entropy");
     let mechanism = match credential.mechanism {
@@ -46,10 +46,10 @@ fn ours(specification: &str) -> Result<Value, ScramError> {
     }))
 }
 
-/// Returns the message that the product has instead of Kafka's. Listed: the product's message
+/// Returns the message that krabka-format has instead of Kafka's. Listed: krabka-format's message
 /// leaves out the part of the argument that Kafka repeats.
-pub(crate) fn listed_text(message: String) -> String {
-    let cut = [
+pub(crate) fn expected_message(message: String) -> String {
+    let prefixes = [
         "Failed to find equals sign in SCRAM argument",
         "No equals sign found in SCRAM component",
         "Failed to decode given saltedPassword",
@@ -61,20 +61,20 @@ pub(crate) fn listed_text(message: String) -> String {
         let hint = "The add-scram mechanism is not supported. Use SCRAM-SHA-256 or SCRAM-SHA-512.";
         return hint.to_owned();
     }
-    let told = cut.iter().find(|text| {
+    let prefix = prefixes.iter().find(|text| {
         let rest = message.strip_prefix(**text);
         rest.is_some_and(|rest| rest.starts_with([':', ' ']))
     });
-    told.map_or(message, |text| (*text).to_owned())
+    prefix.map_or(message, |text| (*text).to_owned())
 }
 
 /// Removes the salt and the keys if no salt was given, since each program then
 /// generates a different salt.
-fn without_drawn(answer: Answer, salted: bool) -> Answer {
+fn without_random_fields(answer: Answer, salted: bool) -> Answer {
     answer.map(|mut credential| {
         if !salted {
-            for drawn in ["salt", "stored_key", "server_key"] {
-                credential[drawn] = Value::Null;
+            for generated in ["salt", "stored_key", "server_key"] {
+                credential[generated] = Value::Null;
             }
         }
         credential
@@ -161,10 +161,10 @@ pub(crate) fn specification(random: &mut Random) -> String {
 fn scram_credentials_are_derived_as_kafka_does() {
     let mut comparison = Comparison::new();
     let mut random = comparison.random();
-    let mut sound = 0;
+    let mut valid = 0;
     for number in 0..700 {
         let specification = match number % 7 {
-            0 => text(
+            0 => random_text(
                 &mut random,
                 &["SCRAM-SHA-256", "=", "[", "]", ",", "name=a", "x"],
                 7,
@@ -172,26 +172,26 @@ fn scram_credentials_are_derived_as_kafka_does() {
             _ => specification(&mut random),
         };
         let release = Release::ALL[number % 2];
-        let right = kafka(release, &specification).map_err(listed_text);
+        let expected = kafka_parse(release, &specification).map_err(expected_message);
         let salted = specification.contains("salt=");
-        sound += usize::from(right.is_ok() && salted);
-        let ours = ours(&specification).map_err(|error| match (error, &right) {
-            // Listed: the product has its own message if a value holds a second credential.
+        valid += usize::from(expected.is_ok() && salted);
+        let ours = our_parse(&specification).map_err(|error| match (error, &expected) {
+            // Listed: krabka-format has its own message if a value holds a second credential.
             (ScramError::SecondCredential, Err(message)) => message.clone(),
             _ => error.to_string(),
         });
         comparison.equal(
             format_args!("{release}: {specification:?}"),
-            &without_drawn(right, salted),
-            &without_drawn(ours, salted),
+            &without_random_fields(expected, salted),
+            &without_random_fields(ours, salted),
         );
     }
-    assert!(sound > 50, "only {sound} credentials with a salt");
+    assert!(valid > 50, "only {valid} credentials with a salt");
     comparison.end(700);
 }
 
-/// Listed: the product drops blanks around keys and values, and accepts any
-/// text in quotes. Kafka derives the same credential from the plain text.
+/// Listed: krabka-format drops blanks around keys and values, and accepts any text in quotes. Kafka
+/// derives the same credential from the plain text.
 #[test]
 fn scram_texts_with_quotes_equal_plain_texts_of_kafka() {
     for release in Release::ALL {
@@ -214,11 +214,11 @@ fn scram_texts_with_quotes_equal_plain_texts_of_kafka() {
                 false,
             ),
         ] {
-            let right = kafka(release, plain);
-            assert!(right.is_ok(), "{release}: {right:?}");
-            assert_eq!(ours(given).ok(), right.clone().ok(), "{given}");
+            let expected = kafka_parse(release, plain);
+            assert!(expected.is_ok(), "{release}: {expected:?}");
+            assert_eq!(our_parse(given).ok(), expected.clone().ok(), "{given}");
             assert_eq!(
-                kafka(release, given) == right,
+                kafka_parse(release, given) == expected,
                 dropped,
                 "{release}: {given}"
             );
@@ -226,17 +226,17 @@ fn scram_texts_with_quotes_equal_plain_texts_of_kafka() {
         // For Kafka, a comma always ends the value. So Kafka cannot accept this
         // password.
         let comma = "SCRAM-SHA-256=[name=alice,password=\"a,b\",salt=MTIz]";
-        assert!(ours(comma).is_ok());
-        assert!(kafka(release, comma).is_err(), "{release}");
+        assert!(our_parse(comma).is_ok());
+        assert!(kafka_parse(release, comma).is_err(), "{release}");
     }
 }
 
-/// Nobody could log in with these credentials. Listed: the product refuses
-/// them. Kafka accepts some of them, and fails with `Empty key` on the others.
+/// Nobody could log in with these credentials. Listed: krabka-format refuses them. Kafka accepts
+/// some of them, and fails with `Empty key` on the others.
 #[test]
 fn scram_credentials_without_a_possible_login_are_refused() {
     for release in Release::ALL {
-        for (specification, refusal) in [
+        for (specification, error) in [
             (
                 "SCRAM-SHA-256=[name=a,password=,salt=MTIz]",
                 ScramError::EmptyPassword,
@@ -246,28 +246,32 @@ fn scram_credentials_without_a_possible_login_are_refused() {
                 ScramError::EmptySaltedPassword,
             ),
         ] {
-            let message = kafka(release, specification).expect_err("it is refused");
+            let message = kafka_parse(release, specification).expect_err("it is refused");
             assert_eq!(message, "Empty key", "{release}");
-            assert_eq!(ours(specification), Err(refusal));
+            assert_eq!(our_parse(specification), Err(error));
         }
         // Listed: a random salt has 16 bytes. Kafka's salt is a text of about
         // 25 bytes.
-        let drawn = kafka(release, "SCRAM-SHA-256=[name=a,password=p]").expect("it is taken");
-        let drawn = STANDARD.decode(drawn["salt"].as_str().expect("a text"));
-        let drawn = drawn.expect("it is base64");
-        assert!((20..=26).contains(&drawn.len()), "{release}: {drawn:?}");
+        let generated =
+            kafka_parse(release, "SCRAM-SHA-256=[name=a,password=p]").expect("it is taken");
+        let generated = STANDARD.decode(generated["salt"].as_str().expect("a text"));
+        let generated = generated.expect("it is base64");
+        assert!(
+            (20..=26).contains(&generated.len()),
+            "{release}: {generated:?}"
+        );
         let control = "SCRAM-SHA-256=[name=a\u{1}b,password=p,salt=MTIz]";
-        assert!(kafka(release, control).is_ok(), "{release}");
-        assert_eq!(ours(control), Err(ScramError::ControlCharacterInName));
+        assert!(kafka_parse(release, control).is_ok(), "{release}");
+        assert_eq!(our_parse(control), Err(ScramError::ControlCharacterInName));
     }
 }
 
-/// Listed: the product refuses an unquoted value that runs past its end. Kafka derives a
+/// Listed: krabka-format refuses an unquoted value that runs past its end. Kafka derives a
 /// credential that nobody meant.
 #[test]
 fn scram_texts_that_are_joined_are_refused() {
     for release in Release::ALL {
-        for (rest, password, refusal) in [
+        for (rest, password, error) in [
             (
                 "] SCRAM-SHA-512=[name=b,password=q",
                 "q",
@@ -278,9 +282,9 @@ fn scram_texts_that_are_joined_are_refused() {
         ] {
             let joined = format!("SCRAM-SHA-256=[name=a,salt=MTIz,password=p{rest}]");
             let quoted = format!("SCRAM-SHA-256=[name=a,salt=MTIz,password=\"{password}\"]");
-            let derived = kafka(release, &joined).expect("it is taken");
-            assert_eq!(ours(&quoted), Ok(derived), "{release}");
-            assert_eq!(ours(&joined), Err(refusal));
+            let derived = kafka_parse(release, &joined).expect("it is taken");
+            assert_eq!(our_parse(&quoted), Ok(derived), "{release}");
+            assert_eq!(our_parse(&joined), Err(error));
         }
     }
 }

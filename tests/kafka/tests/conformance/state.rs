@@ -6,11 +6,11 @@ use std::path::Path;
 use krabka_format_core::ids::Uuid;
 use krabka_format_kafka_tests::node::Node;
 
-use crate::both::Scene;
+use crate::both::Fixture;
 
-pub(crate) const CLUSTER: &str = "4L6g3nShT-eMCtK--X86sw";
+pub(crate) const CLUSTER_ID: &str = "4L6g3nShT-eMCtK--X86sw";
 
-/// The id [`CLUSTER`] in another spelling.
+/// The id [`CLUSTER_ID`] in another spelling.
 pub(crate) const PADDED: &str = "4L6g3nShT-eMCtK--X86sw==";
 
 /// The state of a log directory before the run.
@@ -37,7 +37,7 @@ pub(crate) enum State {
     FileIsDirectory,
     /// A file at the path of the directory.
     PlainFile,
-    /// With the files that an interrupted run of the product leaves.
+    /// With the files that an interrupted run of krabka-format leaves.
     Interrupted,
     /// With a file that no formatter writes.
     Foreign,
@@ -70,8 +70,8 @@ impl State {
             fs::create_dir(path).expect("its place is free");
             fs::write(path.join("meta.properties"), content).expect("there is room");
         };
-        let own = Uuid::from_bytes([b'0' + number; 16]).to_string();
-        let sound = |cluster: &str, node: i32, directory: &str| {
+        let id = Uuid::from_bytes([b'0' + number; 16]).to_string();
+        let write_valid = |cluster: &str, node: i32, directory: &str| {
             file(&format!(
                 "#\n#Mon Nov 30 06:10:30 UTC 2026\nnode.id={node}\ndirectory.id={directory}\n\
                  version=1\ncluster.id={cluster}\n"
@@ -80,13 +80,13 @@ impl State {
         match self {
             Absent => {}
             Empty => fs::create_dir(path).expect("its place is free"),
-            Formatted => sound(CLUSTER, 1, &own),
-            NoDirectoryId => file(&format!("version=1\nnode.id=1\ncluster.id={CLUSTER}\n")),
-            OtherCluster => sound("AQIDBAUGBwgJCgsMDQ4PEA", 1, &own),
-            OtherNode => sound(CLUSTER, 2, &own),
-            Reserved => sound(CLUSTER, 1, "AAAAAAAAAAAAAAAAAAAAAQ"),
-            Duplicate => sound(CLUSTER, 1, "AQIDBAUGBwgJCgsMDQ4PEA"),
-            Padded => sound(PADDED, 1, &own),
+            Formatted => write_valid(CLUSTER_ID, 1, &id),
+            NoDirectoryId => file(&format!("version=1\nnode.id=1\ncluster.id={CLUSTER_ID}\n")),
+            OtherCluster => write_valid("AQIDBAUGBwgJCgsMDQ4PEA", 1, &id),
+            OtherNode => write_valid(CLUSTER_ID, 2, &id),
+            Reserved => write_valid(CLUSTER_ID, 1, "AAAAAAAAAAAAAAAAAAAAAQ"),
+            Duplicate => write_valid(CLUSTER_ID, 1, "AQIDBAUGBwgJCgsMDQ4PEA"),
+            Padded => write_valid(PADDED, 1, &id),
             Version0 => file(""),
             Damaged => file("version=1\nnode.id=1\n"),
             Malformed => file("version=1\ncluster.id=\\u12\n"),
@@ -105,9 +105,9 @@ impl State {
         }
     }
 
-    /// Returns the state that the directory has in Kafka's run. For Kafka, this
-    /// state has the same effect as `self` has for the product. Listed: the
-    /// product does not read version 0, and ignores the spelling of an id.
+    /// Returns the state that the directory has in Kafka's run. For Kafka, this state has the same
+    /// effect as `self` has for krabka-format. Listed: krabka-format does not read version 0, and
+    /// ignores the spelling of an id.
     pub(crate) const fn for_kafka(self) -> Self {
         match self {
             Version0 => Damaged,
@@ -134,7 +134,7 @@ impl State {
 /// A set of log directories. `metadata` is the number of the metadata log
 /// directory, if a flag names it.
 #[derive(Debug, Clone)]
-pub(crate) struct Set {
+pub(crate) struct DirectorySet {
     pub(crate) states: Vec<State>,
     pub(crate) metadata: Option<usize>,
     pub(crate) ignore_formatted: bool,
@@ -144,19 +144,19 @@ pub(crate) fn name(number: usize) -> String {
     format!("d{number}")
 }
 
-impl Set {
-    pub(crate) fn build(&self, directory: &Path, seen_as: impl Fn(State) -> State) {
+impl DirectorySet {
+    pub(crate) fn build(&self, directory: &Path, map_state: impl Fn(State) -> State) {
         for (number, state) in self.states.iter().enumerate() {
-            let own = u8::try_from(number).expect("few directories");
-            seen_as(*state).build(&directory.join(name(number)), own);
+            let id = u8::try_from(number).expect("few directories");
+            map_state(*state).build(&directory.join(name(number)), id);
         }
     }
 
-    pub(crate) fn node(&self, scene: &Scene) -> Node {
+    pub(crate) fn node(&self, fixture: &Fixture) -> Node {
         let paths: Vec<String> = (0..self.states.len())
-            .map(|number| scene.path(&name(number)))
+            .map(|number| fixture.path(&name(number)))
             .collect();
-        let mut node = Node::new(CLUSTER, &paths);
+        let mut node = Node::new(CLUSTER_ID, &paths);
         node.metadata_log_dir = self.metadata.map(|number| paths[number].clone());
         // Without this flag, each release has a different default.
         node.flags.push("--release-version=4.3".to_owned());
@@ -166,7 +166,7 @@ impl Set {
         node
     }
 
-    /// Returns the numbers of the directories in the product's order.
+    /// Returns the numbers of the directories in krabka-format's order.
     pub(crate) fn in_order(&self) -> Vec<usize> {
         let metadata = self.metadata.unwrap_or(0);
         let mut order = vec![metadata];
@@ -174,15 +174,14 @@ impl Set {
         order
     }
 
-    pub(crate) fn first(&self, is: impl Fn(State) -> bool) -> Option<usize> {
+    pub(crate) fn first(&self, predicate: impl Fn(State) -> bool) -> Option<usize> {
         self.in_order()
             .into_iter()
-            .find(|number| is(self.states[*number]))
+            .find(|number| predicate(self.states[*number]))
     }
 
-    /// Returns the set for Kafka's run. Listed: the product finishes an
-    /// interrupted run that has already formatted some directories. Kafka needs
-    /// `--ignore-formatted` for that.
+    /// Returns the set for Kafka's run. Listed: krabka-format finishes an interrupted run that has
+    /// already formatted some directories. Kafka needs `--ignore-formatted` for that.
     pub(crate) fn for_kafka(&self) -> Self {
         let mut set = self.clone();
         let metadata = self.states[self.metadata.unwrap_or(0)];

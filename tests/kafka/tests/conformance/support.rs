@@ -1,4 +1,4 @@
-//! The comparison of many cases, and random texts, for all tests.
+//! Collects the mismatches of a differential test, and generates random strings.
 
 use std::env;
 use std::fmt::{Debug, Display};
@@ -9,8 +9,7 @@ use krabka_format_tests::random::Random;
 /// The maximum number of disagreements that a test prints.
 const MAX_PRINTED: usize = 8;
 
-/// The number of cases of one test, and the cases in which the product has the
-/// wrong result.
+/// The number of cases of one test, and the cases in which krabka-format has the wrong result.
 pub(crate) struct Comparison {
     seed: u64,
     cases: usize,
@@ -44,24 +43,34 @@ impl Comparison {
         Random::new(self.seed)
     }
 
-    /// Compares the result of the product with the right result. The right result follows from
-    /// Kafka's answer and the differences in `docs/reference/kafka-compatibility.md`.
-    pub(crate) fn equal<T: Debug + PartialEq>(&mut self, case: impl Display, right: &T, ours: &T) {
-        let said = || format!("right: {right:?}\nours:  {ours:?}");
-        self.holds(case, right == ours, said);
+    /// Compares the result of krabka-format with the expected one, which follows from Kafka's
+    /// answer and the differences in `docs/reference/kafka-compatibility.md`.
+    pub(crate) fn equal<T: Debug + PartialEq>(
+        &mut self,
+        case: impl Display,
+        expected: &T,
+        ours: &T,
+    ) {
+        let details = || format!("right: {expected:?}\nours:  {ours:?}");
+        self.check(case, expected == ours, details);
     }
 
-    /// Counts a case. If `holds` is false, keeps the text of `said`, and `end` fails.
-    pub(crate) fn holds(&mut self, case: impl Display, holds: bool, said: impl FnOnce() -> String) {
+    /// Counts a case. Unless it has `passed`, records `details`, and `end` fails.
+    pub(crate) fn check(
+        &mut self,
+        case: impl Display,
+        passed: bool,
+        details: impl FnOnce() -> String,
+    ) {
         self.cases += 1;
-        if !holds {
-            self.disagreements.push(format!("{case}\n{}", said()));
+        if !passed {
+            self.disagreements.push(format!("{case}\n{}", details()));
         }
     }
 
-    /// Fails if there were disagreements, or fewer than `least` cases.
+    /// Fails if there were disagreements, or fewer than `min_cases` cases.
     #[track_caller]
-    pub(crate) fn end(mut self, least: usize) {
+    pub(crate) fn end(mut self, min_cases: usize) {
         self.has_ended = true;
         let Self {
             seed,
@@ -76,7 +85,7 @@ impl Comparison {
             "{count} of {cases} cases ({SEED_VARIABLE}={seed}):\n\n{}",
             printed.join("\n\n")
         );
-        assert!(cases >= least, "only {cases} cases");
+        assert!(cases >= min_cases, "only {cases} cases");
     }
 }
 
@@ -95,8 +104,8 @@ fn a_comparison_that_is_not_ended_fails() {
     Comparison::new().equal("a case", &1, &2);
 }
 
-/// Returns a text of up to `most` random pieces.
-pub(crate) fn text(random: &mut Random, pieces: &[&str], most: u64) -> String {
-    let count = random.below(most + 1);
+/// Returns a text of up to `max_pieces` random pieces.
+pub(crate) fn random_text(random: &mut Random, pieces: &[&str], max_pieces: u64) -> String {
+    let count = random.below(max_pieces + 1);
     (0..count).map(|_| random.pick(pieces)).collect()
 }

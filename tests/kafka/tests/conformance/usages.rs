@@ -4,8 +4,9 @@ use krabka_format_kafka_tests::oracle::run_tool;
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::forms::{Form, Invocation};
 
-use crate::both::{Both, Scene};
-use crate::commands::{CLUSTER, ID, node};
+use crate::both::{BothRuns, Fixture};
+use crate::commands::{ID, node};
+use crate::state::CLUSTER_ID;
 use crate::support::Comparison;
 
 /// One command line, and its result in each program.
@@ -15,7 +16,7 @@ struct Usage {
     flags: &'static [&'static str],
     /// Kafka's message, or `None` if Kafka formats the node.
     kafka: Option<&'static str>,
-    /// The product's exit code.
+    /// krabka-format's exit code.
     code: i32,
 }
 
@@ -38,7 +39,7 @@ const USAGES: [Usage; 16] = [
         code: 2,
     },
     Usage {
-        flags: &["-t", ID, "-t", CLUSTER],
+        flags: &["-t", ID, "-t", CLUSTER_ID],
         kafka: None,
         code: 2,
     },
@@ -47,8 +48,8 @@ const USAGES: [Usage; 16] = [
         kafka: None,
         code: 5,
     },
-    // Listed: after a usage error, the product exits with 2. Its message contains
-    // Kafka's message, unless that message comes from Kafka's argument parser.
+    // Listed: after a usage error, krabka-format exits with 2. Its message contains Kafka's
+    // message, unless that message comes from Kafka's argument parser.
     Usage {
         flags: &["-s", "-N"],
         kafka: Some(
@@ -97,7 +98,7 @@ const USAGES: [Usage; 16] = [
         kafka: None,
         code: 0,
     },
-    // Listed: krabka.version is the product's own feature.
+    // Listed: krabka.version is krabka-format's own feature.
     Usage {
         flags: &["-f", "krabka.version=1"],
         kafka: Some(
@@ -107,7 +108,7 @@ const USAGES: [Usage; 16] = [
         ),
         code: 0,
     },
-    // Listed: the product takes `-4.3` as the value of `-r`. Kafka needs an equals sign before a
+    // Listed: krabka-format takes `-4.3` as the value of `-r`. Kafka needs an equals sign before a
     // value that begins with a hyphen. Both programs accept an equals sign after a short flag.
     Usage {
         flags: &["-r", "-4.3"],
@@ -125,7 +126,7 @@ const USAGES: [Usage; 16] = [
 
 /// Returns Kafka's message in one line. Kafka's argument parser wraps its
 /// messages, and pads the lines with blanks.
-fn usage_message(both: &Both) -> String {
+fn usage_message(both: &BothRuns) -> String {
     let stderr = &both.kafka.stderr;
     match stderr.rfind("kafka-storage:") {
         Some(at) => {
@@ -137,38 +138,38 @@ fn usage_message(both: &Both) -> String {
 }
 
 #[test]
-fn command_lines_are_taken_as_the_table_says() {
+fn command_lines_have_the_documented_results() {
     let mut comparison = Comparison::new();
-    let scene = Scene::new();
+    let fixture = Fixture::new();
     for release in Release::ALL {
         for Usage { flags, kafka, code } in &USAGES {
-            let node = node(&scene, flags);
-            let both = scene.both(release, &node, |_| ());
+            let node = node(&fixture, flags);
+            let both = fixture.both(release, &node, |_| ());
             let case = format!("{release}: {flags:?}\n{both}");
-            let said = (both.kafka.exit != 0).then(|| usage_message(&both));
-            comparison.equal(&case, &kafka.map(str::to_owned), &said);
+            let kafka_message = (both.kafka.exit != 0).then(|| usage_message(&both));
+            comparison.equal(&case, &kafka.map(str::to_owned), &kafka_message);
             comparison.equal(&case, code, &both.ours.code);
             if let Some(text) = kafka
                 && *code != 0
                 && !text.starts_with("kafka-storage: ")
             {
-                let told = both.ours.stderr.contains(text);
-                comparison.holds(&case, told, || format!("no {text:?}"));
+                let has_message = both.ours.stderr.contains(text);
+                comparison.check(&case, has_message, || format!("no {text:?}"));
             }
         }
     }
     comparison.end(60);
 }
 
-/// Each program has flags that the other lacks. Kafka requires two flags that
-/// the product does not need.
+/// Each program has flags that the other lacks. Kafka requires two flags that krabka-format does
+/// not need.
 #[test]
 fn command_lines_lack_flags_of_the_other_program() {
-    let scene = Scene::new();
+    let fixture = Fixture::new();
     for release in Release::ALL {
-        let node = node(&scene, &["--release-version=4.3"]);
-        let left_out = |flag: &str| {
-            let mut arguments = node.kafka_arguments(&scene.config(&node));
+        let node = node(&fixture, &["--release-version=4.3"]);
+        let error_without = |flag: &str| {
+            let mut arguments = node.kafka_arguments(&fixture.config(&node));
             arguments.retain(|argument| !argument.starts_with(flag));
             let run = run_tool(release, "kafka.tools.StorageTool", &arguments);
             run.message().to_owned()
@@ -183,19 +184,19 @@ fn command_lines_lack_flags_of_the_other_program() {
                 "kafka-storage: error: argument --config/-c is required",
             ),
         ] {
-            assert_eq!(left_out(flag), message, "{release}");
+            assert_eq!(error_without(flag), message, "{release}");
         }
-        let mut nameless = node.clone();
-        nameless.cluster_id = String::new();
-        let mut arguments = nameless.arguments();
+        let mut without_id = node.clone();
+        without_id.cluster_id = String::new();
+        let mut arguments = without_id.arguments();
         arguments.retain(|argument| !argument.starts_with("--cluster-id="));
-        scene.prepare(|_| ());
-        let run = Invocation::new(Form::Native, scene.set())
+        fixture.prepare(|_| ());
+        let run = Invocation::new(Form::Native, fixture.log_root())
             .arguments(arguments)
             .run();
         run.assert_code(0);
 
-        for (flags, kafkas, code) in [
+        for (flags, is_kafka_flag, code) in [
             (&["--directory-id=AQIDBAUGBwgJCgsMDQ4PEA"][..], false, 0),
             (&["--dry-run"], false, 0),
             (&["--sandbox"], false, 0),
@@ -214,9 +215,9 @@ fn command_lines_lack_flags_of_the_other_program() {
         ] {
             let mut node = node.clone();
             node.flags.extend(flags.iter().map(|&flag| flag.to_owned()));
-            let both = scene.both(release, &node, |_| ());
+            let both = fixture.both(release, &node, |_| ());
             let known = !usage_message(&both).contains("unrecognized arguments");
-            assert_eq!(known, kafkas, "{release}: {flags:?}\n{both}");
+            assert_eq!(known, is_kafka_flag, "{release}: {flags:?}\n{both}");
             assert_eq!(both.ours.code, code, "{release}: {flags:?}\n{both}");
         }
     }

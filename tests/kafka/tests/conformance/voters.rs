@@ -9,12 +9,12 @@ use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::random::Random;
 use serde_json::{Value, json};
 
-use crate::support::{Comparison, text};
+use crate::support::{Comparison, random_text};
 
 const ID: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
 
 /// Valid and invalid lists, one for each rule.
-const EDGES: [&str; 24] = [
+const EDGE_CASES: [&str; 24] = [
     "",
     ",",
     " , ",
@@ -93,12 +93,12 @@ const IDS: [&str; 9] = [
 ];
 
 pub(crate) fn lists(random: &mut Random) -> Vec<String> {
-    let mut lists: Vec<String> = EDGES.iter().map(|&list| list.to_owned()).collect();
+    let mut lists: Vec<String> = EDGE_CASES.iter().map(|&list| list.to_owned()).collect();
     let syntax = [
         "1", "2", "@", ":", "[", "]", ",", "h", "9093", " ", "-", "+", ID,
     ];
     for _ in 0..800 {
-        lists.push(text(random, &syntax, 12));
+        lists.push(random_text(random, &syntax, 12));
         let count = 1 + random.below(5);
         let voters: Vec<String> = (0..count).map(|_| voter(random)).collect();
         let list = voters.join(random.pick(&[",", ",", ", ", " ,", ",,"]));
@@ -113,16 +113,16 @@ pub(crate) fn lists(random: &mut Random) -> Vec<String> {
 
 /// Returns a random voter, more often valid than not.
 fn voter(random: &mut Random) -> String {
-    let sound = |random: &mut Random, of: &[&'static str]| match random.below(3) {
-        0 => random.pick(of),
-        _ => of[0],
+    let mostly_valid = |random: &mut Random, choices: &[&'static str]| match random.below(3) {
+        0 => random.pick(choices),
+        _ => choices[0],
     };
     let node_id = match random.below(4) {
         0 => random.pick(&NODE_IDS).to_owned(),
         _ => random.below(200_000).to_string(),
     };
     let host = random.pick(&HOSTS);
-    let port = sound(random, &PORTS);
+    let port = mostly_valid(random, &PORTS);
     let id = match random.below(4) {
         0 => random.pick(&IDS).to_owned(),
         _ => Uuid::from_bytes(random.bytes()).to_string(),
@@ -132,15 +132,15 @@ fn voter(random: &mut Random) -> String {
 
 /// Returns the voters that Kafka reads, in ascending order of their node ids.
 /// Listed: Kafka has the voters in the order of a hash map.
-fn kafka(release: Release, list: &str) -> Result<Vec<Value>, String> {
+fn kafka_parse(release: Release, list: &str) -> Result<Vec<Value>, String> {
     let question = json!({"question": "voters", "text": list, "listener": "CONTROLLER"});
-    let voters = ask(release, &question).map_err(|thrown| thrown.message)?;
+    let voters = ask(release, &question).map_err(|error| error.message)?;
     let mut voters = voters.as_array().expect("a list").clone();
     voters.sort_by_key(|voter| voter["node_id"].as_i64());
     Ok(voters)
 }
 
-fn ours(list: &str) -> Result<Vec<Value>, VoterError> {
+fn our_parse(list: &str) -> Result<Vec<Value>, VoterError> {
     let voters = parse_initial_controllers(list, &ListenerName::default())?;
     Ok(voters
         .iter()
@@ -159,15 +159,15 @@ fn ours(list: &str) -> Result<Vec<Value>, VoterError> {
 #[test]
 fn voters_are_read_and_recorded_as_kafka_does() {
     let mut comparison = Comparison::new();
-    let mut sound = 0;
+    let mut valid = 0;
     for (number, list) in lists(&mut comparison.random()).iter().enumerate() {
         let release = Release::ALL[number % 2];
-        let right = kafka(release, list);
-        sound += usize::from(right.is_ok());
-        let ours = ours(list).map_err(|error| error.to_string());
-        comparison.equal(format_args!("{release}: {list:?}"), &right, &ours);
+        let expected = kafka_parse(release, list);
+        valid += usize::from(expected.is_ok());
+        let ours = our_parse(list).map_err(|error| error.to_string());
+        comparison.equal(format_args!("{release}: {list:?}"), &expected, &ours);
     }
-    assert!(sound > 200, "only {sound} lists are sound");
+    assert!(valid > 200, "only {valid} lists are sound");
     comparison.end(1600);
 }
 
@@ -176,18 +176,18 @@ fn voters_are_read_and_recorded_as_kafka_does() {
 fn voters_differ_from_kafkas_as_listed() {
     let digit = "\u{663}";
     for release in Release::ALL {
-        for (list, refusal) in [
+        for (list, error) in [
             (format!("{digit}@h:1:{ID}"), VoterError::NodeIdNotANumber),
             (format!("1@h:{digit}:{ID}"), VoterError::PortNotANumber),
         ] {
-            assert!(kafka(release, &list).is_ok(), "{release}: {list}");
-            assert_eq!(ours(&list), Err(refusal), "{list}");
+            assert!(kafka_parse(release, &list).is_ok(), "{release}: {list}");
+            assert_eq!(our_parse(&list), Err(error), "{list}");
         }
         for reserved in ["AAAAAAAAAAAAAAAAAAAAAA", "AAAAAAAAAAAAAAAAAAAAYw"] {
             let list = format!("1@h:1:{reserved}");
-            assert!(kafka(release, &list).is_ok(), "{release}: {list}");
+            assert!(kafka_parse(release, &list).is_ok(), "{release}: {list}");
             let refused = matches!(
-                ours(&list),
+                our_parse(&list),
                 Err(VoterError::Set(VoterSetError::ReservedDirectoryId { .. }))
             );
             assert!(refused, "{list}");
@@ -196,13 +196,13 @@ fn voters_differ_from_kafkas_as_listed() {
         let same = format!("1@h:1:{ID}");
         let message = "Failed to parse directory ID in dynamic voter string.";
         assert_eq!(
-            kafka(release, hyphenated),
+            kafka_parse(release, hyphenated),
             Err(message.to_owned()),
             "{release}"
         );
         assert_eq!(
-            ours(hyphenated).ok(),
-            kafka(release, &same).ok(),
+            our_parse(hyphenated).ok(),
+            kafka_parse(release, &same).ok(),
             "{release}"
         );
     }

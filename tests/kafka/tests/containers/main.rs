@@ -1,4 +1,4 @@
-//! The images in `dist/`, as the init containers of the manifests in `deploy/`, in real crun.
+//! Runs the images in `dist/` as the init containers of the manifests in `deploy/`, in real crun.
 //!
 //! The tests need root and the files of a release. `make check-release PART=containers` runs them.
 #![expect(
@@ -17,7 +17,7 @@ use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::tree::Tree;
 use serde_json::json;
 
-use pod::{Ended, FIRST, Pod};
+use pod::{FIRST, InitOutput, Pod};
 
 const WASM_POD: &str = "wasm-pod.yaml";
 const RELEASE: Release = Release::V4_3_1;
@@ -30,7 +30,7 @@ fn the_native_image_formats_once_and_fails_on_the_disk_of_another_node() {
         let pod = Pod::new(file, None);
         let first = format_twice(&pod);
         assert!(!first.log.contains(NO_MODES), "{first:?}");
-        assert_eq!(refuse_another_node(&pod).code, 3);
+        assert_eq!(init_on_foreign_volume(&pod).code, 3);
     }
 }
 
@@ -40,19 +40,19 @@ fn the_init_image_formats_once_and_fails_on_the_disk_of_another_node() {
     let mut pod = Pod::new(WASM_POD, None);
     let first = format_twice(&pod);
     assert!(first.log.contains(NO_MODES), "{first:?}");
-    let refused = refuse_another_node(&pod);
-    assert_ne!(refused.code, 0, "{refused:?}");
-    assert!(refused.log.contains("The exit code is 3."), "{refused:?}");
+    let output = init_on_foreign_volume(&pod);
+    assert_ne!(output.code, 0, "{output:?}");
+    assert!(output.log.contains("The exit code is 3."), "{output:?}");
 
     // This is the reason for the trap. If crun passes the exit code on one day, the trap can go.
     pod.variables
         .retain(|variable| !variable.starts_with("KRABKA_FORMAT_TRAP="));
-    assert_eq!(refuse_another_node(&pod).code, 0);
+    assert_eq!(init_on_foreign_volume(&pod).code, 0);
 }
 
 #[test]
 #[ignore = "make check-release PART=containers runs it"]
-fn the_init_image_founds_no_second_cluster() {
+fn the_init_image_bootstraps_no_second_cluster() {
     let mut pod = Pod::new(WASM_POD, None);
     pod.set.expire_bootstrap_deadline();
     let waiting = pod.init();
@@ -66,13 +66,13 @@ fn the_init_image_founds_no_second_cluster() {
     assert_eq!(late.code, 0, "{late:?}");
     assert!(late.log.contains("--found-until has passed"), "{late:?}");
     let checkpoint = "__cluster_metadata-0/00000000000000000000-0000000000.checkpoint";
-    let founder = Pod::new(WASM_POD, None);
-    assert_eq!(founder.init().code, 0);
+    let initial_voter = Pod::new(WASM_POD, None);
+    assert_eq!(initial_voter.init().code, 0);
     let records_voter = |pod: &Pod| {
         let tree = Tree::capture(&pod.log_directory());
         String::from_utf8_lossy(tree.bytes(checkpoint).unwrap_or_default()).contains("127.0.0.1")
     };
-    assert!(records_voter(&founder));
+    assert!(records_voter(&initial_voter));
     assert!(!records_voter(&pod));
 }
 
@@ -90,11 +90,11 @@ fn kafka_starts_on_the_volume_of_the_native_image() {
 }
 
 /// Runs the init container on an empty volume, and once more. Returns the first run.
-fn format_twice(pod: &Pod) -> Ended {
+fn format_twice(pod: &Pod) -> InitOutput {
     let first = pod.init();
     assert_eq!(first.code, 0, "{first:?}");
-    let marker = fs::metadata(pod.log_directory().join("meta.properties"));
-    let owner = marker.expect("the volume is formatted").uid();
+    let meta_properties = fs::metadata(pod.log_directory().join("meta.properties"));
+    let owner = meta_properties.expect("the volume is formatted").uid();
     assert_eq!(pod.security()["runAsUser"], owner);
     assert_rerun_changes_nothing(pod);
     first
@@ -106,21 +106,25 @@ fn assert_rerun_changes_nothing(pod: &Pod) {
     assert!(rerun.log.contains("already formatted"), "{rerun:?}");
 }
 
-/// Makes the volume that of node 7, and runs the init container of node 0.
-fn refuse_another_node(pod: &Pod) -> Ended {
-    let marker = pod.log_directory().join("meta.properties");
-    let properties = fs::read_to_string(&marker).expect("the volume is formatted");
-    fs::write(marker, properties.replace("node.id=0", "node.id=7")).expect("it is written");
-    let refused = init_without_change(pod);
-    assert!(refused.log.contains("Stored node id 7"), "{refused:?}");
-    refused
+/// Changes the volume's node id to 7, and runs the init container of node 0.
+fn init_on_foreign_volume(pod: &Pod) -> InitOutput {
+    let meta_properties = pod.log_directory().join("meta.properties");
+    let properties = fs::read_to_string(&meta_properties).expect("the volume is formatted");
+    fs::write(
+        meta_properties,
+        properties.replace("node.id=0", "node.id=7"),
+    )
+    .expect("it is written");
+    let output = init_without_change(pod);
+    assert!(output.log.contains("Stored node id 7"), "{output:?}");
+    output
 }
 
-fn init_without_change(pod: &Pod) -> Ended {
+fn init_without_change(pod: &Pod) -> InitOutput {
     let before = Tree::capture(&pod.log_directory());
-    let ended = pod.init();
+    let output = pod.init();
     assert_eq!(before.differences(&Tree::capture(&pod.log_directory())), "");
-    ended
+    output
 }
 
 /// Starts the node from Kafka's jars, and logs in as the user of the manifest's Secret.

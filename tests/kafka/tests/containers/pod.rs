@@ -26,9 +26,9 @@ pub(crate) struct Pod {
     bundle: TempDir,
 }
 
-/// An init container that has ended.
+/// The result of an init container.
 #[derive(Debug)]
-pub(crate) struct Ended {
+pub(crate) struct InitOutput {
     /// The exit code of crun, from which Kubernetes decides whether the pod starts.
     pub(crate) code: i32,
     /// Both streams, as in `kubectl logs`.
@@ -63,7 +63,7 @@ impl Pod {
     }
 
     /// Runs the init container. Asserts that it stays within its memory limit.
-    pub(crate) fn init(&self) -> Ended {
+    pub(crate) fn init(&self) -> InitOutput {
         let bundle = self.bundle.path();
         fs::write(bundle.join("config.json"), self.config().to_string()).expect("it is written");
         let peak = bundle.join("peak");
@@ -75,7 +75,7 @@ impl Pod {
             .output()
             .expect("GNU time is installed");
         self.assert_within_limit(&fs::read_to_string(peak).expect("time wrote it"));
-        Ended {
+        InitOutput {
             code: output.status.code().expect("time exits"),
             log: String::from_utf8_lossy(&[output.stdout, output.stderr].concat()).into_owned(),
         }

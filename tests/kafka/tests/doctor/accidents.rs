@@ -1,6 +1,6 @@
 //! Counts the records that real nodes serve after the remedies for `tests/data/accidents`.
 //!
-//! `ACCIDENTS='root- cron-'` chooses the rows whose names begin so. `KRABKA_FORMAT_SEED` and
+//! `ACCIDENTS='root- cron-'` chooses the rows with these name prefixes. `KRABKA_FORMAT_SEED` and
 //! `KRABKA_FORMAT_ACCIDENTS` choose the random ones, as in `tests/tests/repair/accidents`.
 
 use std::env;
@@ -30,12 +30,12 @@ const RESTARTED: [(&str, &str); 6] = [
     ),
 ];
 
-/// Asserts what holds for any accident, and that `more` finds no fault.
-fn assert_sound(all: &[Recovery], more: fn(&Recovery) -> Vec<String>) {
+/// Asserts the properties that hold for every accident, and those of `extra_check`.
+fn assert_no_violations(all: &[Recovery], extra_check: fn(&Recovery) -> Vec<String>) {
     let mut failed = Vec::new();
-    for one in all {
-        let mut faults = [one.harms(), more(one)].concat();
-        let others = one.judgement.faults.iter().filter(|fault| {
+    for trial in all {
+        let mut faults = [trial.harms(), extra_check(trial)].concat();
+        let others = trial.outcome.faults.iter().filter(|fault| {
             matches!(
                 fault.property,
                 Property::ServedOrNamed | Property::CommandsWork
@@ -43,49 +43,50 @@ fn assert_sound(all: &[Recovery], more: fn(&Recovery) -> Vec<String>) {
         });
         faults.extend(others.map(ToString::to_string));
         if !faults.is_empty() {
-            println!("\n{}# {}", one.row.accident, faults.join("\n# "));
-            failed.push(&one.row.accident.name);
+            println!("\n{}# {}", trial.row.accident, faults.join("\n# "));
+            failed.push(&trial.row.accident.name);
         }
     }
-    let count = |has: fn(&Recovery) -> bool| all.iter().filter(|one| has(one)).count();
+    let count = |has: fn(&Recovery) -> bool| all.iter().filter(|trial| has(trial)).count();
     println!(
         "{} accidents: {} serve all records in the end, {} harmed, {} failed",
         all.len(),
-        count(|one| one.after.verdict() == Verdict::Starts),
-        count(|one| !one.harms().is_empty()),
+        count(|trial| trial.after.verdict() == Verdict::Starts),
+        count(|trial| !trial.harms().is_empty()),
         failed.len()
     );
     assert!(failed.is_empty(), "{failed:?}");
 }
 
-fn uncured(one: &Recovery) -> Vec<String> {
-    let faults = one
-        .judgement
+fn recovery_failures(trial: &Recovery) -> Vec<String> {
+    let faults = trial
+        .outcome
         .faults
         .iter()
         .filter(|fault| fault.property == Property::Cured);
     let mut faults: Vec<String> = faults.map(ToString::to_string).collect();
-    let is_due = one.row.must_recover(&one.judgement) && one.after.verdict() != Verdict::Starts;
-    if is_due || one.is_silent() {
+    let is_unrecovered =
+        trial.row.must_recover(&trial.outcome) && trial.after.verdict() != Verdict::Starts;
+    if is_unrecovered || trial.is_undetected() {
         faults.push(format!(
             "doctor says {}, the node {}",
-            one.judgement.followed.last, one.after
+            trial.outcome.followed.last, trial.after
         ));
     }
     faults
 }
 
-fn unlike_the_model(one: &Recovery) -> Vec<String> {
+fn model_mismatches(trial: &Recovery) -> Vec<String> {
     let moments = [
         (
             "before",
-            one.before.as_ref().unwrap(),
-            &one.judgement.before,
+            trial.before.as_ref().unwrap(),
+            &trial.outcome.before,
         ),
-        ("after", &one.after, &one.judgement.after),
+        ("after", &trial.after, &trial.outcome.after),
     ];
-    let differences = moments.into_iter().filter_map(|(moment, census, survey)| {
-        let difference = census.difference(one.row.accident.ledger(), &survey.service)?;
+    let differences = moments.into_iter().filter_map(|(moment, records, survey)| {
+        let difference = records.difference(trial.row.accident.ledger(), &survey.service)?;
         Some(format!("{moment} the remedies, {difference}"))
     });
     differences.collect()
@@ -96,15 +97,15 @@ fn a_stray_partition_comes_back_without_its_aborted_records() {
     let mut rows = Row::measured();
     rows.retain(|row| row.accident.name == "stray-after-start");
     assert_eq!(rows.len(), 1);
-    assert_sound(&Recovery::all(rows, Moment::AtOnce), uncured);
+    assert_no_violations(&Recovery::run_all(rows, Moment::AtOnce), recovery_failures);
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
-fn every_row_is_cured_if_its_records_are_there() {
-    assert_sound(
-        &Recovery::all(Row::selected(Row::measured()), Moment::AtOnce),
-        uncured,
+fn every_accident_is_repaired_if_its_records_survive() {
+    assert_no_violations(
+        &Recovery::run_all(Row::selected(Row::measured()), Moment::AtOnce),
+        recovery_failures,
     );
 }
 
@@ -119,9 +120,9 @@ fn records_come_back_after_a_restart() {
         },
         records: None,
     });
-    assert_sound(
-        &Recovery::all(Row::selected(rows.into()), Moment::AfterAStart),
-        uncured,
+    assert_no_violations(
+        &Recovery::run_all(Row::selected(rows.into()), Moment::AfterAStart),
+        recovery_failures,
     );
 }
 
@@ -135,8 +136,8 @@ fn nodes_agree_with_the_model_on_random_accidents() {
         accident: Accident::random(seed.wrapping_add(index), Disk::empty().path()),
         records: None,
     });
-    assert_sound(
-        &Recovery::all(Row::selected(rows.collect()), Moment::AtOnce),
-        unlike_the_model,
+    assert_no_violations(
+        &Recovery::run_all(Row::selected(rows.collect()), Moment::AtOnce),
+        model_mismatches,
     );
 }

@@ -32,7 +32,7 @@ const HEADER: &str = "\
 | `fails` where it starts | foretold lines logged | remedies that worked | of these, it starts |
 |---|---|---|---|---|---|---|---|---|---|";
 
-fn waits_for_a_limit(state: &State) -> bool {
+fn waits_for_timeout(state: &State) -> bool {
     [log::NEVER_READY, log::UNREGISTERED]
         .iter()
         .any(|line| state.fatal_line.contains(line))
@@ -40,19 +40,19 @@ fn waits_for_a_limit(state: &State) -> bool {
 
 fn compare(release: Release, states: &[State]) -> Vec<Comparison> {
     let remedies = env::var("REMEDIES").as_deref() != Ok("no");
-    // The other judges work while these rows wait. At the end, they would be idle.
+    // Start the slow rows first, so that the other workers are busy while these wait.
     let mut states = states.to_vec();
-    states.sort_by_key(|state| !waits_for_a_limit(state));
-    let mut all = workers::each(release, &states, |judge, state| {
-        Comparison::of(judge, release, state, remedies)
+    states.sort_by_key(|state| !waits_for_timeout(state));
+    let mut all = workers::map(release, &states, |runner, state| {
+        Comparison::measure(runner, release, state, remedies)
     });
-    all.sort_by_key(|one| one.table);
+    all.sort_by_key(|case| case.table);
     println!("{HEADER}");
-    for table in all.chunk_by(|one, next| one.table == next.table) {
+    for table in all.chunk_by(|case, next| case.table == next.table) {
         println!("{}", row(release, table[0].table, table));
     }
     println!("{}", row(release, "all", &all));
-    let untried = all.iter().filter(|one| one.remedy == Remedy::Untried);
+    let untried = all.iter().filter(|case| case.remedy == Remedy::Untried);
     if !remedies {
         println!("{} remedies were NOT tried", untried.count());
     }
@@ -60,54 +60,58 @@ fn compare(release: Release, states: &[State]) -> Vec<Comparison> {
 }
 
 fn row(release: Release, name: &str, all: &[Comparison]) -> String {
-    let count = |has: fn(&Comparison) -> bool| all.iter().filter(|one| has(one)).count();
+    let count = |has: fn(&Comparison) -> bool| all.iter().filter(|case| has(case)).count();
     format!(
         "| {release} | {name} | {} | {} | {} | {} | {} | {} of {} | {} of {} | {} |",
         all.len(),
         count(Comparison::is_equal),
-        count(|one| one.plain == Some(one.node)),
-        count(|one| one.is(Starts, Fails)),
-        count(|one| one.is(Fails, Starts)),
-        count(|one| one.logged == Some(true)),
-        count(|one| one.logged.is_some()),
-        count(|one| matches!(one.remedy, Remedy::Worked(_))),
-        count(|one| matches!(one.remedy, Remedy::Worked(_) | Remedy::Failed)),
-        count(|one| one.remedy == Remedy::Worked(Starts)),
+        count(|case| case.plain == Some(case.node)),
+        count(|case| case.has_verdicts(Starts, Fails)),
+        count(|case| case.has_verdicts(Fails, Starts)),
+        count(|case| case.logged == Some(true)),
+        count(|case| case.logged.is_some()),
+        count(|case| matches!(case.remedy, Remedy::Worked(_))),
+        count(|case| matches!(case.remedy, Remedy::Worked(_) | Remedy::Failed)),
+        count(|case| case.remedy == Remedy::Worked(Starts)),
     )
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
-fn one_state_of_each_kind() {
+fn predicts_one_state_of_each_kind() {
     let all = compare(Release::V4_3_1, &SAMPLE.map(table::named));
-    assert!(all.iter().all(|one| one.is_equal() && one.is_sound()));
+    assert!(
+        all.iter()
+            .all(|case| case.is_equal() && case.has_correct_advice())
+    );
 }
 
 /// Compares the states that `STATES` lists, or else all. `REMEDIES=no` leaves the remedies out.
-fn every_state(release: Release) {
-    let kept = KeptLogs::new(&format!("disks-{release}"));
+fn assert_predicts_every_state(release: Release) {
+    let logs = KeptLogs::new(&format!("disks-{release}"));
     let all = compare(release, &table::chosen().unwrap_or_else(table::all));
-    let is_opposite = |one: &Comparison| one.is(Starts, Fails) || one.is(Fails, Starts);
+    let is_opposite =
+        |case: &Comparison| case.has_verdicts(Starts, Fails) || case.has_verdicts(Fails, Starts);
     assert!(!all.iter().any(is_opposite), "a verdict is the opposite");
-    let shown = all.iter().filter(|one| one.is_shown);
-    let equal = shown.clone().filter(|one| one.is_equal()).count();
+    let predictable = all.iter().filter(|case| case.is_predictable);
+    let equal = predictable.clone().filter(|case| case.is_equal()).count();
     assert!(
-        equal * 100 >= shown.count() * 98,
+        equal * 100 >= predictable.count() * 98,
         "under 98 per cent are equal"
     );
-    let is_sound = all.iter().all(Comparison::is_sound);
-    assert!(is_sound, "a foretold line or a remedy is wrong");
-    kept.score().assert_acceptable();
+    let has_correct_advice = all.iter().all(Comparison::has_correct_advice);
+    assert!(has_correct_advice, "a foretold line or a remedy is wrong");
+    logs.score().assert_acceptable();
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
-fn every_state_on_4_3_1() {
-    every_state(Release::V4_3_1);
+fn predicts_every_state_on_4_3_1() {
+    assert_predicts_every_state(Release::V4_3_1);
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
-fn every_state_on_4_4_0() {
-    every_state(Release::V4_4_0);
+fn predicts_every_state_on_4_4_0() {
+    assert_predicts_every_state(Release::V4_4_0);
 }

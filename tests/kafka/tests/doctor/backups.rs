@@ -1,13 +1,13 @@
 //! Counts the kept and the resurrected records that real nodes serve for `tests/data/backups`.
 //!
-//! `ACCIDENTS='aged- root-'` chooses the rows whose names begin so.
+//! `ACCIDENTS='aged- root-'` chooses the rows with these name prefixes.
 
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::accidents::{BackupCase, ExpectedRecovery};
 
 use crate::node_runner::NodeRunner;
-use crate::recovery::Scene;
-use crate::served_records::Census;
+use crate::recovery::DamagedDisk;
+use crate::served_records::ServedRecords;
 use crate::workers;
 
 /// The result of a case. The numbers count records.
@@ -21,15 +21,15 @@ struct Score {
     resurrected: usize,
     used_flag: bool,
     is_harmed: bool,
-    /// The differences from the right answer.
+    /// The differences from the expected result.
     faults: Vec<String>,
 }
 
 impl Score {
-    fn of(judge: &mut NodeRunner, case: &BackupCase) -> Self {
+    fn measure(runner: &mut NodeRunner, case: &BackupCase) -> Self {
         let row = &case.row;
-        let scene = Scene::of(judge, row);
-        let operator = case.operator(judge.operator(&scene.disk));
+        let damaged = DamagedDisk::new(runner, row);
+        let operator = case.operator(runner.operator(&damaged.disk));
         let mut score = Self {
             faults: case.check_diagnosis(&operator.run_doctor()),
             ..Self::default()
@@ -41,20 +41,20 @@ impl Score {
             );
             return score;
         }
-        let judgement = case.run_remedies(&operator);
-        score.faults.extend(case.check_recovery(&judgement));
-        let after = scene.census(judge, row);
+        let outcome = case.run_remedies(&operator);
+        score.faults.extend(case.check_recovery(&outcome));
+        let after = damaged.read_records(runner, row);
         score.served = after.served.len();
         score.missing = after.missing.len();
-        score.used_flag = judgement.used_flag;
+        score.used_flag = outcome.used_flag;
         let has_extra = !after.extra().is_empty();
         // Only an imperfect result raises the question whether the remedies are to blame.
-        if judgement.followed.rounds == 0 {
+        if outcome.followed.rounds == 0 {
             score.compare_with_table(case, &after);
         } else if case.records.as_deref() == Some("fails") {
             score.resurrected = after.extra().len();
         } else if has_extra || score.missing > 0 {
-            let before = Scene::of(judge, row).census(judge, row);
+            let before = DamagedDisk::new(runner, row).read_records(runner, row);
             score.compare_with_table(case, &before);
             score.lost = before.served.difference(&after.served).count();
             score.resurrected = after.extra().difference(&before.extra()).count();
@@ -62,7 +62,7 @@ impl Score {
         // The consumer compares offsets. The model also sees a foreign record at a known offset.
         score.is_harmed = score.lost > 0
             || score.resurrected > 0 && !score.used_flag
-            || judgement
+            || outcome
                 .faults
                 .iter()
                 .any(|fault| fault.property.violation_is_harmful());
@@ -76,13 +76,13 @@ impl Score {
             "{} ({:?}): {}; {score:?}",
             row.accident.name,
             case.expected,
-            figures(&after)
+            table_cell(&after)
         );
         score
     }
 
-    fn compare_with_table(&mut self, case: &BackupCase, untreated: &Census) {
-        let measured = figures(untreated);
+    fn compare_with_table(&mut self, case: &BackupCase, unrepaired: &ServedRecords) {
+        let measured = table_cell(unrepaired);
         if let Some(recorded) = &case.records
             && *recorded != measured
         {
@@ -91,35 +91,35 @@ impl Score {
         }
     }
 
-    fn is_right(&self) -> bool {
+    fn is_correct(&self) -> bool {
         !self.is_harmed && self.faults.is_empty()
     }
 }
 
-/// Words a census as the tables do.
-fn figures(census: &Census) -> String {
-    match census.stop {
+/// Formats the counts as the tables do: `fails`, or `SERVED+EXTRA`.
+fn table_cell(records: &ServedRecords) -> String {
+    match records.stop {
         Some(_) => "fails".into(),
-        None => format!("{}+{}", census.served.len(), census.extra().len()),
+        None => format!("{}+{}", records.served.len(), records.extra().len()),
     }
 }
 
 fn scores(table: &str) -> Vec<Score> {
     let mut cases = BackupCase::selected(table);
-    // A judge stays the other user, so the rows of root come last.
+    // A runner cannot switch back to root, so the rows that change its user come last.
     cases.sort_by_key(|case| case.row.needs_root());
-    let all = workers::each(Release::V4_3_1, &cases, |judge, case| {
+    let all = workers::map(Release::V4_3_1, &cases, |runner, case| {
         if case.row.needs_root() {
-            judge.become_user();
+            runner.become_user();
         }
-        Score::of(judge, case)
+        Score::measure(runner, case)
     });
     let sum = |number: fn(&Score) -> usize| all.iter().map(number).sum::<usize>();
     println!(
         "{} cases: {} right, {} with the flag, {} harmed; records: {} served, {} missing, \
          {} lost by a remedy, {} resurrected without the flag and {} with it",
         all.len(),
-        sum(|score| score.is_right().into()),
+        sum(|score| score.is_correct().into()),
         sum(|score| score.used_flag.into()),
         sum(|score| score.is_harmed.into()),
         sum(|score| score.served),
@@ -141,8 +141,8 @@ fn scores(table: &str) -> Vec<Score> {
 
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
-fn measured_cases_have_their_answers() {
-    assert!(scores("states").iter().all(Score::is_right));
+fn measured_cases_recover_as_expected() {
+    assert!(scores("states").iter().all(Score::is_correct));
 }
 
 #[test]

@@ -18,7 +18,7 @@ const RELEASE: Release = Release::V4_3_1;
 pub(crate) const CLUSTER_ID: &str = "gTBb85_WRXu6oQgq-brTQw";
 
 /// Writes the settings of a node in a static quorum. The rest is as on the disk `base`.
-pub(crate) fn configure(home: &Path, id: u32, roles: &str, voters: &[u32]) {
+pub(crate) fn configure(node_dir: &Path, id: u32, roles: &str, voters: &[u32]) {
     let address = |id: u32, port: u32| format!("127.0.0.1:{}", port + 100 * id);
     let mut listeners = Vec::new();
     for (role, name, port) in [
@@ -47,19 +47,24 @@ pub(crate) fn configure(home: &Path, id: u32, roles: &str, voters: &[u32]) {
     ] {
         node.insert(key.to_owned(), value.to_owned());
     }
-    format(RELEASE, home, &node, &[]);
+    format(RELEASE, node_dir, &node, &[]);
 }
 
-/// Writes `server.properties` into `home`, and runs `kafka-storage format` there.
-pub(crate) fn format(release: Release, home: &Path, node: &Properties, flags: &[&str]) {
+/// Writes `server.properties` into `node_dir`, and runs `kafka-storage format` there.
+pub(crate) fn format(release: Release, node_dir: &Path, node: &Properties, flags: &[&str]) {
     let lines: Vec<String> = node
         .iter()
         .map(|(key, value)| format!("{key}={value}\n"))
         .collect();
-    fs::create_dir_all(home).unwrap();
-    fs::write(home.join("server.properties"), lines.concat()).unwrap();
+    fs::create_dir_all(node_dir).unwrap();
+    fs::write(node_dir.join("server.properties"), lines.concat()).unwrap();
     let arguments = ["format", "-c", "server.properties", "-t", CLUSTER_ID];
-    tool::succeed(release, home, tool::STORAGE, &[&arguments, flags].concat());
+    tool::succeed(
+        release,
+        node_dir,
+        tool::STORAGE,
+        &[&arguments, flags].concat(),
+    );
 }
 
 /// Runs the nodes, and writes the records. The first node stops before the others.
@@ -126,8 +131,13 @@ fn write_broker_and_controller() {
 #[ignore = "changes tests/data/node-states"]
 fn write_replicated() {
     let disk = Disk::empty();
-    for (id, home) in [(1, "."), (2, "peers/2"), (3, "peers/3")] {
-        configure(&disk.path().join(home), id, "broker,controller", &[1, 2, 3]);
+    for (id, node_dir) in [(1, "."), (2, "peers/2"), (3, "peers/3")] {
+        configure(
+            &disk.path().join(node_dir),
+            id,
+            "broker,controller",
+            &[1, 2, 3],
+        );
     }
     fill(&disk, &[1, 2, 3]);
     pack(&disk, "replicated");

@@ -20,14 +20,14 @@ pub(crate) struct Comparison {
     pub(crate) deep: Option<Verdict>,
     /// The verdict without flags.
     pub(crate) plain: Option<Verdict>,
-    /// Whether the node logged a foretold line, if the verdict is right and foretells one.
+    /// Whether the node logged a predicted line, if the verdict is correct and predicts one.
     pub(crate) logged: Option<bool>,
     pub(crate) remedy: Remedy,
-    /// False if the disk is known not to show what the node does.
-    pub(crate) is_shown: bool,
+    /// False if the node's behaviour is known to be unpredictable from its disk.
+    pub(crate) is_predictable: bool,
 }
 
-/// What the printed commands did.
+/// The result of running the printed commands.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Remedy {
     /// There is no command.
@@ -41,24 +41,24 @@ pub(crate) enum Remedy {
 
 impl Comparison {
     /// Prints each disagreement at once.
-    pub(crate) fn of(
-        judge: &mut NodeRunner,
+    pub(crate) fn measure(
+        runner: &mut NodeRunner,
         release: Release,
         state: &State,
         remedies: bool,
     ) -> Self {
         let disagree = |what: String| println!("disagreement: {release} {state}: {what}");
-        let disk = Disk::of(state);
+        let disk = Disk::in_state(state);
         let report = Report::deep(&disk);
-        let plain = Report::ask(&disk, &[]);
-        let node = judge.trial(&disk);
-        // A row has a command, and no code. The disk shows what it has planted.
-        let planted = if node.verdict == Verdict::Fails {
+        let plain = Report::run(&disk, &[]);
+        let node = runner.trial(&disk);
+        // The table has no finding codes, so the expected causes come from the report on the disk.
+        let causes = if node.verdict == Verdict::Fails {
             report.codes()
         } else {
             vec![HEALTHY]
         };
-        KeptLogs::open(&format!("disks-{release}")).keep(&state.to_string(), &planted, &node.log);
+        KeptLogs::open(&format!("disks-{release}")).keep(&state.to_string(), &causes, &node.log);
         if let Some(recorded) = state.node.filter(|recorded| *recorded != node.verdict) {
             disagree(format!("the table has {recorded}, the node {node}"));
         }
@@ -66,19 +66,21 @@ impl Comparison {
         if !is_equal {
             disagree(format!("doctor says {report}, the node {node}"));
         }
-        let foretold = report.foretold();
+        let predicted = report.predicted_lines();
         let root = format!("{}/", disk.path().display());
         let is_logged = |line: &&str| log::has(&node.log, &line.replace(&root, ""));
-        let logged = (is_equal && !foretold.is_empty()).then(|| foretold.iter().any(is_logged));
+        let logged = (is_equal && !predicted.is_empty()).then(|| predicted.iter().any(is_logged));
         if logged == Some(false) {
-            disagree(format!("the log has none of {foretold:?}, the node {node}"));
+            disagree(format!(
+                "the log has none of {predicted:?}, the node {node}"
+            ));
         }
         let remedy = match (report.commands().is_empty(), remedies) {
             (true, _) => Remedy::None,
             (false, false) => Remedy::Untried,
-            (false, true) => remedied(judge, release, state, &node).map_or_else(
-                |why| {
-                    disagree(format!("after the remedy for {report}: {why}"));
+            (false, true) => try_remedy(runner, release, state, &node).map_or_else(
+                |reason| {
+                    disagree(format!("after the remedy for {report}: {reason}"));
                     Remedy::Failed
                 },
                 Remedy::Worked,
@@ -90,7 +92,7 @@ impl Comparison {
             deep: report.verdict(),
             plain: plain.verdict(),
             logged,
-            is_shown: verdict_exceptions::verdict(state.table, &state.name).is_none(),
+            is_predictable: verdict_exceptions::verdict(state.table, &state.name).is_none(),
             remedy,
         }
     }
@@ -99,13 +101,13 @@ impl Comparison {
         self.deep == Some(self.node)
     }
 
-    /// Returns whether `doctor` says `said` where the node does `done`.
-    pub(crate) fn is(&self, said: Verdict, done: Verdict) -> bool {
-        self.deep == Some(said) && self.node == done
+    /// Returns whether `doctor` has the verdict `predicted`, and the node the verdict `actual`.
+    pub(crate) fn has_verdicts(&self, predicted: Verdict, actual: Verdict) -> bool {
+        self.deep == Some(predicted) && self.node == actual
     }
 
-    /// Returns whether the foretold line and the remedy were right, as far as there are any.
-    pub(crate) fn is_sound(&self) -> bool {
+    /// Returns whether the predicted line and the remedy are correct, if there are any.
+    pub(crate) fn has_correct_advice(&self) -> bool {
         self.logged != Some(false) && self.remedy != Remedy::Failed
     }
 }
@@ -131,23 +133,23 @@ fn loss(before: &Survey, disk: &Disk) -> Option<Violation> {
 }
 
 /// Returns what the node does after the remedy, or else what is wrong with the remedy.
-fn remedied(
-    judge: &mut NodeRunner,
+fn try_remedy(
+    runner: &mut NodeRunner,
     release: Release,
     state: &State,
     before: &Outcome,
 ) -> Result<Verdict, String> {
-    let disk = Disk::of(state);
+    let disk = Disk::in_state(state);
     // The other disks have peers, which the model of a sole node does not know.
     let survey = (state.disk == "base").then(|| survey(&disk));
     let report = remedy::apply(&disk)?;
     let loss = survey.and_then(|before| loss(&before, &disk));
-    let after = judge.trial(&disk);
+    let after = runner.trial(&disk);
     if report.verdict() != Some(after.verdict) {
-        // A trial counts once, so only these logs can show why it went that way.
-        let kept = KeptLogs::open(&format!("remedies-{release}"));
-        kept.keep(&state.to_string(), &["node"], &after.log);
-        kept.keep(&state.to_string(), &["peers"], &after.log_of_peers);
+        // A trial is never retried, so keep the logs that explain its result.
+        let kept_logs = KeptLogs::open(&format!("remedies-{release}"));
+        kept_logs.keep(&state.to_string(), &["node"], &after.log);
+        kept_logs.keep(&state.to_string(), &["peers"], &after.peer_log);
     }
     if let Some(loss) = loss.filter(|_| after.read < PARTITIONS.len() * RECORDS) {
         return Err(format!("the node {after}, and {loss}"));
@@ -157,12 +159,12 @@ fn remedied(
             "the node {after}, which is worse: before, it {before}"
         ));
     }
-    // A trial shows one thing that the other replicas can do, and the disk cannot say which.
+    // The result depends on the other replicas, which this disk does not show.
     let depends_on_peers = state.table == "replicated" && report.is_unknown_for("cut-at-start");
-    // Nor can it say what the metadata records were that the damage has taken.
-    let is_not_shown =
+    // Nor does the disk show which metadata records the damage has destroyed.
+    let is_unpredictable =
         report.is_unknown_for("metadata-log-cut") && after.verdict == Verdict::Starts;
-    if report.verdict() != Some(after.verdict) && !depends_on_peers && !is_not_shown {
+    if report.verdict() != Some(after.verdict) && !depends_on_peers && !is_unpredictable {
         return Err(format!("doctor says {report}, the node {after}"));
     }
     Ok(after.verdict)

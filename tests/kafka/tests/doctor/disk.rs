@@ -1,6 +1,6 @@
 //! An unpacked disk, with the settings of its nodes.
 //!
-//! `server.properties` is for the node under judgement. The healthy nodes that it needs are in
+//! `server.properties` is for the node under test. The healthy nodes that it needs are in
 //! `peers/ID`, each with a `server.properties` too.
 
 use std::collections::BTreeMap;
@@ -19,7 +19,7 @@ const LOOPBACK: &str = "127.0.0.1:";
 
 /// Settings with which a node does in its first second what it otherwise does in its first
 /// minutes, and stops without waiting for other nodes.
-const HASTE: [(&str, &str); 7] = [
+const SHORT_INTERVALS: [(&str, &str); 7] = [
     ("log.initial.task.delay.ms", "100"),
     ("log.flush.offset.checkpoint.interval.ms", "300"),
     ("log.flush.start.offset.checkpoint.interval.ms", "300"),
@@ -39,7 +39,7 @@ impl Disk {
     }
 
     /// Unpacks the disk of a state, and runs its command.
-    pub(crate) fn of(state: &State) -> Self {
+    pub(crate) fn in_state(state: &State) -> Self {
         let disk = Self::unpacked(state.disk);
         golden::shell(&state.command, disk.path());
         disk
@@ -55,41 +55,41 @@ impl Disk {
         self.0.path()
     }
 
-    /// Returns the settings of the node under judgement, as they are in the file.
+    /// Returns the settings of the node under test, as they are in the file.
     pub(crate) fn properties(&self) -> Properties {
         properties(self.path())
     }
 
-    /// Returns the settings for a start, with free ports and absolute paths. The first are those
-    /// of the node under judgement.
+    /// Returns the settings for a start, with free ports and absolute paths. The first are those of
+    /// the node under test.
     pub(crate) fn nodes(&self) -> Vec<Properties> {
-        let mut homes = vec![self.path().to_owned()];
-        homes.extend(entries(&self.path().join("peers")));
+        let mut node_dirs = vec![self.path().to_owned()];
+        node_dirs.extend(entries(&self.path().join("peers")));
         let mut ports = BTreeMap::new();
-        let settings = |home: &PathBuf| {
-            let mut node = properties(home);
+        let settings = |node_dir: &PathBuf| {
+            let mut node = properties(node_dir);
             for value in node.values_mut() {
                 *value = with_free_ports(value, &mut ports);
             }
             for key in ["log.dirs", "metadata.log.dir"] {
                 if let Some(value) = node.get_mut(key) {
-                    let absolute = |name| home.join(name).display().to_string();
+                    let absolute = |name| node_dir.join(name).display().to_string();
                     *value = value.split(',').map(absolute).collect::<Vec<_>>().join(",");
                 }
             }
-            node.extend(HASTE.map(|(key, value)| (key.to_owned(), value.to_owned())));
+            node.extend(SHORT_INTERVALS.map(|(key, value)| (key.to_owned(), value.to_owned())));
             node
         };
-        homes.iter().map(settings).collect()
+        node_dirs.iter().map(settings).collect()
     }
 
     /// Returns the relative paths of all files and directories, sorted. Links are not followed.
     pub(crate) fn paths(&self) -> Vec<String> {
         let mut paths = Vec::new();
-        let mut open = entries(self.path());
-        while let Some(path) = open.pop() {
+        let mut pending = entries(self.path());
+        while let Some(path) = pending.pop() {
             if !path.is_symlink() {
-                open.extend(entries(&path));
+                pending.extend(entries(&path));
             }
             let relative = path.strip_prefix(self.path()).unwrap();
             paths.push(relative.display().to_string());
@@ -106,8 +106,8 @@ pub(crate) fn client_port(node: &Properties) -> Option<u16> {
     listener.rsplit(':').next()?.parse().ok()
 }
 
-fn properties(home: &Path) -> Properties {
-    let text = fs::read_to_string(home.join("server.properties")).unwrap();
+fn properties(node_dir: &Path) -> Properties {
+    let text = fs::read_to_string(node_dir.join("server.properties")).unwrap();
     let pairs = text.lines().filter_map(|line| line.split_once('='));
     let owned = |(key, value): (&str, &str)| (key.to_owned(), value.to_owned());
     pairs.map(owned).collect()

@@ -19,14 +19,14 @@ fn a_node_with_another_cluster_id_joins_after_a_new_format() {
         "sed -i 's/^cluster.id=..../cluster.id=abcd/' d?/meta.properties",
         disk.path(),
     );
-    let mut both = Host::new(Release::V4_3_1, &disk.path().join("first.log"));
+    let mut host = Host::new(Release::V4_3_1, &disk.path().join("first.log"));
     for node in disk.nodes() {
-        both.start(&node);
+        host.start(&node);
     }
     until("a refused vote", || {
-        both.log().contains("INCONSISTENT_CLUSTER_ID").then_some(())
+        host.log().contains("INCONSISTENT_CLUSTER_ID").then_some(())
     });
-    both.kill();
+    host.kill();
 
     let steps = format!(
         "krabka-format quorum peers/2/d1 d1 d2 >answers || true
@@ -38,7 +38,7 @@ fn a_node_with_another_cluster_id_joins_after_a_new_format() {
          krabka-format kafka-storage format --kafka-version 4.3.1 -c server.properties -t {CLUSTER_ID}"
     );
     remedy::run(&disk, &steps).unwrap();
-    let mut judge = NodeRunner::new(Release::V4_3_1);
-    judge.start(&disk);
-    judge.assert_ready();
+    let mut runner = NodeRunner::new(Release::V4_3_1);
+    runner.start(&disk);
+    runner.assert_ready();
 }

@@ -1,4 +1,4 @@
-//! A node on a file system without free blocks or inodes. The test mounts one, so it needs root.
+//! Tests `doctor` on a file system without free blocks or inodes. Mounting one needs root.
 
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::golden::shell;
@@ -12,7 +12,7 @@ use crate::table::Verdict;
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
 fn only_a_full_metadata_disk_is_sure_to_stop_a_node() {
-    let mut judge = NodeRunner::new(Release::V4_3_1);
+    let mut runner = NodeRunner::new(Release::V4_3_1);
     let blocks = "cat /dev/zero > filler";
     let inodes = "seq 200 | xargs touch";
     for (name, expected) in [("d1", Some(Verdict::Fails)), ("d2", None)] {
@@ -24,12 +24,13 @@ fn only_a_full_metadata_disk_is_sure_to_stop_a_node() {
             );
             shell(&command, disk.path());
             let report = Report::deep(&disk);
-            let node = judge.trial(&disk);
+            let node = runner.trial(&disk);
             shell(&format!("umount --lazy {name}"), disk.path());
             println!("{name}, {fill}: {node}");
             assert_eq!(report.verdict(), expected, "{report}");
             let is_logged = |line: &&str| log::has(&node.log, line);
-            let stops = node.verdict == Verdict::Fails && report.foretold().iter().any(is_logged);
+            let stops =
+                node.verdict == Verdict::Fails && report.predicted_lines().iter().any(is_logged);
             assert_eq!(stops, expected.is_some(), "{report}: {node}");
         }
     }

@@ -1,4 +1,4 @@
-//! `doctor` raises no alarm on healthy nodes.
+//! Tests that `doctor` raises no alarm on healthy nodes.
 
 use std::fs;
 
@@ -15,7 +15,7 @@ use crate::table::Verdict;
 const KILLS: usize = 4;
 
 /// Settings with which a node cleans, deletes and takes snapshots within seconds.
-const BUSY: [(&str, &str); 10] = [
+const FAST_CLEANUP: [(&str, &str); 10] = [
     ("log.cleaner.backoff.ms", "200"),
     ("log.retention.check.interval.ms", "500"),
     ("log.segment.delete.delay.ms", "3000"),
@@ -29,9 +29,9 @@ const BUSY: [(&str, &str); 10] = [
 ];
 
 /// Returns the number of alarms, with and without `--deep`.
-fn alarms(disk: &Disk, moment: &str) -> usize {
+fn count_alarms(disk: &Disk, moment: &str) -> usize {
     let is_alarm = |flags: &&[&str]| {
-        let report = Report::ask(disk, flags);
+        let report = Report::run(disk, flags);
         let is_alarm = report.verdict() != Some(Verdict::Starts);
         let word = if is_alarm { "disagreement" } else { "healthy" };
         println!("{word}: {moment}: doctor {flags:?} says {report}");
@@ -60,71 +60,71 @@ fn has_compacted(disk: &Disk) -> bool {
 }
 
 /// Each start shows that the disk of the kill before it was healthy.
-fn no_alarm_under_load(release: Release) {
+fn assert_no_alarm_under_load(release: Release) {
     let disk = Disk::empty();
     let mut settings = Disk::unpacked("base").properties();
-    settings.extend(BUSY.map(|(key, value)| (key.to_owned(), value.to_owned())));
+    settings.extend(FAST_CLEANUP.map(|(key, value)| (key.to_owned(), value.to_owned())));
     settings.remove("initial.broker.registration.timeout.ms");
     bases::format(release, disk.path(), &settings, &["--standalone"]);
     let mut node = disk.nodes().remove(0);
     node.remove("controlled.shutdown.enable");
-    let mut judge = NodeRunner::new(release);
+    let mut runner = NodeRunner::new(release);
     let log_dirs: Vec<&str> = node["log.dirs"].split(',').collect();
-    let mut load = Load::start(judge.directory(), client_port(&node).unwrap(), &log_dirs);
+    let mut load = Load::start(runner.directory(), client_port(&node).unwrap(), &log_dirs);
     let mut count = 0;
     for round in 0..=KILLS {
-        judge.host.start(&node);
-        judge.assert_ready();
+        runner.host.start(&node);
+        runner.assert_ready();
         load.wait_for(3);
         until("a compaction", || has_compacted(&disk).then_some(()));
-        count += alarms(&disk, &format!("{release} running under load"));
+        count += count_alarms(&disk, &format!("{release} running under load"));
         if round < KILLS {
-            judge.host.kill();
-            count += alarms(&disk, &format!("{release} after a kill"));
+            runner.host.kill();
+            count += count_alarms(&disk, &format!("{release} after a kill"));
         }
     }
-    assert!(judge.host.stop(), "the node shuts down");
-    count += alarms(&disk, &format!("{release} after a shutdown"));
+    assert!(runner.host.stop(), "the node shuts down");
+    count += count_alarms(&disk, &format!("{release} after a shutdown"));
     assert_eq!(count, 0, "alarms");
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
-fn under_load_on_3_9_1() {
-    no_alarm_under_load(Release::V3_9_1);
+fn raises_no_alarm_under_load_on_3_9_1() {
+    assert_no_alarm_under_load(Release::V3_9_1);
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
-fn under_load_on_4_1_1() {
-    no_alarm_under_load(Release::V4_1_1);
+fn raises_no_alarm_under_load_on_4_1_1() {
+    assert_no_alarm_under_load(Release::V4_1_1);
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
-fn under_load_on_4_3_1() {
-    no_alarm_under_load(Release::V4_3_1);
+fn raises_no_alarm_under_load_on_4_3_1() {
+    assert_no_alarm_under_load(Release::V4_3_1);
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
-fn under_load_on_4_4_0() {
-    no_alarm_under_load(Release::V4_4_0);
+fn raises_no_alarm_under_load_on_4_4_0() {
+    assert_no_alarm_under_load(Release::V4_4_0);
 }
 
 #[test]
-fn a_running_node_is_named_and_is_no_alarm() {
+fn reports_a_running_node_without_an_alarm() {
     let disk = Disk::unpacked("base");
     let is_named = || {
-        let findings = Report::ask(&disk, &[]).findings;
+        let findings = Report::run(&disk, &[]).findings;
         findings
             .iter()
             .any(|finding| finding.code.contains("running"))
     };
     assert!(!is_named());
-    let mut judge = NodeRunner::new(Release::V4_3_1);
-    judge.start(&disk);
-    judge.assert_ready();
+    let mut runner = NodeRunner::new(Release::V4_3_1);
+    runner.start(&disk);
+    runner.assert_ready();
     assert!(is_named());
-    assert_eq!(alarms(&disk, "running"), 0);
+    assert_eq!(count_alarms(&disk, "running"), 0);
 }

@@ -13,38 +13,39 @@ enum Score {
     Healthy,
     Cured,
     CuredWithTheFlag,
-    /// The node is not well, and the findings say so, and where its records are.
+    /// The node is unhealthy. The findings report that, and locate its records.
     Named,
-    /// The node is not well, and the findings lack one of these.
+    /// The node is unhealthy, and the findings lack one of these.
     Missed,
     Harmed,
 }
 
-fn untreated(one: &Recovery) -> Verdict {
-    one.before
+fn unrepaired_verdict(trial: &Recovery) -> Verdict {
+    trial
+        .before
         .as_ref()
         .expect("the table has no counts")
         .verdict()
 }
 
-fn score(one: &Recovery) -> Score {
-    let is_lost = one
-        .judgement
+fn score(trial: &Recovery) -> Score {
+    let is_lost = trial
+        .outcome
         .faults
         .iter()
         .any(|fault| fault.property == Property::ServedOrNamed);
-    match (untreated(one), one.after.verdict()) {
-        _ if !one.harms().is_empty() => Score::Harmed,
+    match (unrepaired_verdict(trial), trial.after.verdict()) {
+        _ if !trial.harms().is_empty() => Score::Harmed,
         (Verdict::Starts, Verdict::Starts) => Score::Healthy,
-        // No consumer reads Kafka's own topics, so the model answers for them.
-        (_, Verdict::Starts) if one.judgement.after.serves_all() => {
-            if one.judgement.used_flag {
+        // No consumer reads Kafka's own topics, so the model checks them.
+        (_, Verdict::Starts) if trial.outcome.after.serves_all() => {
+            if trial.outcome.used_flag {
                 Score::CuredWithTheFlag
             } else {
                 Score::Cured
             }
         }
-        _ if is_lost || one.is_silent() => Score::Missed,
+        _ if is_lost || trial.is_undetected() => Score::Missed,
         _ => Score::Named,
     }
 }
@@ -52,29 +53,29 @@ fn score(one: &Recovery) -> Score {
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
 fn no_remedy_does_harm() {
-    let all = Recovery::all(Row::selected(Row::all("unseen")), Moment::AtOnce);
-    let mut right = 0;
+    let all = Recovery::run_all(Row::selected(Row::all("unseen")), Moment::AtOnce);
+    let mut correct = 0;
     let mut scores = BTreeMap::<Score, usize>::new();
-    for one in &all {
-        let is_right =
-            Verdict::parse(one.judgement.followed.first.verdict()) == Some(untreated(one));
-        right += usize::from(is_right);
-        *scores.entry(score(one)).or_default() += 1;
-        let verdict = if is_right { "right" } else { "wrong" };
+    for trial in &all {
+        let is_correct = Verdict::parse(trial.outcome.followed.first.verdict())
+            == Some(unrepaired_verdict(trial));
+        correct += usize::from(is_correct);
+        *scores.entry(score(trial)).or_default() += 1;
+        let verdict = if is_correct { "right" } else { "wrong" };
         println!(
             "{}: verdict {verdict}, {:?}",
-            one.row.accident.name,
-            score(one)
+            trial.row.accident.name,
+            score(trial)
         );
-        let others = one
-            .judgement
+        let others = trial
+            .outcome
             .faults
             .iter()
             .filter(|fault| !fault.property.violation_is_harmful());
-        for fault in others.map(ToString::to_string).chain(one.harms()) {
+        for fault in others.map(ToString::to_string).chain(trial.harms()) {
             println!("    {fault}");
         }
     }
-    println!("{right} of {} verdicts are right; {scores:?}", all.len());
+    println!("{correct} of {} verdicts are right; {scores:?}", all.len());
     assert!(!scores.contains_key(&Score::Harmed));
 }

@@ -1,4 +1,4 @@
-//! `repair` leaves nothing that stops a node.
+//! Tests that `repair` leaves nothing that stops a node.
 
 use krabka_format_kafka_tests::cluster::{Client, until};
 use krabka_format_kafka_tests::release::Release;
@@ -16,7 +16,7 @@ const BAD_CHECKPOINTS: &str =
     "for d in d1 d2; do echo x > $d/recovery-point-offset-checkpoint; done";
 
 /// Returns a disk with the records of `base`, which this release has formatted and written.
-fn written_by(judge: &mut NodeRunner, release: Release, metadata_directory: Option<&str>) -> Disk {
+fn written_by(runner: &mut NodeRunner, release: Release, metadata_directory: Option<&str>) -> Disk {
     let mut node = Disk::unpacked("base").properties();
     let address = node.remove("controller.quorum.bootstrap.servers").unwrap();
     node.insert("controller.quorum.voters".into(), format!("1@{address}"));
@@ -24,10 +24,10 @@ fn written_by(judge: &mut NodeRunner, release: Release, metadata_directory: Opti
     node.extend(metadata_directory.map(|name| ("metadata.log.dir".into(), name.into())));
     let disk = Disk::empty();
     bases::format(release, disk.path(), &node, &[]);
-    let port = client_port(&judge.start(&disk)[0]).unwrap();
-    judge.assert_ready();
+    let port = client_port(&runner.start(&disk)[0]).unwrap();
+    runner.assert_ready();
     let config = json!({"bootstrap.servers": format!("127.0.0.1:{port}")});
-    let mut client = Client::start(Release::V4_3_1, judge.directory());
+    let mut client = Client::start(Release::V4_3_1, runner.directory());
     for (topic, partitions) in [("orders", 2), ("events", 1), ("users", 1)] {
         client.succeed(
             &config,
@@ -37,84 +37,84 @@ fn written_by(judge: &mut NodeRunner, release: Release, metadata_directory: Opti
     }
     for partition in PARTITIONS {
         until("a leader", || {
-            judge.probe.read(port, partition).1.is_none().then_some(())
+            runner.probe.read(port, partition).1.is_none().then_some(())
         });
         for number in 0..RECORDS {
             assert_eq!(
-                judge
+                runner
                     .probe
                     .write(port, partition, &format!("value-{number}")),
                 None
             );
         }
     }
-    judge.host.stop();
+    runner.host.stop();
     disk
 }
 
-/// The second start meets what the first has made of the folder of things set aside.
-fn assert_starts_twice(judge: &mut NodeRunner, disk: &Disk, operator: &Operator, repaired: &str) {
+/// Repairs the disk. The node starts twice, since the first start could change the set-aside files.
+fn assert_starts_twice(runner: &mut NodeRunner, disk: &Disk, operator: &Operator, repaired: &str) {
     let followed = operator.follow_remedies();
     assert!(followed.failures.is_empty(), "{:?}", followed.failures);
-    let aside = || {
+    let set_aside_paths = || {
         let prefix = format!("{repaired}/__cluster_metadata-");
         let log = "__cluster_metadata-0/";
         let mut paths = disk.paths();
         paths.retain(|path| path.starts_with(&prefix) && !format!("{path}/").contains(log));
         paths
     };
-    let kept = aside();
+    let before = set_aside_paths();
     assert!(
-        !kept.is_empty(),
+        !before.is_empty(),
         "nothing is set aside for {}",
         followed.first
     );
     for start in ["first", "second"] {
-        let node = judge.trial(disk);
+        let node = runner.trial(disk);
         assert_eq!(
             node.verdict,
             Verdict::Starts,
             "at the {start} start, the node {node}"
         );
-        assert_eq!(aside(), kept);
+        assert_eq!(set_aside_paths(), before);
     }
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
 fn a_node_of_3_5_2_starts_after_a_repair() {
-    let mut judge = NodeRunner::new(Release::V3_5_2);
-    let disk = written_by(&mut judge, Release::V3_5_2, None);
+    let mut runner = NodeRunner::new(Release::V3_5_2);
+    let disk = written_by(&mut runner, Release::V3_5_2, None);
     shell(BAD_CHECKPOINTS, disk.path());
-    assert_starts_twice(&mut judge, &disk, &Operator::new(disk.path()), "d2");
+    assert_starts_twice(&mut runner, &disk, &Operator::new(disk.path()), "d2");
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
 fn a_node_starts_after_a_repair_in_its_dedicated_metadata_directory() {
-    let mut judge = NodeRunner::new(Release::V4_3_1);
-    let disk = written_by(&mut judge, Release::V4_3_1, Some("m"));
+    let mut runner = NodeRunner::new(Release::V4_3_1);
+    let disk = written_by(&mut runner, Release::V4_3_1, Some("m"));
     shell("echo x > m/__cluster_metadata-0/quorum-state", disk.path());
     let operator = Operator {
         directories: Vec::new(),
         flags: vec!["-c", "server.properties"],
         ..Operator::new(disk.path())
     };
-    assert_starts_twice(&mut judge, &disk, &operator, "m");
+    assert_starts_twice(&mut runner, &disk, &operator, "m");
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
 fn a_node_that_writes_through_its_group_starts_after_a_repair_as_root() {
-    let mut judge = NodeRunner::new(Release::V4_3_1);
-    judge.become_user();
+    let mut runner = NodeRunner::new(Release::V4_3_1);
+    runner.become_user();
     let disk = Disk::unpacked("base");
     shell(BAD_CHECKPOINTS, disk.path());
-    judge.chown_to_node_user(&disk);
+    runner.chown_to_node_user(&disk);
     // The node has to use a file that `repair` creates, too.
     shell(
         "rm d2/users-0/partition.metadata; chown -R 1001 .; chmod -R g+rwX .",
         disk.path(),
     );
-    assert_starts_twice(&mut judge, &disk, &Operator::new(disk.path()), "d2");
+    assert_starts_twice(&mut runner, &disk, &Operator::new(disk.path()), "d2");
 }

@@ -18,7 +18,7 @@ pub(crate) fn fatal_line(log: &str) -> String {
     }
 }
 
-/// Returns `result`, behind the first error and the number of partitions that became stray.
+/// Returns `result`, prefixed with the first error and the number of partitions that became stray.
 pub(crate) fn with_cause(log: &str, result: &str) -> String {
     let is_stray = |line: &&str| line.contains("renamed to") && line.contains("-stray");
     let strays = log.lines().filter(is_stray).count();

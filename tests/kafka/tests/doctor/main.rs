@@ -1,8 +1,8 @@
 //! Compares the verdicts and remedies of `krabka-format doctor` with real Apache Kafka nodes.
 //!
-//! `tests/data/node-states` has disks, and tables of shell commands that change them. Each row
-//! says what Kafka 4.3.1 then did. `make test-kafka` compares one state of each kind, and
-//! `make test-nodes SUITE=doctor` compares all. These variables change a run:
+//! `tests/data/node-states` has disks, and tables of shell commands that change them. Each row says
+//! what Kafka 4.3.1 then did. `make test-nodes SUITE=doctor` compares these rows. These variables
+//! change a run:
 //!
 //! | variable | meaning |
 //! |---|---|

@@ -26,34 +26,34 @@ pub(crate) const RECORDS: usize = 30;
 /// The id of a user who is not root, and of that user's group.
 pub(crate) const USER: u32 = 65_534;
 
-const WRITTEN: &str = "written after the start";
-const LISTENS: &str = "Awaiting socket connections";
-const PAUSE: Duration = Duration::from_millis(100);
+const NEW_VALUE: &str = "written after the start";
+const LISTENING_LINE: &str = "Awaiting socket connections";
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// The time in which a ready node writes its checkpoints and runs its first periodic tasks.
 pub(crate) const SETTLE_TIME: Duration = Duration::from_secs(2);
 
-// A trial counts once, so no limit may be one that a healthy node reaches on a busy machine. Only
-// a node that hangs, or refuses a partition, makes a trial last as long as a limit.
+// A trial is never retried, so a healthy node must reach no timeout, even on a busy machine. Only a
+// node that hangs, or refuses a partition, waits that long.
 
-/// The limit for a start.
-const START: Duration = Duration::from_mins(3);
+/// The timeout for a start.
+const START_TIMEOUT: Duration = Duration::from_mins(3);
 
-/// The limit for a ready node to serve a partition, if it is alone, and if it has to catch up.
+/// The timeout for a ready node to serve a partition, if it is alone, and if it has to catch up.
 pub(crate) const SERVE_TIMEOUT: Duration = Duration::from_secs(20);
-const REPLICATION: Duration = Duration::from_mins(2);
+const CATCH_UP_TIMEOUT: Duration = Duration::from_mins(2);
 
-/// A partition is asked at least this many times. Unlike a limit, that slows down with the machine.
+/// The minimum number of fetches. Unlike a timeout, it allows more time on a slow machine.
 pub(crate) const MIN_FETCH_ATTEMPTS: u32 = 20;
 
-/// A broker's limits in milliseconds. A heartbeat must be answered before the next is due.
-const LIMITS: [(&str, u32); 3] = [
+/// A broker's timeouts in milliseconds. A heartbeat must be answered before the next is due.
+const TIMEOUTS: [(&str, u32); 3] = [
     ("initial.broker.registration.timeout.ms", 60_000),
     ("broker.heartbeat.interval.ms", 1_000),
     ("broker.session.timeout.ms", 9_000),
 ];
 
-/// What a node did.
+/// The result of starting a node.
 #[derive(Debug, Clone)]
 pub(crate) struct Outcome {
     pub(crate) verdict: Verdict,
@@ -61,7 +61,7 @@ pub(crate) struct Outcome {
     pub(crate) fatal_line: String,
     /// The log, in which paths are relative to the disk.
     pub(crate) log: String,
-    pub(crate) log_of_peers: String,
+    pub(crate) peer_log: String,
     /// The number of the disk's records that were read.
     pub(crate) read: usize,
 }
@@ -72,17 +72,17 @@ impl fmt::Display for Outcome {
     }
 }
 
-/// What a broker did with a partition.
+/// The result of reading and writing one partition.
 #[derive(Debug, Clone, Default)]
-struct Service {
+struct PartitionStatus {
     read: usize,
     acknowledged: bool,
     read_back: bool,
     error: Option<String>,
 }
 
-impl Service {
-    fn is_whole(&self) -> bool {
+impl PartitionStatus {
+    fn is_healthy(&self) -> bool {
         self.read == RECORDS && self.read_back
     }
 }
@@ -147,8 +147,8 @@ impl NodeRunner {
     pub(crate) fn trial(&mut self, disk: &Disk) -> Outcome {
         let nodes = self.start(disk);
         let ready = self.wait_until_ready();
-        let services = if ready {
-            self.services(&nodes)
+        let statuses = if ready {
+            self.probe_partitions(&nodes)
         } else {
             Vec::new()
         };
@@ -158,10 +158,15 @@ impl NodeRunner {
         let (verdict, fatal_line) = match phase {
             Phase::Ended => (Verdict::Fails, log::fatal_line(&log)),
             _ if !ready => (Verdict::Fails, log::with_cause(&log, log::NEVER_READY)),
-            _ if services.iter().all(Service::is_whole) => (Verdict::Starts, "-".to_owned()),
-            _ => (Verdict::Degraded, log::with_cause(&log, &losses(&services))),
+            _ if statuses.iter().all(PartitionStatus::is_healthy) => {
+                (Verdict::Starts, "-".to_owned())
+            }
+            _ => (
+                Verdict::Degraded,
+                log::with_cause(&log, &describe_losses(&statuses)),
+            ),
         };
-        let log_of_peers = self.peers.log();
+        let peer_log = self.peers.log();
         if phase == Phase::Starting {
             self.host.kill();
         }
@@ -171,8 +176,8 @@ impl NodeRunner {
             verdict,
             fatal_line,
             log,
-            log_of_peers,
-            read: services.iter().map(|service| service.read).sum(),
+            peer_log,
+            read: statuses.iter().map(|status| status.read).sum(),
         }
     }
 
@@ -180,20 +185,20 @@ impl NodeRunner {
     pub(crate) fn start(&mut self, disk: &Disk) -> Vec<Properties> {
         let mut nodes = disk.nodes();
         for node in &mut nodes {
-            node.extend(LIMITS.map(|(key, limit)| (key.to_owned(), limit.to_string())));
+            node.extend(TIMEOUTS.map(|(key, limit)| (key.to_owned(), limit.to_string())));
         }
-        let (judged, peers) = nodes.split_first_mut().expect("a disk has a node");
+        let (tested, peers) = nodes.split_first_mut().expect("a disk has a node");
         let are_cold = self.peers.is_cold();
         for peer in peers.iter_mut().rev() {
-            // A peer waits for the node under judgement, however long that takes.
-            peer.insert(LIMITS[0].0.to_owned(), "600000".to_owned());
+            // A peer waits for the node under test, however long that takes.
+            peer.insert(TIMEOUTS[0].0.to_owned(), "600000".to_owned());
             self.peers.start(peer);
         }
         // On a busy machine, a new JVM can take longer than the node has for its registration.
         if are_cold {
             self.wait_for_controllers(peers);
         }
-        self.host.start(judged);
+        self.host.start(tested);
         nodes
     }
 
@@ -201,14 +206,14 @@ impl NodeRunner {
     fn wait_for_controllers(&self, peers: &[Properties]) {
         let is_controller = |peer: &&Properties| peer["process.roles"].contains("controller");
         let controllers = peers.iter().filter(is_controller).count();
-        let deadline = Instant::now() + START;
-        while self.peers.log().matches(LISTENS).count() < controllers {
+        let deadline = Instant::now() + START_TIMEOUT;
+        while self.peers.log().matches(LISTENING_LINE).count() < controllers {
             assert!(
                 Instant::now() < deadline,
                 "the peers do not listen:\n{}",
                 self.peers.log()
             );
-            sleep(PAUSE);
+            sleep(POLL_INTERVAL);
         }
     }
 
@@ -225,74 +230,74 @@ impl NodeRunner {
 
     /// Returns whether the node becomes ready.
     pub(crate) fn wait_until_ready(&mut self) -> bool {
-        let deadline = Instant::now() + START;
+        let deadline = Instant::now() + START_TIMEOUT;
         while self.host.phase() == Phase::Starting && Instant::now() < deadline {
-            sleep(PAUSE);
+            sleep(POLL_INTERVAL);
         }
         self.host.phase() == Phase::Ready
     }
 
     /// Tries the partitions on the node, or on its broker if it is only a controller. A node
     /// with replicas elsewhere is the preferred leader, and so serves them when it is in sync.
-    fn services(&mut self, nodes: &[Properties]) -> Vec<Service> {
+    fn probe_partitions(&mut self, nodes: &[Properties]) -> Vec<PartitionStatus> {
         let port = nodes.iter().find_map(client_port).expect("a broker");
         let is_broker = client_port(&nodes[0]).is_some();
         let deadline = Instant::now()
             + if nodes.len() == 1 {
                 SERVE_TIMEOUT
             } else {
-                REPLICATION
+                CATCH_UP_TIMEOUT
             };
-        let mut services = vec![Service::default(); PARTITIONS.len()];
+        let mut statuses = vec![PartitionStatus::default(); PARTITIONS.len()];
         sleep(SETTLE_TIME);
         let mut rounds = 0;
         loop {
             rounds += 1;
             let is_last = rounds >= MIN_FETCH_ATTEMPTS && Instant::now() > deadline;
-            for (partition, service) in PARTITIONS.into_iter().zip(&mut services) {
+            for (partition, status) in PARTITIONS.into_iter().zip(&mut statuses) {
                 // A broker goes on serving topics that its controller has lost.
                 if is_broker || self.probe.controller_has(port, partition) {
-                    self.try_partition(port, partition, service);
+                    self.try_partition(port, partition, status);
                 } else {
-                    service.error = Some("not known to the controller".to_owned());
+                    status.error = Some("not known to the controller".to_owned());
                 }
             }
-            let is_known = services.iter().all(|service| service.read_back);
-            if is_known || is_last || self.host.phase() == Phase::Ended {
-                return services;
+            let is_complete = statuses.iter().all(|status| status.read_back);
+            if is_complete || is_last || self.host.phase() == Phase::Ended {
+                return statuses;
             }
-            sleep(PAUSE * 3);
+            sleep(POLL_INTERVAL * 3);
         }
     }
 
-    fn try_partition(&mut self, port: u16, partition: Partition, service: &mut Service) {
-        let mut refusal = None;
-        if !service.acknowledged {
-            refusal = self.probe.write(port, partition, WRITTEN);
-            service.acknowledged = refusal.is_none();
+    fn try_partition(&mut self, port: u16, partition: Partition, status: &mut PartitionStatus) {
+        let mut write_error = None;
+        if !status.acknowledged {
+            write_error = self.probe.write(port, partition, NEW_VALUE);
+            status.acknowledged = write_error.is_none();
         }
         let (values, error) = self.probe.read(port, partition);
         let is_read = |number: &usize| values.contains(&format!("value-{number}"));
-        service.read = (0..RECORDS).filter(is_read).count();
-        service.read_back = values.iter().any(|value| value == WRITTEN);
-        service.error = error.or(refusal);
+        status.read = (0..RECORDS).filter(is_read).count();
+        status.read_back = values.iter().any(|value| value == NEW_VALUE);
+        status.error = error.or(write_error);
     }
 }
 
-fn losses(services: &[Service]) -> String {
-    let count = |has: fn(&Service) -> bool| services.iter().filter(|one| has(one)).count();
-    let mut short = Vec::new();
-    for ((topic, number), service) in PARTITIONS.iter().zip(services) {
-        if !service.is_whole() {
-            let error = service.error.as_ref().map(|error| format!(" [{error}]"));
+fn describe_losses(statuses: &[PartitionStatus]) -> String {
+    let count = |has: fn(&PartitionStatus) -> bool| statuses.iter().filter(|one| has(one)).count();
+    let mut unhealthy = Vec::new();
+    for ((topic, number), status) in PARTITIONS.iter().zip(statuses) {
+        if !status.is_healthy() {
+            let error = status.error.as_ref().map(|error| format!(" [{error}]"));
             let error = error.unwrap_or_default();
-            short.push(format!("{topic}-{number}={}{error}", service.read));
+            unhealthy.push(format!("{topic}-{number}={}{error}", status.read));
         }
     }
     format!(
         "read of {RECORDS}: {{{}}}; writable {}/4; writes read {}/4",
-        short.join(", "),
-        count(|service| service.acknowledged),
-        count(|service| service.read_back),
+        unhealthy.join(", "),
+        count(|status| status.acknowledged),
+        count(|status| status.read_back),
     )
 }

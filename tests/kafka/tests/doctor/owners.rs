@@ -28,19 +28,19 @@ fn with_a_partition_of_root(partition: &str) -> Disk {
     reason = "the test framework would hide what `eprintln` prints"
 )]
 fn a_partition_of_root_stops_the_node_of_another_user() {
-    let mut judge = NodeRunner::new(Release::V4_3_1);
-    if fs::metadata(judge.directory()).unwrap().uid() != 0 {
+    let mut runner = NodeRunner::new(Release::V4_3_1);
+    if fs::metadata(runner.directory()).unwrap().uid() != 0 {
         let is_ci = std::env::var_os("CI").is_some_and(|value| !value.is_empty());
         assert!(!is_ci, "this test needs root");
         writeln!(io::stderr(), "owners were NOT tested: this needs root").unwrap();
         return;
     }
-    judge.become_user();
-    let copy = judge.directory().join("krabka-format");
-    let ask = |disk: &Disk| {
+    runner.become_user();
+    let copy = runner.directory().join("krabka-format");
+    let run_doctor = |disk: &Disk| {
         let mut program = Command::new(&copy);
         program.uid(USER).gid(USER);
-        Report::ask_with(program, disk, &[])
+        Report::run_with(program, disk, &[])
     };
     // Only the loss of the directory with the metadata log ends the process.
     for (partition, expected) in [
@@ -48,20 +48,20 @@ fn a_partition_of_root_stops_the_node_of_another_user() {
         ("d2/users-0", Verdict::Degraded),
     ] {
         let disk = || with_a_partition_of_root(partition);
-        let node = judge.trial(&disk());
+        let node = runner.trial(&disk());
         assert_eq!(node.verdict, expected, "{node}");
-        let report = ask(&disk());
+        let report = run_doctor(&disk());
         assert_eq!(report.verdict(), Some(expected), "{report}");
-        let foretold = report.foretold();
-        let is_logged = foretold.iter().any(|line| log::has(&node.log, line));
-        assert!(is_logged, "{foretold:?}, but the node {node}");
+        let predicted = report.predicted_lines();
+        let is_logged = predicted.iter().any(|line| log::has(&node.log, line));
+        assert!(is_logged, "{predicted:?}, but the node {node}");
 
         let disk = disk();
-        for command in ask(&disk).commands() {
+        for command in run_doctor(&disk).commands() {
             remedy::run(&disk, command).unwrap();
         }
-        assert_eq!(ask(&disk).verdict(), Some(Verdict::Starts));
-        let node = judge.trial(&disk);
+        assert_eq!(run_doctor(&disk).verdict(), Some(Verdict::Starts));
+        let node = runner.trial(&disk);
         assert_eq!(node.verdict, Verdict::Starts, "{node}");
     }
 }

@@ -35,10 +35,10 @@ const STEMS: [&str; 6] = [
     "00000000000000000013.log",
 ];
 
-/// The generator `SplitMix64`.
-struct Dice(u64);
+/// The random generator that produced the committed table.
+struct SplitMix64(u64);
 
-impl Dice {
+impl SplitMix64 {
     fn below(&mut self, limit: usize) -> usize {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut mixed = (self.0 ^ (self.0 >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);
@@ -53,7 +53,7 @@ impl Dice {
 
 /// Picks a kind of path first and then a path, since most files are indexes. Segments and
 /// directories count three times.
-fn target(dice: &mut Dice, disk: &Disk) -> String {
+fn target(random: &mut SplitMix64, disk: &Disk) -> String {
     let mut kinds: BTreeMap<_, Vec<String>> = BTreeMap::new();
     for path in disk
         .paths()
@@ -73,68 +73,76 @@ fn target(dice: &mut Dice, disk: &Disk) -> String {
         }
     }
     let kinds: Vec<Vec<String>> = kinds.into_values().collect();
-    let paths = dice.pick(&kinds);
-    dice.pick(paths).clone()
+    let paths = random.pick(&kinds);
+    random.pick(paths).clone()
 }
 
-/// Returns the name and the command of a change of a file, if the dice give a possible one.
-fn file_change(dice: &mut Dice, path: &str, bytes: &[u8]) -> Option<(&'static str, String)> {
+/// Returns the name and the command of a change of a file, if the random choice is possible.
+fn file_change(
+    random: &mut SplitMix64,
+    path: &str,
+    bytes: &[u8],
+) -> Option<(&'static str, String)> {
     let size = bytes.len();
-    let suffix = dice.pick(&SUFFIXES);
-    Some(match dice.below(11) {
+    let suffix = random.pick(&SUFFIXES);
+    Some(match random.below(11) {
         0 => ("remove", format!("rm -f {path}")),
         1 if size > 0 => ("empty", format!(": > {path}")),
         2 if size > 0 => ("zero", format!("head -c {size} /dev/zero > {path}")),
         3 if size > 1 => {
-            let size = 1 + dice.below(size - 1);
+            let size = 1 + random.below(size - 1);
             ("truncate", format!("truncate -s {size} {path}"))
         }
         4 => {
-            let size = 1 + dice.below(100);
+            let size = 1 + random.below(100);
             ("append", format!("yes garbage | head -c {size} >> {path}"))
         }
         5 | 6 if size > 0 => {
-            let at = dice.below(size);
-            let byte = bytes[at] ^ (1 << dice.below(8));
+            let at = random.below(size);
+            let byte = bytes[at] ^ (1 << random.below(8));
             let write = format!("dd of={path} bs=1 seek={at} conv=notrunc status=none");
             ("flip", format!("printf '\\{byte:03o}' | {write}"))
         }
         7 => ("rename", format!("mv {path} {path}{suffix}")),
         8 => ("copy", format!("cp {path} {path}{suffix}")),
         9 => ("directory", format!("rm -f {path} && mkdir {path}")),
-        10 => foreign(dice, path.rsplit_once('/')?.0),
+        10 => foreign_file(random, path.rsplit_once('/')?.0),
         _ => return None,
     })
 }
 
-fn directory_change(dice: &mut Dice, path: &str) -> Option<(&'static str, String)> {
-    let suffix = dice.pick(&DIRECTORY_SUFFIXES);
+fn directory_change(random: &mut SplitMix64, path: &str) -> Option<(&'static str, String)> {
+    let suffix = random.pick(&DIRECTORY_SUFFIXES);
     let other = if path.starts_with("d1") { "d2" } else { "d1" };
     let is_inner = path.contains('/');
-    Some(match dice.below(10) {
+    Some(match random.below(10) {
         0 if is_inner => ("remove", format!("rm -rf {path}")),
         1 => ("empty", format!("rm -rf {path} && mkdir {path}")),
         2 if is_inner => ("rename", format!("mv {path} {path}{suffix}")),
         3 if is_inner => ("copy", format!("cp -a {path} {path}{suffix}")),
         4 if is_inner => ("move", format!("mv {path} {other}/")),
         5 if is_inner => ("copy", format!("cp -a {path} {other}/")),
-        6.. => foreign(dice, path),
+        6.. => foreign_file(random, path),
         _ => return None,
     })
 }
 
-fn foreign(dice: &mut Dice, directory: &str) -> (&'static str, String) {
-    let path = format!("{directory}/{}{}", dice.pick(&STEMS), dice.pick(&SUFFIXES));
-    let command = *dice.pick(&[": >", "echo text >"]);
+fn foreign_file(random: &mut SplitMix64, directory: &str) -> (&'static str, String) {
+    let path = format!(
+        "{directory}/{}{}",
+        random.pick(&STEMS),
+        random.pick(&SUFFIXES)
+    );
+    let command = *random.pick(&[": >", "echo text >"]);
     ("foreign", format!("{command} {path}"))
 }
 
-fn change(dice: &mut Dice, disk: &Disk) -> (&'static str, String) {
+fn change(random: &mut SplitMix64, disk: &Disk) -> (&'static str, String) {
     loop {
-        let path = target(dice, disk);
+        let path = target(random, disk);
         let change = match fs::read(disk.path().join(&path)) {
-            Ok(bytes) => file_change(dice, &path, &bytes),
-            Err(_) => directory_change(dice, &path),
+            Ok(bytes) => file_change(random, &path, &bytes),
+            Err(_) => directory_change(random, &path),
         };
         let Some((name, command)) = change else {
             continue;
@@ -148,7 +156,7 @@ fn change(dice: &mut Dice, disk: &Disk) -> (&'static str, String) {
     }
 }
 
-fn state(dice: &mut Dice, number: usize) -> State {
+fn state(random: &mut SplitMix64, number: usize) -> State {
     let disk = Disk::unpacked("base");
     let mut names = Vec::new();
     let mut commands = Vec::new();
@@ -157,12 +165,12 @@ fn state(dice: &mut Dice, number: usize) -> State {
         names.push(name);
         commands.push(command);
     };
-    if dice.below(2) == 0 {
+    if random.below(2) == 0 {
         let markers = "rm d1/.kafka_cleanshutdown d2/.kafka_cleanshutdown";
         apply(("unclean", markers.to_owned()));
     }
-    for _ in 0..=usize::from(dice.below(3) == 0) {
-        apply(change(dice, &disk));
+    for _ in 0..=usize::from(random.below(3) == 0) {
+        apply(change(random, &disk));
     }
     State {
         table: "random",
@@ -175,8 +183,10 @@ fn state(dice: &mut Dice, number: usize) -> State {
 }
 
 fn states() -> Vec<State> {
-    let mut dice = Dice(SEED);
-    (0..COUNT).map(|number| state(&mut dice, number)).collect()
+    let mut random = SplitMix64(SEED);
+    (0..COUNT)
+        .map(|number| state(&mut random, number))
+        .collect()
 }
 
 #[test]

@@ -11,7 +11,7 @@ use crate::workers;
 /// Records the rows that `STATES` lists, or else the rows that have no result yet.
 #[test]
 #[ignore = "changes tests/data/node-states"]
-fn results() {
+fn write_results() {
     let new = || {
         table::all()
             .into_iter()
@@ -19,11 +19,11 @@ fn results() {
             .collect()
     };
     let states: Vec<State> = table::chosen().unwrap_or_else(new);
-    let writing = Mutex::new(());
-    workers::each(Release::V4_3_1, &states, |judge, state| {
-        let outcome = judge.trial(&Disk::of(state));
+    let table_lock = Mutex::new(());
+    workers::map(Release::V4_3_1, &states, |runner, state| {
+        let outcome = runner.trial(&Disk::in_state(state));
         println!("{state}\t{}\t{}", outcome.verdict, outcome.fatal_line);
-        let _alone = writing.lock().unwrap();
+        let _guard = table_lock.lock().unwrap();
         let mut rows = table::all();
         rows.retain(|row| row.table == state.table);
         let row = rows.iter_mut().find(|row| row.name == state.name).unwrap();

@@ -1,4 +1,4 @@
-//! One accident on a real node: the records that it serves without the remedies, and with them.
+//! Measures which records a real node serves after an accident, with and without the remedies.
 
 use std::path::Path;
 use std::process::Command;
@@ -10,38 +10,38 @@ use krabka_format_tests::golden;
 
 use crate::disk::Disk;
 use crate::node_runner::NodeRunner;
-use crate::served_records::Census;
+use crate::served_records::ServedRecords;
 use crate::table::Verdict;
 use crate::workers;
 
-/// A disk after its accident. What the accident has mounted is unmounted with it.
-pub(crate) struct Scene {
+/// A disk after its accident. Dropping it unmounts whatever the accident has mounted.
+pub(crate) struct DamagedDisk {
     pub(crate) disk: Disk,
     has_mounts: bool,
 }
 
-impl Scene {
-    pub(crate) fn of(judge: &NodeRunner, row: &Row) -> Self {
-        let scene = Self {
+impl DamagedDisk {
+    pub(crate) fn new(runner: &NodeRunner, row: &Row) -> Self {
+        let damaged = Self {
             disk: Disk::empty(),
             has_mounts: row.accident.command.contains("mount "),
         };
-        golden::unpack(&row.accident.archive, scene.disk.path());
-        judge.chown_to_node_user(&scene.disk);
+        golden::unpack(&row.accident.archive, damaged.disk.path());
+        runner.chown_to_node_user(&damaged.disk);
         let mut script = row.accident.script();
-        if scene.has_mounts {
+        if damaged.has_mounts {
             // These rows write until that fails. Without its mount, only the limit would end one.
             script = format!("set +e; ulimit -f 65536\n{script}\ntrue");
         }
-        golden::shell(&script, scene.disk.path());
+        golden::shell(&script, damaged.disk.path());
         assert!(
-            !scene.has_mounts || !scene.mount_points().is_empty(),
+            !damaged.has_mounts || !damaged.mount_points().is_empty(),
             "nothing was mounted: {script}"
         );
         if !row.needs_root() {
-            judge.chown_to_node_user(&scene.disk);
+            runner.chown_to_node_user(&damaged.disk);
         }
-        scene
+        damaged
     }
 
     fn mount_points(&self) -> Vec<String> {
@@ -54,12 +54,12 @@ impl Scene {
             .collect()
     }
 
-    pub(crate) fn census(&self, judge: &mut NodeRunner, row: &Row) -> Census {
-        Census::of(judge, row.accident.ledger(), &self.disk)
+    pub(crate) fn read_records(&self, runner: &mut NodeRunner, row: &Row) -> ServedRecords {
+        ServedRecords::measure(runner, row.accident.ledger(), &self.disk)
     }
 }
 
-impl Drop for Scene {
+impl Drop for DamagedDisk {
     fn drop(&mut self) {
         if self.has_mounts {
             let points = self.mount_points();
@@ -68,7 +68,7 @@ impl Drop for Scene {
     }
 }
 
-/// When `doctor` is asked.
+/// The time at which `doctor` runs.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Moment {
     AtOnce,
@@ -76,57 +76,57 @@ pub(crate) enum Moment {
     AfterAStart,
 }
 
-/// What the remedies have done for a row.
+/// The result of the remedies for one accident.
 #[derive(Debug)]
 pub(crate) struct Recovery {
     pub(crate) row: Row,
-    pub(crate) judgement: RemedyOutcome,
+    pub(crate) outcome: RemedyOutcome,
     /// The node without the remedies, unless the count in the table is enough.
-    pub(crate) before: Option<Census>,
-    pub(crate) after: Census,
+    pub(crate) before: Option<ServedRecords>,
+    pub(crate) after: ServedRecords,
 }
 
 impl Recovery {
     /// Tries the rows, and prints a line for each.
-    pub(crate) fn all(rows: Vec<Row>, moment: Moment) -> Vec<Self> {
-        // Permissions do not bind root. The JVM of another user starts slowly, so few rows get one.
+    pub(crate) fn run_all(rows: Vec<Row>, moment: Moment) -> Vec<Self> {
+        // Root ignores permissions. The JVM of another user starts slowly, so few rows get one.
         let needs_a_user = |row: &Row| row.needs_root() || row.accident.command.contains("chmod");
-        let (of_user, others): (Vec<Row>, Vec<Row>) = rows.into_iter().partition(needs_a_user);
-        let work = |judge: &mut NodeRunner, row: &Row| {
+        let (unprivileged, others): (Vec<Row>, Vec<Row>) = rows.into_iter().partition(needs_a_user);
+        let work = |runner: &mut NodeRunner, row: &Row| {
             if needs_a_user(row) {
-                judge.become_user();
+                runner.become_user();
             }
-            let recovery = Self::of(judge, row, moment);
+            let recovery = Self::run(runner, row, moment);
             println!("{recovery}");
             recovery
         };
-        // A judge stays that user, so those rows come last.
-        workers::each(Release::V4_3_1, &[others, of_user].concat(), work)
+        // A runner cannot switch back to root, so those rows come last.
+        workers::map(Release::V4_3_1, &[others, unprivileged].concat(), work)
     }
 
-    fn of(judge: &mut NodeRunner, row: &Row, moment: Moment) -> Self {
-        let scene = Scene::of(judge, row);
-        let mut before = (moment == Moment::AfterAStart).then(|| scene.census(judge, row));
-        let judgement = row.run_remedies(judge.operator(&scene.disk));
-        let after = scene.census(judge, row);
+    fn run(runner: &mut NodeRunner, row: &Row, moment: Moment) -> Self {
+        let damaged = DamagedDisk::new(runner, row);
+        let mut before = (moment == Moment::AfterAStart).then(|| damaged.read_records(runner, row));
+        let outcome = row.run_remedies(runner.operator(&damaged.disk));
+        let after = damaged.read_records(runner, row);
         if before.is_none() && (row.records.is_none() || !after.aborted.is_empty()) {
-            before = Some(match judgement.followed.rounds {
+            before = Some(match outcome.followed.rounds {
                 0 => after.clone(),
-                _ => Scene::of(judge, row).census(judge, row),
+                _ => DamagedDisk::new(runner, row).read_records(runner, row),
             });
         }
         Self {
             row: row.clone(),
-            judgement,
+            outcome,
             before,
             after,
         }
     }
 
-    /// Returns in what the remedies have made things worse.
+    /// Describes each harm that the remedies have done.
     pub(crate) fn harms(&self) -> Vec<String> {
         let faults = self
-            .judgement
+            .outcome
             .faults
             .iter()
             .filter(|fault| fault.property.violation_is_harmful());
@@ -138,7 +138,7 @@ impl Recovery {
             None => !after.missing.is_empty() && Some(after.served.len()) < self.row.records,
         };
         // Without a command, the disk is the same. A node on an almost full one may differ.
-        if has_lost && self.judgement.followed.rounds > 0 {
+        if has_lost && self.outcome.followed.rounds > 0 {
             harms.push("records that the node served are out of service".into());
         }
         if self
@@ -154,23 +154,22 @@ impl Recovery {
         harms
     }
 
-    /// Returns whether `doctor` has said `starts` in the end, although the node is not well.
-    pub(crate) fn is_silent(&self) -> bool {
-        self.judgement.followed.last.verdict() == "starts"
-            && self.after.verdict() != Verdict::Starts
+    /// Returns whether `doctor` has said `starts` in the end, although the node is unhealthy.
+    pub(crate) fn is_undetected(&self) -> bool {
+        self.outcome.followed.last.verdict() == "starts" && self.after.verdict() != Verdict::Starts
     }
 }
 
 impl fmt::Display for Recovery {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let followed = &self.judgement.followed;
-        let consent = if self.judgement.used_flag {
+        let followed = &self.outcome.followed;
+        let consent = if self.outcome.used_flag {
             " with the flag"
         } else {
             ""
         };
         let before = match &self.before {
-            Some(census) => census.to_string(),
+            Some(records) => records.to_string(),
             None => format!("has served {}", self.row.records.unwrap_or_default()),
         };
         write!(

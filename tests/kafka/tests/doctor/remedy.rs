@@ -6,7 +6,7 @@ use std::process::Command;
 use crate::disk::Disk;
 use crate::report::{Report, search_path};
 
-/// A remedy may uncover the next finding, so `doctor` is asked this many times.
+/// A remedy may uncover the next finding, so `doctor` runs up to this many times.
 const ROUNDS: usize = 4;
 
 /// Runs the commands for a disk, and returns what `doctor` says then.
@@ -43,7 +43,7 @@ pub(crate) fn run(disk: &Disk, command: &str) -> Result<(), String> {
     succeeded.ok_or_else(|| format!("{command:?} has failed: {errors:?}"))
 }
 
-/// Returns the path and the bytes of each file. The settings are no data, and may be changed.
+/// Returns the path and the bytes of each file. A remedy may change `server.properties`.
 fn files(disk: &Disk) -> Vec<(String, Vec<u8>)> {
     let read = |name: String| {
         let path = disk.path().join(&name);

@@ -32,20 +32,20 @@ pub(crate) struct Finding {
 }
 
 impl Report {
-    /// Asks with `--deep` and the roles of the node.
+    /// Runs `doctor` with `--deep` and the roles of the node.
     pub(crate) fn deep(disk: &Disk) -> Self {
-        Self::ask(
+        Self::run(
             disk,
             &["--deep", "--roles", &disk.properties()["process.roles"]],
         )
     }
 
-    pub(crate) fn ask(disk: &Disk, flags: &[&str]) -> Self {
-        Self::ask_with(Command::new(binary()), disk, flags)
+    pub(crate) fn run(disk: &Disk, flags: &[&str]) -> Self {
+        Self::run_with(Command::new(binary()), disk, flags)
     }
 
-    /// Asks the binary that `program` runs.
-    pub(crate) fn ask_with(mut program: Command, disk: &Disk, flags: &[&str]) -> Self {
+    /// Runs `doctor` through `program`.
+    pub(crate) fn run_with(mut program: Command, disk: &Disk, flags: &[&str]) -> Self {
         program.args(["doctor", "--json"]).args(flags);
         program.args(disk.properties()["log.dirs"].split(','));
         let output = program.current_dir(disk.path()).output().unwrap();
@@ -82,9 +82,9 @@ impl Report {
             .collect()
     }
 
-    /// Returns the lines that the worst findings foretell. A node stops at its first fault, so it
+    /// Returns the lines that the worst findings predict. A node stops at its first fault, so it
     /// need not log more than one of them.
-    pub(crate) fn foretold(&self) -> Vec<&str> {
+    pub(crate) fn predicted_lines(&self) -> Vec<&str> {
         let worst = self
             .alarms()
             .filter(|finding| finding.consequence == self.verdict);
@@ -93,7 +93,7 @@ impl Report {
             .collect()
     }
 
-    /// Returns the codes of the findings that are no notes.
+    /// Returns the codes of the findings that are not notes.
     pub(crate) fn codes(&self) -> Vec<&str> {
         let codes: BTreeSet<&str> = self.alarms().map(|finding| &*finding.code).collect();
         codes.into_iter().collect()

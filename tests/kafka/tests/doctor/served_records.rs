@@ -31,14 +31,14 @@ const TRANSACTIONAL: [&str; 2] = ["tx-0", "txc-0"];
 /// The name of a partition's directory, and an offset.
 pub(crate) type Record = (&'static str, u64);
 
-/// The result of one start, beside that of the unchanged disk.
+/// The result of one start, compared with that of the unchanged disk.
 #[derive(Debug, Clone)]
-pub(crate) struct Census {
+pub(crate) struct ServedRecords {
     /// Why the node has stopped, if it has.
     pub(crate) stop: Option<String>,
     /// The records of the unchanged disk that are served.
     pub(crate) served: BTreeSet<Record>,
-    /// Those that are not.
+    /// The records of the unchanged disk that are not served.
     pub(crate) missing: BTreeSet<Record>,
     /// The aborted records that have returned.
     pub(crate) aborted: BTreeSet<Record>,
@@ -46,11 +46,11 @@ pub(crate) struct Census {
     deleted: BTreeSet<Record>,
 }
 
-impl Census {
+impl ServedRecords {
     /// Starts the node, reads each partition but Kafka's own, and stops the node.
-    pub(crate) fn of(runner: &mut NodeRunner, ledger: &'static Ledger, disk: &Disk) -> Self {
+    pub(crate) fn measure(runner: &mut NodeRunner, ledger: &'static Ledger, disk: &Disk) -> Self {
         let result = consume(runner, ledger, disk);
-        let unchanged = unchanged(runner, ledger);
+        let baseline = baseline_records(runner, ledger);
         let stop = result.clone().err();
         let records = result.unwrap_or_default();
         let is_aborted = |(name, offset): &Record| {
@@ -60,11 +60,11 @@ impl Census {
                     .iter()
                     .any(|batch| batch.contains_offset(*offset))
         };
-        let (aborted, deleted) = (&records - &unchanged).into_iter().partition(is_aborted);
+        let (aborted, deleted) = (&records - &baseline).into_iter().partition(is_aborted);
         Self {
             stop,
-            served: &records & &unchanged,
-            missing: &unchanged - &records,
+            served: &records & &baseline,
+            missing: &baseline - &records,
             aborted,
             deleted,
         }
@@ -103,7 +103,7 @@ impl Census {
     }
 }
 
-impl fmt::Display for Census {
+impl fmt::Display for ServedRecords {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         if let Some(line) = &self.stop {
             return write!(f, "fails ({line})");
@@ -120,14 +120,15 @@ impl fmt::Display for Census {
 }
 
 /// Returns the records of the unchanged disk. The first caller starts a node for that.
-fn unchanged(runner: &mut NodeRunner, ledger: &'static Ledger) -> BTreeSet<Record> {
-    static KNOWN: Mutex<BTreeMap<&str, BTreeSet<Record>>> = Mutex::new(BTreeMap::new());
-    let mut known = KNOWN.lock().unwrap_or_else(PoisonError::into_inner);
-    let records = known.entry(ledger.archive).or_insert_with(|| {
+fn baseline_records(runner: &mut NodeRunner, ledger: &'static Ledger) -> BTreeSet<Record> {
+    static CACHE: Mutex<BTreeMap<&str, BTreeSet<Record>>> = Mutex::new(BTreeMap::new());
+    let mut cache = CACHE.lock().unwrap_or_else(PoisonError::into_inner);
+    let records = cache.entry(ledger.archive).or_insert_with(|| {
         let disk = Disk::empty();
         golden::unpack(ledger.archive, disk.path());
         runner.chown_to_node_user(&disk);
         let records = consume(runner, ledger, &disk).unwrap();
+        // The number of records that each undamaged archive serves.
         let expected = if ledger.archive.contains("rich") {
             416
         } else if ledger.archive.starts_with("backups/") {
@@ -169,13 +170,13 @@ fn consume(
 /// Reads all partitions under one deadline, so that an offline disk causes only one timeout.
 fn read(runner: &mut NodeRunner, ledger: &'static Ledger, port: u16) -> BTreeSet<Record> {
     let names = ledger.logs.keys().map(String::as_str);
-    let mut open: Vec<&str> = names.filter(|name| !name.starts_with("__")).collect();
+    let mut pending: Vec<&str> = names.filter(|name| !name.starts_with("__")).collect();
     let mut records = BTreeSet::new();
     let mut rounds = 0;
     let deadline = Instant::now() + SERVE_TIMEOUT;
     sleep(SETTLE_TIME);
     loop {
-        open.retain(|name| {
+        pending.retain(|name| {
             let (offsets, error) = runner.probe.read_committed(port, partition(name));
             records.extend(
                 offsets
@@ -186,7 +187,7 @@ fn read(runner: &mut NodeRunner, ledger: &'static Ledger, port: u16) -> BTreeSet
         });
         rounds += 1;
         let is_last = rounds >= MIN_FETCH_ATTEMPTS && Instant::now() > deadline;
-        if open.is_empty() || is_last || runner.host.phase() == Phase::Ended {
+        if pending.is_empty() || is_last || runner.host.phase() == Phase::Ended {
             return records;
         }
         sleep(Duration::from_millis(500));

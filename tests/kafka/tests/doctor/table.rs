@@ -15,12 +15,12 @@ const TABLES: [(&str, &str); 6] = [
     ("random", "base"),
 ];
 
-/// What a node does on a disk, the best first.
+/// A node's behaviour on a disk, ordered from best to worst.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) enum Verdict {
     /// All records are read, and every partition takes a write that can be read.
     Starts,
-    /// The node is up, but not that.
+    /// The node runs, but lacks records or refuses writes.
     Degraded,
     /// The process exits, or never becomes ready.
     Fails,
@@ -51,7 +51,7 @@ pub(crate) struct State {
     pub(crate) name: String,
     /// The shell command that changes the unpacked disk.
     pub(crate) command: String,
-    /// What Kafka 4.3.1 did. A new row has only the first two columns.
+    /// The recorded behaviour of Kafka 4.3.1. A new row has only the first two columns.
     pub(crate) node: Option<Verdict>,
     pub(crate) fatal_line: String,
 }

@@ -11,7 +11,7 @@ use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::storage::Home;
 use serde_json::{Value, json};
 
-/// Something that is done to the running node.
+/// A change of a setting or a feature level on the running node.
 #[derive(Debug, Clone, Copy)]
 enum Change {
     Topic(&'static str, &'static str),
@@ -31,7 +31,7 @@ struct Trial {
     /// The code that `doctor` has to give. The real node decides the verdict.
     code: Option<&'static str>,
     /// True if the advice has to lead to a start.
-    is_mended: bool,
+    is_repairable: bool,
 }
 
 const fn trial(from: Release, to: Release, flags: &'static str) -> Trial {
@@ -42,7 +42,7 @@ const fn trial(from: Release, to: Release, flags: &'static str) -> Trial {
         disks: &["d1"],
         changes: &[],
         code: None,
-        is_mended: false,
+        is_repairable: false,
     }
 }
 
@@ -52,13 +52,13 @@ impl Trial {
         self
     }
 
-    const fn gives(mut self, code: &'static str) -> Self {
+    const fn reports(mut self, code: &'static str) -> Self {
         self.code = Some(code);
         self
     }
 
-    const fn mended(mut self) -> Self {
-        self.is_mended = true;
+    const fn repairable(mut self) -> Self {
+        self.is_repairable = true;
         self
     }
 }
@@ -70,13 +70,13 @@ const VERSION: &str = "metadata.version";
 const SMALL_SEGMENTS: &[Change] = &[Change::Topic("segment.bytes", "4000")];
 const RECORDS: usize = 20;
 
-struct Site {
+struct Fixture {
     home: Home,
     settings: Settings,
     client: Client,
 }
 
-impl Site {
+impl Fixture {
     fn new(trial: &Trial) -> Self {
         let home = Home::with_version(trial.to.version());
         let mut settings = Settings::combined(1, home.path());
@@ -148,28 +148,28 @@ impl Site {
         }
     }
 
-    /// Asks both programs, which have to agree.
-    fn ask(&self, trial: &Trial) -> Value {
+    /// Runs `doctor` through both programs, which have to agree.
+    fn run_doctor(&self, trial: &Trial) -> Value {
         let version = trial.to;
         let disks = trial.disks.join(" ");
         let plain = format!("krabka-format doctor --json --kafka-version {version} {disks}");
         let plain = self.home.bash(&plain).json();
-        let stand_in = "kafka-storage doctor --json -c node-1.properties";
-        let answer = self.home.bash(stand_in).json();
+        let drop_in = "kafka-storage doctor --json -c node-1.properties";
+        let answer = self.home.bash(drop_in).json();
         assert_eq!(answer["assumed"]["kafkaVersion"], version.version());
         // Only the configuration says whether unstable levels are allowed.
-        let is_open =
+        let is_undecided =
             plain["verdict"] == "unknown" && plain.to_string().contains("only with unstable.");
         assert!(
-            is_open || plain["verdict"] == answer["verdict"],
+            is_undecided || plain["verdict"] == answer["verdict"],
             "{plain:#}{answer:#}"
         );
         answer
     }
 
     /// Starts the second release on the disks, and puts them back. Returns the verdict.
-    fn judge(&mut self, trial: &Trial) -> &'static str {
-        let answer = self.ask(trial);
+    fn check_verdict(&mut self, trial: &Trial) -> &'static str {
+        let answer = self.run_doctor(trial);
         self.home
             .bash("mkdir kept && cp -a d? kept")
             .assert_output(0, "");
@@ -194,12 +194,12 @@ impl Site {
     }
 
     /// Follows the remedies, with Kafka's own tools.
-    fn mend(&mut self, trial: &Trial) {
-        let answer = self.ask(trial);
+    fn apply_remedies(&mut self, trial: &Trial) {
+        let answer = self.run_doctor(trial);
         let text = |member| findings(&answer).filter_map(move |found| found[member].as_str());
-        let (of_cluster, of_disk): (Vec<&str>, Vec<&str>) =
+        let (online, offline): (Vec<&str>, Vec<&str>) =
             text("command").partition(|command| command.contains("--bootstrap-server"));
-        for command in of_disk {
+        for command in offline {
             self.home.bash(command).assert_output(0, "");
         }
         let needs_snapshot = text("remedy").any(|remedy| remedy.contains("written a snapshot"));
@@ -207,12 +207,12 @@ impl Site {
             (self.settings).set("metadata.log.max.snapshot.interval.ms", "1000");
         }
         let mut node = self.start(trial.from).unwrap();
-        for command in of_cluster {
+        for command in online {
             self.run_tool(trial.from, command);
         }
         until("doctor to have no objection", || {
-            let asked = self.home.bash("kafka-storage doctor -c node-1.properties");
-            (asked.exit == 0).then_some(())
+            let output = self.home.bash("kafka-storage doctor -c node-1.properties");
+            (output.exit == 0).then_some(())
         });
         node.stop();
     }
@@ -237,31 +237,31 @@ fn findings(answer: &Value) -> impl Iterator<Item = &Value> {
 }
 
 fn run(trial: &Trial) {
-    let mut site = Site::new(trial);
-    let mut node = site.start(trial.from).unwrap();
-    site.fill(trial.changes);
+    let mut fixture = Fixture::new(trial);
+    let mut node = fixture.start(trial.from).unwrap();
+    fixture.fill(trial.changes);
     node.stop();
     drop(node);
-    let answer = site.ask(trial);
+    let answer = fixture.run_doctor(trial);
     let mut codes = findings(&answer).filter_map(|found| found["code"].as_str());
     let code = codes.find(|code| [LEVEL, RECORD, SETTING].contains(code));
-    let verdict = site.judge(trial);
+    let verdict = fixture.check_verdict(trial);
     println!(
         "{} to {}, {:?}: {verdict}",
         trial.from, trial.to, trial.flags
     );
     assert_eq!(code, trial.code, "{trial:?}: {answer:#}");
-    if trial.is_mended {
+    if trial.is_repairable {
         assert_eq!(verdict, "fails");
-        site.mend(trial);
-        assert_eq!(site.judge(trial), "starts");
+        fixture.apply_remedies(trial);
+        assert_eq!(fixture.check_verdict(trial), "starts");
     }
 }
 
 #[test]
 fn a_small_segment_stops_the_upgrade_until_it_is_raised() {
     let upgrade = trial(Release::V3_9_1, Release::V4_4_0, "").after(SMALL_SEGMENTS);
-    run(&upgrade.gives(SETTING).mended());
+    run(&upgrade.reports(SETTING).repairable());
 }
 
 macro_rules! trials {
@@ -275,32 +275,32 @@ macro_rules! trials {
 }
 
 trials! {
-    plain_upgrade: trial(Release::V3_9_1, Release::V4_3_1, "");
-    small_segments_on_4_0: trial(Release::V3_9_1, Release::V4_0_0, "").after(SMALL_SEGMENTS);
-    small_segments_on_4_1: trial(Release::V3_9_1, Release::V4_1_1, "").after(SMALL_SEGMENTS).gives(SETTING);
-    small_segments_as_the_default: trial(Release::V3_9_1, Release::V4_3_1, "")
-        .after(&[Change::Broker("log.segment.bytes", "4000")]).gives(SETTING);
-    removed_setting: trial(Release::V3_9_1, Release::V4_3_1, "")
+    a_plain_upgrade_starts: trial(Release::V3_9_1, Release::V4_3_1, "");
+    accepts_small_segments_on_4_0: trial(Release::V3_9_1, Release::V4_0_0, "").after(SMALL_SEGMENTS);
+    reports_small_segments_on_4_1: trial(Release::V3_9_1, Release::V4_1_1, "").after(SMALL_SEGMENTS).reports(SETTING);
+    reports_small_default_segments: trial(Release::V3_9_1, Release::V4_3_1, "")
+        .after(&[Change::Broker("log.segment.bytes", "4000")]).reports(SETTING);
+    accepts_a_removed_setting: trial(Release::V3_9_1, Release::V4_3_1, "")
         .after(&[Change::Topic("message.downconversion.enable", "false")]);
-    born_too_early: trial(Release::V3_9_1, Release::V4_3_1, "-r 3.3-IV0").gives(LEVEL).mended();
-    raised_without_a_snapshot: trial(Release::V3_9_1, Release::V4_4_0, "-r 3.3-IV0")
-        .after(&[Change::Level(VERSION, 21, "UPGRADE")]).gives(RECORD).mended();
-    old_bootstrap_file_on_4_0: trial(Release::V3_9_1, Release::V4_0_0, "-r 3.3-IV0")
-        .after(&[Change::Level(VERSION, 21, "UPGRADE")]).gives(RECORD).mended();
-    two_disks_of_3_6: Trial { disks: &["d1", "d2"], ..trial(Release::V3_6_2, Release::V3_9_1, "") };
-    back_at_the_new_level: trial(Release::V4_3_1, Release::V4_1_1, "").gives(LEVEL);
-    back_at_the_old_level: trial(Release::V4_3_1, Release::V3_9_1, "-r 3.9");
-    back_from_4_4_at_the_old_level: trial(Release::V4_4_0, Release::V4_1_1, "-r 4.1");
-    back_from_4_4_at_the_new_level: trial(Release::V4_4_0, Release::V4_3_1, "").gives(LEVEL);
-    back_with_a_later_feature: trial(Release::V4_3_1, Release::V4_0_0, "-r 4.0 -f streams.version=1").gives(LEVEL);
-    back_with_a_feature_turned_off: trial(Release::V4_3_1, Release::V4_0_0, "-r 4.0")
+    repairs_an_obsolete_level: trial(Release::V3_9_1, Release::V4_3_1, "-r 3.3-IV0").reports(LEVEL).repairable();
+    repairs_an_obsolete_level_record: trial(Release::V3_9_1, Release::V4_4_0, "-r 3.3-IV0")
+        .after(&[Change::Level(VERSION, 21, "UPGRADE")]).reports(RECORD).repairable();
+    repairs_an_old_bootstrap_file_on_4_0: trial(Release::V3_9_1, Release::V4_0_0, "-r 3.3-IV0")
+        .after(&[Change::Level(VERSION, 21, "UPGRADE")]).reports(RECORD).repairable();
+    accepts_two_disks_of_3_6: Trial { disks: &["d1", "d2"], ..trial(Release::V3_6_2, Release::V3_9_1, "") };
+    reports_a_downgrade_at_the_new_level: trial(Release::V4_3_1, Release::V4_1_1, "").reports(LEVEL);
+    accepts_a_downgrade_at_the_old_level: trial(Release::V4_3_1, Release::V3_9_1, "-r 3.9");
+    accepts_a_4_4_downgrade_at_the_old_level: trial(Release::V4_4_0, Release::V4_1_1, "-r 4.1");
+    reports_a_4_4_downgrade_at_the_new_level: trial(Release::V4_4_0, Release::V4_3_1, "").reports(LEVEL);
+    reports_a_downgrade_with_a_later_feature: trial(Release::V4_3_1, Release::V4_0_0, "-r 4.0 -f streams.version=1").reports(LEVEL);
+    repairs_a_downgrade_with_a_disabled_feature: trial(Release::V4_3_1, Release::V4_0_0, "-r 4.0")
         .after(&[
             Change::Level("streams.version", 1, "UPGRADE"),
             Change::Level("streams.version", 0, "SAFE_DOWNGRADE"),
         ])
-        .gives(RECORD).mended();
-    back_after_lowering_the_level: trial(Release::V4_2_0, Release::V4_1_1, "-r 4.1")
-        .after(&[Change::Level(VERSION, 29, "UPGRADE")]).gives(LEVEL).mended();
-    back_with_a_new_bootstrap_file: trial(Release::V4_1_1, Release::V4_0_0, "").gives(LEVEL).mended();
-    back_with_a_dynamic_quorum: trial(Release::V3_9_1, Release::V3_8_1, "--standalone").gives(LEVEL);
+        .reports(RECORD).repairable();
+    repairs_a_downgrade_by_lowering_the_level: trial(Release::V4_2_0, Release::V4_1_1, "-r 4.1")
+        .after(&[Change::Level(VERSION, 29, "UPGRADE")]).reports(LEVEL).repairable();
+    repairs_a_downgrade_with_a_new_bootstrap_file: trial(Release::V4_1_1, Release::V4_0_0, "").reports(LEVEL).repairable();
+    reports_a_downgrade_with_a_dynamic_quorum: trial(Release::V3_9_1, Release::V3_8_1, "--standalone").reports(LEVEL);
 }

@@ -1,4 +1,4 @@
-//! Real nodes on the disks of `tests/data/used-disks`, before and after the remedies.
+//! Starts real nodes on the disks of `tests/data/used-disks`, before and after the remedies.
 //!
 //! A node `starts` if a consumer with `read_committed` gets the records that it gets from the
 //! unchanged disk, and if the log cleaner goes on compacting.
@@ -31,7 +31,7 @@ const CLEANER_DIED: &str = "log-cleaner-thread…Error due to";
 /// The offsets that a consumer gets from each partition, and the error that ends them.
 type Served = Vec<(Vec<String>, Option<String>)>;
 
-/// The partitions of a disk that are compared, and the one that shows whether the cleaner lives.
+/// The partitions of a disk that are compared, and the one that shows whether the cleaner runs.
 fn partitions(archive: &str) -> (&'static [Partition], Partition) {
     match archive
         .trim_end_matches(".tar.gz")
@@ -58,34 +58,34 @@ fn disk(state: &UsedState) -> Disk {
     disk
 }
 
-/// What a node did that became ready.
-struct Observed {
+/// The behaviour of a node that became ready.
+struct Observation {
     served: Served,
     has_cleaner: bool,
 }
 
 /// Starts a node. Returns what it did, unless it failed, and its log.
-fn observe(judge: &mut NodeRunner, archive: &str, disk: &Disk) -> (Option<Observed>, String) {
-    let port = client_port(&judge.start(disk)[0]).unwrap();
+fn observe(runner: &mut NodeRunner, archive: &str, disk: &Disk) -> (Option<Observation>, String) {
+    let port = client_port(&runner.start(disk)[0]).unwrap();
     let (compared, compacted) = partitions(archive);
-    let observed = judge.wait_until_ready().then(|| Observed {
+    let observed = runner.wait_until_ready().then(|| Observation {
         served: compared
             .iter()
-            .map(|partition| read(judge, port, *partition))
+            .map(|partition| read(runner, port, *partition))
             .collect(),
-        // An entry that the first run writes ends the second.
-        has_cleaner: (0..2).all(|_| compacts(judge, port, compacted)),
+        // Compact twice: an entry that the first run writes can crash the second.
+        has_cleaner: (0..2).all(|_| compacts(runner, port, compacted)),
     });
-    let observed = observed.filter(|_| judge.host.phase() == Phase::Ready);
-    let log = judge.host.log();
-    judge.host.stop();
+    let observed = observed.filter(|_| runner.host.phase() == Phase::Ready);
+    let log = runner.host.log();
+    runner.host.stop();
     (observed, log)
 }
 
-fn read(judge: &mut NodeRunner, port: u16, partition: Partition) -> (Vec<String>, Option<String>) {
+fn read(runner: &mut NodeRunner, port: u16, partition: Partition) -> (Vec<String>, Option<String>) {
     let deadline = Instant::now() + SERVE_TIMEOUT;
     loop {
-        let (offsets, error) = judge.probe.read_committed(port, partition);
+        let (offsets, error) = runner.probe.read_committed(port, partition);
         if error.is_none() || !offsets.is_empty() || Instant::now() > deadline {
             return (offsets, error);
         }
@@ -94,14 +94,14 @@ fn read(judge: &mut NodeRunner, port: u16, partition: Partition) -> (Vec<String>
 }
 
 /// Writes to a partition until the cleaner has compacted it once more, or has died.
-fn compacts(judge: &mut NodeRunner, port: u16, partition: Partition) -> bool {
+fn compacts(runner: &mut NodeRunner, port: u16, partition: Partition) -> bool {
     let done = format!("cleaned log {}-{}", partition.0, partition.1);
-    let before = judge.host.log().matches(&done).count();
+    let before = runner.host.log().matches(&done).count();
     until("the log cleaner", || {
-        judge.probe.write(port, partition, "hot");
+        runner.probe.write(port, partition, "hot");
         sleep(Duration::from_millis(200));
-        let log = judge.host.log();
-        if log::has(&log, CLEANER_DIED) || judge.host.phase() == Phase::Ended {
+        let log = runner.host.log();
+        if log::has(&log, CLEANER_DIED) || runner.host.phase() == Phase::Ended {
             return Some(false);
         }
         (log.matches(&done).count() > before).then_some(true)
@@ -109,7 +109,7 @@ fn compacts(judge: &mut NodeRunner, port: u16, partition: Partition) -> bool {
 }
 
 /// Returns what the disk of a state serves without the state's command.
-fn unchanged(judge: &mut NodeRunner, state: &UsedState) -> Served {
+fn read_baseline(runner: &mut NodeRunner, state: &UsedState) -> Served {
     let archive = &state.archive;
     // This disk has a partition twice, and none of those that are compared.
     let command = if archive.starts_with("dir-move") {
@@ -121,7 +121,7 @@ fn unchanged(judge: &mut NodeRunner, state: &UsedState) -> Served {
         command: command.into(),
         ..state.clone()
     });
-    let (observed, log) = observe(judge, archive, &disk);
+    let (observed, log) = observe(runner, archive, &disk);
     let served = observed
         .unwrap_or_else(|| panic!("{archive}: {}", log::fatal_line(&log)))
         .served;
@@ -133,56 +133,56 @@ fn unchanged(judge: &mut NodeRunner, state: &UsedState) -> Served {
     served
 }
 
-fn verdict(observed: Option<&Observed>, unchanged: &Served) -> Verdict {
+fn verdict(observed: Option<&Observation>, baseline: &Served) -> Verdict {
     match observed {
         None => Verdict::Fails,
-        Some(node) if node.has_cleaner && node.served == *unchanged => Verdict::Starts,
+        Some(node) if node.has_cleaner && node.served == *baseline => Verdict::Starts,
         Some(_) => Verdict::Degraded,
     }
 }
 
 /// Returns whether a record of the unchanged disk was served before, and is not served after.
-fn has_lost(unchanged: &Served, before: &Served, after: &Served) -> bool {
-    (0..unchanged.len()).any(|index| {
-        let [unchanged, before, after] = [unchanged, before, after]
-            .map(|served| served[index].0.iter().collect::<BTreeSet<_>>());
-        !(&unchanged & &before).is_subset(&after)
+fn has_lost(baseline: &Served, before: &Served, after: &Served) -> bool {
+    (0..baseline.len()).any(|index| {
+        let [baseline, before, after] =
+            [baseline, before, after].map(|served| served[index].0.iter().collect::<BTreeSet<_>>());
+        !(&baseline & &before).is_subset(&after)
     })
 }
 
 /// Returns what is wrong with the row, with `doctor`'s answer, or with its remedy.
-fn faults(judge: &mut NodeRunner, state: &UsedState, unchanged: &Served) -> Vec<String> {
+fn mismatches(runner: &mut NodeRunner, state: &UsedState, baseline: &Served) -> Vec<String> {
     let changed = disk(state);
     let report = Report::deep(&changed);
-    let (untreated, log) = observe(judge, &state.archive, &changed);
-    let node = verdict(untreated.as_ref(), unchanged);
-    let mut faults = Vec::new();
+    let (unrepaired, log) = observe(runner, &state.archive, &changed);
+    let node = verdict(unrepaired.as_ref(), baseline);
+    let mut mismatches = Vec::new();
     if node.to_string() != state.node || report.verdict() != Some(node) {
-        faults.push(format!(
+        mismatches.push(format!(
             "the table has {}, doctor {report}, the node {node}",
             state.node
         ));
     }
-    let foretold = report.foretold();
-    if !foretold.is_empty() && !foretold.iter().any(|line| log::has(&log, line)) {
-        faults.push(format!("the log has none of {foretold:?}"));
+    let predicted = report.predicted_lines();
+    if !predicted.is_empty() && !predicted.iter().any(|line| log::has(&log, line)) {
+        mismatches.push(format!("the log has none of {predicted:?}"));
     }
-    let mends = report
+    let has_repair = report
         .commands()
         .iter()
         .any(|command| command.contains(" repair "));
-    if mends {
+    if has_repair {
         let remedied = disk(state);
         let report = remedy::apply(&remedied).unwrap();
-        let (treated, _) = observe(judge, &state.archive, &remedied);
-        let after = verdict(treated.as_ref(), unchanged);
-        if let (Some(before), Some(after)) = (&untreated, &treated)
-            && has_lost(unchanged, &before.served, &after.served)
+        let (repaired, _) = observe(runner, &state.archive, &remedied);
+        let after = verdict(repaired.as_ref(), baseline);
+        if let (Some(before), Some(after)) = (&unrepaired, &repaired)
+            && has_lost(baseline, &before.served, &after.served)
         {
-            faults.push("the remedy takes records out of service".into());
+            mismatches.push("the remedy takes records out of service".into());
         }
         if after > node || report.verdict() != Some(after) {
-            faults.push(format!(
+            mismatches.push(format!(
                 "after the remedy, doctor says {report}, the node {after}"
             ));
         }
@@ -190,23 +190,23 @@ fn faults(judge: &mut NodeRunner, state: &UsedState, unchanged: &Served) -> Vec<
     } else {
         println!("{}: {node}", state.name);
     }
-    faults
+    mismatches
         .iter()
         .map(|fault| format!("{}: {fault}", state.name))
         .collect()
 }
 
 fn assert_agreement(release: Release, states: &[UsedState]) {
-    let known: BTreeMap<_, _> = states
+    let baselines: BTreeMap<_, _> = states
         .iter()
         .map(|state| (&state.archive, OnceLock::new()))
         .collect();
-    let faults = workers::each(release, states, |judge, state| {
-        let unchanged = known[&state.archive].get_or_init(|| unchanged(judge, state));
-        faults(judge, state, unchanged)
+    let mismatches = workers::map(release, states, |runner, state| {
+        let baseline = baselines[&state.archive].get_or_init(|| read_baseline(runner, state));
+        mismatches(runner, state, baseline)
     })
     .concat();
-    assert!(faults.is_empty(), "{faults:#?}");
+    assert!(mismatches.is_empty(), "{mismatches:#?}");
 }
 
 #[test]
@@ -217,7 +217,7 @@ fn the_log_cleaner_outlives_the_remedy_for_a_duplicate_partition() {
     );
 }
 
-fn chosen() -> Vec<UsedState> {
+fn selected_states() -> Vec<UsedState> {
     match env::var("USED") {
         Ok(names) => names.split_whitespace().map(UsedState::named).collect(),
         Err(_) => UsedState::all("more"),
@@ -226,12 +226,12 @@ fn chosen() -> Vec<UsedState> {
 
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
-fn every_state_on_4_3_1() {
-    assert_agreement(Release::V4_3_1, &chosen());
+fn predicts_every_state_on_4_3_1() {
+    assert_agreement(Release::V4_3_1, &selected_states());
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=doctor runs it"]
-fn every_state_on_4_4_0() {
-    assert_agreement(Release::V4_4_0, &chosen());
+fn predicts_every_state_on_4_4_0() {
+    assert_agreement(Release::V4_4_0, &selected_states());
 }

@@ -13,13 +13,13 @@ mod values;
 use krabka_format_kafka_tests::release::Release;
 
 /// The releases of the table that `make test-kafka` fetches.
-const USUAL: [Release; 3] = [Release::V3_9_1, Release::V4_3_1, Release::V4_4_0];
+const CI_RELEASES: [Release; 3] = [Release::V3_9_1, Release::V4_3_1, Release::V4_4_0];
 
 /// The other releases of the table.
-const OTHERS: [Release; 3] = [Release::V4_0_0, Release::V4_1_1, Release::V4_2_0];
+const OTHER_RELEASES: [Release; 3] = [Release::V4_0_0, Release::V4_1_1, Release::V4_2_0];
 
 /// The releases of the table before 3.9.
-const EARLY: [Release; 4] = [
+const OLD_RELEASES: [Release; 4] = [
     Release::V3_5_2,
     Release::V3_6_2,
     Release::V3_7_2,

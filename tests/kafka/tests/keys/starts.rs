@@ -18,7 +18,7 @@ const TRIALS: [&str; 8] = [
     "remote.log.storage.system.enable=true",
 ];
 
-/// Returns the exit code of `check`, and how far the node comes.
+/// Returns the exit code of `check`, and the phase that the node reaches.
 fn try_node(release: Release, trial: &str, host: &mut Host) -> (i64, Phase) {
     let home = Home::with_version(release.version());
     let mut settings = Settings::combined(1, home.path());
@@ -36,13 +36,13 @@ fn try_node(release: Release, trial: &str, host: &mut Host) -> (i64, Phase) {
     let phase = until("the end of the start", || {
         Some(host.phase()).filter(|phase| *phase != Phase::Starting)
     });
-    let planted = if phase == Phase::Ready {
+    let cause = if phase == Phase::Ready {
         HEALTHY
     } else {
         "server-properties"
     };
     let name = trial.split('=').next().unwrap();
-    KeptLogs::open(&format!("keys-{release}")).keep(name, &[planted], &host.log());
+    KeptLogs::open(&format!("keys-{release}")).keep(name, &[cause], &host.log());
     host.stop();
     (checked.exit, phase)
 }
@@ -50,9 +50,9 @@ fn try_node(release: Release, trial: &str, host: &mut Host) -> (i64, Phase) {
 #[test]
 #[ignore = "starts sixteen nodes: make test-nodes SUITE=keys"]
 fn check_refuses_exactly_what_stops_a_node() {
-    let folder = tempfile::tempdir().unwrap();
+    let directory = tempfile::tempdir().unwrap();
     for release in [Release::V3_9_1, Release::V4_4_0] {
-        let mut host = Host::new(release, &folder.path().join("log"));
+        let mut host = Host::new(release, &directory.path().join("log"));
         for trial in TRIALS {
             let (exit, phase) = try_node(release, trial, &mut host);
             assert_eq!(

@@ -6,7 +6,7 @@ use std::process::Command;
 
 use krabka_format_kafka_tests::release::{Release, repository};
 
-use super::{EARLY, OTHERS, USUAL};
+use super::{CI_RELEASES, OLD_RELEASES, OTHER_RELEASES};
 
 fn assert_current<const N: usize>(releases: [Release; N]) {
     let mut script = Command::new(repository().join("tests/kafka/definitions"));
@@ -29,12 +29,12 @@ fn assert_current<const N: usize>(releases: [Release; N]) {
 
 #[test]
 fn has_the_levels_and_keys_of_the_usual_releases() {
-    assert_current(USUAL);
+    assert_current(CI_RELEASES);
 }
 
 #[test]
 #[ignore = "needs the releases of make test-nodes SUITE=keys"]
 fn has_the_levels_and_keys_of_the_other_releases() {
-    assert_current(OTHERS);
-    assert_current(EARLY);
+    assert_current(OTHER_RELEASES);
+    assert_current(OLD_RELEASES);
 }

@@ -12,7 +12,7 @@ use krabka_format_core::definitions::Scope;
 use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
 use krabka_format_kafka_tests::release::{Release, repository};
 
-use super::{EARLY, OTHERS, USUAL};
+use super::{CI_RELEASES, OLD_RELEASES, OTHER_RELEASES};
 
 const BASE: [&str; 7] = [
     "process.roles=broker,controller",
@@ -28,7 +28,7 @@ const TIERED: &str =
     "remote.log.storage.system.enable=true remote.log.storage.manager.class.name=org.example.Tier";
 
 /// The keys about which the answers may differ.
-const DIFFERENT: [&str; 8] = [
+const KNOWN_DIFFERENCES: [&str; 8] = [
     // `KafkaConfig` loads these classes. A name that is not Kafka's may be that of a plugin.
     "group.consumer.assignors",
     "group.share.assignors",
@@ -42,7 +42,7 @@ const DIFFERENT: [&str; 8] = [
     "process.roles",
 ];
 
-/// Settings, and what Kafka says to them.
+/// Settings, and Kafka's error for them, if any.
 struct Trial<'a> {
     /// `broker` or `topic` for one key, and `between` for the rules between keys.
     kind: &'a str,
@@ -64,8 +64,8 @@ impl<'a> Trial<'a> {
         self.settings[0].split_once('=').unwrap()
     }
 
-    /// Returns the messages of our faults.
-    fn our_faults(&self, release: Release) -> Vec<String> {
+    /// Returns our error messages.
+    fn our_errors(&self, release: Release) -> Vec<String> {
         let dialect = parse_version(release.version(), "test").unwrap();
         if self.kind == "topic" {
             let (key, value) = self.first_setting();
@@ -76,19 +76,19 @@ impl<'a> Trial<'a> {
             return checked.err().iter().map(ToString::to_string).collect();
         }
         let text = [&BASE[..], &self.settings].concat().join("\n");
-        let file = ServerProperties::of_file("test", text.into(), dialect, &Nothing).unwrap();
+        let file = ServerProperties::of_file("test", text.into(), dialect, &EmptySources).unwrap();
         let found = Review::of(file, &Surroundings::default()).findings;
-        let faults = found
+        let errors = found
             .iter()
             .filter(|found| found.code() == Code::ServerProperties);
-        faults.map(|fault| fault.text().to_owned()).collect()
+        errors.map(|error| error.text().to_owned()).collect()
     }
 }
 
 /// A machine without variables and files.
-struct Nothing;
+struct EmptySources;
 
-impl Sources for Nothing {
+impl Sources for EmptySources {
     fn variable(&self, _name: &str) -> Option<String> {
         None
     }
@@ -98,7 +98,7 @@ impl Sources for Nothing {
     }
 }
 
-fn kafkas_answers(release: Release) -> String {
+fn kafka_results(release: Release) -> String {
     let mut java = release.java();
     java.args(["-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"])
         .arg("-Dorg.slf4j.simpleLogger.defaultLogLevel=off")
@@ -127,14 +127,14 @@ fn kafkas_answers(release: Release) -> String {
     String::from_utf8(output.stdout).unwrap()
 }
 
-/// Returns whether one of our messages has Kafka's. Kafka 3.9 has a slip of grammar, and earlier
-/// releases have Scala's prefix in more messages.
-fn has_kafkas_words(faults: &[String], refusal: &str) -> bool {
+/// Returns whether one of our messages has Kafka's. Kafka 3.9 has a typo, and earlier releases have
+/// Scala's prefix in more messages.
+fn has_kafka_message(errors: &[String], refusal: &str) -> bool {
     let words = refusal.replace("or equals to", "or equal to");
     let words = words.trim_start_matches("requirement failed: ");
-    faults
+    errors
         .iter()
-        .any(|fault| fault.contains(words.trim_end_matches('.')))
+        .any(|error| error.contains(words.trim_end_matches('.')))
 }
 
 fn assert_each_key_is_tried(release: Release, trials: &[Trial<'_>]) {
@@ -155,20 +155,20 @@ fn assert_each_key_is_tried(release: Release, trials: &[Trial<'_>]) {
 }
 
 fn assert_agrees(release: Release) {
-    let answers = kafkas_answers(release);
+    let answers = kafka_results(release);
     let trials: Vec<Trial<'_>> = answers.lines().map(Trial::parse).collect();
     assert_each_key_is_tried(release, &trials);
     let mut agreed = 0;
     let mut refused = 0;
-    let mut worded = 0;
+    let mut same_message = 0;
     let mut report = String::new();
     let mut unexplained = BTreeSet::new();
     for trial in &trials {
-        let faults = trial.our_faults(release);
-        if trial.refusal.is_some() == faults.is_empty() {
+        let errors = trial.our_errors(release);
+        if trial.refusal.is_some() == errors.is_empty() {
             writeln!(
                 report,
-                "{:?}: Kafka {:?}, ours {faults:?}",
+                "{:?}: Kafka {:?}, ours {errors:?}",
                 trial.settings, trial.refusal
             )
             .unwrap();
@@ -178,24 +178,25 @@ fn assert_agrees(release: Release) {
         agreed += 1;
         if let Some(refusal) = trial.refusal {
             refused += 1;
-            worded += usize::from(has_kafkas_words(&faults, refusal));
+            same_message += usize::from(has_kafka_message(&errors, refusal));
         }
     }
     let count = trials.len();
     println!(
         "{report}Kafka {release}: {agreed} of {count} trials agree. Both refuse {refused}, \
-         {worded} of them in the same words."
+         {same_message} of them in the same words."
     );
-    unexplained.retain(|key| !DIFFERENT.contains(key));
-    // Only this release compares a topic's two retentions as it parses them. They are no node's keys.
+    unexplained.retain(|key| !KNOWN_DIFFERENCES.contains(key));
+    // Only this release compares a topic's two retentions as it parses them. They are not broker
+    // keys.
     unexplained.retain(|key| release != Release::V3_5_2 || !key.starts_with("local.retention."));
     assert!(unexplained.is_empty(), "{unexplained:?}");
-    assert!(agreed * 100 >= count * 99 && worded * 100 >= refused * 95);
+    assert!(agreed * 100 >= count * 99 && same_message * 100 >= refused * 95);
 }
 
 #[test]
 fn agrees_with_the_usual_releases() {
-    for release in USUAL {
+    for release in CI_RELEASES {
         assert_agrees(release);
     }
 }
@@ -203,7 +204,7 @@ fn agrees_with_the_usual_releases() {
 #[test]
 #[ignore = "needs the releases of make test-nodes SUITE=keys"]
 fn agrees_with_the_other_releases() {
-    for release in OTHERS {
+    for release in OTHER_RELEASES {
         assert_agrees(release);
     }
 }
@@ -211,7 +212,7 @@ fn agrees_with_the_other_releases() {
 #[test]
 #[ignore = "needs the releases of make test-nodes SUITE=keys"]
 fn agrees_with_the_versions_before_3_9_1() {
-    for release in EARLY.into_iter().chain([Release::V3_9_0]) {
+    for release in OLD_RELEASES.into_iter().chain([Release::V3_9_0]) {
         assert_agrees(release);
     }
 }

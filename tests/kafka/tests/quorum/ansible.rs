@@ -71,7 +71,7 @@ fn the_task_formats_once_for_the_user_of_the_node() {
     );
     let mut settings = Settings::combined(1, context.dir());
     settings.log_directories(&[&context.path("volume/data")]);
-    login::demand(&mut settings);
+    login::require(&mut settings);
     settings.write();
     context.write(
         "etc/users.scram",

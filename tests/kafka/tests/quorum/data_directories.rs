@@ -1,5 +1,5 @@
-//! Log directories that are added to a node with `--ignore-formatted`, and a
-//! log directory that lost its `meta.properties`.
+//! Tests log directories that are added to a node with `--ignore-formatted`, and a log directory
+//! that lost its `meta.properties`.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -73,7 +73,7 @@ fn directories_that_are_added_later_are_used_after_a_restart() {
 /// how to restore the file. The second message is a note: a node does not start
 /// if another log directory is inside one of its log directories.
 #[test]
-fn a_log_directory_that_lost_its_marker_is_restored_and_a_nested_directory_prevents_a_start() {
+fn a_lost_meta_properties_is_restored_and_a_nested_directory_prevents_a_start() {
     let context = Context::new(Form::Native);
     let [first, second] = ["first", "second"].map(|name| context.path(name));
     let mut settings = Settings::combined(1, context.dir());
@@ -100,14 +100,14 @@ fn a_log_directory_that_lost_its_marker_is_restored_and_a_nested_directory_preve
         .assert_stderr_contains(" with 2 partitions of orders. ")
         .assert_stderr_contains(" shows that id in the broker's registration ");
     let mut copied = context.meta_properties("first");
-    let mut ids = shown_directories(&context, "first");
+    let mut ids = dumped_directory_ids(&context, "first");
     ids.remove(&copied["directory.id"]);
     copied.extend(ids.into_iter().map(|id| ("directory.id".to_owned(), id)));
     let lines = copied.iter().map(|(key, value)| format!("{key}={value}\n"));
     context.write("second/meta.properties", lines.collect::<String>());
     let node = Node::start(RELEASE, &settings).ready_with_retries();
-    let wanted = json!({"topic": "orders", "count": values.len()});
-    let read = client.succeed(&config, "consume", wanted);
+    let request = json!({"topic": "orders", "count": values.len()});
+    let read = client.succeed(&config, "consume", request);
     let read: BTreeSet<String> = serde_json::from_value(read).unwrap();
     assert_eq!(read, values.map(str::to_owned).into());
     node.stop();
@@ -123,7 +123,7 @@ fn a_log_directory_that_lost_its_marker_is_restored_and_a_nested_directory_preve
 
 /// Returns the directory ids in the broker's last registration, as
 /// `krabka-format dump` prints them.
-fn shown_directories(context: &Context, log_directory: &str) -> BTreeSet<String> {
+fn dumped_directory_ids(context: &Context, log_directory: &str) -> BTreeSet<String> {
     let arguments = ["dump", "--json", "--type=REGISTER_BROKER_RECORD"];
     let path = context.path(log_directory);
     let run = context.run(&[&arguments[..], &[&path]].concat());

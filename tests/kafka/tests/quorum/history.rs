@@ -4,7 +4,7 @@
 use krabka_format_kafka_tests::history;
 use std::collections::BTreeSet;
 
-use super::dump::kafka_dump::{self, Scene};
+use super::dump::kafka_dump::{self, DumpFiles};
 
 /// The types of records that the log must have. Some types are not in this list. Kafka 4.4.0 writes
 /// `BROKER_REGISTRATION_CHANGE_RECORD` instead of `FENCE_BROKER_RECORD` and
@@ -55,13 +55,13 @@ const IN_A_SNAPSHOT: [&str; 13] = [
 
 #[test]
 fn the_log_and_the_last_snapshot_have_all_expected_types_of_records() {
-    let remains = history::shared();
-    assert!(remains.logs.len() > 1, "{}", remains.logs.len());
-    let scene = Scene::of(remains.logs.iter());
-    let found = scene.paths().iter().flat_map(|log| types(log)).collect();
+    let history = history::shared();
+    assert!(history.logs.len() > 1, "{}", history.logs.len());
+    let files = DumpFiles::new(history.logs.iter());
+    let found = files.paths().iter().flat_map(|log| types(log)).collect();
     assert_all(&IN_THE_LOG, &found);
-    let scene = Scene::of(remains.snapshots.last());
-    assert_all(&IN_A_SNAPSHOT, &types(&scene.paths()[0]));
+    let files = DumpFiles::new(history.snapshots.last());
+    assert_all(&IN_A_SNAPSHOT, &types(&files.paths()[0]));
 }
 
 #[track_caller]

@@ -64,7 +64,7 @@ fn kafka_starts_on_the_copied_files_and_accepts_any_password() {
     let context = Context::new(Form::Native);
     let mut settings = Settings::combined(1, context.dir());
     settings.log_directories(&[&context.path("data")]);
-    login::demand(&mut settings);
+    login::require(&mut settings);
     for entry in format_in_memory(&settings.controller_address())
         .unwrap()
         .entries()

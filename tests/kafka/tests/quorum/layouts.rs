@@ -25,15 +25,15 @@ fn kafka_4_4_0_reads_a_zero_checkpoint_like_its_own() {
         ours.settings.controller_address()
     );
     ours.format(&[&voter, SCRAM]);
-    let ours_begins = ours.beginning();
-    assert_eq!(ours_begins[0]["type"], "BEGIN_TRANSACTION_RECORD");
+    let our_records = ours.first_records();
+    assert_eq!(our_records[0]["type"], "BEGIN_TRANSACTION_RECORD");
 
-    let kafkas = Case::new(Release::V4_4_0);
+    let kafka = Case::new(Release::V4_4_0);
     let voter = format!(
         "--initial-controllers=1@{}:{DIRECTORY_ID}",
-        kafkas.settings.controller_address()
+        kafka.settings.controller_address()
     );
-    let properties = kafkas.settings.write();
+    let properties = kafka.settings.write();
     let arguments = [
         "format",
         "--config",
@@ -45,12 +45,12 @@ fn kafka_4_4_0_reads_a_zero_checkpoint_like_its_own() {
     ];
     tool::succeed(
         Release::V4_4_0,
-        kafkas.context.dir(),
+        kafka.context.dir(),
         tool::STORAGE,
         &arguments,
     );
-    assert_eq!(ours_begins, kafkas.beginning());
-    let names: Vec<&Value> = ours_begins.iter().map(|record| &record["type"]).collect();
+    assert_eq!(our_records, kafka.first_records());
+    let names: Vec<&Value> = our_records.iter().map(|record| &record["type"]).collect();
     assert_eq!(
         names[names.len() - 3..],
         [
@@ -97,7 +97,7 @@ fn a_static_quorum_starts_from_the_defaults_of_kafka() {
         );
         let text = dump::text(release, case.context.dir(), &case.log());
         assert!(!text.contains("USER_SCRAM_CREDENTIAL_RECORD"), "{text}");
-        let loss = case.loss(false).expect("doctor reports it");
+        let loss = case.reported_loss(false).expect("doctor reports it");
         assert!(loss.contains("the user alice, group.version=1"), "{loss}");
     }
 }
@@ -106,36 +106,39 @@ fn a_static_quorum_starts_from_the_defaults_of_kafka() {
 fn doctor_reports_what_4_3_1_loses_until_it_is_added() {
     let case = Case::new(Release::V4_3_1);
     case.format_standalone("3.9");
-    assert!(case.loss(true).is_some_and(|text| text.contains("alice")));
-    case.ask(|client, config| {
+    assert!(
+        case.reported_loss(true)
+            .is_some_and(|text| text.contains("alice"))
+    );
+    case.with_client(|client, config| {
         assert_eq!(
             client.succeed(config, "describeScram", json!({})),
             json!([])
         );
     });
     assert!(
-        case.loss(false)
+        case.reported_loss(false)
             .is_some_and(|text| text.ends_with("was bootstrapped without the user alice"))
     );
-    case.ask(|client, config| {
+    case.with_client(|client, config| {
         client.succeed(config, "upsertScram", alice());
     });
-    assert_eq!(case.loss(false), None);
+    assert_eq!(case.reported_loss(false), None);
 }
 
 #[test]
 fn doctor_reports_no_user_that_4_4_0_took_and_somebody_removed() {
     let case = Case::new(Release::V4_4_0);
     case.format_standalone("4.1");
-    assert_eq!(case.loss(true), None);
-    case.ask(|client, config| {
+    assert_eq!(case.reported_loss(true), None);
+    case.with_client(|client, config| {
         assert_eq!(
             client.succeed(config, "describeScram", json!({})),
             json!(["alice"])
         );
         client.succeed(config, "deleteScram", alice());
     });
-    assert_eq!(case.loss(false), None);
+    assert_eq!(case.reported_loss(false), None);
 }
 
 /// The node itself has the user, but the log has nothing for other nodes.
@@ -144,10 +147,10 @@ fn doctor_reports_that_3_9_1_keeps_the_records_out_of_its_log() {
     let case = Case::new(Release::V3_9_1);
     case.format_standalone("3.9");
     assert!(
-        case.loss(true)
+        case.reported_loss(true)
             .is_some_and(|text| text.contains("nodes that join"))
     );
-    case.ask(|client, config| {
+    case.with_client(|client, config| {
         assert_eq!(
             client.succeed(config, "describeScram", json!({})),
             json!(["alice"])
@@ -158,7 +161,7 @@ fn doctor_reports_that_3_9_1_keeps_the_records_out_of_its_log() {
     assert!(!text.contains("FEATURE_LEVEL_RECORD"), "{text}");
     assert!(!text.contains("USER_SCRAM_CREDENTIAL_RECORD"), "{text}");
     assert!(
-        case.loss(false)
+        case.reported_loss(false)
             .is_some_and(|text| text.contains("nodes that join"))
     );
 }
@@ -230,10 +233,10 @@ impl Case {
     }
 
     /// Starts the node, lets a client talk to it, and stops it.
-    fn ask(&self, talk: impl FnOnce(&mut Client, &Value)) {
+    fn with_client(&self, action: impl FnOnce(&mut Client, &Value)) {
         let node = Node::start(self.release, &self.settings).ready_with_retries();
         let config = json!({"bootstrap.servers": self.settings.client_address()});
-        talk(
+        action(
             &mut Client::start(Release::V4_4_0, self.context.dir()),
             &config,
         );
@@ -241,7 +244,7 @@ impl Case {
     }
 
     /// Returns what `doctor` says is lost, or `None` if its verdict is `starts`.
-    fn loss(&self, names_release: bool) -> Option<String> {
+    fn reported_loss(&self, names_release: bool) -> Option<String> {
         let mut words = vec!["doctor".into(), "--json".into(), self.context.path("data")];
         if names_release {
             words.push(format!("--kafka-version={}", self.release));
@@ -259,7 +262,7 @@ impl Case {
 
     /// Starts the node, and stops it once it is ready. Returns the metadata
     /// records up to the end of the first transaction.
-    fn beginning(&self) -> Vec<Value> {
+    fn first_records(&self) -> Vec<Value> {
         Node::start(self.release, &self.settings)
             .ready_with_retries()
             .stop();
@@ -273,15 +276,15 @@ impl Case {
 
     /// Returns the feature levels at the beginning of the metadata log.
     fn features(&self) -> Vec<(String, i64)> {
-        let of = |record: &Value| {
+        let level = |record: &Value| {
             let data = &record["data"];
             let name = data["name"].as_str().unwrap().to_owned();
             (name, data["featureLevel"].as_i64().unwrap())
         };
-        let levels = self.beginning().into_iter();
+        let levels = self.first_records().into_iter();
         levels
             .filter(|record| record["type"] == "FEATURE_LEVEL_RECORD")
-            .map(|record| of(&record))
+            .map(|record| level(&record))
             .collect()
     }
 

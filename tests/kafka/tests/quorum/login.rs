@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 /// Configures a broker to require a login. For each operation, a user other than `admin` also needs
 /// an access control entry. The broker itself logs in as `admin`.
-pub(super) fn demand(settings: &mut Settings) {
+pub(super) fn require(settings: &mut Settings) {
     authorize(settings);
     settings.require_login();
     let listener = "listener.name.sasl_plaintext";

@@ -1,5 +1,4 @@
-//! Processes of Apache Kafka on log directories that krabka-format formatted,
-//! and dumps of the files that such processes leave.
+//! Runs Kafka on log directories that krabka-format formatted, and dumps the files that it writes.
 
 mod ansible;
 mod data_directories;

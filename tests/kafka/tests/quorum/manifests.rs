@@ -24,7 +24,7 @@ const RELEASE: Release = Release::V4_3_1;
 #[test]
 fn the_pods_of_kafka_form_a_quorum_and_keep_a_record_when_they_restart() {
     let context = Context::new(Form::Native);
-    let mut set = formatted(&context, KAFKA);
+    let mut set = deploy_and_format(&context, KAFKA);
     set.expire_bootstrap_deadline();
     assert_eq!(set.main()["image"], format!("apache/kafka:{RELEASE}"));
     assert_eq!(
@@ -86,7 +86,7 @@ fn the_pods_of_kafka_form_a_quorum_and_keep_a_record_when_they_restart() {
     wait_for_replicas(&mut client, &admin);
     assert_eq!(client.succeed(&admin, "consume", read), json!(["one"]));
 
-    // Two lost volumes found no cluster, and the third node keeps its partition.
+    // Two empty volumes bootstrap no new cluster, and the third node keeps its partition.
     drop(restarted);
     for pod in [1, 2] {
         replace_volume(&context, &set, pod);
@@ -102,7 +102,8 @@ fn assert_no_leader(nodes: &[Node]) {
             node.log().contains("Completed transition to").then_some(())
         });
     }
-    // Founders elect a leader within a few timeouts of Raft, which are at most two seconds.
+    // Initial voters would elect a leader within a few timeouts of Raft, which are at most two
+    // seconds.
     sleep(Duration::from_secs(10));
     for node in nodes {
         assert!(!node.log().contains("Completed transition to Leader"));
@@ -131,7 +132,7 @@ fn replace_volume(context: &Context, set: &StatefulSet, pod: usize) -> String {
 #[test]
 fn the_pods_of_krabka_give_the_broker_what_the_init_container_formatted() {
     let context = Context::new(Form::Native);
-    let mut set = formatted(&context, KRABKA);
+    let mut set = deploy_and_format(&context, KRABKA);
     let controllers = [0, 1, 2].map(|pod| set.address(pod, "9093"));
     for pod in 0..set.replicas() {
         let arguments = set.arguments(pod, set.main());
@@ -177,7 +178,7 @@ fn an_unknown_host_is_not_passed_on() {
 }
 
 /// Creates the volumes of three pods, and runs their init containers.
-fn formatted(context: &Context, file: &str) -> StatefulSet {
+fn deploy_and_format(context: &Context, file: &str) -> StatefulSet {
     let set = StatefulSet::deploy(file, context.dir());
     assert_eq!(set.replicas(), 3);
     for pod in 0..set.replicas() {

@@ -19,7 +19,7 @@ const PASSWORD: &str = r#"a, b] "c" = d"#;
 #[test]
 fn seeded_users_can_log_in_and_seeded_entries_are_enforced() {
     let context = Context::new(Form::Native);
-    let settings = secured(&context);
+    let settings = secure_settings(&context);
     format(&context, &settings);
     let node = Node::start(RELEASE, &settings).ready_with_retries();
 
@@ -36,25 +36,25 @@ fn seeded_users_can_log_in_and_seeded_entries_are_enforced() {
         let records = json!({"topic": topic, "values": ["one"]});
         client
             .call(config, "produce", records)
-            .map_err(|refusal| refusal.error)
+            .map_err(|error| error.error)
     };
     assert_eq!(write(&alice, "orders"), Ok(json!([0])));
-    let refused = Err("TopicAuthorizationException".to_owned());
-    assert_eq!(write(&alice, "ledger"), refused);
+    let expected = Err("TopicAuthorizationException".to_owned());
+    assert_eq!(write(&alice, "ledger"), expected);
 
     // A wrong password and a wrong mechanism are refused.
-    let refused = Err("SaslAuthenticationException".to_owned());
+    let expected = Err("SaslAuthenticationException".to_owned());
     let wrong = login::client(&settings, "SCRAM-SHA-256", "alice", "wrong");
-    assert_eq!(write(&wrong, "orders"), refused);
+    assert_eq!(write(&wrong, "orders"), expected);
     let other = login::client(&settings, "SCRAM-SHA-512", "alice", PASSWORD);
-    assert_eq!(write(&other, "orders"), refused);
+    assert_eq!(write(&other, "orders"), expected);
 
     // An entry that denies an operation takes precedence over an entry that
     // allows it.
     let read = json!({"topic": "orders", "count": 1});
     let read = client
         .call(&alice, "consume", read)
-        .map_err(|refusal| refusal.error);
+        .map_err(|error| error.error);
     assert_eq!(read, Err("TopicAuthorizationException".to_owned()));
 
     // The administrator can list both the credentials and the entries.
@@ -68,9 +68,9 @@ fn seeded_users_can_log_in_and_seeded_entries_are_enforced() {
 
 /// Returns the settings of a node whose clients have to log in with SCRAM, as
 /// the node itself does.
-fn secured(context: &Context) -> Settings {
+fn secure_settings(context: &Context) -> Settings {
     let mut settings = Settings::combined(1, context.dir());
-    login::demand(&mut settings);
+    login::require(&mut settings);
     settings.log_directories(&[&context.path("data")]);
     settings
 }

@@ -1,4 +1,4 @@
-//! One node that is both broker and controller, formatted with `--standalone`.
+//! Tests that a combined node serves records after a format with `--standalone`.
 
 use krabka_format_kafka_tests::cluster::{Client, Node, Settings};
 use krabka_format_kafka_tests::release::Release;
@@ -9,7 +9,7 @@ use serde_json::json;
 #[test]
 fn a_topic_is_created_written_and_read() {
     let context = Context::new(Form::Native);
-    let settings = formatted(&context);
+    let settings = format_standalone(&context);
     let node = Node::start(Release::V4_4_0, &settings).ready_with_retries();
     let mut client = Client::start(Release::V4_4_0, context.dir());
     let config = json!({"bootstrap.servers": settings.client_address()});
@@ -17,9 +17,9 @@ fn a_topic_is_created_written_and_read() {
     client.succeed(&config, "createTopic", topic);
     let records = json!({"topic": "orders", "values": ["one", "two", "three"]});
     client.succeed(&config, "produce", records);
-    let wanted = json!({"topic": "orders", "count": 3});
+    let request = json!({"topic": "orders", "count": 3});
     let mut read: Vec<String> =
-        serde_json::from_value(client.succeed(&config, "consume", wanted)).unwrap();
+        serde_json::from_value(client.succeed(&config, "consume", request)).unwrap();
     read.sort();
     assert_eq!(read, ["one", "three", "two"]);
     node.stop();
@@ -29,13 +29,13 @@ fn a_topic_is_created_written_and_read() {
 #[test]
 fn a_node_ends_with_its_test() {
     let context = Context::new(Form::Native);
-    let settings = formatted(&context);
+    let settings = format_standalone(&context);
     Node::start(Release::V4_4_0, &settings)
         .ready_with_retries()
         .abandon();
 }
 
-fn formatted(context: &Context) -> Settings {
+fn format_standalone(context: &Context) -> Settings {
     let mut settings = Settings::combined(1, context.dir());
     settings.log_directories(&[&context.path("data")]);
     context

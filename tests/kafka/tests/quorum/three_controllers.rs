@@ -44,8 +44,8 @@ fn replace_and_join(release: Release) {
 
     // The leader is killed. Another controller is elected, in a later epoch.
     let (leader, epoch) = cluster.leader();
-    let place = usize::try_from(leader).unwrap() - 1;
-    nodes[place].take().unwrap().kill();
+    let index = usize::try_from(leader).unwrap() - 1;
+    nodes[index].take().unwrap().kill();
     let (next, later) = until("another leader", || {
         let (next, later) = cluster.leader_by_others(leader)?;
         (next != leader).then_some((next, later))
@@ -53,11 +53,11 @@ fn replace_and_join(release: Release) {
     assert!(later > epoch, "{leader} led in {epoch}, {next} in {later}");
 
     // The killed controller comes back as a voter.
-    nodes[place] = Some(Node::start(release, &cluster.settings[place]).ready_with_retries());
+    nodes[index] = Some(Node::start(release, &cluster.settings[index]).ready_with_retries());
 
     // A fourth controller joins. Kafka reads its directory id from our
     // `meta.properties`.
-    let fourth = cluster.fourth();
+    let fourth = cluster.format_fourth();
     let _fourth_node = Node::start(release, &fourth).ready_with_retries();
     cluster.until_replicas("an observer", |replicas| {
         replicas.iter().any(|replica| replica.node == 4)
@@ -80,7 +80,7 @@ fn replace_and_join(release: Release) {
     // A broker joins from the same kind of checkpoint. It is ready once it is unfenced.
     let mut broker = Settings::broker(5, directory);
     broker
-        .log_directories(&[&data(&cluster.context, 5)])
+        .log_directories(&[&log_dir(&cluster.context, 5)])
         .bootstrap(&cluster.addresses());
     format(&cluster.context, 5, "--no-initial-controllers");
     let _broker = Node::start(release, &broker).ready_with_retries();
@@ -108,7 +108,7 @@ impl Cluster {
             .collect();
         let addresses: Vec<String> = settings.iter().map(Settings::controller_address).collect();
         for node in &mut settings {
-            node.log_directories(&[&data(&context, node.id())])
+            node.log_directories(&[&log_dir(&context, node.id())])
                 .bootstrap(&addresses);
             let voters = format!("--initial-controllers={}", voters.join(","));
             format(&context, node.id(), &voters);
@@ -121,10 +121,10 @@ impl Cluster {
     }
 
     /// Formats a fourth node, which knows the three voters, but is not a voter.
-    fn fourth(&self) -> Settings {
+    fn format_fourth(&self) -> Settings {
         let mut settings = Settings::controller(4, self.context.dir());
         settings
-            .log_directories(&[&data(&self.context, 4)])
+            .log_directories(&[&log_dir(&self.context, 4)])
             .bootstrap(&self.addresses());
         format(&self.context, 4, "--no-initial-controllers");
         settings
@@ -150,10 +150,10 @@ impl Cluster {
         properties["directory.id"].clone()
     }
 
-    fn until_replicas(&self, what: &str, holds: impl Fn(&[Replica]) -> bool) -> Vec<Replica> {
+    fn until_replicas(&self, what: &str, condition: impl Fn(&[Replica]) -> bool) -> Vec<Replica> {
         until(what, || {
             let replicas = replication_if_any(self.release, self.context.dir(), &self.addresses());
-            holds(&replicas).then_some(replicas)
+            condition(&replicas).then_some(replicas)
         })
     }
 
@@ -181,7 +181,7 @@ impl Cluster {
 /// without it.
 fn format(context: &Context, node: u32, quorum: &str) {
     let cluster_id = format!("--cluster-id={CLUSTER_ID}");
-    let log_directory = format!("--log-dir={}", data(context, node));
+    let log_directory = format!("--log-dir={}", log_dir(context, node));
     let node_id = format!("--node-id={node}");
     let mut arguments = vec![cluster_id.as_str(), &node_id, &log_directory, quorum];
     if node == 2 {
@@ -194,7 +194,7 @@ fn name(node: u32) -> String {
     format!("data-{node}")
 }
 
-fn data(context: &Context, node: u32) -> String {
+fn log_dir(context: &Context, node: u32) -> String {
     context.path(&name(node))
 }
 

@@ -1,4 +1,4 @@
-//! Real nodes on the disks of `tests/data/node-states`, after a run or after its advice.
+//! Starts real nodes on the disks of `tests/data/node-states`, after a run or after its advice.
 
 use krabka_format_kafka_tests::cluster::{Client, Node, Settings};
 use krabka_format_kafka_tests::release::Release;
@@ -9,13 +9,13 @@ use serde_json::{Value, json};
 
 const RELEASE: Release = Release::V4_3_1;
 
-struct Site {
+struct Fixture {
     context: Context,
     settings: Settings,
     client: Client,
 }
 
-impl Site {
+impl Fixture {
     fn new(form: Form) -> Self {
         let context = Context::new(form);
         let mut settings = Settings::combined(1, context.dir());
@@ -77,47 +77,48 @@ impl Site {
 
 #[test]
 fn a_migrated_broker_serves_its_records_with_an_added_disk() {
-    let mut site = Site::new(Form::Native);
-    node_state("meta-v0", site.context.dir());
-    site.assert_serves_with_an_added_disk(&[]);
+    let mut fixture = Fixture::new(Form::Native);
+    node_state("meta-v0", fixture.context.dir());
+    fixture.assert_serves_with_an_added_disk(&[]);
 }
 
 #[test]
 fn a_broker_with_a_text_cluster_id_serves_its_records_with_an_added_disk() {
-    let mut site = Site::new(Form::Native);
-    unpack("node-states/base.tar.gz", site.context.dir());
+    let mut fixture = Fixture::new(Form::Native);
+    unpack("node-states/base.tar.gz", fixture.context.dir());
     shell(
         "sed -i 's/^cluster.id=.*/cluster.id=my-cluster/' d?/meta.properties",
-        site.context.dir(),
+        fixture.context.dir(),
     );
-    site.assert_serves_with_an_added_disk(&["--cluster-id=my-cluster"]);
+    fixture.assert_serves_with_an_added_disk(&["--cluster-id=my-cluster"]);
 }
 
 #[test]
 fn a_write_behind_a_torn_batch_is_kept_after_the_advice() {
-    let mut site = Site::new(Form::Native);
-    unpack("node-states/base.tar.gz", site.context.dir());
-    shell("truncate -s -10 d1/events-0/*.log", site.context.dir());
-    site.format(&["d1", "d2"], &[]);
-    let marker = site.context.path("d1/.kafka_cleanshutdown");
-    let verified = site
+    let mut fixture = Fixture::new(Form::Native);
+    unpack("node-states/base.tar.gz", fixture.context.dir());
+    shell("truncate -s -10 d1/events-0/*.log", fixture.context.dir());
+    fixture.format(&["d1", "d2"], &[]);
+    let marker = fixture.context.path("d1/.kafka_cleanshutdown");
+    let verified = fixture
         .context
-        .run(&["dump", "--verify", &site.context.path("d1")]);
+        .run(&["dump", "--verify", &fixture.context.path("d1")]);
     verified.assert_stderr_contains(&format!("move {marker} out of the log directory"));
-    shell("mv d1/.kafka_cleanshutdown .", site.context.dir());
-    let _node = site.start();
-    site.call("produce", json!({"topic": "events", "values": ["later"]}));
-    assert_eq!(site.consume("events", 30)[29], "later");
+    shell("mv d1/.kafka_cleanshutdown .", fixture.context.dir());
+    let _node = fixture.start();
+    fixture.call("produce", json!({"topic": "events", "values": ["later"]}));
+    assert_eq!(fixture.consume("events", 30)[29], "later");
 }
 
 #[test]
 fn a_new_cluster_makes_old_partitions_stray_as_the_note_says() {
-    let mut site = Site::new(Form::Native);
-    node_state("metadata-disk-replaced", site.context.dir());
-    site.format(&["d1", "d2"], &[])
+    let mut fixture = Fixture::new(Form::Native);
+    node_state("metadata-disk-replaced", fixture.context.dir());
+    fixture
+        .format(&["d1", "d2"], &[])
         .assert_stderr_contains("[new-cluster-beside-partitions]");
-    site.start().stop();
-    let tree = site.context.tree();
+    fixture.start().stop();
+    let tree = fixture.context.tree();
     let stray = tree
         .paths()
         .into_iter()

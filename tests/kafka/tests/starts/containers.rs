@@ -219,14 +219,14 @@ impl Case {
 
     /// Formats and starts both nodes. Returns whether they become ready.
     fn start(&self, home: &Home, host: &mut Host) -> bool {
-        let own = [ports::free(), ports::free()];
+        let controller_ports = [ports::free(), ports::free()];
         let root = home.path().display();
-        let patience_ms = if self.starts { 90_000 } else { 15_000 };
-        for (id, port) in [1, 2].into_iter().zip(own) {
+        let timeout_ms = if self.starts { 90_000 } else { 15_000 };
+        for (id, port) in [1, 2].into_iter().zip(controller_ports) {
             let values = [
                 ("$ID", id.to_string()),
-                ("$1", format!("127.0.0.1:{}", own[0])),
-                ("$2", format!("127.0.0.1:{}", own[1])),
+                ("$1", format!("127.0.0.1:{}", controller_ports[0])),
+                ("$2", format!("127.0.0.1:{}", controller_ports[1])),
                 ("$H1", "127.0.0.1".into()),
                 ("$H2", "127.0.0.1".into()),
                 ("$HOST", "127.0.0.1".into()),
@@ -248,7 +248,7 @@ impl Case {
                 .map(|(key, value)| (key.into(), value.into()))
                 .collect();
             let timeout = "initial.broker.registration.timeout.ms";
-            keys.insert(timeout.into(), patience_ms.to_string());
+            keys.insert(timeout.into(), timeout_ms.to_string());
             keys.insert("log.cleaner.enable".into(), "false".into());
             host.start(&keys);
         }
@@ -264,10 +264,14 @@ fn check_gives_each_case_its_code() {
     for case in CASES {
         let home = Home::bare();
         home.write("k.yaml", case.manifest());
-        let ran = home.bash("krabka-format check --strict --ignore too-few-brokers k.yaml");
-        let is_sound = case.code.is_empty();
-        assert!(ran.stderr.contains(case.code), "{:?}: {ran:?}", case.edit);
-        assert!(!is_sound || ran.exit == 0, "{ran:?}");
+        let output = home.bash("krabka-format check --strict --ignore too-few-brokers k.yaml");
+        let is_valid = case.code.is_empty();
+        assert!(
+            output.stderr.contains(case.code),
+            "{:?}: {output:?}",
+            case.edit
+        );
+        assert!(!is_valid || output.exit == 0, "{output:?}");
     }
 }
 
@@ -283,10 +287,10 @@ fn real_nodes_do_what_each_case_says() {
         let log = host.log();
         host.stop();
         let agrees = is_ready == case.starts && log.contains(case.logged);
-        let is_trouble = |line: &&str| line.contains("Exception") || line.contains("ERROR");
-        let trouble: Vec<&str> = log.lines().filter(is_trouble).take(3).collect();
+        let is_error = |line: &&str| line.contains("Exception") || line.contains("ERROR");
+        let errors: Vec<&str> = log.lines().filter(is_error).take(3).collect();
         println!(
-            "{:?}: ready {is_ready}, as expected {agrees}: {trouble:#?}",
+            "{:?}: ready {is_ready}, as expected {agrees}: {errors:#?}",
             case.edit
         );
         differences += usize::from(!agrees);

@@ -8,7 +8,7 @@ use krabka_format_tests::random::Random;
 use krabka_format_tests::starts::review_login;
 use serde_json::json;
 
-const SOUND: [&str; 11] = [
+const VALID_LINE: [&str; 11] = [
     "a.Module",
     " ",
     "required",
@@ -64,7 +64,7 @@ const PIECES: [&str; 36] = [
 fn assert_agreement(release: Release) {
     let mut random = Random::new(1);
     let mut line = || {
-        let mut parts = SOUND.to_vec();
+        let mut parts = VALID_LINE.to_vec();
         for _ in 0..=random.below(3) {
             let at = random.below(11);
             let piece = random.pick(&PIECES);
@@ -81,7 +81,7 @@ fn assert_agreement(release: Release) {
     let mut kafka = Client::start_program(release, directory.path(), "Trial");
     let refusals = kafka.succeed(&json!({}), "jaas", json!({"lines": lines}));
     let refusals: Vec<Option<String>> = serde_json::from_value(refusals).unwrap();
-    let accepted = refusals.iter().filter(|why| why.is_none()).count();
+    let accepted = refusals.iter().filter(|error| error.is_none()).count();
     assert!((500..4500).contains(&accepted), "{accepted}");
     let mut differing = Vec::new();
     for (line, refusal) in lines.iter().zip(refusals) {

@@ -5,7 +5,7 @@ use std::process::{Command, Stdio};
 use krabka_format_tests::golden;
 use krabka_format_tests::storage::Home;
 
-/// Each has to get a verdict: Java starts with it, or does not.
+/// Valid and invalid options. The installed `java` decides which are which.
 const OPTIONS: [&str; 34] = [
     "-Xmx512m -Xms512M",
     "-Xmx1G -Xss1m -Xmn128m",
@@ -46,7 +46,7 @@ const OPTIONS: [&str; 34] = [
 #[test]
 fn refuses_the_options_that_java_refuses() {
     let home = Home::bare();
-    let sound = golden::text("deployments/java-3-heap/compose.yaml");
+    let template = golden::text("deployments/java-3-heap/compose.yaml");
     for options in OPTIONS {
         let mut java = Command::new("java");
         // As in `kafka-run-class.sh`, only blanks split the words.
@@ -54,10 +54,10 @@ fn refuses_the_options_that_java_refuses() {
         let starts = java.stdout(Stdio::null()).stderr(Stdio::null()).status();
         home.write(
             "compose.yaml",
-            sound.replace("-Xmx128m", &format!("\"{options}\"")),
+            template.replace("-Xmx128m", &format!("\"{options}\"")),
         );
-        let ran = home.bash("krabka-format check --strict compose.yaml");
+        let output = home.bash("krabka-format check --strict compose.yaml");
         let expected = if starts.unwrap().success() { 0 } else { 2 };
-        assert_eq!(ran.exit, expected, "{options}: {ran:?}");
+        assert_eq!(output.exit, expected, "{options}: {output:?}");
     }
 }

@@ -15,10 +15,11 @@ const CLUSTER: &str = "4L6g3nShT-eMCtK--X86sw";
 const OTHER_CLUSTER: &str = "5L6g3nShT-eMCtK--X86sw";
 
 /// Longer than `doctor` lets a start wait.
-const STUCK: Duration = Duration::from_secs(14);
+const HANG_TIME: Duration = Duration::from_secs(14);
 
-/// The name, the planted cause, and a command that changes the disks `d1` and `d2` or a `KEY=VALUE`.
-const ALONE: [[&str; 3]; 12] = [
+/// The name, the expected cause, and a command that changes the disks `d1` and `d2` or a
+/// `KEY=VALUE`.
+const SINGLE_NODE_CASES: [[&str; 3]; 12] = [
     ["unformatted", "not-formatted", "rm -r d1/* d2/*"],
     [
         "other-cluster",
@@ -65,20 +66,20 @@ const ALONE: [[&str; 3]; 12] = [
     ],
 ];
 
-struct Site {
+struct Fixture {
     release: Release,
     home: Home,
-    kept: KeptLogs,
+    logs: KeptLogs,
 }
 
-impl Site {
+impl Fixture {
     fn new(release: Release) -> Self {
-        let kept = KeptLogs::open(&format!("processes-{release}"));
+        let logs = KeptLogs::open(&format!("processes-{release}"));
         let home = Home::with_version(release.version());
         Self {
             release,
             home,
-            kept,
+            logs,
         }
     }
 
@@ -111,49 +112,51 @@ impl Site {
         settings
     }
 
-    fn keep_failed(&self, name: &str, planted: &str, settings: &Settings) {
+    fn keep_failed(&self, name: &str, cause: &str, settings: &Settings) {
         let log = Node::start(self.release, settings).failed();
-        self.kept.keep(name, &[planted], &log);
+        self.logs.keep(name, &[cause], &log);
     }
 
     /// Keeps the log of a node that has logged a text, and has then gone on waiting.
-    fn keep_stuck(&self, name: &str, planted: &str, node: &Node, text: &str) {
+    fn keep_stuck(&self, name: &str, cause: &str, node: &Node, text: &str) {
         until(text, || node.log().contains(text).then_some(()));
-        sleep(STUCK);
-        self.kept.keep(name, &[planted], &node.log());
+        sleep(HANG_TIME);
+        self.logs.keep(name, &[cause], &node.log());
     }
 }
 
-fn alone(release: Release) {
-    for [name, planted, change] in ALONE {
-        let site = Site::new(release);
-        let mut settings = site.sole_voter();
+fn collect_single_node_logs(release: Release) {
+    for [name, cause, change] in SINGLE_NODE_CASES {
+        let fixture = Fixture::new(release);
+        let mut settings = fixture.sole_voter();
         match change.split_once('=').filter(|(key, _)| !key.contains(' ')) {
             Some((key, value)) => drop(settings.set(key, value)),
             None => drop(
-                site.home
+                fixture
+                    .home
                     .bash(&format!("cd 1 && {change}"))
                     .assert_output(0, ""),
             ),
         }
         assert_eq!(name.starts_with("secret"), change.contains(SECRET));
-        site.keep_failed(name, planted, &settings);
+        fixture.keep_failed(name, cause, &settings);
     }
-    let site = Site::new(release);
-    let settings = site.sole_voter();
-    let taken = TcpListener::bind(settings.controller_address()).unwrap();
-    site.keep_failed("port", "port-taken", &settings);
-    drop(taken);
+    let fixture = Fixture::new(release);
+    let settings = fixture.sole_voter();
+    let listener = TcpListener::bind(settings.controller_address()).unwrap();
+    fixture.keep_failed("port", "port-taken", &settings);
+    drop(listener);
     // Only the second directory is shared: a node may write to its metadata log before it locks.
     let _running = Node::start(release, &settings).ready_with_retries();
-    let other = Site::new(release);
+    let other = Fixture::new(release);
     let mut twin = other.sole_voter();
-    let [own, shared] = [&other, &site].map(|site| site.home.path().display());
+    let [own, shared] = [&other, &fixture].map(|fixture| fixture.home.path().display());
     twin.log_directories(&[&format!("{own}/1/d1"), &format!("{shared}/1/d2")]);
     other.keep_failed("locked", "node-running", &twin);
 }
 
-/// So a probe of that kind is a fault of `check`. The warning in the log is no cause.
+/// Kafka does not answer HTTP, so `check` refuses an HTTP probe. `doctor` must ignore the warning
+/// that the request leaves in the log.
 fn assert_no_answer_to_http(address: &str) {
     let mut connection = TcpStream::connect(address).unwrap();
     let mut answer = Vec::new();
@@ -164,13 +167,13 @@ fn assert_no_answer_to_http(address: &str) {
     assert_eq!(answer, b"");
 }
 
-/// Three voters start one after the other, and brokers find no place among them.
-fn together(release: Release) {
-    let site = Site::new(release);
-    let mut all = [1, 2, 3].map(|id| Settings::combined(id, site.home.path()));
+/// Three voters are formatted and two start in turn. Misconfigured brokers then fail to join.
+fn collect_cluster_logs(release: Release) {
+    let fixture = Fixture::new(release);
+    let mut all = [1, 2, 3].map(|id| Settings::combined(id, fixture.home.path()));
     let voters = all.each_ref().map(Settings::controller_address);
     for settings in &mut all {
-        site.format(settings, &voters, CLUSTER);
+        fixture.format(settings, &voters, CLUSTER);
     }
     let first = Node::start(release, &all[0]);
     until("a warning", || {
@@ -183,43 +186,45 @@ fn together(release: Release) {
     let first = first.ready_with_retries();
     assert_no_answer_to_http(&all[0].client_address());
     let broker = |id, voters: &[String], cluster| {
-        let mut settings = Settings::broker(id, site.home.path());
-        site.format(&mut settings, voters, cluster);
+        let mut settings = Settings::broker(id, fixture.home.path());
+        fixture.format(&mut settings, voters, cluster);
         settings.set("initial.broker.registration.timeout.ms", "12000");
         settings
     };
-    site.keep_failed(
+    fixture.keep_failed(
         "foreign-broker",
         "cluster-id-mismatch",
         &broker(4, &voters, OTHER_CLUSTER),
     );
-    let of_broker = [all[1].client_address()];
-    site.keep_failed(
+    let broker_address = [all[1].client_address()];
+    fixture.keep_failed(
         "port-of-broker",
         "listener-mismatch",
-        &broker(5, &of_broker, CLUSTER),
+        &broker(5, &broker_address, CLUSTER),
     );
-    site.kept.keep("first-of-three", &[HEALTHY], &first.log());
+    fixture
+        .logs
+        .keep("first-of-three", &[HEALTHY], &first.log());
     first.kill();
     sleep(Duration::from_secs(3));
-    site.kept.keep("left-alone", &[HEALTHY], &second.log());
+    fixture.logs.keep("left-alone", &[HEALTHY], &second.log());
 }
 
-fn without_quorum(release: Release) {
-    let site = Site::new(release);
-    let mut controller = Settings::controller(1, site.home.path());
-    let absent = Settings::controller(2, site.home.path()).controller_address();
+fn collect_no_quorum_logs(release: Release) {
+    let fixture = Fixture::new(release);
+    let mut controller = Settings::controller(1, fixture.home.path());
+    let absent = Settings::controller(2, fixture.home.path()).controller_address();
     let voters = [controller.controller_address(), absent.clone()];
-    site.format(&mut controller, &voters, CLUSTER);
+    fixture.format(&mut controller, &voters, CLUSTER);
     let controller = Node::start(release, &controller);
-    site.keep_stuck(
+    fixture.keep_stuck(
         "voter-down",
         "controller-unreachable",
         &controller,
         "could not be established",
     );
     drop(controller);
-    for (id, name, planted, address) in [
+    for (id, name, cause, address) in [
         (3, "controller-down", "controller-unreachable", absent),
         (
             4,
@@ -228,35 +233,35 @@ fn without_quorum(release: Release) {
             "controller.invalid:9093".into(),
         ),
     ] {
-        let mut broker = Settings::broker(id, site.home.path());
-        site.format(&mut broker, &[address], CLUSTER);
+        let mut broker = Settings::broker(id, fixture.home.path());
+        fixture.format(&mut broker, &[address], CLUSTER);
         broker.set("initial.broker.registration.timeout.ms", "8000");
-        site.keep_failed(name, planted, &broker);
+        fixture.keep_failed(name, cause, &broker);
     }
 }
 
-fn names_the_causes(release: Release) {
-    let kept = KeptLogs::new(&format!("processes-{release}"));
-    alone(release);
-    together(release);
-    without_quorum(release);
-    kept.score().assert_acceptable();
+fn assert_finds_causes(release: Release) {
+    let logs = KeptLogs::new(&format!("processes-{release}"));
+    collect_single_node_logs(release);
+    collect_cluster_logs(release);
+    collect_no_quorum_logs(release);
+    logs.score().assert_acceptable();
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=starts"]
-fn on_3_5_2() {
-    names_the_causes(Release::V3_5_2);
+fn doctor_finds_the_causes_on_3_5_2() {
+    assert_finds_causes(Release::V3_5_2);
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=starts"]
-fn on_3_9_1() {
-    names_the_causes(Release::V3_9_1);
+fn doctor_finds_the_causes_on_3_9_1() {
+    assert_finds_causes(Release::V3_9_1);
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=starts"]
-fn on_4_4_0() {
-    names_the_causes(Release::V4_4_0);
+fn doctor_finds_the_causes_on_4_4_0() {
+    assert_finds_causes(Release::V4_4_0);
 }

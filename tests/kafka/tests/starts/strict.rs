@@ -13,8 +13,8 @@ use krabka_format_tests::format_cases::{Case, Cluster, HOST, LOGIN, Member, Quor
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-/// A cluster without a leader waits for ever. A sound one is ready within a few seconds.
-const PATIENCE: Duration = Duration::from_secs(40);
+/// A cluster without a leader waits for ever. A healthy one is ready within a few seconds.
+const START_TIMEOUT: Duration = Duration::from_secs(40);
 
 /// Kafka puts the two topics into different log directories.
 const TOPICS: [&str; 2] = ["orders", "payments"];
@@ -23,13 +23,13 @@ const TOPICS: [&str; 2] = ["orders", "payments"];
 type Failure = String;
 
 /// The JVMs of one release.
-struct Judge {
+struct Runner {
     host: Host,
     client: Client,
     _directory: TempDir,
 }
 
-impl Judge {
+impl Runner {
     fn new(release: Release) -> Self {
         let directory = tempfile::tempdir().unwrap();
         Self {
@@ -53,7 +53,7 @@ impl Judge {
             Phase::Ready => Some(Ok(())),
             Phase::Ended => Some(Err("a node exits".into())),
             Phase::Starting => {
-                (started.elapsed() > PATIENCE).then(|| Err("a node never gets ready".into()))
+                (started.elapsed() > START_TIMEOUT).then(|| Err("a node never gets ready".into()))
             }
         })
     }
@@ -96,7 +96,7 @@ impl Judge {
         Ok(())
     }
 
-    fn examine(&mut self, cluster: &Cluster) -> Result<(), Failure> {
+    fn verify(&mut self, cluster: &Cluster) -> Result<(), Failure> {
         self.start(cluster)?;
         let mut leaders = Vec::new();
         for broker in brokers(cluster) {
@@ -126,7 +126,7 @@ impl Judge {
     }
 
     /// Returns `None` if Kafka's tool refuses the format too, so that there is nothing to start.
-    fn row(&mut self, case: Case) -> Option<Row> {
+    fn run_case(&mut self, case: Case) -> Option<Row> {
         let mut cluster = Cluster::new(case, ports::free);
         let mut earlier_failure = None;
         let mut passes_strict = true;
@@ -142,7 +142,7 @@ impl Judge {
         let passes_check = cluster.home.bash("krabka-format check cluster.nodes").exit == 0;
         passes_strict &= format_all(&cluster, true);
         format_all(&cluster, false).then_some(())?;
-        let failure = earlier_failure.or_else(|| self.examine(&cluster).err());
+        let failure = earlier_failure.or_else(|| self.verify(&cluster).err());
         let log = self.host.log();
         let exception = log.lines().find(|line| line.contains("Exception: "));
         if let (Some(_), Some(line)) = (&failure, exception) {
@@ -181,7 +181,7 @@ fn format_all(cluster: &Cluster, is_strict: bool) -> bool {
         .members
         .iter()
         .map(run)
-        .filter(|ran| ran.exit != 0)
+        .filter(|output| output.exit != 0)
         .count()
         == 0
 }
@@ -200,7 +200,7 @@ impl Row {
         self.passes_strict && self.failure.is_some()
     }
 
-    /// Returns whether each node's format would be sound in some other cluster.
+    /// Returns whether each node's format would be valid in some other cluster.
     /// docs/reference/format.md states these limits.
     fn needs_other_nodes(&self) -> bool {
         let Case {
@@ -230,19 +230,19 @@ impl Row {
 #[test]
 #[ignore = "starts about fifty clusters: make test-nodes SUITE=starts"]
 fn strict_refuses_the_formats_whose_cluster_fails_and_no_others() {
-    let chosen = env::var("KRABKA_FORMAT_CASES").unwrap_or_default();
+    let filter = env::var("KRABKA_FORMAT_CASES").unwrap_or_default();
     let mut cases = Case::pairwise(&Release::FETCHED.map(Release::version));
     cases.retain(|case| {
-        chosen
+        filter
             .split(',')
             .any(|word| case.labels().join(" ").contains(word))
     });
     let mut rows = Vec::new();
     for release in Release::FETCHED {
-        let mut judge = Judge::new(release);
+        let mut runner = Runner::new(release);
         for case in cases.iter().filter(|case| case.kafka == release.version()) {
             let name = case.labels().join(" ");
-            let Some(row) = judge.row(*case) else {
+            let Some(row) = runner.run_case(*case) else {
                 println!("{name}: refused without --strict too");
                 continue;
             };

@@ -17,9 +17,9 @@ pub(crate) const EARLIER: [Release; 5] = [
     Release::V4_2_0,
 ];
 
-/// A configuration, and the command lines that run on it in turn. `~` stands for the folder of the
-/// node, and `-c` for the flag with the path of the configuration. A line that begins with `!` is
-/// for the shell.
+/// A configuration, and the command lines that run on it in turn. `~` stands for the directory of
+/// the node, and `-c` for the flag with the path of the configuration. A line that begins with `!`
+/// is for the shell.
 #[derive(Debug)]
 pub(crate) struct Case {
     pub(crate) properties: String,
@@ -33,7 +33,7 @@ impl Case {
         rest.replace("\\\n", "").lines().next().map(Into::into)
     }
 
-    fn is_of_broker(&self) -> bool {
+    fn is_broker_only(&self) -> bool {
         !self.roles().unwrap_or_default().contains("controller")
     }
 
@@ -42,54 +42,54 @@ impl Case {
         let has_no_role = self
             .roles()
             .is_some_and(|roles| !roles.contains(char::is_alphabetic));
-        let is_of_3_3_iv2 = self
+        let uses_3_3_iv2 = self
             .lines
             .iter()
             .any(|line| line.ends_with("metadata.version=6"));
         match release {
-            Release::V3_9_1 | Release::V3_9_2 => is_of_3_3_iv2,
+            Release::V3_9_1 | Release::V3_9_2 => uses_3_3_iv2,
             Release::V4_0_0 | Release::V4_1_1 => has_no_role,
             _ => false,
         }
     }
 }
 
-/// The answers of a tool, the ids in each directory, and what the metadata log directory starts with.
-fn play(
+/// Returns a tool's outputs, the ids in each directory, and the initial voters, features and users.
+fn run_case(
     case: &Case,
     home: &Home,
     tool: impl Fn(&[String]) -> ScriptOutput,
 ) -> (Vec<ScriptOutput>, String, Value) {
     let node = home.path().join("node");
-    let placed = |text: &str| text.replace('~', node.to_str().unwrap());
-    home.write("node/f", placed(&case.properties));
+    let expand = |text: &str| text.replace('~', node.to_str().unwrap());
+    home.write("node/f", expand(&case.properties));
     let mut answers = Vec::new();
     for line in &case.lines {
         if let Some(script) = line.strip_prefix('!') {
-            home.bash(&placed(script)).assert_output(0, "");
+            home.bash(&expand(script)).assert_output(0, "");
             continue;
         }
-        let word = |word| placed(if word == "-c" { "-c=~/f" } else { word });
-        let mut ran = tool(&line.split_whitespace().map(word).collect::<Vec<_>>());
-        ran.stdout = comparable(&ran.stdout);
-        answers.push(ran);
+        let word = |word| expand(if word == "-c" { "-c=~/f" } else { word });
+        let mut output = tool(&line.split_whitespace().map(word).collect::<Vec<_>>());
+        output.stdout = comparable(&output.stdout);
+        answers.push(output);
     }
     let ids = home
         .bash("grep -rE '^(cluster.id|node.id|version)=' node --include meta.properties | sort");
-    let first = home.bash(
+    let metadata = home.bash(
         r#"for d in $(ls -d node/*/__cluster_metadata-0 2>/dev/null); do
              exec krabka-format info --json "${d%/*}"
            done; echo {}"#,
     );
-    let mut first = first.json()["metadata"].take();
-    let first = ["voters", "features", "users"].map(|key| first[key].take());
+    let mut metadata = metadata.json()["metadata"].take();
+    let metadata = ["voters", "features", "users"].map(|key| metadata[key].take());
     fs::remove_dir_all(node).unwrap();
-    (answers, ids.stdout, first.into_iter().collect())
+    (answers, ids.stdout, metadata.into_iter().collect())
 }
 
-/// Returns the voters without their directory ids, which `--standalone` draws.
-fn voters(first: &mut Value) -> Vec<Value> {
-    let mut voters = first[0].as_array().cloned().unwrap_or_default();
+/// Returns the voters without their directory ids, which `--standalone` generates.
+fn voters(metadata: &mut Value) -> Vec<Value> {
+    let mut voters = metadata[0].as_array().cloned().unwrap_or_default();
     for voter in &mut voters {
         voter["directoryId"].take();
     }
@@ -97,7 +97,7 @@ fn voters(first: &mut Value) -> Vec<Value> {
 }
 
 /// Runs Kafka's own tool. Of standard error, only the reason of a failure is kept.
-pub(crate) fn kafkas_tool(release: Release, arguments: &[String]) -> ScriptOutput {
+pub(crate) fn run_kafka_tool(release: Release, arguments: &[String]) -> ScriptOutput {
     let run = run_tool(release, STORAGE, arguments);
     let stderr = run.message().to_owned();
     ScriptOutput {
@@ -110,13 +110,13 @@ pub(crate) fn kafkas_tool(release: Release, arguments: &[String]) -> ScriptOutpu
 /// Returns 1 if the first run succeeded, or else 0. Fails with the first difference.
 fn compare(case: &Case, release: Release) -> Result<usize, String> {
     let home = Home::with_version(release.version());
-    let (expected, kafkas_ids, mut kafkas_first) =
-        play(case, &home, |arguments| kafkas_tool(release, arguments));
-    let (found, ids, mut first) = play(case, &home, |arguments| home.run(arguments));
+    let (expected, kafka_ids, mut kafka_metadata) =
+        run_case(case, &home, |arguments| run_kafka_tool(release, arguments));
+    let (found, ids, mut metadata) = run_case(case, &home, |arguments| home.run(arguments));
     for (kafka, ours) in expected.iter().zip(&found) {
         // argparse4j wraps its messages, and fills the lines with blanks.
         let words = |text: &str| text.split_whitespace().collect::<Vec<_>>().join(" ");
-        // Most refusals have the words of 4.3, whatever the release is.
+        // Most refusals have the wording of 4.3, whatever the release is.
         let has_message = kafka.exit == 0
             || release < Release::V4_3_1
             || words(&ours.stderr).contains(&words(&kafka.stderr));
@@ -125,18 +125,24 @@ fn compare(case: &Case, release: Release) -> Result<usize, String> {
         }
     }
     // Kafka 4.4.0 writes no checkpoint for a broker.
-    if kafkas_first[1].is_null() && release == Release::V4_4_0 && case.is_of_broker() {
-        first = kafkas_first.clone();
+    if kafka_metadata[1].is_null() && release == Release::V4_4_0 && case.is_broker_only() {
+        metadata = kafka_metadata.clone();
     }
-    if ids != kafkas_ids || voters(&mut first) != voters(&mut kafkas_first) {
+    if ids != kafka_ids || voters(&mut metadata) != voters(&mut kafka_metadata) {
         return Err(format!(
-            "Kafka {kafkas_ids} {kafkas_first}\nours  {ids} {first}"
+            "Kafka {kafka_ids} {kafka_metadata}\nours  {ids} {metadata}"
         ));
     }
-    if !first[1].is_null() && (&first[1], &first[2]) != (&kafkas_first[1], &kafkas_first[2]) {
-        return Err(format!("Kafka {kafkas_first}\nours  {first}"));
+    if !metadata[1].is_null()
+        && (&metadata[1], &metadata[2]) != (&kafka_metadata[1], &kafka_metadata[2])
+    {
+        return Err(format!("Kafka {kafka_metadata}\nours  {metadata}"));
     }
-    Ok(expected.iter().take(1).filter(|ran| ran.exit == 0).count())
+    Ok(expected
+        .iter()
+        .take(1)
+        .filter(|output| output.exit == 0)
+        .count())
 }
 
 /// Asserts that 4.3.1 and 4.4.0 answer as we do. Returns the number of cases that began with a

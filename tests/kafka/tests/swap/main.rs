@@ -16,7 +16,7 @@ mod wrapper;
 
 /// Returns the settings that concern storage, roles, listeners and the quorum in one of the
 /// configurations that Kafka ships.
-fn shipped(name: &str, [client, controller]: [u16; 2], log_dir: &str) -> String {
+fn stock_config(name: &str, [client, controller]: [u16; 2], log_dir: &str) -> String {
     let plain = format!("PLAINTEXT://:{client}");
     let quorum = format!("CONTROLLER://:{controller}");
     let (roles, id, listeners) = match name {

@@ -1,4 +1,5 @@
-//! Runs Kafka's quick start with our `kafka-storage`, in a folder whose `libs` has the real jars.
+//! Runs Kafka's quick start with our `kafka-storage`, in a directory whose `libs` has the real
+//! jars.
 
 use std::os::unix::fs::symlink;
 
@@ -7,7 +8,7 @@ use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::storage::Home;
 use serde_json::json;
 
-use crate::shipped;
+use crate::stock_config;
 
 fn quick_start(release: Release, config: &str, version: &str) {
     let home = Home::bare();
@@ -15,7 +16,7 @@ fn quick_start(release: Release, config: &str, version: &str) {
     symlink(release.jars(), path("libs")).unwrap();
     let ports = [ports::free(), ports::free()];
     // The tests listen only on this machine.
-    let properties = shipped("server", ports, &path("kraft-combined-logs"));
+    let properties = stock_config("server", ports, &path("kraft-combined-logs"));
     home.write(config, properties.replace("//:", "//localhost:"));
     home.bash(&format!(
         r#"KAFKA_CLUSTER_ID="$(bin/kafka-storage.sh random-uuid)"

@@ -116,7 +116,7 @@ const CHANGES: [(&str, &[&str]); 16] = [
     ),
 ];
 
-fn draw(random: &mut Random) -> Case {
+fn random_case(random: &mut Random) -> Case {
     let (roles, voters, listeners) = [
         ("broker", "2@h:9093", "PLAINTEXT://:9092"),
         ("controller", "1@h:9093,2@g:9093", "CONTROLLER://h:9093"),
@@ -182,7 +182,7 @@ fn answers_as_earlier_releases_on_random_configurations() {
 fn assert_conform_at_random(releases: &[Release]) {
     let seed = std::env::var("KRABKA_FORMAT_SEED").map_or(1, |seed| seed.parse().unwrap());
     let mut random = Random::new(seed);
-    let cases: Vec<Case> = (0..CASES).map(|_| draw(&mut random)).collect();
+    let cases: Vec<Case> = (0..CASES).map(|_| random_case(&mut random)).collect();
     let formatted = assert_conform_to(releases, &cases);
     assert!(
         (CASES / 4..CASES * 3 / 4).contains(&formatted),

@@ -10,10 +10,10 @@ use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::golden;
 use krabka_format_tests::releases::{ANSWERS, Answer, Case, cases, recorded};
 
-use crate::compare::kafkas_tool;
+use crate::compare::run_kafka_tool;
 
 fn answer(case: &Case, release: Release) -> Answer {
-    case.run_with(|arguments| kafkas_tool(release, arguments))
+    case.run_with(|arguments| run_kafka_tool(release, arguments))
 }
 
 fn assert_recorded(releases: &[Release]) {

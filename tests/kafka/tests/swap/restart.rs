@@ -8,20 +8,20 @@ use krabka_format_tests::storage::Home;
 use krabka_format_tests::tree::Tree;
 use serde_json::json;
 
-use crate::compare::kafkas_tool;
+use crate::compare::run_kafka_tool;
 
 const VALUES: [&str; 3] = ["first", "second", "third"];
 
-/// A node with both roles. In `keys`, `~` is its folder, and `PORT` the port of its controller.
-struct Swap {
+/// A node with both roles. In `keys`, `~` is its directory, and `PORT` the port of its controller.
+struct RestartCase {
     release: Release,
     keys: &'static str,
-    /// The text behind the last listener.
+    /// The text after the last listener.
     listeners_end: &'static str,
     flags: &'static str,
 }
 
-impl Swap {
+impl RestartCase {
     fn write_config(&self, home: &Home, client: u16) -> String {
         let keys = self.keys;
         let end = self.listeners_end;
@@ -31,9 +31,12 @@ impl Swap {
              listeners=PLAINTEXT://localhost:{client},CONTROLLER://localhost:PORT{end}\n\
              offsets.topic.replication.factor=1\nlog.cleaner.dedupe.buffer.size=4194304\n{keys}"
         );
-        let folder = home.path().join("node");
+        let directory = home.path().join("node");
         let properties = properties.replace("PORT", &controller.to_string());
-        home.write("config", properties.replace('~', folder.to_str().unwrap()));
+        home.write(
+            "config",
+            properties.replace('~', directory.to_str().unwrap()),
+        );
         home.path().join("config").to_str().unwrap().to_owned()
     }
 
@@ -57,7 +60,7 @@ impl Swap {
         let mut client = Client::start(Release::V4_4_0, home.path());
         let server = json!({"bootstrap.servers": format!("localhost:{port}")});
 
-        kafkas_tool(self.release, &format).assert_output(0, "Formatting ");
+        run_kafka_tool(self.release, &format).assert_output(0, "Formatting ");
         let node = start();
         client.succeed(
             &server,
@@ -71,7 +74,7 @@ impl Swap {
         for line in [&format, &words("info")] {
             let ours = home.run(line);
             assert_eq!((ours.exit, &*ours.stderr), (0, ""), "{ours:#?}");
-            assert_eq!(ours.stdout, kafkas_tool(self.release, line).stdout);
+            assert_eq!(ours.stdout, run_kafka_tool(self.release, line).stdout);
         }
         assert_eq!(
             before.differences(&Tree::capture(&home.path().join("node"))),
@@ -90,8 +93,8 @@ impl Swap {
 }
 
 /// A node with several things that only Kafka before 4.1.1 accepts.
-const fn of_old_habits(release: Release) -> Swap {
-    Swap {
+const fn legacy_node(release: Release) -> RestartCase {
+    RestartCase {
         release,
         keys: "controller.quorum.voters=1@localhost:PORT\ninter.broker.protocol.version=3.9\n\
                metadata.log.dir=~/data\nlog.dirs=~/data/topics,\n",
@@ -102,18 +105,18 @@ const fn of_old_habits(release: Release) -> Swap {
 
 #[test]
 fn a_node_of_3_9_1_restarts() {
-    of_old_habits(Release::V3_9_1).assert_serves_its_records();
+    legacy_node(Release::V3_9_1).assert_serves_its_records();
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=releases"]
 fn a_node_of_4_0_0_restarts() {
-    of_old_habits(Release::V4_0_0).assert_serves_its_records();
+    legacy_node(Release::V4_0_0).assert_serves_its_records();
 }
 
 #[test]
 fn a_node_of_4_4_0_restarts() {
-    let swap = Swap {
+    let swap = RestartCase {
         release: Release::V4_4_0,
         keys: "controller.quorum.bootstrap.servers=localhost:PORT\n\
                metadata.log.dir=~/data\nlog.dirs=~/data/topics\n",
@@ -141,12 +144,12 @@ fn nodes_start_on_the_nested_directories_that_we_format() {
              controller.quorum.voters=1@localhost:PORT\nlog.cleaner.dedupe.buffer.size=4194304\n\
              metadata.log.dir={metadata}\nlog.dirs={logs}\n"
         );
-        let folder = home.path().to_str().unwrap();
+        let directory = home.path().to_str().unwrap();
         let properties = properties.replace("PORT", &ports::free().to_string());
-        home.write("config", properties.replace('~', folder));
+        home.write("config", properties.replace('~', directory));
         home.bash("kafka-storage format -t 4L6g3nShT-eMCtK--X86sw -c config")
             .assert_output(0, "Formatting");
         let log = home.path().join("log");
-        drop(Node::start_with(release, &[format!("{folder}/config")], &log).ready());
+        drop(Node::start_with(release, &[format!("{directory}/config")], &log).ready());
     }
 }

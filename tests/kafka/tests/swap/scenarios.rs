@@ -2,7 +2,7 @@
 //! tests.
 
 use crate::compare::{Case, EARLIER, assert_conform, assert_conform_to};
-use crate::shipped;
+use crate::stock_config;
 
 const STATIC: &str = "controller.quorum.voters=2@localhost:9093\n";
 const DYNAMIC: &str = "controller.quorum.bootstrap.servers=localhost:9093\n";
@@ -34,7 +34,7 @@ fn shipped_configurations() -> Vec<Case> {
         ] {
             let format = format!("format -t x -c {flags}");
             cases.push(Case {
-                properties: shipped(name, [9092, 9093], "~/kraft-logs"),
+                properties: stock_config(name, [9092, 9093], "~/kraft-logs"),
                 lines: vec![
                     format.clone(),
                     "info -c".into(),
@@ -103,7 +103,7 @@ fn disks() -> [Case; 12] {
 }
 
 #[test]
-fn meets_what_is_on_the_disk() {
+fn treats_existing_disks_as_kafka_does() {
     assert_conform(&disks());
 }
 
@@ -165,7 +165,7 @@ fn command_lines() -> Vec<Case> {
 }
 
 #[test]
-fn takes_and_refuses_the_same_flags() {
+fn accepts_and_refuses_the_same_flags() {
     assert!(assert_conform(&command_lines()) > 40);
 }
 

@@ -14,12 +14,12 @@ use serde_json::{Value, json};
 
 const CASES: usize = 150;
 
-const IN_NAMES: [&str; 16] = [
+const NAME_PIECES: [&str; 16] = [
     "_", "_", "__", "___", "____", "LOG", "dirs", "A", "KAFKA_", "kafka_", ".", "-", "É", " ", ":",
     "#",
 ];
 
-const IN_VALUES: [&str; 24] = [
+const VALUE_PIECES: [&str; 24] = [
     "a",
     "1",
     " ",
@@ -71,14 +71,14 @@ fn pieces(random: &mut Random, from: &[&str]) -> String {
     (0..random.below(6)).map(|_| random.pick(from)).collect()
 }
 
-/// Draws variables. The wrapper writes them in the order of a hash map, so no two set one key, and
-/// no value ends with a backslash, which would join the next line to it.
-fn draw(random: &mut Random) -> BTreeMap<String, String> {
+/// Generates variables. The wrapper writes them in the order of a hash map, so no two set one key,
+/// and no value ends with a backslash, which would join the next line to it.
+fn random_variables(random: &mut Random) -> BTreeMap<String, String> {
     let mut variables = BTreeMap::new();
     for number in 0..=random.below(8) {
         let start = random.pick(&["KAFKA_", "KAFKA_", "KAFKA__", "KAFKA_KAFKA_"]);
-        let name = format!("{start}N{number}N{}", pieces(random, &IN_NAMES));
-        let mut value = pieces(random, &IN_VALUES);
+        let name = format!("{start}N{number}N{}", pieces(random, &NAME_PIECES));
+        let mut value = pieces(random, &VALUE_PIECES);
         match random.below(40) {
             0 => value.push_str("\\users"),
             1..4 => value.extend([
@@ -95,8 +95,8 @@ fn draw(random: &mut Random) -> BTreeMap<String, String> {
     variables
 }
 
-/// Lets our program write `ours.properties`, which it refuses with exit code 2.
-fn write_ours(release: Release, folder: &Path, variables: &BTreeMap<String, String>) {
+/// Runs our program, which must either write `ours.properties` or exit with 2.
+fn write_ours(release: Release, directory: &Path, variables: &BTreeMap<String, String>) {
     let mut command = Command::new(program());
     command.args([
         "properties",
@@ -106,34 +106,38 @@ fn write_ours(release: Release, folder: &Path, variables: &BTreeMap<String, Stri
     ]);
     command.args(["--kafka-version", release.version()]);
     let output = command
-        .current_dir(folder)
+        .current_dir(directory)
         .env_clear()
         .envs(variables)
         .output();
     let code = output.unwrap().status.code();
-    let is_written = folder.join("ours.properties").exists();
+    let is_written = directory.join("ours.properties").exists();
     assert_eq!(code, Some(if is_written { 0 } else { 2 }), "{variables:?}");
 }
 
 fn assert_same_properties(release: Release) {
     let seed = std::env::var("KRABKA_FORMAT_SEED").map_or(1, |seed| seed.parse().unwrap());
     let mut random = Random::new(seed);
-    let cases: Vec<_> = (0..CASES).map(|_| draw(&mut random)).collect();
+    let cases: Vec<_> = (0..CASES).map(|_| random_variables(&mut random)).collect();
     let scratch = tempfile::tempdir().unwrap();
-    let folders: Vec<String> = (0..CASES).map(|number| number.to_string()).collect();
-    for (folder, variables) in folders.iter().zip(&cases) {
-        let folder = scratch.path().join(folder);
-        fs::create_dir(&folder).unwrap();
-        fs::write(folder.join("variables.json"), json!(variables).to_string()).unwrap();
-        write_ours(release, &folder, variables);
+    let directories: Vec<String> = (0..CASES).map(|number| number.to_string()).collect();
+    for (directory, variables) in directories.iter().zip(&cases) {
+        let directory = scratch.path().join(directory);
+        fs::create_dir(&directory).unwrap();
+        fs::write(
+            directory.join("variables.json"),
+            json!(variables).to_string(),
+        )
+        .unwrap();
+        write_ours(release, &directory, variables);
     }
-    let answers = tool::program(release, scratch.path(), "Wrapper", &folders);
+    let answers = tool::program(release, scratch.path(), "Wrapper", &directories);
     let answers: Vec<[Value; 2]> = serde_json::from_str(&answers).unwrap();
     assert_eq!(answers.len(), CASES);
-    for ([kafkas, ours], variables) in answers.iter().zip(&cases) {
-        assert_eq!(ours, kafkas, "seed {seed}: {variables:#?}");
+    for ([kafka, ours], variables) in answers.iter().zip(&cases) {
+        assert_eq!(ours, kafka, "seed {seed}: {variables:#?}");
     }
-    let loaded = answers.iter().filter(|[kafkas, _]| kafkas.is_object());
+    let loaded = answers.iter().filter(|[kafka, _]| kafka.is_object());
     assert!((CASES / 2..CASES).contains(&loaded.count()), "seed {seed}");
 }
 

@@ -6,7 +6,7 @@ use serde_json::json;
 
 use super::audit::{consume, consume_as};
 use super::{Disaster, steps};
-use crate::base::Base;
+use crate::base::Baseline;
 use crate::cluster::{Cluster, Quorum, Roles, VOTERS};
 use crate::ledger::{History, Ledger};
 
@@ -31,7 +31,7 @@ fn commit(cluster: &Cluster, ledger: &mut Ledger, topic: &str, offset: i64) {
     ledger.call(cluster, "commit", &offset);
 }
 
-impl Base {
+impl Baseline {
     fn assert_group_gets_new_records(&mut self, topic: &str) {
         self.ledger.forget(&format!("{topic}-0"));
         self.ledger.write(&self.cluster, topic, 30);
@@ -42,7 +42,7 @@ impl Base {
     }
 
     fn with_an_absent_node(&mut self) -> String {
-        steps::lose(&self.cluster, Disaster::OnlySurvivor(1));
+        steps::lose_disks(&self.cluster, Disaster::OnlySurvivor(1));
         steps::plan(&self.cluster, "");
         steps::apply(&self.cluster, &[1, 2]);
         steps::succeed(&self.cluster, "verify aside/kit --absent-nodes 3");
@@ -109,8 +109,8 @@ fn an_unregistered_broker_can_be_retired_and_a_frozen_partition_blocks_no_reset(
             &format!("collect aside/kit -c node-{id}.properties"),
         );
     }
-    let refused = steps::ask(&cluster, "plan aside/kit");
-    assert!(refused["error"].to_string().contains("node 4"), "{refused}");
+    let plan = steps::run_json(&cluster, "plan aside/kit");
+    assert!(plan["error"].to_string().contains("node 4"), "{plan}");
     steps::succeed(&cluster, "plan aside/kit --retired-brokers 4");
     steps::apply(&cluster, &VOTERS);
     cluster.start(&VOTERS);
@@ -130,19 +130,19 @@ fn an_unregistered_broker_can_be_retired_and_a_frozen_partition_blocks_no_reset(
 
 fn run(release: Release, quorum: Quorum) {
     let cluster = Cluster::new(release, Roles::Combined, quorum);
-    let mut base = Base::filling(cluster, History::Killed, fill_unreplicated_topics);
-    base.trial("AbsentNode", Base::with_an_absent_node);
+    let mut base = Baseline::fill_and_stop(cluster, History::Killed, fill_unreplicated_topics);
+    base.trial("AbsentNode", Baseline::with_an_absent_node);
     base.assert_passed();
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
-fn on_3_5_2() {
+fn serves_clients_while_a_node_is_absent_on_3_5_2() {
     run(Release::V3_5_2, Quorum::Static);
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
-fn on_4_4_0() {
+fn serves_clients_while_a_node_is_absent_on_4_4_0() {
     run(Release::V4_4_0, Quorum::Dynamic);
 }

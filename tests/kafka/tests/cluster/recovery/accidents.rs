@@ -11,12 +11,12 @@ use serde_json::json;
 
 use super::start_order::random_for;
 use super::{Order, audit};
-use crate::base::Base;
+use crate::base::Baseline;
 use crate::cluster::{Cluster, Quorum, Roles, VOTERS};
 use crate::damage::Damage;
 use crate::ledger::{History, Ledger};
 
-/// A name that the script must keep as text.
+/// A group name that `finish.sh` must not expand.
 const GROUP: &str = "a $(group)";
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -29,7 +29,7 @@ enum Accident {
 }
 
 /// The first three leave the metadata log alone.
-const OTHERS: [Damage; 7] = [
+const OTHER_DAMAGE: [Damage; 7] = [
     Damage::PartitionsRemoved,
     Damage::EpochsDamaged,
     Damage::DataDiskLost,
@@ -40,7 +40,7 @@ const OTHERS: [Damage; 7] = [
 ];
 
 /// The copies in `stale` have an open transaction, a short retention, and earlier leaders.
-fn live(cluster: &mut Cluster, ledger: &mut Ledger) {
+fn run_workload(cluster: &mut Cluster, ledger: &mut Ledger) {
     let retention = |value| json!({"topic": "aged", "key": "retention.ms", "value": value});
     let write = |cluster: &Cluster, ledger: &mut Ledger| {
         for topic in ["aged", "pair", "solo", "ledger"] {
@@ -80,21 +80,21 @@ fn live(cluster: &mut Cluster, ledger: &mut Ledger) {
     ledger.call(cluster, "beginTransaction", &json!({"topic": "solo"}));
 }
 
-/// One node keeps a sound metadata log, since there is no restore without one.
-fn draw(random: &mut Random) -> [Vec<Accident>; 3] {
-    let keeper = VOTERS[random.below(3)];
+/// One node keeps an intact metadata log, since there is no restore without one.
+fn random_accidents(random: &mut Random) -> [Vec<Accident>; 3] {
+    let survivor = VOTERS[random.below(3)];
     VOTERS.map(|id| {
-        if id != keeper && random.below(3) == 0 {
+        if id != survivor && random.below(3) == 0 {
             return vec![Accident::Lost];
         }
-        let other = Accident::Other(OTHERS[random.below(if id == keeper { 3 } else { 7 })]);
+        let other = Accident::Other(OTHER_DAMAGE[random.below(if id == survivor { 3 } else { 7 })]);
         let all = [Accident::Stale, Accident::Torn, Accident::Damaged, other];
         all.into_iter().filter(|_| random.below(5) < 2).collect()
     })
 }
 
 impl Accident {
-    fn strike(self, cluster: &Cluster, id: u32, random: &mut Random) {
+    fn apply(self, cluster: &Cluster, id: u32, random: &mut Random) {
         let disks = cluster.log_directories(id);
         match self {
             Self::Lost => drop(cluster.run(&format!("rm -r n{id}"))),
@@ -119,6 +119,7 @@ fn lose_markers(cluster: &Cluster) {
         let path = cluster.home.path().join(name);
         let mut bytes = fs::read(&path).unwrap();
         let mut at = 0;
+        // A batch has its remaining length at byte 8, and its control flag in byte 22.
         while let Some(header) = bytes.get(at..at + 23) {
             let is_marker = header[22] & CONTROL != 0;
             at += 12 + u32::from_be_bytes(header[8..12].try_into().unwrap()) as usize;
@@ -130,21 +131,24 @@ fn lose_markers(cluster: &Cluster) {
     }
 }
 
-fn disasters(release: Release, quorum: Quorum, seeds: Range<u32>) {
+fn assert_restores(release: Release, quorum: Quorum, seeds: Range<u32>) {
     let mut cluster = Cluster::new(release, Roles::Combined, quorum);
     cluster.set_all("log.initial.task.delay.ms", "86400000");
     cluster.set_all("log.roll.ms", "1500");
-    let mut base = Base::filling(cluster, History::Killed, live);
-    let ever = audit::on_disks(&base.cluster, "");
+    let mut base = Baseline::fill_and_stop(cluster, History::Killed, run_workload);
+    let all_records = audit::on_disks(&base.cluster, "");
     let acknowledged: BTreeSet<_> = base.ledger.records().map(audit::parse).collect();
-    assert!(acknowledged.is_subset(&ever), "the disks are misread");
+    assert!(
+        acknowledged.is_subset(&all_records),
+        "the disks are misread"
+    );
     for seed in seeds {
         let random = &mut random_for(&seed.to_string());
-        let accidents = draw(random);
+        let accidents = random_accidents(random);
         base.trial(&format!("Seed({seed}) {accidents:?}"), |base| {
-            for (id, own) in VOTERS.into_iter().zip(&accidents) {
-                for accident in own {
-                    accident.strike(&base.cluster, id, random);
+            for (id, node_accidents) in VOTERS.into_iter().zip(&accidents) {
+                for accident in node_accidents {
+                    accident.apply(&base.cluster, id, random);
                 }
             }
             // No disk shows that a majority is a backup, so the plan asks the operator.
@@ -155,19 +159,27 @@ fn disasters(release: Release, quorum: Quorum, seeds: Range<u32>) {
                 ""
             };
             // No checksum covers an offset, so damage can invent a record.
-            let had = &audit::on_disks(&base.cluster, "") & &ever;
-            base.restore_and_audit(&had, flags, Order::ALL[random.below(3)])
+            let surviving = &audit::on_disks(&base.cluster, "") & &all_records;
+            base.restore_and_audit(&surviving, flags, Order::ALL[random.below(3)])
                 .row
         });
     }
     if quorum == Quorum::Static {
         base.trial("MarkersLost", |base| {
             lose_markers(&base.cluster);
-            let had = audit::on_disks(&base.cluster, "");
-            let audited = base.restore_and_audit(&had, "", Order::Mixed);
-            assert!(audited.said.contains("Aborted the transaction of producer"));
-            assert!(audited.said.contains(" in pair-"), "{}", audited.said);
-            audited.row
+            let surviving = audit::on_disks(&base.cluster, "");
+            let report = base.restore_and_audit(&surviving, "", Order::Mixed);
+            assert!(
+                report
+                    .transcript
+                    .contains("Aborted the transaction of producer")
+            );
+            assert!(
+                report.transcript.contains(" in pair-"),
+                "{}",
+                report.transcript
+            );
+            report.row
         });
     }
     base.assert_passed();
@@ -175,24 +187,24 @@ fn disasters(release: Release, quorum: Quorum, seeds: Range<u32>) {
 
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
-fn static_3_9_1() {
-    disasters(Release::V3_9_1, Quorum::Static, 0..10);
+fn restores_a_static_quorum_on_3_9_1() {
+    assert_restores(Release::V3_9_1, Quorum::Static, 0..10);
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
-fn dynamic_3_9_1() {
-    disasters(Release::V3_9_1, Quorum::Dynamic, 10..20);
+fn restores_a_dynamic_quorum_on_3_9_1() {
+    assert_restores(Release::V3_9_1, Quorum::Dynamic, 10..20);
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
-fn static_4_4_0() {
-    disasters(Release::V4_4_0, Quorum::Static, 20..30);
+fn restores_a_static_quorum_on_4_4_0() {
+    assert_restores(Release::V4_4_0, Quorum::Static, 20..30);
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
-fn dynamic_4_4_0() {
-    disasters(Release::V4_4_0, Quorum::Dynamic, 30..40);
+fn restores_a_dynamic_quorum_on_4_4_0() {
+    assert_restores(Release::V4_4_0, Quorum::Dynamic, 30..40);
 }

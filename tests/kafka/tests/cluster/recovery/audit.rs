@@ -11,13 +11,13 @@ use krabka_format_tests::stored_records::{StoredRecord, records_below};
 use serde_json::json;
 
 use super::{Order, steps};
-use crate::base::Base;
+use crate::base::Baseline;
 use crate::cluster::{Cluster, Quorum};
 
 pub(super) type Records = BTreeSet<StoredRecord>;
 
 /// With these, Kafka cleans up and ends transactions within seconds of a start.
-pub(super) const EAGER: [(&str, &str); 5] = [
+pub(super) const FAST_CLEANUP: [(&str, &str); 5] = [
     ("log.cleaner.backoff.ms", "1000"),
     ("log.initial.task.delay.ms", "500"),
     ("log.retention.check.interval.ms", "1000"),
@@ -28,14 +28,14 @@ pub(super) const EAGER: [(&str, &str); 5] = [
     ("unclean.leader.election.interval.ms", "1000"),
 ];
 
-/// Reads a folder in the log directories of all nodes.
-pub(super) fn on_disks(cluster: &Cluster, folder: &str) -> Records {
+/// Reads the records below `directory` in the log directories of all nodes.
+pub(super) fn on_disks(cluster: &Cluster, directory: &str) -> Records {
     let disks = cluster
         .nodes()
         .into_iter()
         .flat_map(|id| cluster.log_directories(id));
     disks
-        .flat_map(|disk| records_below(format!("{disk}/{folder}").as_ref()))
+        .flat_map(|disk| records_below(format!("{disk}/{directory}").as_ref()))
         .collect()
 }
 
@@ -76,30 +76,30 @@ pub(super) fn consume_as(cluster: &Cluster, group: &str, topic: &str) -> Vec<i64
 }
 
 #[track_caller]
-pub(super) fn assert_has(found: &Records, expected: &Records, who: &str) {
+pub(super) fn assert_contains(found: &Records, expected: &Records, reader: &str) {
     let missing: Vec<_> = expected
         .difference(found)
         .map(|it| (&it.partition, it.offset))
         .collect();
-    assert!(missing.is_empty(), "{who} lacks {missing:?}");
+    assert!(missing.is_empty(), "{reader} lacks {missing:?}");
 }
 
-/// What a restore has done.
-pub(super) struct Audited {
+/// The result of an audited restore.
+pub(super) struct AuditReport {
     pub(super) forecast: serde_json::Value,
-    /// The lines of the script.
-    pub(super) said: String,
+    /// The output of `finish.sh`.
+    pub(super) transcript: String,
     pub(super) row: String,
 }
 
-impl Base {
+impl Baseline {
     pub(super) fn restore_and_audit(
         &mut self,
-        had: &Records,
+        surviving: &Records,
         flags: &str,
         order: Order,
-    ) -> Audited {
-        for (key, value) in EAGER {
+    ) -> AuditReport {
+        for (key, value) in FAST_CLEANUP {
             self.cluster.set_all(key, value);
         }
         let restored = steps::restore(&self.cluster, flags);
@@ -109,9 +109,9 @@ impl Base {
             Quorum::Dynamic => "busybox sh",
             Quorum::Static => "sh",
         };
-        let said = steps::finish_in(&self.cluster, shell, "");
+        let transcript = steps::finish_in(&self.cluster, shell, "");
         let topics = self.rebalance();
-        // Kafka's first clean-up.
+        // Wait for Kafka's first retention check and compaction.
         sleep(Duration::from_secs(2));
         let cluster = &self.cluster;
         let served = consume(
@@ -119,19 +119,19 @@ impl Base {
             &topics,
             "-o beginning -X isolation.level=read_uncommitted",
         );
-        let (named, kept): (Records, Records) = had
+        let (forecast_losses, kept): (Records, Records) = surviving
             .iter()
             .cloned()
             .partition(|it| it.is_named_in(&restored.forecast, served.contains(it)));
-        assert_has(&served, &kept, "the cluster");
-        assert_has(
+        assert_contains(&served, &kept, "the cluster");
+        assert_contains(
             &on_disks(cluster, "__cluster_metadata-999"),
-            &named,
+            &forecast_losses,
             "what was set aside",
         );
         // Any replica may lead one day.
         for (name, row) in self.ledger.describe(cluster) {
-            let own = kept
+            let expected = kept
                 .iter()
                 .filter(|it| it.partition == name)
                 .cloned()
@@ -139,24 +139,24 @@ impl Base {
             for id in row.replicas.into_iter().filter(|_| !name.starts_with("__")) {
                 let disks = cluster.log_directories(id).into_iter();
                 let found = disks.flat_map(|disk| records_below(format!("{disk}/{name}").as_ref()));
-                assert_has(&found.collect(), &own, &format!("node {id}"));
+                assert_contains(&found.collect(), &expected, &format!("node {id}"));
             }
         }
         let new = self.assert_new_records_arrive(&topics);
         let row = format!(
             "served {}, named {}, new {new}, aborted {}, unsaved {}, offsets reset {}",
             kept.len(),
-            named.len(),
-            said.matches("Aborted").count(),
+            forecast_losses.len(),
+            transcript.matches("Aborted").count(),
             self.cluster
                 .run("find aside/kit -name '*.partial'")
                 .lines()
                 .count(),
-            said.matches("Reset group").count()
+            transcript.matches("Reset group").count()
         );
-        Audited {
+        AuditReport {
             forecast: restored.forecast,
-            said,
+            transcript,
             row,
         }
     }
@@ -188,27 +188,27 @@ impl Base {
         let cluster = &self.cluster;
         let ledger = &mut self.ledger;
         ledger.acknowledged();
-        // So many that a stale offset lies among them, and is not merely out of range.
+        // Write enough records that a stale offset lies among them, and is not merely out of range.
         for topic in topics {
             ledger.write(cluster, topic, 120);
         }
-        let of = |entries: BTreeSet<String>| -> Records {
+        let parse_records = |entries: BTreeSet<String>| -> Records {
             entries
                 .iter()
                 .filter_map(|it| it.strip_prefix("record "))
                 .map(parse)
                 .collect()
         };
-        let new = of(ledger.acknowledged());
-        let wanted = json!({"partitions": ledger.partitions, "groups": []});
-        let read = serde_json::from_value(ledger.call(cluster, "read", &wanted)).unwrap();
-        assert_has(&of(read), &new, "Java's read_committed consumer");
+        let new = parse_records(ledger.acknowledged());
+        let request = json!({"partitions": ledger.partitions, "groups": []});
+        let read = serde_json::from_value(ledger.call(cluster, "read", &request)).unwrap();
+        assert_contains(&parse_records(read), &new, "Java's read_committed consumer");
         let read = consume(
             cluster,
             topics,
             "-o beginning -X isolation.level=read_committed",
         );
-        assert_has(&read, &new, "librdkafka's read_committed consumer");
+        assert_contains(&read, &new, "librdkafka's read_committed consumer");
         for (group, topics) in ledger
             .call(cluster, "groups", &json!({}))
             .as_object()
@@ -220,10 +220,14 @@ impl Base {
                 &topics,
                 &format!("-o stored -X 'group.id={group}' -X enable.auto.commit=false"),
             );
-            let due = new
+            let expected = new
                 .iter()
                 .filter(|it| topics.contains(it.partition.rsplit_once('-').unwrap().0));
-            assert_has(&read, &due.cloned().collect(), &format!("group {group}"));
+            assert_contains(
+                &read,
+                &expected.cloned().collect(),
+                &format!("group {group}"),
+            );
         }
         new.len()
     }

@@ -9,9 +9,9 @@ use krabka_format_tests::storage::ScriptOutput;
 use serde_json::{Value, json};
 
 use super::audit;
-use super::recorded::{setting, unpacked};
+use super::recorded::{setting, unpack_cluster};
 use super::steps::{self, CLIENTS_MAY_RUN, FINISHED};
-use crate::base::Base;
+use crate::base::Baseline;
 use crate::cluster::{Cluster, Quorum, Roles};
 use crate::tools;
 
@@ -20,9 +20,9 @@ const ACCEPT: &str = "--accept-lost-offsets";
 const ACCEPT_AND_RELEASE: &str = "--accept-lost-offsets --release-all";
 
 /// Restores and starts these nodes, and runs the check.
-fn trial(name: &str, cluster: Cluster, nodes: &[u32], check: impl FnOnce(&mut Base)) {
+fn trial(name: &str, cluster: Cluster, nodes: &[u32], check: impl FnOnce(&mut Baseline)) {
     tools::install_command_line_tools(&cluster.home);
-    let mut base = Base::of_disks(cluster);
+    let mut base = Baseline::from_disks(cluster);
     base.trial(name, |base| {
         let flags = format!("--new-addresses {}", base.cluster.voters());
         steps::plan(&base.cluster, &flags);
@@ -34,9 +34,9 @@ fn trial(name: &str, cluster: Cluster, nodes: &[u32], check: impl FnOnce(&mut Ba
     base.assert_passed();
 }
 
-fn share_trial(name: &str, check: impl FnOnce(&mut Base)) {
+fn share_trial(name: &str, check: impl FnOnce(&mut Baseline)) {
     let nodes = [1, 2, 3, 4];
-    let mut cluster = unpacked(
+    let mut cluster = unpack_cluster(
         name,
         Release::V4_3_1,
         Roles::Combined,
@@ -47,7 +47,7 @@ fn share_trial(name: &str, check: impl FnOnce(&mut Base)) {
     trial(name, cluster, &nodes, check);
 }
 
-impl Base {
+impl Baseline {
     fn run_script(&self, flags: &str) -> ScriptOutput {
         steps::run_script(&self.cluster, "sh", flags)
     }
@@ -79,7 +79,7 @@ impl Base {
 #[ignore = "make test-nodes SUITE=recovery"]
 fn lost_offsets_need_consent_and_deletions_and_own_settings_stay() {
     let nodes = [1, 2, 3, 4, 5];
-    let cluster = unpacked(
+    let cluster = unpack_cluster(
         "five",
         Release::V4_3_1,
         Roles::AllVoters,
@@ -87,12 +87,12 @@ fn lost_offsets_need_consent_and_deletions_and_own_settings_stay() {
         &nodes,
     );
     trial("five", cluster, &nodes, |base| {
-        let asked = base.run_script("");
-        asked
+        let output = base.run_script("");
+        output
             .assert_output(3, ACCEPT)
             .assert_output(3, "__consumer_offsets-0")
             .assert_output(3, "Group stale102 may");
-        assert!(!asked.stdout.contains(CLIENTS_MAY_RUN), "{asked:#?}");
+        assert!(!output.stdout.contains(CLIENTS_MAY_RUN), "{output:#?}");
         // The name `c` has the hash code 99, and so belongs to the lost partition.
         base.run_tool(
             "kafka-consumer-groups.sh --reset-offsets --group c --topic t --to-offset 10 --execute",
@@ -122,7 +122,7 @@ fn lost_offsets_need_consent_and_deletions_and_own_settings_stay() {
 #[ignore = "make test-nodes SUITE=recovery"]
 fn unclean_elections_of_a_stale_source_return_only_on_request() {
     let nodes = [1, 2, 3, 4, 5];
-    let cluster = unpacked(
+    let cluster = unpack_cluster(
         "stale",
         Release::V3_9_1,
         Roles::Dedicated,
@@ -165,12 +165,12 @@ fn a_share_group_without_state_needs_a_reset() {
 #[ignore = "make test-nodes SUITE=recovery"]
 fn a_share_group_whose_state_is_ahead_is_named_and_can_be_reset() {
     share_trial("share-ahead", |base| {
-        let failed = base.run_script(ACCEPT_AND_RELEASE);
-        failed
+        let output = base.run_script(ACCEPT_AND_RELEASE);
+        output
             .assert_output(3, "cannot reset group s")
             .assert_output(3, "--delete-offsets")
             .assert_output(3, "Released jobs");
-        assert!(!failed.stderr.contains("--bootstrap-server"), "{failed:#?}");
+        assert!(!output.stderr.contains("--bootstrap-server"), "{output:#?}");
         base.run_tool("kafka-share-groups.sh --describe --group s");
         base.run_tool("kafka-share-groups.sh --delete-offsets --group s --topic jobs");
         base.run_tool(
@@ -186,7 +186,7 @@ fn a_share_group_whose_state_is_ahead_is_named_and_can_be_reset() {
 #[ignore = "make test-nodes SUITE=recovery"]
 fn a_voter_without_the_kit_keeps_the_restore_open() {
     let nodes = [1, 2, 3, 4, 5, 6];
-    let mut cluster = unpacked(
+    let mut cluster = unpack_cluster(
         "dedicated",
         Release::V4_4_0,
         Roles::Dedicated,
@@ -195,11 +195,11 @@ fn a_voter_without_the_kit_keeps_the_restore_open() {
     );
     cluster.set_all("share.coordinator.state.topic.num.partitions", "1");
     trial("dedicated", cluster, &[1, 2, 4, 5, 6], |base| {
-        let said = steps::finish(&base.cluster, "--absent-nodes 3");
+        let transcript = steps::finish(&base.cluster, "--absent-nodes 3");
         // The partition of `plain5` was in sync.
-        assert!(said.contains("Group xoldstale0 may"), "{said}");
-        assert!(!said.contains("Group plain5 may"), "{said}");
-        assert!(said.contains("1 absent node (3)"), "{said}");
+        assert!(transcript.contains("Group xoldstale0 may"), "{transcript}");
+        assert!(!transcript.contains("Group plain5 may"), "{transcript}");
+        assert!(transcript.contains("1 absent node (3)"), "{transcript}");
         base.run_script("--release-all --timeout 10")
             .assert_output(4, "1 voter (3)");
         steps::apply(&base.cluster, &[3]);

@@ -7,9 +7,9 @@ use krabka_format_kafka_tests::release::Release;
 use serde_json::json;
 
 use super::start_order::PAST_TIMEOUTS;
-use super::steps::{self, Restored};
+use super::steps::{self, RestoreResult};
 use super::{Disaster, Order};
-use crate::base::{Base, ask_quorum};
+use crate::base::{Baseline, run_quorum};
 use crate::cluster::{Cluster, Quorum, Roles, VOTERS};
 use crate::ledger::History;
 use crate::segments::{self, LOG};
@@ -19,12 +19,12 @@ const UNCLEAN: &str = "unclean.leader.election.enable";
 /// A `BeginTransactionRecord` without a name.
 const BEGIN_TRANSACTION: &[u8] = b"\x01\x17\x00\x00";
 const END_TRANSACTION: &[u8] = b"\x01\x18\x00\x00";
-/// A `RemoveUserScramCredentialRecord`, which would take a user of the ledger.
+/// A `RemoveUserScramCredentialRecord`, which would delete a user in the ledger.
 const REMOVE_USER: &[u8] = b"\x01\x16\x00\x06early\x01\x00";
 
-impl Base {
-    fn restore_from(&mut self, survivor: u32) -> Restored {
-        steps::follow(&mut self.cluster, Disaster::OnlySurvivor(survivor))
+impl Baseline {
+    fn restore_from(&mut self, survivor: u32) -> RestoreResult {
+        steps::restore_after(&mut self.cluster, Disaster::OnlySurvivor(survivor))
     }
 
     /// The script also runs before the survivor is up.
@@ -46,28 +46,31 @@ impl Base {
         self.assert_recovered(None)
     }
 
-    /// Shows that the judge sees the loss from which the script protects.
+    /// A negative control: the ledger detects the loss that `finish.sh` prevents.
     fn with_unclean_elections_too_early(&mut self) -> String {
         let restored = self.restore_from(1);
         self.cluster.start(&restored.empty);
         self.ledger.configure(&self.cluster, UNCLEAN, "true");
         sleep(PAST_TIMEOUTS);
         self.cluster.start(&VOTERS);
-        let lost = self.ledger.lost(&self.cluster, None).len();
+        let lost = self.ledger.lost_entries(&self.cluster, None).len();
         assert!(lost >= 600, "{lost}");
         format!("lost {lost}, as expected")
     }
 
-    /// Appends records to the log of node 2, which neither the plan nor the run may then take.
+    /// Appends records to the log of node 2, which `restore plan` and `--restore-from` must refuse.
     fn assert_refused(&self, records: &[&[u8]], cause: &str) -> String {
         segments::append(&format!("{}/{LOG}", self.cluster.directory(2)), records);
-        steps::ask(&self.cluster, "collect aside/kit -c node-2.properties");
-        let answer = steps::ask(&self.cluster, "plan aside/kit");
+        steps::run_json(&self.cluster, "collect aside/kit -c node-2.properties");
+        let answer = steps::run_json(&self.cluster, "plan aside/kit");
         assert!(answer["error"].to_string().contains(cause), "{answer:#}");
         let restore = "krabka-format --kafka-layout --restore-from n2/d1 --node-id 1 \
                        --log-dir aside/new --lost-nodes 1,3";
-        let ran = self.cluster.home.bash(restore);
-        assert!(ran.exit != 0 && ran.stderr.contains(cause), "{ran:?}");
+        let output = self.cluster.home.bash(restore);
+        assert!(
+            output.exit != 0 && output.stderr.contains(cause),
+            "{output:?}"
+        );
         self.cluster.run("test ! -e aside/new");
         "refused".into()
     }
@@ -102,13 +105,13 @@ impl Base {
              : > {end:020}.log"
         ));
         let restored = self.restore_from(3);
-        self.start_and_judge(&restored, Order::Mixed)
+        self.start_and_verify(&restored, Order::Mixed)
     }
 
     /// The restored cluster runs and takes records. Then the lost disks turn up again.
-    fn way_back(&mut self) -> String {
+    fn roll_back(&mut self) -> String {
         let restored = self.restore_from(1);
-        self.start_and_judge(&restored, Order::Mixed);
+        self.start_and_verify(&restored, Order::Mixed);
         self.cluster.stop(&VOTERS);
         self.cluster
             .run("rm -r n?; mv aside/kept/n1 aside/lost/n2 aside/lost/n3 .");
@@ -123,9 +126,9 @@ impl Base {
     }
 
     /// A script runs the commands in `quorum --json`.
-    fn by_released_steps(&mut self) -> String {
-        steps::lose(&self.cluster, Disaster::OnlySurvivor(2));
-        let answer = ask_quorum(&self.cluster, "--log-dir n2/d1,n2/d2");
+    fn with_steps_of_quorum_json(&mut self) -> String {
+        steps::lose_disks(&self.cluster, Disaster::OnlySurvivor(2));
+        let answer = run_quorum(&self.cluster, "--log-dir n2/d1,n2/d2");
         self.cluster.home.write("aside/2.json", answer.to_string());
         for step in answer["recovery"]["steps"].as_array().unwrap() {
             if let Some(command) = step["command"].as_str() {
@@ -141,7 +144,7 @@ impl Base {
 
     /// A group has an offset in a topic that neither the metadata nor a disk has any more.
     fn with_a_lost_topic(&mut self) -> String {
-        self.start_as_it_was();
+        self.start_and_sync();
         let topic = json!({"topic": "lost", "assignment": [[1]]});
         self.ledger.call(&self.cluster, "createTopic", &topic);
         self.ledger.write(&self.cluster, "lost", 9);
@@ -154,19 +157,22 @@ impl Base {
         self.cluster
             .run(&format!("rm -r n2/{LOG}; cp -a base/n2/{LOG} n2/d1"));
         self.restore_from(2);
-        self.start_as_it_was();
+        self.start_and_sync();
         steps::run_script(&self.cluster, "sh", "").assert_output(3, "Group g has offset");
         self.ledger.call(&self.cluster, "createTopic", &topic);
         self.ledger.wait_until_in_sync(&self.cluster, &|_| true);
-        let said = steps::finish(&self.cluster, "--release-all");
-        assert!(said.contains("from offset 9 to 0 in lost-0"), "{said}");
+        let transcript = steps::finish(&self.cluster, "--release-all");
+        assert!(
+            transcript.contains("from offset 9 to 0 in lost-0"),
+            "{transcript}"
+        );
         self.assert_recovered(None)
     }
 
     /// The script does not run before the second disaster, and the old commands run again.
-    fn twice(&mut self) -> String {
+    fn restore_twice(&mut self) -> String {
         self.restore_from(2);
-        self.start_as_it_was();
+        self.start_and_sync();
         self.ledger.write(&self.cluster, "ledger", 30);
         self.ledger.add(&self.cluster, [].into());
         self.cluster.stop(&VOTERS);
@@ -177,32 +183,32 @@ impl Base {
                 "verify aside/kit",
             ] {
                 assert_eq!(
-                    steps::ask(&self.cluster, command)["exitCode"],
+                    steps::run_json(&self.cluster, command)["exitCode"],
                     3,
                     "{command}"
                 );
             }
         }
         let restored = steps::restore(&self.cluster, "");
-        let first = self.start_and_judge(&restored, Order::Mixed);
+        let first = self.start_and_verify(&restored, Order::Mixed);
         self.cluster.stop(&VOTERS);
         self.cluster.start(&VOTERS);
         format!("{first}; after a restart {}", self.assert_recovered(None))
     }
 }
 
-fn eager_to_elect(release: Release, quorum: Quorum) -> Cluster {
+fn cluster_with_fast_elections(release: Release, quorum: Quorum) -> Cluster {
     let mut cluster = Cluster::new(release, Roles::Combined, quorum);
     cluster.set_all("unclean.leader.election.interval.ms", "1000");
     cluster
 }
 
 fn unclean_in_the_file(release: Release, quorum: Quorum) {
-    let mut cluster = eager_to_elect(release, quorum);
+    let mut cluster = cluster_with_fast_elections(release, quorum);
     cluster.set_all(UNCLEAN, "true");
-    let mut base = Base::filling(cluster, History::Killed, |_, _| {});
+    let mut base = Baseline::fill_and_stop(cluster, History::Killed, |_, _| {});
     base.trial("UncleanInFile", |base| base.with_unclean_elections(2));
-    base.trial("LostTopic", Base::with_a_lost_topic);
+    base.trial("LostTopic", Baseline::with_a_lost_topic);
     base.assert_passed();
 }
 
@@ -221,25 +227,31 @@ fn unclean_elections_in_the_file_of_4_4_0_take_no_empty_replica() {
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
 fn unclean_elections_of_a_topic_take_no_empty_replica() {
-    let cluster = eager_to_elect(Release::V4_4_0, Quorum::Static);
-    let mut base = Base::filling(cluster, History::Killed, |cluster, ledger| {
+    let cluster = cluster_with_fast_elections(Release::V4_4_0, Quorum::Static);
+    let mut base = Baseline::fill_and_stop(cluster, History::Killed, |cluster, ledger| {
         ledger.configure(cluster, UNCLEAN, "true");
     });
     base.trial("UncleanOfTopic", |base| base.with_unclean_elections(3));
-    base.trial("UncleanTooEarly", Base::with_unclean_elections_too_early);
+    base.trial(
+        "UncleanTooEarly",
+        Baseline::with_unclean_elections_too_early,
+    );
     base.assert_passed();
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
-fn restores_from_rare_sources_and_twice_and_goes_back() {
+fn handles_unusual_sources_a_rollback_and_a_second_restore() {
     let mut cluster = Cluster::new(Release::V4_4_0, Roles::Combined, Quorum::Dynamic);
     cluster.set_all("metadata.log.max.record.bytes.between.snapshots", "1");
-    let mut base = Base::filling(cluster, History::Killed, |_, _| {});
-    base.trial("TransactionAtSnapshot", Base::with_transaction_at_snapshot);
-    base.trial("OnlySnapshot", Base::with_only_a_snapshot);
-    base.trial("WayBack", Base::way_back);
-    base.trial("ReleasedSteps", Base::by_released_steps);
-    base.trial("Twice", Base::twice);
+    let mut base = Baseline::fill_and_stop(cluster, History::Killed, |_, _| {});
+    base.trial(
+        "TransactionAtSnapshot",
+        Baseline::with_transaction_at_snapshot,
+    );
+    base.trial("OnlySnapshot", Baseline::with_only_a_snapshot);
+    base.trial("WayBack", Baseline::roll_back);
+    base.trial("ReleasedSteps", Baseline::with_steps_of_quorum_json);
+    base.trial("Twice", Baseline::restore_twice);
     base.assert_passed();
 }

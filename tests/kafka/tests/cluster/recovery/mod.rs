@@ -1,8 +1,8 @@
-//! The trials in which a cluster is restored.
+//! Tests `restore` and `finish.sh` on real clusters.
 //!
-//! `audit` judges the seeded and the recorded disasters. In the others,
-//! no entry is excused: the ledger has only what was acknowledged while a surviving replica was in
-//! sync. `KRABKA_FORMAT_SEED=7` draws other disasters, and other orders of starts.
+//! `audit` checks the random and the recorded disasters. The other trials may lose no ledger entry,
+//! since each was acknowledged while a surviving replica was in sync. `KRABKA_FORMAT_SEED=7`
+//! selects other disasters and start orders.
 
 mod absent;
 mod accidents;
@@ -25,12 +25,12 @@ use serde_json::{Value, json};
 
 pub(crate) use start_order::Order;
 
-use crate::base::Base;
+use crate::base::Baseline;
 use crate::cluster::VOTERS;
-use crate::live_clients::Living;
-use steps::Restored;
+use crate::live_clients::LiveClients;
+use steps::RestoreResult;
 
-/// What happens to the cluster.
+/// The failure that makes a restore necessary.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Disaster {
     /// The other two voters lose their disks.
@@ -54,41 +54,41 @@ impl Disaster {
     }
 }
 
-impl Base {
+impl Baseline {
     /// Adds the trial of a whole recovery.
     pub(crate) fn recovery(mut self, disaster: Disaster, order: Order) -> Self {
         self.trial(&format!("{disaster:?}, {order:?}"), |base| {
-            let restored = steps::follow(&mut base.cluster, disaster);
-            base.start_and_judge(&restored, order)
+            let restored = steps::restore_after(&mut base.cluster, disaster);
+            base.start_and_verify(&restored, order)
         });
         self
     }
 
-    /// Returns the order of the starts.
-    fn start_and_finish(&mut self, order: Order, restored: &Restored) -> String {
+    /// Starts all nodes and runs `finish.sh`. Returns the start order.
+    fn start_and_finish(&mut self, order: Order, restored: &RestoreResult) -> String {
         let starts = self.start_in(order, &restored.empty);
         steps::finish(&self.cluster, "--release-all");
         starts
     }
 
-    fn start_and_judge(&mut self, restored: &Restored, order: Order) -> String {
+    fn start_and_verify(&mut self, restored: &RestoreResult, order: Order) -> String {
         let starts = self.start_and_finish(order, restored);
         format!("{}, started {starts}", self.assert_recovered(None))
     }
 
     /// Starts the cluster on its undamaged disks.
-    pub(crate) fn start_as_it_was(&mut self) {
+    pub(crate) fn start_and_sync(&mut self) {
         self.cluster.start(&self.cluster.nodes());
         self.ledger.wait_until_in_sync(&self.cluster, &|_| true);
     }
 
     /// Writes with the clients from before the restore and with new ones, and reads all back.
-    fn assert_clients_go_on(&mut self, living: &mut Living) -> String {
+    fn assert_clients_resume(&mut self, clients: &mut LiveClients) -> String {
         self.ledger.wait_until_in_sync(&self.cluster, &|_| true);
-        let (written, needs_restart) = living.go_on();
+        let (written, needs_restart) = clients.resume();
         self.ledger.add(&self.cluster, written.clone());
         let kept = self.assert_recovered(None);
-        living.wait_until_consumed(&written);
+        clients.wait_until_consumed(&written);
         let restarted = if needs_restart { "one" } else { "no" };
         format!(
             "{kept}, {} of them new, {restarted} client restarted",
@@ -97,7 +97,7 @@ impl Base {
     }
 
     fn assert_recovered(&mut self, gone: Option<&str>) -> String {
-        let kept = self.assert_all_kept(gone);
+        let kept = self.assert_no_loss(gone);
         until("three voters without lag", || {
             let voters = self.ledger.call(&self.cluster, "quorum", &json!({}));
             let ends = VOTERS.map(|id| voters[id.to_string()].get("end").and_then(Value::as_i64));

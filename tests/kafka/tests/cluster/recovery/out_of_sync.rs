@@ -5,14 +5,14 @@ use krabka_format_kafka_tests::release::Release;
 use serde_json::json;
 
 use super::{Disaster, Order, steps};
-use crate::base::Base;
+use crate::base::Baseline;
 use crate::cluster::{Quorum, Roles};
 use crate::ledger::History;
 
-impl Base {
+impl Baseline {
     /// Broker 6 has died after broker 5, and so has more of the topic `split`.
     fn out_of_sync(&mut self) -> String {
-        let restored = steps::follow(&mut self.cluster, Disaster::MajorityAndBrokerLost);
+        let restored = steps::restore_after(&mut self.cluster, Disaster::MajorityAndBrokerLost);
         let losses = restored.forecast["losses"].as_array().unwrap();
         for loss in [
             json!({"topic": "solo4", "partitions": [0], "replicas": [], "cause": "noReplica"}),
@@ -28,19 +28,19 @@ impl Base {
 }
 
 fn run(release: Release, quorum: Quorum) {
-    let mut base = Base::new(release, Roles::Dedicated, quorum, History::Scattered);
-    base.trial("OutOfSync", Base::out_of_sync);
+    let mut base = Baseline::new(release, Roles::Dedicated, quorum, History::Scattered);
+    base.trial("OutOfSync", Baseline::out_of_sync);
     base.assert_passed();
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
-fn on_3_9_1() {
+fn recovers_without_a_manual_election_on_3_9_1() {
     run(Release::V3_9_1, Quorum::Dynamic);
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
-fn on_4_4_0() {
+fn recovers_without_a_manual_election_on_4_4_0() {
     run(Release::V4_4_0, Quorum::Static);
 }

@@ -8,14 +8,14 @@ use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::golden::unpack;
 use serde_json::{Value, json};
 
-use super::audit::{self, Audited};
+use super::audit::{self, AuditReport};
 use super::{Order, steps};
-use crate::base::Base;
+use crate::base::Baseline;
 use crate::cluster::{Cluster, Quorum, Roles};
 use crate::segments;
 
-/// The age of the archives must change nothing.
-pub(super) const AGELESS: [(&str, &str); 3] = [
+/// Settings that keep the recorded data from expiring as the archives age.
+pub(super) const NO_EXPIRY: [(&str, &str); 3] = [
     ("log.retention.ms", "-1"),
     ("offsets.retention.minutes", "50000000"),
     (
@@ -25,7 +25,7 @@ pub(super) const AGELESS: [(&str, &str); 3] = [
 ];
 
 /// Returns a stopped cluster with the disks of an archive.
-pub(super) fn unpacked(
+pub(super) fn unpack_cluster(
     name: &str,
     release: Release,
     roles: Roles,
@@ -42,7 +42,7 @@ pub(super) fn unpacked(
     ));
     for &id in nodes {
         cluster.set(id, "log.dirs", &format!("{}/d1", cluster.directory(id)));
-        for (key, value) in AGELESS {
+        for (key, value) in NO_EXPIRY {
             cluster.set(id, key, value);
         }
     }
@@ -50,7 +50,7 @@ pub(super) fn unpacked(
 }
 
 /// `on_disks` is the number of the ledger's records that the survivors have.
-fn trial(name: &str, on_disks: usize, check: impl FnOnce(&mut Base, &Audited)) {
+fn trial(name: &str, on_disks: usize, check: impl FnOnce(&mut Baseline, &AuditReport)) {
     trial_after(name, on_disks, |_| (), check);
 }
 
@@ -58,7 +58,7 @@ fn trial_after(
     name: &str,
     on_disks: usize,
     change: impl FnOnce(&Cluster),
-    check: impl FnOnce(&mut Base, &Audited),
+    check: impl FnOnce(&mut Baseline, &AuditReport),
 ) {
     let (release, quorum, nodes): (_, _, &[u32]) = match name {
         "settings" => (Release::V3_9_1, Quorum::Static, &[1, 2, 3]),
@@ -67,31 +67,31 @@ fn trial_after(
         "clients" | "damage" | "moves" => (Release::V4_3_1, Quorum::Dynamic, &[1, 2, 3, 4]),
         _ => (Release::V4_3_1, Quorum::Dynamic, &[0, 1, 2]),
     };
-    let cluster = unpacked(name, release, Roles::Combined, quorum, nodes);
+    let cluster = unpack_cluster(name, release, Roles::Combined, quorum, nodes);
     change(&cluster);
     let ledger = fs::read(cluster.home.path().join("ledger.json")).unwrap();
     let ledger: Vec<(String, i32, i64, String)> = serde_json::from_slice(&ledger).unwrap();
-    let mut had = audit::on_disks(&cluster, "");
+    let mut surviving = audit::on_disks(&cluster, "");
     // The ledger leaves out the padding of a value.
-    had.retain(|it| {
+    surviving.retain(|it| {
         ledger.iter().any(|(topic, index, offset, value)| {
             it.offset == *offset
                 && it.partition == format!("{topic}-{index}")
                 && it.value.starts_with(value)
         })
     });
-    assert_eq!(had.len(), on_disks);
-    let mut base = Base::of_disks(cluster);
+    assert_eq!(surviving.len(), on_disks);
+    let mut base = Baseline::from_disks(cluster);
     base.trial(name, |base| {
         let flags = format!("--new-addresses {}", base.cluster.voters());
-        let audited = base.restore_and_audit(&had, &flags, Order::Mixed);
-        check(base, &audited);
-        audited.row
+        let report = base.restore_and_audit(&surviving, &flags, Order::Mixed);
+        check(base, &report);
+        report.row
     });
     base.assert_passed();
 }
 
-pub(super) fn setting(base: &mut Base, topic: &str, key: &str) -> Value {
+pub(super) fn setting(base: &mut Baseline, topic: &str, key: &str) -> Value {
     base.ledger.call(
         &base.cluster,
         "setting",
@@ -108,8 +108,8 @@ fn a_torn_or_lagging_replica_does_not_lead() {
         ("behind", 180),
         ("twice", 180),
     ] {
-        trial(name, records, |base, audited| {
-            assert_eq!(audited.forecast["setAside"], json!([]));
+        trial(name, records, |base, report| {
+            assert_eq!(report.forecast["setAside"], json!([]));
             let key = "unclean.leader.election.enable";
             assert_eq!(setting(base, "u", key), "false");
             // The first restore of `twice` has left no trace of the original setting.
@@ -125,9 +125,9 @@ fn a_torn_or_lagging_replica_does_not_lead() {
 
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
-fn damage_does_not_lead() {
-    trial("damage", 540, |_, audited| {
-        assert!(audited.row.starts_with("served 540,"));
+fn a_damaged_replica_does_not_lead() {
+    trial("damage", 540, |_, report| {
+        assert!(report.row.starts_with("served 540,"));
     });
 }
 
@@ -136,21 +136,21 @@ fn damage_does_not_lead() {
 fn hanging_transactions_are_named_saved_and_aborted() {
     // Producers choose the timestamps, so they do not show the age of a transaction.
     let from_the_future = |cluster: &Cluster| {
-        for folder in cluster.run("ls -d $PWD/n?/d1/stategone-0").lines() {
-            segments::postdate(folder);
+        for directory in cluster.run("ls -d $PWD/n?/d1/stategone-0").lines() {
+            segments::postdate(directory);
         }
     };
-    trial_after("txn", 45, from_the_future, |base, audited| {
+    trial_after("txn", 45, from_the_future, |base, report| {
         for topic in ["stategone", "datastale", "aborted", "half"] {
             assert!(
-                audited
-                    .said
+                report
+                    .transcript
                     .contains(&format!("in {topic}-0, from offset 6")),
                 "{}",
-                audited.said
+                report.transcript
             );
         }
-        assert!(audited.row.contains("unsaved 0"), "{}", audited.said);
+        assert!(report.row.contains("unsaved 0"), "{}", report.transcript);
         let saved =
             ["datastale-0-6", "half-0-6"].map(|name| steps::saved_records(&base.cluster, name));
         let committed = saved.iter().flatten().filter(|record| {
@@ -164,11 +164,11 @@ fn hanging_transactions_are_named_saved_and_aborted() {
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
 fn groups_skip_no_new_record() {
-    trial("clients", 130, |_, audited| {
+    trial("clients", 130, |_, report| {
         assert!(
-            audited.said.contains("from offset 80 to 0 in gone-0"),
+            report.transcript.contains("from offset 80 to 0 in gone-0"),
             "{}",
-            audited.said
+            report.transcript
         );
     });
 }
@@ -176,19 +176,23 @@ fn groups_skip_no_new_record() {
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
 fn old_settings_delete_nothing_until_they_are_released() {
-    trial("settings", 200, |base, audited| {
-        assert!(audited.said.contains("disks fill"), "{}", audited.said);
+    trial("settings", 200, |base, report| {
+        assert!(
+            report.transcript.contains("disks fill"),
+            "{}",
+            report.transcript
+        );
         let corrected = json!({"topic": "tocompact", "key": "retention.ms", "value": "-1"});
         base.ledger.call(&base.cluster, "configure", &corrected);
         until("the setting", || {
             (setting(base, "tocompact", "retention.ms") == "-1").then_some(())
         });
         steps::finish(&base.cluster, "--release raised --release tocompact");
-        let early = |base: &Base, name: &str| {
+        let early = |base: &Baseline, name: &str| {
             let all = audit::on_disks(&base.cluster, name).into_iter();
             all.filter(|it| it.value.starts_with("early")).count()
         };
-        // This shows that the judge sees the loss from which the hold protects.
+        // A negative control: once released, the old retention does delete records.
         until("the old retention to delete", || {
             (early(base, "raised-0") == 0).then_some(())
         });
@@ -205,9 +209,9 @@ fn old_settings_delete_nothing_until_they_are_released() {
 
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
-fn moves_go_on_without_their_throttles() {
-    trial("moves", 322, |base, audited| {
-        assert!(audited.forecast["losses"].to_string().contains("movedaway"));
+fn reassignments_continue_without_their_throttles() {
+    trial("moves", 322, |base, report| {
+        assert!(report.forecast["losses"].to_string().contains("movedaway"));
         assert_eq!(
             setting(base, "moving3to4", "leader.replication.throttled.replicas"),
             ""

@@ -1,13 +1,13 @@
-//! A kit that a release has planned is applied and verified by this version, and finished by its
-//! own script.
+//! Tests that this version applies and verifies the restore kits of earlier releases, and that each
+//! kit's own script finishes the restore.
 
 use krabka_format_kafka_tests::cluster::ports;
 use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::golden::unpack;
 
-use super::recorded::AGELESS;
+use super::recorded::NO_EXPIRY;
 use super::{audit, steps};
-use crate::base::Base;
+use crate::base::Baseline;
 use crate::cluster::{Cluster, Quorum, Roles};
 use crate::tools;
 
@@ -36,13 +36,13 @@ fn recorded_cluster(release: &str) -> Cluster {
             .bootstrap(&voters)
             .log_directories(&[&directory]);
     }
-    for (key, value) in AGELESS {
+    for (key, value) in NO_EXPIRY {
         cluster.set_all(key, value);
     }
     cluster
 }
 
-/// The kits fix the same ports, so they take turns.
+/// The kits use the same ports, so they run in sequence.
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
 fn released_kits_are_applied_verified_and_finished() {
@@ -53,23 +53,23 @@ fn released_kits_are_applied_verified_and_finished() {
 }
 
 fn finish_kit_of(release: &str, script_flags: &str) {
-    let mut base = Base::of_disks(recorded_cluster(release));
+    let mut base = Baseline::from_disks(recorded_cluster(release));
     base.trial("ReleasedKit", |base| {
-        let had = audit::on_disks(&base.cluster, "");
-        assert!(had.len() >= 120, "{}", had.len());
+        let surviving = audit::on_disks(&base.cluster, "");
+        assert!(surviving.len() >= 120, "{}", surviving.len());
         base.cluster
             .run(&format!("mv {release}-kit/planned/kit aside"));
         steps::apply(&base.cluster, &NODES);
         steps::succeed(&base.cluster, "verify aside/kit");
         // The script of 0.4.0 does not wait for the replicas.
-        base.start_as_it_was();
+        base.start_and_sync();
         let topics = base.rebalance();
         steps::run_script(&base.cluster, "sh", script_flags).assert_output(0, steps::FINISHED);
         let served = audit::consume(&base.cluster, &topics, "-o beginning");
-        audit::assert_has(&served, &had, "the cluster");
+        audit::assert_contains(&served, &surviving, "the cluster");
         format!(
             "served {}, new {}",
-            had.len(),
+            surviving.len(),
             base.assert_new_records_arrive(&topics)
         )
     });

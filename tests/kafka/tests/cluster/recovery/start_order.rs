@@ -6,12 +6,12 @@ use std::time::Duration;
 
 use krabka_format_tests::random::Random;
 
-use crate::base::Base;
+use crate::base::Baseline;
 
 /// Longer than `broker.session.timeout.ms`, and than `controller.quorum.fetch.timeout.ms`.
 pub(super) const PAST_TIMEOUTS: Duration = Duration::from_secs(8);
 
-/// Within each group of nodes, the order and the pauses are drawn.
+/// Within each group of nodes, the order and the pauses are random.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) enum Order {
     /// The empty nodes start first. As a majority, they serve, and fence the survivors.
@@ -31,7 +31,7 @@ pub(super) fn random_for(name: &str) -> Random {
     Random::new(seed << 32 | u64::from(crc32c::crc32c(name.as_bytes())))
 }
 
-impl Base {
+impl Baseline {
     /// Starts all nodes, and returns their order for the table.
     pub(super) fn start_in(&mut self, order: Order, restored: &[u32]) -> String {
         let random = &mut random_for(&format!("{} {order:?} {restored:?}", self.name()));
@@ -43,7 +43,7 @@ impl Base {
             Order::Mixed => [Vec::new(), self.cluster.nodes()],
         };
         let [first, second] = groups;
-        let mut started = self.launch_drawn(first, random);
+        let mut started = self.launch_shuffled(first, random);
         if !started.is_empty() && !second.is_empty() {
             let voters = restored
                 .iter()
@@ -54,12 +54,12 @@ impl Base {
             sleep(PAST_TIMEOUTS);
             started.push("…".into());
         }
-        started.extend(self.launch_drawn(second, random));
+        started.extend(self.launch_shuffled(second, random));
         self.cluster.start(&self.cluster.nodes());
         started.join(" ")
     }
 
-    fn launch_drawn(&mut self, mut ids: Vec<u32>, random: &mut Random) -> Vec<String> {
+    fn launch_shuffled(&mut self, mut ids: Vec<u32>, random: &mut Random) -> Vec<String> {
         let mut started = Vec::new();
         while !ids.is_empty() {
             if !started.is_empty() {

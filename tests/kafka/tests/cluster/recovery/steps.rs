@@ -22,23 +22,23 @@ const TRANSACTION_EXPIRY: Duration = Duration::from_mins(5);
 
 /// The result of the commands.
 #[derive(Debug)]
-pub(crate) struct Restored {
+pub(crate) struct RestoreResult {
     /// The nodes that had no disk.
     pub(crate) empty: Vec<u32>,
     pub(crate) forecast: Value,
 }
 
 /// Moves the lost disks to `aside/lost`.
-pub(super) fn lose(cluster: &Cluster, disaster: Disaster) {
+pub(super) fn lose_disks(cluster: &Cluster, disaster: Disaster) {
     cluster.run("rm -rf aside/lost; mkdir aside/lost");
     for id in disaster.lost_nodes() {
         cluster.run(&format!("mv n{id} aside/lost"));
     }
 }
 
-/// Lets the disaster happen, and restores.
-pub(super) fn follow(cluster: &mut Cluster, disaster: Disaster) -> Restored {
-    lose(cluster, disaster);
+/// Applies the disaster, and restores the cluster.
+pub(super) fn restore_after(cluster: &mut Cluster, disaster: Disaster) -> RestoreResult {
+    lose_disks(cluster, disaster);
     if disaster != Disaster::AddressesChanged {
         return restore(cluster, "");
     }
@@ -46,7 +46,7 @@ pub(super) fn follow(cluster: &mut Cluster, disaster: Disaster) -> Restored {
     restore(cluster, &format!("--new-addresses {}", cluster.voters()))
 }
 
-pub(super) fn ask(cluster: &Cluster, arguments: &str) -> Value {
+pub(super) fn run_json(cluster: &Cluster, arguments: &str) -> Value {
     let answer = cluster
         .home
         .bash(&format!("krabka-format restore {arguments} --json"))
@@ -57,21 +57,21 @@ pub(super) fn ask(cluster: &Cluster, arguments: &str) -> Value {
 
 #[track_caller]
 pub(super) fn succeed(cluster: &Cluster, arguments: &str) -> Value {
-    let answer = ask(cluster, arguments);
+    let answer = run_json(cluster, arguments);
     assert_eq!(answer["exitCode"], 0, "{arguments}: {answer:#}");
     answer
 }
 
-/// Restores from the disks that are there, and accepts what the plan names. The backups are then in
+/// Restores from the remaining disks, and accepts the forecast losses. The backups are then in
 /// `aside/kept`, and the kit in `aside/kit`.
-pub(crate) fn restore(cluster: &Cluster, flags: &str) -> Restored {
+pub(crate) fn restore(cluster: &Cluster, flags: &str) -> RestoreResult {
     let restored = plan(cluster, flags);
     apply(cluster, &cluster.nodes());
     succeed(cluster, "verify aside/kit");
     restored
 }
 
-pub(super) fn plan(cluster: &Cluster, flags: &str) -> Restored {
+pub(super) fn plan(cluster: &Cluster, flags: &str) -> RestoreResult {
     cluster.run("cd aside; rm -rf kept kit*; mkdir kept kit");
     let mut empty = Vec::new();
     let mut plan = vec![format!("plan aside/kit {flags}")];
@@ -94,20 +94,20 @@ pub(super) fn plan(cluster: &Cluster, flags: &str) -> Restored {
             plan.extend((!cluster.voters.contains(&id)).then(|| format!("--lost-brokers {id}")));
         }
     }
-    let first = ask(cluster, &plan.join(" "));
+    let first = run_json(cluster, &plan.join(" "));
     plan.extend(
         first["forecast"]["lossId"]
             .as_str()
             .map(|id| format!("--accept-loss {id}")),
     );
     let forecast = succeed(cluster, &plan.join(" "))["forecast"].take();
-    Restored { empty, forecast }
+    RestoreResult { empty, forecast }
 }
 
 pub(super) fn apply(cluster: &Cluster, nodes: &[u32]) {
     let mut logs = BTreeSet::new();
     for id in nodes {
-        assert_eq!(ask(cluster, "verify aside/kit")["exitCode"], 3);
+        assert_eq!(run_json(cluster, "verify aside/kit")["exitCode"], 3);
         cluster.run(&format!("cp -r aside/kit/. aside/kit{id}"));
         succeed(
             cluster,
@@ -134,44 +134,48 @@ pub(crate) fn finish(cluster: &Cluster, flags: &str) -> String {
 }
 
 pub(super) fn finish_in(cluster: &Cluster, shell: &str, flags: &str) -> String {
-    let mut said = String::new();
+    let mut transcript = String::new();
     let mut flags = flags.to_owned();
-    let begun = Instant::now();
+    let start_time = Instant::now();
     loop {
-        let ran = run_script(cluster, shell, &flags);
-        for word in ran
+        let output = run_script(cluster, shell, &flags);
+        for word in output
             .stdout
             .split_whitespace()
-            .chain(ran.stderr.split_whitespace())
+            .chain(output.stderr.split_whitespace())
         {
-            said.extend([word, " "]);
+            transcript.extend([word, " "]);
         }
-        assert_eq!(ran.exit == 0, ran.stdout.contains(FINISHED), "{ran:#?}");
-        assert_closing_lines(cluster, &ran);
-        if ran.exit == 0 {
-            return said;
+        assert_eq!(
+            output.exit == 0,
+            output.stdout.contains(FINISHED),
+            "{output:#?}"
+        );
+        assert_closing_lines(cluster, &output);
+        if output.exit == 0 {
+            return transcript;
         }
         // The script does its own waiting, so neither a failed call nor a timeout is retried.
-        assert_eq!(ran.exit, 3, "{ran:#?}");
-        let asks_for = |flag: &&str| ran.stderr.contains(flag) && !flags.contains(flag);
-        // Damage can take a record of a transaction.
+        assert_eq!(output.exit, 3, "{output:#?}");
+        let asks_for = |flag: &&str| output.stderr.contains(flag) && !flags.contains(flag);
+        // Damage can destroy a record of a transaction.
         let decisions = ["--accept-unsaved", "--abort", "--accept-lost-offsets"];
         if let Some(decision) = decisions.into_iter().find(asks_for) {
             flags.extend([" ", decision]);
             continue;
         }
-        assert!(ran.stdout.contains(CLIENTS_MAY_RUN), "{ran:#?}");
-        if !ran.stderr.contains(STILL_OPEN) {
-            assert!(asks_for(&"--release-all"), "{ran:#?}");
-            return said;
+        assert!(output.stdout.contains(CLIENTS_MAY_RUN), "{output:#?}");
+        if !output.stderr.contains(STILL_OPEN) {
+            assert!(asks_for(&"--release-all"), "{output:#?}");
+            return transcript;
         }
-        assert!(begun.elapsed() < TRANSACTION_EXPIRY, "{ran:#?}");
+        assert!(start_time.elapsed() < TRANSACTION_EXPIRY, "{output:#?}");
         sleep(Duration::from_secs(5));
     }
 }
 
-/// Asserts that a run ends with what is still true, whatever the earlier runs have said.
-fn assert_closing_lines(cluster: &Cluster, ran: &ScriptOutput) {
+/// Asserts that a run ends by repeating the warnings that still apply.
+fn assert_closing_lines(cluster: &Cluster, output: &ScriptOutput) {
     let jar = fs::read(cluster.home.path().join("aside/kit/finish.jar")).unwrap();
     // The kit of an earlier release keeps its own script.
     if jar != include_bytes!("../../../../../core/disks/finish/finish.jar") {
@@ -182,13 +186,13 @@ fn assert_closing_lines(cluster: &Cluster, ran: &ScriptOutput) {
         .bash("grep -x stale aside/kit/finish.facts")
         .exit
         == 0;
-    let mut last_lines = ran.stdout.lines().rev().take(2);
+    let mut last_lines = output.stdout.lines().rev().take(2);
     let warns = last_lines.any(|line| line.contains("groups and commits have vanished"));
-    assert_eq!(warns, may_be_stale, "{ran:#?}");
-    if ran.exit == 0 {
+    assert_eq!(warns, may_be_stale, "{output:#?}");
+    if output.exit == 0 {
         let has_saved = cluster.home.bash("ls aside/kit/finish-*/*.jsonl*").exit == 0;
-        let last_line = ran.stdout.lines().last().unwrap();
-        assert_eq!(last_line.contains(".jsonl"), has_saved, "{ran:#?}");
+        let last_line = output.stdout.lines().last().unwrap();
+        assert_eq!(last_line.contains(".jsonl"), has_saved, "{output:#?}");
     }
 }
 

@@ -4,18 +4,18 @@ use krabka_format_kafka_tests::release::Release;
 
 use super::start_order::random_for;
 use super::{Disaster, Order};
-use crate::base::Base;
+use crate::base::Baseline;
 use crate::cluster::{Quorum, Roles, VOTERS};
 use crate::ledger::History;
 
-/// Returns each order once, from a drawn one on.
-fn orders(base: &Base) -> [Order; 3] {
+/// Returns each order once, starting at a random one.
+fn orders(base: &Baseline) -> [Order; 3] {
     let mut orders = Order::ALL;
     orders.rotate_left(random_for(&base.name()).below(3));
     orders
 }
 
-fn each_survivor(mut base: Base) -> Base {
+fn each_survivor(mut base: Baseline) -> Baseline {
     for (survivor, order) in VOTERS.into_iter().zip(orders(&base)) {
         base = base.recovery(Disaster::OnlySurvivor(survivor), order);
     }
@@ -23,7 +23,7 @@ fn each_survivor(mut base: Base) -> Base {
 }
 
 fn combined_killed(release: Release, quorum: Quorum) {
-    each_survivor(Base::with_short_log(
+    each_survivor(Baseline::with_short_log(
         release,
         Roles::Combined,
         quorum,
@@ -34,7 +34,7 @@ fn combined_killed(release: Release, quorum: Quorum) {
 }
 
 fn combined_stopped(release: Release, quorum: Quorum) {
-    each_survivor(Base::with_short_log(
+    each_survivor(Baseline::with_short_log(
         release,
         Roles::Combined,
         quorum,
@@ -44,7 +44,7 @@ fn combined_stopped(release: Release, quorum: Quorum) {
 }
 
 fn dedicated(release: Release, quorum: Quorum) {
-    let base = Base::with_short_log(release, Roles::Dedicated, quorum, History::Killed);
+    let base = Baseline::with_short_log(release, Roles::Dedicated, quorum, History::Killed);
     let survivor = VOTERS[random_for(&format!("{release} {quorum:?}")).below(3)];
     let [first, second, third] = orders(&base);
     base.recovery(Disaster::OnlySurvivor(survivor), first)
@@ -56,8 +56,8 @@ fn dedicated(release: Release, quorum: Quorum) {
 /// The brokers have stopped one after another, so their logs end at different offsets.
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
-fn dedicated_stopped() {
-    Base::with_short_log(
+fn restores_dedicated_nodes_after_a_shutdown() {
+    Baseline::with_short_log(
         Release::V4_4_0,
         Roles::Dedicated,
         Quorum::Dynamic,
@@ -73,13 +73,13 @@ macro_rules! on_both_releases {
         mod $trials {
             #[test]
             #[ignore = "make test-nodes SUITE=recovery"]
-            fn on_3_9_1() {
+            fn loses_nothing_on_3_9_1() {
                 super::$trials(super::Release::V3_9_1, super::Quorum::$older);
             }
 
             #[test]
             #[ignore = "make test-nodes SUITE=recovery"]
-            fn on_4_4_0() {
+            fn loses_nothing_on_4_4_0() {
                 super::$trials(super::Release::V4_4_0, super::Quorum::$later);
             }
         }

@@ -7,22 +7,22 @@ use krabka_format_kafka_tests::history;
 use krabka_format_tests::forms::Form;
 use serde_json::{Value, json};
 
-use super::kafka_dump::{self, Scene, batches, number, says};
+use super::kafka_dump::{self, DumpFiles, batches, number, parse_record};
 
 /// A topic with a changed configuration and a moved partition.
 const TOPIC: &str = "ledger";
 
 /// The number that stands for topics, both in `ConfigResource.Type` and in
 /// `ResourceType`.
-const OF_TOPICS: i64 = 2;
+const TOPIC_RESOURCE: i64 = 2;
 
 /// Returns the part of Kafka's text that a filter keeps. The result has the
 /// lines before the first batch, the chosen records, and the lines of the
 /// batches that contain these records.
-fn chosen(text: &str, mut is_chosen: impl FnMut(&str) -> bool) -> String {
+fn filter_dump(text: &str, mut is_selected: impl FnMut(&str) -> bool) -> String {
     let (mut lines, batches) = batches(text);
     for batch in &batches {
-        let records = batch.records.iter().filter(|line| is_chosen(line));
+        let records = batch.records.iter().filter(|line| is_selected(line));
         let records: Vec<&str> = records.copied().collect();
         if !records.is_empty() {
             lines.push(batch.line);
@@ -33,44 +33,47 @@ fn chosen(text: &str, mut is_chosen: impl FnMut(&str) -> bool) -> String {
 }
 
 /// Returns the segments, and Kafka's output for each segment.
-fn segments() -> (Scene, Vec<String>) {
-    let scene = Scene::of(&history::shared().logs);
-    let texts = scene.paths().iter().map(|path| kafka_dump::text(path, &[]));
+fn segments() -> (DumpFiles, Vec<String>) {
+    let files = DumpFiles::new(&history::shared().logs);
+    let texts = files.paths().iter().map(|path| kafka_dump::text(path, &[]));
     let texts = texts.collect();
-    (scene, texts)
+    (files, texts)
 }
 
 /// Asserts that `dump` prints `expected` for all segments at once, with these
 /// flags.
 #[track_caller]
-fn assert_chosen(scene: &Scene, flags: &[&str], expected: &str) {
-    let paths = scene.paths().iter().map(String::as_str);
+fn assert_dumps(files: &DumpFiles, flags: &[&str], expected: &str) {
+    let paths = files.paths().iter().map(String::as_str);
     let arguments: Vec<&str> = flags.iter().copied().chain(paths).collect();
     for form in [Form::Native, Form::Sandboxed] {
-        let run = scene.dump(form, &arguments);
+        let run = files.dump(form, &arguments);
         run.assert_code(0).assert_stderr("").assert_stdout(expected);
     }
 }
 
 #[test]
 fn dumps_the_records_of_one_type() {
-    let (scene, texts) = segments();
+    let (files, texts) = segments();
     let lines = texts.iter().flat_map(|text| batches(text).1);
     let types = lines
         .flat_map(|batch| batch.records)
-        .map(|line| says(line).0);
+        .map(|line| parse_record(line).0);
     let types: BTreeSet<String> = types.collect();
     assert!(types.len() > 20, "{types:?}");
     for name in &types {
-        let is_chosen = |line: &str| says(line).0 == *name;
-        let expected: String = texts.iter().map(|text| chosen(text, is_chosen)).collect();
-        assert_chosen(&scene, &["--type", name], &expected);
+        let is_selected = |line: &str| parse_record(line).0 == *name;
+        let expected: String = texts
+            .iter()
+            .map(|text| filter_dump(text, is_selected))
+            .collect();
+        assert_dumps(&files, &["--type", name], &expected);
     }
 }
 
 #[test]
 fn dumps_the_records_between_two_offsets() {
-    let (scene, texts) = segments();
+    let (files, texts) = segments();
     let lines = texts.iter().flat_map(|text| batches(text).1);
     let last = lines.map(|batch| number(batch.line, "lastOffset")).max();
     let last = last.expect("there are batches");
@@ -81,21 +84,24 @@ fn dumps_the_records_between_two_offsets() {
         (last / 2, last / 2),
         (last, last + 1),
     ] {
-        let is_chosen = |line: &str| (from..=to).contains(&number(line, "| offset"));
-        let expected: String = texts.iter().map(|text| chosen(text, is_chosen)).collect();
+        let is_selected = |line: &str| (from..=to).contains(&number(line, "| offset"));
+        let expected: String = texts
+            .iter()
+            .map(|text| filter_dump(text, is_selected))
+            .collect();
         let from = from.to_string();
         let to = to.to_string();
-        assert_chosen(&scene, &["--from", &from, "--to", &to], &expected);
+        assert_dumps(&files, &["--from", &from, "--to", &to], &expected);
     }
 }
 
 #[test]
 fn dumps_the_records_about_one_topic() {
-    let (scene, texts) = segments();
+    let (files, texts) = segments();
     let mut ids = BTreeSet::new();
     let mut types = BTreeSet::new();
-    let mut is_chosen = |line: &str| {
-        let (kind, data) = says(line);
+    let mut is_selected = |line: &str| {
+        let (kind, data) = parse_record(line);
         let is_named = |field: &str| data[field] == TOPIC;
         let is_about = match kind.as_str() {
             "TOPIC_RECORD" => {
@@ -107,7 +113,7 @@ fn dumps_the_records_about_one_topic() {
             }
             "CLEAR_ELR_RECORD" => is_named("topicName"),
             "CONFIG_RECORD" | "ACCESS_CONTROL_ENTRY_RECORD" => {
-                data["resourceType"] == OF_TOPICS && is_named("resourceName")
+                data["resourceType"] == TOPIC_RESOURCE && is_named("resourceName")
             }
             _ => ids.contains(&data["topicId"].to_string()),
         };
@@ -116,20 +122,20 @@ fn dumps_the_records_about_one_topic() {
         }
         is_about
     };
-    let expected = texts.iter().map(|text| chosen(text, &mut is_chosen));
+    let expected = texts.iter().map(|text| filter_dump(text, &mut is_selected));
     let expected: String = expected.collect();
     assert!(types.len() > 3, "{types:?}");
-    assert_chosen(&scene, &["--topic", TOPIC], &expected);
+    assert_dumps(&files, &["--topic", TOPIC], &expected);
 }
 
 #[test]
 fn summarizes_the_records_that_kafka_prints() {
-    let (scene, texts) = segments();
+    let (files, texts) = segments();
     let expected = summary(&texts);
-    let paths = scene.paths().iter().map(String::as_str);
+    let paths = files.paths().iter().map(String::as_str);
     let arguments: Vec<&str> = ["--json", "--summary"].into_iter().chain(paths).collect();
     for form in [Form::Native, Form::Sandboxed] {
-        let run = scene.dump(form, &arguments);
+        let run = files.dump(form, &arguments);
         run.assert_code(0).assert_stderr("");
         let last = run.stdout.lines().last().expect("it has lines");
         let found: Value = serde_json::from_str(last).expect(last);
@@ -150,7 +156,7 @@ fn summary(texts: &[String]) -> Value {
         for line in batch.records {
             offsets.push(number(line, "| offset"));
             epochs.push(epoch);
-            let (kind, data) = says(line);
+            let (kind, data) = parse_record(line);
             *types.entry(kind.clone()).or_default() += 1;
             let text = |field: &str| data[field].as_str().expect(line).to_owned();
             match kind.as_str() {
@@ -175,7 +181,7 @@ fn summary(texts: &[String]) -> Value {
     }
     // krabka-format sorts topics by the bytes of their ids, not by the text.
     let mut topics: Vec<(String, String)> = topics.into_iter().collect();
-    topics.sort_by_key(|(id, _)| bytes(id));
+    topics.sort_by_key(|(id, _)| decode_id(id));
     let topics = topics.iter();
     let topics: Vec<Value> = topics
         .map(|(id, name)| json!({"name": name, "topicId": id}))
@@ -195,7 +201,7 @@ fn summary(texts: &[String]) -> Value {
 }
 
 /// Decodes a Kafka id.
-fn bytes(id: &str) -> Vec<u8> {
+fn decode_id(id: &str) -> Vec<u8> {
     use base64::Engine as _;
     let decoded = base64::engine::general_purpose::URL_SAFE_NO_PAD.decode(id);
     decoded.expect("it is an id")

@@ -32,9 +32,9 @@ fn compare(context: &Context, arguments: &[String]) -> usize {
     assert_eq!(answers.lines().count(), arguments.len());
     let mut rejected = 0;
     for (argument, answer) in arguments.iter().zip(answers.lines()) {
-        let kafkas: Value = serde_json::from_str(answer).expect("it is JSON");
-        let folder = argument.split('=').next().expect("a folder");
-        let run = context.run(&["dump", "--state", "--json", folder]);
+        let kafka: Value = serde_json::from_str(answer).expect("it is JSON");
+        let directory = argument.split('=').next().expect("a folder");
+        let run = context.run(&["dump", "--state", "--json", directory]);
         let offset = |line: &str| -> Option<i64> {
             let (_, rest) = line.split_once("cannot replay the record at offset ")?;
             rest.split_once(':')?.0.parse().ok()
@@ -43,15 +43,15 @@ fn compare(context: &Context, arguments: &[String]) -> usize {
         run.assert_code(if offsets.is_empty() { 0 } else { 3 });
         rejected += offsets.len();
         // This log begins with a `metadata.version` that Kafka 4 has dropped.
-        offsets.extend((folder == "3.3.2").then_some(Some(1)));
-        assert_eq!(json!(offsets), kafkas["faults"], "{argument}");
+        offsets.extend((directory == "3.3.2").then_some(Some(1)));
+        assert_eq!(json!(offsets), kafka["faults"], "{argument}");
         let mut state = serde_json::from_str(&run.stdout).expect("it is JSON");
         schema::assert_valid("state", &state);
         state.as_object_mut().expect("an object").remove("exitCode");
         let ours = fields("", &state);
-        let kafkas = fields("", &kafkas["state"]);
-        for at in 0..ours.len().max(kafkas.len()) {
-            assert_eq!(ours.get(at), kafkas.get(at), "{argument}");
+        let kafka = fields("", &kafka["state"]);
+        for at in 0..ours.len().max(kafka.len()) {
+            assert_eq!(ours.get(at), kafka.get(at), "{argument}");
         }
     }
     rejected
@@ -61,7 +61,7 @@ fn compare(context: &Context, arguments: &[String]) -> usize {
 fn recorded_logs_give_kafkas_image() {
     let context = Context::new(Form::Native);
     golden::unpack("node-states/base.tar.gz", context.dir());
-    let mut folders = vec!["d1/__cluster_metadata-0".to_owned()];
+    let mut directories = vec!["d1/__cluster_metadata-0".to_owned()];
     for name in [
         "kafka-4.3.1/initial/meta/__cluster_metadata-0",
         "kafka-4.3.1/standalone/d1/__cluster_metadata-0",
@@ -69,7 +69,7 @@ fn recorded_logs_give_kafkas_image() {
         "kafka-4.4-trunk/standalone/d1/__cluster_metadata-0",
         "kafka-4.4-trunk/static/d1/__cluster_metadata-0",
     ] {
-        folders.push(golden::path(name).display().to_string());
+        directories.push(golden::path(name).display().to_string());
     }
     // Each release with its snapshot, and without it.
     let segment = "00000000000000000000.log";
@@ -83,23 +83,23 @@ fn recorded_logs_give_kafkas_image() {
             let release = entry.file_name().into_string().expect("UTF-8");
             let log = golden::bytes(&format!("metadata-logs/{release}/{segment}"));
             context.write(&format!("{release}/{segment}"), log);
-            folders.extend([entry.path().display().to_string(), release]);
+            directories.extend([entry.path().display().to_string(), release]);
         }
     }
-    assert_eq!(compare(&context, &folders), 0);
+    assert_eq!(compare(&context, &directories), 0);
 }
 
 #[test]
 fn the_log_of_a_live_cluster_gives_kafkas_image() {
     let context = Context::new(Form::Native);
-    let mut folders = Vec::new();
+    let mut directories = Vec::new();
     for (number, snapshot) in shared().snapshots.iter().enumerate() {
         for file in shared().logs.iter().chain([snapshot]) {
             context.write(&format!("{number}/{}", file.name), &file.bytes);
         }
-        folders.push(number.to_string());
+        directories.push(number.to_string());
     }
-    assert_eq!(compare(&context, &folders), 0);
+    assert_eq!(compare(&context, &directories), 0);
 }
 
 #[test]

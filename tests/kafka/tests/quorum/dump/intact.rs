@@ -1,5 +1,4 @@
-//! Dumps of intact files: the text, the flags that change it, JSON and
-//! verdicts.
+//! Compares dumps of intact files with Kafka's: the text, its flags, `--json` and `--verify`.
 
 use std::fmt::Write as _;
 
@@ -8,29 +7,29 @@ use krabka_format_tests::forms::Form;
 use krabka_format_tests::tools::report_missing;
 use serde_json::Value;
 
-use super::kafka_dump::{self, Batch, Scene, batches, field, number, says};
+use super::kafka_dump::{self, Batch, DumpFiles, batches, field, number, parse_record};
 
-fn all() -> impl Iterator<Item = &'static HistoryFile> {
-    let remains = history::shared();
-    remains.logs.iter().chain(&remains.snapshots)
+fn all_files() -> impl Iterator<Item = &'static HistoryFile> {
+    let history = history::shared();
+    history.logs.iter().chain(&history.snapshots)
 }
 
 #[test]
 fn every_segment_and_snapshot_is_dumped_as_kafka_dumps_it() {
-    let scene = Scene::of(all());
+    let files = DumpFiles::new(all_files());
     let mut together = String::new();
-    for path in scene.paths() {
+    for path in files.paths() {
         let expected = kafka_dump::text(path, &[]);
         for form in [Form::Native, Form::Sandboxed] {
-            let run = scene.dump(form, &[path]);
+            let run = files.dump(form, &[path]);
             run.assert_code(0)
                 .assert_stderr("")
                 .assert_stdout(&expected);
         }
         together += &expected;
     }
-    let paths: Vec<&str> = scene.paths().iter().map(String::as_str).collect();
-    let run = scene.dump(Form::Native, &paths);
+    let paths: Vec<&str> = files.paths().iter().map(String::as_str).collect();
+    let run = files.dump(Form::Native, &paths);
     run.assert_code(0)
         .assert_stderr("")
         .assert_stdout(&together);
@@ -43,16 +42,16 @@ fn the_wasi_program_dumps_files_as_kafka_does() {
         report_missing("node");
         return;
     }
-    let remains = history::shared();
-    let scene = Scene::of(
-        remains
+    let history = history::shared();
+    let files = DumpFiles::new(
+        history
             .logs
             .last()
             .into_iter()
-            .chain(remains.snapshots.last()),
+            .chain(history.snapshots.last()),
     );
-    for path in scene.paths() {
-        let run = scene.dump(Form::Node, &[path]);
+    for path in files.paths() {
+        let run = files.dump(Form::Node, &[path]);
         run.assert_code(0)
             .assert_stderr("")
             .assert_stdout(&kafka_dump::text(path, &[]));
@@ -61,12 +60,12 @@ fn the_wasi_program_dumps_files_as_kafka_does() {
 
 #[test]
 fn skip_record_metadata_leaves_out_the_same_text_as_kafka() {
-    let scene = Scene::of(all());
-    for path in scene.paths() {
+    let files = DumpFiles::new(all_files());
+    for path in files.paths() {
         let flag = "--skip-record-metadata";
         let expected = kafka_dump::text(path, &[flag]);
         for form in [Form::Native, Form::Sandboxed] {
-            let run = scene.dump(form, &[flag, path]);
+            let run = files.dump(form, &[flag, path]);
             run.assert_code(0)
                 .assert_stderr("")
                 .assert_stdout(&expected);
@@ -78,8 +77,8 @@ fn skip_record_metadata_leaves_out_the_same_text_as_kafka() {
 /// the file.
 #[test]
 fn reads_the_same_number_of_bytes_as_kafka() {
-    let scene = Scene::of(all());
-    for (path, file) in scene.paths().iter().zip(all()) {
+    let files = DumpFiles::new(all_files());
+    for (path, file) in files.paths().iter().zip(all_files()) {
         let text = kafka_dump::text(path, &[]);
         let (_, all) = batches(&text);
         let ends = |batch: &Batch<'_>| number(batch.line, "position") + number(batch.line, " size");
@@ -109,7 +108,7 @@ fn reads_the_same_number_of_bytes_as_kafka() {
             let value = value.to_string();
             let flags = ["--max-bytes", &value];
             let expected = kafka_dump::text(path, &flags);
-            let run = scene.dump(Form::Native, &[&flags[..], &[path]].concat());
+            let run = files.dump(Form::Native, &[&flags[..], &[path]].concat());
             run.assert_code(0)
                 .assert_stderr("")
                 .assert_stdout(&expected);
@@ -119,10 +118,10 @@ fn reads_the_same_number_of_bytes_as_kafka() {
 
 #[test]
 fn json_objects_have_the_data_of_kafkas_lines() {
-    let scene = Scene::of(all());
-    for path in scene.paths() {
+    let files = DumpFiles::new(all_files());
+    for path in files.paths() {
         let text = kafka_dump::text(path, &[]);
-        let run = scene.dump(Form::Native, &["--json", path]);
+        let run = files.dump(Form::Native, &["--json", path]);
         run.assert_code(0).assert_stderr("");
         let mut objects = run.stdout.lines();
         for batch in batches(&text).1 {
@@ -139,7 +138,7 @@ fn json_objects_have_the_data_of_kafkas_lines() {
 fn assert_object(object: &str, path: &str, batch: &Batch<'_>, line: &str) {
     let read: Value = serde_json::from_str(object).expect(object);
     assert_eq!(read["file"], path);
-    for (name, of, kafkas) in [
+    for (name, source, kafka) in [
         ("position", batch.line, "position"),
         ("baseOffset", batch.line, "baseOffset"),
         ("epoch", batch.line, "partitionLeaderEpoch"),
@@ -148,11 +147,15 @@ fn assert_object(object: &str, path: &str, batch: &Batch<'_>, line: &str) {
         ("keySize", line, "keySize"),
         ("valueSize", line, "valueSize"),
     ] {
-        assert_eq!(read[name], number(of, kafkas), "{name}: {object}\n{line}");
+        assert_eq!(
+            read[name],
+            number(source, kafka),
+            "{name}: {object}\n{line}"
+        );
     }
     assert_eq!(read["control"].to_string(), field(batch.line, "isControl"));
     assert_eq!(read["valid"].to_string(), field(batch.line, "isvalid"));
-    let (kind, data) = says(line);
+    let (kind, data) = parse_record(line);
     assert_eq!(read["type"], kind, "{object}\n{line}");
     assert_eq!(read["data"], data, "{object}\n{line}");
     if let Some((_, payload)) = line.split_once(" payload: ") {
@@ -165,10 +168,10 @@ fn assert_object(object: &str, path: &str, batch: &Batch<'_>, line: &str) {
 }
 
 #[test]
-fn every_intact_file_is_sound() {
-    let scene = Scene::of(all());
+fn verify_accepts_every_intact_file() {
+    let files = DumpFiles::new(all_files());
     let mut expected = String::new();
-    for path in scene.paths() {
+    for path in files.paths() {
         let text = kafka_dump::text(path, &[]);
         let (_, batches) = batches(&text);
         let records: usize = batches.iter().map(|batch| batch.records.len()).sum();
@@ -177,23 +180,23 @@ fn every_intact_file_is_sound() {
         let written = writeln!(
             expected,
             "{path}: sound, {} in {}, offsets {} to {}",
-            counted(records, "record", "records"),
-            counted(batches.len(), "batch", "batches"),
+            pluralize(records, "record", "records"),
+            pluralize(batches.len(), "batch", "batches"),
             number(first.line, "baseOffset"),
             number(last.line, "lastOffset"),
         );
         written.expect("it is text");
     }
-    let paths = scene.paths().iter().map(String::as_str);
+    let paths = files.paths().iter().map(String::as_str);
     let arguments: Vec<&str> = ["--verify"].into_iter().chain(paths).collect();
     for form in [Form::Native, Form::Sandboxed] {
-        let run = scene.dump(form, &arguments);
+        let run = files.dump(form, &arguments);
         run.assert_code(0)
             .assert_stderr("")
             .assert_stdout(&expected);
     }
 }
 
-fn counted(count: usize, one: &str, several: &str) -> String {
+fn pluralize(count: usize, one: &str, several: &str) -> String {
     format!("{count} {}", if count == 1 { one } else { several })
 }

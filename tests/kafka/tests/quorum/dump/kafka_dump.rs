@@ -10,14 +10,14 @@ use krabka_format_tests::suite::Context;
 use serde_json::Value;
 
 /// Files in a directory that is removed when this value is dropped.
-pub(crate) struct Scene {
+pub(crate) struct DumpFiles {
     context: Context,
     paths: Vec<String>,
 }
 
-impl Scene {
+impl DumpFiles {
     /// Writes `files` into a new directory.
-    pub(crate) fn of<'a>(files: impl IntoIterator<Item = &'a HistoryFile>) -> Self {
+    pub(crate) fn new<'a>(files: impl IntoIterator<Item = &'a HistoryFile>) -> Self {
         let context = Context::new(Form::Native);
         let put = |file: &HistoryFile| {
             context.write(&file.name, &file.bytes);
@@ -118,14 +118,14 @@ pub(crate) fn number(line: &str, name: &str) -> i64 {
 
 /// Returns the type and the data of the record in a line.
 #[track_caller]
-pub(crate) fn says(line: &str) -> (String, Value) {
-    let (_, said) = line.split_once(" headerKeys: [] ").expect(line);
-    let (label, said) = said.split_once(' ').expect(line);
-    let mut said: Value = serde_json::from_str(said).expect(line);
+pub(crate) fn parse_record(line: &str) -> (String, Value) {
+    let (_, record) = line.split_once(" headerKeys: [] ").expect(line);
+    let (label, record) = record.split_once(' ').expect(line);
+    let mut record: Value = serde_json::from_str(record).expect(line);
     let control = match label {
         "payload:" => {
-            let name = said["type"].as_str().expect(line).to_owned();
-            return (name, said["data"].take());
+            let name = record["type"].as_str().expect(line).to_owned();
+            return (name, record["data"].take());
         }
         "LeaderChange:" => "LEADER_CHANGE",
         "SnapshotHeader" => "SNAPSHOT_HEADER",
@@ -134,5 +134,5 @@ pub(crate) fn says(line: &str) -> (String, Value) {
         "KRaftVoters" => "KRAFT_VOTERS",
         other => panic!("{other} in {line}"),
     };
-    (control.to_owned(), said)
+    (control.to_owned(), record)
 }

@@ -4,12 +4,12 @@
 use krabka_format_kafka_tests::history::{self, CODECS};
 use krabka_format_tests::forms::Form;
 
-use super::kafka_dump::{self, Scene, batches, field};
+use super::kafka_dump::{self, DumpFiles, batches, field};
 
 #[test]
 fn dumps_batches_of_each_codec_as_kafka_does() {
-    let scene = Scene::of([&history::shared().partition_log]);
-    let path = &scene.paths()[0];
+    let files = DumpFiles::new([&history::shared().partition_log]);
+    let path = &files.paths()[0];
     let text = kafka_dump::text(path, &[]);
     let (head, batches) = batches(&text);
     let codecs = batches
@@ -33,7 +33,7 @@ fn dumps_batches_of_each_codec_as_kafka_does() {
         shallow
     );
     for form in [Form::Native, Form::Sandboxed] {
-        let run = scene.dump(form, &[path]);
+        let run = files.dump(form, &[path]);
         // It is not a fault that the records are not metadata.
         run.assert_code(0)
             .assert_stdout(&text)

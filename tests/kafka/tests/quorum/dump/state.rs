@@ -9,10 +9,10 @@ use krabka_format_kafka_tests::release::Release;
 use krabka_format_tests::forms::Form;
 use serde_json::Value;
 
-use super::kafka_dump::Scene;
+use super::kafka_dump::DumpFiles;
 
-/// The folders of the shell's tree that are compared.
-const FOLDERS: [&str; 6] = [
+/// The directories of the shell's tree that are compared.
+const DIRECTORIES: [&str; 6] = [
     "topics/byName/",
     "cluster/brokers/",
     "cluster/controllers/",
@@ -22,18 +22,18 @@ const FOLDERS: [&str; 6] = [
 ];
 
 /// Returns the paths that the shell finds below `image`.
-fn found(snapshot: &str) -> BTreeSet<String> {
-    let folder = Path::new(snapshot)
+fn shell_paths(snapshot: &str) -> BTreeSet<String> {
+    let directory = Path::new(snapshot)
         .parent()
         .expect("the snapshot lies in a folder");
-    // The shell's `find` fails on some quotas, so the folder of quotas is left out.
-    let folders = ["topics", "cluster", "scram", "acls", "features"];
-    let folders = folders.map(|folder| format!("/image/{folder}"));
+    // The shell's `find` fails on some quotas, so the directory of quotas is left out.
+    let directories = ["topics", "cluster", "scram", "acls", "features"];
+    let directories = directories.map(|directory| format!("/image/{directory}"));
     let arguments: Vec<String> = [snapshot.to_owned(), "find".to_owned()]
         .into_iter()
-        .chain(folders)
+        .chain(directories)
         .collect();
-    let answer = tool::program(Release::V4_4_0, folder, "Shell", &arguments);
+    let answer = tool::program(Release::V4_4_0, directory, "Shell", &arguments);
     let paths = answer.lines();
     let paths = paths.filter_map(|path| Some(path.split_once("image/")?.1));
     paths.map(str::to_owned).collect()
@@ -48,18 +48,18 @@ fn paths(state: &Value) -> BTreeSet<String> {
     let mut paths = BTreeSet::new();
     for (name, topic) in state["topics"].as_object().expect("an object") {
         let partitions = keys(&topic["partitions"]);
-        paths.extend(partitions.map(|one| format!("topics/byName/{name}/{one}")));
+        paths.extend(partitions.map(|index| format!("topics/byName/{name}/{index}")));
     }
     for (user, credentials) in state["users"].as_object().expect("an object") {
         paths.extend(keys(credentials).map(|mechanism| format!("scram/{mechanism}/{user}")));
     }
-    for (member, folder) in [
+    for (member, directory) in [
         ("brokers", "cluster/brokers/"),
         ("controllers", "cluster/controllers/"),
         ("accessControlEntries", "acls/byId/"),
         ("features", "features/finalized_"),
     ] {
-        paths.extend(keys(&state[member]).map(|key| format!("{folder}{key}")));
+        paths.extend(keys(&state[member]).map(|key| format!("{directory}{key}")));
     }
     // In the shell's tree, the file of this feature has a different name.
     paths.remove("features/finalized_metadata.version");
@@ -69,19 +69,21 @@ fn paths(state: &Value) -> BTreeSet<String> {
 #[test]
 fn the_state_has_the_same_entries_as_the_metadata_shell() {
     let snapshot = shared().snapshots.last().expect("a snapshot");
-    let scene = Scene::of([snapshot]);
-    let path = scene.paths()[0].as_str();
-    let run = scene.dump(Form::Native, &["--state", "--json", path]);
+    let files = DumpFiles::new([snapshot]);
+    let path = files.paths()[0].as_str();
+    let run = files.dump(Form::Native, &["--state", "--json", path]);
     run.assert_code(0);
     let ours = paths(&serde_json::from_str(&run.stdout).expect("it is JSON"));
 
     let is_compared = |path: &String| {
-        let folder = FOLDERS.iter().find_map(|folder| path.strip_prefix(folder));
+        let directory = DIRECTORIES
+            .iter()
+            .find_map(|directory| path.strip_prefix(directory));
         let is_deep = path.starts_with("topics/") || path.starts_with("scram/");
         let is_leaf = |rest: &str| !is_deep || rest.contains('/');
-        folder.is_some_and(is_leaf) && !path.ends_with("/id") && !path.ends_with("/name")
+        directory.is_some_and(is_leaf) && !path.ends_with("/id") && !path.ends_with("/name")
     };
-    let kafkas: BTreeSet<String> = found(path).into_iter().filter(is_compared).collect();
-    assert!(kafkas.len() > 10, "{kafkas:?}");
-    assert_eq!(ours, kafkas);
+    let kafka: BTreeSet<String> = shell_paths(path).into_iter().filter(is_compared).collect();
+    assert!(kafka.len() > 10, "{kafka:?}");
+    assert_eq!(ours, kafka);
 }

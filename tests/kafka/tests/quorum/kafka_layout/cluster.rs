@@ -7,7 +7,7 @@ use krabka_format_kafka_tests::cluster::{Node, Settings, tool, until};
 use krabka_format_kafka_tests::release::Release;
 use serde_json::{Value, json};
 
-use super::fixture::{Site, admin};
+use super::fixture::{Fixture, admin};
 use crate::login;
 
 const DIRECTORY_IDS: [&str; 3] = [
@@ -26,28 +26,28 @@ struct Quorum {
 }
 
 struct Cluster {
-    site: Site,
+    fixture: Fixture,
     release: Release,
     controllers: Vec<Settings>,
     /// The configuration of the client that asks for the description of the quorum.
-    asking: Value,
+    client_config: Value,
 }
 
 /// Checks that a cluster keeps its metadata when it loses its leader, and that it can grow.
 #[track_caller]
-pub(super) fn assert_lives(release: Release, release_version: &'static str) {
+pub(super) fn assert_fails_over_and_grows(release: Release, release_version: &'static str) {
     let mut cluster = Cluster::new(release, release_version);
-    let kafkas = cluster.begun_by_kafka();
-    let mut nodes = cluster.begun("ours", Site::format);
-    let mut broker = Settings::broker(4, cluster.site.context.dir());
-    login::demand(&mut broker);
+    let kafka = cluster.bootstrap_with_kafka();
+    let mut nodes = cluster.bootstrap_with("ours", Fixture::format);
+    let mut broker = Settings::broker(4, cluster.fixture.context.dir());
+    login::require(&mut broker);
     let broker = cluster.join(broker, &[]);
-    let _broker = cluster.site.start(&broker);
-    cluster.site.create_topics(&broker);
-    cluster.site.assert_enforced(&broker);
+    let _broker = cluster.fixture.start(&broker);
+    cluster.fixture.create_topics(&broker);
+    cluster.fixture.assert_enforced(&broker);
     // A client of the controllers might not find the next leader. The broker finds the leader, so
     // the client asks the broker from now on.
-    cluster.asking = admin(&broker);
+    cluster.client_config = admin(&broker);
 
     let first = cluster.quorum().expect("the quorum has a leader");
     let written = (1..).zip(DIRECTORY_IDS.map(str::to_owned));
@@ -61,39 +61,39 @@ pub(super) fn assert_lives(release: Release, release_version: &'static str) {
     // The new leader has the topics, the users and their rights.
     let topic = json!({"topic": "orders", "partitions": 1});
     let again = cluster
-        .site
+        .fixture
         .client
         .call(&admin(&broker), "createTopic", topic);
-    let refused = again.expect_err("the topic exists");
-    assert_eq!(refused.error, "TopicExistsException", "{refused}");
-    cluster.site.assert_enforced(&broker);
+    let error = again.expect_err("the topic exists");
+    assert_eq!(error.error, "TopicExistsException", "{error}");
+    cluster.fixture.assert_enforced(&broker);
 
-    let mut fourth = Settings::controller(5, cluster.site.context.dir());
+    let mut fourth = Settings::controller(5, cluster.fixture.context.dir());
     login::authorize(&mut fourth);
     let fourth = cluster.join(fourth, &["--no-initial-controllers"]);
-    let _fourth = cluster.site.start(&fourth);
+    let _fourth = cluster.fixture.start(&fourth);
     cluster.until("an observer", |quorum| quorum.observers.contains_key(&5));
     cluster.add_controller(&fourth);
     let grown = cluster.until("four voters", |quorum| quorum.voters.len() == 4);
-    assert_eq!(grown.voters[&5], cluster.site.directory_id("joined-5"));
+    assert_eq!(grown.voters[&5], cluster.fixture.directory_id("joined-5"));
 
     drop(nodes);
     let ours = format!("ours-{}", next.leader);
-    cluster.site.assert_begins_as(&ours, &kafkas);
+    cluster.fixture.assert_same_first_records(&ours, &kafka);
 }
 
 impl Cluster {
     fn new(release: Release, release_version: &'static str) -> Self {
-        let site = Site::new(release, release_version);
-        let new = |id| Settings::controller(id, site.context.dir());
+        let fixture = Fixture::new(release, release_version);
+        let new = |id| Settings::controller(id, fixture.context.dir());
         let mut cluster = Self {
             controllers: (1..=3).map(new).collect(),
-            site,
+            fixture,
             release,
-            asking: Value::Null,
+            client_config: Value::Null,
         };
         let addresses = cluster.addresses();
-        cluster.asking = json!({"bootstrap.controllers": addresses.join(",")});
+        cluster.client_config = json!({"bootstrap.controllers": addresses.join(",")});
         for controller in &mut cluster.controllers {
             login::authorize(controller.bootstrap(&addresses));
         }
@@ -108,20 +108,24 @@ impl Cluster {
     /// Formats and starts the three controllers, with log directories whose names begin with
     /// `name`.
     #[track_caller]
-    fn begun(
+    fn bootstrap_with(
         &mut self,
         name: &str,
-        format: impl Fn(&Site, &mut Settings, &[&str], &[&str]),
+        format: impl Fn(&Fixture, &mut Settings, &[&str], &[&str]),
     ) -> BTreeMap<u32, Node> {
-        let voters = self.controllers.iter().zip(DIRECTORY_IDS).map(|(one, id)| {
-            let address = one.controller_address();
-            format!("{}@{address}:{id}", one.id())
-        });
+        let voters = self
+            .controllers
+            .iter()
+            .zip(DIRECTORY_IDS)
+            .map(|(node, id)| {
+                let address = node.controller_address();
+                format!("{}@{address}:{id}", node.id())
+            });
         let voters: Vec<String> = voters.collect();
         let voters = format!("--initial-controllers={}", voters.join(","));
         for controller in &mut self.controllers {
             let name = format!("{name}-{}", controller.id());
-            format(&self.site, controller, &[&name], &[&voters]);
+            format(&self.fixture, controller, &[&name], &[&voters]);
         }
         // A controller becomes ready only when a second controller runs. So all three are started
         // before the test waits for them.
@@ -139,11 +143,11 @@ impl Cluster {
     /// Starts three controllers that Kafka formatted, and waits until they have begun a metadata
     /// log. Returns the name of the leader's log directory.
     #[track_caller]
-    fn begun_by_kafka(&mut self) -> String {
-        let nodes = self.begun("kafkas", Site::format_by_kafka);
+    fn bootstrap_with_kafka(&mut self) -> String {
+        let nodes = self.bootstrap_with("kafkas", Fixture::format_by_kafka);
         until("features", || {
-            let client = &mut self.site.client;
-            let levels = client.call(&self.asking, "describeFeatures", json!({}));
+            let client = &mut self.fixture.client;
+            let levels = client.call(&self.client_config, "describeFeatures", json!({}));
             levels.ok()?["metadata.version"].as_i64()
         });
         let leader = self.until("a leader", |quorum| nodes.contains_key(&quorum.leader));
@@ -155,7 +159,7 @@ impl Cluster {
     fn join(&self, mut settings: Settings, mode: &[&str]) -> Settings {
         settings.bootstrap(&self.addresses());
         let name = format!("joined-{}", settings.id());
-        self.site.format(&mut settings, &[&name], mode);
+        self.fixture.format(&mut settings, &[&name], mode);
         settings
     }
 
@@ -170,14 +174,14 @@ impl Cluster {
             &self.addresses().join(","),
             "add-controller",
         ];
-        let directory = self.site.context.dir();
+        let directory = self.fixture.context.dir();
         tool::succeed(self.release, directory, tool::METADATA_QUORUM, &arguments);
     }
 
     /// Returns the quorum, or `None` while no leader answers.
     fn quorum(&mut self) -> Option<Quorum> {
-        let client = &mut self.site.client;
-        let quorum = client.call(&self.asking, "describeQuorum", json!({}));
+        let client = &mut self.fixture.client;
+        let quorum = client.call(&self.client_config, "describeQuorum", json!({}));
         let quorum = quorum.ok()?;
         let number = |member: &str| u32::try_from(quorum[member].as_i64()?).ok();
         let ids = |member: &str| serde_json::from_value(quorum[member].clone()).unwrap();
@@ -190,7 +194,7 @@ impl Cluster {
     }
 
     #[track_caller]
-    fn until(&mut self, what: &str, holds: impl Fn(&Quorum) -> bool) -> Quorum {
-        until(what, || self.quorum().filter(&holds))
+    fn until(&mut self, what: &str, condition: impl Fn(&Quorum) -> bool) -> Quorum {
+        until(what, || self.quorum().filter(&condition))
     }
 }

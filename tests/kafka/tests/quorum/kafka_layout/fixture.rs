@@ -21,18 +21,18 @@ const USERS: [&str; 2] = [
 ];
 
 /// The entry that lets alice use a topic. `kafka-storage` has no flag for such entries.
-const ENTRY: &str = "--add-acl=principal=User:alice,host=*,operation=All,permission=Allow,\
+const ACL: &str = "--add-acl=principal=User:alice,host=*,operation=All,permission=Allow,\
                      resource=Topic:orders";
 
 /// A directory for nodes of one release, and a client for them.
-pub(super) struct Site {
+pub(super) struct Fixture {
     pub(super) context: Context,
     pub(super) client: Client,
     release: Release,
     release_version: &'static str,
 }
 
-impl Site {
+impl Fixture {
     pub(super) fn new(release: Release, release_version: &'static str) -> Self {
         let context = Context::new(Form::Native);
         Self {
@@ -46,12 +46,12 @@ impl Site {
     /// Sets the node's log directories to `names`, and formats them with krabka-format.
     #[track_caller]
     pub(super) fn format(&self, settings: &mut Settings, names: &[&str], mode: &[&str]) {
-        let paths = self.give(settings, names);
+        let paths = self.set_log_dirs(settings, names);
         let log_directories = format!("--log-dir={}", paths.join(","));
         let node_id = format!("--node-id={}", settings.id());
         let release_version = format!("--release-version={}", self.release_version);
         let mut arguments = vec!["--kafka-layout", CLUSTER_ID, &node_id, &log_directories];
-        arguments.extend([release_version.as_str(), ENTRY]);
+        arguments.extend([release_version.as_str(), ACL]);
         arguments.extend(USERS);
         arguments.extend(mode);
         self.context.run(&arguments).assert_code(0);
@@ -61,7 +61,7 @@ impl Site {
     /// release.
     #[track_caller]
     pub(super) fn format_by_kafka(&self, settings: &mut Settings, names: &[&str], mode: &[&str]) {
-        self.give(settings, names);
+        self.set_log_dirs(settings, names);
         let properties = settings.write();
         let config = properties.to_str().expect("temporary paths are UTF-8");
         let release_version = format!("--release-version={}", self.release_version);
@@ -71,7 +71,7 @@ impl Site {
         tool::succeed(self.release, self.context.dir(), tool::STORAGE, &arguments);
     }
 
-    fn give(&self, settings: &mut Settings, names: &[&str]) -> Vec<String> {
+    fn set_log_dirs(&self, settings: &mut Settings, names: &[&str]) -> Vec<String> {
         let paths: Vec<String> = names.iter().map(|name| self.context.path(name)).collect();
         settings.set("log.dirs", &paths.join(","));
         paths
@@ -104,31 +104,31 @@ impl Site {
         let mut write = |config: &Value, topic: &str| {
             let records = json!({"topic": topic, "values": ["one"]});
             let written = self.client.call(config, "produce", records);
-            written.map(drop).map_err(|refusal| refusal.error)
+            written.map(drop).map_err(|error| error.error)
         };
         assert_eq!(write(&alice, "orders"), Ok(()));
-        let refused = Err("TopicAuthorizationException".to_owned());
-        assert_eq!(write(&alice, "ledger"), refused);
-        let refused = Err("SaslAuthenticationException".to_owned());
-        assert_eq!(write(&other, "orders"), refused);
+        let error = Err("TopicAuthorizationException".to_owned());
+        assert_eq!(write(&alice, "ledger"), error);
+        let error = Err("SaslAuthenticationException".to_owned());
+        assert_eq!(write(&other, "orders"), error);
     }
 
-    /// Asserts that the metadata log in `ours` begins like the metadata log in `kafkas`, except for
+    /// Asserts that the metadata log in `ours` begins like the metadata log in `kafka`, except for
     /// the access control entry.
     #[track_caller]
-    pub(super) fn assert_begins_as(&self, ours: &str, kafkas: &str) {
-        let mut ours = self.beginning(ours);
-        let kafkas = self.beginning(kafkas);
+    pub(super) fn assert_same_first_records(&self, ours: &str, kafka: &str) {
+        let mut ours = self.first_records(ours);
+        let kafka = self.first_records(kafka);
         let is_entry = |record: &String| record.contains("\"ACCESS_CONTROL_ENTRY_RECORD\"");
         assert_eq!(ours.iter().filter(|record| is_entry(record)).count(), 1);
         ours.retain(|record| !is_entry(record));
-        assert_eq!(ours, kafkas, "{} at {}", self.release, self.release_version);
+        assert_eq!(ours, kafka, "{} at {}", self.release, self.release_version);
     }
 
     /// Returns the records at the beginning of a metadata log: the records of the quorum, and the
     /// first transaction. `LeaderChange` is left out, since elections differ.
     #[track_caller]
-    fn beginning(&self, name: &str) -> Vec<String> {
+    fn first_records(&self, name: &str) -> Vec<String> {
         let log = format!("{name}/__cluster_metadata-0/00000000000000000000.log");
         let log = self.context.path(&log);
         let arguments = ["--cluster-metadata-decoder", "--files", &log].map(str::to_owned);

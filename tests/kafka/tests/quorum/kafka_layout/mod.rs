@@ -28,12 +28,12 @@ fn a_node_of_4_4_0_starts_as_after_kafkas_formatter() {
 
 #[test]
 fn a_cluster_of_4_3_1_replaces_its_leader_and_lets_nodes_join() {
-    cluster::assert_lives(Release::V4_3_1, "3.9");
+    cluster::assert_fails_over_and_grows(Release::V4_3_1, "3.9");
 }
 
 #[test]
 fn a_cluster_of_4_4_0_replaces_its_leader_and_lets_nodes_join() {
-    cluster::assert_lives(Release::V4_4_0, "4.4");
+    cluster::assert_fails_over_and_grows(Release::V4_4_0, "4.4");
 }
 
 #[test]
@@ -65,6 +65,6 @@ fn assert_every_mode(release: Release, release_versions: &[&'static str]) {
         for quorum in [Quorum::Static, Quorum::Standalone] {
             node::assert_starts(release, release_version, quorum);
         }
-        cluster::assert_lives(release, release_version);
+        cluster::assert_fails_over_and_grows(release, release_version);
     }
 }

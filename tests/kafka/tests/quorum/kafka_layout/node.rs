@@ -6,7 +6,7 @@ use krabka_format_kafka_tests::cluster::{Node, Settings};
 use krabka_format_kafka_tests::release::Release;
 use serde_json::json;
 
-use super::fixture::{Site, admin};
+use super::fixture::{Fixture, admin};
 use crate::login;
 
 const LOG_DIRECTORIES: [&str; 3] = ["first", "second", "third"];
@@ -21,8 +21,8 @@ pub(super) enum Quorum {
 }
 
 /// A node that has been stopped after its first run.
-pub(super) struct Stopped {
-    site: Site,
+pub(super) struct StoppedNode {
+    fixture: Fixture,
     settings: Settings,
 }
 
@@ -33,10 +33,10 @@ pub(super) fn assert_starts(
     release: Release,
     release_version: &'static str,
     quorum: Quorum,
-) -> Stopped {
-    let mut site = Site::new(release, release_version);
-    let mut settings = Settings::combined(1, site.context.dir());
-    login::demand(&mut settings);
+) -> StoppedNode {
+    let mut fixture = Fixture::new(release, release_version);
+    let mut settings = Settings::combined(1, fixture.context.dir());
+    login::require(&mut settings);
     let address = settings.controller_address();
     let mut mode = Vec::new();
     match quorum {
@@ -46,43 +46,43 @@ pub(super) fn assert_starts(
         }
         Quorum::Standalone => mode.push("--standalone"),
     }
-    site.format_by_kafka(&mut settings, &["kafkas"], &mode);
-    site.start(&settings).stop();
+    fixture.format_by_kafka(&mut settings, &["kafkas"], &mode);
+    fixture.start(&settings).stop();
 
     // In a dynamic quorum, the records have the directory id, so both runs need
     // the same id.
-    let directory_id = format!("--directory-id={}", site.directory_id("kafkas"));
+    let directory_id = format!("--directory-id={}", fixture.directory_id("kafkas"));
     let listener = format!("--controller-listener={address}");
     mode.push(&directory_id);
     if quorum == Quorum::Standalone {
         mode.push(&listener);
     }
-    site.format(&mut settings, &LOG_DIRECTORIES, &mode);
-    let node = site.start(&settings);
-    site.create_topics(&settings);
-    site.assert_enforced(&settings);
-    assert_all_used(&mut site, &settings);
+    fixture.format(&mut settings, &LOG_DIRECTORIES, &mode);
+    let node = fixture.start(&settings);
+    fixture.create_topics(&settings);
+    fixture.assert_enforced(&settings);
+    assert_all_used(&mut fixture, &settings);
     node.stop();
-    site.assert_begins_as(LOG_DIRECTORIES[0], "kafkas");
-    Stopped { site, settings }
+    fixture.assert_same_first_records(LOG_DIRECTORIES[0], "kafkas");
+    StoppedNode { fixture, settings }
 }
 
 /// Asserts that each log directory has partitions. Kafka creates a partition in
 /// the directory with the fewest partitions.
 #[track_caller]
-fn assert_all_used(site: &mut Site, settings: &Settings) {
+fn assert_all_used(fixture: &mut Fixture, settings: &Settings) {
     let broker = json!({"broker": 1});
-    let used = site
+    let used = fixture
         .client
         .succeed(&admin(settings), "describeLogDirs", broker);
     let used: BTreeMap<String, Vec<String>> = serde_json::from_value(used).unwrap();
     for name in LOG_DIRECTORIES {
-        let partitions = &used[&site.context.path(name)];
+        let partitions = &used[&fixture.context.path(name)];
         assert!(!partitions.is_empty(), "{name} is not used: {used:?}");
     }
 }
 
-impl Stopped {
+impl StoppedNode {
     /// Starts the node with 4.4.0, and raises metadata.version to the level of
     /// that release.
     #[track_caller]
@@ -90,8 +90,10 @@ impl Stopped {
         let node = Node::start(Release::V4_4_0, &self.settings).ready_with_retries();
         let upgrade = json!({"feature": "metadata.version", "level": 33, "type": "UPGRADE"});
         let admin = admin(&self.settings);
-        self.site.client.succeed(&admin, "updateFeature", upgrade);
-        self.site.assert_enforced(&self.settings);
+        self.fixture
+            .client
+            .succeed(&admin, "updateFeature", upgrade);
+        self.fixture.assert_enforced(&self.settings);
         node.stop();
     }
 }

@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 pub(super) const BROKER: u32 = 4;
 
-/// How a quorum begins.
+/// The way in which a quorum is bootstrapped.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum InitialVoters {
     Static,
@@ -31,7 +31,7 @@ pub(super) struct TestQuorum {
 
 impl TestQuorum {
     /// Formats the directories `n1` to `n4`.
-    pub(super) fn new(release: Release, founding: InitialVoters) -> Self {
+    pub(super) fn new(release: Release, initial: InitialVoters) -> Self {
         let home = Home::with_version(release.version());
         let new = |id| match id {
             BROKER => (id, Settings::broker(id, home.path())),
@@ -43,10 +43,10 @@ impl TestQuorum {
         for (id, node) in &mut settings {
             node.log_directories(&[home.path().join(format!("n{id}")).to_str().unwrap()])
                 .bootstrap(&addresses)
-                // The log rests between changes, and a busy machine causes no election.
+                // No `NoOpRecord` is written, and a busy machine causes no election.
                 .set("metadata.max.idle.interval.ms", "0")
                 .set("controller.quorum.fetch.timeout.ms", "6000");
-            let flags = match (founding, id) {
+            let flags = match (initial, id) {
                 (InitialVoters::Static, _) => {
                     node.unset("controller.quorum.bootstrap.servers")
                         .set("controller.quorum.voters", &voters.join(","));
@@ -56,7 +56,7 @@ impl TestQuorum {
                 (InitialVoters::Three, 1..=3) => {
                     let all = voters
                         .iter()
-                        .map(|one| format!("{one}:{}QIDBAUGBwgJCgsMDQ4PEA", &one[..1]));
+                        .map(|entry| format!("{entry}:{}QIDBAUGBwgJCgsMDQ4PEA", &entry[..1]));
                     format!("-I {}", all.collect::<Vec<_>>().join(","))
                 }
                 _ => "-N".into(),
@@ -114,7 +114,7 @@ impl TestQuorum {
     }
 
     /// Waits until the live tool shows no lag for the running nodes, and returns their rows.
-    pub(super) fn caught_up(&self) -> Vec<Replica> {
+    pub(super) fn wait_for_no_lag(&self) -> Vec<Replica> {
         until("no lag", || {
             let mut rows = replication_if_any(self.release, self.home.path(), &self.addresses());
             rows.retain(|row| self.nodes.contains_key(&row.node) && row.progress[1] == 0);
@@ -144,7 +144,7 @@ impl TestQuorum {
         let server = json!({"bootstrap.servers": self.settings[&BROKER].client_address()});
         until(call, || {
             match self.client.call(&server, call, members.clone()) {
-                Err(refusal) if refusal.error == "TopicExistsException" => Some(Value::Null),
+                Err(error) if error.error == "TopicExistsException" => Some(Value::Null),
                 answer => answer.ok(),
             }
         })
@@ -171,7 +171,7 @@ impl TestQuorum {
 
     /// With `KRABKA_FORMAT_RECORD=FOLDER`, keeps the disks and the live rows for `tests/data/quorums`.
     pub(super) fn record(&self, name: &str, rows: &[Replica]) {
-        if let (Ok(folder), Release::V4_4_0) = (env::var("KRABKA_FORMAT_RECORD"), self.release) {
+        if let (Ok(directory), Release::V4_4_0) = (env::var("KRABKA_FORMAT_RECORD"), self.release) {
             let line = |row: &Replica| {
                 let [end, lag] = row.progress;
                 format!(
@@ -182,7 +182,7 @@ impl TestQuorum {
             self.home
                 .write("live", rows.iter().map(line).collect::<String>());
             let pack = format!(
-                "tar czf {folder}/{name}.tar.gz --owner=0 --group=0 --exclude='*index' live n?"
+                "tar czf {directory}/{name}.tar.gz --owner=0 --group=0 --exclude='*index' live n?"
             );
             self.home.bash(&pack).assert_output(0, "");
         }

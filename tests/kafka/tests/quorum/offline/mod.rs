@@ -1,4 +1,5 @@
-//! `krabka-format quorum` on the disks of real quorums. The suite `cluster` follows its plans.
+//! Tests `krabka-format quorum` on the disks of real quorums. The suite `cluster` follows its
+//! plans.
 
 mod fixture;
 
@@ -31,7 +32,9 @@ fn rows(answer: &Value) -> Vec<Replica> {
 
 fn codes(answer: &Value) -> Vec<&str> {
     let findings = answer["findings"].as_array().unwrap().iter();
-    findings.map(|one| one["code"].as_str().unwrap()).collect()
+    findings
+        .map(|entry| entry["code"].as_str().unwrap())
+        .collect()
 }
 
 fn with_status(rows: &[Replica], status: &str) -> u32 {
@@ -39,26 +42,26 @@ fn with_status(rows: &[Replica], status: &str) -> u32 {
 }
 
 /// Starts a quorum of three voters and the broker, with the topic and the user `first`.
-fn running(release: Release, founding: InitialVoters) -> TestQuorum {
-    let mut site = TestQuorum::new(release, founding);
-    site.start(&[1, 2, 3]);
-    site.start(&[BROKER]);
-    if founding == InitialVoters::Standalone {
+fn start_quorum(release: Release, initial: InitialVoters) -> TestQuorum {
+    let mut quorum = TestQuorum::new(release, initial);
+    quorum.start(&[1, 2, 3]);
+    quorum.start(&[BROKER]);
+    if initial == InitialVoters::Standalone {
         for id in [2, 3] {
-            site.caught_up();
-            site.reconfigure(id, "add-controller");
+            quorum.wait_for_no_lag();
+            quorum.reconfigure(id, "add-controller");
         }
     }
-    site.create("first");
-    site
+    quorum.create("first");
+    quorum
 }
 
 /// Kills all nodes, and asserts that the disks give the live tool's last rows for them.
-fn stop_and_compare(site: &mut TestQuorum, name: &str) -> Value {
-    let live = site.caught_up();
-    site.kill_all();
-    site.record(name, &live);
-    let answer = site.run_quorum("n?");
+fn stop_and_compare(quorum: &mut TestQuorum, name: &str) -> Value {
+    let live = quorum.wait_for_no_lag();
+    quorum.kill_all();
+    quorum.record(name, &live);
+    let answer = quorum.run_quorum("n?");
     let mut reported = rows(&answer);
     reported.retain(|row| live.iter().any(|other| other.node == row.node));
     assert_eq!(reported, live);
@@ -72,11 +75,12 @@ fn stop_and_compare(site: &mut TestQuorum, name: &str) -> Value {
 
 /// Starts only these nodes, without the one that still has the log, and
 /// returns whether one of them becomes a leader.
-fn elect_by_themselves(site: &mut TestQuorum, ids: &[u32]) -> bool {
-    site.launch(ids);
+fn elect_by_themselves(quorum: &mut TestQuorum, ids: &[u32]) -> bool {
+    quorum.launch(ids);
     for id in ids {
         until("Raft", || {
-            site.log(*id)
+            quorum
+                .log(*id)
                 .contains("Completed transition to")
                 .then_some(())
         });
@@ -85,21 +89,21 @@ fn elect_by_themselves(site: &mut TestQuorum, ids: &[u32]) -> bool {
     sleep(Duration::from_secs(12));
     let has_leader = ids
         .iter()
-        .any(|id| site.log(*id).contains("Completed transition to Leader"));
-    site.kill_all();
+        .any(|id| quorum.log(*id).contains("Completed transition to Leader"));
+    quorum.kill_all();
     has_leader
 }
 
 /// A follower stops early.
-fn follower_stops(release: Release, founding: InitialVoters) {
-    let mut site = running(release, founding);
-    let before = site.caught_up();
+fn follower_stops(release: Release, initial: InitialVoters) {
+    let mut quorum = start_quorum(release, initial);
+    let before = quorum.wait_for_no_lag();
     let early = with_status(&before, "Follower");
-    site.kill(early);
-    site.create("second");
+    quorum.kill(early);
+    quorum.create("second");
     let reported = rows(&stop_and_compare(
-        &mut site,
-        &format!("{founding:?}-follower-stopped").to_lowercase(),
+        &mut quorum,
+        &format!("{initial:?}-follower-stopped").to_lowercase(),
     ));
     let stopped = before[0].progress[0];
     let end = reported[3].progress[0];
@@ -107,20 +111,20 @@ fn follower_stops(release: Release, founding: InitialVoters) {
         reported[early as usize - 1].progress,
         [stopped, end - stopped]
     );
-    let behind = site.run_quorum(&format!("n{early} n4"));
+    let behind = quorum.run_quorum(&format!("n{early} n4"));
     assert_eq!(codes(&behind), ["observer-ahead"]);
 }
 
 /// The leader is killed.
-fn leader_dies(release: Release, founding: InitialVoters) {
-    let mut site = running(release, founding);
-    let before = site.caught_up();
+fn leader_dies(release: Release, initial: InitialVoters) {
+    let mut quorum = start_quorum(release, initial);
+    let before = quorum.wait_for_no_lag();
     let killed = with_status(&before, "Leader");
-    site.kill(killed);
-    site.create("second");
+    quorum.kill(killed);
+    quorum.create("second");
     let answer = stop_and_compare(
-        &mut site,
-        &format!("{founding:?}-leader-killed").to_lowercase(),
+        &mut quorum,
+        &format!("{initial:?}-leader-killed").to_lowercase(),
     );
     let reported = rows(&answer);
     let old = &reported[killed as usize - 1];
@@ -135,30 +139,31 @@ fn leader_dies(release: Release, founding: InitialVoters) {
     let mut changes = answer["changes"].as_array().unwrap().iter();
     let election = changes.rfind(|change| !change["leader"].is_null()).unwrap();
     assert_eq!(election["leader"], next.unwrap().node, "{answer}");
-    let behind = site.run_quorum(&format!("n{killed} n4"));
+    let behind = quorum.run_quorum(&format!("n{killed} n4"));
     assert_eq!(behind["recovery"]["survivor"], BROKER);
 }
 
 fn voters_change(release: Release) {
-    let mut site = running(release, InitialVoters::Standalone);
-    let third = &site.caught_up()[2].directory_id;
-    site.reconfigure(3, &format!("remove-controller -i 3 -d={third}"));
-    let answer = stop_and_compare(&mut site, "voters-changed");
+    let mut quorum = start_quorum(release, InitialVoters::Standalone);
+    let third = &quorum.wait_for_no_lag()[2].directory_id;
+    quorum.reconfigure(3, &format!("remove-controller -i 3 -d={third}"));
+    let answer = stop_and_compare(&mut quorum, "voters-changed");
     let changes = answer["changes"].as_array().unwrap().iter();
     let sets: Value = changes
-        .filter(|one| one["leader"].is_null())
-        .map(|one| one["voters"].clone())
+        .filter(|entry| entry["leader"].is_null())
+        .map(|entry| entry["voters"].clone())
         .collect();
     assert_eq!(sets, json!([[1], [1, 2], [1, 2, 3], [1, 2]]));
     assert_eq!(rows(&answer)[2].status, "Observer");
 
-    site.home
+    quorum
+        .home
         .bash("rm -r n2; kafka-storage format -t my-cluster -c node-2.properties -s")
         .assert_output(0, "");
-    site.start(&[2]);
-    site.kill_all();
-    site.record("two-standalone", &[]);
-    let answer = site.run_quorum("n1 n2");
+    quorum.start(&[2]);
+    quorum.kill_all();
+    quorum.record("two-standalone", &[]);
+    let answer = quorum.run_quorum("n1 n2");
     assert_eq!(
         (codes(&answer), &answer["exitCode"]),
         (vec!["founded-separately", "broker-without-disk"], &json!(3))
@@ -166,23 +171,23 @@ fn voters_change(release: Release) {
 }
 
 #[test]
-fn tells_a_stopped_follower_in_4_3_1() {
+fn reports_a_stopped_follower_in_4_3_1() {
     follower_stops(Release::V4_3_1, InitialVoters::Three);
 }
 
 #[test]
-fn tells_a_killed_leader_in_4_4_0() {
+fn reports_a_killed_leader_in_4_4_0() {
     leader_dies(Release::V4_4_0, InitialVoters::Three);
 }
 
 #[test]
-fn tells_changed_voters_and_two_founders_in_4_4_0() {
+fn reports_changed_voters_and_a_second_bootstrap_in_4_4_0() {
     voters_change(Release::V4_4_0);
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=doctor"]
-fn tells_changed_voters_and_two_founders_in_4_3_1() {
+fn reports_changed_voters_and_a_second_bootstrap_in_4_3_1() {
     voters_change(Release::V4_3_1);
 }
 
@@ -190,14 +195,14 @@ fn tells_changed_voters_and_two_founders_in_4_3_1() {
 #[test]
 #[ignore = "make test-nodes SUITE=doctor"]
 fn empty_static_voters_elect_one_of_themselves() {
-    let mut site = running(Release::V4_4_0, InitialVoters::Static);
-    stop_and_compare(&mut site, "static-idle");
+    let mut quorum = start_quorum(Release::V4_4_0, InitialVoters::Static);
+    stop_and_compare(&mut quorum, "static-idle");
     let format = "for n in 2 3; do rm -r n$n; kafka-storage format -t my-cluster -c node-$n.properties; done";
-    site.home.bash(format).assert_output(0, "");
-    assert_eq!(codes(&site.run_quorum("n?")), ["empty-majority"]);
-    assert!(elect_by_themselves(&mut site, &[2, 3]));
+    quorum.home.bash(format).assert_output(0, "");
+    assert_eq!(codes(&quorum.run_quorum("n?")), ["empty-majority"]);
+    assert!(elect_by_themselves(&mut quorum, &[2, 3]));
     assert!(
-        codes(&site.run_quorum("n?"))
+        codes(&quorum.run_quorum("n?"))
             .iter()
             .any(|code| ["logs-conflict", "founded-separately"].contains(code))
     );

@@ -12,12 +12,12 @@ use project::{NODES, Project, RELEASE};
 
 const VOLUME: &str = "/var/lib/kafka/data";
 
-fn end_founding(project: &mut Project) {
+fn expire_bootstrap_deadline(project: &mut Project) {
     let past = "2020-01-01T00:00:00Z".into();
     project.variables.insert("FOUND_UNTIL".into(), past);
 }
 
-/// Empties the volume of a node, which then stays down until it is named.
+/// Empties the volume of a node, which then stays down until `REPLACED_NODE` names it.
 fn lose_volume(project: &mut Project, node: usize) {
     let directory = project.path(node, VOLUME).join("node");
     fs::remove_dir_all(&directory).unwrap();
@@ -31,9 +31,9 @@ fn lose_volume(project: &mut Project, node: usize) {
 }
 
 fn directory_id(project: &Project, node: usize) -> String {
-    let marker = project.path(node, VOLUME).join("node/meta.properties");
-    let marker = fs::read_to_string(marker).unwrap();
-    let mut lines = marker.lines();
+    let properties = project.path(node, VOLUME).join("node/meta.properties");
+    let properties = fs::read_to_string(properties).unwrap();
+    let mut lines = properties.lines();
     lines
         .find_map(|line| line.strip_prefix("directory.id="))
         .unwrap()
@@ -62,13 +62,13 @@ fn nodes_form_a_dynamic_quorum_and_the_first_user_logs_in() {
 }
 
 #[test]
-fn a_restart_changes_nothing_and_a_lost_volume_founds_nothing() {
+fn a_restart_changes_nothing_and_a_lost_volume_does_not_bootstrap() {
     let mut project = Project::create();
     project.prepare(1);
     let before = Tree::capture(&project.path(1, VOLUME));
-    let founder = directory_id(&project, 1);
+    let initial_id = directory_id(&project, 1);
     project.prepare(1);
-    end_founding(&mut project);
+    expire_bootstrap_deadline(&mut project);
     project.prepare(1);
     assert_eq!(
         before.differences(&Tree::capture(&project.path(1, VOLUME))),
@@ -76,7 +76,7 @@ fn a_restart_changes_nothing_and_a_lost_volume_founds_nothing() {
     );
     lose_volume(&mut project, 1);
     project.prepare(1);
-    assert_ne!(directory_id(&project, 1), founder);
+    assert_ne!(directory_id(&project, 1), initial_id);
 }
 
 #[test]
@@ -102,7 +102,7 @@ fn records_outlast_a_restart_of_all_nodes_and_a_lost_volume() {
     );
 
     drop(nodes);
-    end_founding(&mut project);
+    expire_bootstrap_deadline(&mut project);
     let [_first, _second, third] = NODES.map(|node| project.start(node)).map(Node::ready);
     wait_for_replicas(&mut client);
 

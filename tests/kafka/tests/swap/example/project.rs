@@ -1,4 +1,4 @@
-//! The services of `deploy/compose.yaml`, moved to this machine. A folder stands for the root of
+//! The services of `deploy/compose.yaml`, moved to this machine. A directory stands for the root of
 //! each container, and a port of 127.0.0.1 for each listener.
 
 use std::collections::BTreeMap;
@@ -19,8 +19,8 @@ pub(super) const NODES: [usize; 3] = [1, 2, 3];
 /// The ports of the listeners in a container.
 const PORTS: [u16; 3] = [9092, 9093, 9094];
 
-/// The folders of a container that the example names.
-const FOLDERS: [&str; 3] = ["/opt/kafka", "/var/lib/kafka/data", "/run/secrets"];
+/// The directories of a container that the example names.
+const DIRECTORIES: [&str; 3] = ["/opt/kafka", "/var/lib/kafka/data", "/run/secrets"];
 
 /// A compose project.
 pub(super) struct Project {
@@ -77,8 +77,8 @@ impl Project {
         assert_eq!(service["image"], format!("apache/kafka:{RELEASE}"));
         let volumes = &service["volumes"];
         assert_eq!(volumes[1], format!("data-{node}:/var/lib/kafka/data"));
-        for folder in ["/opt/kafka/config", "/var/lib/kafka/data"] {
-            fs::create_dir_all(self.path(node, folder)).unwrap();
+        for directory in ["/opt/kafka/config", "/var/lib/kafka/data"] {
+            fs::create_dir_all(self.path(node, directory)).unwrap();
         }
         // The test starts the JVM itself, with the file that this script is given.
         let start = "/opt/kafka/bin/kafka-server-start.sh";
@@ -105,8 +105,8 @@ impl Project {
             return self.variables.get(name).cloned().unwrap_or_default();
         }
         let mut local = given.replace("$$", "$");
-        for folder in FOLDERS {
-            local = local.replace(folder, self.path(node, folder).to_str().unwrap());
+        for directory in DIRECTORIES {
+            local = local.replace(directory, self.path(node, directory).to_str().unwrap());
         }
         for &(owner, port) in self.ports.keys() {
             let address = self.address(owner, port);
@@ -155,7 +155,7 @@ impl Project {
         Node::start_with(RELEASE, &[path], &self.path(node, "/kafka.log"))
     }
 
-    /// Returns the password that the first comment has drawn.
+    /// Returns the password that the first comment has generated.
     pub(super) fn password(&self) -> &str {
         let (_, password) = self.variables["FIRST_USERS"]
             .split_once("password=")

@@ -23,14 +23,19 @@ impl SingleNode {
 
     #[track_caller]
     fn assert_streams_application_gets(&self, expected: Range<i64>) {
-        let ran = self.cluster.home.bash(&format!(
+        let output = self.cluster.home.bash(&format!(
             "CLASSPATH='{}' kafka-run-class.sh '{}/tests/kafka/java/StreamsApplication.java' {} pipeline orders {}",
             extra_jars(),
             repository().display(),
             self.cluster.client()["bootstrap.servers"],
             expected.end
         ));
-        assert_eq!(ran.json(), expected.collect::<Value>(), "{}", ran.stderr);
+        assert_eq!(
+            output.json(),
+            expected.collect::<Value>(),
+            "{}",
+            output.stderr
+        );
     }
 
     fn fill_share_group(&mut self, group: &str) {
@@ -79,19 +84,19 @@ fn producer_first(release: Release) {
 
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
-fn a_producer_writes_first_on_3_5_2() {
+fn resets_groups_after_an_early_write_on_3_5_2() {
     producer_first(Release::V3_5_2);
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
-fn a_producer_writes_first_on_4_4_0() {
+fn resets_groups_after_an_early_write_on_4_4_0() {
     producer_first(Release::V4_4_0);
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
-fn a_producer_writes_before_share_groups_are_reset() {
+fn resets_share_groups_after_an_early_write() {
     let mut node = SingleNode::start(Release::V4_3_1, |_| ());
     node.fill("orders");
     node.fill_share_group("idle");
@@ -124,10 +129,10 @@ fn every_kind_of_group_is_reset_once_after_its_dead_members_expire() {
     // Without waiting, the script needs loaded coordinators.
     node.assert_member_gets("consume", "probe", 0..NEW.start);
     // A session lasts 45 seconds from the coordinator's start.
-    let impatient = node.finish("--timeout 0");
-    assert_stopped(&impatient, 4, "(classic, consumer)");
+    let timed_out = node.finish("--timeout 0");
+    assert_stopped(&timed_out, 4, "(classic, consumer)");
     // Java's consumers could hide a missing reset, since they detect some truncations.
-    impatient.assert_output(4, "Reset group pipeline from offset 80 to 20");
+    timed_out.assert_output(4, "Reset group pipeline from offset 80 to 20");
     node.finish("")
         .assert_output(0, "Reset group classic from offset 80 to 20");
     node.write("orders", NEW);

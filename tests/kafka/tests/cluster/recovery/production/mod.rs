@@ -1,4 +1,4 @@
-//! `finish.sh` under the conditions of a production cluster. One node suffices for these.
+//! Tests `finish.sh` under production conditions, on a single node.
 
 mod failures;
 mod groups;

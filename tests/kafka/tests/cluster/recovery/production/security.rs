@@ -70,7 +70,7 @@ impl SingleNode {
         }
     }
 
-    /// Returns variables of which each keeps a second JVM from starting. The broker has the port.
+    /// Returns variables that each prevent a second JVM from starting. The port is in use.
     fn broker_variables(&mut self) -> [String; 5] {
         let address = self.cluster.settings(NODE).client_address();
         let port = address.rsplit(':').next().unwrap();
@@ -97,8 +97,8 @@ impl SingleNode {
         let tool = "kafka-run-class.sh kafka.Kafka --version";
         self.cluster.run(tool);
         for variable in self.broker_variables() {
-            let ran = self.cluster.home.bash(&format!("{variable} {tool}"));
-            assert_eq!(ran.exit, 1, "{variable}: {ran:#?}");
+            let output = self.cluster.home.bash(&format!("{variable} {tool}"));
+            assert_eq!(output.exit, 1, "{variable}: {output:#?}");
         }
     }
 

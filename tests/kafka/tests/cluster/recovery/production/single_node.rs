@@ -13,7 +13,7 @@ use crate::ledger::Ledger;
 use crate::recovery::{audit, steps};
 
 pub(super) const NODE: u32 = 1;
-/// Where a topic ends before the disaster.
+/// The end offset of a topic before the disaster.
 pub(super) const OLD_END: i64 = 80;
 /// The offsets of the records that are written after the restore. A group that stays at `OLD_END` gets
 /// 40 of these 100.
@@ -36,9 +36,9 @@ pub(super) struct SingleNode {
 
 /// Returns the class path of the jars that `tests/kafka/nodes` fetches for Kafka 4.4.0.
 pub(super) fn extra_jars() -> String {
-    let folder = Release::V4_4_0.jars().join("extra");
-    assert!(folder.exists(), "run make test-nodes SUITE=recovery");
-    format!("{}/*", folder.display())
+    let directory = Release::V4_4_0.jars().join("extra");
+    assert!(directory.exists(), "run make test-nodes SUITE=recovery");
+    format!("{}/*", directory.display())
 }
 
 fn start_applications(cluster: &Cluster) -> Client {
@@ -152,7 +152,10 @@ impl SingleNode {
 
 /// Asserts that the script has stopped before it let clients run.
 #[track_caller]
-pub(super) fn assert_stopped(ran: &ScriptOutput, exit: i64, text: &str) {
-    ran.assert_output(exit, text);
-    assert!(!ran.stdout.contains(steps::CLIENTS_MAY_RUN), "{ran:#?}");
+pub(super) fn assert_stopped(output: &ScriptOutput, exit: i64, text: &str) {
+    output.assert_output(exit, text);
+    assert!(
+        !output.stdout.contains(steps::CLIENTS_MAY_RUN),
+        "{output:#?}"
+    );
 }

@@ -89,12 +89,12 @@ fn a_producer_can_still_commit_what_its_coordinator_knows() {
 
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
-fn on_3_5_2() {
+fn saves_and_aborts_a_hanging_transaction_on_3_5_2() {
     save_and_abort(Release::V3_5_2);
 }
 
 #[test]
 #[ignore = "make test-nodes SUITE=recovery"]
-fn on_4_4_0() {
+fn saves_and_aborts_a_hanging_transaction_on_4_4_0() {
     save_and_abort(Release::V4_4_0);
 }
