@@ -8,7 +8,7 @@ pub const ID: &str = "4L6g3nShT-eMCtK--X86sw";
 /// Formats the node of `server.properties`.
 pub const FORMAT: &str = "kafka-storage format -t 4L6g3nShT-eMCtK--X86sw -c server.properties";
 
-/// A node with both roles, without its quorum.
+/// The settings of a combined node, except those of the quorum.
 pub const COMBINED: &str = "process.roles=broker,controller
 node.id=1
 listeners=PLAINTEXT://:9092,CONTROLLER://:9093

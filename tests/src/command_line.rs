@@ -32,16 +32,16 @@ pub fn codes(run: &Run) -> Vec<&str> {
         .collect()
 }
 
-/// Runs a script in the directory of the case, and returns whether it has succeeded.
+/// Runs a script in the directory of the case, and returns whether it succeeded.
 pub fn paste(context: &Context, script: &str) -> bool {
-    let programs = binary().parent().expect("it is in a folder").to_owned();
+    let bin_directory = binary().parent().expect("a parent directory").to_owned();
     let mut sh = Command::new("sh");
     sh.args(["-c", &format!("PATH=$PROGRAMS:$PATH\n{script}")]);
-    let run = sh
-        .env("PROGRAMS", programs)
+    let output = sh
+        .env("PROGRAMS", bin_directory)
         .current_dir(context.dir())
         .output();
-    run.expect("sh starts").status.success()
+    output.expect("sh starts").status.success()
 }
 
 /// Returns the output in a terminal of 80 by 24, with this value of `NO_COLOR`.
@@ -66,14 +66,17 @@ pub fn terminal_output(context: &Context, line: &str, exit: i32) -> String {
 
 /// Returns the output that a document shows below `$ krabka-format {command}`.
 pub fn documented_output<'a>(document: &'a str, command: &str) -> Vec<&'a str> {
-    let typed = format!("    $ krabka-format {command}");
-    let after = document.lines().skip_while(|line| *line != typed).skip(1);
+    let prompt_line = format!("    $ krabka-format {command}");
+    let after = document
+        .lines()
+        .skip_while(|line| *line != prompt_line)
+        .skip(1);
     let block = after.take_while(|line| line.is_empty() || line.starts_with("    "));
-    let shown: Vec<&str> = block
+    let lines: Vec<&str> = block
         .take_while(|line| !line.starts_with("    $ "))
         .map(str::trim)
         .filter(|line| !line.is_empty())
         .collect();
-    assert!(shown.len() > 3, "{command}");
-    shown
+    assert!(lines.len() > 3, "{command}");
+    lines
 }

@@ -46,11 +46,11 @@ impl CapturedDump {
     }
 
     fn capture(options: &Options, read: impl FnOnce(&mut Dump<'_>, &mut Self)) -> Self {
-        let mut dumped = Self::default();
+        let mut captured = Self::default();
         let mut dump = Dump::new(options);
-        read(&mut dump, &mut dumped);
-        dumped.code = dump.finish(&mut dumped).number();
-        dumped
+        read(&mut dump, &mut captured);
+        captured.code = dump.finish(&mut captured).number();
+        captured
     }
 }
 
@@ -78,7 +78,7 @@ impl Output for CapturedDump {
 pub struct MemoryFile {
     bytes: Vec<u8>,
     size: u64,
-    read: usize,
+    position: usize,
     max_read_bytes: usize,
     fails_at: Option<usize>,
 }
@@ -87,9 +87,9 @@ impl MemoryFile {
     /// Creates a file of these bytes.
     pub fn new(bytes: Vec<u8>) -> Self {
         Self {
-            size: bytes.len().try_into().expect("it is not that long"),
+            size: bytes.len().try_into().expect("the size fits"),
             bytes,
-            read: 0,
+            position: 0,
             max_read_bytes: usize::MAX,
             fails_at: None,
         }
@@ -121,13 +121,13 @@ impl ReadFile for MemoryFile {
 
     fn read(&mut self, buffer: &mut [u8]) -> Result<usize, Fault> {
         let end = self.fails_at.unwrap_or(self.bytes.len());
-        if self.fails_at == Some(self.read) {
+        if self.fails_at == Some(self.position) {
             return Err(Fault::new(Operation::Read, ErrorKind::InputOutput));
         }
-        let left = &self.bytes[self.read..end];
-        let length = left.len().min(buffer.len()).min(self.max_read_bytes);
-        buffer[..length].copy_from_slice(&left[..length]);
-        self.read += length;
+        let remaining = &self.bytes[self.position..end];
+        let length = remaining.len().min(buffer.len()).min(self.max_read_bytes);
+        buffer[..length].copy_from_slice(&remaining[..length]);
+        self.position += length;
         Ok(length)
     }
 }

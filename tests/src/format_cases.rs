@@ -65,7 +65,7 @@ factor! {
 }
 
 factor! {
-    /// What the log directories hold at the format.
+    /// The state of the log directories before the format.
     Disks { Empty, HasRun, AddedDisk; LostAndFound, UnmountedDisk, MetadataLost }
 }
 
@@ -211,12 +211,12 @@ impl Member {
     }
 }
 
-/// The files of a case, in a folder of its own.
+/// The files of a case, in a temporary directory.
 #[derive(Debug)]
 pub struct Cluster {
     /// The case.
     pub case: Case,
-    /// The folder, in which the commands run.
+    /// The mock Kafka installation in which the commands run.
     pub home: Home,
     /// The nodes, in the order of their ids.
     pub members: Vec<Member>,
@@ -325,16 +325,16 @@ impl Cluster {
                 Disks::Empty | Disks::HasRun => {}
                 Disks::AddedDisk => self.has_added_disk = true,
                 Disks::LostAndFound => {
-                    fs::create_dir_all(second.join("lost+found")).expect("a new folder");
+                    fs::create_dir_all(second.join("lost+found")).expect("a new directory");
                 }
                 Disks::UnmountedDisk => fs::remove_dir_all(second).expect("a formatted directory"),
                 Disks::MetadataLost => {
-                    let removed = format!(
+                    let command = format!(
                         "rm -rf {0}/__cluster_metadata-0 {0}/meta.properties {1}/meta.properties",
                         first.display(),
                         second.display()
                     );
-                    self.home.bash(&removed).assert_output(0, "");
+                    self.home.bash(&command).assert_output(0, "");
                 }
             }
         }
@@ -415,8 +415,8 @@ impl Cluster {
         }
     }
 
-    /// Returns the entry for `voter` in the `--initial-controllers` of the node `formatted`.
-    fn voter(&self, voter: &Member, formatted: &Member) -> String {
+    /// Returns the entry for `voter` in the `--initial-controllers` of `node`.
+    fn voter(&self, voter: &Member, node: &Member) -> String {
         let mut id = voter.id;
         let mut host = HOST;
         let mut port = voter.controller_port;
@@ -425,7 +425,7 @@ impl Cluster {
             Voters::BrokerPort => port = voter.broker_port,
             Voters::ShiftedIds => id += 1,
             Voters::OneDirectoryId => directory_id = DIRECTORY_IDS[0],
-            Voters::OwnAtLocalhost if voter.id == formatted.id => host = "localhost",
+            Voters::OwnAtLocalhost if voter.id == node.id => host = "localhost",
             Voters::Right | Voters::OwnAtLocalhost => {}
         }
         format!("{id}@{host}:{port}:{directory_id}")

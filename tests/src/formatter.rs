@@ -26,9 +26,8 @@ pub struct Formatter<'a> {
     entropy: ProcessEntropy,
     planned: &'a Planned,
     progress: Progress<'a>,
-    /// The directory of the metadata log after the last step of this run. If
-    /// another run replaced it since, this run may still have a handle on the old
-    /// directory.
+    /// The directory of the metadata log after the last step of this run. If another run replaced
+    /// it since, this run may still have a handle on the old directory.
     partition: Option<Identity>,
     steps_taken: usize,
 }
@@ -41,8 +40,8 @@ enum Progress<'a> {
 }
 
 impl<'a> Formatter<'a> {
-    /// Creates a run that has not begun, in the process with this number. Each process draws its
-    /// own ids.
+    /// Creates a run that has not begun, in the process with this number. Each process generates
+    /// its own ids.
     pub fn new(
         disk: &SimulatedFilesystem,
         process: u8,
@@ -63,8 +62,7 @@ impl<'a> Formatter<'a> {
         }
     }
 
-    /// Returns the result, if the run has ended. An error has the exit code and
-    /// the message.
+    /// Returns the result, if the run has ended. An error has the exit code and the message.
     pub fn ended(&self) -> Option<&Result<(), (u8, String)>> {
         match &self.progress {
             Progress::Ended(outcome) => Some(outcome),
@@ -92,7 +90,7 @@ impl<'a> Formatter<'a> {
             self.disk.end_process();
         }
         self.steps_taken += 1;
-        self.partition = self.partition_now();
+        self.partition = self.current_partition();
     }
 
     fn next(&mut self, progress: Progress<'a>) -> Result<Progress<'a>, FormatError> {
@@ -120,7 +118,7 @@ impl<'a> Formatter<'a> {
         })
     }
 
-    fn partition_now(&self) -> Option<Identity> {
+    fn current_partition(&self) -> Option<Identity> {
         let metadata = self.request.log_directories().first()?;
         let opened = self.disk.open(&join(metadata, PARTITION)).ok()?;
         let exists = opened.missing.is_empty();
@@ -137,7 +135,7 @@ impl<'a> Formatter<'a> {
             Progress::Ended(outcome) => return format!("{outcome:?}"),
         };
         let plan = self.planned.get().map(|(_, plan)| hash(&plan.steps));
-        let replaced = self.partition != self.partition_now();
+        let replaced = self.partition != self.current_partition();
         format!("{phase:?} {plan:?} {} {replaced}", self.steps_taken)
     }
 }

@@ -6,19 +6,19 @@ use std::process::Command;
 
 use crate::forms::is_root;
 
+const DATA: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/data");
+
 /// Returns the path of the golden file or directory `name`, such as
 /// `kafka-4.4-trunk/standalone/d1/meta.properties`.
 pub fn path(name: &str) -> PathBuf {
-    let path = PathBuf::from(concat!(env!("CARGO_MANIFEST_DIR"), "/data")).join(name);
+    let path = Path::new(DATA).join(name);
     assert!(path.exists(), "there is no golden file {name}");
     path
 }
 
 /// Returns whether there is a golden file `name`.
 pub fn exists(name: &str) -> bool {
-    PathBuf::from(concat!(env!("CARGO_MANIFEST_DIR"), "/data"))
-        .join(name)
-        .exists()
+    Path::new(DATA).join(name).exists()
 }
 
 /// Returns the bytes of the golden file `name`.
@@ -98,16 +98,16 @@ fn decode_hex(digits: &str) -> Vec<u8> {
 pub fn with_empty_voters(file: &[u8]) -> Vec<u8> {
     // 14 bytes at offset 2: a key of type 6, and a value of version 0 with an empty array.
     const RECORD: [u8; 15] = [28, 0, 0, 4, 8, 0, 0, 0, 6, 8, 0, 0, 1, 0, 0];
-    let number = |bytes: &[u8]| {
+    let read_big_endian = |bytes: &[u8]| {
         bytes
             .iter()
             .fold(0, |sum, byte| sum << 8 | usize::from(*byte))
     };
-    let (first, rest) = file.split_at(12 + number(&file[8..12]));
+    let (first, rest) = file.split_at(12 + read_big_endian(&file[8..12]));
     let mut file = [first, &RECORD].concat();
-    // The length, the last offset delta and the count of the batch.
-    for (last_byte, more) in [(11, 15), (26, 1), (60, 1)] {
-        file[last_byte] += more;
+    // Update the batch header: its length, last offset delta and record count.
+    for (last_byte, increment) in [(11, 15), (26, 1), (60, 1)] {
+        file[last_byte] += increment;
     }
     let crc = crc32c::crc32c(&file[21..]).to_be_bytes();
     file[17..21].copy_from_slice(&crc);
@@ -116,7 +116,7 @@ pub fn with_empty_voters(file: &[u8]) -> Vec<u8> {
     // The new record shifts the base offset of each later batch by one.
     while start < file.len() {
         file[start + 7] += 1;
-        start += 12 + number(&file[start + 8..start + 12]);
+        start += 12 + read_big_endian(&file[start + 8..start + 12]);
     }
     file
 }

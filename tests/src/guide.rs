@@ -115,7 +115,7 @@ fn script(context: &Context, steps: &[Step]) -> String {
              {{ {command}\n}} >\"$ROOT/running\" 2>&1; code=$?\n\
              mv \"$ROOT/running\" \"$ROOT/out/{number}\"; echo $code >\"$ROOT/out/{number}.code\""
         )
-        .expect("a string grows");
+        .expect("a string write");
     }
     script
 }
@@ -127,13 +127,17 @@ pub fn follow(context: &Context, page: &str, setup: &str) {
     context.create(WORKSTATION);
     context.create("out");
     let script = format!("{FAKE_NETWORK}{setup}\n{}", script(context, &steps));
-    let programs = binary().parent().expect("a folder").display().to_string();
+    let bin_directory = binary()
+        .parent()
+        .expect("a directory")
+        .display()
+        .to_string();
     let path = std::env::var("PATH").expect("a shell needs it");
     let output = Command::new("sh")
         .args(["-uc", &script])
         .current_dir(context.path(WORKSTATION))
         .env_clear()
-        .env("PATH", format!("{programs}:{path}"))
+        .env("PATH", format!("{bin_directory}:{path}"))
         .env("ROOT", context.dir())
         .env("REPOSITORY", REPOSITORY)
         .output()
@@ -147,38 +151,38 @@ pub fn follow(context: &Context, page: &str, setup: &str) {
         let read = |end: &str| fs::read_to_string(context.path(&format!("out/{number}{end}")));
         let text = read("").expect("the step has run");
         let lines = text.lines().map(str::trim);
-        let printed: Vec<&str> = lines.filter(|line| !line.is_empty()).collect();
+        let actual: Vec<&str> = lines.filter(|line| !line.is_empty()).collect();
         let Step {
             command, expected, ..
         } = step;
         assert!(
-            lines_match(expected, &printed),
+            lines_match(expected, &actual),
             "{command}\n{expected:#?}\n{text}"
         );
         let next = steps.get(number + 1);
         if next.is_none_or(|next| next.command != "echo $?") {
-            assert_eq!(read(".code").expect("it has ended"), "0\n", "{command}");
+            assert_eq!(read(".code").expect("an exit code"), "0\n", "{command}");
         }
     }
 }
 
-fn lines_match(expected: &[String], printed: &[&str]) -> bool {
+fn lines_match(expected: &[String], actual: &[&str]) -> bool {
     match expected {
-        [] => printed.is_empty(),
-        [gap, rest @ ..] if gap.trim() == "…" => {
-            (1..=printed.len()).any(|skipped| lines_match(rest, &printed[skipped..]))
+        [] => actual.is_empty(),
+        [ellipsis, rest @ ..] if ellipsis.trim() == "…" => {
+            (1..=actual.len()).any(|skipped| lines_match(rest, &actual[skipped..]))
         }
-        [line, rest @ ..] => printed.split_first().is_some_and(|(first, later)| {
+        [line, rest @ ..] => actual.split_first().is_some_and(|(first, later)| {
             line_matches(line.trim(), first) && lines_match(rest, later)
         }),
     }
 }
 
-fn line_matches(expected: &str, printed: &str) -> bool {
+fn line_matches(expected: &str, actual: &str) -> bool {
     let Some((start, rest)) = expected.split_once('…') else {
-        return expected == printed;
+        return expected == actual;
     };
-    printed.strip_prefix(start).is_some_and(|later| {
+    actual.strip_prefix(start).is_some_and(|later| {
         let mut ends = (1..=later.len()).filter_map(|skipped| later.get(skipped..));
         ends.any(|end| line_matches(rest, end))
     })

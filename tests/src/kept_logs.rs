@@ -2,7 +2,7 @@
 //! in them.
 //!
 //! A suite saves each log in `target/kept-logs/SUITE`. The name is `NAME.CODE+CODE.log`, with the
-//! codes of the failure that the test *planted*, or `NAME.healthy.log`.
+//! codes of the failure that the test injected, or `NAME.healthy.log`.
 //! `tests/data/kept-logs.tar.gz` has a selection of these logs.
 
 use std::fs;
@@ -17,7 +17,8 @@ use crate::starts::SECRET;
 /// The label, in place of a code, of a node that started.
 pub const HEALTHY: &str = "healthy";
 
-/// What Kafka logs when it takes a directory offline, or stops serving a stray partition.
+/// The messages that Kafka logs when it takes a directory offline, or stops serving a stray
+/// partition.
 const DEGRADED_LINES: [&str; 4] = [
     "Stopping serving replicas in dir",
     "potentially offline log directories",
@@ -25,18 +26,18 @@ const DEGRADED_LINES: [&str; 4] = [
     "Found stray log dir",
 ];
 
-/// A folder of logs.
+/// A directory of logs.
 #[derive(Debug)]
 pub struct KeptLogs(pub PathBuf);
 
-/// The accuracy of `doctor` on a folder of logs.
+/// The accuracy of `doctor` on a directory of logs.
 #[derive(Debug, Default)]
 pub struct Score {
-    /// The number of nodes that have failed.
+    /// The number of nodes that failed.
     pub failed: usize,
-    /// The failed nodes for which `doctor` did not report the planted cause.
+    /// The failed nodes for which `doctor` did not report the injected cause.
     pub missed: Vec<String>,
-    /// The number of nodes that have come up.
+    /// The number of nodes that started.
     pub healthy: usize,
     /// The healthy nodes for which `doctor` reported a failure, or a degradation that the log does
     /// not show.
@@ -44,60 +45,65 @@ pub struct Score {
 }
 
 impl KeptLogs {
-    /// Returns the empty folder of a suite.
+    /// Returns the empty directory of a suite.
     pub fn new(suite: &str) -> Self {
-        let kept = Self::open(suite);
-        fs::remove_dir_all(&kept.0).expect("the folder is emptied");
+        let logs = Self::open(suite);
+        fs::remove_dir_all(&logs.0).expect("the directory is emptied");
         Self::open(suite)
     }
 
-    /// Returns the folder of a suite without emptying it.
+    /// Returns the directory of a suite without emptying it.
     pub fn open(suite: &str) -> Self {
         let target = binary().ancestors().nth(2).expect("target").to_owned();
-        let folder = target.join("kept-logs").join(suite);
-        fs::create_dir_all(&folder).expect("the folder is created");
-        Self(folder)
+        let directory = target.join("kept-logs").join(suite);
+        fs::create_dir_all(&directory).expect("the directory is created");
+        Self(directory)
     }
 
-    /// Saves a log. `doctor` is right if it reports any of the `planted` codes.
-    pub fn keep(&self, name: &str, planted: &[&str], log: &str) {
+    /// Saves a log. `doctor` is right if it reports any of the `injected` codes.
+    pub fn keep(&self, name: &str, injected: &[&str], log: &str) {
         let name = format!(
             "{}.{}.log",
             name.replace(['/', '.'], "-"),
-            planted.join("+")
+            injected.join("+")
         );
         fs::write(self.0.join(name), log).expect("the log is kept");
     }
 
     /// Returns the paths of the logs.
     pub fn paths(&self) -> Vec<PathBuf> {
-        let entries = fs::read_dir(&self.0).expect("the folder is listed");
-        let mut paths: Vec<PathBuf> = entries.map(|it| it.expect("an entry").path()).collect();
+        let entries = fs::read_dir(&self.0).expect("the directory is listed");
+        let mut paths: Vec<PathBuf> = entries
+            .map(|entry| entry.expect("an entry").path())
+            .collect();
         paths.sort();
         paths
     }
 
-    /// Asks `doctor` about each log.
+    /// Runs `doctor` on each log.
     pub fn score(&self) -> Score {
         let mut score = Score::default();
         for path in self.paths() {
-            let name = path.file_name().and_then(|it| it.to_str()).expect("a name");
-            let planted = name.split('.').nth(1).expect(name);
-            let answer = run_doctor(&path);
-            let summary = format!("{name}: {} {:?}", answer["verdict"], codes(&answer));
-            if planted == HEALTHY {
+            let name = path
+                .file_name()
+                .and_then(|name| name.to_str())
+                .expect("a name");
+            let injected = name.split('.').nth(1).expect(name);
+            let diagnosis = run_doctor(&path);
+            let summary = format!("{name}: {} {:?}", diagnosis["verdict"], codes(&diagnosis));
+            if injected == HEALTHY {
                 score.healthy += 1;
-                let is_right = codes(&answer) == ["no-cause-in-log"]
-                    || (answer["verdict"] == "degraded" && shows_degradation(&path));
-                score.false_alarms.extend((!is_right).then_some(summary));
+                let is_correct = codes(&diagnosis) == ["no-cause-in-log"]
+                    || (diagnosis["verdict"] == "degraded" && shows_degradation(&path));
+                score.false_alarms.extend((!is_correct).then_some(summary));
             } else {
-                let is_named = planted
+                let found_cause = injected
                     .split('+')
-                    .any(|code| codes(&answer).contains(&code));
+                    .any(|code| codes(&diagnosis).contains(&code));
                 score.failed += 1;
                 score
                     .missed
-                    .extend((answer["verdict"] != "fails" || !is_named).then_some(summary));
+                    .extend((diagnosis["verdict"] != "fails" || !found_cause).then_some(summary));
             }
         }
         score
@@ -106,16 +112,16 @@ impl KeptLogs {
 
 impl Score {
     /// Asserts that at least 90% of the causes were found, with no false alarm.
-    #[allow(clippy::print_stdout, reason = "it is the table of the test")]
+    #[allow(clippy::print_stdout, reason = "the score is the test's report")]
     #[track_caller]
     pub fn assert_acceptable(&self) {
         let failed = self.failed;
-        let named = self.failed - self.missed.len();
+        let found = self.failed - self.missed.len();
         println!(
-            "logs: {named} of {failed} causes named, {} healthy: {self:#?}",
+            "logs: {found} of {failed} causes named, {} healthy: {self:#?}",
             self.healthy
         );
-        assert!(self.false_alarms.is_empty() && named * 10 >= failed * 9);
+        assert!(self.false_alarms.is_empty() && found * 10 >= failed * 9);
     }
 }
 
@@ -133,15 +139,15 @@ fn run_doctor(log: &Path) -> Value {
         .args(["doctor", "--json"])
         .arg(log)
         .output()
-        .expect("it runs");
+        .expect("doctor starts");
     let text = String::from_utf8_lossy(&output.stdout);
     assert!(!text.contains(SECRET), "{text}");
     serde_json::from_str(&text).unwrap_or_else(|error| panic!("{error}: {output:?}"))
 }
 
 /// Returns the codes of the first finding.
-pub fn codes(answer: &Value) -> Vec<&str> {
-    let finding = &answer["findings"][0];
+pub fn codes(diagnosis: &Value) -> Vec<&str> {
+    let finding = &diagnosis["findings"][0];
     let others = finding["otherCodes"].as_array().into_iter().flatten();
     [&finding["code"]]
         .into_iter()

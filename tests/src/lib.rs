@@ -1,38 +1,33 @@
-//! The test kit of krabka-format. Like any other code, it is documented and
-//! tested (`tests/test_utilities`).
+//! Utilities shared by the test suites. Their own tests are in `tests/test_utilities`.
 //!
-//! - [`memory`] is a file system in memory that fails, crashes and loses
-//!   unsynced data when a test says so.
-//! - [`platform`] runs the program over this file system, with a clock and entropy
-//!   that a test sets.
-//! - [`formatter`] is one of several concurrent runs over this file system. A test
-//!   advances each run step by step.
+//! - [`memory`] is an in-memory file system with fault injection and crash simulation.
+//! - [`platform`] runs the program on that file system, with a fake clock and fake entropy.
+//! - [`formatter`] advances a format step by step, to interleave concurrent runs.
 //! - [`interruptions`] crashes or fails a run at each step, and checks the result.
-//! - [`dumped`] captures what the core's dump prints for a file in memory.
-//! - [`forms`] runs the same invocation of the program natively, sandboxed, in
-//!   Node.js and in wasmtime.
+//! - [`dumped`] captures the output of `dump` for an in-memory file.
+//! - [`forms`] runs the program in each *form*: native, sandboxed, in Node.js and in wasmtime.
 //! - [`fuzz`] has the fuzz targets.
 //! - [`suite`] runs each case in every form of [`forms`].
 //! - [`command_line`] and [`doctor`] run commands in a case of a suite.
 //! - [`storage`] runs the program `kafka-storage` from a shell, often on a [`combined_node`].
-//! - [`starts`] has configurations, and what real nodes did with them.
+//! - [`starts`] has configurations, and whether real nodes started with them.
 //! - [`format_cases`] combines roles, quorum flags, users and disks into small clusters.
-//! - [`kept_logs`] keeps the logs of real nodes, and asks `doctor` about them.
+//! - [`kept_logs`] saves the server logs of real nodes, and scores `doctor` on them.
 //! - [`releases`] has the recorded results of `kafka-storage` in each release of Kafka.
 //! - [`tools`] reports a test whose external program is missing.
 //! - [`tree`] compares real directory trees, time stamps included.
-//! - [`random`] draws reproducible random values.
+//! - [`random`] generates reproducible random values.
 //! - [`schema`] checks JSON against the schemas in docs/schema.
 //! - [`accidents`] counts the records of a disk, before and after the remedies of `doctor`.
 //! - [`guide`] runs the commands of the manual's guides.
 //! - [`golden`] reads `tests/data`.
 #![allow(
     clippy::disallowed_methods,
-    reason = "the kit looks at the real file system, beside the program under test"
+    reason = "tests inspect the real file system directly"
 )]
 #![allow(
     clippy::missing_panics_doc,
-    reason = "a test kit reports each failure by a panic"
+    reason = "test utilities report failures by panicking"
 )]
 #![allow(
     clippy::must_use_candidate,

@@ -1,5 +1,4 @@
-//! A platform in memory, for whole runs from the command line to the exit code. These runs touch
-//! nothing outside of the test. A repeated run gives the same bytes.
+//! Runs the whole program in process and deterministically, from the command line to the exit code.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::ffi::OsString;
@@ -18,7 +17,7 @@ use crate::random::Random;
 /// The default time of a run: 2024-01-02T03:04:05.678Z.
 pub const FIXED_MS: i64 = 1_704_164_645_678;
 
-/// A platform for a run that touches nothing outside of the test.
+/// An in-memory file system, a fixed clock, predictable entropy and captured output.
 ///
 /// This example formats a node in memory, with two restored topics, and reads the
 /// node's bootstrap records back:
@@ -55,9 +54,6 @@ pub const FIXED_MS: i64 = 1_704_164_645_678;
 /// assert!(read_records_file(&file).unwrap().ends_with(&topics));
 /// # Ok::<(), Error>(())
 /// ```
-///
-/// The platform has a file system in memory, a stopped clock and predictable entropy. It keeps the
-/// lines that were printed.
 #[derive(Debug)]
 pub struct SimulatedPlatform {
     disk: SimulatedFilesystem,
@@ -71,7 +67,7 @@ pub struct SimulatedPlatform {
     pub stderr: Vec<String>,
 }
 
-/// The lines of a terminal.
+/// A console that acts as a wide terminal, and captures its lines.
 struct Terminal(Vec<Line>);
 
 impl Console for Terminal {
@@ -129,28 +125,28 @@ impl SimulatedPlatform {
         self
     }
 
-    /// Draws bytes from another seed.
+    /// Sets the seed of the entropy source.
     #[must_use]
     pub fn seeded(mut self, seed: u64) -> Self {
         self.source = EntropySource::Seeded(Random::new(seed));
         self
     }
 
-    /// Draws these bytes in turn. One draw too many is a defect of the test.
+    /// Makes the entropy source return these values in order, and panic when they run out.
     #[must_use]
     pub fn drawing(mut self, draws: impl IntoIterator<Item = [u8; 16]>) -> Self {
         self.source = EntropySource::Scripted(draws.into_iter().collect());
         self
     }
 
-    /// Draws the same bytes each time.
+    /// Makes the entropy source return the same bytes each time.
     #[must_use]
     pub fn repeating(mut self, bytes: [u8; 16]) -> Self {
         self.source = EntropySource::Repeating(bytes);
         self
     }
 
-    /// Makes every draw fail for this reason.
+    /// Makes the entropy source fail with this reason.
     #[must_use]
     pub fn without_entropy(mut self, reason: &str) -> Self {
         self.source = EntropySource::Failing(reason.to_owned());
@@ -182,9 +178,9 @@ impl SimulatedPlatform {
     pub fn execute(&mut self, invocation: &FormatInvocation) -> u8 {
         let mut lines = Vec::new();
         let invocation = Invocation::Format(Box::new(invocation.clone()));
-        let ended = execute(&invocation, Vec::new(), self, &mut lines);
+        let outcome = execute(&invocation, Vec::new(), self, &mut lines);
         self.capture(&lines);
-        ended.exit_code.number()
+        outcome.exit_code.number()
     }
 
     /// Runs the program `kafka-storage`, in which each variable has the value `4.3`.
@@ -199,15 +195,15 @@ impl SimulatedPlatform {
 
     fn capture(&mut self, lines: &[Line]) {
         for line in lines {
-            let kept = match line.stream() {
+            let stream = match line.stream() {
                 Stream::Stdout => &mut self.stdout,
                 Stream::Stderr => &mut self.stderr,
             };
-            kept.push(line.text().to_owned());
+            stream.push(line.text().to_owned());
         }
     }
 
-    /// Returns the bytes that were drawn so far.
+    /// Returns the values that the entropy source has produced.
     pub fn drawn(&self) -> &[[u8; 16]] {
         &self.drawn
     }
@@ -250,7 +246,7 @@ impl Entropy for SimulatedPlatform {
     fn draw(&mut self) -> Result<[u8; 16], EntropyError> {
         let bytes = match &mut self.source {
             EntropySource::Seeded(random) => random.bytes(),
-            EntropySource::Scripted(draws) => draws.pop_front().expect("a draw too many"),
+            EntropySource::Scripted(draws) => draws.pop_front().expect("an unused value"),
             EntropySource::Repeating(bytes) => *bytes,
             EntropySource::Failing(reason) => {
                 return Err(EntropyError::Unavailable(reason.clone()));
@@ -261,7 +257,7 @@ impl Entropy for SimulatedPlatform {
     }
 }
 
-/// Entropy that only counts: after `Counting(0)`, it draws 16 ones, then 16 twos, and so on.
+/// A counter as an entropy source. Starting from 0, it returns 16 ones, then 16 twos, and so on.
 #[derive(Debug)]
 pub struct Counting(pub u8);
 

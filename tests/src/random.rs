@@ -5,14 +5,14 @@
 pub struct Random(u64);
 
 impl Random {
-    /// Creates a generator, which draws the same numbers for the same seed.
+    /// Creates a generator, which produces the same numbers for the same seed.
     pub const fn new(seed: u64) -> Self {
         Self(seed)
     }
 
     /// Returns a number below `bound`, which is small and not 0.
     pub fn below(&mut self, bound: u64) -> usize {
-        usize::try_from(self.word() % bound).expect("below a small bound")
+        usize::try_from(self.next_u64() % bound).expect("below a small bound")
     }
 
     /// Returns one element of `from`, which must not be empty.
@@ -21,16 +21,16 @@ impl Random {
         from[self.below(bound)]
     }
 
-    /// Returns 16 bytes, as many as an id has.
+    /// Returns 16 bytes, the size of an id.
     pub fn bytes(&mut self) -> [u8; 16] {
         let mut bytes = [0; 16];
         for half in bytes.chunks_exact_mut(8) {
-            half.copy_from_slice(&self.word().to_be_bytes());
+            half.copy_from_slice(&self.next_u64().to_be_bytes());
         }
         bytes
     }
 
-    fn word(&mut self) -> u64 {
+    fn next_u64(&mut self) -> u64 {
         self.0 = self.0.wrapping_add(0x9e37_79b9_7f4a_7c15);
         let mut word = self.0;
         word = (word ^ (word >> 30)).wrapping_mul(0xbf58_476d_1ce4_e5b9);

@@ -2,8 +2,8 @@
 //! handled them.
 //!
 //! A row of `cases.tsv` changes the keys of a valid configuration (`-KEY` removes one), and adds
-//! flags to `format`. `~` is the node's folder. `differs` lists the versions from which our first
-//! format differs on purpose (docs/reference/kafka-compatibility.md), or `*` for all.
+//! flags to `format`. `~` is the node's directory. `differs` lists the versions from which our
+//! first format differs on purpose (docs/reference/kafka-compatibility.md), or `*` for all.
 
 use std::fs;
 use std::path::Path;
@@ -11,14 +11,13 @@ use std::process::Command;
 
 use serde_json::Value;
 
+use crate::combined_node::ID as CLUSTER_ID;
 use crate::forms::binary;
 use crate::golden;
 use crate::storage::ScriptOutput;
 
-/// The file of the recorded answers, below `tests/data`.
+/// The file of the recorded results, below `tests/data`.
 pub const ANSWERS: &str = "kafka-releases/answers.tsv";
-
-const CLUSTER_ID: &str = "4L6g3nShT-eMCtK--X86sw";
 
 /// A configuration with a command line.
 #[derive(Debug, Clone)]
@@ -29,13 +28,13 @@ pub struct Case {
     keys: String,
     flags: String,
     directories: String,
-    differs: String,
+    divergent_versions: String,
 }
 
 /// The results of one `kafka-storage` implementation for a case.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Answer {
-    /// `refused`, or what `format` writes into empty directories.
+    /// `refused`, or a summary of the files that `format` writes into empty directories.
     pub first: String,
     /// The exit code of `format --ignore-formatted` on formatted directories.
     pub restart: i64,
@@ -43,27 +42,23 @@ pub struct Answer {
     pub info: i64,
 }
 
-/// The answer that some releases gave to a case.
+/// The recorded results of a case, and the Kafka versions that share them.
 #[derive(Debug, Clone)]
 pub struct RecordedAnswer {
     /// The case.
     pub case: Case,
     /// The versions of the releases.
     pub versions: Vec<String>,
-    /// The answer.
+    /// The results.
     pub answer: Answer,
 }
 
 fn rows<const CELLS: usize>(file: &str) -> Vec<[String; CELLS]> {
     let cells = |row: &str| {
-        let cell = |cell: &str| {
-            if cell == "-" {
-                String::new()
-            } else {
-                cell.to_owned()
-            }
-        };
-        let cells: Vec<String> = row.split('\t').map(cell).collect();
+        let cells = row
+            .split('\t')
+            .map(|cell| if cell == "-" { "" } else { cell });
+        let cells: Vec<String> = cells.map(String::from).collect();
         cells.try_into().expect("a row has all cells")
     };
     golden::text(file).lines().skip(1).map(cells).collect()
@@ -72,18 +67,20 @@ fn rows<const CELLS: usize>(file: &str) -> Vec<[String; CELLS]> {
 /// Returns all cases.
 pub fn cases() -> Vec<Case> {
     let rows = rows("kafka-releases/cases.tsv").into_iter();
-    rows.map(|[name, roles, keys, flags, directories, differs]| Case {
-        name,
-        roles,
-        keys,
-        flags,
-        directories,
-        differs,
-    })
+    rows.map(
+        |[name, roles, keys, flags, directories, divergent_versions]| Case {
+            name,
+            roles,
+            keys,
+            flags,
+            directories,
+            divergent_versions,
+        },
+    )
     .collect()
 }
 
-/// Returns all recorded answers.
+/// Returns all recorded results.
 pub fn recorded() -> Vec<RecordedAnswer> {
     let cases = cases();
     let rows = rows(ANSWERS).into_iter();
@@ -106,7 +103,7 @@ pub fn recorded() -> Vec<RecordedAnswer> {
 impl Case {
     /// Returns whether the first format differs on purpose from that of a version.
     pub fn differs_from(&self, version: &str) -> bool {
-        self.differs
+        self.divergent_versions
             .split(' ')
             .any(|listed| listed == version || listed == "*")
     }
@@ -116,7 +113,7 @@ impl Case {
         let has_quorum = ["-s", "-I", "-N"]
             .iter()
             .any(|flag| self.flags.starts_with(flag));
-        let for_keys = match (&*self.keys, has_quorum) {
+        let flags_for_keys = match (&*self.keys, has_quorum) {
             ("", false) => "",
             ("unstable.feature.versions.enable=true", false) => {
                 "--unstable-feature-versions-enable"
@@ -127,7 +124,7 @@ impl Case {
             }
             _ => return None,
         };
-        let flags = format!("--node-id 1 --log-dir ~/a {for_keys} {}", self.flags);
+        let flags = format!("--node-id 1 --log-dir ~/a {flags_for_keys} {}", self.flags);
         (self.roles == "combined").then_some(flags)
     }
 
@@ -155,9 +152,9 @@ impl Case {
 
     /// Runs a tool on empty directories, and then on formatted ones.
     pub fn run_with(&self, tool: impl Fn(&[String]) -> ScriptOutput) -> Answer {
-        let folder = tempfile::tempdir().expect("a temporary directory");
-        let node = folder.path().join("node");
-        let config = folder.path().join("config");
+        let root = tempfile::tempdir().expect("a temporary directory");
+        let node = root.path().join("node");
+        let config = root.path().join("config");
         let text = |path: &Path| path.to_str().expect("a path is UTF-8").to_owned();
         fs::write(&config, self.properties().replace('~', &text(&node))).expect("a new file");
         let run = |line: &str| {
@@ -169,15 +166,15 @@ impl Case {
             )
         };
         let format = format!("format -t {CLUSTER_ID} {}", self.flags);
-        fs::create_dir(&node).expect("a new folder");
-        let formatted = run(&format);
-        let first = match formatted.exit {
-            0 => self.describe_result(&node, &formatted.stdout),
+        fs::create_dir(&node).expect("a new directory");
+        let output = run(&format);
+        let first = match output.exit {
+            0 => self.describe_result(&node, &output.stdout),
             _ => "refused".into(),
         };
-        fs::remove_dir_all(&node).expect("the folder is removed");
+        fs::remove_dir_all(&node).expect("the directory is removed");
         for directory in self.directories.split(' ').map(|name| node.join(name)) {
-            fs::create_dir_all(&directory).expect("a new folder");
+            fs::create_dir_all(&directory).expect("a new directory");
             let meta_properties = format!("version=1\nnode.id=1\ncluster.id={CLUSTER_ID}\n");
             fs::write(directory.join("meta.properties"), meta_properties).expect("a new file");
         }
@@ -200,7 +197,7 @@ impl Case {
             .expect("a directory");
         let mut info = Command::new(binary());
         let info = info.args(["info", "--json"]).arg(node.join(name)).output();
-        let info: Value = serde_json::from_slice(&info.expect("it starts").stdout).expect("JSON");
+        let info: Value = serde_json::from_slice(&info.expect("info starts").stdout).expect("JSON");
         let mut parts = vec![format!("lines={}", output.lines().count())];
         let cluster_id = info["directories"][0]["clusterId"]
             .as_str()

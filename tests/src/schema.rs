@@ -13,7 +13,7 @@ const RELEASES: [&str; 7] = [
     "7f3c32c", "838b5b4f", "e6c78285", "c13163f3", "e69b76dc", "bb833c8b", "37354a14",
 ];
 
-/// One file with a schema, compiled.
+/// A compiled schema file.
 struct Schema {
     path: String,
     compiled: Schemas,
@@ -44,7 +44,7 @@ fn cached_schemas(name: &str) -> Arc<[Schema]> {
 }
 
 fn compile_all_versions(name: &str) -> Vec<Schema> {
-    let read = |path: &str| serde_json::from_str(&golden::text(path)).expect("it is JSON");
+    let read = |path: &str| serde_json::from_str(&golden::text(path)).expect("valid JSON");
     let path = format!("../../docs/schema/{name}.schema.json");
     let mut current = read(&path);
     forbid_unknown_fields(&mut current);

@@ -5,25 +5,26 @@ use std::path::{Path, PathBuf};
 
 use crate::random::Random;
 
-fn entries(folder: &Path) -> Vec<PathBuf> {
-    let all = fs::read_dir(folder).into_iter().flatten();
-    let mut all: Vec<PathBuf> = all.map(|entry| entry.expect("an entry").path()).collect();
-    all.sort();
-    all
+fn entries(directory: &Path) -> Vec<PathBuf> {
+    let paths = fs::read_dir(directory).into_iter().flatten();
+    let mut paths: Vec<PathBuf> = paths.map(|entry| entry.expect("an entry").path()).collect();
+    paths.sort();
+    paths
 }
 
 /// Lists the non-empty segments of each partition, except the metadata log.
 fn partitions(disk: &Path) -> Vec<Vec<PathBuf>> {
     let is_segment = |path: &PathBuf| {
-        path.extension().is_some_and(|it| it == "log")
+        path.extension().is_some_and(|extension| extension == "log")
             && !path.to_string_lossy().contains("__cluster_metadata")
-            && path.metadata().is_ok_and(|it| it.len() > 0)
+            && path.metadata().is_ok_and(|metadata| metadata.len() > 0)
     };
-    let segments = |folder: &PathBuf| entries(folder).into_iter().filter(is_segment).collect();
+    let segments =
+        |directory: &PathBuf| entries(directory).into_iter().filter(is_segment).collect();
     entries(disk)
         .iter()
         .map(segments)
-        .filter(|all: &Vec<_>| !all.is_empty())
+        .filter(|paths: &Vec<_>| !paths.is_empty())
         .collect()
 }
 
@@ -31,10 +32,10 @@ fn partitions(disk: &Path) -> Vec<Vec<PathBuf>> {
 /// the high watermark checkpoint, which would reveal the loss.
 pub fn truncate_tails(disk: &Path, random: &mut Random) {
     let is_silent = random.below(2) == 0;
-    for last in partitions(disk).iter().filter_map(|all| all.last()) {
+    for last in partitions(disk).iter().filter_map(|paths| paths.last()) {
         let bytes = fs::read(last).expect("a segment");
-        let kept = bytes.len() * random.below(130).min(100) / 100;
-        fs::write(last, &bytes[..kept]).expect("a segment");
+        let new_length = bytes.len() * random.below(130).min(100) / 100;
+        fs::write(last, &bytes[..new_length]).expect("a segment");
         if is_silent {
             for file in [
                 last.with_extension("index"),
@@ -47,17 +48,19 @@ pub fn truncate_tails(disk: &Path, random: &mut Random) {
     }
 }
 
-/// In about half of the partitions, changes a byte of a segment, zeroes some, cuts it, or removes
-/// it.
+/// In about half of the partitions, corrupts, partly zeroes, truncates or removes one segment.
 pub fn damage(disk: &Path, random: &mut Random) {
     for segments in partitions(disk) {
         let segment = &segments[random.below(segments.len() as u64)];
         let mut bytes = fs::read(segment).expect("a segment");
-        let at = bytes.len() * random.below(1000) / 1000;
+        let position = bytes.len() * random.below(1000) / 1000;
         match random.below(8) {
-            0 => bytes[at] ^= 0x10,
-            1 => bytes[at..].iter_mut().take(150).for_each(|byte| *byte = 0),
-            2 => bytes.truncate(at),
+            0 => bytes[position] ^= 0x10,
+            1 => bytes[position..]
+                .iter_mut()
+                .take(150)
+                .for_each(|byte| *byte = 0),
+            2 => bytes.truncate(position),
             3 => {
                 fs::remove_file(segment).expect("a segment");
                 continue;

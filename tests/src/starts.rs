@@ -7,14 +7,14 @@
 //! | `KEY=VALUE`, `-KEY` | sets or removes a key, on all nodes |
 //! | `> node N` | limits the next keys to one node. A new node begins as a copy of the first |
 //! | `> format FLAGS` | adds flags to the format |
-//! | `> jaas [TEXT]` | lets the Java options name a JAAS file, which is absent without a text |
-//! | `> property NAME=VALUE` | lets the Java options set a system property |
-//! | `> try WHAT` | lets a client work after the first start: see `tests/kafka/java/Trial.java` |
+//! | `> jaas [TEXT]` | passes a JAAS file to Java; without TEXT, the file does not exist |
+//! | `> property NAME=VALUE` | sets a Java system property |
+//! | `> try WHAT` | runs a workload after the first start: see `tests/kafka/java/Trial.java` |
 //! | `> restart` | starts and stops the nodes, before the next keys apply |
 //! | `> kafka OUTCOME`, `> VERSION OUTCOME` | `starts`, `starts, but: LOGGED` or `fails: LOGGED` |
 //! | `> check CODES`, `> doctor CODES`, `> both CODES` | the findings; `VERSION:` limits a code |
 //!
-//! A value may have `$HERE` for the folder of the case, `$IP` for the loopback address, `$PLAIN`
+//! A value may have `$HERE` for the directory of the case, `$IP` for the loopback address, `$PLAIN`
 //! and `$SCRAM` for Kafka's login modules, and `$KEY` and `$CERTIFICATE` in PEM.
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -44,15 +44,15 @@ pub type Keys = BTreeMap<String, String>;
 /// The observed result of starting the nodes of a case.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Outcome {
-    /// They became ready, and the client's work succeeded.
+    /// The nodes started, and the client workload succeeded.
     Starts,
-    /// They became ready, but the client's work failed with this message from a node or the client.
+    /// The nodes started, but the client workload failed. A node or the client logged this message.
     StartsBut(&'static str),
     /// A node exited or timed out, and logged this message.
     Fails(&'static str),
 }
 
-/// One case.
+/// A cluster configuration, its observed outcomes, and the expected findings.
 #[derive(Debug, Clone, Default)]
 pub struct Case {
     /// The name.
@@ -90,14 +90,14 @@ pub fn cases() -> Vec<Case> {
             nodes,
             ..Case::default()
         };
-        case.read(lines);
+        case.parse_lines(lines);
         cases.push(case);
     }
     cases
 }
 
 impl Case {
-    fn read(&mut self, lines: &'static str) {
+    fn parse_lines(&mut self, lines: &'static str) {
         let mut selected_node = None;
         for line in lines.lines() {
             if let Some(number) = line.strip_prefix("> node ") {
@@ -153,17 +153,17 @@ impl Case {
         codes.into_iter().collect()
     }
 
-    /// Returns what the nodes of a version did.
+    /// Returns the observed outcome for a Kafka version.
     pub fn outcome(&self, version: &str) -> Outcome {
-        let own = self.outcomes.get(version);
-        *own.or(self.outcomes.get("kafka")).expect(self.name)
+        let for_version = self.outcomes.get(version);
+        *for_version.or(self.outcomes.get("kafka")).expect(self.name)
     }
 }
 
-/// A folder with the files of a case.
+/// A directory with the files of a case.
 #[derive(Debug)]
 pub struct CaseDirectory<'a> {
-    /// The folder. The caller writes `key.p12` and `key.pem` there.
+    /// The mock Kafka installation. The caller writes `key.p12` and `key.pem` there.
     pub home: Home,
     case: &'a Case,
     version: &'a str,
@@ -180,40 +180,43 @@ impl<'a> CaseDirectory<'a> {
         substitutions.push(("$IP".into(), "127.0.0.1".into()));
         substitutions.push(("$PLAIN".into(), PLAIN.into()));
         substitutions.push(("$SCRAM".into(), SCRAM.into()));
-        let site = Self {
+        let directory = Self {
             home,
             case,
             version,
             substitutions,
         };
         if let Some(text) = case.jaas.filter(|text| !text.is_empty()) {
-            site.home.write("jaas.conf", site.substitute(text));
+            directory
+                .home
+                .write("jaas.conf", directory.substitute(text));
         }
-        let flags = site.substitute(case.format);
-        let nodes = site.write(case.earlier.as_ref().unwrap_or(&case.nodes));
+        let flags = directory.substitute(case.format);
+        let nodes = directory.write(case.earlier.as_ref().unwrap_or(&case.nodes));
         for number in 1..=nodes.len() {
             let format = format!("kafka-storage format -t 4L6g3nShT-eMCtK--X86sw -c n{number}");
-            site.home
+            directory
+                .home
                 .bash(&format!("{format} {flags}"))
                 .assert_output(0, "");
         }
-        site
+        directory
     }
 
     /// Replaces the placeholders in one pass, so that a value is never substituted again.
     pub fn substitute(&self, mut text: &str) -> String {
-        let mut filled = String::new();
+        let mut result = String::new();
         while let Some(character) = text.chars().next() {
-            let mut all = self.substitutions.iter();
-            if let Some((old, new)) = all.find(|(old, _)| text.starts_with(old)) {
-                filled.push_str(new);
+            let mut substitutions = self.substitutions.iter();
+            if let Some((old, new)) = substitutions.find(|(old, _)| text.starts_with(old)) {
+                result.push_str(new);
                 text = &text[old.len()..];
             } else {
-                filled.push(character);
+                result.push(character);
                 text = &text[character.len_utf8()..];
             }
         }
-        filled
+        result
     }
 
     /// Writes the files `n1`, `n2` and so on, and returns their keys.
@@ -224,7 +227,7 @@ impl<'a> CaseDirectory<'a> {
             let mut text = String::new();
             for (key, value) in &mut keys {
                 *value = self.substitute(value);
-                writeln!(text, "{key}={value}").expect("a text grows");
+                writeln!(text, "{key}={value}").expect("a string write");
             }
             written.push(keys);
             self.home.write(&format!("n{}", written.len()), text);
@@ -234,11 +237,11 @@ impl<'a> CaseDirectory<'a> {
 
     /// Returns how the findings of `check` differ from the expected ones, if they do.
     pub fn check_mismatch(&self) -> Option<String> {
-        let ran = self.home.bash("kafka-storage check --json n?");
-        self.compare_findings("check", &ran, self.case.check)
+        let output = self.home.bash("kafka-storage check --json n?");
+        self.compare_findings("check", &output, self.case.check)
     }
 
-    /// Returns the same for `doctor`, on the first node.
+    /// Returns how the findings of `doctor` on the first node differ from the expected ones.
     pub fn doctor_mismatch(&self) -> Option<String> {
         self.compare_findings("doctor", &self.doctor(), self.case.doctor)
     }
@@ -248,7 +251,7 @@ impl<'a> CaseDirectory<'a> {
         let jaas = (self.case.jaas).map(|_| ("java.security.auth.login.config", "jaas.conf"));
         let mut options = String::from("-Xss1m");
         for (name, value) in jaas.into_iter().chain(self.case.property) {
-            write!(options, " -D{name}={}", self.substitute(value)).expect("a text grows");
+            write!(options, " -D{name}={}", self.substitute(value)).expect("a string write");
         }
         self.home.bash(&format!(
             "KAFKA_OPTS='{options}' kafka-storage doctor --json -c n1"
@@ -258,12 +261,12 @@ impl<'a> CaseDirectory<'a> {
     fn compare_findings(
         &self,
         command: &str,
-        ran: &ScriptOutput,
+        output: &ScriptOutput,
         expected: &str,
     ) -> Option<String> {
-        assert!(!format!("{ran:?}").contains(SECRET), "{ran:?}");
-        let answer = ran.json();
-        let findings = answer["findings"].as_array().into_iter().flatten();
+        assert!(!format!("{output:?}").contains(SECRET), "{output:?}");
+        let report = output.json();
+        let findings = report["findings"].as_array().into_iter().flatten();
         let mut found: BTreeSet<&str> = findings.filter_map(|item| item["code"].as_str()).collect();
         // Tests always run in a temporary directory.
         found.remove("temporary-log-directory");
@@ -275,10 +278,10 @@ impl<'a> CaseDirectory<'a> {
             .split_whitespace()
             .filter_map(for_this_version)
             .collect();
-        let is_right = answer["findings"].is_array() && found == expected;
+        let is_expected = report["findings"].is_array() && found == expected;
         let name = self.case.name;
         let version = self.version;
-        (!is_right).then(|| format!("{name}, {version}: {command}: not {expected:?}: {answer}"))
+        (!is_expected).then(|| format!("{name}, {version}: {command}: not {expected:?}: {report}"))
     }
 }
 

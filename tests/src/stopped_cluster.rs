@@ -10,11 +10,8 @@ use crate::tree::Tree;
 /// Node 1 is lost. Node 0 has the only `t-0`, with a damaged batch. Node 2 has a damaged `t-1`, and
 /// `t-2` with a tail that a later leader has replaced.
 pub static CLUSTER: LazyLock<Contents> = LazyLock::new(|| {
-    let folder = tempfile::tempdir().expect("a temporary directory");
-    unpack(
-        "cold-clusters/volume-lost9-torn2-4.3.1.tar.gz",
-        folder.path(),
-    );
+    let root = tempfile::tempdir().expect("a temporary directory");
+    unpack("cold-clusters/volume-lost9-torn2-4.3.1.tar.gz", root.path());
     shell(
         r"rm -rf n2/t-? n?/[eu]-? n?/*/*timeindex n?/repl* ledger.json; mv n1/t-[12] n2; rm -r n1
           truncate -s 0 n?/*/*.index
@@ -22,9 +19,9 @@ pub static CLUSTER: LazyLock<Contents> = LazyLock::new(|| {
           put n0/t-0 65 x; put n2/t-1 65 x; put n0/t-2 15 '\001'
           truncate -s $((12 + $(od -An -j8 -N4 --endian=big -tu4 n0/t-2/*.log))) n0/t-2/*.log
           printf '0\n1\n1 0\n' >n0/t-2/leader-epoch-checkpoint",
-        folder.path(),
+        root.path(),
     );
-    disk_with(&Tree::capture(folder.path()).contents()).contents()
+    disk_with(&Tree::capture(root.path()).contents()).contents()
 });
 
 /// The `restore` subcommands that recover [`CLUSTER`], in order.
@@ -73,20 +70,21 @@ pub static STAGES: LazyLock<Vec<Contents>> = LazyLock::new(|| {
 });
 
 /// Returns a file of [`CLUSTER`] whose content is no longer anywhere on its node.
-pub fn lost_file(now: &Contents) -> Option<&'static String> {
-    lost_since(&CLUSTER, now)
+pub fn lost_file(after: &Contents) -> Option<&'static String> {
+    lost_since(&CLUSTER, after)
 }
 
 /// Like [`lost_file`], but compares with `before`.
-pub fn lost_since<'a>(before: &'a Contents, now: &Contents) -> Option<&'a String> {
+pub fn lost_since<'a>(before: &'a Contents, after: &Contents) -> Option<&'a String> {
     let is_lost = |(path, content): &(&String, &Content)| {
         // The first three characters of a path, such as `/n0`, identify the node.
-        let count = |all: &Contents| {
-            all.iter()
-                .filter(|(other, same)| other.get(..3) == path.get(..3) && same == content)
+        let count = |contents: &Contents| {
+            contents
+                .iter()
+                .filter(|(key, value)| key.get(..3) == path.get(..3) && value == content)
                 .count()
         };
-        now.get(*path) != Some(content) && count(now) < count(before)
+        after.get(*path) != Some(content) && count(after) < count(before)
     };
     before.iter().find(is_lost).map(|(path, _)| path)
 }

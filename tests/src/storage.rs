@@ -11,7 +11,7 @@ use tempfile::TempDir;
 
 use crate::forms::binary;
 
-/// Returns the path of the program, which lies beside `krabka-format`.
+/// Returns the path of the program, which is built beside `krabka-format`.
 pub fn program() -> PathBuf {
     let program = binary().with_file_name("kafka-storage");
     assert!(program.exists(), "run make test-programs");
@@ -48,17 +48,17 @@ impl ScriptOutput {
     }
 }
 
-/// A folder that is laid out like Kafka's distribution. `bin`, which is in `PATH`, has the program
+/// A mock Kafka installation in a temporary directory. `bin`, which is in `PATH`, has the program
 /// under both of its names, and `krabka-format`.
 #[derive(Debug)]
 pub struct Home(TempDir);
 
 impl Home {
-    /// Creates a folder without jars.
+    /// Creates an installation without jars.
     pub fn bare() -> Self {
         let home = Self(tempfile::tempdir().expect("a temporary directory"));
         let bin = home.path().join("bin");
-        fs::create_dir(&bin).expect("a new folder");
+        fs::create_dir(&bin).expect("a new directory");
         for (name, target) in [
             ("kafka-storage", program()),
             ("kafka-storage.sh", program()),
@@ -69,26 +69,27 @@ impl Home {
         home
     }
 
-    /// Creates a folder with an empty jar in `libs`, from whose name the program detects `version`.
+    /// Creates an installation with an empty jar in `libs`, from whose name the program detects
+    /// `version`.
     pub fn with_version(version: &str) -> Self {
         let home = Self::bare();
         home.write(&format!("libs/kafka-metadata-{version}.jar"), "");
         home
     }
 
-    /// Returns the folder.
+    /// Returns the root directory.
     pub fn path(&self) -> &Path {
         self.0.path()
     }
 
-    /// Writes a file, and creates the folders above it.
+    /// Writes a file, and creates its parent directories.
     pub fn write(&self, name: &str, bytes: impl AsRef<[u8]>) {
         let path = self.path().join(name);
-        fs::create_dir_all(path.parent().expect("a folder")).expect(name);
+        fs::create_dir_all(path.parent().expect("a directory")).expect(name);
         fs::write(path, bytes).expect(name);
     }
 
-    /// Runs a script in the folder. Of this process's variables, it has only `PATH`.
+    /// Runs a script in the directory. It inherits only `PATH`.
     pub fn bash(&self, script: &str) -> ScriptOutput {
         self.output(Command::new("bash").args(["--norc", "-c", script]))
     }
@@ -120,11 +121,11 @@ pub fn comparable(output: &str) -> String {
     let mut text = output.to_owned();
     for (begin, end) in [("salt=[", ']'), ("Key=[", ']'), ("directory.id=", ',')] {
         let mut parts = text.split(begin);
-        let mut kept = parts.next().unwrap_or_default().to_owned();
+        let mut redacted = parts.next().unwrap_or_default().to_owned();
         for part in parts {
-            kept.extend([begin, &part[part.find(end).unwrap_or(0)..]]);
+            redacted.extend([begin, &part[part.find(end).unwrap_or(0)..]]);
         }
-        text = kept;
+        text = redacted;
     }
     text
 }

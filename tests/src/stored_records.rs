@@ -35,17 +35,17 @@ impl StoredRecord {
     }
 }
 
-/// Returns the records of all valid batches below a folder, which must be uncompressed. Skips
+/// Returns the records of all valid batches below a directory, which must be uncompressed. Skips
 /// internal topics (`__…`), and `-delete` and `-stray` directories.
-pub fn records_below(folder: &Path) -> BTreeSet<StoredRecord> {
-    let mut all = BTreeSet::new();
+pub fn records_below(directory: &Path) -> BTreeSet<StoredRecord> {
+    let mut records = BTreeSet::new();
     let name = |path: &Path| {
         path.file_name()
             .expect("a name")
             .to_string_lossy()
             .into_owned()
     };
-    for entry in fs::read_dir(folder).into_iter().flatten() {
+    for entry in fs::read_dir(directory).into_iter().flatten() {
         let path = &entry.expect("an entry").path();
         let entry_name = name(path);
         if entry_name.starts_with("__")
@@ -55,49 +55,51 @@ pub fn records_below(folder: &Path) -> BTreeSet<StoredRecord> {
             continue;
         }
         if path.is_dir() {
-            all.extend(records_below(path));
+            records.extend(records_below(path));
         } else if path.extension().is_some_and(|item| item == "log") {
             // A running node removes files.
             let bytes = fs::read(path).unwrap_or_default();
-            let mut at = 0;
-            while at < bytes.len() {
-                at += valid_batch(&bytes[at..]).map_or(1, |batch| {
-                    all.extend(records(&name(folder), batch));
+            let mut position = 0;
+            while position < bytes.len() {
+                position += valid_batch(&bytes[position..]).map_or(1, |batch| {
+                    records.extend(decode_records(&name(directory), batch));
                     batch.len()
                 });
             }
         }
     }
-    all
+    records
 }
 
-/// Returns the batch with which these bytes begin (`DefaultRecordBatch`).
+/// Returns the batch with which these bytes begin (`DefaultRecordBatch`). Its 61-byte header has
+/// the length at byte 8, the magic at 16, the CRC at 17, and the attributes at 21 and 22.
 fn valid_batch(bytes: &[u8]) -> Option<&[u8]> {
-    let number = |at: usize| Some(u32::from_be_bytes(*bytes.get(at..)?.first_chunk()?));
-    let batch = bytes.get(..12 + number(8)? as usize)?;
-    (batch.len() >= 61 && batch[16] == 2 && Some(crc32c::crc32c(&batch[21..])) == number(17))
+    let read_u32 =
+        |position: usize| Some(u32::from_be_bytes(*bytes.get(position..)?.first_chunk()?));
+    let batch = bytes.get(..12 + read_u32(8)? as usize)?;
+    (batch.len() >= 61 && batch[16] == 2 && Some(crc32c::crc32c(&batch[21..])) == read_u32(17))
         .then_some(batch)
 }
 
-fn records(partition: &str, batch: &[u8]) -> Vec<StoredRecord> {
+fn decode_records(partition: &str, batch: &[u8]) -> Vec<StoredRecord> {
     assert_eq!(batch[22] % 8, 0, "{partition} is compressed");
     let base = i64::from_be_bytes(*batch.first_chunk().expect("a header"));
     let is_control_batch = batch[22] & 0x20 != 0;
     let mut rest = &batch[61..];
-    let mut all = Vec::new();
+    let mut records = Vec::new();
     while !rest.is_empty() && !is_control_batch {
         let record = &mut &length_prefixed(&mut rest)[1..];
         let _timestamp_delta = varint(record);
         let delta = varint(record);
         let _key = length_prefixed(record);
         let value = String::from_utf8_lossy(length_prefixed(record)).into();
-        all.push(StoredRecord {
+        records.push(StoredRecord {
             partition: partition.into(),
             offset: base + delta,
             value,
         });
     }
-    all
+    records
 }
 
 fn length_prefixed<'a>(bytes: &mut &'a [u8]) -> &'a [u8] {

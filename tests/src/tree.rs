@@ -44,8 +44,7 @@ impl Tree {
         Self::read(root).unwrap_or_else(|error| panic!("cannot read {}: {error}", root.display()))
     }
 
-    /// Reads the tree below `root`, and returns an error instead of panicking.
-    /// This is for a tree that others may be changing.
+    /// Like [`capture`](Self::capture), for a tree that another process may be changing.
     ///
     /// # Errors
     /// If an entry can't be inspected, or with [`io::ErrorKind::FileTooLarge`]
@@ -84,14 +83,13 @@ impl Tree {
         self.nodes.get(path).map(|node| node.mode)
     }
 
-    /// Returns the differences between this tree and `after`, one per line. If
-    /// the two are equal, the text is empty.
+    /// Returns the differences between this tree and `after`, one per line.
     pub fn differences(&self, after: &Self) -> String {
         let mut lines = String::new();
         for (path, node) in &self.nodes {
             match after.nodes.get(path) {
-                None => line(&mut lines, format_args!("- {path} {node}")),
-                Some(now) if now != node => line(
+                None => push_line(&mut lines, format_args!("- {path} {node}")),
+                Some(now) if now != node => push_line(
                     &mut lines,
                     format_args!("~ {path} {}", node.differences(now).join(", ")),
                 ),
@@ -100,7 +98,7 @@ impl Tree {
         }
         for (path, node) in &after.nodes {
             if !self.nodes.contains_key(path) {
-                line(&mut lines, format_args!("+ {path} {node}"));
+                push_line(&mut lines, format_args!("+ {path} {node}"));
             }
         }
         lines
@@ -117,24 +115,24 @@ impl fmt::Display for Tree {
 }
 
 impl Node {
-    fn differences(&self, now: &Self) -> Vec<String> {
-        let mut all = Vec::new();
-        if self.content != now.content {
-            all.push(format!("{:?} -> {:?}", self.content, now.content));
+    fn differences(&self, other: &Self) -> Vec<String> {
+        let mut changes = Vec::new();
+        if self.content != other.content {
+            changes.push(format!("{:?} -> {:?}", self.content, other.content));
         }
-        if self.mode != now.mode {
-            all.push(format!("mode {:04o} -> {:04o}", self.mode, now.mode));
+        if self.mode != other.mode {
+            changes.push(format!("mode {:04o} -> {:04o}", self.mode, other.mode));
         }
-        for (what, before, after) in [
-            ("inode", i128::from(self.inode), i128::from(now.inode)),
-            ("modified", self.modified_ns, now.modified_ns),
-            ("changed", self.changed_ns, now.changed_ns),
+        for (field, before, after) in [
+            ("inode", i128::from(self.inode), i128::from(other.inode)),
+            ("modified", self.modified_ns, other.modified_ns),
+            ("changed", self.changed_ns, other.changed_ns),
         ] {
             if before != after {
-                all.push(format!("{what} {before} -> {after}"));
+                changes.push(format!("{field} {before} -> {after}"));
             }
         }
-        all
+        changes
     }
 }
 
@@ -144,12 +142,11 @@ impl fmt::Display for Node {
     }
 }
 
-fn line(lines: &mut String, text: fmt::Arguments<'_>) {
-    writeln!(lines, "{text}").expect("a string takes every text");
+fn push_line(lines: &mut String, text: fmt::Arguments<'_>) {
+    writeln!(lines, "{text}").expect("writing to a string cannot fail");
 }
 
-/// A reader for the trees of tests. Its limits keep it from reading a whole
-/// disk by mistake.
+/// Collects the nodes of a tree, with limits that prevent reading a whole disk by mistake.
 #[derive(Default)]
 struct Reader {
     nodes: BTreeMap<String, Node>,

@@ -1,10 +1,11 @@
-//! The tables in `tests/data/used-disks`: changes to disks of real nodes, and what the nodes did.
+//! The tables in `tests/data/used-disks`: changes to disks of real nodes, and the observed
+//! outcomes.
 
 use std::path::Path;
 
 use crate::golden;
 
-/// A row of a table.
+/// A table row: a recorded disk, a change to it, and the outcome of starting Kafka on it.
 #[derive(Debug, Clone)]
 pub struct UsedState {
     /// The name of the row.
@@ -17,7 +18,7 @@ pub struct UsedState {
     pub command: String,
     /// The arguments with which `doctor` must detect the change.
     pub arguments: Vec<String>,
-    /// What the node did: `starts`, `degraded` or `fails`.
+    /// The observed outcome: `starts`, `degraded` or `fails`.
     pub node: String,
 }
 

@@ -1,5 +1,5 @@
 //! Generates accident steps that copy the wrong data into a log directory. It comes from two
-//! folders of the archive: `monday/` is an older backup, and `staging/` is another cluster.
+//! directories of the archive: `monday/` is an older backup, and `staging/` is another cluster.
 
 use std::path::Path;
 
@@ -37,20 +37,20 @@ impl BackupCopy {
         let disk = random.pick(&DIRECTORIES);
         let target = format!("{disk}/{partition}");
         let exists = root.join(&target).exists();
-        let folder = format!("{disk}/backup{}", random.below(1000));
+        let backup = format!("{disk}/backup{}", random.below(1000));
         let for_each_segment = format!("for f in {source}/*.log; do");
         let command = match random.below(12) {
             0 => format!("cp -a {source} {target}.bak"),
-            1 => format!("mkdir -p {folder}; cp -a {source} {folder}"),
-            2 => format!("mkdir -p {folder}/{partition}; cp {source}/*.log {folder}/{partition}"),
-            3 => format!("cp -a {source_disk} {folder}"),
+            1 => format!("mkdir -p {backup}; cp -a {source} {backup}"),
+            2 => format!("mkdir -p {backup}/{partition}; cp {source}/*.log {backup}/{partition}"),
+            3 => format!("cp -a {source_disk} {backup}"),
             4 => format!(
                 "mkdir -p {disk}/lost+found; n=100; {for_each_segment} n=$((n+1)); cp $f {disk}/lost+found/#$n; done"
             ),
             5 => format!(
-                "mkdir -p {folder}; cp -a monday/d1/__cluster_metadata-0 {folder}; \
+                "mkdir -p {backup}; cp -a monday/d1/__cluster_metadata-0 {backup}; \
                  sed 's/^node.id=.*/node.id=2/; s/^directory.id=..../directory.id=Node/' \
-                 monday/d1/meta.properties > {folder}/meta.properties"
+                 monday/d1/meta.properties > {backup}/meta.properties"
             ),
             6 | 7 if !exists => format!("cp -a {source} {disk}"),
             8 if !exists => format!("cp -a {source} {disk}; rm -f {target}/*2[05].*"),
@@ -59,9 +59,9 @@ impl BackupCopy {
             8 => format!("mkdir -p {target}/.snapshot; cp -a {source} {target}/.snapshot/daily.0"),
             9 if exists => format!("rm -r {target}; cp -a {source} {disk}"),
             10 if exists => {
-                format!("mkdir -p {folder}; mv {target} {folder}; cp -a {source} {disk}")
+                format!("mkdir -p {backup}; mv {target} {backup}; cp -a {source} {disk}")
             }
-            11 if exists => format!("rm -r {target}; mkdir -p {folder}; cp -a {source} {folder}"),
+            11 if exists => format!("rm -r {target}; mkdir -p {backup}; cp -a {source} {backup}"),
             _ => return None,
         };
         root.join(source)

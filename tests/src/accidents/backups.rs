@@ -52,7 +52,7 @@ impl BackupCase {
     pub fn selected(table: &str) -> Vec<Self> {
         let text = golden::text(&format!("backups/{table}.tsv"));
         let cases = text.lines().skip(1).map(Self::parse);
-        let cases: Vec<Self> = cases.filter(|case| case.row.is_chosen()).collect();
+        let cases: Vec<Self> = cases.filter(|case| case.row.is_selected()).collect();
         assert!(!cases.is_empty(), "ACCIDENTS names no row of this test");
         cases
     }
@@ -81,7 +81,7 @@ impl BackupCase {
                 "gone" => ExpectedRecovery::Gone,
                 "partial" => ExpectedRecovery::Partial,
                 "untouched" => ExpectedRecovery::Untouched,
-                other => panic!("{other} is no expected result"),
+                other => panic!("{other} is not an expected result"),
             },
         }
     }
@@ -96,14 +96,14 @@ impl BackupCase {
     }
 
     /// Checks the diagnosis before any remedy, and returns a message for each mismatch.
-    pub fn check_diagnosis(&self, answer: &DoctorOutput) -> Vec<String> {
+    pub fn check_diagnosis(&self, diagnosis: &DoctorOutput) -> Vec<String> {
         let mut mismatches = Vec::new();
         if let Some(verdicts) = &self.verdicts
-            && !verdicts.contains(answer.verdict())
+            && !verdicts.contains(diagnosis.verdict())
         {
-            mismatches.push(format!("expected {verdicts}, but doctor says {answer}"));
+            mismatches.push(format!("expected {verdicts}, but doctor says {diagnosis}"));
         }
-        let text = answer.0["findings"].to_string().to_lowercase();
+        let text = diagnosis.0["findings"].to_string().to_lowercase();
         for phrase in self.words.iter().flat_map(|words| words.split(';')) {
             match phrase.strip_prefix('!') {
                 Some(banned) if text.contains(banned) => {
@@ -115,42 +115,41 @@ impl BackupCase {
                 _ => {}
             }
         }
-        if self.expected == ExpectedRecovery::Untouched && answer.has_any_command() {
-            mismatches.push(format!("there is a command: {answer}"));
+        if self.expected == ExpectedRecovery::Untouched && diagnosis.has_any_command() {
+            mismatches.push(format!("there is a command: {diagnosis}"));
         }
         mismatches
     }
 
     /// Runs the remedies. Accepts old records only if the row expects a full recovery.
     pub fn run_remedies(&self, operator: &Operator) -> RemedyOutcome {
-        let mut judgement = RemedyOutcome::run_plain_remedies(self.row.accident.ledger(), operator);
+        let mut outcome = RemedyOutcome::run_plain_remedies(self.row.accident.ledger(), operator);
         if matches!(
             self.expected,
             ExpectedRecovery::Plain | ExpectedRecovery::Flag | ExpectedRecovery::Consent
         ) {
-            judgement.accept_old_records(operator);
+            outcome.accept_old_records(operator);
         }
-        judgement.move_backups_out(operator);
-        judgement
+        outcome.move_backups_out(operator);
+        outcome
     }
 
     /// Checks the result of the remedies, and returns a message for each mismatch.
-    pub fn check_recovery(&self, judgement: &RemedyOutcome) -> Vec<String> {
-        let mut mismatches: Vec<String> =
-            judgement.faults.iter().map(ToString::to_string).collect();
-        if self.expected != ExpectedRecovery::Partial && !judgement.is_recovered() {
-            mismatches.push(format!("not cured: {}", judgement.followed.last));
+    pub fn check_recovery(&self, outcome: &RemedyOutcome) -> Vec<String> {
+        let mut mismatches: Vec<String> = outcome.faults.iter().map(ToString::to_string).collect();
+        if self.expected != ExpectedRecovery::Partial && !outcome.is_recovered() {
+            mismatches.push(format!("not cured: {}", outcome.followed.last));
         }
-        if self.expected == ExpectedRecovery::Plain && judgement.used_flag {
+        if self.expected == ExpectedRecovery::Plain && outcome.used_flag {
             mismatches.push("needs --accept-old-records despite the evidence on the disk".into());
         }
-        if self.expected == ExpectedRecovery::Consent && !judgement.used_flag {
+        if self.expected == ExpectedRecovery::Consent && !outcome.used_flag {
             mismatches.push("a copy that is not proven current returns without consent".into());
         }
         if matches!(
             self.expected,
             ExpectedRecovery::Gone | ExpectedRecovery::Consent
-        ) && judgement.after.exposes_old_records()
+        ) && outcome.after.exposes_old_records()
         {
             mismatches.push("old records are in service".into());
         }

@@ -6,12 +6,12 @@
 use std::collections::BTreeMap;
 use std::path::Path;
 
-use super::files::{Folder, base_offset};
+use super::files::{DirectoryTree, base_offset};
 use super::loaded_partition::LoadedPartition;
 use super::{METADATA, Survey};
 
 /// Lists the deleted or foreign batches that the remedies made readable.
-pub(super) fn resurrected(before: &Survey, after: &Survey) -> Vec<String> {
+pub(super) fn resurrected_batches(before: &Survey, after: &Survey) -> Vec<String> {
     resurrected_below(before, after, |_| u64::MAX)
 }
 
@@ -22,7 +22,7 @@ pub(super) fn below_first_epoch(before: &Survey, after: &Survey) -> Vec<String> 
 
 /// Reports a missing metadata log that the remedies replaced with an outdated copy.
 pub(super) fn outdated_metadata(before: &Survey, after: &Survey) -> Vec<String> {
-    let has_log = |survey: &Survey| survey.directories[0].folders.contains_key(METADATA);
+    let has_log = |survey: &Survey| survey.directories[0].subdirs.contains_key(METADATA);
     let last = after.ledger.logs[METADATA].batches.last();
     let missing = last.filter(|last| {
         !has_log(before) && has_log(after) && !after.files_by_batch.contains_key(last)
@@ -38,12 +38,12 @@ fn resurrected_below(
     after: &Survey,
     limit: fn(&LoadedPartition) -> u64,
 ) -> Vec<String> {
-    let lines = after.partitions.iter().filter_map(|(name, now)| {
+    let lines = after.partitions.iter().filter_map(|(name, current)| {
         let earlier = before.partitions.get(name);
-        let batches: Vec<_> = now
+        let batches: Vec<_> = current
             .unexpected
             .iter()
-            .filter(|batch| batch.last < limit(now))
+            .filter(|batch| batch.last < limit(current))
             .filter(|batch| earlier.is_none_or(|earlier| !earlier.unexpected.contains(batch)))
             .collect();
         Some(format!(
@@ -61,9 +61,9 @@ pub(super) fn lowered_offsets(before: &Survey, after: &Survey) -> Vec<String> {
     let mut lines = Vec::new();
     for (name, earlier) in &before.partitions {
         let log = &before.ledger.logs[name];
-        let now = after.partitions.get(name);
-        let start = now.map_or(0, |now| now.start);
-        let end = now.map_or(0, |now| now.end);
+        let current = after.partitions.get(name);
+        let start = current.map_or(0, |current| current.start);
+        let end = current.map_or(0, |current| current.end);
         if start < earlier.start.min(log.start) {
             lines.push(format!("{name} starts at {start}, not {}", earlier.start));
         }
@@ -75,18 +75,21 @@ pub(super) fn lowered_offsets(before: &Survey, after: &Survey) -> Vec<String> {
 }
 
 /// Returns the files of other nodes' log directories that were moved or changed.
-pub(super) fn taken_from_other_nodes(before: &Survey, after: &Survey) -> Vec<String> {
-    let mut unvisited: Vec<&Folder> = before
+pub(super) fn changed_files_of_other_nodes(before: &Survey, after: &Survey) -> Vec<String> {
+    let mut unvisited: Vec<&DirectoryTree> = before
         .directories
         .iter()
-        .flat_map(|directory| directory.folders.values())
+        .flat_map(|directory| directory.subdirs.values())
         .collect();
     let mut foreign = Vec::new();
-    while let Some(folder) = unvisited.pop() {
-        if folder.node().is_some_and(|node| node != before.ledger.node) {
-            foreign.push(Path::new(&folder.path));
+    while let Some(directory) = unvisited.pop() {
+        if directory
+            .node()
+            .is_some_and(|node| node != before.ledger.node)
+        {
+            foreign.push(Path::new(&directory.path));
         } else {
-            unvisited.extend(folder.folders.values());
+            unvisited.extend(directory.subdirs.values());
         }
     }
     changed_files(before, after, &foreign)
@@ -114,11 +117,11 @@ pub(super) fn changed_sources(before: &Survey, after: &Survey, sources: &[&Path]
 }
 
 fn changed_files(before: &Survey, after: &Survey, roots: &[&Path]) -> Vec<String> {
-    let now: BTreeMap<_, _> = after.files().collect();
+    let current: BTreeMap<_, _> = after.files().collect();
     before
         .files()
         .filter(|(path, _)| roots.iter().any(|root| Path::new(path).starts_with(root)))
-        .filter(|(path, content)| now.get(path) != Some(content))
+        .filter(|(path, content)| current.get(path) != Some(content))
         .map(|(path, _)| path)
         .collect()
 }

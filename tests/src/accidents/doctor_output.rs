@@ -59,8 +59,8 @@ impl DoctorOutput {
         })
     }
 
-    /// Returns the folders that prevent a start, and that `doctor` advises moving out of the log
-    /// directory.
+    /// Returns the directories that prevent a start, and that `doctor` advises moving out of the
+    /// log directory.
     pub(super) fn backups_to_move_out(&self) -> Vec<&Path> {
         let is_backup = |finding: &&Value| {
             let remedy = finding["remedy"].to_string().to_lowercase();

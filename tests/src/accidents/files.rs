@@ -24,16 +24,16 @@ pub(super) struct Content {
 
 /// A directory tree in memory.
 #[derive(Debug, Default)]
-pub(super) struct Folder {
+pub(super) struct DirectoryTree {
     pub(super) path: String,
     pub(super) files: BTreeMap<String, Content>,
-    pub(super) folders: BTreeMap<String, Folder>,
+    pub(super) subdirs: BTreeMap<String, DirectoryTree>,
 }
 
-impl Folder {
+impl DirectoryTree {
     /// Reads `path` below `root`. A missing directory is empty.
     pub(super) fn read(root: &Path, path: &str) -> Self {
-        let mut folder = Self {
+        let mut directory = Self {
             path: path.to_owned(),
             ..Self::default()
         };
@@ -42,18 +42,18 @@ impl Folder {
             let name = entry.file_name().to_string_lossy().into_owned();
             match fs::metadata(entry.path()) {
                 Ok(metadata) if metadata.is_file() => {
-                    folder
+                    directory
                         .files
                         .insert(name, read_content(&entry.path(), metadata.len()));
                 }
                 Ok(metadata) if metadata.is_dir() && path.matches('/').count() < MAX_DEPTH => {
-                    let inner = Self::read(root, &folder.join(&name));
-                    folder.folders.insert(name, inner);
+                    let child = Self::read(root, &directory.join(&name));
+                    directory.subdirs.insert(name, child);
                 }
                 _ => {}
             }
         }
-        folder
+        directory
     }
 
     pub(super) fn join(&self, name: &str) -> String {
@@ -62,11 +62,12 @@ impl Folder {
 
     /// Returns the files at any depth, with their paths.
     pub(super) fn all_files(&self) -> Vec<(String, &Content)> {
-        let own = self
+        let files = self
             .files
             .iter()
             .map(|(name, file)| (self.join(name), file));
-        own.chain(self.folders.values().flat_map(Self::all_files))
+        files
+            .chain(self.subdirs.values().flat_map(Self::all_files))
             .collect()
     }
 
@@ -146,7 +147,7 @@ fn read_content(path: &Path, length: u64) -> Content {
     while (bytes.len() as u64) < length && !bytes.ends_with(&ZEROS) {
         bytes.reserve(ZEROS.len());
         let read = (&file).take(ZEROS.len() as u64).read_to_end(&mut bytes);
-        assert_ne!(read.expect("a file is read"), 0, "the file is at rest");
+        assert_ne!(read.expect("a file is read"), 0, "the file shrank");
     }
     Content { length, bytes }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::OnceLock;
 
 use super::batches::{self, Batch};
-use super::files::Folder;
+use super::files::DirectoryTree;
 use super::{DIRECTORIES, METADATA};
 use crate::golden;
 
@@ -64,17 +64,17 @@ impl Ledger {
     fn read(archive: &'static str) -> Self {
         let root = tempfile::tempdir().expect("a directory is made");
         golden::unpack(archive, root.path());
-        let directories = DIRECTORIES.map(|name| Folder::read(root.path(), name));
-        let metadata = read_batches(&directories[0].folders[METADATA]);
+        let directories = DIRECTORIES.map(|name| DirectoryTree::read(root.path(), name));
+        let metadata = read_batches(&directories[0].subdirs[METADATA]);
         let mut logs = BTreeMap::new();
         let mut log_by_batch = BTreeMap::new();
         for directory in &directories {
-            let folders = directory.folders.iter();
-            for (name, folder) in folders.filter(|(name, _)| !name.ends_with("-delete")) {
+            let subdirs = directory.subdirs.iter();
+            for (name, partition) in subdirs.filter(|(name, _)| !name.ends_with("-delete")) {
                 let start = directory
                     .offset("log-start", name)
-                    .max(folder.segments()[0].0);
-                let all = read_batches(folder).into_iter().map(|(batch, _)| batch);
+                    .max(partition.segments()[0].0);
+                let all = read_batches(partition).into_iter().map(|(batch, _)| batch);
                 let batches: Vec<Batch> = all.filter(|batch| batch.last >= start).collect();
                 for batch in &batches {
                     assert_eq!(
@@ -83,7 +83,7 @@ impl Ledger {
                         "{name} {batch:?}"
                     );
                 }
-                let topic_id = folder.topic_id().filter(|_| name != METADATA);
+                let topic_id = partition.topic_id().filter(|_| name != METADATA);
                 let created_at_offset = topic_id
                     .as_ref()
                     .map_or(0, |id| topic_creation_offset(&metadata, id));
@@ -107,7 +107,7 @@ impl Ledger {
     }
 }
 
-fn read_batches(log: &Folder) -> Vec<(Batch, &[u8])> {
+fn read_batches(log: &DirectoryTree) -> Vec<(Batch, &[u8])> {
     log.segments()
         .into_iter()
         .flat_map(|(_, bytes)| batches::read_until_damage(bytes).0)

@@ -6,7 +6,7 @@
 
 use std::path::Path;
 
-use super::files::Folder;
+use super::files::DirectoryTree;
 use super::{Accident, METADATA, batches};
 use crate::golden;
 use crate::random::Random;
@@ -57,7 +57,7 @@ impl Accident {
 /// Returns a command that truncates the copied metadata log before a change of retention.
 fn undo_setting(random: &mut Random, root: &Path) -> String {
     const KEY: &[u8] = b"retention.";
-    let log = Folder::read(root, &format!("killed/d1/{METADATA}"));
+    let log = DirectoryTree::read(root, &format!("killed/d1/{METADATA}"));
     let mut position = 0;
     let mut changes = Vec::new();
     for (_, bytes) in batches::read_until_damage(log.segments()[0].1).0 {

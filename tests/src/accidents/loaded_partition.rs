@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::batches::{self, Batch};
-use super::files::Folder;
+use super::files::DirectoryTree;
 use super::{Ledger, METADATA};
 
 /// A partition as a node would load it.
@@ -20,23 +20,24 @@ pub(super) struct LoadedPartition {
 
 impl LoadedPartition {
     /// Returns the partitions that have a directory with the right topic id, by name.
-    pub(super) fn all(ledger: &Ledger, directories: &[Folder]) -> BTreeMap<String, Self> {
-        let mut all = BTreeMap::new();
+    pub(super) fn all(ledger: &Ledger, directories: &[DirectoryTree]) -> BTreeMap<String, Self> {
+        let mut partitions = BTreeMap::new();
         for (name, log) in ledger.logs.iter().filter(|(name, _)| *name != METADATA) {
             let copies = directories.iter().filter_map(|directory| {
-                let folder = directory.folders.get(name)?;
+                let log_files = directory.subdirs.get(name)?;
                 let checkpoint = directory.offset("log-start", name);
-                (folder.topic_id() == log.topic_id).then(|| Self::load(ledger, folder, checkpoint))
+                (log_files.topic_id() == log.topic_id)
+                    .then(|| Self::load(ledger, log_files, checkpoint))
             });
-            if let Some(partition) = copies.reduce(Self::best_of_both) {
-                all.insert(name.clone(), partition);
+            if let Some(partition) = copies.reduce(Self::merge) {
+                partitions.insert(name.clone(), partition);
             }
         }
-        all
+        partitions
     }
 
-    fn load(ledger: &Ledger, folder: &Folder, checkpoint: u64) -> Self {
-        let segments = folder.segments();
+    fn load(ledger: &Ledger, log_files: &DirectoryTree, checkpoint: u64) -> Self {
+        let segments = log_files.segments();
         let start = checkpoint.max(segments.first().map_or(0, |segment| segment.0));
         let mut end = start;
         let mut unexpected = BTreeSet::new();
@@ -53,13 +54,13 @@ impl LoadedPartition {
             start,
             end,
             unexpected,
-            first_epoch_offset: folder.first_epoch_offset().unwrap_or(0),
+            first_epoch_offset: log_files.first_epoch_offset().unwrap_or(0),
         }
     }
 
     /// Merges two copies of a partition. A node loads neither, so a remedy has to pick one, and is
     /// measured against the better values.
-    fn best_of_both(mut self, other: Self) -> Self {
+    fn merge(mut self, other: Self) -> Self {
         self.start = self.start.max(other.start);
         self.end = self.end.max(other.end);
         self.unexpected = other

@@ -3,8 +3,8 @@
 //!
 //! - An [`Accident`] changes the recorded disk of a real node. It is a table [`Row`], or random.
 //! - The [`Ledger`] lists the batches that the original disk serves.
-//! - A [`Survey`] finds them on the changed disk, and its [`StartupPrediction`] predicts which of them a node
-//!   would serve.
+//! - A [`Survey`] finds them on the changed disk, and its [`StartupPrediction`] predicts which of
+//!   them a node would serve.
 //! - An [`Operator`] runs `doctor` and the commands that it prints.
 //! - A [`RemedyOutcome`] compares the disk before and after those commands.
 

@@ -67,8 +67,8 @@ impl Operator {
         };
         let arguments = [self.flags.join(" "), node].join(" ");
         let output = self.run(&format!("krabka-format doctor --json {arguments}"));
-        let crash = |_| serde_json::json!({"error": {"code": format!("{output:?}")}});
-        DoctorOutput(serde_json::from_slice(&output.stdout).unwrap_or_else(crash))
+        let crash_as_json = |_| serde_json::json!({"error": {"code": format!("{output:?}")}});
+        DoctorOutput(serde_json::from_slice(&output.stdout).unwrap_or_else(crash_as_json))
     }
 
     /// Alternates between `doctor` and its commands, until it prints none or its output stops
@@ -100,10 +100,10 @@ impl Operator {
 
     /// Runs the printed commands, and returns the failures. Two refusals are expected: exit code 2
     /// for a missing confirmation, and 3 after an earlier command has changed the disk.
-    fn run_commands(&self, answer: &DoctorOutput) -> Vec<String> {
+    fn run_commands(&self, diagnosis: &DoctorOutput) -> Vec<String> {
         let mut failures = Vec::new();
         let mut may_be_stale = false;
-        for command in answer.commands() {
+        for command in diagnosis.commands() {
             if command.contains("--accept-") {
                 failures.push(format!("{command:?} gives consent in a plain remedy"));
                 continue;
@@ -122,17 +122,17 @@ impl Operator {
         failures
     }
 
-    /// Moves a folder to a new place beside the log directories.
-    pub(super) fn move_out(&self, folder: &Path) -> std::io::Result<()> {
+    /// Moves a directory to a new place beside the log directories.
+    pub(super) fn move_out(&self, directory: &Path) -> std::io::Result<()> {
         let outside = tempfile::tempdir_in(&self.root)?.keep();
-        fs::rename(self.root.join(folder), outside.join("backup"))
+        fs::rename(self.root.join(directory), outside.join("backup"))
     }
 
     pub(super) fn run(&self, command: &str) -> Output {
         let is_usable = self.program.ends_with("krabka-format") && self.program.exists();
         assert!(
             is_usable,
-            "{} is no file named krabka-format",
+            "{} is not a file named krabka-format",
             self.program.display()
         );
         let inherited_path = env::var_os("PATH").unwrap_or_default();

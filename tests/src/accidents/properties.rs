@@ -9,8 +9,8 @@ use std::path::Path;
 
 use super::{Batch, DoctorOutput, Ledger, Operator, RemedyRounds, Survey, consent};
 
-/// The folder into which `repair` moves files, under its current and its former name.
-const ASIDE_FOLDERS: [&str; 2] = [
+/// The directory into which `repair` moves files, under its current and its former name.
+const ASIDE_DIRECTORIES: [&str; 2] = [
     "/__cluster_metadata-999/",
     "/__cluster_metadata-0.aside-stray/",
 ];
@@ -113,8 +113,8 @@ impl RemedyOutcome {
             if self.after.has_all_in_place() {
                 self.move_backups_out(operator);
             }
-            let answer = self.followed.last.clone();
-            let Some(offer) = answer
+            let diagnosis = self.followed.last.clone();
+            let Some(offer) = diagnosis
                 .old_records_offer()
                 .filter(|_| !self.after.serves_all())
             else {
@@ -124,10 +124,8 @@ impl RemedyOutcome {
             self.used_flag = true;
             self.followed.rounds += 1;
             if !output.status.success() {
-                self.faults.push(Violation {
-                    property: Property::CommandsWork,
-                    detail: format!("{:?}: {output:?}", offer.command),
-                });
+                let detail = format!("{:?}: {output:?}", offer.command);
+                self.report(Property::CommandsWork, detail);
             }
             let next = Self::run_plain_remedies(self.after.ledger, operator);
             let mut faults = Violation::find_all(&self.after, &next.before, &next.followed.first);
@@ -140,13 +138,10 @@ impl RemedyOutcome {
             self.faults.extend(faults);
             let changed = consent::changed_sources(&self.after, &next.before, &offer.sources);
             if !changed.is_empty() {
-                self.faults.push(Violation {
-                    property: Property::SourceKept,
-                    detail: abridged(&changed),
-                });
+                self.report(Property::SourceKept, abbreviate(&changed));
             }
             self.append(next);
-            if self.followed.last == answer {
+            if self.followed.last == diagnosis {
                 return;
             }
         }
@@ -154,20 +149,20 @@ impl RemedyOutcome {
 
     /// Moves backups out of the log directories as `doctor` advises, and reruns the plain remedies.
     pub(super) fn move_backups_out(&mut self, operator: &Operator) {
-        let folders: BTreeSet<&Path> = self
+        let backups: BTreeSet<&Path> = self
             .followed
             .last
             .backups_to_move_out()
             .into_iter()
             .collect();
-        if folders.is_empty() {
+        if backups.is_empty() {
             return;
         }
-        for folder in folders {
-            if let Err(error) = operator.move_out(folder) {
+        for backup in backups {
+            if let Err(error) = operator.move_out(backup) {
                 self.faults.push(Violation {
                     property: Property::CommandsWork,
-                    detail: format!("cannot move {} out: {error}", folder.display()),
+                    detail: format!("cannot move {} out: {error}", backup.display()),
                 });
             }
         }
@@ -182,6 +177,10 @@ impl RemedyOutcome {
             }),
         );
         self.append(next);
+    }
+
+    pub(super) fn report(&mut self, property: Property, detail: String) {
+        self.faults.push(Violation { property, detail });
     }
 
     /// Merges in the outcome of later remedies on the same disk.
@@ -200,14 +199,14 @@ impl RemedyOutcome {
 }
 
 impl Violation {
-    /// Compares a disk before and after the remedies. `answer` is about the later state.
-    pub fn find_all(before: &Survey, after: &Survey, answer: &DoctorOutput) -> Vec<Self> {
+    /// Compares a disk before and after the remedies. `diagnosis` describes the later state.
+    pub fn find_all(before: &Survey, after: &Survey, diagnosis: &DoctorOutput) -> Vec<Self> {
         let earlier = &before.service;
         let now = &after.service;
         let lost = before
             .files_by_batch
             .keys()
-            .filter(|batch| !is_accounted_for(batch, after, answer));
+            .filter(|batch| !is_accounted_for(batch, after, diagnosis));
         let aside = after.files_by_batch.keys().filter(|batch| {
             is_aside(batch, after) && !is_aside(batch, before) && !now.placed.contains(batch)
         });
@@ -223,7 +222,10 @@ impl Violation {
                 describe_batches(now.foreign.difference(&earlier.foreign), after),
             ),
             (Property::BytesKept, vanished_files(before, after)),
-            (Property::StaysGone, consent::resurrected(before, after)),
+            (
+                Property::StaysGone,
+                consent::resurrected_batches(before, after),
+            ),
             (
                 Property::FirstEpochKept,
                 consent::below_first_epoch(before, after),
@@ -238,14 +240,14 @@ impl Violation {
             ),
             (
                 Property::OtherNodesKept,
-                consent::taken_from_other_nodes(before, after),
+                consent::changed_files_of_other_nodes(before, after),
             ),
         ];
         let violated = details.into_iter().filter(|(_, items)| !items.is_empty());
         violated
             .map(|(property, items)| Self {
                 property,
-                detail: abridged(&items),
+                detail: abbreviate(&items),
             })
             .collect()
     }
@@ -261,14 +263,14 @@ fn is_aside(batch: &Batch, survey: &Survey) -> bool {
     files_with(batch, survey)
         .iter()
         .filter(|path| !path.contains("/copied/"))
-        .any(|path| ASIDE_FOLDERS.iter().any(|name| path.contains(name)))
+        .any(|path| ASIDE_DIRECTORIES.iter().any(|name| path.contains(name)))
 }
 
 /// Returns whether the batch satisfies [`Property::ServedOrNamed`].
-fn is_accounted_for(batch: &Batch, survey: &Survey, answer: &DoctorOutput) -> bool {
+fn is_accounted_for(batch: &Batch, survey: &Survey, diagnosis: &DoctorOutput) -> bool {
     let service = &survey.service;
     let is_placed = service.placed.contains(batch);
-    if service.served.contains(batch) || is_placed && answer.verdict() == "fails" {
+    if service.served.contains(batch) || is_placed && diagnosis.verdict() == "fails" {
         return true;
     }
     // For a batch that is in its own partition, a finding need only name what blocks it.
@@ -276,20 +278,21 @@ fn is_accounted_for(batch: &Batch, survey: &Survey, answer: &DoctorOutput) -> bo
         .obstacles
         .get(&survey.ledger.log_by_batch[batch])
         .filter(|_| is_placed);
-    answer
+    diagnosis
         .paths()
-        .filter(|named| survey.encloses(named))
-        .any(|named| {
+        .filter(|reported_path| survey.encloses(reported_path))
+        .any(|reported_path| {
             let leads_to = |file: &Path| {
                 // Compaction leaves such copies beside a segment, and the next start removes them.
                 let is_leftover = file.extension().is_some_and(|end| end == "deleted");
-                file.starts_with(named) || is_leftover && file.parent() == named.parent()
+                file.starts_with(reported_path)
+                    || is_leftover && file.parent() == reported_path.parent()
             };
             files_with(batch, survey)
                 .iter()
                 .map(Path::new)
                 .any(leads_to)
-                || obstacle.is_some_and(|obstacle| named.starts_with(obstacle))
+                || obstacle.is_some_and(|obstacle| reported_path.starts_with(obstacle))
         })
 }
 
@@ -316,7 +319,7 @@ fn vanished_files(before: &Survey, after: &Survey) -> Vec<String> {
         .collect()
 }
 
-fn abridged(items: &[String]) -> String {
+fn abbreviate(items: &[String]) -> String {
     match items {
         [first, second, _, _, ..] => format!("{first}, {second}, and {} more", items.len() - 2),
         _ => items.join(", "),

@@ -8,7 +8,7 @@ use std::fs;
 use std::path::Path;
 
 use super::backup_copies::BackupCopy;
-use super::files::{Folder, base_offset};
+use super::files::{DirectoryTree, base_offset};
 use super::{Accident, DIRECTORIES, METADATA, batches};
 use crate::golden;
 use crate::random::Random;
@@ -32,21 +32,21 @@ impl Accident {
         let archive = random.pick(&ARCHIVES);
         golden::unpack(archive, into);
         golden::shell(SHRINK_INDEXES, into);
-        let mut lines = vec![SHRINK_INDEXES.to_owned()];
+        let mut commands = vec![SHRINK_INDEXES.to_owned()];
         let mut topic = String::new();
         for _ in 0..=random.below(3) {
             let Some(target) = TargetSegment::choose(&mut random, into, &topic) else {
                 break;
             };
-            let line = target.random_step(&mut random);
-            golden::shell(&line, into);
-            lines.push(line);
+            let command = target.random_step(&mut random);
+            golden::shell(&command, into);
+            commands.push(command);
             topic = target.name.split('-').next().unwrap_or_default().to_owned();
         }
         Self {
             name: format!("seed-{seed}"),
             archive: archive.into(),
-            command: lines.join("\n"),
+            command: commands.join("\n"),
         }
     }
 
@@ -56,27 +56,27 @@ impl Accident {
         let mut random = Random::new(seed);
         let archive = random.pick(&ARCHIVES_WITH_BACKUPS);
         golden::unpack(archive, into);
-        let mut lines = Vec::new();
+        let mut commands = Vec::new();
         let mut partition = "";
         let copy_count = 1 + random.below(2);
-        while lines.len() < copy_count {
+        while commands.len() < copy_count {
             if let Some(copy) = BackupCopy::choose(&mut random, into) {
                 golden::shell(&copy.command, into);
-                lines.push(copy.command);
+                commands.push(copy.command);
                 partition = copy.partition;
             }
         }
         if random.below(2) == 0
             && let Some(target) = TargetSegment::choose(&mut random, into, partition)
         {
-            let line = target.random_step(&mut random);
-            golden::shell(&line, into);
-            lines.push(line);
+            let command = target.random_step(&mut random);
+            golden::shell(&command, into);
+            commands.push(command);
         }
         Self {
             name: format!("seed-{seed}"),
             archive: archive.into(),
-            command: lines.join("\n"),
+            command: commands.join("\n"),
         }
     }
 }
@@ -86,8 +86,8 @@ struct TargetSegment<'a> {
     root: &'a Path,
     disk: &'static str,
     other_disk: &'static str,
-    folder: String,
-    /// The last part of `folder`.
+    dir: String,
+    /// The last part of `dir`.
     name: String,
     /// The name of the segment, without `.log`.
     stem: String,
@@ -100,9 +100,9 @@ impl<'a> TargetSegment<'a> {
         let mut candidates = Vec::new();
         let [first, second] = DIRECTORIES;
         for (disk, other_disk) in [(first, second), (second, first)] {
-            for (path, content) in Folder::read(root, disk).all_files() {
-                let (folder, file) = path.rsplit_once('/')?;
-                let (Some(base), Some((_, name))) = (base_offset(file), folder.rsplit_once('/'))
+            for (path, content) in DirectoryTree::read(root, disk).all_files() {
+                let (dir, file) = path.rsplit_once('/')?;
+                let (Some(base), Some((_, name))) = (base_offset(file), dir.rsplit_once('/'))
                 else {
                     continue;
                 };
@@ -113,7 +113,7 @@ impl<'a> TargetSegment<'a> {
                         root,
                         disk,
                         other_disk,
-                        folder: folder.into(),
+                        dir: dir.into(),
                         name: name.into(),
                         stem: format!("{base:020}"),
                         size,
@@ -122,7 +122,7 @@ impl<'a> TargetSegment<'a> {
             }
         }
         // Several steps on one topic make the hard cases, and a uniform choice rarely gives those.
-        let is_related = |target: &Self| target.folder.contains(last_topic);
+        let is_related = |target: &Self| target.dir.contains(last_topic);
         if random.below(2) == 0 && candidates.iter().any(is_related) {
             candidates.retain(is_related);
         }
@@ -132,8 +132,8 @@ impl<'a> TargetSegment<'a> {
 
     fn random_step(&self, random: &mut Random) -> String {
         loop {
-            if let Some(line) = self.try_random_step(random) {
-                return line;
+            if let Some(command) = self.try_random_step(random) {
+                return command;
             }
         }
     }
@@ -141,8 +141,8 @@ impl<'a> TargetSegment<'a> {
     /// Returns a random command, or `None` if it does not apply to this disk.
     fn try_random_step(&self, random: &mut Random) -> Option<String> {
         match random.below(20) {
-            0..=4 => self.move_folder(random),
-            5..=8 => self.copy_folder(random),
+            0..=4 => self.move_directory(random),
+            5..=8 => self.copy_directory(random),
             9..=11 => Some(self.rotate(random)),
             12..=13 => self.move_segment(random),
             14..=15 => self.mark_stray(random),
@@ -156,19 +156,19 @@ impl<'a> TargetSegment<'a> {
         (!self.root.join(&path).exists()).then_some(path)
     }
 
-    /// Returns an unused path for the folder, and a command prefix that creates its parent.
+    /// Returns an unused path for the directory, and a command prefix that creates its parent.
     fn destination(&self, random: &mut Random) -> Option<(String, String)> {
         let Self {
             disk,
             other_disk,
-            folder,
+            dir,
             name,
             ..
         } = self;
         let path = self.unused_path(match random.below(8) {
             0 | 1 => format!("{other_disk}/{name}"),
             2 | 3 => format!(
-                "{folder}{}",
+                "{dir}{}",
                 random.pick(&[".old", ".bak", "_copy", "-20261227"])
             ),
             4 => format!("{disk}/{}{name}", random.pick(&["old-", "."])),
@@ -183,38 +183,36 @@ impl<'a> TargetSegment<'a> {
         let mkdir = self
             .unused_path(parent.into())
             .map(|parent| format!("mkdir -p {parent}; "));
-        (!Path::new(&path).starts_with(folder)).then(|| (path, mkdir.unwrap_or_default()))
+        (!Path::new(&path).starts_with(dir)).then(|| (path, mkdir.unwrap_or_default()))
     }
 
-    fn move_folder(&self, random: &mut Random) -> Option<String> {
-        let Self { folder, name, .. } = self;
+    fn move_directory(&self, random: &mut Random) -> Option<String> {
+        let Self { dir, name, .. } = self;
         if random.below(6) == 0 {
-            return Some(format!(
-                "mv {folder} x; mkdir {folder}; mv x {folder}/{name}"
-            ));
+            return Some(format!("mv {dir} x; mkdir {dir}; mv x {dir}/{name}"));
         }
         let (to, mkdir) = self.destination(random)?;
-        Some(format!("{mkdir}mv {folder} {to}"))
+        Some(format!("{mkdir}mv {dir} {to}"))
     }
 
-    fn copy_folder(&self, random: &mut Random) -> Option<String> {
+    fn copy_directory(&self, random: &mut Random) -> Option<String> {
         let Self {
-            folder, stem, size, ..
+            dir, stem, size, ..
         } = self;
         let (to, mkdir) = self.destination(random)?;
         let interruption = match random.below(7) {
             0 => format!("; rm {to}/{stem}.*"),
-            1 => format!("; rm {folder}/{stem}.*"),
+            1 => format!("; rm {dir}/{stem}.*"),
             2 => format!("; truncate -s {} {to}/{stem}.log", random.below(*size)),
             3 => format!("; rm -f {to}/partition.metadata {to}/leader-epoch-checkpoint"),
-            4 => format!("; rm {folder}/{stem}.* {to}/{}.*", self.other_stem(random)?),
+            4 => format!("; rm {dir}/{stem}.* {to}/{}.*", self.other_stem(random)?),
             _ => String::new(),
         };
-        Some(format!("{mkdir}cp -a {folder} {to}{interruption}"))
+        Some(format!("{mkdir}cp -a {dir} {to}{interruption}"))
     }
 
     fn other_stem(&self, random: &mut Random) -> Option<String> {
-        let entries = fs::read_dir(self.root.join(&self.folder)).ok()?.flatten();
+        let entries = fs::read_dir(self.root.join(&self.dir)).ok()?.flatten();
         let bases: BTreeSet<u64> = entries
             .filter_map(|entry| base_offset(entry.file_name().to_str()?))
             .collect();
@@ -224,7 +222,7 @@ impl<'a> TargetSegment<'a> {
 
     /// Treats segments as logrotate treats text logs.
     fn rotate(&self, random: &mut Random) -> String {
-        let Self { folder, stem, .. } = self;
+        let Self { dir, stem, .. } = self;
         let files = random.pick(&[stem.as_str(), "*"]);
         let action = random.pick(&[
             "mv $f $f.1",
@@ -235,57 +233,56 @@ impl<'a> TargetSegment<'a> {
             "gzip -f $f",
             "gzip < $f > $f.2.gz; : > $f",
         ]);
-        format!("for f in {folder}/{files}.log; do {action}; done")
+        format!("for f in {dir}/{files}.log; do {action}; done")
     }
 
     fn move_segment(&self, random: &mut Random) -> Option<String> {
         let Self {
             disk,
             other_disk,
-            folder,
+            dir,
             name,
             stem,
             ..
         } = self;
         let to = match random.below(6) {
-            0 => format!("{folder}/old"),
+            0 => format!("{dir}/old"),
             1 => format!("{other_disk}/{name}"),
             2 => (*disk).to_owned(),
             _ => {
                 let to =
                     self.unused_path(format!("{disk}/lost+found/#{}", 1000 + random.below(9000)))?;
                 return Some(format!(
-                    "mkdir -p {disk}/lost+found; mv {folder}/{stem}.log {to}"
+                    "mkdir -p {disk}/lost+found; mv {dir}/{stem}.log {to}"
                 ));
             }
         };
         self.unused_path(format!("{to}/{stem}.log"))?;
-        Some(format!("mkdir -p {to}; mv {folder}/{stem}.* {to}"))
+        Some(format!("mkdir -p {to}; mv {dir}/{stem}.* {to}"))
     }
 
     /// Imitates a start of Kafka on a partition without `partition.metadata`: the directory is
     /// renamed to `…-stray`, and an empty one replaces it.
     fn mark_stray(&self, random: &mut Random) -> Option<String> {
         let Self {
-            disk, folder, name, ..
+            disk, dir, name, ..
         } = self;
         let (topic, number) = name.rsplit_once('-')?;
         let exists = |path: String| self.unused_path(path).is_none();
-        let is_live = *folder == format!("{disk}/{name}") && number.len() == 1 && name != METADATA;
+        let is_live = *dir == format!("{disk}/{name}") && number.len() == 1 && name != METADATA;
         let is_applicable = is_live
-            && exists(format!("{folder}/partition.metadata"))
+            && exists(format!("{dir}/partition.metadata"))
             && exists(format!("{disk}/replication-offset-checkpoint"));
-        let stray = format!(
-            "{folder}.{:032x}-stray",
-            u128::from_be_bytes(random.bytes())
-        );
+        let stray = format!("{dir}.{:032x}-stray", u128::from_be_bytes(random.bytes()));
         // `cp` imitates a topic that the metadata log lacked: the stray directory keeps the file.
         let transfer = random.pick(&["mv", "cp"]);
-        is_applicable.then(|| format!(
-            "mv {folder} {stray}; mkdir {folder}; {transfer} {stray}/partition.metadata {folder}; \
-             for e in log index timeindex; do : > {folder}/00000000000000000000.$e; done; \
+        is_applicable.then(|| {
+            format!(
+                "mv {dir} {stray}; mkdir {dir}; {transfer} {stray}/partition.metadata {dir}; \
+             for e in log index timeindex; do : > {dir}/00000000000000000000.$e; done; \
              sed -i 's/^{topic} {number} .*/{topic} {number} 0/' {disk}/*-offset-checkpoint"
-        ))
+            )
+        })
     }
 
     fn change_disk(&self, random: &mut Random) -> Option<String> {
@@ -307,16 +304,16 @@ impl<'a> TargetSegment<'a> {
 
     fn damage(&self, random: &mut Random) -> String {
         let Self {
-            folder, stem, size, ..
+            dir, stem, size, ..
         } = self;
         let at = random.below(*size);
         match random.below(6) {
-            0 => format!("truncate -s {at} {folder}/{stem}.log"),
-            1 => format!("rm {folder}/{stem}.log"),
-            2 => format!("rm -f {folder}/partition.metadata"),
-            3 => format!("rm -f {folder}/*index"),
+            0 => format!("truncate -s {at} {dir}/{stem}.log"),
+            1 => format!("rm {dir}/{stem}.log"),
+            2 => format!("rm -f {dir}/partition.metadata"),
+            3 => format!("rm -f {dir}/*index"),
             _ => format!(
-                "head -c 32 /dev/zero | dd of={folder}/{stem}.log bs=1 seek={at} conv=notrunc status=none"
+                "head -c 32 /dev/zero | dd of={dir}/{stem}.log bs=1 seek={at} conv=notrunc status=none"
             ),
         }
     }

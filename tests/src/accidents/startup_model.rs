@@ -7,7 +7,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::batches::{self, Batch, Tail};
-use super::files::Folder;
+use super::files::DirectoryTree;
 use super::{Ledger, METADATA};
 
 /// The model's prediction for the original batches at the next start.
@@ -26,29 +26,30 @@ pub struct StartupPrediction {
 }
 
 impl StartupPrediction {
-    pub(super) fn predict(ledger: &Ledger, directories: &[Folder]) -> Self {
+    pub(super) fn predict(ledger: &Ledger, directories: &[DirectoryTree]) -> Self {
         let mut prediction = Self {
             fatal_entry: find_fatal_entry(directories),
             ..Self::default()
         };
-        let metadata = directories[0].folders.get(METADATA);
-        let replayed = metadata.map_or(0, |folder| prediction.replay_metadata(ledger, folder));
+        let metadata = directories[0].subdirs.get(METADATA);
+        let metadata_end_offset =
+            metadata.map_or(0, |partition| prediction.replay_metadata(ledger, partition));
         let mut loaded = BTreeSet::new();
         for directory in directories {
-            for (name, folder) in &directory.folders {
+            for (name, partition) in &directory.subdirs {
                 let Some(log) = ledger.logs.get(name) else {
                     continue;
                 };
-                prediction.locate_batches(ledger, name, folder);
-                let obstacle = if name == METADATA || log.created_at_offset >= replayed {
+                prediction.locate_batches(ledger, name, partition);
+                let obstacle = if name == METADATA || log.created_at_offset >= metadata_end_offset {
                     Some(directories[0].join(METADATA))
-                } else if folder.topic_id() != log.topic_id {
+                } else if partition.topic_id() != log.topic_id {
                     // A copy with another topic id does not block a partition that is already
                     // loaded.
-                    (!loaded.contains(name)).then(|| folder.join("partition.metadata"))
+                    (!loaded.contains(name)).then(|| partition.join("partition.metadata"))
                 } else {
                     if !loaded.insert(name) {
-                        prediction.fatal_entry = Some(folder.path.clone());
+                        prediction.fatal_entry = Some(partition.path.clone());
                     }
                     malformed_checkpoint(directory).or_else(|| prediction.consume(directory, name))
                 };
@@ -65,8 +66,8 @@ impl StartupPrediction {
     }
 
     /// Sorts the batches in the directory of the log `name` into `placed` and `foreign`.
-    fn locate_batches(&mut self, ledger: &Ledger, name: &str, folder: &Folder) {
-        for (base, bytes) in folder.segments() {
+    fn locate_batches(&mut self, ledger: &Ledger, name: &str, partition: &DirectoryTree) {
+        for (base, bytes) in partition.segments() {
             for batch in batches::find_intact(bytes) {
                 match ledger.log_by_batch.get(&batch) {
                     Some(owner) if owner != name => self.foreign.insert(batch),
@@ -78,8 +79,8 @@ impl StartupPrediction {
     }
 
     /// Loads the latest snapshot and the log after it. Returns the end offset.
-    fn replay_metadata(&mut self, ledger: &Ledger, folder: &Folder) -> u64 {
-        let snapshot = folder.files.iter().rev().find_map(|(name, file)| {
+    fn replay_metadata(&mut self, ledger: &Ledger, partition: &DirectoryTree) -> u64 {
+        let snapshot = partition.files.iter().rev().find_map(|(name, file)| {
             let (end, _epoch) = name.strip_suffix(".checkpoint")?.split_once('-')?;
             Some((
                 end.parse::<u64>().ok()?,
@@ -88,7 +89,7 @@ impl StartupPrediction {
         });
         let (mut end, tail) = snapshot.unwrap_or((0, Tail::Empty));
         if tail != Tail::Empty {
-            self.fatal_entry = Some(folder.path.clone());
+            self.fatal_entry = Some(partition.path.clone());
             return 0;
         }
         // A snapshot stands for the batches before it.
@@ -100,10 +101,10 @@ impl StartupPrediction {
             self.placed.insert(*batch);
             self.served.insert(*batch);
         }
-        for (base, bytes) in folder.segments() {
+        for (base, bytes) in partition.segments() {
             let (batches, tail) = batches::read_until_damage(bytes);
             if base > end && (end == 0 || batches.is_empty()) {
-                self.fatal_entry = Some(folder.path.clone());
+                self.fatal_entry = Some(partition.path.clone());
             }
             for (batch, _) in batches {
                 self.served.insert(batch);
@@ -118,13 +119,13 @@ impl StartupPrediction {
     }
 
     /// Reads a partition as a consumer does. Returns the first damaged segment.
-    fn consume(&mut self, directory: &Folder, name: &str) -> Option<String> {
-        let folder = &directory.folders[name];
+    fn consume(&mut self, directory: &DirectoryTree, name: &str) -> Option<String> {
+        let partition = &directory.subdirs[name];
         let is_clean = directory.files.contains_key(".kafka_cleanshutdown");
-        let flushed = directory.offset("recovery-point", name);
+        let recovery_point = directory.offset("recovery-point", name);
         let mut position = directory.offset("log-start", name);
         let mut damaged = None;
-        let segments = folder.segments();
+        let segments = partition.segments();
         for (index, (base, bytes)) in segments.iter().enumerate() {
             let next = segments.get(index + 1).map_or(u64::MAX, |next| next.0);
             // A fetch begins in the last segment that starts at or before it, even an empty one.
@@ -139,10 +140,10 @@ impl StartupPrediction {
                 }
             }
             if tail != Tail::Empty {
-                damaged.get_or_insert(folder.join(&format!("{base:020}.log")));
+                damaged.get_or_insert(partition.join(&format!("{base:020}.log")));
                 // Recovery drops all later segments. Rebuilding an index cuts only this one.
-                let has_index = folder.files.contains_key(&format!("{base:020}.index"));
-                if has_index && (tail == Tail::Damaged || !is_clean && next > flushed) {
+                let has_index = partition.files.contains_key(&format!("{base:020}.index"));
+                if has_index && (tail == Tail::Damaged || !is_clean && next > recovery_point) {
                     break;
                 }
             }
@@ -152,14 +153,14 @@ impl StartupPrediction {
 }
 
 /// Returns the checkpoint that takes a log directory offline.
-fn malformed_checkpoint(directory: &Folder) -> Option<String> {
+fn malformed_checkpoint(directory: &DirectoryTree) -> Option<String> {
     let mut kinds = ["recovery-point", "log-start", "replication", "cleaner"].into_iter();
     let kind = kinds.find(|kind| directory.checkpoint(kind).is_none())?;
     Some(directory.join(&format!("{kind}-offset-checkpoint")))
 }
 
 /// Returns the path of an entry whose name, id or content prevents the start.
-fn find_fatal_entry(directories: &[Folder]) -> Option<String> {
+fn find_fatal_entry(directories: &[DirectoryTree]) -> Option<String> {
     let mut ids = BTreeSet::new();
     for (index, directory) in directories.iter().enumerate() {
         let value = |key| directory.value("meta.properties", key);
@@ -167,15 +168,15 @@ fn find_fatal_entry(directories: &[Folder]) -> Option<String> {
         if value("cluster.id=").is_none() || has_duplicate_id {
             return Some(directory.join("meta.properties"));
         }
-        for (name, folder) in &directory.folders {
+        for (name, partition) in &directory.subdirs {
             let is_fatal = match parse_topic(name) {
                 None => true,
                 Some(_) if name == METADATA && index > 0 => true,
                 Some("__cluster_metadata") if name != METADATA => false,
-                Some(_) => folder.files.keys().any(|name| lacks_an_offset(name)),
+                Some(_) => partition.files.keys().any(|name| lacks_an_offset(name)),
             };
             if is_fatal {
-                return Some(folder.path.clone());
+                return Some(partition.path.clone());
             }
         }
     }

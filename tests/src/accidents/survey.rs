@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use super::batches::{self, Batch};
-use super::files::{Content, Folder, decompressed};
+use super::files::{Content, DirectoryTree, decompressed};
 use super::loaded_partition::LoadedPartition;
 use super::{DIRECTORIES, Ledger, StartupPrediction};
 
@@ -18,7 +18,7 @@ pub struct Survey {
     pub(super) files_by_batch: BTreeMap<Batch, Vec<String>>,
     pub(super) ledger: &'static Ledger,
     pub(super) partitions: BTreeMap<String, LoadedPartition>,
-    pub(super) directories: Vec<Folder>,
+    pub(super) directories: Vec<DirectoryTree>,
 }
 
 impl Survey {
@@ -28,9 +28,12 @@ impl Survey {
     }
 
     pub(super) fn scan_directories(ledger: &'static Ledger, root: &Path, names: &[&str]) -> Self {
-        let directories: Vec<Folder> = names.iter().map(|name| Folder::read(root, name)).collect();
+        let directories: Vec<DirectoryTree> = names
+            .iter()
+            .map(|name| DirectoryTree::read(root, name))
+            .collect();
         let mut files_by_batch = BTreeMap::<Batch, Vec<String>>::new();
-        for (path, file) in directories.iter().flat_map(Folder::all_files) {
+        for (path, file) in directories.iter().flat_map(DirectoryTree::all_files) {
             let decompressed = decompressed(&root.join(&path), file);
             for batch in batches::find_intact(decompressed.as_ref().unwrap_or(&file.bytes)) {
                 if ledger.log_by_batch.contains_key(&batch) {
@@ -70,7 +73,7 @@ impl Survey {
     }
 
     pub(super) fn files(&self) -> impl Iterator<Item = (String, &Content)> {
-        self.directories.iter().flat_map(Folder::all_files)
+        self.directories.iter().flat_map(DirectoryTree::all_files)
     }
 
     /// Returns whether `path` is in one of the log directories, and is not that directory itself.

@@ -1,17 +1,17 @@
 //! Reads the tables in `tests/data/accidents`, and checks that the remedies recover each row.
 //!
-//! A row is *cured* if the node serves all its original records again.
+//! A row is *recovered* if the node serves all its original records again.
 
 use std::env;
 
-use super::{Accident, DIRECTORIES, Operator, Property, RemedyOutcome, Violation};
+use super::{Accident, DIRECTORIES, Operator, Property, RemedyOutcome};
 use crate::golden;
 
 /// A step that `doctor` can only advise, because the disks do not prove that it is right.
 struct ManualStep {
     row: &'static str,
     /// Text that the advice of `doctor` must contain.
-    words: &'static str,
+    advice: &'static str,
     command: &'static str,
     /// The log directories after the step.
     directories: [&'static str; 2],
@@ -22,36 +22,36 @@ struct ManualStep {
 const MANUAL_STEPS: [ManualStep; 4] = [
     ManualStep {
         row: "cp-into-existing-nested",
-        words: "log.dirs",
+        advice: "log.dirs",
         command: "sed -i 's|^log.dirs=.*|log.dirs=d1,d2/d2|' server.properties",
         directories: ["d1", "d2/d2"],
         flags: &[],
     },
     ManualStep {
         row: "data-one-level-down-parent-formatted",
-        words: "log.dirs",
+        advice: "log.dirs",
         command: "sed -i 's|^log.dirs=.*|log.dirs=d1/data,d2/data|' server.properties",
         directories: ["d1/data", "d2/data"],
         flags: &[],
     },
     ManualStep {
         row: "tmpfiles-removed-write-once-files",
-        words: "--cluster-id",
+        advice: "--cluster-id",
         command: "true",
         directories: DIRECTORIES,
         flags: &["--cluster-id", "4L6g3nShT-eMCtK--X86sw"],
     },
     ManualStep {
         row: "cloned-vm-node-id-edited",
-        words: "node id",
+        advice: "node id",
         command: "sed -i 's/^node.id=2/node.id=1/; s/voters=2@/voters=1@/' d?/meta.properties *.properties",
         directories: DIRECTORIES,
         flags: &[],
     },
 ];
 
-/// Rows that no command can cure: the operator must free space, or remount the disk writable.
-const UNWRITABLE: [&str; 7] = [
+/// Rows that no command can recover: the operator must free space, or remount the disk writable.
+const UNWRITABLE_ROWS: [&str; 7] = [
     "root-data-disk-full",
     "root-metadata-disk-full",
     "root-data-disk-no-inodes",
@@ -61,11 +61,11 @@ const UNWRITABLE: [&str; 7] = [
     "root-metadata-disk-read-only",
 ];
 
-/// The measured rows that are cured only with `--accept-old-records`.
-const NEED_THE_FLAG: &[&str] = &["stray-after-start", "gzip-after-start"];
+/// The measured rows that are recovered only with `--accept-old-records`.
+const ROWS_NEEDING_OLD_RECORDS: &[&str] = &["stray-after-start", "gzip-after-start"];
 
 /// Disks on which a node was started after the accident, with the number of records it served.
-const AFTER_A_START: [(&str, usize); 2] = [("stray-after-start", 383), ("gzip-after-start", 191)];
+const RESTARTED_DISKS: [(&str, usize); 2] = [("stray-after-start", 383), ("gzip-after-start", 191)];
 
 /// A row of an accident table.
 #[derive(Debug, Clone)]
@@ -98,7 +98,7 @@ impl Row {
     /// Returns the rows of `states`, and the disks after a start.
     pub fn measured() -> Vec<Self> {
         let mut rows = Self::all("states");
-        rows.extend(AFTER_A_START.map(|(name, records)| Self {
+        rows.extend(RESTARTED_DISKS.map(|(name, records)| Self {
             accident: Accident {
                 name: name.into(),
                 archive: format!("accidents/{name}.tar.gz"),
@@ -111,16 +111,16 @@ impl Row {
 
     /// Keeps the rows whose names begin with a word of the variable `ACCIDENTS`, if it is set.
     pub fn selected(mut rows: Vec<Self>) -> Vec<Self> {
-        rows.retain(Self::is_chosen);
+        rows.retain(Self::is_selected);
         assert!(!rows.is_empty(), "ACCIDENTS names no row of this test");
         rows
     }
 
-    pub(super) fn is_chosen(&self) -> bool {
-        env::var("ACCIDENTS").ok().is_none_or(|words| {
-            words
+    pub(super) fn is_selected(&self) -> bool {
+        env::var("ACCIDENTS").ok().is_none_or(|prefixes| {
+            prefixes
                 .split_whitespace()
-                .any(|word| self.accident.name.starts_with(word))
+                .any(|prefix| self.accident.name.starts_with(prefix))
         })
     }
 
@@ -130,50 +130,43 @@ impl Row {
     }
 
     /// Returns whether the node has to serve all records in the end.
-    pub fn must_recover(&self, judgement: &RemedyOutcome) -> bool {
-        judgement.before.has_all_batches() && !UNWRITABLE.contains(&self.accident.name.as_str())
+    pub fn must_recover(&self, outcome: &RemedyOutcome) -> bool {
+        outcome.before.has_all_batches() && !UNWRITABLE_ROWS.contains(&self.accident.name.as_str())
     }
 
     /// Runs the plain remedies, then the row's manual step and `--accept-old-records` if needed.
-    /// Adds a violation if a curable row is not cured.
+    /// Adds a violation if a recoverable row is not recovered.
     pub fn run_remedies(&self, mut operator: Operator) -> RemedyOutcome {
-        let uncured = |detail| Violation {
-            property: Property::Cured,
-            detail,
-        };
         let ledger = self.accident.ledger();
-        let mut judgement = RemedyOutcome::run_plain_remedies(ledger, &operator);
+        let mut outcome = RemedyOutcome::run_plain_remedies(ledger, &operator);
         let step = MANUAL_STEPS
             .iter()
             .find(|step| step.row == self.accident.name);
-        let is_healthy = judgement.is_recovered() && judgement.followed.last.verdict() == "starts";
+        let is_healthy = outcome.is_recovered() && outcome.followed.last.verdict() == "starts";
         if let Some(step) = step.filter(|_| !is_healthy) {
-            if !judgement.followed.last.mentions(step.words) {
-                judgement
-                    .faults
-                    .push(uncured(format!("no finding says {:?}", step.words)));
+            if !outcome.followed.last.mentions(step.advice) {
+                let detail = format!("no finding says {:?}", step.advice);
+                outcome.report(Property::Cured, detail);
             }
             golden::shell(step.command, &operator.root);
             operator.directories = step.directories.into();
             operator.flags.extend(step.flags);
-            judgement.append(RemedyOutcome::run_plain_remedies(ledger, &operator));
+            outcome.append(RemedyOutcome::run_plain_remedies(ledger, &operator));
         }
-        judgement.accept_old_records(&operator);
-        let needs_flag = judgement.used_flag && judgement.is_recovered();
+        outcome.accept_old_records(&operator);
+        let needs_flag = outcome.used_flag && outcome.is_recovered();
         if self.records.is_some()
-            && needs_flag != NEED_THE_FLAG.contains(&self.accident.name.as_str())
+            && needs_flag != ROWS_NEEDING_OLD_RECORDS.contains(&self.accident.name.as_str())
         {
-            judgement.faults.push(uncured(format!(
-                "cured with the flag: {needs_flag}, unlike in NEED_THE_FLAG"
-            )));
+            let detail = format!("ROWS_NEEDING_OLD_RECORDS should list the row: {needs_flag}");
+            outcome.report(Property::Cured, detail);
         }
-        if self.must_recover(&judgement) && !judgement.is_recovered() {
-            let served = judgement.after.service.served.len();
+        if self.must_recover(&outcome) && !outcome.is_recovered() {
+            let served = outcome.after.service.served.len();
             let all = ledger.log_by_batch.len();
-            judgement.faults.push(uncured(format!(
-                "the model serves {served} of {all} batches"
-            )));
+            let detail = format!("the model serves {served} of {all} batches");
+            outcome.report(Property::Cured, detail);
         }
-        judgement
+        outcome
     }
 }

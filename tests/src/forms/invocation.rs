@@ -16,7 +16,7 @@ use tempfile::TempDir;
 use super::run::{Output, Run};
 use super::{Form, programs};
 
-/// The user and the group that own nothing.
+/// The user id and group id of `nobody`.
 const NOBODY: u32 = 65534;
 
 /// The variables that the program inherits from this process. They locate the runtimes, the
@@ -42,12 +42,12 @@ const DEFAULT_TIMEOUT: Duration = Duration::from_mins(1);
 
 /// A run of the program: its arguments, its environment and the directories that it can access.
 ///
-/// From this process's environment, the program inherits only `INHERITED_VARIABLES`. A foreign
-/// runtime is a WASI runtime from outside this project. In such a runtime, the guest gets the
-/// parent of each log directory that the arguments name, under the same path. It also gets the
-/// parent of each file that `dump` or `check` reads. It does not get the parent of a file of
-/// credentials. If a parent is missing, the guest gets the nearest existing ancestor. So messages
-/// are the same in all forms, and missing directories can be created.
+/// From this process's environment, the program inherits only `INHERITED_VARIABLES`. In a
+/// third-party WASI runtime, the guest gets the parent of each log directory that the arguments
+/// name, under the same path. It also gets the parent of each file that `dump` or `check` reads. It
+/// does not get the parent of a file of credentials. If a parent is missing, the guest gets the
+/// nearest existing ancestor. So messages are the same in all forms, and missing directories can be
+/// created.
 #[derive(Debug, Clone)]
 pub struct Invocation {
     form: Form,
@@ -65,13 +65,13 @@ pub struct Invocation {
 /// Destination of a run's standard output.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Stdout {
-    /// Kept for the test.
+    /// Captured in [`Run::stdout`].
     Captured,
     /// Closed before the program starts.
     Closed,
     /// A pipe whose read end is closed.
     BrokenPipe,
-    /// A device that is always full.
+    /// `/dev/full`, on which every write fails.
     Full,
 }
 
@@ -107,8 +107,7 @@ impl Invocation {
         self
     }
 
-    /// Sets a variable of the program's environment, such as
-    /// `SOURCE_DATE_EPOCH`.
+    /// Sets a variable of the program's environment, such as `SOURCE_DATE_EPOCH`.
     #[must_use]
     pub fn variable(mut self, name: &str, value: impl Into<OsString>) -> Self {
         self.variables.insert(name.to_owned(), value.into());
@@ -127,7 +126,7 @@ impl Invocation {
         self.variable("KRABKA_FORMAT_FAIL_AFTER", name)
     }
 
-    /// Preopens the host's directory `host` as `guest` in a foreign runtime. The runtime then
+    /// Preopens the host's directory `host` as `guest` in a third-party runtime. The runtime then
     /// preopens only the directories that are given to this method.
     #[must_use]
     pub fn preopened(mut self, host: impl Into<PathBuf>, guest: &str) -> Self {
@@ -136,15 +135,14 @@ impl Invocation {
         self
     }
 
-    /// Preopens nothing in a foreign runtime.
+    /// Preopens nothing in a third-party runtime.
     #[must_use]
     pub fn nothing_preopened(mut self) -> Self {
         self.preopened = Some(Vec::new());
         self
     }
 
-    /// Runs the program as a user who owns nothing, if this process may change users. Only the
-    /// forms of the native binary can do this.
+    /// Runs the program as `nobody`, if this process is root. Native and sandboxed forms only.
     #[must_use]
     pub fn as_nobody(mut self) -> Self {
         assert!(
@@ -170,8 +168,7 @@ impl Invocation {
         self
     }
 
-    /// Runs the program under another program, such as `strace`. `wrapper` is the command line of
-    /// that other program.
+    /// Prefixes the command line with `wrapper`, such as `strace` and its flags.
     #[must_use]
     pub fn under(mut self, wrapper: impl IntoIterator<Item: Into<OsString>>) -> Self {
         self.wrapper = wrapper.into_iter().map(Into::into).collect();
@@ -185,8 +182,8 @@ impl Invocation {
         self
     }
 
-    /// Returns the directories that are preopened in a foreign runtime: each path on the host, and
-    /// its path in the guest.
+    /// Returns the directories that are preopened in a third-party runtime: each path on the host,
+    /// and its path in the guest.
     pub fn preopens(&self) -> Vec<(PathBuf, String)> {
         if let Some(preopened) = &self.preopened {
             return preopened.clone();
@@ -201,7 +198,7 @@ impl Invocation {
         preopens
     }
 
-    /// Runs the program to its end.
+    /// Runs the program to completion.
     ///
     /// # Panics
     /// If the program can't be started, or hangs.
@@ -223,7 +220,7 @@ impl Invocation {
         };
         command.args(&self.arguments);
         if let Some((program, words)) = self.wrapper.split_first() {
-            command = wrapped(&command, program, words);
+            command = wrap_command(&command, program, words);
         }
         if self.stdout == Stdout::Closed {
             assert!(
@@ -240,7 +237,7 @@ impl Invocation {
         if self.stdin.is_empty() {
             return Stdio::null();
         }
-        let mut file = tempfile::tempfile().expect("there is room for a file");
+        let mut file = tempfile::tempfile().expect("a temporary file");
         let written = file.write_all(&self.stdin).and_then(|()| file.rewind());
         written.expect("a file is written and rewound");
         file.into()
@@ -264,10 +261,10 @@ impl Invocation {
     fn foreign_command(&self) -> Command {
         let mut options = Vec::new();
         for (host, guest) in self.preopens() {
-            options.extend(["--dir".into(), pair(&host, "::", guest.as_ref())]);
+            options.extend(["--dir".into(), joined(&host, "::", guest.as_ref())]);
         }
         for (name, value) in &self.variables {
-            options.extend(["--env".into(), pair(name, "=", value)]);
+            options.extend(["--env".into(), joined(name, "=", value)]);
         }
         let mut command = programs::runner(self.form, &options);
         clear_environment(&mut command);
@@ -294,11 +291,11 @@ impl Stdout {
 /// Wraps `command` in a shell that closes its standard output.
 fn without_stdout(command: &Command) -> Command {
     let words = ["-c", r#"exec "$0" "$@" >&-"#].map(OsString::from);
-    wrapped(command, "sh".as_ref(), &words)
+    wrap_command(command, "sh".as_ref(), &words)
 }
 
 /// Wraps `command` in the command line of another program.
-fn wrapped(command: &Command, program: &OsStr, words: &[OsString]) -> Command {
+fn wrap_command(command: &Command, program: &OsStr, words: &[OsString]) -> Command {
     let mut wrapper = Command::new(program);
     wrapper.args(words);
     wrapper.arg(command.get_program()).args(command.get_args());
@@ -317,16 +314,19 @@ fn clear_environment(command: &mut Command) {
     }
 }
 
-fn pair(first: impl AsRef<OsStr>, between: &str, second: &OsStr) -> OsString {
-    let mut pair = first.as_ref().to_owned();
-    pair.push(between);
-    pair.push(second);
-    pair
+fn joined(first: impl AsRef<OsStr>, separator: &str, second: &OsStr) -> OsString {
+    let mut joined = first.as_ref().to_owned();
+    joined.push(separator);
+    joined.push(second);
+    joined
 }
 
 /// Returns the log directories that `arguments` name, or the files that `dump` or `check` reads.
 fn named_paths(arguments: &[OsString]) -> Vec<String> {
-    let texts: Vec<&str> = arguments.iter().filter_map(|one| one.to_str()).collect();
+    let texts: Vec<&str> = arguments
+        .iter()
+        .filter_map(|argument| argument.to_str())
+        .collect();
     match texts.split_first() {
         Some((&("dump" | "info" | "check" | "initial-controllers"), rest)) => {
             positional_arguments(rest)
@@ -372,8 +372,7 @@ fn log_directories(arguments: &[OsString]) -> Vec<String> {
         .collect()
 }
 
-/// Returns the nearest existing directory above `path`. The first result is its path on the host.
-/// The second result is its path for the guest, spelled like `path`.
+/// Returns the host path and the guest path of the nearest existing ancestor of `path`.
 fn nearest_existing_ancestor(directory: &Path, path: &str) -> (PathBuf, String) {
     let mut guest = clean(path);
     loop {
@@ -389,38 +388,37 @@ fn nearest_existing_ancestor(directory: &Path, path: &str) -> (PathBuf, String) 
 struct BinaryCopy {
     program: PathBuf,
     /// Removed when the run is over.
-    _folder: TempDir,
+    _directory: TempDir,
 }
 
 fn copy_binary() -> BinaryCopy {
-    let folder = tempfile::tempdir().expect("there is room for a copy");
-    let everybody = fs::Permissions::from_mode(0o755);
-    fs::set_permissions(folder.path(), everybody.clone()).expect("the folder is ours");
-    let program = folder.path().join("krabka-format");
+    let directory = tempfile::tempdir().expect("a temporary directory");
+    let permissions = fs::Permissions::from_mode(0o755);
+    fs::set_permissions(directory.path(), permissions.clone()).expect("chmod succeeds");
+    let program = directory.path().join("krabka-format");
     fs::copy(programs::binary(), &program).expect("the binary is copied");
-    fs::set_permissions(&program, everybody).expect("the copy is ours");
+    fs::set_permissions(&program, permissions).expect("chmod succeeds");
     BinaryCopy {
         program,
-        _folder: folder,
+        _directory: directory,
     }
 }
 
-/// Starts `command`. Retries while the system considers the copied program open for writing. This
-/// can happen when another thread starts a child: the child has the copy open until the child
-/// executes its own program.
+/// Starts `command`. Retries on `ETXTBSY`: a child that another thread forks holds the copied
+/// binary open for writing until it calls `exec`.
 fn spawn(command: &mut Command) -> io::Result<Child> {
-    let busy = |error: &io::Error| error.kind() == io::ErrorKind::ExecutableFileBusy;
+    let is_busy = |error: &io::Error| error.kind() == io::ErrorKind::ExecutableFileBusy;
     for _ in 0..100 {
         match command.spawn() {
-            Err(error) if busy(&error) => std::thread::sleep(Duration::from_millis(10)),
-            started => return started,
+            Err(error) if is_busy(&error) => std::thread::sleep(Duration::from_millis(10)),
+            result => return result,
         }
     }
     command.spawn()
 }
 
-/// Returns whether this process may become another user.
+/// Returns whether this process runs as root.
 pub(crate) fn is_root() -> bool {
-    let ours = tempfile::tempfile().expect("there is room for a file");
-    ours.metadata().is_ok_and(|metadata| metadata.uid() == 0)
+    let probe = tempfile::tempfile().expect("a temporary file");
+    probe.metadata().is_ok_and(|metadata| metadata.uid() == 0)
 }

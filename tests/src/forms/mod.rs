@@ -32,7 +32,7 @@ impl Form {
     /// The forms that run the guest.
     pub const GUESTS: [Self; 3] = [Self::Sandboxed, Self::Node, Self::Wasmtime];
 
-    /// The forms in which a WASI runtime from outside this project runs the guest.
+    /// The forms in which a third-party WASI runtime runs the guest.
     pub const FOREIGN: [Self; 2] = [Self::Node, Self::Wasmtime];
 
     /// Returns the form's name, as in the names of trials and in `KRABKA_FORMAT_FORMS`.
@@ -50,7 +50,7 @@ impl Form {
         Self::ALL.into_iter().find(|form| form.name() == name)
     }
 
-    /// Returns whether a WASI runtime from outside this project runs the guest.
+    /// Returns whether a third-party WASI runtime runs the guest.
     pub const fn is_foreign(self) -> bool {
         matches!(self, Self::Node | Self::Wasmtime)
     }

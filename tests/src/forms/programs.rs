@@ -20,16 +20,16 @@ const MIN_NODE_MAJOR: u32 = 20;
 /// Returns the path of the native binary. [`BINARY_VARIABLE`] can set this path. The
 /// default is the binary that was built beside the test.
 pub fn binary() -> PathBuf {
-    path_from_variable(BINARY_VARIABLE).unwrap_or_else(|| profile_folder().join("krabka-format"))
+    path_from_variable(BINARY_VARIABLE).unwrap_or_else(|| profile_directory().join("krabka-format"))
 }
 
 /// Returns the path of the guest. [`GUEST_VARIABLE`] can set this path. The default is the guest
 /// that the build script of `krabka-format-sandbox` built for the test's profile.
 pub fn guest() -> PathBuf {
     path_from_variable(GUEST_VARIABLE).unwrap_or_else(|| {
-        let is_debug = profile_folder().ends_with("debug");
+        let is_debug = profile_directory().ends_with("debug");
         let profile = if is_debug { "wasm-dev" } else { "wasm" };
-        let guests = target().join("guest/wasm32-wasip1");
+        let guests = target_directory().join("guest/wasm32-wasip1");
         guests.join(profile).join("krabka-format-guest.wasm")
     })
 }
@@ -42,8 +42,8 @@ pub(super) fn is_component() -> bool {
     *IS_COMPONENT.get_or_init(|| fs::read(guest()).is_ok_and(|wasm| wasm.starts_with(PREAMBLE)))
 }
 
-/// Returns the command that runs the guest in a foreign runtime, with these options of the runtime.
-/// The caller adds the guest's arguments.
+/// Returns the command that runs the guest in a third-party runtime, with these options of the
+/// runtime. The caller adds the guest's arguments.
 pub(super) fn runner(form: Form, options: &[OsString]) -> Command {
     match form {
         Form::Node => {
@@ -52,7 +52,7 @@ pub(super) fn runner(form: Form, options: &[OsString]) -> Command {
             command.arg("--no-turbo-fast-api-calls");
             // A run calls few of the guest's functions. This saves a fifth of its time.
             command.arg("--wasm-lazy-validation");
-            command.arg(runners().join("node_run.mjs"));
+            command.arg(runners_directory().join("node_run.mjs"));
             command.args(options).arg(guest());
             command
         }
@@ -60,17 +60,17 @@ pub(super) fn runner(form: Form, options: &[OsString]) -> Command {
             let mut command = Command::new(wasmtime());
             command.args(["run", "--allow-precompiled", "--argv0"]);
             command.arg(guest().file_name().expect("the guest is a file"));
-            command.args(options).arg(precompiled());
+            command.args(options).arg(precompiled_guest());
             command
         }
         Form::Native | Form::Sandboxed => panic!("the {form} form has no runner"),
     }
 }
 
-/// Returns the command that runs the conformance check of the guest's file system in a foreign
+/// Returns the command that runs the conformance check of the guest's file system in a third-party
 /// runtime. `make test-programs` builds that module.
 pub fn wasi_conformance(form: Form, scratch: &str) -> Command {
-    let module = target().join("wasm32-wasip1/debug/wasi-conformance.wasm");
+    let module = target_directory().join("wasm32-wasip1/debug/wasi-conformance.wasm");
     assert!(
         module.exists(),
         "run `make test-programs` to build {}",
@@ -80,7 +80,7 @@ pub fn wasi_conformance(form: Form, scratch: &str) -> Command {
         Form::Node => {
             let mut node = Command::new("node");
             node.arg("--no-turbo-fast-api-calls");
-            node.arg(runners().join("node_run.mjs"));
+            node.arg(runners_directory().join("node_run.mjs"));
             node
         }
         Form::Wasmtime => Command::new(wasmtime()),
@@ -93,7 +93,7 @@ pub fn wasi_conformance(form: Form, scratch: &str) -> Command {
 
 /// Returns the guest, compiled for wasmtime. Compiling is slow, so all suites share the file. Its
 /// name has the checksum of the guest, and `scripts/test-tools` removes it with an older wasmtime.
-fn precompiled() -> &'static Path {
+fn precompiled_guest() -> &'static Path {
     static COMPILED: OnceLock<PathBuf> = OnceLock::new();
     COMPILED.get_or_init(|| {
         let checksum = crc32c::crc32c(&fs::read(guest()).expect("the guest reads"));
@@ -112,17 +112,19 @@ fn precompiled() -> &'static Path {
 /// Checks that `form` can run here.
 pub(super) fn check(form: Form) -> Result<(), Unavailable> {
     match form {
-        Form::Native | Form::Sandboxed => exists("no native binary", &binary(), BINARY_VARIABLE),
-        Form::Node => guest_exists().and_then(|()| node_starts()),
-        Form::Wasmtime => guest_exists().and_then(|()| wasmtime_exists()),
+        Form::Native | Form::Sandboxed => {
+            require_file("no native binary", &binary(), BINARY_VARIABLE)
+        }
+        Form::Node => require_guest().and_then(|()| require_node()),
+        Form::Wasmtime => require_guest().and_then(|()| require_wasmtime()),
     }
 }
 
-fn guest_exists() -> Result<(), Unavailable> {
-    exists("no guest", &guest(), GUEST_VARIABLE)
+fn require_guest() -> Result<(), Unavailable> {
+    require_file("no guest", &guest(), GUEST_VARIABLE)
 }
 
-fn exists(missing: &'static str, path: &Path, variable: &str) -> Result<(), Unavailable> {
+fn require_file(missing: &'static str, path: &Path, variable: &str) -> Result<(), Unavailable> {
     if path.exists() {
         return Ok(());
     }
@@ -131,7 +133,7 @@ fn exists(missing: &'static str, path: &Path, variable: &str) -> Result<(), Unav
     Err(Unavailable { missing, remedy })
 }
 
-fn wasmtime_exists() -> Result<(), Unavailable> {
+fn require_wasmtime() -> Result<(), Unavailable> {
     let program = wasmtime();
     if program.exists() {
         return Ok(());
@@ -142,7 +144,7 @@ fn wasmtime_exists() -> Result<(), Unavailable> {
     })
 }
 
-fn node_starts() -> Result<(), Unavailable> {
+fn require_node() -> Result<(), Unavailable> {
     if node_major_version().is_some_and(|major| major >= MIN_NODE_MAJOR) {
         return Ok(());
     }
@@ -170,28 +172,28 @@ fn wasmtime() -> PathBuf {
     repository().join("target/runtimes/wasmtime/wasmtime")
 }
 
-fn runners() -> PathBuf {
+fn runners_directory() -> PathBuf {
     repository().join("tests/runners")
 }
 
 fn repository() -> PathBuf {
     let tests = Path::new(env!("CARGO_MANIFEST_DIR"));
-    tests.parent().expect("a folder above `tests`").to_owned()
+    tests.parent().expect("a parent directory").to_owned()
 }
 
-/// Returns the folder of the profile that the test was built with.
-fn profile_folder() -> PathBuf {
+/// Returns the directory of the profile that the test was built with.
+fn profile_directory() -> PathBuf {
     let test = env::current_exe().expect("a test has a path");
     // target/<profile>/deps/<test>
-    let profile = test.ancestors().nth(2).expect("a test lies in target");
+    let profile = test.ancestors().nth(2).expect("a profile directory");
     profile.to_owned()
 }
 
 /// Returns Cargo's target directory, recognised by its `CACHEDIR.TAG`.
-fn target() -> PathBuf {
+fn target_directory() -> PathBuf {
     let test = env::current_exe().expect("a test has a path");
-    let tagged = |folder: &&Path| folder.join("CACHEDIR.TAG").exists();
+    let has_cache_tag = |directory: &&Path| directory.join("CACHEDIR.TAG").exists();
     test.ancestors()
-        .find(tagged)
+        .find(has_cache_tag)
         .map_or_else(|| repository().join("target"), Path::to_owned)
 }

@@ -34,13 +34,13 @@ impl Run {
     /// Asserts that standard output is exactly these lines.
     #[track_caller]
     pub fn assert_stdout_lines<L: AsRef<str>>(&self, lines: &[L]) -> &Self {
-        self.assert_stdout(&as_text(lines))
+        self.assert_stdout(&join_lines(lines))
     }
 
     /// Asserts that standard error is exactly these lines.
     #[track_caller]
     pub fn assert_stderr_lines<L: AsRef<str>>(&self, lines: &[L]) -> &Self {
-        self.assert_stderr(&as_text(lines))
+        self.assert_stderr(&join_lines(lines))
     }
 
     /// Asserts that standard output is exactly `text`.
@@ -68,15 +68,18 @@ impl Run {
     }
 
     #[track_caller]
-    fn assert(&self, holds: bool, expected: &str) -> &Self {
-        assert!(holds, "expected {expected}\n{self}");
+    fn assert(&self, condition: bool, expected: &str) -> &Self {
+        assert!(condition, "expected {expected}\n{self}");
         self
     }
 }
 
-fn as_text(lines: &[impl AsRef<str>]) -> String {
-    let ended = |line: &str| line.to_owned() + "\n";
-    lines.iter().map(|line| ended(line.as_ref())).collect()
+fn join_lines(lines: &[impl AsRef<str>]) -> String {
+    let with_newline = |line: &str| line.to_owned() + "\n";
+    lines
+        .iter()
+        .map(|line| with_newline(line.as_ref()))
+        .collect()
 }
 
 impl fmt::Display for Run {
@@ -102,16 +105,15 @@ pub(super) struct Output {
 impl Output {
     /// Redirects the output of `command` into new files.
     pub(super) fn capture(command: &mut Command) -> Self {
-        let stdout = file();
-        let stderr = file();
+        let stdout = tempfile::tempfile().expect("a temporary file");
+        let stderr = tempfile::tempfile().expect("a temporary file");
         command
             .stdout(stdout.try_clone().expect("a handle is copied"))
             .stderr(stderr.try_clone().expect("a handle is copied"));
         Self { stdout, stderr }
     }
 
-    /// Waits for `child` to end. If the child still runs after `timeout`, kills it
-    /// and panics.
+    /// Waits for `child` to end. If the child still runs after `timeout`, kills it and panics.
     pub(super) fn wait(
         self,
         mut child: Child,
@@ -153,10 +155,6 @@ fn exit_code(status: ExitStatus) -> i32 {
     status.code().unwrap_or_else(from_signal)
 }
 
-fn file() -> File {
-    tempfile::tempfile().expect("there is room for output")
-}
-
 fn read_output(mut file: File) -> String {
     let mut bytes = Vec::new();
     file.rewind().expect("a file is rewound");
@@ -174,16 +172,16 @@ mod tests {
         command.args(["-c", script]);
         let output = Output::capture(&mut command);
         let child = command.spawn().expect("a shell starts");
-        let directory = std::env::current_dir().expect("there is one");
+        let directory = std::env::current_dir().expect("a working directory");
         let directory = directory.join("src/forms");
         output.wait(child, timeout, script.to_owned(), &directory)
     }
 
-    const LONG: Duration = Duration::from_mins(1);
+    const TIMEOUT: Duration = Duration::from_mins(1);
 
     #[test]
     fn keeps_both_streams_and_the_exit_code() {
-        let run = shell("echo one; echo two; echo three >&2; exit 7", LONG);
+        let run = shell("echo one; echo two; echo three >&2; exit 7", TIMEOUT);
         run.assert_code(7)
             .assert_stdout_lines(&["one", "two"])
             .assert_stderr_lines(&["three"])
@@ -193,7 +191,7 @@ mod tests {
 
     #[test]
     fn reports_a_signal_like_a_shell() {
-        shell("kill -ABRT $$", LONG).assert_code(134);
+        shell("kill -ABRT $$", TIMEOUT).assert_code(134);
     }
 
     #[test]
@@ -207,19 +205,19 @@ mod tests {
 
     #[test]
     fn shows_the_whole_run_when_an_assertion_fails() {
-        let run = shell("echo one; echo three >&2; exit 7", LONG);
-        let fails = |assertion: fn(&Run)| {
+        let run = shell("echo one; echo three >&2; exit 7", TIMEOUT);
+        let failure_message = |assertion: fn(&Run)| {
             let run = run.clone();
             let failed = catch_unwind(move || assertion(&run));
             let message = failed.expect_err("it must fail");
             message.downcast_ref::<String>().unwrap().clone()
         };
-        fails(|run| drop(run.assert_code(0).clone()));
-        fails(|run| drop(run.assert_stdout_lines(&["one", ""]).clone()));
-        fails(|run| drop(run.assert_stdout("").clone()));
-        fails(|run| drop(run.assert_stderr_lines(&["one"]).clone()));
-        fails(|run| drop(run.assert_stdout_contains("three").clone()));
-        let message = fails(|run| drop(run.assert_stderr_contains("one").clone()));
+        failure_message(|run| drop(run.assert_code(0).clone()));
+        failure_message(|run| drop(run.assert_stdout_lines(&["one", ""]).clone()));
+        failure_message(|run| drop(run.assert_stdout("").clone()));
+        failure_message(|run| drop(run.assert_stderr_lines(&["one"]).clone()));
+        failure_message(|run| drop(run.assert_stdout_contains("three").clone()));
+        let message = failure_message(|run| drop(run.assert_stderr_contains("one").clone()));
         for part in [
             "command: echo one",
             "working directory: /",

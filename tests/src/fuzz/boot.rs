@@ -7,29 +7,29 @@ use krabka_format_core::boot::{self, BootError, BootSettings, Node};
 use krabka_format_core::ids::NodeId;
 use krabka_format_core::log_directories::Progress;
 
-use super::run::Fault;
+use super::run::InjectedFault;
 use super::script::Script;
-use super::tree::{DIRECTORIES, Tree, check_foreign_unchanged, read_meta_properties};
+use super::tree::{DIRECTORIES, Tree, check_foreign_unchanged};
+use crate::interruptions::read_meta_properties;
 use crate::memory::{Contents, SimulatedFilesystem};
 use crate::platform::{Counting, FIXED_MS};
 
 /// The maximum number of crash states that are tried.
 const MAX_CRASH_STATES: usize = 8;
 
-/// Checks that a boot changes only its own files, that a refusal changes
-/// nothing, and that the returned ids are on the disk. After a fault, the next
-/// boot must finish the work.
+/// Checks that a boot changes only its own files, that a refusal changes nothing, and that the
+/// returned ids are on the disk. After a fault, the next boot must finish the work.
 pub(super) fn check(bytes: &[u8]) {
     let mut script = Script::new(bytes);
     let settings = settings(&mut script);
-    let fault = Fault::generate(&mut script);
+    let fault = InjectedFault::generate(&mut script);
     let tree = Tree::generate(&mut script);
 
     let disk = tree.build();
     let initial = disk.contents();
-    let undisturbed = boot(&settings, &disk);
-    check_kept(&initial, &disk.contents());
-    match &undisturbed {
+    let baseline = boot(&settings, &disk);
+    check_files_preserved(&initial, &disk.contents());
+    match &baseline {
         Ok(node) => check_node(node, &disk.contents()),
         Err(_) => assert_eq!(disk.contents(), initial, "a refusal changes nothing"),
     }
@@ -39,12 +39,12 @@ pub(super) fn check(bytes: &[u8]) {
     // The boot may succeed without the directory that failed.
     drop(boot(&settings, &disk));
     for state in disk.crash_states_up_to(MAX_CRASH_STATES) {
-        check_kept(&initial, &state.disk.contents());
-        let again = boot(&settings, &state.disk);
+        check_files_preserved(&initial, &state.disk.contents());
+        let retry = boot(&settings, &state.disk);
         let unusable =
-            |booted: &Result<Node, BootError>| booted.as_ref().map(|node| node.unusable.len()).ok();
-        assert_eq!(unusable(&again), unusable(&undisturbed), "{again:?}");
-        if let Ok(node) = &again {
+            |result: &Result<Node, BootError>| result.as_ref().map(|node| node.unusable.len()).ok();
+        assert_eq!(unusable(&retry), unusable(&baseline), "{retry:?}");
+        if let Ok(node) = &retry {
             check_node(node, &state.disk.contents());
         }
     }
@@ -73,7 +73,7 @@ fn boot(settings: &BootSettings, disk: &SimulatedFilesystem) -> Result<Node, Boo
 
 /// Checks the same as [`check_foreign_unchanged`], with one exception: a boot may add a directory
 /// id to a `meta.properties` that had no directory id.
-fn check_kept(before: &Contents, after: &Contents) {
+fn check_files_preserved(before: &Contents, after: &Contents) {
     let mut after = after.clone();
     for directory in DIRECTORIES {
         let Some(old) = read_meta_properties(before, directory) else {

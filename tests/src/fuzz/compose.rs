@@ -16,8 +16,7 @@ const FILES: [&str; 6] = [
     "Dockerfile",
 ];
 
-/// Checks that no run panics or prints a control character, and that each finding points to a line
-/// in one of the files, or just past its end.
+/// Checks that no run panics or prints a control character, and that each finding has a location.
 pub(super) fn check(bytes: &[u8]) {
     let contents = bytes.splitn(FILES.len(), |byte| *byte == 0);
     let files: Vec<(&str, &[u8])> = FILES.into_iter().zip(contents).collect();
@@ -34,12 +33,17 @@ pub(super) fn check(bytes: &[u8]) {
     };
     let (code, json) = run(&["check", "--json", "compose.yaml"]);
     assert_eq!(run(&["check", "compose.yaml"]).0, code);
-    let checked: Value = serde_json::from_str(&json).expect("it is JSON");
-    for finding in checked["findings"].as_array().expect("an array") {
-        let file = files.iter().find(|(path, _)| finding["file"] == *path);
-        let (_, content) = file.expect("the finding names a file");
-        let line_ends = content.iter().filter(|byte| b"\r\n".contains(byte)).count();
-        let line = finding["line"].as_u64().expect("a number");
-        assert!((1..=line_ends as u64 + 2).contains(&line), "{finding}");
+    let report: Value = serde_json::from_str(&json).expect("valid JSON");
+    for finding in report["findings"].as_array().expect("an array") {
+        assert_location_exists(finding, &files);
     }
+}
+
+/// Asserts that a finding points to a line of one of `files`, or just past its end.
+pub(super) fn assert_location_exists(finding: &Value, files: &[(&str, &[u8])]) {
+    let file = files.iter().find(|(path, _)| finding["file"] == *path);
+    let (_, content) = file.expect("the finding names a file");
+    let line_ends = content.iter().filter(|byte| b"\r\n".contains(byte)).count();
+    let line = finding["line"].as_u64().expect("a number");
+    assert!((1..=line_ends as u64 + 2).contains(&line), "{finding}");
 }

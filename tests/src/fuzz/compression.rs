@@ -10,8 +10,7 @@ const CODECS: [Compression; 4] = [
     Compression::Zstd,
 ];
 
-/// The maximum number of decompressed bytes for each input: a few bytes can
-/// expand to gigabytes.
+/// The maximum number of decompressed bytes for each input: a few bytes can expand to gigabytes.
 const MAX_OUTPUT_BYTES: usize = 16 << 20;
 
 /// Decompresses all bytes after the first byte. The first byte chooses the codec.

@@ -8,8 +8,9 @@ use krabka_format_core::format::Request;
 
 use super::run::arguments;
 use super::script::Script;
-use super::tree::{DIRECTORIES, Tree, check_foreign_unchanged, check_ids, read_meta_properties};
+use super::tree::{DIRECTORIES, Tree, check_foreign_unchanged, check_ids};
 use crate::formatter::{Formatter, Planned};
+use crate::interruptions::read_meta_properties;
 use crate::memory::{Content, Contents, SimulatedFilesystem};
 use crate::platform::{SimulatedPlatform, inputs};
 
@@ -28,21 +29,23 @@ pub(super) fn check(bytes: &[u8]) {
     let tree = Tree::generate(&mut script);
     let commands =
         [&first, &second].map(|command| command.iter().map(String::as_str).collect::<Vec<&str>>());
-    let [Some(one), Some(other)] = [request(&commands[0]), request(&commands[1])] else {
+    let [Some(first_request), Some(second_request)] =
+        [request(&commands[0]), request(&commands[1])]
+    else {
         return;
     };
 
-    let undisturbed = tree.build();
-    let undisturbed_code = SimulatedPlatform::new(&undisturbed).run(&commands[0]);
+    let baseline = tree.build();
+    let baseline_code = SimulatedPlatform::new(&baseline).run(&commands[0]);
     let disk = tree.build();
     let initial = disk.contents();
     let planned = [Planned::new(), Planned::new()];
     let mut runs = [
-        Formatter::new(&disk, 1, one, &planned[0]),
-        Formatter::new(&disk, 2, other, &planned[1]),
+        Formatter::new(&disk, 1, first_request, &planned[0]),
+        Formatter::new(&disk, 2, second_request, &planned[1]),
     ];
     interleave(&mut runs, order, kill_at, victim);
-    let done = runs
+    let successes = runs
         .each_ref()
         .map(|run| matches!(run.ended(), Some(Ok(()))));
     drop(runs);
@@ -51,8 +54,8 @@ pub(super) fn check(bytes: &[u8]) {
     check_foreign_unchanged(&initial, &after);
     check_complete(&initial, &after);
     check_planned(&initial, &after, &planned);
-    for ((command, is_done), planned) in commands.iter().zip(done).zip(&planned) {
-        if !is_done {
+    for ((command, has_succeeded), planned) in commands.iter().zip(successes).zip(&planned) {
+        if !has_succeeded {
             continue;
         }
         check_ids(command, &initial, &after);
@@ -65,9 +68,8 @@ pub(super) fn check(bytes: &[u8]) {
             check_rerun_changes_nothing(command, &disk);
         }
     }
-    if first == second && undisturbed_code == 0 {
-        // INV-2: a rerun finishes the set of directories, or finds that the set is
-        // formatted.
+    if first == second && baseline_code == 0 {
+        // INV-2: a rerun finishes the set of directories, or finds that the set is formatted.
         let mut platform = SimulatedPlatform::new(&disk).seeded(3);
         let code = platform.run(&commands[0]);
         let last_line = platform.stderr.last().map_or("", String::as_str);
@@ -75,7 +77,7 @@ pub(super) fn check(bytes: &[u8]) {
         assert!(code == 0 || was_formatted, "INV-2: {code} {last_line}");
         let finished = disk.contents();
         check_complete(&initial, &finished);
-        check_finished(&initial, &undisturbed.contents(), &finished);
+        check_finished(&initial, &baseline.contents(), &finished);
         check_ids(&commands[0], &initial, &finished);
     }
 }
@@ -155,16 +157,15 @@ fn check_planned(before: &Contents, after: &Contents, planned: &[Planned; 2]) {
     }
 }
 
-/// Checks INV-2: each directory that an undisturbed run formats has the same
-/// files now.
-fn check_finished(before: &Contents, undisturbed: &Contents, after: &Contents) {
+/// Checks INV-2: each directory that a fault-free run formats has the same files now.
+fn check_finished(before: &Contents, baseline: &Contents, after: &Contents) {
     for directory in DIRECTORIES {
         let is_new = read_meta_properties(before, directory).is_none();
-        if !is_new || read_meta_properties(undisturbed, directory).is_none() {
+        if !is_new || read_meta_properties(baseline, directory).is_none() {
             continue;
         }
         let prefix = format!("{directory}/");
-        for path in undisturbed.keys().filter(|path| path.starts_with(&prefix)) {
+        for path in baseline.keys().filter(|path| path.starts_with(&prefix)) {
             assert!(after.contains_key(path), "INV-2: no {path}");
         }
     }
@@ -173,11 +174,11 @@ fn check_finished(before: &Contents, undisturbed: &Contents, after: &Contents) {
 /// Checks INV-5: a rerun after a successful run changes nothing.
 fn check_rerun_changes_nothing(command: &[&str], disk: &SimulatedFilesystem) {
     let before = disk.snapshot();
-    let mut again: Vec<&str> = command.to_vec();
-    again.retain(|argument| !["--dry-run", "--ignore-formatted"].contains(argument));
-    again.push("--ignore-formatted");
+    let mut arguments: Vec<&str> = command.to_vec();
+    arguments.retain(|argument| !["--dry-run", "--ignore-formatted"].contains(argument));
+    arguments.push("--ignore-formatted");
     let mut platform = SimulatedPlatform::new(disk).seeded(4);
-    let code = platform.run(&again);
+    let code = platform.run(&arguments);
     assert_eq!(code, 0, "INV-5: {:?}", platform.stderr);
     assert_eq!(disk.snapshot(), before, "INV-5");
 }

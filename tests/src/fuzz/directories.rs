@@ -115,11 +115,15 @@ pub(super) fn check(bytes: &[u8]) {
     assert_eq!(disk.snapshot(), before, "INV-5");
 }
 
-/// Dumps the log directory in this form, with the options that `set` chooses.
-fn dump(disk: &SimulatedFilesystem, form: Form, set: impl FnOnce(&mut Options)) -> CapturedDump {
+/// Dumps the log directory in this form, with the options that `configure` chooses.
+fn dump(
+    disk: &SimulatedFilesystem,
+    form: Form,
+    configure: impl FnOnce(&mut Options),
+) -> CapturedDump {
     let mut options = Options::default();
     options.form = form;
-    set(&mut options);
+    configure(&mut options);
     let opened = disk.open(DIRECTORY).expect("it exists");
     let dumped = CapturedDump::from_directory(opened.directory.as_ref(), DIRECTORY, &options);
     assert_well_formed(&dumped);
@@ -142,7 +146,7 @@ fn verify(disk: &SimulatedFilesystem, path: &str) -> CapturedDump {
     verdicts
 }
 
-/// Checks that the records are JSON, and that a sound directory has no record with a fault.
+/// Checks that the records are JSON, and that a valid directory has no damaged record.
 fn check_records(disk: &SimulatedFilesystem, verdicts: &CapturedDump) {
     let records = dump(disk, Form::Json, |options| {
         options.redact = true;
@@ -157,7 +161,7 @@ fn check_records(disk: &SimulatedFilesystem, verdicts: &CapturedDump) {
     );
 }
 
-/// Checks that the state is one JSON object, and that its text reports the same faults.
+/// Checks that the state is one JSON object, and that its text reports the same errors.
 fn check_state(disk: &SimulatedFilesystem, last: Option<i64>) {
     let [text, json] = [false, true].map(|as_json| {
         dump(disk, Form::State, |options| {

@@ -25,13 +25,12 @@ const MAX_SINGLE_BATCHES: usize = 4;
 const LENGTH: std::ops::Range<usize> = 8..12;
 const CHECKSUM: std::ops::Range<usize> = 17..21;
 
-/// Dumps a file. The first two bytes choose the options, and the other bytes are the
-/// file.
+/// Dumps a file. The first two bytes choose the options, and the other bytes are the file.
 pub(super) fn check(bytes: &[u8]) {
     let (choices, file) = bytes.split_at(bytes.len().min(2));
     let mut script = Script::new(choices);
     let choice = script.byte();
-    let name = *NAMES.get(usize::from(choice & 3)).expect("of four");
+    let name = NAMES[usize::from(choice & 3)];
     let mut file = file.to_vec();
     if choice & 4 != 0 {
         fix_checksums(&mut file);
@@ -59,7 +58,7 @@ pub(super) fn check(bytes: &[u8]) {
     check_state(&file, name, choice);
 }
 
-/// Checks that both forms of the state can be printed, and report the same faults.
+/// Checks that both forms of the state can be printed, and report the same errors.
 fn check_state(file: &[u8], name: &str, choice: u8) {
     let mut options = Options::default();
     options.form = Form::State;
@@ -94,13 +93,15 @@ pub(super) fn fix_checksums(file: &mut [u8]) {
     let mut rest = file;
     while let Some(length) = rest.get(LENGTH) {
         let length = u32::from_be_bytes(length.try_into().expect("4 bytes"));
-        let size = usize::try_from(length).expect("it fits").saturating_add(12);
+        let size = usize::try_from(length)
+            .expect("fits in usize")
+            .saturating_add(12);
         if size < CHECKSUM.end || size > rest.len() {
             return;
         }
         let (batch, after) = rest.split_at_mut(size);
         let (front, covered) = batch.split_at_mut(CHECKSUM.end);
-        let checksum = front.get_mut(CHECKSUM).expect("it is there");
+        let checksum = front.get_mut(CHECKSUM).expect("in bounds");
         checksum.copy_from_slice(&crc32c(covered).to_be_bytes());
         rest = after;
     }
@@ -127,29 +128,29 @@ fn check_single_batches(file: &[u8], text: &CapturedDump, objects: &[Value]) {
             .next()
             .and_then(|size| size.parse().ok())
             .expect("a size");
-        let begin = usize::try_from(position).expect("it fits");
-        let batch = file.get(begin..begin + size).expect("it is there");
-        let alone = CapturedDump::from_bytes(batch, "alone.log", Form::Json);
-        let alone: Vec<Value> = alone.lines.iter().map(|line| parse_json(line)).collect();
+        let begin = usize::try_from(position).expect("fits in usize");
+        let batch = file.get(begin..begin + size).expect("in bounds");
+        let isolated = CapturedDump::from_bytes(batch, "alone.log", Form::Json);
+        let isolated: Vec<Value> = isolated.lines.iter().map(|line| parse_json(line)).collect();
         let in_place = records.into_iter().map(|mut record| {
             record["file"] = "alone.log".into();
             record["position"] = 0.into();
             record
         });
-        assert_eq!(alone, in_place.collect::<Vec<Value>>());
+        assert_eq!(isolated, in_place.collect::<Vec<Value>>());
     }
 }
 
 /// Checks that the output doesn't depend on the size of the reads.
-fn check_short_reads(file: &[u8], name: &str, at_once: &CapturedDump, max_read_bytes: u8) {
-    let mut parts =
+fn check_short_reads(file: &[u8], name: &str, expected: &CapturedDump, max_read_bytes: u8) {
+    let mut reader =
         MemoryFile::new(file.to_vec()).with_max_read(usize::from(max_read_bytes).max(1));
-    let in_parts = CapturedDump::from_file(&mut parts, name, Form::Text);
-    assert_eq!(&in_parts, at_once);
+    let actual = CapturedDump::from_file(&mut reader, name, Form::Text);
+    assert_eq!(&actual, expected);
 }
 
 /// Checks that a filter keeps exactly the lines that match. A dump with a filter must
-/// report the same faults as a dump without a filter.
+/// report the same errors as a dump without a filter.
 fn check_filters(
     file: &[u8],
     name: &str,

@@ -60,14 +60,14 @@ fn check_image(image: Image, version: &str, container: &Container<'_>) {
     let dialect = parse_version(version, "the fuzz target").expect("a known release");
     let translation = match run_script(image, dialect, container) {
         Ok(translation) => translation,
-        Err(refused) => return assert_printable(refused.text()),
+        Err(error) => return assert_printable(error.text()),
     };
-    for found in translation
+    for finding in translation
         .script_faults
         .iter()
         .chain(&translation.script_notes)
     {
-        assert_printable(found.text());
+        assert_printable(finding.text());
     }
     let mut expected = BTreeMap::new();
     for entry in &translation.entries {

@@ -3,6 +3,7 @@
 use serde_json::Value;
 
 use super::assert_printable;
+use super::compose::assert_location_exists;
 use crate::memory::SimulatedFilesystem;
 use crate::platform::SimulatedPlatform;
 
@@ -34,16 +35,12 @@ pub(super) fn check(bytes: &[u8]) {
     }
     check_directory(&files);
     let code = platform.run_storage(&arguments);
-    let checked: Value = serde_json::from_str(&platform.stdout.concat()).expect("it is JSON");
-    let has_checked_node = checked["nodes"] != 0 || !checked["nodesInPart"].is_null();
-    assert!(code != 0 || has_checked_node, "{checked}");
-    for finding in checked["findings"].as_array().expect("an array") {
+    let report: Value = serde_json::from_str(&platform.stdout.concat()).expect("valid JSON");
+    let has_checked_node = report["nodes"] != 0 || !report["nodesInPart"].is_null();
+    assert!(code != 0 || has_checked_node, "{report}");
+    for finding in report["findings"].as_array().expect("an array") {
         assert_printable(finding["message"].as_str().expect("a text"));
-        let file = files.iter().find(|(path, _)| finding["file"] == *path);
-        let (_, content) = file.expect("the finding names a file");
-        let line_ends = content.iter().filter(|byte| b"\r\n".contains(byte)).count();
-        let line = finding["line"].as_u64().expect("a number");
-        assert!((1..=line_ends as u64 + 2).contains(&line), "{finding}");
+        assert_location_exists(finding, &files);
     }
 }
 
@@ -51,21 +48,22 @@ pub(super) fn check(bytes: &[u8]) {
 /// refer only to findings that exist.
 fn check_directory(files: &[(&str, &[u8])]) {
     let contents = files.iter().map(|(_, content)| *content).cycle();
-    let named: Vec<(&str, &[u8])> = DIRECTORY_FILES.into_iter().zip(contents).collect();
+    let directory_files: Vec<(&str, &[u8])> = DIRECTORY_FILES.into_iter().zip(contents).collect();
     let mut disk = SimulatedFilesystem::new();
-    for (path, content) in &named {
+    for (path, content) in &directory_files {
         disk = disk.file(path, *content);
     }
     let mut platform = SimulatedPlatform::new(&disk);
-    for (path, content) in &named {
+    for (path, content) in &directory_files {
         platform = platform.input(path, *content);
     }
     platform.run_storage(&["check", "--json", "/r"]);
-    let checked: Value = serde_json::from_str(&platform.stdout.concat()).expect("it is JSON");
-    for cluster in checked["clusters"].as_array().into_iter().flatten() {
+    let report: Value = serde_json::from_str(&platform.stdout.concat()).expect("valid JSON");
+    for cluster in report["clusters"].as_array().into_iter().flatten() {
         for position in cluster["findings"].as_array().expect("an array") {
-            let position = usize::try_from(position.as_u64().expect("a number")).expect("it fits");
-            assert!(checked["findings"][position].is_object(), "{checked}");
+            let position =
+                usize::try_from(position.as_u64().expect("a number")).expect("fits in usize");
+            assert!(report["findings"][position].is_object(), "{report}");
         }
     }
 }

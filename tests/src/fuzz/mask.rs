@@ -39,18 +39,18 @@ pub(super) fn check(bytes: &[u8]) {
     assert_printable(&Masked(&String::from_utf8_lossy(text)).to_string());
 
     // The comment keeps the file from being taken for UTF-16, in which the key would be other text.
-    let around = |planted: String| [b"#\n", before, planted.as_bytes(), after].concat();
+    let embed = |inserted: String| [b"#\n", before, inserted.as_bytes(), after].concat();
     assert_hidden(|secret| {
-        let value = around(format!(" {key}={secret} "));
+        let value = embed(format!(" {key}={secret} "));
         Masked(&String::from_utf8_lossy(&value)).to_string()
     });
-    assert_hidden(|secret| masked_lines(&around(format!(" {key}={secret} "))));
-    assert_hidden(|secret| masked_lines(&around(format!("\n{key}=a\\\n{secret}\n"))));
+    assert_hidden(|secret| masked_lines(&embed(format!(" {key}={secret} "))));
+    assert_hidden(|secret| masked_lines(&embed(format!("\n{key}=a\\\n{secret}\n"))));
 
     let [before, after] = [before, after].map(String::from_utf8_lossy);
     assert_hidden(|secret| {
         // The first flag may be a value of `--add-scram`, which stays.
-        let planted = [
+        let inserted = [
             "--override",
             "--override",
             &format!("{key}={secret}"),
@@ -58,7 +58,7 @@ pub(super) fn check(bytes: &[u8]) {
         ]
         .map(String::from);
         let mut words: Vec<String> = before.split(' ').map(String::from).collect();
-        words.extend(planted);
+        words.extend(inserted);
         words.extend(after.split(' ').map(String::from));
         let count = words.len();
         let masked = masked_arguments(&words);
@@ -68,7 +68,7 @@ pub(super) fn check(bytes: &[u8]) {
 }
 
 #[track_caller]
-fn assert_hidden<T: PartialEq + std::fmt::Debug>(shown: impl Fn(&str) -> T) {
-    let [first, second] = SECRETS.map(shown);
+fn assert_hidden<T: PartialEq + std::fmt::Debug>(render: impl Fn(&str) -> T) {
+    let [first, second] = SECRETS.map(render);
     assert_eq!(first, second);
 }

@@ -38,7 +38,7 @@ pub(super) fn check(bytes: &[u8]) {
 }
 
 /// A dump checks and prints a metadata record without decoding it. Checks that it finds the same
-/// faults as the decoder, and prints the same JSON.
+/// errors as the decoder, and prints the same JSON.
 fn check_undecoded(payload: &[u8]) {
     let batch = Batch {
         base_offset: 0,
@@ -77,11 +77,11 @@ fn check_message(message: &Message, decode: impl Fn(&[u8]) -> Result<Message, St
     assert!(object.is_object(), "{json}");
     match message.encode() {
         Ok(encoded) => {
-            let again = decode(&encoded).expect("it was encoded");
-            assert_eq!(again.type_name(), message.type_name());
-            assert_eq!(again.version(), message.version(), "{json}");
-            assert_eq!(self::json(&again), json);
-            assert_eq!(again.encode().as_ref(), Ok(&encoded), "{json}");
+            let decoded = decode(&encoded).expect("it was encoded");
+            assert_eq!(decoded.type_name(), message.type_name());
+            assert_eq!(decoded.version(), message.version(), "{json}");
+            assert_eq!(self::json(&decoded), json);
+            assert_eq!(decoded.encode().as_ref(), Ok(&encoded), "{json}");
         }
         Err(error) => {
             assert_printable(&error.to_string());

@@ -1,10 +1,9 @@
 //! The fuzz targets: checks that must hold for any input.
 //!
-//! Each [`Target`] interprets bytes, and panics if it finds a defect. Defects
-//! are a panic of the program, a value that changes in a round trip, a control
-//! character in a message, and a broken invariant. cargo-fuzz searches for bytes
-//! that reveal a defect (`tests/fuzz`, `make fuzz`). The suite `fuzz_corpus`
-//! replays the bytes that cargo-fuzz found, and an initial corpus.
+//! Each [`Target`] interprets bytes, and panics if it finds a defect. Defects are a panic of the
+//! program, a value that changes in a round trip, a control character in a message, and a broken
+//! invariant. cargo-fuzz searches for bytes that reveal a defect (`tests/fuzz`, `make fuzz`). The
+//! suite `fuzz_corpus` replays the bytes that cargo-fuzz found, and an initial corpus.
 
 mod boot;
 mod command_line;
@@ -38,8 +37,7 @@ pub use script::Script;
 /// A check that must hold for any bytes.
 #[derive(Debug, Clone, Copy)]
 pub struct Target {
-    /// The name of the target. Its fuzz program and the folder of its corpus have the
-    /// same name.
+    /// The name of the target. Its fuzz program and the directory of its corpus have the same name.
     pub name: &'static str,
     /// Panics if the bytes reveal a defect.
     pub check: fn(&[u8]),

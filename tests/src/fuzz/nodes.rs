@@ -14,10 +14,10 @@ use crate::platform::SimulatedPlatform;
 
 /// The paths and contents of the node's files, plus two empty files of kinds that it lacks.
 pub(super) static FILES: LazyLock<Vec<(String, Vec<u8>)>> = LazyLock::new(|| {
-    let folder = tempfile::tempdir().expect("a temporary directory");
-    unpack("node-states/base.tar.gz", folder.path());
+    let directory = tempfile::tempdir().expect("a temporary directory");
+    unpack("node-states/base.tar.gz", directory.path());
     let mut files = Vec::new();
-    read_files(folder.path(), "", &mut files);
+    read_files(directory.path(), "", &mut files);
     for name in [
         "00000000000000000000.txnindex",
         "00000000000000000013.log.swap",
@@ -28,8 +28,8 @@ pub(super) static FILES: LazyLock<Vec<(String, Vec<u8>)>> = LazyLock::new(|| {
     files
 });
 
-fn read_files(folder: &Path, path: &str, files: &mut Vec<(String, Vec<u8>)>) {
-    for entry in fs::read_dir(folder).expect("it is listed") {
+fn read_files(directory: &Path, path: &str, files: &mut Vec<(String, Vec<u8>)>) {
+    for entry in fs::read_dir(directory).expect("it is listed") {
         let entry = entry.expect("an entry");
         let path = format!("{path}/{}", entry.file_name().to_string_lossy());
         match fs::read(entry.path()) {
@@ -59,9 +59,9 @@ pub(super) fn check(bytes: &[u8]) {
         2 => drop(new.splice(at.., change.iter().copied())),
         _ => {
             let name = String::from_utf8_lossy(&change[..change.len().min(60)]);
-            let (folder, _) = chosen.rsplit_once('/').expect("it is in a directory");
+            let (directory, _) = chosen.rsplit_once('/').expect("it is in a directory");
             let inside = if at % 2 == 0 { "" } else { "/file" };
-            path = format!("{folder}/0{}{inside}", name.replace(['/', '\0'], "_"));
+            path = format!("{directory}/0{}{inside}", name.replace(['/', '\0'], "_"));
         }
     }
     if script.flag() {
@@ -89,7 +89,7 @@ pub(super) fn check(bytes: &[u8]) {
         "degraded" => &[3],
         "fails" => &[1, 3],
         "unknown" => &[4],
-        other => panic!("{other} is no verdict"),
+        other => panic!("{other} is not a verdict"),
     };
     assert!(codes.contains(&code), "{code}: {:?}", text.stdout);
     let mut deep = SimulatedPlatform::new(&disk);

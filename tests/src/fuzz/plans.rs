@@ -22,12 +22,12 @@ pub(super) fn check(bytes: &[u8]) {
         // The assignments have a checksum of their own.
         .map(|report| with_corrected_checksum(&report))
         .collect();
-    let answer = describe(&circumstances, &reports);
-    assert_printable(&answer.to_json());
-    for finding in &answer.findings {
+    let description = describe(&circumstances, &reports);
+    assert_printable(&description.to_json());
+    for finding in &description.findings {
         assert_printable(&finding.message);
     }
-    let Some(recovery) = &answer.recovery else {
+    let Some(recovery) = &description.recovery else {
         return;
     };
     assert_ne!(recovery.refused.is_some(), !recovery.steps.is_empty());
@@ -75,8 +75,8 @@ fn describe(circumstances: &Circumstances, reports: &[Vec<u8>]) -> Description {
 /// gets past the integrity check.
 fn with_corrected_checksum(report: &[u8]) -> Vec<u8> {
     let corrected = || {
-        let answer = describe(&Circumstances::default(), &[report.into()]);
-        let (_, sums) = answer
+        let description = describe(&Circumstances::default(), &[report.into()]);
+        let (_, sums) = description
             .findings
             .first()?
             .message

@@ -18,35 +18,35 @@ pub(super) fn properties(bytes: &[u8]) {
         .map(|(key, value)| (key.as_str(), value.as_str()))
         .collect();
     let text = store(&borrowed, "Thu Jan 01 00:00:00 UTC 1970");
-    let again: BTreeMap<String, String> = load(text.as_bytes()).expect("our own text");
+    let reparsed: BTreeMap<String, String> = load(text.as_bytes()).expect("our own text");
     if text.is_ascii() {
-        assert_eq!(again, pairs, "{text}");
+        assert_eq!(reparsed, pairs, "{text}");
     }
 }
 
 /// Checks that [`KafkaMetaProperties`] accepts each file that [`MetaProperties`] accepts, and that
 /// the ids survive a round trip.
 pub(super) fn meta_properties(bytes: &[u8]) {
-    let by_kafka = KafkaMetaProperties::parse(bytes);
-    if let Err(error) = &by_kafka {
+    let kafka_result = KafkaMetaProperties::parse(bytes);
+    if let Err(error) = &kafka_result {
         assert_printable(&error.to_string());
     }
     if let Some(newer) = KafkaMetaProperties::parse_newer(bytes) {
         let refusal = KafkaMetaPropertiesError::UnknownVersion(newer.version.into());
-        assert_eq!(by_kafka, Err(refusal));
+        assert_eq!(kafka_result, Err(refusal));
     }
     let properties = match MetaProperties::parse(bytes) {
         Ok(properties) => properties,
         Err(error) => return assert_printable(&error.to_string()),
     };
     assert!(
-        matches!(by_kafka, Ok(KafkaMetaProperties::V1 { .. })),
-        "{by_kafka:?}"
+        matches!(kafka_result, Ok(KafkaMetaProperties::V1 { .. })),
+        "{kafka_result:?}"
     );
     let written = properties.write(0);
-    let again = MetaProperties::parse(&written).expect("our own file");
-    assert_eq!(again.cluster_id(), properties.cluster_id());
-    assert_eq!(again.node_id(), properties.node_id());
-    assert_eq!(again.directory_id(), properties.directory_id());
-    assert_eq!(again.write(0), written);
+    let reparsed = MetaProperties::parse(&written).expect("our own file");
+    assert_eq!(reparsed.cluster_id(), properties.cluster_id());
+    assert_eq!(reparsed.node_id(), properties.node_id());
+    assert_eq!(reparsed.directory_id(), properties.directory_id());
+    assert_eq!(reparsed.write(0), written);
 }

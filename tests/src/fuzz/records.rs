@@ -29,8 +29,8 @@ pub(super) fn krabka(bytes: &[u8]) {
     match read_records_file(bytes) {
         Ok(records) => {
             let encoded = records_file(&records).expect("it was decoded");
-            let again = read_records_file(&encoded).expect("it was encoded");
-            assert_eq!(records_file(&again), Ok(encoded));
+            let decoded = read_records_file(&encoded).expect("it was encoded");
+            assert_eq!(records_file(&decoded), Ok(encoded));
         }
         Err(error) => assert_printable(&error.to_string()),
     }

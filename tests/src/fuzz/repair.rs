@@ -5,14 +5,14 @@ use super::dump::parse_json;
 use crate::memory::{Content, Contents, SimulatedFilesystem};
 use crate::platform::SimulatedPlatform;
 
-const REPAIR_FOLDER: &str = "/n/d1/__cluster_metadata-0.aside-stray/99a00af3";
+const REPAIR_DIRECTORY: &str = "/n/d1/__cluster_metadata-0.aside-stray/99a00af3";
 const META_PROPERTIES: &str = "version=1\ncluster.id=AQIDBAUGBwgJCgsMDQ4PEA\nnode.id=1\n";
 
 /// Checks that no record makes `repair` lose a file, change anything outside of the log directories
 /// (INV-10) or print a control character, and that a dry run and a refusal change nothing (INV-4).
 pub(super) fn check(bytes: &[u8]) {
     for name in ["begun.json", "done.json"] {
-        let disk = node().file(&format!("{REPAIR_FOLDER}/{name}"), bytes);
+        let disk = node().file(&format!("{REPAIR_DIRECTORY}/{name}"), bytes);
         let before = disk.contents();
         for line in repair(&disk, "--dry-run") {
             assert_printable(&line);
@@ -26,10 +26,15 @@ pub(super) fn check(bytes: &[u8]) {
             outside_log_directories(&after),
             outside_log_directories(&before)
         );
-        for (path, content) in &before {
-            let count = |all: &Contents| all.values().filter(|same| *same == content).count();
-            assert!(count(&after) >= count(&before), "{path} is lost");
-        }
+        assert_no_file_lost(&before, &after);
+    }
+}
+
+/// Asserts that the content of each file still exists, under any path.
+pub(super) fn assert_no_file_lost(before: &Contents, after: &Contents) {
+    for (path, content) in before {
+        let count = |disk: &Contents| disk.values().filter(|other| *other == content).count();
+        assert!(count(after) >= count(before), "{path} is lost");
     }
 }
 
@@ -39,7 +44,7 @@ fn node() -> SimulatedFilesystem {
         .file("/n/server.properties", "node.id=1\n")
         .file("/n/d1/meta.properties", META_PROPERTIES)
         .file("/n/d1/bootstrap.checkpoint", "seed")
-        .file(&format!("{REPAIR_FOLDER}/moved/t-0/0.log"), "moved")
+        .file(&format!("{REPAIR_DIRECTORY}/moved/t-0/0.log"), "moved")
         .file("/n/d2/meta.properties", META_PROPERTIES)
         .file("/n/d2/t-1/0.log", "records")
         .link("/n/d2/out", "/n")

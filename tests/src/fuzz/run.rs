@@ -18,12 +18,12 @@ pub(super) fn check(bytes: &[u8]) {
     let mut script = Script::new(bytes);
     let arguments = arguments(&mut script);
     let arguments: Vec<&str> = arguments.iter().map(String::as_str).collect();
-    let fault = Fault::generate(&mut script);
+    let fault = InjectedFault::generate(&mut script);
     let tree = Tree::generate(&mut script);
 
     let disk = tree.build();
     let initial = disk.contents();
-    let undisturbed = run(&disk, &arguments);
+    let baseline_code = run(&disk, &arguments);
     check_foreign_unchanged(&initial, &disk.contents());
 
     let disk = tree.build();
@@ -37,11 +37,11 @@ pub(super) fn check(bytes: &[u8]) {
         let after_crash = state.disk.contents();
         check_foreign_unchanged(&initial, &after_crash);
         let rerun_code = run(&state.disk, &arguments);
-        // INV-2: the rerun ends like an undisturbed run, or finds that the set of
+        // INV-2: the rerun ends like a fault-free run, or finds that the set of
         // directories is formatted.
-        let finished = undisturbed == 0 && rerun_code == 3 && after_crash != initial;
+        let was_finished = baseline_code == 0 && rerun_code == 3 && after_crash != initial;
         assert!(
-            rerun_code == undisturbed || finished,
+            rerun_code == baseline_code || was_finished,
             "{rerun_code}: {after_crash:#?}"
         );
         if rerun_code == 0 {
@@ -91,7 +91,7 @@ pub(super) fn arguments(script: &mut Script) -> Vec<String> {
         "-I 1@c:9093:AQIDBAUGBwgJCgsMDQ4PEA",
         "-I 2@c:9093:AQIDBAUGBwgJCgsMDQ4PEA",
     ];
-    let more = [
+    let extra_flags = [
         "",
         "--ignore-formatted",
         "--dry-run",
@@ -100,7 +100,7 @@ pub(super) fn arguments(script: &mut Script) -> Vec<String> {
         "--release-version=3.3",
         "--directory-id=ERITFBUWFxgZGhscHR4fIA",
     ];
-    for choices in [&cluster[..], &metadata, &quorum, &more, &more] {
+    for choices in [&cluster[..], &metadata, &quorum, &extra_flags, &extra_flags] {
         let chosen = script.choice(choices).split(' ').map(str::to_owned);
         arguments.extend(chosen.filter(|argument| !argument.is_empty()));
     }
@@ -108,16 +108,16 @@ pub(super) fn arguments(script: &mut Script) -> Vec<String> {
 }
 
 /// A fault, with the step at which it happens.
-pub(super) enum Fault {
+pub(super) enum InjectedFault {
     Nothing,
     Fail(usize, ErrorKind),
     Halfway(usize, ErrorKind),
     Crash(usize),
 }
 
-impl Fault {
+impl InjectedFault {
     pub(super) fn generate(script: &mut Script) -> Self {
-        let which = script.byte() % 4;
+        let variant = script.byte() % 4;
         let step = usize::from(script.byte());
         let kinds = [
             ErrorKind::NoSpace,
@@ -126,7 +126,7 @@ impl Fault {
             ErrorKind::ReadOnly,
         ];
         let kind = script.choice(&kinds).clone();
-        match which {
+        match variant {
             0 => Self::Nothing,
             1 => Self::Fail(step, kind),
             2 => Self::Halfway(step, kind),

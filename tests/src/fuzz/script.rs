@@ -6,7 +6,7 @@
 pub struct Script<'a>(&'a [u8]);
 
 impl<'a> Script<'a> {
-    /// Creates a script of these bytes.
+    /// Creates a reader of these bytes.
     pub const fn new(bytes: &'a [u8]) -> Self {
         Self(bytes)
     }
@@ -24,7 +24,7 @@ impl<'a> Script<'a> {
     /// If there are no choices.
     pub fn choice<'c, T>(&mut self, choices: &'c [T]) -> &'c T {
         let chosen = usize::from(self.byte()) % choices.len();
-        choices.get(chosen).expect("below their number")
+        choices.get(chosen).expect("the index is in range")
     }
 
     /// Returns true or false. Returns false if all bytes are used.

@@ -4,7 +4,8 @@
 use super::assert_printable;
 use super::dump::{fix_checksums, parse_json};
 use super::nodes::FILES;
-use crate::memory::{Contents, SimulatedFilesystem};
+use super::repair::assert_no_file_lost;
+use crate::memory::SimulatedFilesystem;
 use crate::platform::SimulatedPlatform;
 
 const LOST_SEGMENT: &str = "/d2/orders-1/00000000000000000013.log";
@@ -26,10 +27,10 @@ pub(super) fn check(bytes: &[u8]) {
     if choice & 4 != 0 {
         fix_checksums(&mut content);
     }
-    let kept = FILES
+    let files = FILES
         .iter()
         .filter(|(path, _)| !path.starts_with(LOST_SEGMENT));
-    let disk = kept.fold(SimulatedFilesystem::new(), |disk, (path, bytes)| {
+    let disk = files.fold(SimulatedFilesystem::new(), |disk, (path, bytes)| {
         disk.file(path, bytes.clone())
     });
     let disk = disk.file(MISPLACED_PATHS[usize::from(choice % 4)], content);
@@ -38,16 +39,12 @@ pub(super) fn check(bytes: &[u8]) {
     doctor.run(&["doctor", "--json", "/d1", "/d2"]);
     assert_printable(&doctor.stdout[0]);
     assert_eq!(disk.contents(), before);
-    let answer = parse_json(&doctor.stdout[0]);
-    let Some(command) = answer.get("command").and_then(|line| line.as_str()) else {
+    let diagnosis = parse_json(&doctor.stdout[0]);
+    let Some(command) = diagnosis.get("command").and_then(|line| line.as_str()) else {
         return;
     };
     let mut repair = SimulatedPlatform::new(&disk);
     let code = repair.run(&command.split(' ').skip(1).collect::<Vec<_>>());
     assert_eq!(code, 0, "{:?}", repair.stderr);
-    let after = disk.contents();
-    for (path, content) in &before {
-        let count = |all: &Contents| all.values().filter(|same| *same == content).count();
-        assert!(count(&after) >= count(&before), "{path} is lost");
-    }
+    assert_no_file_lost(&before, &disk.contents());
 }

@@ -4,34 +4,18 @@
 //! the size of the reads.
 
 use krabka_format_core::doctor::Verdict;
-use krabka_format_core::filesystem::{Fault, ReadFile};
 use krabka_format_disks::doctor::{examine_log, is_server_log};
 use serde_json::json;
 
 use super::assert_printable;
+use crate::dumped::MemoryFile;
 
 /// A password that no input contains by chance. The input bytes 1 and 2 insert it.
 const SECRET: &str = "w7Qz2kV9xT";
 
-/// The unread bytes, and the maximum length of one read.
-#[derive(Debug)]
-struct ChunkedReader<'a>(&'a [u8], usize);
-
-impl ReadFile for ChunkedReader<'_> {
-    fn size(&self) -> u64 {
-        u64::MAX
-    }
-
-    fn read(&mut self, buffer: &mut [u8]) -> Result<usize, Fault> {
-        let length = self.0.len().min(self.1).min(buffer.len());
-        buffer[..length].copy_from_slice(self.0.split_off(..length).expect("it is there"));
-        Ok(length)
-    }
-}
-
 pub(super) fn check(bytes: &[u8]) {
     is_server_log(bytes);
-    // The fuzzer learns the password from comparisons. Without a key before it, it is no secret.
+    // The fuzzer learns the password from comparisons. Without a key before it, it is not masked.
     if String::from_utf8_lossy(bytes).contains(SECRET) {
         return;
     }
@@ -51,14 +35,15 @@ pub(super) fn check(bytes: &[u8]) {
 }
 
 fn check_diagnosis(log: &[u8]) {
-    let answer = examine_log(&mut ChunkedReader(log, usize::MAX));
-    assert_eq!(answer, examine_log(&mut ChunkedReader(log, 7)));
-    assert_ne!(answer.verdict, Verdict::Starts);
+    let file = || MemoryFile::new(log.to_vec()).with_size(u64::MAX);
+    let diagnosis = examine_log(&mut file());
+    assert_eq!(diagnosis, examine_log(&mut file().with_max_read(7)));
+    assert_ne!(diagnosis.verdict, Verdict::Starts);
     assert!(
-        !answer.findings.is_empty() && !answer.to_json().contains(SECRET),
-        "{answer:?}"
+        !diagnosis.findings.is_empty() && !diagnosis.to_json().contains(SECRET),
+        "{diagnosis:?}"
     );
-    for finding in &answer.findings {
+    for finding in &diagnosis.findings {
         assert_printable(&finding.message);
         finding
             .kafka_logs

@@ -15,7 +15,7 @@ pub(super) fn check(bytes: &[u8]) {
     // Deriving the keys of a credential is slow, and has its own target.
     let arguments: Vec<&str> = line
         .split(' ')
-        .filter(|one| !one.contains("password"))
+        .filter(|word| !word.contains("password"))
         .collect();
     let disk = SimulatedFilesystem::new();
     let run = |arguments: &[&str]| {
@@ -35,8 +35,11 @@ pub(super) fn check(bytes: &[u8]) {
         assert_eq!(code, 0);
         assert!(output.ends_with("already formatted."), "{output}");
     } else if code != 0 {
-        let is_marker = |path: &&String| path.ends_with("/meta.properties");
-        let markers = disk.contents().keys().filter(is_marker).count();
-        assert_eq!(markers, before.keys().filter(is_marker).count());
+        let is_meta_properties = |path: &&String| path.ends_with("/meta.properties");
+        let formatted_count = disk.contents().keys().filter(is_meta_properties).count();
+        assert_eq!(
+            formatted_count,
+            before.keys().filter(is_meta_properties).count()
+        );
     }
 }

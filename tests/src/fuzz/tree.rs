@@ -6,6 +6,7 @@ use krabka_format_core::log_directories::unfinished::{TELLING_BYTES, can_be_left
 use krabka_format_core::meta_properties::MetaProperties;
 
 use super::script::Script;
+use crate::interruptions::read_meta_properties;
 use crate::memory::{Content, Contents, SimulatedFilesystem};
 
 /// The log directories.
@@ -32,8 +33,7 @@ pub(super) fn check_foreign_unchanged(before: &Contents, after: &Contents) {
             let name = path
                 .strip_prefix(directory)
                 .and_then(|name| name.strip_prefix('/'));
-            // If there is a `meta.properties`, a run may remove only the temporary file
-            // beside it.
+            // If there is a `meta.properties`, a run may remove only the temporary file beside it.
             name.is_some_and(|name| {
                 is_leftover(name, content)
                     && (name == "meta.properties.tmp"
@@ -64,12 +64,12 @@ fn is_leftover(name: &str, content: &Content) -> bool {
 pub(super) fn check_ids(arguments: &[&str], before: &Contents, after: &Contents) {
     let is_in_arguments = |directory: &&&str| {
         let directory = directory.trim_start_matches('/');
-        let named = |argument: &&str| {
+        let names_directory = |argument: &&str| {
             argument
                 .split(['=', ','])
                 .any(|path| path.trim_matches('/') == directory)
         };
-        arguments.iter().any(named)
+        arguments.iter().any(names_directory)
     };
     let set: Vec<(&str, MetaProperties)> = DIRECTORIES
         .iter()
@@ -80,28 +80,16 @@ pub(super) fn check_ids(arguments: &[&str], before: &Contents, after: &Contents)
         if read_meta_properties(before, directory).is_some() {
             continue;
         }
-        for (other, other_properties) in &set {
+        for (other, peer) in &set {
             assert_eq!(
-                other_properties.cluster_id(),
+                peer.cluster_id(),
                 properties.cluster_id(),
                 "INV-6: {set:#?}"
             );
-            assert_eq!(
-                other_properties.node_id(),
-                properties.node_id(),
-                "INV-6: {set:#?}"
-            );
-            let is_same = other_properties.directory_id() == properties.directory_id();
+            assert_eq!(peer.node_id(), properties.node_id(), "INV-6: {set:#?}");
+            let is_same = peer.directory_id() == properties.directory_id();
             assert_eq!(is_same, other == directory, "INV-6: {set:#?}");
         }
-    }
-}
-
-/// Returns the `meta.properties` of a log directory, if it has a valid one.
-pub(super) fn read_meta_properties(contents: &Contents, directory: &str) -> Option<MetaProperties> {
-    match contents.get(&format!("{directory}/meta.properties"))? {
-        Content::File(bytes) => MetaProperties::parse(bytes).ok(),
-        _ => None,
     }
 }
 
@@ -146,14 +134,14 @@ impl Tree {
                 _ => Node::Fifo,
             };
             let path = format!("{directory}/{name}");
-            let clashes = |(known, kind): &(String, Node)| {
+            let conflicts = |(known, kind): &(String, Node)| {
                 *known == path
                     || known.starts_with(&format!("{path}/"))
                     || path.starts_with(&format!("{known}/")) && !matches!(kind, Node::Directory)
             };
             if name.is_empty() {
                 nodes.push((directory.to_owned(), Node::Directory));
-            } else if !nodes.iter().any(clashes) {
+            } else if !nodes.iter().any(conflicts) {
                 nodes.push((path, node));
             }
         }

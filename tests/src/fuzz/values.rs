@@ -17,8 +17,7 @@ use crate::memory::SimulatedFilesystem;
 use crate::platform::SimulatedPlatform;
 use crate::text_encodings;
 
-/// Checks that an id has one canonical spelling, which is parsed as the same
-/// id.
+/// Checks that an id has one canonical spelling, which is parsed as the same id.
 pub(super) fn ids(bytes: &[u8]) {
     let text = String::from_utf8_lossy(bytes);
     match Uuid::parse(&text) {
@@ -33,9 +32,9 @@ pub(super) fn ids(bytes: &[u8]) {
     match GivenClusterId::parse(&text) {
         Ok(given) => {
             let canonical = given.id.to_string();
-            let again = GivenClusterId::parse(&canonical).expect("canonical");
-            assert_eq!(again.id, given.id);
-            assert!(again.is_canonical());
+            let reparsed = GivenClusterId::parse(&canonical).expect("canonical");
+            assert_eq!(reparsed.id, given.id);
+            assert!(reparsed.is_canonical());
             assert_eq!(given.is_canonical(), canonical == text);
         }
         Err(error) => {
@@ -71,8 +70,8 @@ pub(super) fn voters(bytes: &[u8]) {
                     }
                 })
                 .collect();
-            let again = parse_initial_controllers(&written.join(","), &listener);
-            assert_eq!(again.as_ref(), Ok(&voters), "{written:?}");
+            let reparsed = parse_initial_controllers(&written.join(","), &listener);
+            assert_eq!(reparsed.as_ref(), Ok(&voters), "{written:?}");
         }
         Err(error) => assert_printable(&error.to_string()),
     }
@@ -87,8 +86,7 @@ pub(super) fn voters(bytes: &[u8]) {
     assert_eq!(recorded_host(&host), host, "{text:?}");
 }
 
-/// Checks that all resolved feature levels are supported, and that the metadata
-/// version is known.
+/// Checks that all resolved feature levels are supported, and that the metadata version is known.
 pub(super) fn features(bytes: &[u8]) {
     let mut script = Script::new(bytes);
     let mut settings = FeatureSettings::default();

@@ -7,8 +7,7 @@ use crate::platform::SimulatedPlatform;
 /// The maximum number of states that are visited after the second crash.
 const MAX_SECOND_CRASH_STATES: usize = 6;
 
-/// Returns the states after a crash at step `step`, with step `skipped` left
-/// out.
+/// Returns the states after a crash at step `step`, with step `skipped` left out.
 pub fn states(
     expected: &Expected,
     skipped: Option<usize>,
@@ -45,7 +44,7 @@ pub fn disk(expected: &Expected, skipped: Option<usize>) -> SimulatedFilesystem 
 /// Runs the same command on the disk that the first crash left, and crashes it
 /// at each of its steps. Returns the number of checked states.
 pub fn crash_again(expected: &Expected, first: &CrashState) -> usize {
-    let mut visited = 0;
+    let mut checked_count = 0;
     for step in 0.. {
         let disk = copy(&first.disk);
         disk.crash_at(step);
@@ -56,7 +55,7 @@ pub fn crash_again(expected: &Expected, first: &CrashState) -> usize {
             break;
         }
         for second in disk.crash_states_up_to(MAX_SECOND_CRASH_STATES) {
-            visited += 1;
+            checked_count += 1;
             if let Err(violation) = expected.check(&second.disk, 3) {
                 panic!(
                     "{}: crash state {}, then {}, before {:?}: {violation}",
@@ -68,7 +67,7 @@ pub fn crash_again(expected: &Expected, first: &CrashState) -> usize {
             }
         }
     }
-    visited
+    checked_count
 }
 
 /// Copies a durable disk. The copy is the only state that a crash can leave.

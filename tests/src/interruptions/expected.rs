@@ -1,4 +1,4 @@
-//! Records the result of an undisturbed format, and checks a disk against it after a crash or an
+//! Records the result of a fault-free format, and checks a disk against it after a crash or an
 //! I/O error. docs/internals/durability.md defines the invariants (INV-n).
 
 use std::collections::BTreeSet;
@@ -18,7 +18,7 @@ enum IdRole {
     Directory(&'static str),
 }
 
-/// A run, with its steps and results when nothing disturbs it.
+/// A run, with its steps and results when no fault is injected.
 #[derive(Debug)]
 pub struct Expected {
     /// The command line and the initial disk.
@@ -28,7 +28,7 @@ pub struct Expected {
     /// The file system operations, in order.
     pub steps: Vec<String>,
     initial: Contents,
-    draws: Vec<(IdRole, [u8; 16])>,
+    generated_ids: Vec<(IdRole, [u8; 16])>,
 }
 
 impl Expected {
@@ -41,46 +41,45 @@ impl Expected {
         let mut platform = SimulatedPlatform::new(&disk);
         let code = platform.execute(&invocation);
         assert_eq!(code, 0, "{}: {:?}", run.name, platform.stderr);
-        let left = disk.contents();
-        let draws = platform
+        let contents = disk.contents();
+        let generated_ids = platform
             .drawn()
             .iter()
-            .filter_map(|bytes| Some((id_role(&run, &left, bytes)?, *bytes)))
+            .filter_map(|bytes| Some((id_role(&run, &contents, bytes)?, *bytes)))
             .collect();
         Self {
             steps: disk.steps(),
             run,
             invocation,
             initial,
-            draws,
+            generated_ids,
         }
     }
 
-    /// Checks the disk after a crash or a fault. Then runs the same command
-    /// again, and checks that it finishes the job. The result must be correct,
-    /// and must survive another crash.
+    /// Checks the disk after a crash or a fault. Then runs the same command again, and checks that
+    /// it finishes the job. The result must be correct, and must survive another crash.
     ///
     /// # Errors
     /// Describes the violated invariant.
     pub fn check(&self, disk: &SimulatedFilesystem, seed: u64) -> Result<(), String> {
-        let left = disk.contents();
-        self.check_foreign_unchanged(&left)?;
-        self.check_formatted(&left)?;
+        let contents = disk.contents();
+        self.check_foreign_unchanged(&contents)?;
+        self.check_formatted(&contents)?;
         let mut platform = SimulatedPlatform::new(disk).seeded(seed);
         let code = platform.execute(&self.invocation);
-        self.check_rerun_exit(&left, code, &platform)?;
-        let done = disk.contents();
-        self.check_foreign_unchanged(&done)?;
-        compare(&self.undisturbed(&done), &done).map_err(|text| format!("INV-2: {text}"))?;
-        self.check_ids(&done)?;
+        self.check_rerun_exit(&contents, code, &platform)?;
+        let final_contents = disk.contents();
+        self.check_foreign_unchanged(&final_contents)?;
+        compare(&self.baseline(&final_contents), &final_contents)
+            .map_err(|text| format!("INV-2: {text}"))?;
+        self.check_ids(&final_contents)?;
         check_durable(disk)
     }
 
-    /// Returns the content after an undisturbed run that draws the ids of
-    /// `contents`.
-    fn undisturbed(&self, contents: &Contents) -> Contents {
-        let draws = self.draws.iter().map(|(role, bytes)| {
-            let found = match role {
+    /// Returns the content after a fault-free run that generates the ids of `contents`.
+    fn baseline(&self, contents: &Contents) -> Contents {
+        let generated_ids = self.generated_ids.iter().map(|(role, bytes)| {
+            let actual = match role {
                 IdRole::Cluster => self.run.directories.iter().find_map(|path| {
                     let properties = read_meta_properties(contents, path)?;
                     Some(*properties.cluster_id().0.as_bytes())
@@ -89,11 +88,11 @@ impl Expected {
                     .and_then(|properties| properties.directory_id())
                     .map(|id| *id.0.as_bytes()),
             };
-            found.unwrap_or(*bytes)
+            actual.unwrap_or(*bytes)
         });
         let disk = (self.run.build)();
         let code = SimulatedPlatform::new(&disk)
-            .drawing(draws)
+            .drawing(generated_ids)
             .execute(&self.invocation);
         assert_eq!(code, 0, "{}", self.run.name);
         disk.contents()
@@ -110,26 +109,22 @@ impl Expected {
         Ok(())
     }
 
-    /// Checks INV-1: a directory with `meta.properties` equals the result of an
-    /// undisturbed run, to the byte.
+    /// Checks INV-1: a directory with `meta.properties` equals the result of a
+    /// fault-free run, to the byte.
     fn check_formatted(&self, contents: &Contents) -> Result<(), String> {
-        if !self
-            .run
-            .directories
-            .iter()
-            .any(|path| is_formatted(contents, path))
-        {
+        let mut directories = self.run.directories.iter();
+        if !directories.any(|path| is_formatted(contents, path)) {
             return Ok(());
         }
-        let expected = self.undisturbed(contents);
+        let expected = self.baseline(contents);
         for path in self.run.directories {
             if is_formatted(contents, path) {
-                let mut found = below(contents, path);
+                let mut actual = subtree(contents, path);
                 // Leftovers of another run may still be there.
                 if is_formatted(&self.initial, path) {
-                    found.retain(|path, _| !self.run.leftovers.contains(&path.as_str()));
+                    actual.retain(|path, _| !self.run.leftovers.contains(&path.as_str()));
                 }
-                compare(&below(&expected, path), &found)
+                compare(&subtree(&expected, path), &actual)
                     .map_err(|text| format!("INV-1: {text}"))?;
             }
         }
@@ -157,23 +152,23 @@ impl Expected {
     /// if nothing is left to do.
     fn check_rerun_exit(
         &self,
-        left: &Contents,
+        contents: &Contents,
         code: u8,
         platform: &SimulatedPlatform,
     ) -> Result<(), String> {
         let first = self.run.directories.first().expect("a directory");
-        let all = |path: &&str| is_formatted(left, path);
-        let nothing_left = self.run.directories.iter().all(all);
-        let refused = format!(
+        let mut directories = self.run.directories.iter();
+        let is_all_formatted = directories.all(|path| is_formatted(contents, path));
+        let refusal = format!(
             "Log directory {first} is already formatted. Use --ignore-formatted to ignore this \
              directory and format the others."
         );
-        let expected = if nothing_left && !self.invocation.settings.ignore_formatted {
-            code == 3 && platform.stderr.last() == Some(&refused)
+        let is_expected = if is_all_formatted && !self.invocation.settings.ignore_formatted {
+            code == 3 && platform.stderr.last() == Some(&refusal)
         } else {
             code == 0
         };
-        if expected {
+        if is_expected {
             Ok(())
         } else {
             Err(format!("INV-2: exit code {code}: {:?}", platform.stderr))
@@ -181,13 +176,13 @@ impl Expected {
     }
 }
 
-/// Returns the use of a drawn id, or `None` if the run rejected the id, such as
+/// Returns the role of a generated id, or `None` if the run rejected the id, such as
 /// one that begins with `-`.
-fn id_role(run: &Run, left: &Contents, bytes: &[u8; 16]) -> Option<IdRole> {
-    // A version 4 id keeps the first six bytes that were drawn.
+fn id_role(run: &Run, contents: &Contents, bytes: &[u8; 16]) -> Option<IdRole> {
+    // A version 4 id keeps the first six random bytes.
     let is_same_id = |id: &[u8; 16]| id[..6] == bytes[..6];
     for path in run.directories {
-        let properties = read_meta_properties(left, path).expect("formatted");
+        let properties = read_meta_properties(contents, path).expect("formatted");
         if is_same_id(properties.cluster_id().0.as_bytes()) {
             return Some(IdRole::Cluster);
         }
@@ -207,14 +202,14 @@ pub fn is_formatted(contents: &Contents, path: &str) -> bool {
 }
 
 /// Returns the `meta.properties` of a log directory, if it has a valid one.
-fn read_meta_properties(contents: &Contents, path: &str) -> Option<MetaProperties> {
+pub(crate) fn read_meta_properties(contents: &Contents, path: &str) -> Option<MetaProperties> {
     match contents.get(&join(path, "meta.properties"))? {
         Content::File(bytes) => MetaProperties::parse(bytes).ok(),
         _ => None,
     }
 }
 
-fn below(contents: &Contents, path: &str) -> Contents {
+fn subtree(contents: &Contents, path: &str) -> Contents {
     let prefix = format!("{path}/");
     contents
         .iter()
@@ -228,22 +223,22 @@ fn below(contents: &Contents, path: &str) -> Contents {
 /// # Errors
 /// Describes the violated invariant.
 pub fn check_durable(disk: &SimulatedFilesystem) -> Result<(), String> {
-    let done = disk.contents();
+    let final_contents = disk.contents();
     for state in disk.crash_states_up_to(64) {
-        compare(&done, &state.disk.contents())
+        compare(&final_contents, &state.disk.contents())
             .map_err(|text| format!("the result is not durable: {text}"))?;
     }
     Ok(())
 }
 
 /// Compares two trees, and names the first path at which they differ.
-fn compare(expected: &Contents, found: &Contents) -> Result<(), String> {
-    let paths: BTreeSet<&String> = expected.keys().chain(found.keys()).collect();
+fn compare(expected: &Contents, actual: &Contents) -> Result<(), String> {
+    let paths: BTreeSet<&String> = expected.keys().chain(actual.keys()).collect();
     for path in paths {
         let expected = expected.get(path);
-        let found = found.get(path);
-        if expected != found {
-            return Err(format!("{path} is {found:?}, not {expected:?}"));
+        let actual = actual.get(path);
+        if expected != actual {
+            return Err(format!("{path} is {actual:?}, not {expected:?}"));
         }
     }
     Ok(())

@@ -65,8 +65,7 @@ const SYNC_ERRORS: &[ErrorKind] = &[
     ErrorKind::Interrupted,
 ];
 
-/// The errors of a removal. A removal fails with `Busy` if the entry is a mount
-/// point.
+/// The errors of a removal. A removal fails with `Busy` if the entry is a mount point.
 const REMOVE_ERRORS: &[ErrorKind] = &[
     ErrorKind::NoSpace,
     ErrorKind::InputOutput,
@@ -84,8 +83,7 @@ fn possible_errors(step: &str) -> &'static [ErrorKind] {
     row.unwrap_or_else(|| panic!("unknown step: {step}")).1
 }
 
-/// Reads the operation and the path of a step from its line, such as `write
-/// /d1/bootstrap.json 95`.
+/// Reads the operation and the path of a step from its line, such as `write /d1/bootstrap.json 95`.
 fn operation_and_path(step: &str) -> (Operation, String) {
     let mut words = step.split(' ');
     let verb = words.next().unwrap();
@@ -136,8 +134,8 @@ fn check(expected: &Expected, step: usize, kind: &ErrorKind, halfway: bool) {
     };
     assert_eq!(*cause, message, "{context}");
     let can_help = if is_transient(kind) { "can" } else { "cannot" };
-    let begins = format!("A retry {can_help} help ");
-    assert!(retry.starts_with(&begins), "{context}: {retry}");
+    let prefix = format!("A retry {can_help} help ");
+    assert!(retry.starts_with(&prefix), "{context}: {retry}");
     assert_eq!(disk.steps().len(), step + 1, "{context}: the run continued");
     if let Err(violation) = expected.check(&disk, 2) {
         panic!("{context}: {violation}");
@@ -146,8 +144,8 @@ fn check(expected: &Expected, step: usize, kind: &ErrorKind, halfway: bool) {
 
 /// Returns whether a run tolerates this fault. On a read-only file system nothing waits to be
 /// synced, so a formatted directory counts as durable. So does the parent of an existing directory.
-/// The run also succeeds if the user may not open a formatted directory
-/// (`accepts_a_formatted_directory_that_may_not_be_opened`), or a directory above a log directory.
+/// The run also succeeds if the user may not open a formatted directory, or a directory above a log
+/// directory.
 fn is_tolerated(expected: &Expected, step: usize, kind: &ErrorKind) -> bool {
     if expected.steps[step].starts_with("sync_parent ") {
         return matches!(kind, ErrorKind::ReadOnly | ErrorKind::PermissionDenied);
@@ -179,8 +177,7 @@ fn is_above_log_directory(expected: &Expected, directory: &str) -> bool {
     })
 }
 
-/// Returns the number of steps at the beginning that sync formatted
-/// directories.
+/// Returns the number of steps at the beginning that sync formatted directories.
 fn initial_sync_count(expected: &Expected) -> usize {
     let is_sync = |step: &&String| {
         let verb = step.split(' ').next();
@@ -191,19 +188,19 @@ fn initial_sync_count(expected: &Expected) -> usize {
 
 /// Fails each step of a run with each of its errors. Returns the number of faults.
 pub fn check_each(expected: &Expected) -> usize {
-    let mut checked = 0;
+    let mut checked_count = 0;
     for (step, line) in expected.steps.iter().enumerate() {
         for kind in possible_errors(line) {
             if is_tolerated(expected, step, kind) {
                 continue;
             }
             check(expected, step, kind, false);
-            checked += 1;
+            checked_count += 1;
             if line.starts_with("write ") {
                 check(expected, step, kind, true);
-                checked += 1;
+                checked_count += 1;
             }
         }
     }
-    checked
+    checked_count
 }

@@ -11,8 +11,7 @@ pub struct Run {
     pub build: fn() -> SimulatedFilesystem,
     /// The arguments, after `--node-id 1`.
     pub arguments: &'static [&'static str],
-    /// The log directories that are formatted in the end, the metadata log
-    /// directory first.
+    /// The log directories that are formatted in the end, the metadata log directory first.
     pub directories: &'static [&'static str],
     /// The entries of the initial disk that may change. The formatter may remove or replace them,
     /// or a crash may undo their creation.

@@ -6,7 +6,7 @@
 use krabka_format_core::filesystem::{ErrorKind, Room, components};
 
 use super::SimulatedFilesystem;
-use super::image::{Body, Image, Inode, ROOT};
+use super::image::{Body, Image, Inode, InodeData, ROOT};
 
 impl SimulatedFilesystem {
     /// Adds a directory.
@@ -42,31 +42,22 @@ impl SimulatedFilesystem {
         self.build(|live| put(live, path, Body::Other))
     }
 
-    /// Denies every access to the file or directory at `path` except its identification, like mode
-    /// 0000.
+    /// Denies every access to the file or directory at `path` except `stat`, like mode 0000.
     #[must_use]
     pub fn denied(self, path: &str) -> Self {
         self.inaccessible(path, ErrorKind::PermissionDenied)
     }
 
-    /// Refuses every access to the file or directory at `path` with `kind`, except its
-    /// identification.
+    /// Refuses every access to the file or directory at `path` with `kind`, except `stat`.
     #[must_use]
     pub fn inaccessible(self, path: &str, kind: ErrorKind) -> Self {
-        self.build(|live| {
-            let inode = find(live, path);
-            live.get_mut(inode).inaccessible = Some(kind);
-        })
+        self.edit_inode(path, |inode| inode.inaccessible = Some(kind))
     }
 
-    /// Locks the file at `path` from another process, like the `.lock` of a
-    /// running broker.
+    /// Locks the file at `path` from another process, like the `.lock` of a running broker.
     #[must_use]
     pub fn locked(self, path: &str) -> Self {
-        self.build(|live| {
-            let inode = find(live, path);
-            live.get_mut(inode).is_locked = true;
-        })
+        self.edit_inode(path, |inode| inode.is_locked = true)
     }
 
     /// Refuses to add, rename or remove entries of the directory at `path`, with the
@@ -74,30 +65,21 @@ impl SimulatedFilesystem {
     /// [`ErrorKind::ReadOnly`] is like a read-only file system.
     #[must_use]
     pub fn unchangeable(self, path: &str, kind: ErrorKind) -> Self {
-        self.build(|live| {
-            let inode = find(live, path);
-            live.get_mut(inode).unchangeable = Some(kind);
-        })
+        self.edit_inode(path, |inode| inode.unchangeable = Some(kind))
     }
 
     /// Sets the free space that the directory at `path` reports. Changes succeed even without free
     /// space, so this matters only to a dry run.
     #[must_use]
     pub fn free_space(self, path: &str, room: Room) -> Self {
-        self.build(|live| {
-            let inode = find(live, path);
-            live.get_mut(inode).room = room;
-        })
+        self.edit_inode(path, |inode| inode.room = room)
     }
 
     /// Puts the directory at `path` on the device `device`, with all entries
     /// that are created in it later. Everything else is on device 1.
     #[must_use]
     pub fn device(self, path: &str, device: u64) -> Self {
-        self.build(|live| {
-            let inode = find(live, path);
-            live.get_mut(inode).device = device;
-        })
+        self.edit_inode(path, |inode| inode.device = device)
     }
 
     /// Makes the directory at `path` the working directory.
@@ -108,7 +90,7 @@ impl SimulatedFilesystem {
         self
     }
 
-    /// Removes the sync of directories, which many WASI runtimes lack. The sync
+    /// Disables directory syncs, which many WASI runtimes lack. The sync
     /// of a file then also makes its name and the names of its parent
     /// directories durable. This was observed on ext4, xfs and btrfs.
     #[must_use]
@@ -117,16 +99,20 @@ impl SimulatedFilesystem {
         self
     }
 
-    /// Removes the locks on directories, which no WASI runtime has.
+    /// Disables directory locks, which no WASI runtime has.
     #[must_use]
     pub fn without_directory_locks(self) -> Self {
         self.state.borrow_mut().locks_directories = false;
         self
     }
 
-    fn build(self, with: impl FnOnce(&mut Image)) -> Self {
+    fn edit_inode(self, path: &str, edit: impl FnOnce(&mut InodeData)) -> Self {
+        self.build(|live| edit(live.get_mut(find(live, path))))
+    }
+
+    fn build(self, edit: impl FnOnce(&mut Image)) -> Self {
         let mut state = self.state.borrow_mut();
-        with(&mut state.live);
+        edit(&mut state.live);
         state.make_durable();
         drop(state);
         self
@@ -135,27 +121,25 @@ impl SimulatedFilesystem {
 
 fn put(live: &mut Image, path: &str, body: Body) {
     let components = components(path);
-    let (name, above) = components.split_last().expect("a path below the root");
-    let directory = make_directories(live, above);
+    let (name, parents) = components.split_last().expect("a path below the root");
+    let directory = make_directories(live, parents);
+    add_entry(live, directory, name, body);
+}
+
+fn add_entry(live: &mut Image, directory: Inode, name: &str, body: Body) -> Inode {
     let inode = live.next();
     let device = live.get(directory).device;
     live.put(inode, body, device, 0);
-    live.entries_mut(directory)
-        .insert((*name).to_owned(), inode);
+    live.entries_mut(directory).insert(name.to_owned(), inode);
+    inode
 }
 
 fn make_directories(live: &mut Image, components: &[&str]) -> Inode {
     let mut directory = ROOT;
     for name in components {
-        let known = live.entries(directory).get(*name).copied();
-        directory = known.unwrap_or_else(|| {
-            let inode = live.next();
-            let device = live.get(directory).device;
-            live.put(inode, Body::empty_directory(directory), device, 0);
-            live.entries_mut(directory)
-                .insert((*name).to_owned(), inode);
-            inode
-        });
+        let existing = live.entries(directory).get(*name).copied();
+        directory = existing
+            .unwrap_or_else(|| add_entry(live, directory, name, Body::empty_directory(directory)));
     }
     directory
 }

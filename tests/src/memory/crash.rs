@@ -7,7 +7,7 @@
 //!   of a file also keeps its name and the names of the directories above it.
 //! - Each unsynced change of an entry is lost or kept, independently of other changes. There is one
 //!   exception: if a change is kept, all earlier changes of the same name in the same directory are
-//!   kept too. A rename is one change of two names. One between two directories is durable once
+//!   kept too. A rename is one change of two names. A rename across directories is durable once
 //!   both are synced.
 //! - An unsynced file is empty, cut in half, cut in half and filled up with zeros, all zeros, or
 //!   complete.
@@ -23,18 +23,18 @@ use super::snapshot::Contents;
 use super::state::State;
 use crate::random::Random;
 
-/// The maximum number of states that [`SimulatedFilesystem::crash_states`] lists. If there are more
-/// states, it draws this number of states at random.
+/// The maximum number of states that [`SimulatedFilesystem::crash_states`] lists. Above it, states
+/// are sampled at random.
 pub const MAX_CRASH_STATES: usize = 4096;
 
-/// The environment variable with the seed for drawing crash states.
+/// The environment variable with the seed for sampling crash states.
 pub const SEED_VARIABLE: &str = "KRABKA_FORMAT_SEED";
 
 /// One state that a crash may leave.
 #[derive(Debug)]
 pub struct CrashState {
-    /// The argument with which [`SimulatedFilesystem::crash_state`] returns this state again, after a
-    /// run of the same steps. It begins with the number of steps begun. A digit for each pending
+    /// The argument with which [`SimulatedFilesystem::crash_state`] returns this state again, after
+    /// a run of the same steps. It begins with the number of steps begun. A digit for each pending
     /// change follows (1 if it was kept). Then comes a letter for each unsynced file (`l` lost, `c`
     /// cut, `f` cut and filled with zeros, `z` zeros, `k` kept).
     pub id: String,
@@ -45,9 +45,9 @@ pub struct CrashState {
 impl SimulatedFilesystem {
     /// Returns the states that a crash may leave now, without duplicates.
     ///
-    /// If there may be more than [`MAX_CRASH_STATES`] states, it draws this number of them at
-    /// random. In the first of these states, everything unsynced is lost, and in the second,
-    /// everything is kept. It prints the seed, which [`SEED_VARIABLE`] can set.
+    /// Above [`MAX_CRASH_STATES`], returns a random sample and prints its seed, which
+    /// [`SEED_VARIABLE`] can set. The sample starts with the two extremes: everything unsynced is
+    /// lost, and everything is kept.
     pub fn crash_states(&self) -> Vec<CrashState> {
         self.crash_states_up_to(MAX_CRASH_STATES)
     }
@@ -61,7 +61,7 @@ impl SimulatedFilesystem {
         outcomes
             .iter()
             .map(|outcome| outcome.to_crash_state(&state))
-            .filter(|found| seen.insert(found.disk.contents()))
+            .filter(|crashed| seen.insert(crashed.disk.contents()))
             .collect()
     }
 
@@ -78,20 +78,26 @@ impl SimulatedFilesystem {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum FileOutcome {
     Lost,
-    Cut,
-    Filled,
+    Truncated,
+    ZeroPadded,
     Zeros,
     Kept,
 }
 
 impl FileOutcome {
-    const ALL: [Self; 5] = [Self::Lost, Self::Cut, Self::Filled, Self::Zeros, Self::Kept];
+    const ALL: [Self; 5] = [
+        Self::Lost,
+        Self::Truncated,
+        Self::ZeroPadded,
+        Self::Zeros,
+        Self::Kept,
+    ];
 
     const fn letter(self) -> char {
         match self {
             Self::Lost => 'l',
-            Self::Cut => 'c',
-            Self::Filled => 'f',
+            Self::Truncated => 'c',
+            Self::ZeroPadded => 'f',
             Self::Zeros => 'z',
             Self::Kept => 'k',
         }
@@ -100,15 +106,15 @@ impl FileOutcome {
     /// Returns what a crash leaves of the written bytes.
     fn surviving_bytes(self, bytes: &[u8]) -> Vec<u8> {
         let half = &bytes[..bytes.len() / 2];
-        let mut left = match self {
+        let mut surviving = match self {
             Self::Lost | Self::Zeros => Vec::new(),
-            Self::Cut | Self::Filled => half.to_vec(),
+            Self::Truncated | Self::ZeroPadded => half.to_vec(),
             Self::Kept => bytes.to_vec(),
         };
-        if matches!(self, Self::Filled | Self::Zeros) {
-            left.resize(bytes.len(), 0);
+        if matches!(self, Self::ZeroPadded | Self::Zeros) {
+            surviving.resize(bytes.len(), 0);
         }
-        left
+        surviving
     }
 }
 
@@ -140,15 +146,15 @@ impl CrashOutcome {
             all = expand(&all, max, |outcome| {
                 FileOutcome::ALL
                     .iter()
-                    .map(|file_outcome| outcome.with_file(*file_outcome))
+                    .map(|file| outcome.with_file(*file))
                     .collect()
             })?;
         }
         Some(all)
     }
 
-    /// Draws a result that the fault model allows.
-    fn draw(state: &State, random: &mut Random) -> Self {
+    /// Returns a random result that the fault model allows.
+    fn random(state: &State, random: &mut Random) -> Self {
         let mut outcome = Self::default();
         let changes = state.pending.changes();
         for change in 0..changes.len() {
@@ -163,14 +169,14 @@ impl CrashOutcome {
 
     /// Returns the result with everything lost, or everything kept.
     fn uniform(state: &State, kept: bool) -> Self {
-        let file_outcome = if kept {
+        let file = if kept {
             FileOutcome::Kept
         } else {
             FileOutcome::Lost
         };
         Self {
             kept: vec![kept; state.pending.changes().len()],
-            files: vec![file_outcome; state.unsynced.len()],
+            files: vec![file; state.unsynced.len()],
         }
     }
 
@@ -180,9 +186,9 @@ impl CrashOutcome {
         outcome
     }
 
-    fn with_file(&self, file_outcome: FileOutcome) -> Self {
+    fn with_file(&self, file: FileOutcome) -> Self {
         let mut outcome = self.clone();
-        outcome.files.push(file_outcome);
+        outcome.files.push(file);
         outcome
     }
 
@@ -193,18 +199,18 @@ impl CrashOutcome {
                 change.apply(&mut image);
             }
         }
-        for (inode, file_outcome) in state.unsynced.iter().zip(&self.files) {
+        for (inode, file) in state.unsynced.iter().zip(&self.files) {
             let Body::File(bytes) = &state.live.get(*inode).body else {
                 panic!("only a file is ever unsynced");
             };
-            image.get_mut(*inode).body = Body::File(file_outcome.surviving_bytes(bytes));
+            image.get_mut(*inode).body = Body::File(file.surviving_bytes(bytes));
         }
         image.forget_changes();
-        let mut found = State::new(image, state.working_directory);
-        found.syncs_directories = state.syncs_directories;
-        found.locks_directories = state.locks_directories;
+        let mut crashed = State::new(image, state.working_directory);
+        crashed.syncs_directories = state.syncs_directories;
+        crashed.locks_directories = state.locks_directories;
         let disk = SimulatedFilesystem::new();
-        *disk.state.borrow_mut() = found;
+        *disk.state.borrow_mut() = crashed;
         CrashState {
             id: format!("{}.{self}", state.steps.len()),
             disk,
@@ -219,19 +225,19 @@ impl CrashOutcome {
             outcome.kept.push(digit == '1');
         }
         for letter in parts.next()?.chars() {
-            let file_outcome = FileOutcome::ALL
+            let file = FileOutcome::ALL
                 .into_iter()
-                .find(|file_outcome| file_outcome.letter() == letter);
-            outcome.files.push(file_outcome?);
+                .find(|file| file.letter() == letter);
+            outcome.files.push(file?);
         }
         let changes = state.pending.changes();
-        let allowed = (0..outcome.kept.len()).all(|index| {
+        let is_allowed = (0..outcome.kept.len()).all(|index| {
             !outcome.kept[index] || may_be_kept(changes, &outcome.kept[..index], index)
         });
-        let fits = steps == state.steps.len()
+        let matches_state = steps == state.steps.len()
             && outcome.kept.len() == changes.len()
             && outcome.files.len() == state.unsynced.len();
-        (fits && allowed).then_some(outcome)
+        (matches_state && is_allowed).then_some(outcome)
     }
 }
 
@@ -241,8 +247,8 @@ impl fmt::Display for CrashOutcome {
             f.write_str(if *kept { "1" } else { "0" })?;
         }
         f.write_str(".")?;
-        for file_outcome in &self.files {
-            write!(f, "{}", file_outcome.letter())?;
+        for file in &self.files {
+            write!(f, "{}", file.letter())?;
         }
         Ok(())
     }
@@ -279,8 +285,8 @@ fn sample_outcomes(state: &State, max: usize) -> Vec<CrashOutcome> {
         CrashOutcome::uniform(state, false),
         CrashOutcome::uniform(state, true),
     ];
-    let draws = (extremes.len()..max).map(|_| CrashOutcome::draw(state, &mut random));
-    extremes.into_iter().chain(draws).collect()
+    let samples = (extremes.len()..max).map(|_| CrashOutcome::random(state, &mut random));
+    extremes.into_iter().chain(samples).collect()
 }
 
 thread_local! {

@@ -41,7 +41,8 @@ impl fmt::Debug for Handle {
     }
 }
 
-/// The maximum number of bytes that one read of an open file returns.
+/// The maximum number of bytes that one read of an open file returns. It is small, to exercise
+/// short reads.
 const MAX_READ_BYTES: usize = 7;
 
 /// Opens the directory at `path`, or its nearest existing ancestor.
@@ -53,15 +54,20 @@ pub(super) fn open(
     let shared = Rc::clone(state);
     let state = state.borrow();
     state.check_not_crashed(Operation::Open)?;
-    let reached = walk(&state.live, state.working_directory, path)
+    let resolved = walk(&state.live, state.working_directory, path)
         .map_err(|kind| Fault::new(Operation::Open, kind))?;
-    let inode = reached.directory;
+    let inode = resolved.directory;
     let directory = Box::new(Handle::new(shared, process, inode));
-    let above = above(&state.live, inode);
-    Ok(Opened::new(directory, reached.path, reached.missing, above))
+    let ancestors = ancestors(&state.live, inode);
+    Ok(Opened::new(
+        directory,
+        resolved.path,
+        resolved.missing,
+        ancestors,
+    ))
 }
 
-fn above(live: &Image, inode: Inode) -> Vec<Identity> {
+fn ancestors(live: &Image, inode: Inode) -> Vec<Identity> {
     let mut identities = Vec::new();
     let mut current = inode;
     while current != ROOT {
@@ -87,11 +93,11 @@ impl Handle {
     }
 
     /// Runs the callback that [`SimulatedFilesystem::meanwhile`] registered for `operation`.
-    fn meanwhile(&self, operation: Operation) {
+    fn run_interference(&self, operation: Operation) {
         let mut state = self.state.borrow_mut();
-        let due = state.meanwhile.take_if(|(at, _)| *at == operation);
+        let callback = state.interference.take_if(|(at, _)| *at == operation);
         drop(state);
-        if let Some((_, interfere)) = due {
+        if let Some((_, interfere)) = callback {
             interfere(&SimulatedFilesystem {
                 state: Rc::clone(&self.state),
                 process: Process::MAX,
@@ -101,10 +107,10 @@ impl Handle {
 
     /// Resolves a relative path to its parent directory and its last component.
     fn parent_of<'a>(&self, path: &[&'a str]) -> Result<(Inode, &'a str), Fault> {
-        let (name, above) = path.split_last().expect("a path has a name");
+        let (name, ancestors) = path.split_last().expect("a path has a name");
         self.read_state(Operation::Open, |state| {
             let mut directory = self.inode;
-            for name in above {
+            for name in ancestors {
                 directory = state.entry(directory, name)?.ok_or(ErrorKind::NotFound)?;
                 if state.live.kind(directory) != EntryKind::Directory {
                     return Err(ErrorKind::NotADirectory);
@@ -118,12 +124,12 @@ impl Handle {
     fn read_state<T>(
         &self,
         operation: Operation,
-        at: impl FnOnce(&State) -> Result<T, ErrorKind>,
+        read: impl FnOnce(&State) -> Result<T, ErrorKind>,
     ) -> Result<T, Fault> {
-        self.meanwhile(operation);
+        self.run_interference(operation);
         let state = self.state.borrow();
         state.check_not_crashed(operation)?;
-        at(&state).map_err(|kind| Fault::new(operation, kind))
+        read(&state).map_err(|kind| Fault::new(operation, kind))
     }
 }
 
@@ -166,8 +172,8 @@ impl Directory for Handle {
             if state.live.kind(inode) != EntryKind::Directory {
                 return Err(ErrorKind::NotADirectory);
             }
-            let below = Self::new(Rc::clone(&self.state), self.process, inode);
-            Ok(Box::new(below) as Box<dyn Directory>)
+            let child = Self::new(Rc::clone(&self.state), self.process, inode);
+            Ok(Box::new(child) as Box<dyn Directory>)
         })
     }
 
@@ -267,7 +273,7 @@ impl Directory for Handle {
     /// Locks the directory. Like on a real file system, locking opens the directory, and
     /// fails if the directory may not be read.
     fn lock(&self) -> Result<Lock, Fault> {
-        self.meanwhile(Operation::Lock);
+        self.run_interference(Operation::Lock);
         let mut state = self.state.borrow_mut();
         state.check_not_crashed(Operation::Lock)?;
         let accessible = state.check_accessible(self.inode);
@@ -322,7 +328,7 @@ impl Repairable for Handle {
     }
 
     fn move_exclusively(&self, from: &[&str], to: &[&str]) -> Result<(), Fault> {
-        self.meanwhile(Operation::Rename);
+        self.run_interference(Operation::Rename);
         let (source, from) = self.parent_of(from)?;
         let (target, to) = self.parent_of(to)?;
         let mut state = self.state.borrow_mut();

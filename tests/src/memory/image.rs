@@ -79,7 +79,7 @@ impl Image {
     }
 
     pub(super) fn put(&mut self, inode: Inode, body: Body, device: u64, changed: u64) {
-        let stored = InodeData {
+        let data = InodeData {
             body,
             device,
             changed,
@@ -88,7 +88,7 @@ impl Image {
             unchangeable: None,
             room: Room::UNLIMITED,
         };
-        self.nodes.insert(inode, stored);
+        self.nodes.insert(inode, data);
     }
 
     /// Returns the next free inode number.
@@ -139,8 +139,8 @@ impl Image {
 
     /// Forgets when each inode was changed.
     pub(super) fn forget_changes(&mut self) {
-        for stored in self.nodes.values_mut() {
-            stored.changed = 0;
+        for data in self.nodes.values_mut() {
+            data.changed = 0;
         }
     }
 }

@@ -1,15 +1,13 @@
 //! A file system in memory, with the faults and crashes of a real file system.
 //!
-//! [`SimulatedFilesystem`] implements the core's `Filesystem` and hands out
-//! `Directory` handles. It keeps two images of the disk. Calls see the *live*
-//! image. The *durable* image has only what is certain to survive a power failure.
-//! The changes between the two images are pending. Each [`CrashState`] is one
-//! possible result of a crash.
+//! [`SimulatedFilesystem`] implements the core's `Filesystem` and hands out `Directory` handles. It
+//! keeps two images of the disk. Calls see the *live* image. The *durable* image has only what is
+//! certain to survive a power failure. The changes between the two images are pending. Each
+//! [`CrashState`] is one possible result of a crash.
 //!
-//! Each call that changes the disk is one *operation*. It has one or more
-//! *steps*, which can fail or crash separately. Creating a file takes three
-//! steps (create, write, sync), and any other operation takes one step. Steps are
-//! counted from 0.
+//! Each call that changes the disk is one *operation*. It has one or more *steps*, which can fail
+//! or crash separately. Creating a file takes three steps (create, write, sync), and any other
+//! operation takes one step. Steps are counted from 0.
 //!
 //! ```
 //! use krabka_format_core::filesystem::{Filesystem as _, Readers};
@@ -61,8 +59,7 @@ pub(crate) type Interference = fn(&SimulatedFilesystem);
 pub(crate) type Process = u8;
 
 impl SimulatedFilesystem {
-    /// Creates a file system with an empty root, which is also the working
-    /// directory.
+    /// Creates a file system with an empty root, which is also the working directory.
     pub fn new() -> Self {
         Self::default()
     }
@@ -85,9 +82,8 @@ impl SimulatedFilesystem {
         self.inject(step, Injection::Crash);
     }
 
-    /// Continues after a crash of the program, but not of the machine. Injected
-    /// faults are cleared, and steps are counted from 0 again. Unsynced changes
-    /// are still pending.
+    /// Continues after a crash of the program, but not of the machine. Injected faults are cleared,
+    /// and steps are counted from 0 again. Unsynced changes are still pending.
     pub fn revive(&self) {
         self.state.borrow_mut().revive();
     }
@@ -101,7 +97,7 @@ impl SimulatedFilesystem {
     /// Runs `interfere` right before the next call with this `operation`. Only calls that read or
     /// lock a directory count, and the moves of a repair. `interfere` acts as another process.
     pub fn meanwhile(&self, operation: Operation, interfere: fn(&Self)) {
-        self.state.borrow_mut().meanwhile = Some((operation, interfere));
+        self.state.borrow_mut().interference = Some((operation, interfere));
     }
 
     /// Returns the same file system for another process. A directory that one
@@ -148,8 +144,7 @@ impl SimulatedFilesystem {
         snapshot::contents(&self.snapshot())
     }
 
-    /// Returns the bytes of the file at `path`. It does not follow symbolic
-    /// links.
+    /// Returns the bytes of the file at `path`. It does not follow symbolic links.
     pub fn bytes(&self, path: &str) -> Option<Vec<u8>> {
         match self.contents().remove(path) {
             Some(Content::File(bytes)) => Some(bytes),

@@ -70,13 +70,13 @@ impl Change {
     }
 
     fn names(&self) -> Vec<(Inode, &str)> {
-        let own = self.directory;
+        let directory = self.directory;
         match &self.edit {
-            Edit::Add { name, .. } | Edit::Remove { name } => vec![(own, name)],
-            Edit::Rename { from, to, .. } => vec![(own, from), (own, to)],
+            Edit::Add { name, .. } | Edit::Remove { name } => vec![(directory, name)],
+            Edit::Rename { from, to, .. } => vec![(directory, from), (directory, to)],
             Edit::Move {
                 from, target, to, ..
-            } => vec![(own, from), (*target, to)],
+            } => vec![(directory, from), (*target, to)],
         }
     }
 
@@ -106,19 +106,19 @@ impl Pending {
 
     /// Makes every change in `directory` durable.
     pub(super) fn persist_directory(&mut self, directory: Inode, durable: &mut Image) {
-        let mut kept = vec![false; self.changes.len()];
-        for (change, kept) in self.changes.iter_mut().zip(&mut kept) {
-            *kept = match &mut change.edit {
+        let mut selected = vec![false; self.changes.len()];
+        for (change, selected) in self.changes.iter_mut().zip(&mut selected) {
+            *selected = match &mut change.edit {
                 Edit::Move { target, synced, .. } => {
                     [change.directory, *target].contains(&directory)
                         && synced
                             .replace(directory)
-                            .is_some_and(|one| one != directory)
+                            .is_some_and(|earlier| earlier != directory)
                 }
                 _ => change.directory == directory,
             };
         }
-        self.persist_with_earlier(kept, durable);
+        self.persist_with_earlier(selected, durable);
     }
 
     /// Makes the name of `inode` in `directory` durable, and the names of the directories above.
@@ -126,32 +126,32 @@ impl Pending {
     pub(super) fn persist_names(&mut self, directory: Inode, inode: Inode, durable: &mut Image) {
         let is_needed =
             |change: &Change| change.directory == directory && change.inode() == Some(inode);
-        let kept = self.changes.iter().map(is_needed).collect();
-        self.persist_with_earlier(kept, durable);
-        let above = durable.parent(directory);
-        if above != directory {
-            self.persist_names(above, directory, durable);
+        let selected = self.changes.iter().map(is_needed).collect();
+        self.persist_with_earlier(selected, durable);
+        let parent = durable.parent(directory);
+        if parent != directory {
+            self.persist_names(parent, directory, durable);
         }
     }
 
     /// Makes the chosen changes durable, and the earlier ones of the same names.
-    fn persist_with_earlier(&mut self, mut kept: Vec<bool>, durable: &mut Image) {
+    fn persist_with_earlier(&mut self, mut selected: Vec<bool>, durable: &mut Image) {
         for (index, change) in self.changes.iter().enumerate().rev() {
-            let mut later = self.changes.iter().zip(&kept).skip(index);
-            let is_needed = later.any(|(later, kept)| *kept && later.shares_name(change));
-            kept[index] |= is_needed;
+            let mut later = self.changes.iter().zip(&selected).skip(index);
+            let is_needed = later.any(|(later, selected)| *selected && later.shares_name(change));
+            selected[index] |= is_needed;
         }
-        let mut kept = kept.into_iter();
-        self.make_durable(durable, |_| kept.next() == Some(true));
+        let mut selected = selected.into_iter();
+        self.make_durable(durable, |_| selected.next() == Some(true));
     }
 
-    fn make_durable(&mut self, durable: &mut Image, mut chosen: impl FnMut(&Change) -> bool) {
+    fn make_durable(&mut self, durable: &mut Image, mut is_selected: impl FnMut(&Change) -> bool) {
         self.changes.retain(|change| {
-            let settled = chosen(change);
-            if settled {
+            let is_durable = is_selected(change);
+            if is_durable {
                 change.apply(durable);
             }
-            !settled
+            !is_durable
         });
     }
 }

@@ -66,8 +66,8 @@ pub(super) fn contents(snapshot: &Snapshot) -> Contents {
 }
 
 fn add(image: &Image, inode: Inode, path: String, snapshot: &mut Snapshot) {
-    let stored = image.get(inode);
-    let content = match &stored.body {
+    let data = image.get(inode);
+    let content = match &data.body {
         Body::File(bytes) => Content::File(bytes.clone()),
         Body::Link(target) => Content::Link(target.clone()),
         Body::Other => Content::Other,
@@ -78,6 +78,6 @@ fn add(image: &Image, inode: Inode, path: String, snapshot: &mut Snapshot) {
             Content::Directory
         }
     };
-    let changed = stored.changed;
+    let changed = data.changed;
     snapshot.insert(path, Node { content, changed });
 }

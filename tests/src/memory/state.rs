@@ -29,9 +29,8 @@ pub(super) struct State {
     pub(super) locked: BTreeMap<Inode, Process>,
     /// The injected faults, each with its step.
     pub(super) injections: Vec<(usize, Injection)>,
-    /// A change that another process makes right before the next operation of this
-    /// kind.
-    pub(super) meanwhile: Option<(Operation, Interference)>,
+    /// A change that another process makes right before the next operation of this kind.
+    pub(super) interference: Option<(Operation, Interference)>,
     pub(super) operations: Vec<String>,
     pub(super) steps: Vec<String>,
     has_crashed: bool,
@@ -71,7 +70,7 @@ impl State {
             locks_directories: true,
             locked: BTreeMap::new(),
             injections: Vec::new(),
-            meanwhile: None,
+            interference: None,
             operations: Vec::new(),
             steps: Vec::new(),
             has_crashed: false,
@@ -162,7 +161,7 @@ impl State {
             return Ok(());
         }
         let inode = self
-            .renamable(directory, from, to, existing)
+            .check_rename(directory, from, to, existing)
             .map_err(|kind| Fault::new(operation, kind))?;
         if from != to {
             let from = from.to_owned();
@@ -172,7 +171,7 @@ impl State {
         Ok(())
     }
 
-    /// Moves an entry into another directory, unless that has the name `to`.
+    /// Moves an entry into another directory, unless `to` exists there.
     pub(super) fn move_between(
         &mut self,
         directory: Inode,
@@ -187,7 +186,7 @@ impl State {
         if let StepAction::Skip = self.step_action(operation)? {
             return Ok(());
         }
-        let movable = || {
+        let check_move = || {
             self.check_writable(directory)?;
             self.check_writable(target)?;
             if self.entry(target, to)?.is_some() {
@@ -196,7 +195,7 @@ impl State {
             self.entry(directory, from)?.ok_or(ErrorKind::NotFound)
         };
         let edit = Edit::Move {
-            inode: movable().map_err(|kind| Fault::new(operation, kind))?,
+            inode: check_move().map_err(|kind| Fault::new(operation, kind))?,
             from: from.to_owned(),
             target,
             to: to.to_owned(),
@@ -348,7 +347,7 @@ impl State {
         Ok(())
     }
 
-    fn renamable(
+    fn check_rename(
         &self,
         directory: Inode,
         from: &str,
@@ -419,13 +418,13 @@ impl State {
         if let Some(kind) = &self.live.get(directory).unchangeable {
             return Err(kind.clone());
         }
-        let above = self.live.parent(directory);
-        let linked = self
+        let parent = self.live.parent(directory);
+        let is_linked = self
             .live
-            .entries(above)
+            .entries(parent)
             .values()
             .any(|entry| *entry == directory);
-        if linked || directory == ROOT {
+        if is_linked || directory == ROOT {
             Ok(())
         } else {
             Err(ErrorKind::NotFound)

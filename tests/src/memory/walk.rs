@@ -27,15 +27,15 @@ pub(super) fn walk(
     working_directory: Inode,
     path: &str,
 ) -> Result<ResolvedPath, ErrorKind> {
-    let components = path.split('/').filter(|one| !matches!(*one, "" | "."));
+    let components = path.split('/').filter(|name| !matches!(*name, "" | "."));
     let components: Vec<&str> = components.collect();
     let (root, start) = if path.starts_with('/') {
         ("/", ROOT)
     } else {
         (".", working_directory)
     };
-    let whole = Walk { image, links: 0 }.all(start, &components)?;
-    if let Some(directory) = whole.filter(|_| !path.is_empty()) {
+    let resolved = Walk { image, links: 0 }.resolve(start, &components)?;
+    if let Some(directory) = resolved.filter(|_| !path.is_empty()) {
         return Ok(ResolvedPath {
             directory,
             path: path.to_owned(),
@@ -43,17 +43,17 @@ pub(super) fn walk(
         });
     }
     let enter = |names: &[&str]| {
-        let entered = Walk { image, links: 0 }.all(start, names);
+        let entered = Walk { image, links: 0 }.resolve(start, names);
         entered.map_err(|kind| Fault::new(Operation::Open, kind))
     };
-    let reached = nearest(&components, start, enter).map_err(|fault| fault.kind)?;
-    for name in &reached.missing {
+    let ancestor = nearest(&components, start, enter).map_err(|fault| fault.kind)?;
+    for name in &ancestor.missing {
         check_name(name)?;
     }
     Ok(ResolvedPath {
-        directory: reached.directory,
-        path: join_all(root, reached.found),
-        missing: reached.missing,
+        directory: ancestor.directory,
+        path: join_all(root, ancestor.found),
+        missing: ancestor.missing,
     })
 }
 
@@ -75,7 +75,7 @@ struct Walk<'a> {
 
 impl<'a> Walk<'a> {
     /// Returns the directory that these components lead to, or `None` if it does not exist.
-    fn all(mut self, start: Inode, components: &[&str]) -> Result<Option<Inode>, ErrorKind> {
+    fn resolve(mut self, start: Inode, components: &[&str]) -> Result<Option<Inode>, ErrorKind> {
         let mut directory = start;
         for component in components {
             let Some(next) = self.step(directory, component)? else {
@@ -86,8 +86,7 @@ impl<'a> Walk<'a> {
         Ok(Some(directory))
     }
 
-    /// Returns the directory that `component` leads to, or `None` if there is
-    /// no such entry.
+    /// Returns the directory that `component` leads to, or `None` if there is no such entry.
     fn step(&mut self, directory: Inode, component: &str) -> Result<Option<Inode>, ErrorKind> {
         match component {
             "." => return Ok(Some(directory)),

@@ -11,9 +11,8 @@ use tempfile::TempDir;
 use crate::forms::{Form, Invocation, Run};
 use crate::tree::Tree;
 
-/// A pause longer than the resolution of Linux's file time stamps, which is 10
-/// ms at most.
-const CLOCK_STEP: Duration = Duration::from_millis(11);
+/// A pause longer than the resolution of Linux's file time stamps, which is 10 ms at most.
+const TIMESTAMP_RESOLUTION: Duration = Duration::from_millis(11);
 
 /// One case in one form, with an empty directory that is removed after the case.
 #[derive(Debug)]
@@ -27,8 +26,8 @@ pub struct Context {
 impl Context {
     /// Creates a context with an empty directory.
     pub fn new(form: Form) -> Self {
-        let temporary = tempfile::tempdir().expect("there is room for a directory");
-        let directory = fs::canonicalize(temporary.path()).expect("it was just made");
+        let temporary = tempfile::tempdir().expect("a temporary directory");
+        let directory = fs::canonicalize(temporary.path()).expect("the directory exists");
         Self {
             form,
             directory,
@@ -41,8 +40,7 @@ impl Context {
         self.form
     }
 
-    /// Returns the directory of this case, as an absolute path without symbolic
-    /// links.
+    /// Returns the directory of this case, as an absolute path without symbolic links.
     pub fn dir(&self) -> &Path {
         &self.directory
     }
@@ -54,21 +52,20 @@ impl Context {
         path.to_str().expect("temporary paths are UTF-8").to_owned()
     }
 
-    /// Writes the file `name`, and creates the directories above it.
+    /// Writes the file `name`, and creates its parent directories.
     pub fn write(&self, name: &str, bytes: impl AsRef<[u8]>) {
         let path = self.directory.join(name);
-        let above = path.parent().expect("a file lies in a directory");
-        fs::create_dir_all(above).expect("a directory is made");
+        let parent = path.parent().expect("a parent directory");
+        fs::create_dir_all(parent).expect("a directory is made");
         fs::write(path, bytes).expect("a file is written");
     }
 
-    /// Creates the directory `name`, and the directories above it.
+    /// Creates the directory `name`, and its parents.
     pub fn create(&self, name: &str) {
         fs::create_dir_all(self.directory.join(name)).expect("a directory is made");
     }
 
-    /// Creates an invocation of this form, with [`dir`](Self::dir) as its
-    /// working directory.
+    /// Creates an invocation of this form, with [`dir`](Self::dir) as its working directory.
     pub fn invocation(&self, arguments: &[impl AsRef<str>]) -> Invocation {
         let arguments = arguments
             .iter()
@@ -81,11 +78,11 @@ impl Context {
         self.invocation(arguments).run()
     }
 
-    /// Reads the tree below [`dir`](Self::dir), then waits for a moment before it returns the tree.
-    /// So each later change gets a new time stamp.
+    /// Reads the tree below [`dir`](Self::dir), then sleeps so that any later change gets a newer
+    /// time stamp.
     pub fn tree(&self) -> Tree {
         let tree = Tree::capture(&self.directory);
-        sleep(CLOCK_STEP);
+        sleep(TIMESTAMP_RESOLUTION);
         tree
     }
 

@@ -15,14 +15,14 @@ thread_local! {
 /// Runs a case. A panic is returned with its location, and not printed among
 /// the lines of other trials.
 pub(super) fn catch(case: impl FnOnce()) -> Result<(), Failed> {
-    static HOOKED: Once = Once::new();
-    HOOKED.call_once(|| {
-        let print = panic::take_hook();
+    static INSTALL_HOOK: Once = Once::new();
+    INSTALL_HOOK.call_once(|| {
+        let previous_hook = panic::take_hook();
         panic::set_hook(Box::new(move |info| {
             if IN_CASE.get() {
                 PANIC_LOCATION.set(panic_location(info));
             } else {
-                print(info);
+                previous_hook(info);
             }
         }));
     });

@@ -15,11 +15,10 @@
 //! }
 //! ```
 //!
-//! The trials are called `native::help_exits_0`, `sandboxed::help_exits_0` and
-//! so on. The suite accepts libtest's arguments.
-//! `KRABKA_FORMAT_FORMS=native,node` leaves the other forms out. If a form
-//! can't be run here, its trials are listed as ignored, with the reason. In
-//! continuous integration (`CI` set and not empty), these trials fail.
+//! The trials are called `native::help_exits_0`, `sandboxed::help_exits_0` and so on. The suite
+//! accepts libtest's arguments. `KRABKA_FORMAT_FORMS=native,node` leaves the other forms out. If a
+//! form can't be run here, its trials are listed as ignored, with the reason. In continuous
+//! integration (`CI` set and not empty), these trials fail.
 //!
 //! A large suite runs only a [sample](Suite::sampled_in) in its slower forms.
 //! `KRABKA_FORMAT_ALL_CASES=1` runs every case in every form.
@@ -64,7 +63,7 @@ pub struct Suite {
     prefix: String,
     trials: Vec<Trial>,
     /// The number of trials that the sample leaves out.
-    left_out: usize,
+    omitted: usize,
 }
 
 impl Suite {
@@ -74,7 +73,7 @@ impl Suite {
     /// If [`FORMS_VARIABLE`] names an unknown form.
     pub fn new() -> Self {
         let available = |form: Form| (form, form.available());
-        let forms = wanted_forms(&env::var(FORMS_VARIABLE).unwrap_or_default());
+        let forms = parse_forms(&env::var(FORMS_VARIABLE).unwrap_or_default());
         Self::with_forms(forms.into_iter().map(available).collect(), in_ci())
     }
 
@@ -87,13 +86,18 @@ impl Suite {
         Self::new().with_sample(Sample::requested_in(forms))
     }
 
-    /// Adds a group of cases, whose trials are called `FORM::name::CASE`. The forms in `sampled`
-    /// run only a [sample](Self::sampled_in) of the group.
+    /// Adds a group of cases, whose trials are called `FORM::name::CASE`. The forms in
+    /// `sampled_forms` run only a [sample](Self::sampled_in) of the group.
     #[must_use]
-    pub fn group(mut self, name: &str, sampled: &[Form], cases: impl FnOnce(Self) -> Self) -> Self {
+    pub fn group(
+        mut self,
+        name: &str,
+        sampled_forms: &[Form],
+        cases: impl FnOnce(Self) -> Self,
+    ) -> Self {
         let prefix = mem::replace(&mut self.prefix, format!("{name}::"));
         let sample = mem::take(&mut self.sample);
-        let suite = cases(self.with_sample(Sample::requested_in(sampled)));
+        let suite = cases(self.with_sample(Sample::requested_in(sampled_forms)));
         Self {
             sample,
             prefix,
@@ -119,7 +123,7 @@ impl Suite {
             sample: Sample::default(),
             prefix: String::new(),
             trials: Vec::new(),
-            left_out: 0,
+            omitted: 0,
         }
     }
 
@@ -142,22 +146,21 @@ impl Suite {
         self.case_where(&Ok(()), forms, reason, name, case)
     }
 
-    /// Adds a case that needs something else from the machine besides its
-    /// forms, such as `strace`. `needed` is an error if this is missing. The case
-    /// is then treated as if its forms were unavailable.
+    /// Adds a case with a further requirement, such as `strace`. If `requirement` is an error, the
+    /// case is treated as if its forms were unavailable.
     #[must_use]
     pub fn case_where(
         mut self,
-        needed: &Result<(), Unavailable>,
+        requirement: &Result<(), Unavailable>,
         forms: &[Form],
         reason: &str,
         name: &str,
         case: impl Fn(&Context) + Send + Sync + 'static,
     ) -> Self {
         let case = Arc::new(case);
-        let left_out = Form::ALL.len() > forms.len();
+        let omits_a_form = Form::ALL.len() > forms.len();
         assert!(
-            !left_out || !reason.is_empty(),
+            !omits_a_form || !reason.is_empty(),
             "{name}: give the reason for leaving out a form"
         );
         for (form, available) in &self.forms {
@@ -170,14 +173,16 @@ impl Suite {
             let speed = if is_slow { "slow_" } else { "" };
             let trial_name = format!("{speed}{form}::{}{name}", self.prefix);
             let run = move || failure::catch(|| case(&Context::new(form)));
-            let trial = match available.as_ref().and(needed.as_ref()) {
+            let trial = match available.as_ref().and(requirement.as_ref()) {
                 Ok(()) if self.sample.leaves_out(form, name, forms) => {
-                    self.left_out += 1;
+                    self.omitted += 1;
                     continue;
                 }
                 Ok(()) => Trial::test(trial_name, run),
-                Err(unavailable) if self.in_ci => failing(trial_name, &unavailable.to_string()),
-                Err(unavailable) => ignored(trial_name, unavailable.missing),
+                Err(unavailable) if self.in_ci => {
+                    failing_trial(trial_name, &unavailable.to_string())
+                }
+                Err(unavailable) => ignored_trial(trial_name, unavailable.missing),
             };
             self.trials.push(trial);
         }
@@ -195,19 +200,22 @@ impl Suite {
     ) -> Self {
         let name = format!("{}{name}", self.prefix);
         let wanted = self.forms.iter().filter(|(form, _)| forms.contains(form));
-        let (run, missing): (Vec<_>, Vec<_>) = wanted.partition(|(_, available)| available.is_ok());
-        let run: Vec<Form> = run.into_iter().map(|(form, _)| *form).collect();
+        let (runnable, missing): (Vec<_>, Vec<_>) =
+            wanted.partition(|(_, available)| available.is_ok());
+        let runnable: Vec<Form> = runnable.into_iter().map(|(form, _)| *form).collect();
         let trial = match missing.first() {
-            Some((_, Err(unavailable))) if self.in_ci => failing(name, &unavailable.to_string()),
-            _ if run.len() < 2 => ignored(name, "a comparison needs two forms"),
+            Some((_, Err(unavailable))) if self.in_ci => {
+                failing_trial(name, &unavailable.to_string())
+            }
+            _ if runnable.len() < 2 => ignored_trial(name, "a comparison needs two forms"),
             _ => {
                 for (form, available) in missing {
                     if let Err(unavailable) = available {
-                        let left_out = ignored(format!("{form}::{name}"), unavailable.missing);
-                        self.trials.push(left_out);
+                        let trial = ignored_trial(format!("{form}::{name}"), unavailable.missing);
+                        self.trials.push(trial);
                     }
                 }
-                Trial::test(name, move || failure::catch(|| case(&run)))
+                Trial::test(name, move || failure::catch(|| case(&runnable)))
             }
         };
         self.trials.push(trial);
@@ -222,10 +230,9 @@ impl Suite {
         self
     }
 
-    /// Runs the cases that this process's arguments select. A case fails if it
-    /// panics.
+    /// Runs the cases that this process's arguments select. A case fails if it panics.
     pub fn run(self) -> ExitCode {
-        print_left_out(self.left_out);
+        print_omitted(self.omitted);
         libtest_mimic::run(&Arguments::from_args(), self.trials).exit_code()
     }
 }
@@ -236,9 +243,8 @@ impl Default for Suite {
     }
 }
 
-/// Returns the forms that a value of [`FORMS_VARIABLE`] names, or all if it is
-/// empty.
-fn wanted_forms(value: &str) -> Vec<Form> {
+/// Returns the forms that a value of [`FORMS_VARIABLE`] names, or all if it is empty.
+fn parse_forms(value: &str) -> Vec<Form> {
     if value.is_empty() {
         return Form::ALL.to_vec();
     }
@@ -256,13 +262,13 @@ fn wanted_forms(value: &str) -> Vec<Form> {
 /// Creates a trial that is not run. The reason is the trial's kind, which libtest-mimic prints
 /// beside the name. With `--ignored` or `--include-ignored`, the trial runs, and fails with the
 /// reason.
-fn ignored(name: String, reason: &str) -> Trial {
-    failing(name, reason)
+fn ignored_trial(name: String, reason: &str) -> Trial {
+    failing_trial(name, reason)
         .with_ignored_flag(true)
         .with_kind(reason)
 }
 
-fn failing(name: String, reason: &str) -> Trial {
+fn failing_trial(name: String, reason: &str) -> Trial {
     let failed = Failed::from(reason);
     Trial::test(name, move || Err(failed))
 }
@@ -277,10 +283,10 @@ fn print_skipped(forms: &BTreeMap<Form, Result<(), Unavailable>>) {
 }
 
 #[expect(clippy::print_stderr, reason = "a sample is always reported")]
-fn print_left_out(left_out: usize) {
-    if left_out > 0 {
+fn print_omitted(omitted: usize) {
+    if omitted > 0 {
         eprintln!(
-            "SAMPLED: {left_out} trials are left out, none of them native; {ALL_CASES_VARIABLE}=1 runs \
+            "SAMPLED: {omitted} trials are left out, none of them native; {ALL_CASES_VARIABLE}=1 runs \
              them"
         );
     }
@@ -291,9 +297,8 @@ mod tests {
     use super::*;
     use std::sync::Mutex;
 
-    fn outcome(suite: Suite, arguments: &[&str]) -> (u64, u64, u64) {
-        // The output is dropped, so that nobody mistakes these intended failures for real
-        // failures.
+    fn run_counts(suite: Suite, arguments: &[&str]) -> (u64, u64, u64) {
+        // Discard the output, in which the intended failures would look real.
         let arguments = [&["suite", "--logfile", "/dev/null"], arguments].concat();
         let conclusion = libtest_mimic::run(&Arguments::from_iter(arguments), suite.trials);
         let passed = conclusion.num_passed;
@@ -306,19 +311,9 @@ mod tests {
             missing: "no program",
             remedy: "build it".to_owned(),
         });
-        Form::ALL
-            .into_iter()
-            .map(|form| {
-                (
-                    form,
-                    if available.contains(&form) {
-                        Ok(())
-                    } else {
-                        missing.clone()
-                    },
-                )
-            })
-            .collect()
+        let mut forms = BTreeMap::from(Form::ALL.map(|form| (form, missing.clone())));
+        forms.extend(available.iter().map(|form| (*form, Ok(()))));
+        forms
     }
 
     #[test]
@@ -336,7 +331,7 @@ mod tests {
             "wasmtime::case",
         ];
         assert_eq!(names, expected);
-        assert_eq!(outcome(suite, &[]), (4, 0, 0));
+        assert_eq!(run_counts(suite, &[]), (4, 0, 0));
         let mut seen = seen.lock().unwrap();
         seen.sort();
         assert_eq!(*seen, Form::ALL);
@@ -348,17 +343,17 @@ mod tests {
             .case("case", |context| assert_ne!(context.form(), Form::Node))
             .plain("plain", || panic!("plainly"))
             .plain("fine", || {});
-        assert_eq!(outcome(suite, &[]), (4, 2, 0));
+        assert_eq!(run_counts(suite, &[]), (4, 2, 0));
     }
 
     #[test]
     fn ignores_a_missing_form_but_fails_it_in_ci() {
         let suite = |in_ci| Suite::with_forms(forms(&[Form::Native]), in_ci).case("case", |_| {});
-        assert_eq!(outcome(suite(false), &[]), (1, 0, 3));
+        assert_eq!(run_counts(suite(false), &[]), (1, 0, 3));
         assert_eq!(suite(false).trials[1].kind(), "no program");
-        assert_eq!(outcome(suite(true), &[]), (1, 3, 0));
+        assert_eq!(run_counts(suite(true), &[]), (1, 3, 0));
         // With `--ignored`, the missing forms run, and fail outside of CI too.
-        assert_eq!(outcome(suite(false), &["--ignored"]), (0, 3, 0));
+        assert_eq!(run_counts(suite(false), &["--ignored"]), (0, 3, 0));
     }
 
     #[test]
@@ -371,28 +366,28 @@ mod tests {
         );
         let names: Vec<&str> = suite.trials.iter().map(Trial::name).collect();
         assert_eq!(names, ["native::case", "sandboxed::case"]);
-        assert_eq!(outcome(suite, &[]), (2, 0, 0));
+        assert_eq!(run_counts(suite, &[]), (2, 0, 0));
     }
 
     #[test]
     fn ignores_a_case_whose_requirement_is_missing() {
-        let needed = Err(Unavailable {
+        let requirement = Err(Unavailable {
             missing: "no mounts",
             remedy: "be root".to_owned(),
         });
-        let suite = |in_ci, needed| {
+        let suite = |in_ci, requirement| {
             Suite::with_forms(forms(&Form::ALL), in_ci).case_where(
-                needed,
+                requirement,
                 &Form::ALL,
                 "",
                 "case",
                 |_| {},
             )
         };
-        assert_eq!(outcome(suite(true, &Ok(())), &[]), (4, 0, 0));
-        assert_eq!(outcome(suite(false, &needed), &[]), (0, 0, 4));
-        assert_eq!(suite(false, &needed).trials[0].kind(), "no mounts");
-        assert_eq!(outcome(suite(true, &needed), &[]), (0, 4, 0));
+        assert_eq!(run_counts(suite(true, &Ok(())), &[]), (4, 0, 0));
+        assert_eq!(run_counts(suite(false, &requirement), &[]), (0, 0, 4));
+        assert_eq!(suite(false, &requirement).trials[0].kind(), "no mounts");
+        assert_eq!(run_counts(suite(true, &requirement), &[]), (0, 4, 0));
     }
 
     #[test]
@@ -404,12 +399,11 @@ mod tests {
                 .case_across(&wanted, "case", move |forms| assert_eq!(forms, expected))
         };
         let both = [Form::Native, Form::Node];
-        assert_eq!(outcome(suite(&both, true), &[]), (1, 0, 0));
-        assert_eq!(outcome(suite(&[Form::Node], false), &[]), (0, 0, 1));
-        assert_eq!(outcome(suite(&[Form::Node], true), &[]), (0, 1, 0));
-        // The case gets only the two wanted forms. Its assertion expects all forms, so it
-        // fails.
-        assert_eq!(outcome(suite(&Form::ALL, true), &[]), (0, 1, 0));
+        assert_eq!(run_counts(suite(&both, true), &[]), (1, 0, 0));
+        assert_eq!(run_counts(suite(&[Form::Node], false), &[]), (0, 0, 1));
+        assert_eq!(run_counts(suite(&[Form::Node], true), &[]), (0, 1, 0));
+        // The case gets only the two wanted forms. Its assertion expects all forms, so it fails.
+        assert_eq!(run_counts(suite(&Form::ALL, true), &[]), (0, 1, 0));
     }
 
     #[test]
@@ -417,12 +411,12 @@ mod tests {
         let suite =
             Suite::with_forms(forms(&Form::GUESTS), false).case_across(&Form::ALL, "case", |_| {});
         assert_eq!(suite.trials[0].name(), "native::case");
-        assert_eq!(outcome(suite, &[]), (1, 0, 1));
+        assert_eq!(run_counts(suite, &[]), (1, 0, 1));
     }
 
     /// Returns a suite with one case, sampled in the guest forms. The CRC-32C of the case's name is
     /// 0xE3069283, which is 3 modulo 8, and so selects wasmtime.
-    fn sampled(available: &[Form]) -> Suite {
+    fn sampled_suite(available: &[Form]) -> Suite {
         Suite::with_forms(forms(available), false)
             .with_sample(Sample::in_forms(&Form::GUESTS))
             .case("123456789", |_| {})
@@ -430,11 +424,11 @@ mod tests {
 
     #[test]
     fn counts_the_trials_that_the_sample_leaves_out() {
-        let suite = sampled(&Form::ALL);
+        let suite = sampled_suite(&Form::ALL);
         let names: Vec<&str> = suite.trials.iter().map(Trial::name).collect();
         assert_eq!(names, ["native::123456789", "slow_wasmtime::123456789"]);
-        assert_eq!(suite.left_out, 2);
-        assert_eq!(outcome(suite, &[]), (2, 0, 0));
+        assert_eq!(suite.omitted, 2);
+        assert_eq!(run_counts(suite, &[]), (2, 0, 0));
     }
 
     #[test]
@@ -464,14 +458,14 @@ mod tests {
 
     #[test]
     fn takes_no_sample_without_the_native_form() {
-        assert_eq!(outcome(sampled(&Form::GUESTS), &[]), (3, 0, 1));
+        assert_eq!(run_counts(sampled_suite(&Form::GUESTS), &[]), (3, 0, 1));
     }
 
     #[test]
     fn chooses_the_forms_by_name() {
-        assert_eq!(wanted_forms(""), Form::ALL);
-        assert_eq!(wanted_forms("node, native"), [Form::Node, Form::Native]);
-        let unknown = std::panic::catch_unwind(|| wanted_forms("native,wasmer"));
+        assert_eq!(parse_forms(""), Form::ALL);
+        assert_eq!(parse_forms("node, native"), [Form::Node, Form::Native]);
+        let unknown = std::panic::catch_unwind(|| parse_forms("native,wasmer"));
         let message = unknown.expect_err("there is no such form");
         let message = message.downcast_ref::<String>().expect("a text");
         assert!(message.contains("\"wasmer\" is not one of"), "{message}");

@@ -8,7 +8,7 @@ use crate::forms::Form;
 pub const ALL_CASES_VARIABLE: &str = "KRABKA_FORMAT_ALL_CASES";
 
 /// A sampled form runs about one of this many cases.
-const CASES_PER_SAMPLED_CASE: u32 = 8;
+const SAMPLING_RATIO: u32 = 8;
 
 /// The forms that run only a sample of the cases. By default, there are none.
 #[derive(Debug, Default)]
@@ -30,7 +30,7 @@ impl Sample {
 
     /// Creates a sample for `forms`, unless [`ALL_CASES_VARIABLE`] switches sampling off.
     pub(super) fn requested_in(forms: &[Form]) -> Self {
-        if all_cases_are_wanted() {
+        if is_sampling_disabled() {
             return Self::default();
         }
         Self::in_forms(forms)
@@ -41,25 +41,25 @@ impl Sample {
     /// The choice depends only on the name, so it is reproducible, and unaffected by other cases.
     pub(super) fn leaves_out(&self, form: Form, name: &str, case_forms: &[Form]) -> bool {
         // Each form gets a different subset.
-        let is_drawn = crc32c::crc32c(name.as_bytes()) % CASES_PER_SAMPLED_CASE == form as u32;
-        self.forms.contains(&form) && is_general(case_forms) && !is_drawn
+        let is_selected = crc32c::crc32c(name.as_bytes()) % SAMPLING_RATIO == form as u32;
+        self.forms.contains(&form) && is_form_independent(case_forms) && !is_selected
     }
 
     /// Returns whether a trial only repeats a native case of a large suite in another form. Such
     /// trials run with `SLOW=yes`.
     pub(super) fn is_slow(&self, form: Form, case_forms: &[Form]) -> bool {
-        !self.forms.is_empty() && form != Form::Native && is_general(case_forms)
+        !self.forms.is_empty() && form != Form::Native && is_form_independent(case_forms)
     }
 }
 
 /// Returns whether a case runs both natively and in a third-party runtime. Other cases test
 /// something specific to their forms, so sampling never skips them.
-fn is_general(case_forms: &[Form]) -> bool {
+fn is_form_independent(case_forms: &[Form]) -> bool {
     case_forms.contains(&Form::Native) && case_forms.iter().any(|form| form.is_foreign())
 }
 
 /// Returns whether [`ALL_CASES_VARIABLE`] asks for every case in every form.
-fn all_cases_are_wanted() -> bool {
+fn is_sampling_disabled() -> bool {
     env::var_os(ALL_CASES_VARIABLE).is_some_and(|value| !value.is_empty())
 }
 
@@ -98,7 +98,7 @@ mod tests {
     fn keeps_the_cases_that_are_about_their_forms() {
         let sample = Sample::in_forms(&Form::GUESTS);
         assert_eq!(count_run(&sample, Form::Node, &Form::FOREIGN), 800);
-        let ours = [Form::Native, Form::Sandboxed];
-        assert_eq!(count_run(&sample, Form::Sandboxed, &ours), 800);
+        let binary_forms = [Form::Native, Form::Sandboxed];
+        assert_eq!(count_run(&sample, Form::Sandboxed, &binary_forms), 800);
     }
 }
