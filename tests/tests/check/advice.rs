@@ -27,7 +27,7 @@ fn check(file: &str, text: &str) -> ScriptOutput {
     home.bash(&format!("krabka-format check --strict {file}"))
 }
 
-fn service(image: &str, volume: &str, log_dirs: &str) -> ScriptOutput {
+fn check_service(image: &str, volume: &str, log_dirs: &str) -> ScriptOutput {
     let text = golden::text("deployments/compose-image-volume-advice-followed/compose.yaml")
         .replace("apache/kafka:4.3.1", image)
         .replace(DATA, log_dirs)
@@ -35,14 +35,14 @@ fn service(image: &str, volume: &str, log_dirs: &str) -> ScriptOutput {
     check("compose.yaml", &text)
 }
 
-/// Returns the path after the last of these words.
-fn path_after<'a>(text: &'a str, words: &str) -> Option<&'a str> {
-    text.rsplit_once(words)?.1.split([',', '.', ' ']).next()
+/// Returns the path that follows the last occurrence of `prefix`.
+fn path_after<'a>(text: &'a str, prefix: &str) -> Option<&'a str> {
+    text.rsplit_once(prefix)?.1.split([',', '.', ' ']).next()
 }
 
 #[test]
 fn advises_only_a_volume_that_the_node_reaches_and_can_write() {
-    for (image, of_image, writable) in IMAGES {
+    for (image, image_volume, writable) in IMAGES {
         for volume in [
             DATA,
             "/var/lib/kafka",
@@ -57,18 +57,19 @@ fn advises_only_a_volume_that_the_node_reaches_and_can_write() {
                 "/data/a",
                 "/tmp/a",
             ] {
-                let advice = service(image, volume, path).stderr;
+                let advice = check_service(image, volume, path).stderr;
                 let volume = path_after(&advice, "a new volume at ")
                     .or_else(|| path_after(&advice, "a volume at "))
                     .unwrap_or(volume);
                 let path = path_after(&advice, "KAFKA_LOG_DIRS=").unwrap_or(path);
-                let meets = |inner: &str| path.starts_with(inner) || inner.starts_with(path);
-                let is_hidden = of_image.is_some_and(|inner| meets(inner) && inner != volume);
+                let overlaps = |inner: &str| path.starts_with(inner) || inner.starts_with(path);
+                let is_hidden =
+                    image_volume.is_some_and(|inner| overlaps(inner) && inner != volume);
                 assert!(
                     path.starts_with(volume) && writable.contains(&volume) && !is_hidden,
                     "{image} {volume} {path}: {advice}"
                 );
-                assert_eq!(service(image, volume, path).stderr, "");
+                assert_eq!(check_service(image, volume, path).stderr, "");
             }
         }
     }
@@ -82,13 +83,13 @@ fn finds_each_hidden_directory_and_no_other() {
         ("/var/lib/kafka", "/var/lib/kafka/data-1", 0),
         ("/var/lib/kafka/data/", DATA, 0),
     ] {
-        let ran = service("apache/kafka:4.3.1", volume, log_dirs);
-        assert_eq!(ran.exit, exit, "{volume} {log_dirs}: {ran:?}");
+        let output = check_service("apache/kafka:4.3.1", volume, log_dirs);
+        assert_eq!(output.exit, exit, "{volume} {log_dirs}: {output:?}");
     }
 }
 
 #[test]
-fn warns_of_each_new_name_that_takes_a_node_from_its_disks() {
+fn warns_if_renaming_a_variable_would_orphan_existing_data() {
     let text = golden::text("deployments/advice-2-log-dirs/compose.yaml");
     for name in [
         "CFG_LOG_DIR",

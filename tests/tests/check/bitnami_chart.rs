@@ -55,6 +55,7 @@ spec:
       spec: {accessModes: [ReadWriteOnce], resources: {requests: {storage: 1Gi}}}
 "#;
 
+/// Checks [`MANIFESTS`] after each replacement of `[old, new]`.
 fn check(changes: &[[&str; 2]]) -> ScriptOutput {
     let mut text = MANIFESTS.to_owned();
     for [old, new] in changes {
@@ -67,7 +68,7 @@ fn check(changes: &[[&str; 2]]) -> ScriptOutput {
 }
 
 #[test]
-fn reports_a_gap_for_a_script_that_is_not_that_of_the_chart() {
+fn an_unknown_init_script_is_not_checked() {
     check(&[]).assert_output(
         4,
         "whose script is not from versions 26 to 32 of Bitnami's chart",
@@ -82,7 +83,7 @@ fn compares_the_pods_by_their_ordinals() {
 }
 
 #[test]
-fn misses_no_key_that_an_unknown_script_may_add() {
+fn does_not_require_a_key_that_an_unknown_script_may_add() {
     let without_names = ["    controller.listener.names=QUORUM\n", ""];
     check(&[without_names]).assert_output(2, "controller.listener.names");
     let script = ["complete-the-draft", "add controller.listener.names"];

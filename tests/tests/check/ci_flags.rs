@@ -3,8 +3,8 @@
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::storage::Home;
 
-/// Returns a folder with a node whose directory is temporary, in the files `a` and `b`.
-fn twins() -> Home {
+/// Writes the same configuration, with a log directory in `/tmp`, to the files `a` and `b`.
+fn duplicate_nodes() -> Home {
     let home = Home::with_version("4.3.1");
     let lines = [
         "process.roles=controller",
@@ -21,35 +21,35 @@ fn twins() -> Home {
 
 #[test]
 fn shows_the_code_that_ignore_takes() {
-    let home = twins();
+    let home = duplicate_nodes();
     let check = |flags: &str| home.bash(&format!("kafka-storage check {flags} a b"));
     check("").assert_output(3, "[node-id-repeated]");
     check("--ignore temporary-log-directory").assert_output(3, "[node-id-repeated]");
     let flags = "--ignore node-id-repeated,temporary-log-directory --ignore not-checked";
-    let ran = check(flags);
-    ran.assert_output(0, "findings are ignored.");
-    assert_eq!(ran.stderr, "");
-    let answer = check(&format!("--json {flags}")).json();
-    assert_valid("check", &answer);
-    assert_eq!(answer["findings"][0]["ignored"], true);
+    let output = check(flags);
+    output.assert_output(0, "findings are ignored.");
+    assert_eq!(output.stderr, "");
+    let report = check(&format!("--json {flags}")).json();
+    assert_valid("check", &report);
+    assert_eq!(report["findings"][0]["ignored"], true);
     check("--ignore nothing").assert_output(2, "--ignore nothing: there is no such code");
 }
 
 #[test]
-fn compares_no_files_with_each() {
-    let ran = twins().bash("kafka-storage check --each a b");
-    ran.assert_output(0, "2 nodes checked: no errors found.");
+fn the_each_flag_checks_files_independently() {
+    let output = duplicate_nodes().bash("kafka-storage check --each a b");
+    output.assert_output(0, "2 nodes checked: no errors found.");
 }
 
 /// The escapes are those of `@actions/core`.
 #[test]
 fn annotates_for_github() {
-    let home = twins();
-    let ran = home.bash("mv b $'b,:%\\n::stop'; kafka-storage check --github ./a b*");
-    ran.assert_output(3, "::warning file=a,line=6,title=temporary-log-directory::");
-    ran.assert_output(3, "::error file=b%2C%3A%25");
-    ran.assert_output(3, "%3A%3Astop,line=2,title=node-id-repeated::");
-    assert!(!ran.stdout.contains("\n::stop") && !ran.stderr.contains("\n::stop"));
+    let home = duplicate_nodes();
+    let output = home.bash("mv b $'b,:%\\n::stop'; kafka-storage check --github ./a b*");
+    output.assert_output(3, "::warning file=a,line=6,title=temporary-log-directory::");
+    output.assert_output(3, "::error file=b%2C%3A%25");
+    output.assert_output(3, "%3A%3Astop,line=2,title=node-id-repeated::");
+    assert!(!output.stdout.contains("\n::stop") && !output.stderr.contains("\n::stop"));
     let both = home.bash("kafka-storage check --github --json a");
     both.assert_output(2, "--github cannot be used with --json");
 }

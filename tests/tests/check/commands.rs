@@ -5,7 +5,7 @@ use krabka_format_tests::combined_node::ID;
 use krabka_format_tests::storage::{Home, ScriptOutput};
 use serde_json::json;
 
-const FILE: &str = "process.roles=broker,controller
+const CONFIG: &str = "process.roles=broker,controller
 node.id=1
 listeners=PLAINTEXT://:9092,CONTROLLER://:9093
 advertised.listeners=PLAINTEXT://node:9092
@@ -20,11 +20,11 @@ log.dirs=/var/lib/kafka/data
 ";
 
 const FORMAT: &str = "/opt/kafka/bin/kafka-storage.sh format -t $ID -c /c/node.properties";
-const SERVER: &str = "exec /opt/kafka/bin/kafka-server-start.sh /c/node.properties";
+const START_SERVER: &str = "exec /opt/kafka/bin/kafka-server-start.sh /c/node.properties";
 
-fn home() -> Home {
+fn project() -> Home {
     let home = Home::bare();
-    home.write("c/node.properties", FILE);
+    home.write("c/node.properties", CONFIG);
     home
 }
 
@@ -44,33 +44,33 @@ fn check(home: &Home, script: &str) -> ScriptOutput {
 }
 
 #[test]
-fn accepts_a_format_that_lets_the_second_start_pass() {
+fn accepts_a_format_that_survives_a_restart() {
     let guard = "[ ! -f /var/lib/kafka/data/meta.properties ]";
     for script in [
-        format!("{FORMAT} --ignore-formatted && {SERVER}"),
-        format!("set -e\nif {guard}; then {FORMAT}; fi\n{SERVER}"),
-        format!("{FORMAT}; {SERVER}"),
-        format!("rm -rf /var/lib/kafka/data/lost+found && {FORMAT} || true\n{SERVER}"),
+        format!("{FORMAT} --ignore-formatted && {START_SERVER}"),
+        format!("set -e\nif {guard}; then {FORMAT}; fi\n{START_SERVER}"),
+        format!("{FORMAT}; {START_SERVER}"),
+        format!("rm -rf /var/lib/kafka/data/lost+found && {FORMAT} || true\n{START_SERVER}"),
     ] {
-        check(&home(), &script).assert_output(0, "1 node checked: no errors");
+        check(&project(), &script).assert_output(0, "1 node checked: no errors");
     }
 }
 
 #[test]
-fn refuses_a_format_that_stops_the_second_start() {
+fn refuses_a_format_that_fails_on_restart() {
     for script in [
-        format!("{FORMAT} && {SERVER}"),
-        format!("set -e; {FORMAT}; {SERVER}"),
+        format!("{FORMAT} && {START_SERVER}"),
+        format!("set -e; {FORMAT}; {START_SERVER}"),
     ] {
-        check(&home(), &script).assert_output(3, "Add --ignore-formatted. [already-formatted]");
+        check(&project(), &script).assert_output(3, "Add --ignore-formatted. [already-formatted]");
     }
 }
 
 #[test]
-fn reports_a_gap_for_a_format_that_may_not_fit_the_node() {
+fn a_format_that_may_not_match_the_node_is_not_checked() {
     let format = format!("{FORMAT} -g");
     let random = "$(uuidgen)";
-    for (before, gap) in [
+    for (before, reason) in [
         ("true".into(), "how the log directories get formatted"),
         (format.replace("$ID", random), "the output of a program"),
         (
@@ -94,16 +94,14 @@ fn reports_a_gap_for_a_format_that_may_not_fit_the_node() {
             "a redirection",
         ),
     ] {
-        check(&home(), &format!("{before}\n{SERVER}")).assert_output(4, gap);
+        check(&project(), &format!("{before}\n{START_SERVER}")).assert_output(4, reason);
     }
 }
 
 #[test]
-fn follows_a_script_beside_a_compose_file() {
-    let (home, script) = (
-        home(),
-        format!("#!/bin/sh\n{FORMAT} -g\n{SERVER}\n").replace("$ID", ID),
-    );
+fn analyses_a_mounted_script() {
+    let home = project();
+    let script = format!("#!/bin/sh\n{FORMAT} -g\n{START_SERVER}\n").replace("$ID", ID);
     home.write("c/start.sh", &script);
     check(&home, "/c/start.sh").assert_output(0, "1 node checked: no errors");
     home.write("c/start.sh", script.replace("exec", "exit 0\nexec"));
@@ -119,13 +117,13 @@ fn refuses_a_program_that_the_image_lacks() {
         "kafka-server-start.sh",
         "/usr/bin/kafka-storage",
     ] {
-        check(&home(), program)
+        check(&project(), program)
             .assert_output(2, &format!("runs {program}, which this image lacks"));
     }
 }
 
 #[test]
-fn takes_a_container_for_a_client_only_if_its_words_show_one() {
+fn recognises_a_client_container_by_its_command() {
     let topics = "/opt/kafka/bin/kafka-topics.sh --list";
     for (script, is_client) in [
         (format!("for n in 1 2; do {topics}; done"), true),
@@ -135,11 +133,11 @@ fn takes_a_container_for_a_client_only_if_its_words_show_one() {
         (format!("/c/missing.sh & {topics}"), false),
         (format!("/etc/kafka/docker/launch & {topics}"), false),
     ] {
-        let ran = check(&home(), &script);
+        let output = check(&project(), &script);
         assert_eq!(
-            ran.stderr.contains(": the command"),
+            output.stderr.contains(": the command"),
             !is_client,
-            "{script}: {ran:?}"
+            "{script}: {output:?}"
         );
     }
 }
@@ -189,7 +187,7 @@ fn needs_the_entrypoint_before_the_start_script_of_bitnami() {
 }
 
 #[test]
-fn stops_at_a_depth_of_substitutions() {
+fn limits_the_depth_of_command_substitutions() {
     let script = format!("A={}\n/etc/kafka/docker/run", "$(".repeat(300_000));
-    check(&home(), &script).assert_output(4, "uses a shell expansion");
+    check(&project(), &script).assert_output(4, "uses a shell expansion");
 }

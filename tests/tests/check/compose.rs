@@ -1,8 +1,8 @@
-//! `kafka-storage check compose.yaml`. `rules.rs` has an input for each rule.
+//! Tests how `check` reads Compose files: encodings, image tags, size limits and mounted files.
 
-use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::storage::Home;
-use serde_json::Value;
+
+use crate::support::summary;
 
 const COMPOSE: &str = include_str!("../../data/compose/compose.yaml");
 
@@ -13,19 +13,7 @@ fn project() -> Home {
     home
 }
 
-/// Returns the number of checked nodes, and the place and the code of each finding.
-pub(crate) fn summary(home: &Home, script: &str) -> String {
-    let checked = home.bash(script).json();
-    assert_valid("check", &checked);
-    let text = |value: &Value| value.as_str().unwrap().to_owned();
-    let findings = checked["findings"].as_array().unwrap().iter().map(|found| {
-        let (file, code) = (text(&found["file"]), text(&found["code"]));
-        format!(", {file}:{} {code}", found["line"])
-    });
-    format!("{} nodes{}", checked["nodes"], findings.collect::<String>())
-}
-
-/// Runs each change in a new project, and compares the summary for `compose.yaml`.
+/// Runs each shell command in a new project, then compares the [`summary`] of `compose.yaml`.
 #[track_caller]
 fn assert_after(cases: &[(&str, &str)]) {
     for (change, expected) in cases {
@@ -35,7 +23,7 @@ fn assert_after(cases: &[(&str, &str)]) {
 }
 
 #[test]
-fn accepts_a_sound_cluster_however_it_is_saved() {
+fn accepts_crlf_a_byte_order_mark_and_standard_input() {
     assert_after(&[
         ("", "2 nodes"),
         (r"sed -i 's/$/\r/' compose.yaml kafka.env", "2 nodes"),
@@ -49,7 +37,7 @@ fn accepts_a_sound_cluster_however_it_is_saved() {
 }
 
 #[test]
-fn takes_the_release_from_the_tag() {
+fn takes_the_kafka_version_from_the_image_tag() {
     let home = project();
     let broker = "services:\n  k:\n    image: confluentinc/cp-kafka$TAG\n    environment:\n      \
                   KAFKA_ZOOKEEPER_CONNECT: z:2181\n      \
@@ -80,7 +68,7 @@ fn refuses_a_file_beyond_the_limits() {
     let doubled = |line: fn(usize, usize) -> String| (1..31).map(|n| line(n, n - 1)).collect();
     let aliases: String = doubled(|new, old| format!("a{new}: &a{new} [*a{old}, *a{old}]\n"));
     let variables: String = doubled(|new, old| format!("A{new}=$A{old}$A{old}\n"));
-    for (path, text, said) in [
+    for (path, text, message) in [
         ("compose.yaml", format!("a0: &a0 x\n{aliases}"), "32 MiB"),
         ("kafka.env", format!("A0=x\n{variables}"), "32 MiB"),
         ("compose.yaml", "- ".repeat(100_000), "32 levels"),
@@ -108,9 +96,9 @@ fn refuses_a_file_beyond_the_limits() {
     ] {
         let home = project();
         home.write(path, text);
-        let exit = if said == "64 MiB" { 3 } else { 2 };
+        let exit = if message == "64 MiB" { 3 } else { 2 };
         home.bash("kafka-storage check compose.yaml")
-            .assert_output(exit, said);
+            .assert_output(exit, message);
     }
 }
 
@@ -124,7 +112,7 @@ fn reads_a_thousand_files_in_little_memory() {
 }
 
 #[test]
-fn does_not_take_a_template_or_a_part_for_a_node() {
+fn a_template_or_fragment_is_not_checked_as_a_node() {
     let partial = "{image: apache/kafka:4.3.1, environment: [KAFKA_NUM_PARTITIONS=2]}";
     assert_after(&[
         (

@@ -7,9 +7,9 @@ use std::path::Path;
 use krabka_format_tests::random::Random;
 use krabka_format_tests::storage::Home;
 
-use crate::real_compose::{NODES, real_compose, verdict};
+use crate::real_compose::{NODES, compose_binary, verdict};
 
-/// Continues the second node, so that each field matters to a rule.
+/// Text to append to [`NODES`], so that each field in [`GROUPS`] affects a rule.
 const BASE: &str = "      KAFKA_CONTROLLER_QUORUM_BOOTSTRAP_SERVERS: alias:9093
       KAFKA_LOG_DIRS: /var/lib/kafka/data
     networks: {default: {aliases: [alias]}}
@@ -96,7 +96,7 @@ const GROUPS: [&[&str]; 12] = [
 ];
 
 /// Returns a field with at most one tag.
-fn tagged(field: &str, random: &mut Random) -> String {
+fn with_random_tag(field: &str, random: &mut Random) -> String {
     let mut parts: Vec<&str> = field.split('~').collect();
     let position = random.below(2 * parts.len() as u64);
     if (1..parts.len()).contains(&position) {
@@ -106,18 +106,21 @@ fn tagged(field: &str, random: &mut Random) -> String {
 }
 
 /// Returns an overlay, and the template that it may extend.
-fn overlay(group: &[&str], template_path: &str, random: &mut Random) -> [String; 2] {
+fn random_overlay(group: &[&str], template_path: &str, random: &mut Random) -> [String; 2] {
     let (service, field) = random.pick(group).split_once(' ').unwrap();
     let (other, inherited) = random.pick(group).split_once(' ').unwrap();
-    let mut own = format!("services:\n  {service}:\n    {}\n", tagged(field, random));
+    let mut overlay = format!(
+        "services:\n  {service}:\n    {}\n",
+        with_random_tag(field, random)
+    );
     if other == service && random.below(2) == 0 {
-        own.extend(["    extends: {service: t, file: ", template_path, "}\n"]);
+        overlay.extend(["    extends: {service: t, file: ", template_path, "}\n"]);
     }
     [
-        own,
+        overlay,
         format!(
             "services:\n  t:\n    tty: true\n    {}\n",
-            tagged(inherited, random)
+            with_random_tag(inherited, random)
         ),
     ]
 }
@@ -134,7 +137,7 @@ fn project(compose: &Path) -> Home {
 #[test]
 fn slow_agrees_on_tags_and_templates_in_each_field() {
     const FILES: &str = "-f compose.yaml -f a.yaml -f b.yaml";
-    let Some(compose) = real_compose() else {
+    let Some(compose) = compose_binary() else {
         return;
     };
     let seed = std::env::var("KRABKA_FORMAT_SEED").map_or(1, |seed| seed.parse().unwrap());
@@ -144,23 +147,23 @@ fn slow_agrees_on_tags_and_templates_in_each_field() {
         let home = project(&compose);
         let mut case = Vec::new();
         for (path, template_path) in [("a.yaml", "ta.yaml"), ("b.yaml", "tb.yaml")] {
-            let [own, template] = overlay(group, template_path, &mut random);
-            home.write(path, &own);
+            let [overlay, template] = random_overlay(group, template_path, &mut random);
+            home.write(path, &overlay);
             home.write(template_path, &template);
-            case.extend([own, template]);
+            case.extend([overlay, template]);
         }
         let real = home.bash(&format!(
             "HOME=$PWD docker-compose {FILES} config > printed"
         ));
-        let of_files = verdict(&home, FILES);
-        let of_printed = (real.exit == 0).then(|| verdict(&home, "- < printed"));
-        let agrees = match &of_printed {
-            Some(of_printed) => *of_printed == of_files,
-            None => of_files.1.contains(&"compose-file".into()),
+        let original = verdict(&home, FILES);
+        let normalised = (real.exit == 0).then(|| verdict(&home, "- < printed"));
+        let agrees = match &normalised {
+            Some(normalised) => *normalised == original,
+            None => original.codes.contains(&"compose-file".into()),
         };
         if !agrees {
             differences.push(format!(
-                "{}{of_files:?}, but {of_printed:?} {}",
+                "{}{original:?}, but {normalised:?} {}",
                 case.concat(),
                 real.stderr
             ));
@@ -171,7 +174,7 @@ fn slow_agrees_on_tags_and_templates_in_each_field() {
 
 #[test]
 fn reads_the_env_files_that_compose_reads() {
-    let Some(compose) = real_compose() else {
+    let Some(compose) = compose_binary() else {
         return;
     };
     let home = project(&compose);
@@ -186,7 +189,11 @@ fn reads_the_env_files_that_compose_reads() {
         "COMPOSE_DISABLE_ENV_FILE=1 COMPOSE_ENV_FILES=broken.env",
     ] {
         let real = format!("HOME=$PWD {variables} docker-compose config | krabka-format check -");
-        let own = home.bash(&format!("{variables} krabka-format check"));
-        assert_eq!(own.exit, home.bash(&real).exit, "{variables}: {own:?}");
+        let direct = home.bash(&format!("{variables} krabka-format check"));
+        assert_eq!(
+            direct.exit,
+            home.bash(&real).exit,
+            "{variables}: {direct:?}"
+        );
     }
 }

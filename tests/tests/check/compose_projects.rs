@@ -1,6 +1,8 @@
-//! Which compose files `check` combines, and what it knows about their images and variables.
+//! Tests which Compose files `check` merges, and what it knows about their images and variables.
 
 use krabka_format_tests::storage::Home;
+
+use crate::support::findings;
 
 const BASE: &str = "services:
   kafka:
@@ -18,10 +20,11 @@ const BASE: &str = "services:
       KAFKA_OFFSETS_TOPIC_REPLICATION_FACTOR: 1
 ";
 
-/// Kafka refuses the value, which is no number.
-const WRONG_OVERLAY: &str = "services:\n  kafka:\n    environment: {KAFKA_NUM_PARTITIONS: many}\n";
+/// Kafka refuses the value, which is not a number.
+const INVALID_OVERLAY: &str =
+    "services:\n  kafka:\n    environment: {KAFKA_NUM_PARTITIONS: many}\n";
 
-fn with_base() -> Home {
+fn project() -> Home {
     let home = Home::bare();
     home.write("compose.yaml", BASE);
     home
@@ -29,20 +32,20 @@ fn with_base() -> Home {
 
 /// Returns the file of each finding of a rule or a code.
 fn files_with(home: &Home, arguments: &str, name: &str) -> Vec<String> {
-    let checked = home
+    let report = home
         .bash(&format!("krabka-format check --json {arguments}"))
         .json();
-    let findings = checked["findings"].as_array().unwrap().iter();
-    let findings = findings.filter(|found| found["rule"] == name || found["code"] == name);
+    let findings =
+        findings(&report).filter(|finding| finding["rule"] == name || finding["code"] == name);
     findings
-        .map(|found| found["file"].as_str().unwrap().into())
+        .map(|finding| finding["file"].as_str().unwrap().into())
         .collect()
 }
 
 #[test]
-fn the_flag_selects_exactly_its_files() {
-    let home = with_base();
-    home.write("compose.override.yaml", WRONG_OVERLAY);
+fn the_file_flag_selects_only_the_named_files() {
+    let home = project();
+    home.write("compose.override.yaml", INVALID_OVERLAY);
     for program in ["krabka-format", "kafka-storage"] {
         let check = |flags| home.bash(&format!("{program} check --strict -f compose.yaml {flags}"));
         check("").assert_output(0, "1 node");
@@ -53,24 +56,24 @@ fn the_flag_selects_exactly_its_files() {
 
 #[test]
 fn a_second_base_leaves_only_the_errors_that_hold_with_both() {
-    let home = with_base();
+    let home = project();
     home.write("other.yaml", BASE.replace("1@", "2@").replace(":-1", ":-2"));
     home.write(
         "prod.yaml",
-        WRONG_OVERLAY.replace("NUM_PARTITIONS: many", "NODE_ID: 2"),
+        INVALID_OVERLAY.replace("NUM_PARTITIONS: many", "NODE_ID: 2"),
     );
     home.bash("krabka-format check .").assert_output(
         0,
         "-f compose.yaml -f prod.yaml or -f other.yaml -f prod.yaml",
     );
-    home.write("prod.yaml", WRONG_OVERLAY);
+    home.write("prod.yaml", INVALID_OVERLAY);
     assert_eq!(files_with(&home, ".", "server-properties"), ["prod.yaml"]);
 }
 
 #[test]
 fn an_overlay_finds_its_base_in_a_parent_directory() {
-    let home = with_base();
-    home.write("overlays/prod.yaml", WRONG_OVERLAY);
+    let home = project();
+    home.write("overlays/prod.yaml", INVALID_OVERLAY);
     assert_eq!(
         files_with(&home, ".", "server-properties"),
         ["overlays/prod.yaml"]
@@ -97,7 +100,7 @@ fn a_sibling_removes_no_error() {
 
 #[test]
 fn a_named_overlay_may_replace_the_image() {
-    let home = with_base();
+    let home = project();
     home.write(
         "new.yaml",
         "services:\n  kafka: {image: 'confluentinc/cp-kafka:8.0.0'}\n",
@@ -134,8 +137,8 @@ fn a_health_check_needs_its_program() {
             "compose.yaml",
             format!("{base}    healthcheck:\n      test: {test}\n"),
         );
-        let found = files_with(&home, ".", "container/healthcheck-lacks-program");
-        assert_eq!(found.len(), usize::from(is_absent), "{image}: {test}");
+        let finding = files_with(&home, ".", "container/healthcheck-lacks-program");
+        assert_eq!(finding.len(), usize::from(is_absent), "{image}: {test}");
     }
 }
 
@@ -153,7 +156,7 @@ fn a_newer_tag_gets_the_rules_that_need_no_version() {
 #[test]
 fn an_unknown_image_of_a_broker_is_listed() {
     let home = Home::bare();
-    for (service, gaps) in [
+    for (service, count) in [
         ("image: 'ubuntu/kafka:3.6'", 1),
         ("image: example/queue, environment: [KAFKA_BROKER_ID=1]", 1),
         ("image: ubuntu/kafka, command: kafka-topics.sh --list", 0),
@@ -162,7 +165,7 @@ fn an_unknown_image_of_a_broker_is_listed() {
         home.write("compose.yaml", format!("services:\n  one: {{{service}}}\n"));
         assert_eq!(
             files_with(&home, ".", "compose/image-unknown").len(),
-            gaps,
+            count,
             "{service}"
         );
     }

@@ -1,27 +1,28 @@
-//! Follows the advice on disks where it once ended nowhere. Real nodes wrote the disks in
-//! `tests/data/dead-ends`, and the expected answers are model-labelled.
+//! Tests that `doctor`, `quorum` and `restore` give usable advice for disks that `repair` cannot
+//! fix. Real nodes wrote the disks in `tests/data/dead-ends`. The expected results are
+//! model-labelled.
 
 use krabka_format_tests::golden;
 use krabka_format_tests::storage::{Home, ScriptOutput};
 
-fn unpacked(name: &str) -> Home {
+fn unpack_disks(name: &str) -> Home {
     let home = Home::bare();
     golden::unpack(&format!("dead-ends/{name}.tar.gz"), home.path());
     home
 }
 
 /// Returns both outputs as one line.
-fn unwrapped(ran: &ScriptOutput) -> String {
-    let words = ran
+fn as_one_line(output: &ScriptOutput) -> String {
+    let words = output
         .stdout
         .split_whitespace()
-        .chain(ran.stderr.split_whitespace());
+        .chain(output.stderr.split_whitespace());
     words.collect::<Vec<_>>().join(" ")
 }
 
 #[test]
-fn an_older_kafka_on_a_newer_disk_is_named_by_the_log_and_by_the_disk() {
-    let home = unpacked("single-4.3.1");
+fn detects_a_downgrade_from_the_log_and_from_the_disk() {
+    let home = unpack_disks("single-4.3.1");
     home.bash("krabka-format doctor server-3.9.1.log")
         .assert_output(3, "[level-not-supported]");
     home.bash("krabka-format doctor -c n1.properties")
@@ -33,8 +34,8 @@ fn an_older_kafka_on_a_newer_disk_is_named_by_the_log_and_by_the_disk() {
 }
 
 #[test]
-fn without_any_metadata_the_advice_ends_with_what_is_left() {
-    let home = unpacked("no-metadata-3.9.1");
+fn advises_salvaging_records_if_all_metadata_is_lost() {
+    let home = unpack_disks("no-metadata-3.9.1");
     let repaired = home.bash(
         "cd p3; for n in 1 2 3; do
             eval \"$(krabka-format doctor -c n$n.properties --cluster-id gTBb85_WRXu6oQgq-brTQw | grep -m1 '^ *krabka-format repair')\" &&
@@ -45,8 +46,8 @@ fn without_any_metadata_the_advice_ends_with_what_is_left() {
     home.bash("cd p3; krabka-format restore plan kit")
         .assert_output(3, "No survivor has");
     for command in ["restore plan kit", "quorum n?/data"] {
-        let ran = home.bash(&format!("cd p3; krabka-format {command}"));
-        let text = unwrapped(&ran);
+        let output = home.bash(&format!("cd p3; krabka-format {command}"));
+        let text = as_one_line(&output);
         assert!(!text.contains("krabka-format doctor"), "{text}");
         for words in ["cannot rebuild", "serve nothing", "kafka-dump-log"] {
             assert!(text.contains(words), "{text}");
@@ -56,32 +57,35 @@ fn without_any_metadata_the_advice_ends_with_what_is_left() {
 
 #[test]
 fn a_node_with_records_and_without_any_topic_is_degraded() {
-    let ran =
-        unpacked("no-metadata-3.9.1").bash("cd p3after; krabka-format doctor -c n1.properties");
-    assert!(ran.stdout.starts_with("degraded"), "{ran:?}");
-    ran.assert_output(3, "no topic at all");
+    let output =
+        unpack_disks("no-metadata-3.9.1").bash("cd p3after; krabka-format doctor -c n1.properties");
+    assert!(output.stdout.starts_with("degraded"), "{output:?}");
+    output.assert_output(3, "no topic at all");
 }
 
 #[test]
-fn copied_folders_without_their_log_start_offsets_are_degraded() {
-    let home = unpacked("folders-only");
+fn copied_partitions_without_log_start_offsets_are_degraded() {
+    let home = unpack_disks("folders-only");
     let doctor = "krabka-format doctor -c server.properties";
-    let ran = home.bash(doctor);
-    ran.assert_output(3, "erased-0 begins at offset 15");
-    assert!(!ran.stdout.contains("krabka-format repair"), "{ran:?}");
+    let output = home.bash(doctor);
+    output.assert_output(3, "erased-0 begins at offset 15");
+    assert!(
+        !output.stdout.contains("krabka-format repair"),
+        "{output:?}"
+    );
     home.write("d1/log-start-offset-checkpoint", "0\n1\nerased 0 15\n");
     home.bash(doctor).assert_output(0, "starts");
 }
 
 #[test]
-fn the_plan_for_a_survivor_that_stopped_first_says_what_may_have_vanished() {
-    let home = unpacked("stale-survivor-3.9.1");
-    let ran = home.bash(
+fn the_plan_for_a_stale_survivor_lists_possible_losses() {
+    let home = unpack_disks("stale-survivor-3.9.1");
+    let output = home.bash(
         "krabka-format restore collect kit backup3/data && krabka-format restore plan kit --lost-brokers 1,2 &&
          grep -x stale kit/finish.facts",
     );
-    let text = unwrapped(&ran);
-    assert_eq!(ran.exit, 0, "{text}");
+    let text = as_one_line(&output);
+    assert_eq!(output.exit, 0, "{text}");
     for words in [
         "groups and commits may have vanished",
         "stopped before the others",

@@ -1,16 +1,17 @@
 //! Tests `check` on whole deployments. `tests/data/deployments/cases.tsv` has the expected results,
 //! which are model-labelled, and their sources.
 
-use krabka_format_core::Code;
 use krabka_format_tests::golden;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::storage::{Home, ScriptOutput};
 
-/// The secret in the cases that have one.
-const PLANTED: &str = "Zq7PLANTED9x";
+use crate::support::{findings, is_error};
 
-/// The exit code and some words of each answer that the table only describes.
-const DESCRIBED: [(&str, i64, &str); 16] = [
+/// The secret in the cases that have one.
+const SECRET: &str = "Zq7PLANTED9x";
+
+/// The exit code and expected text of each case that `cases.tsv` describes only in prose.
+const EXPECTED_OUTPUTS: [(&str, i64, &str); 16] = [
     (
         "advice-1-cluster-id",
         0,
@@ -38,25 +39,30 @@ const DESCRIBED: [(&str, i64, &str); 16] = [
 ];
 
 fn check(case: &str, flags: &str) -> ScriptOutput {
-    let folder = golden::path(&format!("deployments/{case}"));
-    let ran = Home::bare().bash(&format!(
+    let directory = golden::path(&format!("deployments/{case}"));
+    let output = Home::bare().bash(&format!(
         "cd '{}'; krabka-format check {flags}",
-        folder.display()
+        directory.display()
     ));
-    assert!(!format!("{ran:?}").contains(PLANTED), "{case}: {ran:?}");
-    ran
+    assert!(
+        !format!("{output:?}").contains(SECRET),
+        "{case}: {output:?}"
+    );
+    output
 }
 
 #[test]
-fn gives_each_case_its_right_answer() {
-    let mut wrong = Vec::new();
+fn each_case_has_its_expected_result() {
+    let mut failures = Vec::new();
     for row in golden::text("deployments/cases.tsv").lines().skip(1) {
-        let [case, arguments, right, why, _] = row.split('\t').collect::<Vec<_>>()[..] else {
+        let [case, arguments, expected, why, _] = row.split('\t').collect::<Vec<_>>()[..] else {
             panic!("{row}");
         };
-        if right == "see-why" {
-            match DESCRIBED.iter().find(|(name, ..)| *name == case) {
-                Some((_, exit, words)) => drop(check(case, arguments).assert_output(*exit, words)),
+        if expected == "see-why" {
+            match EXPECTED_OUTPUTS.iter().find(|(name, ..)| *name == case) {
+                Some((_, exit, message)) => {
+                    check(case, arguments).assert_output(*exit, message);
+                }
                 None if case == "unrelated-chart" => {
                     check(case, "--strict --exclude web .").assert_output(0, "3 nodes checked");
                 }
@@ -64,22 +70,22 @@ fn gives_each_case_its_right_answer() {
             }
             continue;
         }
-        let ran = check(case, &format!("--strict --json {arguments}"));
-        let checked = ran.json();
-        assert_valid("check", &checked);
-        let findings = checked["findings"].as_array().unwrap().iter();
-        let mut codes = findings.map(|found| Code::from_name(found["code"].as_str().unwrap()));
-        let has_fault = codes.any(|code| !code.unwrap().is_note());
-        let is_right = match right {
-            "fault" => has_fault && ran.exit != 0,
-            "not-green" => ran.exit != 0,
-            "green" => ran.exit == 0,
-            "no-fault" => !has_fault,
+        let output = check(case, &format!("--strict --json {arguments}"));
+        let report = output.json();
+        assert_valid("check", &report);
+        let has_error = findings(&report).any(is_error);
+        let is_expected = match expected {
+            "fault" => has_error && output.exit != 0,
+            "not-green" => output.exit != 0,
+            "green" => output.exit == 0,
+            "no-fault" => !has_error,
             other => panic!("{other}"),
         };
-        if !is_right || why.contains("VOLUME hides") != ran.stdout.contains("\"volume-hidden\"") {
-            wrong.push(format!("{case} is not {right}: {}", ran.stdout));
+        if !is_expected
+            || why.contains("VOLUME hides") != output.stdout.contains("\"volume-hidden\"")
+        {
+            failures.push(format!("{case} is not {expected}: {}", output.stdout));
         }
     }
-    assert!(wrong.is_empty(), "{wrong:#?}");
+    assert!(failures.is_empty(), "{failures:#?}");
 }

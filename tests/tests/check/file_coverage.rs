@@ -3,12 +3,12 @@
 
 use std::collections::BTreeSet;
 
-use krabka_format_core::Code;
 use krabka_format_tests::random::Random;
 use krabka_format_tests::storage::Home;
 use serde_json::Value;
 
-use crate::repository::{WRONG, check, compose, manifests, properties};
+use crate::repository::{INVALID_LINE, check, compose, manifests, properties};
+use crate::support::is_error;
 
 /// A file that a generated repository may have.
 struct Sample {
@@ -110,7 +110,7 @@ fn grow_repositories(
         for _ in 0..10 {
             let has_node = random.below(4) > 0;
             let choices = if has_node {
-                samples(random.pick(&["", WRONG]))
+                samples(random.pick(&["", INVALID_LINE]))
             } else {
                 files_without_nodes()
             };
@@ -128,37 +128,40 @@ fn grow_repositories(
     }
 }
 
-fn items<'a>(checked: &'a Value, key: &str) -> impl Iterator<Item = &'a Value> {
-    checked[key].as_array().into_iter().flatten()
+fn items<'a>(report: &'a Value, key: &str) -> impl Iterator<Item = &'a Value> {
+    report[key].as_array().into_iter().flatten()
 }
 
-fn errors(checked: &Value) -> BTreeSet<String> {
-    items(checked, "findings")
-        .filter(|found| {
-            !Code::from_name(found["code"].as_str().unwrap())
-                .unwrap()
-                .is_note()
+fn errors(report: &Value) -> BTreeSet<String> {
+    items(report, "findings")
+        .filter(|finding| is_error(finding))
+        .map(|finding| {
+            format!(
+                "{}:{} {}",
+                finding["file"], finding["line"], finding["rule"]
+            )
         })
-        .map(|found| format!("{}:{} {}", found["file"], found["line"], found["rule"]))
         .collect()
 }
 
-fn unchecked_files(checked: &Value) -> Vec<&str> {
-    let gaps = items(checked, "findings").filter(|found| found["code"] == "not-checked");
-    gaps.map(|found| found["file"].as_str().unwrap()).collect()
+fn unchecked_files(report: &Value) -> Vec<&str> {
+    let unchecked = items(report, "findings").filter(|finding| finding["code"] == "not-checked");
+    unchecked
+        .map(|finding| finding["file"].as_str().unwrap())
+        .collect()
 }
 
-fn assert_accounted(samples: fn(&str) -> Vec<Sample>) {
-    let mut drawn = BTreeSet::new();
-    grow_repositories(samples, |paths, _, checked| {
+fn assert_checked_or_listed(samples: fn(&str) -> Vec<Sample>) {
+    let mut covered = BTreeSet::new();
+    grow_repositories(samples, |paths, _, report| {
         for path in paths {
-            let is_cluster = items(checked, "clusters").any(|cluster| cluster["name"] == **path);
-            let is_listed = items(checked, "findings").any(|found| found["file"] == **path);
-            assert!(is_cluster || is_listed, "{path} of {paths:?}: {checked}");
-            drawn.insert(path.replace("dev/", ""));
+            let is_cluster = items(report, "clusters").any(|cluster| cluster["name"] == **path);
+            let is_listed = items(report, "findings").any(|finding| finding["file"] == **path);
+            assert!(is_cluster || is_listed, "{path} of {paths:?}: {report}");
+            covered.insert(path.replace("dev/", ""));
         }
     });
-    assert_eq!(drawn.len(), samples("").len(), "{drawn:?}");
+    assert_eq!(covered.len(), samples("").len(), "{covered:?}");
 }
 
 fn assert_errors_stay(samples: fn(&str) -> Vec<Sample>) {
@@ -175,12 +178,12 @@ fn assert_errors_stay(samples: fn(&str) -> Vec<Sample>) {
 
 #[test]
 fn each_file_with_a_node_is_checked_or_listed() {
-    assert_accounted(files_with_nodes);
+    assert_checked_or_listed(files_with_nodes);
 }
 
 #[test]
 fn each_compose_sibling_is_checked_or_listed() {
-    assert_accounted(compose_siblings);
+    assert_checked_or_listed(compose_siblings);
 }
 
 #[test]
@@ -194,7 +197,7 @@ fn adding_a_compose_sibling_removes_no_error() {
 }
 
 #[test]
-fn playbooks_and_client_charts_are_no_clusters() {
+fn playbooks_and_client_charts_are_not_clusters() {
     let home = Home::bare();
     home.write("shop/compose.yaml", compose(""));
     for file in files_without_nodes() {
@@ -223,7 +226,7 @@ fn a_missing_key_is_an_error_only_in_a_named_file() {
         assert_eq!(check(&home, ".")["exitCode"], 0, "{key}");
         assert_eq!(check(&home, "--strict .")["exitCode"], 4, "{key}");
         assert_eq!(check(&home, "a.properties")["exitCode"], 2, "{key}");
-        home.write("a.properties", keys + WRONG);
+        home.write("a.properties", keys + INVALID_LINE);
         assert_eq!(errors(&check(&home, ".")).len(), 1, "{key}");
     }
 }
@@ -231,22 +234,22 @@ fn a_missing_key_is_an_error_only_in_a_named_file() {
 #[test]
 fn a_wrong_value_in_a_discovered_file_stays_an_error() {
     let home = Home::bare();
-    for wrong in [
+    for invalid_line in [
         "node.id=2",
         "controller.listener.names=OTHER",
         "advertised.listeners=PLAINTEXT://0.0.0.0:9092",
         "inter.broker.listener.name=OTHER\nadvertised.listeners=PLAINTEXT://k1:9092",
         "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\nsuper.users=admin",
     ] {
-        home.write("a.properties", properties(1, 1, "k") + wrong);
-        assert_eq!(check(&home, ".")["exitCode"], 2, "{wrong}");
+        home.write("a.properties", properties(1, 1, "k") + invalid_line);
+        assert_eq!(check(&home, ".")["exitCode"], 2, "{invalid_line}");
     }
 }
 
 #[test]
 fn an_unchecked_service_hides_no_error_in_its_mounted_file() {
     let home = Home::bare();
-    home.write("server.properties", properties(1, 1, "k") + WRONG);
+    home.write("server.properties", properties(1, 1, "k") + INVALID_LINE);
     for image in ["${IMAGE}", "acme/kafka:1", "apache/kafka:4.1.1"] {
         let volume = "./server.properties:/mnt/shared/config/server.properties";
         home.write(
@@ -277,7 +280,7 @@ fn a_fragment_stands_only_for_the_voter_with_its_id() {
 fn lists_links_that_are_not_followed() {
     let home = Home::bare();
     home.write("r/a/compose.yaml", compose(""));
-    home.write("outside/compose.yaml", compose(WRONG));
+    home.write("outside/compose.yaml", compose(INVALID_LINE));
     home.bash(
         "cd r; ln -s a inside; ln -s . self; ln -s a/compose.yaml file; ln -s gone README; \
         ln -s ../outside out; ln -s gone broken.yaml; ln -s loop.yaml loop.yaml",
@@ -328,7 +331,7 @@ fn lists_a_manifest_that_the_kustomization_leaves_out() {
 }
 
 #[test]
-fn a_patch_is_a_gap_only_if_it_may_change_the_cluster() {
+fn a_patch_fails_strict_only_if_it_may_change_the_cluster() {
     let home = Home::bare();
     home.write("all.yaml", manifests("bus", 2, "").join("---\n"));
     for name in ["bus", "shop"] {
@@ -351,8 +354,8 @@ fn a_patch_is_a_gap_only_if_it_may_change_the_cluster() {
             "kustomization.yaml",
             format!("resources: [all.yaml]\npatches: [{{{patch}}}]"),
         );
-        let checked = check(&home, "--strict .");
-        assert_eq!(checked["exitCode"], exit, "{patch}: {checked}");
+        let report = check(&home, "--strict .");
+        assert_eq!(report["exitCode"], exit, "{patch}: {report}");
     }
 }
 

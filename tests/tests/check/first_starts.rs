@@ -1,11 +1,13 @@
-//! Tests first starts that failed, and near misses. The expected results in
-//! `tests/data/first-starts` are model-labelled.
+//! Tests `check` and `doctor` on deployments whose first start failed, and on small variations of
+//! them. The expected results in `tests/data/first-starts` are model-labelled.
 
 use krabka_format_tests::golden;
 use krabka_format_tests::storage::{Home, ScriptOutput};
 
-/// The exit code and some words of each answer that the table only describes.
-const DESCRIBED: [(&str, i64, &str); 4] = [
+use crate::support::run_in_copy;
+
+/// The exit code and expected text of each case that `cases.tsv` describes only in prose.
+const EXPECTED_OUTPUTS: [(&str, i64, &str); 4] = [
     (
         "older-image-a",
         3,
@@ -20,36 +22,32 @@ const DESCRIBED: [(&str, i64, &str); 4] = [
     ),
 ];
 
-/// Runs the program in a copy of a case. `setup` stands before the command in its line.
 fn run(case: &str, setup: &str, arguments: &str) -> ScriptOutput {
-    let folder = golden::path(&format!("first-starts/{case}"));
-    Home::bare().bash(&format!(
-        "cp -r '{}' case; cd case; {setup} krabka-format {arguments}",
-        folder.display()
-    ))
+    run_in_copy(&format!("first-starts/{case}"), setup, arguments)
 }
 
 #[test]
-fn gives_each_case_its_right_answer() {
+fn each_case_has_its_expected_result() {
     for row in golden::text("first-starts/cases.tsv").lines().skip(1) {
-        let [case, arguments, right, ..] = row.split('\t').collect::<Vec<_>>()[..] else {
+        let [case, arguments, expected, ..] = row.split('\t').collect::<Vec<_>>()[..] else {
             panic!("{row}");
         };
-        let ran = run(case, "", arguments);
-        match right {
-            "fault" | "not-green" => assert!(matches!(ran.exit, 2 | 3), "{case}: {ran:?}"),
-            "green" | "no-fault" => assert_eq!(ran.exit, 0, "{case}: {ran:?}"),
+        let output = run(case, "", arguments);
+        match expected {
+            "fault" | "not-green" => assert!(matches!(output.exit, 2 | 3), "{case}: {output:?}"),
+            "green" | "no-fault" => assert_eq!(output.exit, 0, "{case}: {output:?}"),
             _ => {
-                let (_, exit, words) = DESCRIBED.iter().find(|it| it.0 == case).expect(case);
-                ran.assert_output(*exit, words);
+                let (_, exit, message) =
+                    EXPECTED_OUTPUTS.iter().find(|it| it.0 == case).expect(case);
+                output.assert_output(*exit, message);
             }
         }
-        assert!(!ran.stdout.contains("{version}"), "{case}: {ran:?}");
+        assert!(!output.stdout.contains("{version}"), "{case}: {output:?}");
     }
 }
 
 #[test]
-fn a_near_miss_keeps_its_verdict() {
+fn small_variations_get_their_own_verdicts() {
     for (case, edit, arguments, exit) in [
         (
             "confluent-790-a",
@@ -76,8 +74,8 @@ fn a_near_miss_keeps_its_verdict() {
             4,
         ),
     ] {
-        let ran = run(case, &format!("sed -i {edit};"), arguments);
-        assert_eq!(ran.exit, exit, "{case}: {ran:?}");
+        let output = run(case, &format!("sed -i {edit};"), arguments);
+        assert_eq!(output.exit, exit, "{case}: {output:?}");
     }
     let same_value = "sed -i 's/FACTOR: 3/FACTOR: 1/' compose.yaml;";
     assert!(
@@ -88,7 +86,7 @@ fn a_near_miss_keeps_its_verdict() {
 }
 
 #[test]
-fn quotes_the_words_of_the_cause_at_the_end_of_a_long_line() {
+fn quotes_a_cause_at_the_end_of_a_long_line() {
     run("jwks-log-a", "", "doctor server.log")
         .assert_output(3, "…org.apache.kafka.sasl.oauthbearer.allowed.urls'");
 }

@@ -13,10 +13,10 @@ use krabka_format_disks::config_finding::Place;
 use krabka_format_tests::storage::{Home, ScriptOutput};
 
 const CASES: &str = include_str!("../../data/images/cases.tsv");
-const ANSWERS: &str = include_str!("../../data/images/answers.tsv");
+const RECORDED: &str = include_str!("../../data/images/answers.tsv");
 
-/// The keys that the answers leave out begin with these.
-const SHIPPED: [&str; 7] = [
+/// The prefixes of the keys in the images' default configuration, which the recordings omit.
+const DEFAULT_KEY_PREFIXES: [&str; 7] = [
     "num.",
     "socket.",
     "log.retention.",
@@ -33,6 +33,7 @@ fn rows<const N: usize>(table: &'static str) -> impl Iterator<Item = [&'static s
     lines.map(|line| line.split('\t').collect::<Vec<_>>().try_into().unwrap())
 }
 
+/// Returns the variables of a case: those of its base, with `NAME=VALUE` set and `-NAME` removed.
 fn variables_of(case: &str) -> Pairs {
     let [_, base, changes] = rows::<3>(CASES).find(|row| row[0] == case).unwrap();
     let mut pairs = match base {
@@ -65,26 +66,26 @@ impl Sources for Secrets {
 }
 
 /// One run of a real script.
-struct Run {
+struct RecordedRun {
     name: String,
     image: Image,
     dialect: Dialect,
     variables: Pairs,
-    answer: &'static str,
+    outcome: &'static str,
     id: &'static str,
     keys: Pairs,
 }
 
-fn runs() -> Vec<Run> {
+fn recorded_runs() -> Vec<RecordedRun> {
     let mut runs = Vec::new();
-    for [image, versions, case, answer, id, _, keys] in rows(ANSWERS) {
+    for [image, versions, case, outcome, id, _, keys] in rows(RECORDED) {
         let pairs = keys.split('|').filter_map(|pair| pair.split_once('='));
-        runs.extend(versions.split(' ').map(|version| Run {
+        runs.extend(versions.split(' ').map(|version| RecordedRun {
             name: format!("{image} {version} {case}"),
             image: *Image::ALL.iter().find(|one| one.name() == image).unwrap(),
             dialect: parse_version(version, "the answers").unwrap(),
             variables: variables_of(case),
-            answer,
+            outcome,
             id,
             keys: pairs.clone().collect(),
         }));
@@ -95,7 +96,7 @@ fn runs() -> Vec<Run> {
     runs
 }
 
-impl Run {
+impl RecordedRun {
     /// Translates the variables, of which `hidden` has no known value.
     fn translate(&self, files: Option<&dyn Sources>, hidden: &str) -> Translation {
         let variable = |(line, (name, value)): (usize, (&&str, &&str))| {
@@ -112,85 +113,94 @@ impl Run {
 fn keys_of(translation: &Translation) -> BTreeMap<&str, Option<&str>> {
     let entries = translation.entries.iter();
     entries
-        .filter(|entry| !SHIPPED.iter().any(|prefix| entry.key.starts_with(prefix)))
+        .filter(|entry| {
+            !DEFAULT_KEY_PREFIXES
+                .iter()
+                .any(|prefix| entry.key.starts_with(prefix))
+        })
         .map(|entry| (&*entry.key, entry.value.as_deref().map(String::as_str)))
         .collect()
 }
 
 /// Fails with the differences of all runs.
-fn assert_each(difference: impl Fn(&Run) -> Option<String>) {
-    let named = |run: &Run| Some(format!("{}: {}", run.name, difference(run)?));
-    let differences: Vec<String> = runs().iter().filter_map(named).collect();
+fn assert_no_differences(difference: impl Fn(&RecordedRun) -> Option<String>) {
+    let named = |run: &RecordedRun| Some(format!("{}: {}", run.name, difference(run)?));
+    let differences: Vec<String> = recorded_runs().iter().filter_map(named).collect();
     assert!(differences.is_empty(), "{}", differences.join("\n"));
 }
 
 #[test]
-fn finds_a_fault_exactly_where_no_node_starts() {
-    assert_each(|run| {
-        let ours = run.translate(None, "");
-        let ends = !ours.script_faults.is_empty();
-        let is_warned = |code| ours.script_notes.iter().any(|note| note.code() == code);
-        let may_end = is_warned(krabka_format_core::Code::StartScriptVaries);
-        let file = ServerProperties::of_keys(Place::Defaults, ours.entries, run.dialect, &Secrets);
+fn reports_an_error_exactly_if_the_node_did_not_start() {
+    assert_no_differences(|run| {
+        let actual = run.translate(None, "");
+        let exits = !actual.script_faults.is_empty();
+        let is_warned = |code| actual.script_notes.iter().any(|note| note.code() == code);
+        let may_exit = is_warned(krabka_format_core::Code::StartScriptVaries);
+        let file =
+            ServerProperties::of_keys(Place::Defaults, actual.entries, run.dialect, &Secrets);
         let review = Review::of(file, &Surroundings::default());
         let is_refused = review.findings.iter().any(|one| !one.code().is_note());
-        // Where the builds of a version differ, a note stands for the fault.
-        let agrees = match run.answer {
-            "starts" => !ends,
-            "ends" => ends || may_end,
-            _ => ends || may_end || is_refused,
+        // If the builds of a version differ, a note replaces the error.
+        let agrees = match run.outcome {
+            "starts" => !exits,
+            "ends" => exits || may_exit,
+            _ => exits || may_exit || is_refused,
         };
-        (!agrees).then(|| format!("{}, but {:?}", run.answer, ours.script_faults))
+        (!agrees).then(|| format!("{}, but {:?}", run.outcome, actual.script_faults))
     });
 }
 
 #[test]
 fn writes_the_keys_of_each_node_that_starts() {
-    assert_each(|run| {
-        let ours = run.translate(Some(&Secrets), "");
-        let mut ours = keys_of(&ours);
-        // The output of a command is not known.
+    assert_no_differences(|run| {
+        let actual = run.translate(Some(&Secrets), "");
+        let mut actual = keys_of(&actual);
+        // `seven` is a command that printed 7 in the recording. `check` cannot know its output.
         let has_command = run.variables.values().any(|value| *value == "seven");
-        for value in ours.values_mut().filter(|_| has_command) {
+        for value in actual.values_mut().filter(|_| has_command) {
             value.get_or_insert("7");
         }
-        let real = run.keys.iter().map(|(key, value)| (*key, Some(*value)));
-        let mut real: BTreeMap<_, _> = real.collect();
+        let expected = run.keys.iter().map(|(key, value)| (*key, Some(*value)));
+        let mut expected: BTreeMap<_, _> = expected.collect();
         // Confluent's scripts write these by accident, and they have no effect.
-        real.retain(|key, value| match *key {
+        expected.retain(|key, value| match *key {
             "zookeeper.connect" | "advertised.listeners" => *value != Some(""),
             _ => *key != "heap.opts",
         });
-        let differs = |key: &&&str| ours.get(**key) != real.get(**key);
-        let keys: Vec<_> = ours.keys().chain(real.keys()).filter(differs).collect();
-        (run.answer == "starts" && !keys.is_empty()).then(|| format!("{keys:?}"))
+        let differs = |key: &&&str| actual.get(**key) != expected.get(**key);
+        let keys: Vec<_> = actual
+            .keys()
+            .chain(expected.keys())
+            .filter(differs)
+            .collect();
+        (run.outcome == "starts" && !keys.is_empty()).then(|| format!("{keys:?}"))
     });
 }
 
 #[test]
 fn knows_the_cluster_id_of_each_format() {
-    assert_each(|run| {
+    assert_no_differences(|run| {
         let id = run.translate(None, "").cluster_id.and_then(|id| id.value);
-        let ours = id.as_deref().map(String::as_str);
-        let real = Some(run.id).filter(|id| !["random", "empty"].contains(id));
-        (run.id != "-" && ours != real).then(|| format!("{ours:?}, not {real:?}"))
+        let actual = id.as_deref().map(String::as_str);
+        let expected = Some(run.id).filter(|id| !["random", "empty"].contains(id));
+        (run.id != "-" && actual != expected).then(|| format!("{actual:?}, not {expected:?}"))
     });
 }
 
 #[test]
-fn rests_no_fault_and_no_value_on_an_unknown_variable() {
-    assert_each(|run| {
+fn an_unknown_variable_causes_no_error_or_wrong_value() {
+    assert_no_differences(|run| {
         let all = run.translate(None, "");
         let all = keys_of(&all);
         let misleads = |hidden: &&&str| {
-            let ours = run.translate(None, hidden);
-            let changed = keys_of(&ours).into_iter().any(|(key, value)| {
+            let actual = run.translate(None, hidden);
+            let changed = keys_of(&actual).into_iter().any(|(key, value)| {
                 value.is_some() && all.get(key).is_some_and(|known| *known != value)
             });
-            changed || !ours.script_faults.is_empty()
+            changed || !actual.script_faults.is_empty()
         };
         let names: Vec<_> = run.variables.keys().filter(misleads).collect();
-        (run.answer == "starts" && !names.is_empty()).then(|| format!("{names:?}"))
+        (run.outcome == "starts" && !names.is_empty()).then(|| format!("{names:?}"))
     });
 }
 
@@ -205,7 +215,7 @@ fn check(image: &str, case: &str) -> ScriptOutput {
 }
 
 #[test]
-fn names_the_cause_in_one_fault() {
+fn names_the_cause_in_one_error() {
     for (image, case, cause) in [
         ("apache/kafka:4.4.0", "cfg", "does not read KAFKA_CFG_*"),
         ("confluentinc/cp-kafka:7.5.0", "cfg", "read KAFKA_CFG_*"),
@@ -227,13 +237,13 @@ fn names_the_cause_in_one_fault() {
         ("bitnami/kafka:4.3", "cfg-servers", "INITIAL_CONTROLLERS"),
         ("bitnami/kafka:4.3", "cfg-sasl", "KAFKA_CLIENT_USERS"),
     ] {
-        let ran = check(image, case);
-        let lines = ran.stdout.lines().chain(ran.stderr.lines());
+        let output = check(image, case);
+        let lines = output.stdout.lines().chain(output.stderr.lines());
         let codes = ["[start-script]", "[server-properties]"];
-        let is_fault = |line: &&str| codes.iter().any(|code| line.ends_with(code));
-        let faults: Vec<&str> = lines.filter(is_fault).collect();
-        let is_named = matches!(faults[..], [fault] if fault.contains(cause));
-        assert!(is_named, "{image} {case}: {ran:#?}");
+        let is_error = |line: &&str| codes.iter().any(|code| line.ends_with(code));
+        let errors: Vec<&str> = lines.filter(is_error).collect();
+        let is_named = matches!(errors[..], [error] if error.contains(cause));
+        assert!(is_named, "{image} {case}: {output:#?}");
     }
 }
 

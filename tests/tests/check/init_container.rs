@@ -1,14 +1,14 @@
 //! Tests `check` on deployments that run krabka-format as an init container or a Compose service.
-//! Each case edits a valid file.
+//! Each case edits a valid file with a sed script.
 
-use super::networking::Answer::{Fault, Gap, Green};
-use super::networking::assert_answers;
+use crate::support::Expected::{Error, NotChecked, Pass};
+use crate::support::assert_after_edits;
 
-const FOR_KAFKA: &str = include_str!("../../../deploy/kafka-statefulset.yaml");
-const FOR_KRABKA: &str = include_str!("../../../deploy/statefulset.yaml");
-const AS_WASM: &str = include_str!("../../../deploy/wasm-pod.yaml");
+const KAFKA_YAML: &str = include_str!("../../../deploy/kafka-statefulset.yaml");
+const KRABKA_YAML: &str = include_str!("../../../deploy/statefulset.yaml");
+const WASM_POD: &str = include_str!("../../../deploy/wasm-pod.yaml");
 
-const AS_SERVICE: &str = "\
+const COMPOSE: &str = "\
 services:
   format:
     image: krabka-format:0.4.0
@@ -32,36 +32,39 @@ volumes: {data: {}}
 ";
 
 #[test]
-fn judges_the_user_the_files_and_the_second_run() {
-    let in_format = |line: &str| format!("/^          image: krabka-format/a\\          {line}");
-    assert_answers(
-        FOR_KAFKA,
+fn checks_the_user_the_mounts_and_a_restart() {
+    let add_field = |line: &str| format!("/^          image: krabka-format/a\\          {line}");
+    assert_after_edits(
+        KAFKA_YAML,
         &[
-            ("", Green),
+            ("", Pass),
             (
                 "/runAs/d",
-                Fault("runs as user 65532, so the node, as user 1000"),
+                Error("runs as user 65532, so the node, as user 1000"),
             ),
-            ("/fsGroup:/d", Gap("fsGroup")),
-            ("/- --ignore-formatted/d", Fault("starts only once")),
+            ("/fsGroup:/d", NotChecked("fsGroup")),
+            ("/- --ignore-formatted/d", Error("starts only once")),
             (
                 "s/- --ignore-formatted/&\\n            - --dry-run/",
-                Fault("writes nothing"),
+                Error("writes nothing"),
             ),
             (
                 "s,first-users/scram,first-users/other,",
-                Fault("has no key"),
+                Error("has no key"),
             ),
-            ("s,=/run/secrets,=/secrets,", Fault("nothing is mounted")),
-            ("s/SCRAM-SHA-512=/SCRAM-SHA-1=/", Fault("refuses the file")),
+            ("s,=/run/secrets,=/secrets,", Error("nothing is mounted")),
+            ("s/SCRAM-SHA-512=/SCRAM-SHA-1=/", Error("refuses the file")),
             (
                 "s/secretName: kafka-users/secretName: other/",
-                Gap("--add-scram-file"),
+                NotChecked("--add-scram-file"),
             ),
-            (&in_format("restartPolicy: Always"), Gap("restartPolicy")),
-            (&in_format("command: [sh, -c]"), Fault("nor a shell")),
-            (&in_format("command: [/usr/bin/krabka-format]"), Green),
-            ("/# - name: doctor/,+10s/# //", Green),
+            (
+                &add_field("restartPolicy: Always"),
+                NotChecked("restartPolicy"),
+            ),
+            (&add_field("command: [sh, -c]"), Error("nor a shell")),
+            (&add_field("command: [/usr/bin/krabka-format]"), Pass),
+            ("/# - name: doctor/,+10s/# //", Pass),
         ],
     );
 }
@@ -69,56 +72,62 @@ fn judges_the_user_the_files_and_the_second_run() {
 /// docs/reference/runtimes.md has what each image does in crun.
 #[test]
 fn knows_which_image_works_in_which_runtime() {
-    assert_answers(
-        AS_WASM,
+    assert_after_edits(
+        WASM_POD,
         &[
-            ("", Green),
-            ("s/format-init:/format:/", Green),
+            ("", Pass),
+            ("s/format-init:/format:/", Pass),
             (
                 "s/format-init:/format-wasm:/",
-                Fault("exits with 0 even if it refuses"),
+                Error("exits with 0 even if it refuses"),
             ),
             (
                 "s/format-init:/format-runwasi:/",
-                Fault("does not start in crun"),
+                Error("does not start in crun"),
             ),
             (
                 "s/format-init:/format-runwasi:/; s/handler: crun/handler: wasmtime/",
-                Green,
+                Pass,
             ),
-            ("/annotations:/d", Gap("compat-smart")),
-            ("/annotations:/d; /runtimeClassName/d", Gap("the runtime")),
+            ("/annotations:/d", NotChecked("compat-smart")),
+            (
+                "/annotations:/d; /runtimeClassName/d",
+                NotChecked("the runtime"),
+            ),
         ],
     );
 }
 
 /// The flags and their defaults are those of krabka's command line.
 #[test]
-fn judges_each_flag_of_krabka() {
-    let with = |flag: &str| format!("s,- --process-roles.*,&\\n            - {flag},");
-    assert_answers(
-        FOR_KRABKA,
+fn checks_each_flag_of_krabka() {
+    let add_flag = |flag: &str| format!("s,- --process-roles.*,&\\n            - {flag},");
+    assert_after_edits(
+        KRABKA_YAML,
         &[
-            ("", Green),
-            ("/--broker-id/d", Fault("but the node has the id 1")),
+            ("", Pass),
+            ("/--broker-id/d", Error("but the node has the id 1")),
             (
-                &with("--metadata-log-dir=/data/meta"),
-                Fault("does not format"),
+                &add_flag("--metadata-log-dir=/data/meta"),
+                Error("does not format"),
             ),
-            (&with("--metrics-listen-addr=none"), Green),
-            (&with("--config-file=/a.toml"), Gap("--config-file")),
-            ("/- --listen-addr/d", Gap("loopback")),
+            (&add_flag("--metrics-listen-addr=none"), Pass),
+            (
+                &add_flag("--config-file=/a.toml"),
+                NotChecked("--config-file"),
+            ),
+            ("/- --listen-addr/d", NotChecked("loopback")),
             (
                 "s/addr=0.0.0.0:9093/addr=0.0.0.0:9094/",
-                Gap("controller port differs"),
+                NotChecked("controller port differs"),
             ),
             (
                 r"s/\.controller:9093/.example.com:9093/g",
-                Gap("--outside-name"),
+                NotChecked("--outside-name"),
             ),
             (
                 "/publishNotReadyAddresses/d",
-                Gap("publishNotReadyAddresses"),
+                NotChecked("publishNotReadyAddresses"),
             ),
         ],
     );
@@ -126,31 +135,31 @@ fn judges_each_flag_of_krabka() {
 
 #[test]
 fn compares_a_service_that_formats_with_its_node() {
-    assert_answers(
-        AS_SERVICE,
+    assert_after_edits(
+        COMPOSE,
         &[
-            ("", Green),
-            ("/user:/d", Fault("runs as user 65532")),
+            ("", Pass),
+            ("/user:/d", Error("runs as user 65532")),
             (
                 "/command:/s/--node-id 1/--node-id 2/",
-                Fault("formats for node 2"),
+                Error("formats for node 2"),
             ),
-            ("/command:/s/--node-id/--node-di/", Fault("--node-di")),
+            ("/command:/s/--node-id/--node-di/", Error("--node-di")),
             (
                 "/command:/s/--ignore-formatted//",
-                Fault("starts only once"),
+                Error("starts only once"),
             ),
             (
                 "/command:/s,/data/node,/data/other,",
-                Fault("does not format"),
+                Error("does not format"),
             ),
             (
                 "/command:/s,$, --add-scram-file /run/secrets/users,",
-                Fault("nothing is mounted"),
+                Error("nothing is mounted"),
             ),
             (
                 "/depends_on/s/completed_successfully/started/",
-                Gap("service_completed_successfully"),
+                NotChecked("service_completed_successfully"),
             ),
         ],
     );

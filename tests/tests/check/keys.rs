@@ -9,7 +9,7 @@ use krabka_format_tests::random::Random;
 use krabka_format_tests::starts::{Keys, Outcome, SECRET, VERSIONS, cases, review_keys};
 
 /// Kafka 4.3.1 refuses each of these lines with this message.
-const REFUSED: [(&str, &str); 4] = [
+const INVALID_LINES: [(&str, &str); 4] = [
     (
         "message.max.bytes=",
         "for configuration message.max.bytes: Not a number of type INT",
@@ -31,30 +31,32 @@ const REFUSED: [(&str, &str); 4] = [
 ];
 
 #[test]
-fn check_refuses_a_value_in_kafkas_words() {
-    for (line, message) in REFUSED {
-        let ran = node(&[STATIC, line]).bash("kafka-storage check server.properties");
-        ran.assert_output(2, "server.properties:7")
+fn check_refuses_an_invalid_value_with_kafkas_message() {
+    for (line, message) in INVALID_LINES {
+        let output = node(&[STATIC, line]).bash("kafka-storage check server.properties");
+        output
+            .assert_output(2, "server.properties:7")
             .assert_output(2, message);
     }
 }
 
 #[test]
-fn format_notes_such_a_value_and_continues() {
+fn format_notes_an_invalid_value_and_continues() {
     let plain = node(&[STATIC]).bash(FORMAT);
-    for (line, message) in REFUSED {
-        let ran = node(&[STATIC, line]).bash(FORMAT);
-        ran.assert_output(0, "server.properties:7: Kafka refuses this value")
+    for (line, message) in INVALID_LINES {
+        let output = node(&[STATIC, line]).bash(FORMAT);
+        output
+            .assert_output(0, "server.properties:7: Kafka refuses this value")
             .assert_output(0, message);
-        assert_eq!(ran.stdout, plain.stdout);
+        assert_eq!(output.stdout, plain.stdout);
     }
 }
 
 #[test]
 fn an_ignored_key_is_a_note_of_check_only() {
     let home = node(&[STATIC, "num.partition=3\nzookeeper.connect=localhost:2181"]);
-    let checked = home.bash("kafka-storage check server.properties");
-    checked
+    let output = home.bash("kafka-storage check server.properties");
+    output
         .assert_output(0, "Did you mean num.partitions?")
         .assert_output(0, "was removed in Kafka 4.0");
     assert_eq!(home.bash(FORMAT), node(&[STATIC]).bash(FORMAT));
@@ -62,20 +64,20 @@ fn an_ignored_key_is_a_note_of_check_only() {
 
 #[test]
 fn check_refuses_a_value_from_kafka_3_5_on() {
-    let home = node(&[STATIC, REFUSED[1].0]);
+    let home = node(&[STATIC, INVALID_LINES[1].0]);
     for version in ["3.5.2", "3.8.1", "7.5.0", "7.7.0"] {
         let check = format!("kafka-storage check --kafka-version {version} server.properties");
-        home.bash(&check).assert_output(2, REFUSED[1].1);
+        home.bash(&check).assert_output(2, INVALID_LINES[1].1);
     }
 }
 
 #[test]
-fn a_controller_on_every_interface_is_a_fault_only_in_3_9_0() {
+fn a_controller_on_every_interface_is_an_error_only_in_3_9_0() {
     let home = node(&[
         STATIC,
         "listeners=PLAINTEXT://:9092,CONTROLLER://0.0.0.0:9093",
     ]);
-    for (version, exit, is_said) in [
+    for (version, exit, is_reported) in [
         ("3.8.1", 0, false),
         ("3.9.0", 2, true),
         ("3.9.1", 0, false),
@@ -84,29 +86,33 @@ fn a_controller_on_every_interface_is_a_fault_only_in_3_9_0() {
         ("7.9.1", 0, true),
     ] {
         let check = format!("kafka-storage check --kafka-version {version} server.properties");
-        let ran = home.bash(&check);
-        let has_words = format!("{ran:?}").contains("nonroutable meta-address");
-        assert_eq!((ran.exit, has_words), (exit, is_said), "{version}: {ran:?}");
+        let output = home.bash(&check);
+        let has_message = format!("{output:?}").contains("nonroutable meta-address");
+        assert_eq!(
+            (output.exit, has_message),
+            (exit, is_reported),
+            "{version}: {output:?}"
+        );
     }
 }
 
 #[test]
-fn check_notes_what_an_edit_has_left_behind() {
+fn check_notes_conflict_markers_and_repeated_keys() {
     let lines = format!(
         "<<<<<<< HEAD\nnum.partitions=1\n=======\nnum.partitions=2\n>>>>>>> other\n\
          num.io.threads=2\nnum.io.threads = 2\n\
          ssl.key.password={SECRET}\nssl.key.password={SECRET}2\n{SECRET}=1\n{SECRET}=2\n"
     );
     let home = node(&[STATIC, &lines]);
-    let ran = home.bash("kafka-storage check --json server.properties");
-    ran.assert_output(0, "num.partitions has a different value in line 8");
-    assert!(!format!("{ran:?}").contains(SECRET), "{ran:?}");
-    let answer = ran.json();
+    let output = home.bash("kafka-storage check --json server.properties");
+    output.assert_output(0, "num.partitions has a different value in line 8");
+    assert!(!format!("{output:?}").contains(SECRET), "{output:?}");
+    let report = output.json();
     let lines_of = |code: &str| -> Vec<u64> {
-        let all = answer["findings"].as_array().unwrap().iter();
-        let of_code = all.filter(|found| found["code"] == code);
+        let all = report["findings"].as_array().unwrap().iter();
+        let of_code = all.filter(|finding| finding["code"] == code);
         of_code
-            .map(|found| found["line"].as_u64().unwrap())
+            .map(|finding| finding["line"].as_u64().unwrap())
             .collect()
     };
     assert_eq!(lines_of("conflict-markers"), [7]);
@@ -119,33 +125,35 @@ fn check_notes_what_an_edit_has_left_behind() {
     assert_eq!(format.stdout, node(&[STATIC]).bash(FORMAT).stdout);
 }
 
-/// Reviews a node without the values of `hidden`. The keys of `elsewhere` are not read at all.
-fn review_without(version: &str, keys: &Keys, hidden: &[&str], elsewhere: &[&str]) -> Review {
+/// Checks a node without the values of the `unknown` keys. The `omitted` keys are left out, as if a
+/// file that cannot be read set them.
+fn review_without(version: &str, keys: &Keys, unknown: &[&str], omitted: &[&str]) -> Review {
     let mut surroundings = Surroundings::default();
-    surroundings.is_complete = elsewhere.is_empty();
+    surroundings.is_complete = omitted.is_empty();
     let given = keys
         .iter()
         .map(|(key, value)| (key.as_str(), value.as_str()));
-    let given = given.filter(|(key, _)| !elsewhere.contains(key));
-    let given = given.map(|(key, value)| (key, (!hidden.contains(&key)).then_some(value)));
+    let given = given.filter(|(key, _)| !omitted.contains(key));
+    let given = given.map(|(key, value)| (key, (!unknown.contains(&key)).then_some(value)));
     review_keys(version, given, &surroundings)
 }
 
-fn faults(review: &Review) -> Vec<&str> {
-    let faults = review.findings.iter().filter(|it| !it.code().is_note());
-    faults.map(ConfigFinding::text).collect()
+fn errors(review: &Review) -> Vec<&str> {
+    let errors = review.findings.iter().filter(|it| !it.code().is_note());
+    errors.map(ConfigFinding::text).collect()
 }
 
-/// Returns the keys of a node of the table of starts.
-fn filled(keys: &Keys) -> Keys {
+/// Replaces `$IP` and `$HERE` in the configuration of a recorded start.
+fn expand_placeholders(keys: &Keys) -> Keys {
     let fill = |value: &str| value.replace("$IP", "127.0.0.1").replace("$HERE", "/here");
     let keys = keys.iter().map(|(key, value)| (key.clone(), fill(value)));
     keys.collect()
 }
 
 #[test]
-fn hiding_values_of_a_node_that_starts_gives_no_fault() {
-    let (mut random, mut nodes) = (Random::new(54), 0);
+fn unknown_values_cause_no_error_in_a_valid_node() {
+    let mut random = Random::new(54);
+    let mut nodes = 0;
     for (case, version) in cases()
         .iter()
         .flat_map(|case| VERSIONS.map(|it| (case, it)))
@@ -153,33 +161,34 @@ fn hiding_values_of_a_node_that_starts_gives_no_fault() {
         if case.outcome(version) != Outcome::Starts {
             continue;
         }
-        for keys in case.nodes.iter().map(filled) {
+        for keys in case.nodes.iter().map(expand_placeholders) {
             nodes += 1;
-            let assert_sound = |hidden: &[&str], elsewhere: &[&str]| {
-                let (name, review) = (case.name, review_without(version, &keys, hidden, elsewhere));
+            let assert_no_errors = |unknown: &[&str], omitted: &[&str]| {
+                let name = case.name;
+                let review = review_without(version, &keys, unknown, omitted);
                 assert_eq!(
-                    faults(&review),
+                    errors(&review),
                     [""; 0],
-                    "{name} {version} {hidden:?} {elsewhere:?}"
+                    "{name} {version} {unknown:?} {omitted:?}"
                 );
             };
             let names: Vec<&str> = keys.keys().map(String::as_str).collect();
             for name in &names {
-                assert_sound(&[name], &[]);
-                assert_sound(&[], &[name]);
+                assert_no_errors(&[name], &[]);
+                assert_no_errors(&[], &[name]);
             }
             for _ in 0..10 {
                 let mut draw =
                     || -> Vec<&str> { (0..random.below(6)).map(|_| random.pick(&names)).collect() };
-                assert_sound(&draw(), &draw());
+                assert_no_errors(&draw(), &draw());
             }
         }
     }
     assert!(nodes > 50);
 }
 
-/// A wrong line, a part of its fault, and the other keys that its rule needs.
-const NEEDS: [(&str, &str, &str); 12] = [
+/// An invalid line, a part of its error message, and the other keys that its rule needs.
+const RULE_DEPENDENCIES: [(&str, &str, &str); 12] = [
     (
         "node.id=2",
         "must be included in the set of voters",
@@ -240,19 +249,19 @@ fn an_unknown_key_hides_only_the_rules_that_need_it() {
         "log.dirs=/data",
     ];
     let pair = |line: &'static str| line.split_once('=').unwrap();
-    for (line, words, needed) in NEEDS {
+    for (line, message, needed) in RULE_DEPENDENCIES {
         let pairs = base.into_iter().chain([line]).map(pair);
         let keys: Keys = pairs
             .map(|(key, value)| (key.into(), value.into()))
             .collect();
         for (key, _) in base.map(pair).into_iter().filter(|it| it.0 != pair(line).0) {
             let is_needed = needed.split(' ').any(|needed| needed == key);
-            let hidden = review_without("4.3.1", &keys, &[key], &[]);
-            for review in [&hidden, &review_without("4.3.1", &keys, &[], &[key])] {
-                let is_found = faults(review).iter().any(|fault| fault.contains(words));
+            let unknown = review_without("4.3.1", &keys, &[key], &[]);
+            for review in [&unknown, &review_without("4.3.1", &keys, &[], &[key])] {
+                let is_found = errors(review).iter().any(|error| error.contains(message));
                 assert_eq!(is_found, !is_needed, "{line} without {key}: {review:?}");
             }
-            let mut notes = hidden
+            let mut notes = unknown
                 .findings
                 .iter()
                 .filter(|it| it.code() == Code::NotChecked);
@@ -266,23 +275,20 @@ fn an_unknown_key_hides_only_the_rules_that_need_it() {
 
 #[test]
 fn an_unknown_provider_hides_the_values_that_it_gives() {
-    let mut keys = filled(&cases()[0].nodes[0]);
-    let (providers, class) = ("config.providers", "config.providers.e.class");
+    let mut keys = expand_placeholders(&cases()[0].nodes[0]);
+    let providers = "config.providers";
+    let class = "config.providers.e.class";
     keys.extend([providers, class].map(|key| (key.into(), "e".into())));
     keys.insert("node.id".into(), "${e:ID}".into());
     for key in [providers, class] {
-        assert_eq!(
-            faults(&review_without("4.3.1", &keys, &[key], &[])),
-            [""; 0]
-        );
-        assert_eq!(
-            faults(&review_without("4.3.1", &keys, &[], &[key])),
-            [""; 0]
-        );
+        let unknown = review_without("4.3.1", &keys, &[key], &[]);
+        assert_eq!(errors(&unknown), [""; 0]);
+        let omitted = review_without("4.3.1", &keys, &[], &[key]);
+        assert_eq!(errors(&omitted), [""; 0]);
     }
 }
 
-/// The `ConfigDef` of each of these versions was asked for its keys.
+/// The expected results come from the `ConfigDef` of each version.
 #[test]
 fn knows_the_keys_of_patch_releases() {
     const SIZE: &str = "max.decompressed.message.bytes=0";

@@ -1,5 +1,5 @@
-//! The command `check`, on configurations and deployments. `forms/` tests it on lists of format
-//! flags, as the suite `check_forms`.
+//! Tests `check` on configurations and deployments. The suite `check_forms`, in `forms/`, tests it
+//! on lists of format flags.
 #![expect(
     clippy::disallowed_methods,
     reason = "the tests read and change real files themselves"
@@ -34,5 +34,6 @@ mod rules;
 mod secrets;
 mod shells;
 mod starts;
+mod support;
 mod unknown_fields;
 mod verdicts;

@@ -1,14 +1,14 @@
-//! `check` on Kubernetes manifests. `rules.rs` has an input for each rule.
+//! Tests `check` on Kubernetes manifests. `rules.rs` has an input for each rule.
 
 use krabka_format_tests::storage::Home;
 
-use super::compose::summary;
+use crate::support::summary;
 
 const MANIFEST: &str = include_str!("../../data/manifests/kafka.yaml");
-const WITH_FORMAT: &str = include_str!("../../../deploy/kafka-statefulset.yaml");
-const OF_KRABKA: &str = include_str!("../../../deploy/statefulset.yaml");
+const KAFKA_YAML: &str = include_str!("../../../deploy/kafka-statefulset.yaml");
+const KRABKA_YAML: &str = include_str!("../../../deploy/statefulset.yaml");
 
-fn folder() -> Home {
+fn project() -> Home {
     let home = Home::bare();
     home.write("k.yaml", MANIFEST);
     home
@@ -28,23 +28,24 @@ fn reads_manifests_however_they_are_given() {
         &format!("{split}; echo 'a: 1' >d/other.yaml; krabka-format check --json --strict d"),
         &format!("{split}; krabka-format check --json --each d/e/*"),
     ] {
-        assert_eq!(summary(&folder(), script), "3 nodes", "{script}");
+        assert_eq!(summary(&project(), script), "3 nodes", "{script}");
     }
 }
 
 #[test]
-fn takes_files_with_the_same_objects_for_alternatives() {
+fn files_with_the_same_objects_are_separate_clusters() {
     for script in [
         "mkdir dev prod; cp k.yaml dev; mv k.yaml prod",
         "sed s/9093/9193/g k.yaml >other.yaml",
     ] {
         let script = format!("{script}; krabka-format check --json .");
-        assert_eq!(summary(&folder(), &script), "6 nodes", "{script}");
+        assert_eq!(summary(&project(), &script), "6 nodes", "{script}");
     }
 }
 
+/// Applies the sed script `change` to a manifest, and asserts the result of `check --strict`.
 #[track_caller]
-fn assert_says(manifest: &str, change: &str, exit: i64, text: &str) {
+fn assert_edit(manifest: &str, change: &str, exit: i64, text: &str) {
     let home = Home::bare();
     home.write("k.yaml", manifest);
     home.write("edit", change);
@@ -55,9 +56,9 @@ fn assert_says(manifest: &str, change: &str, exit: i64, text: &str) {
 /// `tests/kafka/tests/starts/containers.rs` starts real nodes after such formats.
 #[test]
 fn compares_the_init_container_with_its_node() {
-    assert_says(WITH_FORMAT, "", 0, "3 nodes checked");
-    assert_says(
-        WITH_FORMAT,
+    assert_edit(KAFKA_YAML, "", 0, "3 nodes checked");
+    assert_edit(
+        KAFKA_YAML,
         "s/--ignore-formatted/--ignore-format/",
         2,
         "unexpected argument",
@@ -95,17 +96,17 @@ fn compares_the_init_container_with_its_node() {
         ),
         ("/--cluster-id/d", "there is no --cluster-id"),
     ] {
-        assert_says(WITH_FORMAT, edit, 3, text);
+        assert_edit(KAFKA_YAML, edit, 3, text);
     }
 }
 
 #[test]
 fn compares_the_init_container_with_krabka() {
-    assert_says(OF_KRABKA, "", 0, "3 nodes checked");
+    assert_edit(KRABKA_YAML, "", 0, "3 nodes checked");
     let for_kafka = r"s/- --krabka-version=1.0/- --kafka-layout\n            - -r4.3/";
-    assert_says(OF_KRABKA, for_kafka, 3, "the node is krabka");
-    assert_says(
-        OF_KRABKA,
+    assert_edit(KRABKA_YAML, for_kafka, 3, "the node is krabka");
+    assert_edit(
+        KRABKA_YAML,
         "s/broker-id=$(ORDINAL)/broker-id=1/",
         3,
         "formats for node 0",
@@ -113,9 +114,9 @@ fn compares_the_init_container_with_krabka() {
 }
 
 #[test]
-fn reads_a_mounted_file_in_its_lines() {
+fn reports_the_manifest_line_of_an_embedded_property() {
     let home = Home::bare();
-    let manifest = WITH_FORMAT.replace("min.insync.replicas=2", "min.insync.replicas=two");
+    let manifest = KAFKA_YAML.replace("min.insync.replicas=2", "min.insync.replicas=two");
     let mut lines = (1..).zip(manifest.lines());
     let (line, _) = lines.find(|(_, line)| line.ends_with("=two")).unwrap();
     home.write("k.yaml", &manifest);

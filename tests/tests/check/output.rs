@@ -1,9 +1,11 @@
-//! The order and the length of the output of `check`, and `explain` for its rules.
+//! Tests the order and length of the output of `check`, and `explain` for its rules.
 
 use std::fmt::Write as _;
 
 use krabka_format_tests::golden;
 use krabka_format_tests::storage::Home;
+
+use crate::support::{findings, is_error};
 
 /// Writes compose files whose only service has an image that needs an unset variable.
 fn unchecked_services(count: usize, variable: fn(usize) -> String) -> Home {
@@ -66,19 +68,19 @@ fn the_totals_count_the_paths_that_gitignore_excludes() {
 #[test]
 fn prints_every_error_first_and_at_most_15_other_lines() {
     let home = Home::bare();
-    let folder = golden::path("deployments");
+    let directory = golden::path("deployments");
     let check = |flags: &str| {
         home.bash(&format!(
             "cd '{}'; krabka-format check {flags} 2>&1",
-            folder.display()
+            directory.display()
         ))
     };
-    let checked = check("--json").json();
+    let report = check("--json").json();
     let mut errors = String::new();
-    for finding in checked["findings"].as_array().unwrap() {
+    for finding in findings(&report) {
         let [file, code, message] =
             ["file", "code", "message"].map(|key| finding[key].as_str().unwrap());
-        if !krabka_format_core::Code::from_name(code).unwrap().is_note() {
+        if is_error(finding) {
             writeln!(errors, "{file}:{}: {message} [{code}]", finding["line"]).unwrap();
         }
     }

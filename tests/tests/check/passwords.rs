@@ -22,39 +22,43 @@ fn properties(home: &Home, variables: &str) -> ScriptOutput {
 }
 
 #[test]
-fn notes_each_default_that_the_release_has() {
-    let ran = properties(&Home::with_version("4.1.1"), "");
-    ran.assert_output(0, r#"user_user="bitnami""#);
+fn notes_each_default_password_of_the_image() {
+    let output = properties(&Home::with_version("4.1.1"), "");
+    output.assert_output(0, r#"user_user="bitnami""#);
     for name in VARIABLES {
-        ran.assert_output(0, &format!("{name} is not set, so a login uses"));
+        output.assert_output(0, &format!("{name} is not set, so a login uses"));
     }
-    assert_eq!(ran.stderr.lines().count(), VARIABLES.len(), "{ran:#?}");
+    assert_eq!(
+        output.stderr.lines().count(),
+        VARIABLES.len(),
+        "{output:#?}"
+    );
 }
 
 #[test]
-fn writes_no_password_that_the_release_may_lack() {
+fn writes_no_default_password_that_the_image_may_lack() {
     for home in [
         Home::with_version("4.2.0"),
         Home::with_version("4.3.1"),
         Home::bare(),
     ] {
-        let ran = properties(&home, "");
+        let output = properties(&home, "");
         for name in VARIABLES {
-            ran.assert_output(0, &format!("{name} is not set, and only images up to"));
+            output.assert_output(0, &format!("{name} is not set, and only images up to"));
         }
         for login in ["password", "user_", "\"bitnami\""] {
-            assert!(!ran.stdout.contains(login), "{ran:#?}");
+            assert!(!output.stdout.contains(login), "{output:#?}");
         }
     }
 }
 
 #[test]
 fn adds_no_client_to_the_logins_of_brokers() {
-    let ran = properties(
+    let output = properties(
         &Home::with_version("4.3.1"),
         "KAFKA_INTER_BROKER_PASSWORD=b",
     );
-    ran.assert_output(0, r#"required username="user" password="b" user_user="b";"#);
+    output.assert_output(0, r#"required username="user" password="b" user_user="b";"#);
 }
 
 #[test]
@@ -65,12 +69,12 @@ fn has_no_note_if_variables_set_the_logins() {
             "KAFKA_CONTROLLER_PASSWORD=c",
             "KAFKA_CFG_LISTENER_NAME_CONTROLLER_PLAIN_SASL_JAAS_CONFIG=own",
         ] {
-            let ran = properties(
+            let output = properties(
                 &Home::with_version(version),
                 &format!("{passwords} {controllers}"),
             );
-            assert_eq!(ran.assert_output(0, r#"user_u="p""#).stderr, "");
-            assert!(!ran.stdout.contains("\"bitnami\""), "{ran:#?}");
+            assert_eq!(output.assert_output(0, r#"user_u="p""#).stderr, "");
+            assert!(!output.stdout.contains("\"bitnami\""), "{output:#?}");
         }
     }
 }

@@ -1,4 +1,4 @@
-//! `check` on properties files.
+//! Tests `check` on properties files.
 
 use krabka_format_tests::storage::Home;
 use krabka_format_tests::tree::Tree;
@@ -27,14 +27,14 @@ fn cluster() -> Home {
 }
 
 #[test]
-fn accepts_a_sound_cluster_and_touches_nothing() {
+fn accepts_a_valid_cluster_and_writes_nothing() {
     let home = cluster();
     let before = Tree::capture(home.path());
-    let checked = home
+    let report = home
         .bash("kafka-storage check --json n*")
         .assert_output(0, "")
         .json();
-    assert_eq!(checked["findings"], serde_json::json!([]));
-    assert_eq!(checked["nodes"], 4);
+    assert_eq!(report["findings"], serde_json::json!([]));
+    assert_eq!(report["nodes"], 4);
     assert_eq!(before.differences(&Tree::capture(home.path())), "");
 }

@@ -9,7 +9,10 @@ use krabka_format_tests::random::Random;
 use krabka_format_tests::storage::Home;
 use krabka_format_tests::tools::report_missing;
 
-/// A sound cluster. A case continues the variables of the second node, that node, or the file.
+use crate::support::findings;
+
+/// A valid cluster. A case appends text, whose indentation decides whether it extends the second
+/// node's environment, that node, or the file.
 pub(crate) const NODES: &str = "x-shared: &shared
   KAFKA_PROCESS_ROLES: broker,controller
   KAFKA_LISTENERS: PLAINTEXT://:9092,CONTROLLER://:9093
@@ -131,23 +134,31 @@ const VALUES: [(&str, [&[&str]; 2]); 9] = [
     ("user", [&["'1000'", "0:0", "!!str 1"], &["1000", ""]]),
 ];
 
-/// What the services of [`VALUES`] may name.
-const SECTIONS: &str = "volumes: {data: }\nnetworks: {net: }\n==> .env\nA=1\n";
+/// The volume, network and `.env` file that [`VALUES`] refers to.
+const RESOURCES: &str = "volumes: {data: }\nnetworks: {net: }\n==> .env\nA=1\n";
 
-/// Returns the number of nodes, and the sorted codes.
-pub(crate) fn verdict(home: &Home, arguments: &str) -> (String, Vec<String>) {
-    let checked = home
-        .bash(&format!("kafka-storage check --json {arguments}"))
-        .json();
-    let findings = checked["findings"].as_array().unwrap().iter();
-    let mut codes: Vec<String> = findings
-        .map(|found| found["code"].as_str().unwrap().into())
-        .collect();
-    codes.sort();
-    (checked["nodes"].to_string(), codes)
+/// The parts of a report that do not depend on file names and line numbers.
+#[derive(Debug, PartialEq)]
+pub(crate) struct Verdict {
+    nodes: String,
+    pub(crate) codes: Vec<String>,
 }
 
-/// Writes the nodes with the text behind them. A line of `==>` and a path begins another file.
+pub(crate) fn verdict(home: &Home, arguments: &str) -> Verdict {
+    let report = home
+        .bash(&format!("kafka-storage check --json {arguments}"))
+        .json();
+    let mut codes: Vec<String> = findings(&report)
+        .map(|finding| finding["code"].as_str().unwrap().into())
+        .collect();
+    codes.sort();
+    Verdict {
+        nodes: report["nodes"].to_string(),
+        codes,
+    }
+}
+
+/// Writes [`NODES`] and `text` to `compose.yaml`. A line `==> PATH` starts another file.
 fn project(text: &str) -> Home {
     let home = Home::bare();
     for file in format!("compose.yaml\n{NODES}{text}").split("==> ") {
@@ -164,15 +175,15 @@ fn difference(compose: &Path, text: &str, format: &str) -> Option<String> {
     let real = home.bash(&format!(
         "HOME=$PWD docker-compose config --format {format} > printed"
     ));
-    let of_file = verdict(&home, "compose.yaml");
-    if (real.exit != 0) != of_file.1.iter().any(|code| code == "compose-file") {
-        return Some(format!("{text}Compose: {real:?}\ncheck: {of_file:?}"));
+    let original = verdict(&home, "compose.yaml");
+    if (real.exit != 0) != original.codes.iter().any(|code| code == "compose-file") {
+        return Some(format!("{text}Compose: {real:?}\ncheck: {original:?}"));
     }
-    let of_printed = (real.exit == 0).then(|| verdict(&home, "- < printed"))?;
-    (of_printed != of_file).then(|| format!("{text}file: {of_file:?}\n{format}: {of_printed:?}"))
+    let normalised = (real.exit == 0).then(|| verdict(&home, "- < printed"))?;
+    (normalised != original).then(|| format!("{text}file: {original:?}\n{format}: {normalised:?}"))
 }
 
-pub(crate) fn real_compose() -> Option<PathBuf> {
+pub(crate) fn compose_binary() -> Option<PathBuf> {
     let version = include_str!("../../data/compose/version").trim();
     let program = format!("../target/runtimes/compose-{version}/bin/docker-compose");
     let compose = Path::new(env!("CARGO_MANIFEST_DIR")).join(program);
@@ -184,8 +195,8 @@ pub(crate) fn real_compose() -> Option<PathBuf> {
 }
 
 /// Compares each case, in turn through YAML and JSON.
-fn compare(cases: &[String]) {
-    let Some(compose) = real_compose() else {
+fn assert_agrees_with_compose(cases: &[String]) {
+    let Some(compose) = compose_binary() else {
         return;
     };
     assert!(!cases.is_empty());
@@ -199,28 +210,32 @@ fn compare(cases: &[String]) {
 fn agrees_on_the_table() {
     let cases = include_str!("../../data/compose/cases.txt").split("\n=== ");
     let case = |case: &str| format!("# {case}\n");
-    compare(&cases.skip(1).map(case).collect::<Vec<_>>());
+    assert_agrees_with_compose(&cases.skip(1).map(case).collect::<Vec<_>>());
 }
 
 #[test]
 fn slow_agrees_on_each_wrong_value() {
-    let cases = VALUES.iter().flat_map(|(key, [_, wrong])| {
+    let cases = VALUES.iter().flat_map(|(key, [_, invalid])| {
         let case =
-            move |value| format!("  app:\n    image: alpine\n    {key}: {value}\n{SECTIONS}");
-        wrong.iter().map(case)
+            move |value| format!("  app:\n    image: alpine\n    {key}: {value}\n{RESOURCES}");
+        invalid.iter().map(case)
     });
-    compare(&cases.collect::<Vec<_>>());
+    assert_agrees_with_compose(&cases.collect::<Vec<_>>());
 }
 
-/// Draws a service, whose keys are spread over the file, a base and an override.
-fn drawn(random: &mut Random) -> String {
+/// Generates a service whose keys are spread over the main file, a base and an override.
+fn random_service(random: &mut Random) -> String {
     let mut places = [const { String::new() }; 3];
-    for (key, [right, wrong]) in VALUES {
-        let values = if random.below(24) == 0 { wrong } else { right };
+    for (key, [valid, invalid]) in VALUES {
+        let values = if random.below(24) == 0 {
+            invalid
+        } else {
+            valid
+        };
         let line = ["    ", key, ": ", random.pick(values), "\n"].concat();
         places[random.below(3)].push_str(&line);
     }
-    let [own, base, changed] = places;
+    let [main, base, overlay] = places;
     let variable = random.pick(&[
         "KAFKA_NUM_PARTITIONS: 010",
         "KAFKA_NUM_PARTITIONS: ${A}x",
@@ -229,16 +244,20 @@ fn drawn(random: &mut Random) -> String {
         "KAFKA_CONTROLLER_QUORUM_VOTERS: ${A}@one:9093,2@two:9093,3@three:9093",
     ]);
     format!(
-        "      {variable}\n  app:\n    extends: {{file: base.yaml, service: base}}\n{own}{SECTIONS}\
+        "      {variable}\n  app:\n    extends: {{file: base.yaml, service: base}}\n{main}{RESOURCES}\
          ==> base.yaml\nservices:\n  base:\n    image: alpine\n{base}\
-         ==> compose.override.yml\nservices:\n  app:\n{changed}"
+         ==> compose.override.yml\nservices:\n  app:\n{overlay}"
     )
 }
 
 #[test]
-fn slow_agrees_on_drawn_files() {
+fn slow_agrees_on_random_files() {
     let mut random = Random::new(54);
-    compare(&(0..20).map(|_| drawn(&mut random)).collect::<Vec<_>>());
+    assert_agrees_with_compose(
+        &(0..20)
+            .map(|_| random_service(&mut random))
+            .collect::<Vec<_>>(),
+    );
 }
 
 /// Changes to the second node. Some undo others, so the order of the files decides the verdict.
@@ -253,8 +272,8 @@ const CHANGES: [&str; 7] = [
 ];
 
 #[test]
-fn agrees_on_drawn_combinations() {
-    let Some(compose) = real_compose() else {
+fn agrees_on_random_file_combinations() {
+    let Some(compose) = compose_binary() else {
         return;
     };
     let mut random = Random::new(85);
@@ -295,29 +314,30 @@ fn agrees_on_drawn_combinations() {
             }
             _ => flags = format!("-f {}", paths.join(" -f ")),
         }
-        let of_files = verdict(&home, if flags.is_empty() { "." } else { &flags });
+        let original = verdict(&home, if flags.is_empty() { "." } else { &flags });
         let real = home.bash(&format!(
             "HOME=$PWD docker-compose {flags} config > printed"
         ));
         let case = format!("round {round}: {paths:?} {changes:?} {real:?}");
         if real.exit == 0 {
-            assert_eq!(of_files, verdict(&home, "- < printed"), "{case}");
+            assert_eq!(original, verdict(&home, "- < printed"), "{case}");
         } else {
-            assert!(of_files.1.contains(&"compose-file".into()), "{case}");
+            assert!(original.codes.contains(&"compose-file".into()), "{case}");
         }
     }
 }
 
 #[test]
-fn names_the_key_that_was_meant() {
-    let ran = project("    enviroment: {A: a}\n").bash("kafka-storage check compose.yaml");
-    ran.assert_output(2, "compose.yaml:20: ")
+fn suggests_a_correction_for_a_misspelt_key() {
+    let output = project("    enviroment: {A: a}\n").bash("kafka-storage check compose.yaml");
+    output
+        .assert_output(2, "compose.yaml:20: ")
         .assert_output(2, "Did you mean environment?");
 }
 
-/// Compose refuses each of these as it is, but a newer one or a further file may mend that.
+/// Compose refuses each input, but a newer Compose or an additional file could make it valid.
 #[test]
-fn only_notes_what_is_not_certain() {
+fn an_uncertain_error_is_only_a_note() {
     for (text, path) in [
         ("    teleport: true\n", "compose.yaml"),
         ("    env_file: secret.env\n", "compose.yaml"),
@@ -330,8 +350,8 @@ fn only_notes_what_is_not_certain() {
     ] {
         let home = project(text);
         home.bash(&format!("mv -n compose.yaml {path}"));
-        let ran = home.bash(&format!("kafka-storage check {path}"));
-        ran.assert_output(0, "not checked: ");
+        let output = home.bash(&format!("kafka-storage check {path}"));
+        output.assert_output(0, "not checked: ");
     }
 }
 
@@ -342,5 +362,5 @@ fn leaves_other_yaml_alone() {
         "values.yaml",
         "service: {port: 1}\nservices: {api: {image: {tag: 1}, port: 1}}",
     );
-    assert_eq!(verdict(&home, "values.yaml").1, ["not-checked"]);
+    assert_eq!(verdict(&home, "values.yaml").codes, ["not-checked"]);
 }

@@ -1,6 +1,6 @@
 //! Tests that code written for the `config` module of 0.2.0, which locates findings by line number,
 //! still works.
-#![expect(deprecated, reason = "it is that program")]
+#![expect(deprecated, reason = "the test calls the API of 0.2.0")]
 
 use krabka_format_core::Code;
 use krabka_format_core::config::environment::{Container, Image, Variable, translate};
@@ -9,9 +9,9 @@ use krabka_format_core::config::{
 };
 use krabka_format_core::filesystem::{ErrorKind, Fault, Operation};
 
-struct Nowhere;
+struct NoSources;
 
-impl Sources for Nowhere {
+impl Sources for NoSources {
     fn variable(&self, _: &str) -> Option<String> {
         None
     }
@@ -22,7 +22,7 @@ impl Sources for Nowhere {
 }
 
 #[test]
-fn findings_keep_the_numbers_that_the_caller_has_given() {
+fn findings_keep_the_line_numbers_of_the_caller() {
     let dialect = parse_version("4.3.1", "test").unwrap();
     let variables = [
         ("KAFKA_PROCESS_ROLES", "controller"),
@@ -42,21 +42,21 @@ fn findings_keep_the_numbers_that_the_caller_has_given() {
         assert_eq!(id.unwrap().line, 11);
         let value = Some(String::from("x").into());
         entries.push(Entry::new(42, "num.io.threads".into(), value));
-        ServerProperties::of_entries(entries, dialect, &Nowhere)
+        ServerProperties::of_entries(entries, dialect, &NoSources)
     };
     let review = Review::of(keys(), &Surroundings::default());
-    let mut faults = review.found.iter();
-    let fault = faults.find(|found| !found.refusal.code.is_note());
-    assert_eq!(fault.unwrap().line, 42);
+    let mut errors = review.found.iter();
+    let error = errors.find(|finding| !finding.refusal.code.is_note());
+    assert_eq!(error.unwrap().line, 42);
 
     let mut cluster = Cluster::default();
     cluster.add("a", Ok(keys()));
     cluster.add("b", Err(Refusal::new(Code::Usage, "unread").in_line(3)));
     let findings = cluster.check().findings;
-    let faults = findings.iter().filter(|finding| finding.counts());
-    let places = faults.map(|fault| (fault.file.as_deref().unwrap(), fault.line));
+    let errors = findings.iter().filter(|finding| finding.counts());
+    let places = errors.map(|error| (error.file.as_deref().unwrap(), error.line));
     assert_eq!(places.collect::<Vec<_>>(), [("a", 42), ("b", 3)]);
 
-    let refused = ServerProperties::parse("c", b"a=1\nb=\\uX".into(), dialect, &Nowhere);
-    assert_eq!(refused.unwrap_err().line, 2);
+    let result = ServerProperties::parse("c", b"a=1\nb=\\uX".into(), dialect, &NoSources);
+    assert_eq!(result.unwrap_err().line, 2);
 }

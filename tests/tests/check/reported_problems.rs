@@ -5,11 +5,13 @@ use krabka_format_tests::golden;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::storage::{Home, ScriptOutput};
 
-/// The recorded disks have the same cluster id, since they are from after the remedy.
-const OTHER_ID: &str = "sed -i 's/^cluster.id=..../cluster.id=abcd/' d2/meta.properties;";
+use crate::support::run_in_copy;
 
-/// The exit code and some words of each answer that the table only describes.
-const DESCRIBED: [(&str, i64, &str); 11] = [
+/// Recreates the cluster id mismatch, because the disks were recorded after it was fixed.
+const CHANGE_CLUSTER_ID: &str = "sed -i 's/^cluster.id=..../cluster.id=abcd/' d2/meta.properties;";
+
+/// The exit code and expected text of each case that `cases.tsv` describes only in prose.
+const EXPECTED_OUTPUTS: [(&str, i64, &str); 11] = [
     ("fresh-ids-a", 3, "holds no topic and no partition"),
     ("fresh-ids-c", 3, "move its directories aside"),
     ("dropin-hint-a", 1, "ID@HOST:PORT:DIRECTORY_ID"),
@@ -23,38 +25,34 @@ const DESCRIBED: [(&str, i64, &str); 11] = [
     ("env-files-variable", 2, "set of voters"),
 ];
 
-/// Runs the program in a copy of a case. `setup` stands before the command in its line.
 fn run(case: &str, setup: &str, arguments: &str) -> ScriptOutput {
-    let folder = golden::path(&format!("reports/{case}"));
-    Home::bare().bash(&format!(
-        "cp -r '{}' case; cd case; {setup} krabka-format {arguments}",
-        folder.display()
-    ))
+    run_in_copy(&format!("reports/{case}"), setup, arguments)
 }
 
 #[test]
-fn gives_each_case_its_right_answer() {
+fn each_case_has_its_expected_result() {
     for row in golden::text("reports/cases.tsv").lines().skip(1) {
-        let [case, arguments, right, ..] = row.split('\t').collect::<Vec<_>>()[..] else {
+        let [case, arguments, expected, ..] = row.split('\t').collect::<Vec<_>>()[..] else {
             panic!("{row}");
         };
         let setup = match case {
-            "fresh-ids-a" => OTHER_ID,
+            "fresh-ids-a" => CHANGE_CLUSTER_ID,
             "env-files-variable" => "COMPOSE_ENV_FILES=prod.env",
             _ => "",
         };
-        let ran = run(case, setup, arguments);
-        match right {
-            "fault" => assert!(matches!(ran.exit, 2 | 3), "{case}: {ran:?}"),
-            "not-green" => assert_ne!(ran.exit, 0, "{case}: {ran:?}"),
-            "green" | "no-fault" => assert_eq!(ran.exit, 0, "{case}: {ran:?}"),
+        let output = run(case, setup, arguments);
+        match expected {
+            "fault" => assert!(matches!(output.exit, 2 | 3), "{case}: {output:?}"),
+            "not-green" => assert_ne!(output.exit, 0, "{case}: {output:?}"),
+            "green" | "no-fault" => assert_eq!(output.exit, 0, "{case}: {output:?}"),
             _ => {
-                let (_, exit, words) = DESCRIBED.iter().find(|it| it.0 == case).expect(case);
-                ran.assert_output(*exit, words);
+                let (_, exit, message) =
+                    EXPECTED_OUTPUTS.iter().find(|it| it.0 == case).expect(case);
+                output.assert_output(*exit, message);
             }
         }
         for misleading in ["Run krabka-format check", "restore collect"] {
-            assert!(!ran.stdout.contains(misleading), "{case}: {ran:?}");
+            assert!(!output.stdout.contains(misleading), "{case}: {output:?}");
         }
     }
 }
@@ -63,14 +61,14 @@ fn gives_each_case_its_right_answer() {
 fn names_each_typing_mistake_and_no_secret() {
     let repository = golden::path("../..");
     for row in golden::text("reports/typed-input.tsv").lines().skip(1) {
-        let [case, command, words] = row.split('\t').collect::<Vec<_>>()[..] else {
+        let [case, command, message] = row.split('\t').collect::<Vec<_>>()[..] else {
             panic!("{row}");
         };
-        let ran = Home::bare().bash(&format!("REPO='{}'; {command}", repository.display()));
-        let output = ran.stdout + &ran.stderr;
+        let output = Home::bare().bash(&format!("REPO='{}'; {command}", repository.display()));
+        let printed = output.stdout + &output.stderr;
         assert!(
-            output.contains(words) && !output.contains("secretK2"),
-            "{case}: {output}"
+            printed.contains(message) && !printed.contains("secretK2"),
+            "{case}: {printed}"
         );
     }
 }
@@ -86,13 +84,16 @@ fn the_drop_in_adds_a_hint_after_kafkas_message() {
             "\nNote: the refused value is number 1",
         ),
     ] {
-        let ran = run("dropin-hint-a", "", &format!("{FORMAT} {flags}"));
-        assert!(ran.exit == 1 && ran.stderr.contains(hint), "{ran:?}");
+        let output = run("dropin-hint-a", "", &format!("{FORMAT} {flags}"));
+        assert!(
+            output.exit == 1 && output.stderr.contains(hint),
+            "{output:?}"
+        );
     }
 }
 
 #[test]
-fn blank_lines_after_an_exit_are_no_new_start() {
+fn blank_lines_after_an_exit_are_not_a_restart() {
     run(
         "systemd-exec-a",
         "echo '  ' >>journal.log;",
@@ -103,13 +104,13 @@ fn blank_lines_after_an_exit_are_no_new_start() {
 
 #[test]
 fn advises_no_format_for_a_node_with_data() {
-    let setup = format!("{OTHER_ID} mkdir d2/orders-0;");
+    let setup = format!("{CHANGE_CLUSTER_ID} mkdir d2/orders-0;");
     run("fresh-ids-a", &setup, "quorum d1 d2").assert_output(3, "keep both directories");
     // A dedicated controller has topics, but no partitions.
     let home = Home::bare();
     golden::unpack("node-states/controller.tar.gz", home.path());
-    let ran = home.bash("krabka-format doctor --cluster-id AQIDBAUGBwgJCgsMDQ4PEA d1");
-    ran.assert_output(3, "Keep the directory");
+    let output = home.bash("krabka-format doctor --cluster-id AQIDBAUGBwgJCgsMDQ4PEA d1");
+    output.assert_output(3, "Keep the directory");
 }
 
 #[test]
@@ -150,15 +151,15 @@ fn does_not_blame_a_service_for_the_address_of_the_host_in_dotenv() {
 #[test]
 fn counts_other_languages_without_changing_the_exit_code() {
     let setup = "echo KAFKA_PROCESS_ROLES | tee node.tf >skipped.tf; echo kafka >client.go;";
-    let ran = run(
+    let output = run(
         "other-service-part-a",
         setup,
         "check --strict --json --exclude skipped.tf .",
     );
-    let checked = ran.assert_output(0, "").json();
-    assert_valid("check", &checked);
+    let report = output.assert_output(0, "").json();
+    assert_valid("check", &report);
     assert_eq!(
-        checked["filesInOtherLanguages"],
+        report["filesInOtherLanguages"],
         serde_json::json!(["node.tf"])
     );
 }
@@ -170,9 +171,9 @@ fn compares_the_real_values_of_masked_arguments() {
         "a.nodes",
         "--kafka-version 4.3.1 --node-id 1 --log-dir '/disk #one' --log-dir '/disk #one/Zq7PLANTED9x'\n",
     );
-    let ran = home.bash("krabka-format check a.nodes");
+    let output = home.bash("krabka-format check a.nodes");
     assert!(
-        ran.exit != 0 && !format!("{ran:?}").contains("PLANTED"),
-        "{ran:?}"
+        output.exit != 0 && !format!("{output:?}").contains("PLANTED"),
+        "{output:?}"
     );
 }

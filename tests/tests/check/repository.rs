@@ -1,4 +1,4 @@
-//! `check .` in a repository: which files it finds, and which of them form a cluster.
+//! Tests which files `check .` finds in a repository, and how it groups them into clusters.
 
 use std::collections::BTreeSet;
 use std::fmt::Write as _;
@@ -16,8 +16,8 @@ share.coordinator.state.topic.replication.factor=1
 share.coordinator.state.topic.min.isr=1
 ";
 
-/// Kafka refuses it: `Not a number of type INT`.
-pub(crate) const WRONG: &str = "num.partitions=many\n";
+/// Kafka refuses this line: `Not a number of type INT`.
+pub(crate) const INVALID_LINE: &str = "num.partitions=many\n";
 
 /// Returns the file of node `id` among the voters 1 to `voters`, at `HOST1` and so on.
 pub(crate) fn properties(id: usize, voters: usize, host: &str) -> String {
@@ -99,19 +99,19 @@ pub(crate) fn manifests(name: &str, replicas: usize, more_keys: &str) -> [String
 
 pub(crate) fn check(home: &Home, arguments: &str) -> Value {
     let command = format!("timeout 100 krabka-format check --json {arguments}");
-    let checked = home.bash(&command).json();
-    assert_valid("check", &checked);
-    checked
+    let report = home.bash(&command).json();
+    assert_valid("check", &report);
+    report
 }
 
 /// Returns a line for each cluster, with its name, its verdict and its number of nodes.
 fn verdicts(home: &Home, arguments: &str) -> Vec<String> {
-    let checked = check(home, arguments);
+    let report = check(home, arguments);
     let line = |cluster: &Value| {
         let text = |key: &str| cluster[key].as_str().unwrap().to_owned();
         format!("{} {} {}", text("name"), text("verdict"), cluster["nodes"])
     };
-    let clusters = checked["clusters"].as_array().into_iter().flatten();
+    let clusters = report["clusters"].as_array().into_iter().flatten();
     let mut lines: Vec<String> = clusters.map(line).collect();
     lines.sort();
     lines
@@ -120,7 +120,10 @@ fn verdicts(home: &Home, arguments: &str) -> Vec<String> {
 #[test]
 fn finds_each_kind_of_file_and_gives_each_cluster_a_verdict() {
     let home = Home::bare();
-    home.write("config/server.properties", properties(1, 1, "k") + WRONG);
+    home.write(
+        "config/server.properties",
+        properties(1, 1, "k") + INVALID_LINE,
+    );
     home.write("config/client.properties", "bootstrap.servers=kafka:9092\n");
     home.write(".devcontainer/compose.yaml", compose(""));
     home.write("web/compose.yaml", "services: {db: {image: [}}");
@@ -152,7 +155,7 @@ fn finds_each_kind_of_file_and_gives_each_cluster_a_verdict() {
 }
 
 #[test]
-fn keys_that_nothing_runs_are_a_gap_beside_a_sound_cluster() {
+fn an_unused_config_map_is_listed_as_incomplete() {
     let home = Home::bare();
     home.write("compose.yaml", compose(""));
     let map = "apiVersion: v1\nkind: ConfigMap\nmetadata: {name: a}\ndata:\n";
@@ -179,7 +182,7 @@ fn finds_an_overlay_of_kustomize_through_another() {
 }
 
 #[test]
-fn tells_the_clusters_of_properties_apart() {
+fn groups_properties_files_into_clusters() {
     let home = Home::bare();
     for stage in ["dev", "prod"] {
         for id in 1..=3 {
@@ -187,14 +190,14 @@ fn tells_the_clusters_of_properties_apart() {
             home.write(&path, properties(id, 3, "k"));
         }
     }
-    let sound = [
+    let valid = [
         "dev/1/server.properties sound 3",
         "prod/1/server.properties sound 3",
     ];
-    assert_eq!(verdicts(&home, "."), sound);
-    assert_eq!(verdicts(&home, "*/*/server.properties"), sound);
+    assert_eq!(verdicts(&home, "."), valid);
+    assert_eq!(verdicts(&home, "*/*/server.properties"), valid);
     home.write("prod/3/server.properties", properties(2, 3, "k"));
-    let one_faulty = [sound[0], "prod/1/server.properties faulty 3"];
+    let one_faulty = [valid[0], "prod/1/server.properties faulty 3"];
     assert_eq!(verdicts(&home, "."), one_faulty);
 }
 
@@ -235,8 +238,8 @@ fn excludes_a_named_file_by_its_directory() {
         ("--exclude vend vendor/b/*", false),
         (r#"--exclude "${PWD##*/}" $PWD/vendor/b/*"#, false),
     ] {
-        let checked = check(&home, &format!("a/* {arguments}"));
-        assert_eq!(checked["exitCode"] == 0, passes, "{arguments}");
+        let report = check(&home, &format!("a/* {arguments}"));
+        assert_eq!(report["exitCode"] == 0, passes, "{arguments}");
     }
 }
 
@@ -249,8 +252,8 @@ fn counts_a_file_once() {
         "a/* ./a/server.properties $PWD/a/server.properties",
         ". a a/*",
     ] {
-        let checked = check(&home, paths);
-        assert_eq!([&checked["nodes"], &checked["exitCode"]], [1, 0], "{paths}");
+        let report = check(&home, paths);
+        assert_eq!([&report["nodes"], &report["exitCode"]], [1, 0], "{paths}");
     }
 }
 
@@ -264,7 +267,7 @@ fn checks_an_overlay_together_with_its_base() {
         )
     };
     home.write("compose.yaml", compose(""));
-    home.write("compose.prod.yaml", overlay(WRONG));
+    home.write("compose.prod.yaml", overlay(INVALID_LINE));
     home.write("compose.web.yaml", "services: {web: {image: nginx}}");
     home.write("fix.yaml", overlay("num.partitions=3"));
     assert_eq!(
@@ -288,7 +291,7 @@ fn checks_an_overlay_together_with_its_base() {
 }
 
 #[test]
-fn leaves_out_what_git_leaves_out() {
+fn applies_gitignore_as_git_does() {
     if skip_without(&["git"]) {
         return;
     }
@@ -317,22 +320,23 @@ fn leaves_out_what_git_leaves_out() {
         "!/b",
         "**",
     ];
-    let (home, mut random) = (Home::bare(), Random::new(67));
-    for folder in [
+    let home = Home::bare();
+    let mut random = Random::new(67);
+    for directory in [
         "", "a/", "b/", "a/b/", "a/b/c/", "b/a/", "b/c/", "!c/", "bb/",
     ] {
         for name in ["x", "y"] {
-            let keys = properties(1, 1, "k") + WRONG;
-            home.write(&format!("r/{folder}{name}.properties"), keys);
+            let keys = properties(1, 1, "k") + INVALID_LINE;
+            home.write(&format!("r/{directory}{name}.properties"), keys);
         }
     }
     home.bash("git init -q r").assert_output(0, "");
     for _ in 0..40 {
-        let mut shown = String::new();
+        let mut gitignores = String::new();
         for path in ["r/.gitignore", "r/a/.gitignore"] {
             let lines = (0..random.below(4)).map(|_| random.pick(&patterns));
             let lines = lines.collect::<Vec<_>>().join("\n");
-            writeln!(shown, "{path}:\n{lines}").unwrap();
+            writeln!(gitignores, "{path}:\n{lines}").unwrap();
             home.write(path, lines);
         }
         let listed = home.bash("git -C r ls-files -z -o --exclude-standard -- '*.properties'");
@@ -342,16 +346,16 @@ fn leaves_out_what_git_leaves_out() {
         assert_eq!(
             BTreeSet::from_iter(verdicts(&home, "r")),
             expected,
-            "{shown}"
+            "{gitignores}"
         );
     }
 }
 
 #[test]
-fn accepts_a_finding_by_its_rule_and_by_a_comment() {
+fn ignores_a_finding_by_flag_or_by_comment() {
     let home = Home::bare();
-    let sound = properties(1, 1, "k");
-    home.write("a.properties", format!("{sound}{WRONG}"));
+    let valid = properties(1, 1, "k");
+    home.write("a.properties", format!("{valid}{INVALID_LINE}"));
     let rule = check(&home, "a.properties")["findings"][0]["rule"].clone();
     let rule = rule.as_str().unwrap();
     home.bash("krabka-format check --codes a.properties")
@@ -366,21 +370,29 @@ fn accepts_a_finding_by_its_rule_and_by_a_comment() {
         .assert_output(2, "no such code or rule");
     let comment = format!("# krabka-format: ignore no-volume, {rule} since it is a test");
     for (path, text, exit) in [
-        ("a.properties", format!("{sound}{comment}\n{WRONG}"), 0),
-        ("a.properties", format!("{comment}\n{sound}{WRONG}"), 2),
         (
             "a.properties",
-            format!("{sound}num.partitions=1 {comment}"),
+            format!("{valid}{comment}\n{INVALID_LINE}"),
+            0,
+        ),
+        (
+            "a.properties",
+            format!("{comment}\n{valid}{INVALID_LINE}"),
+            2,
+        ),
+        (
+            "a.properties",
+            format!("{valid}num.partitions=1 {comment}"),
             2,
         ),
         (
             "compose.yaml",
-            compose(WRONG).replace("many\"", &format!("many\" {comment}")),
+            compose(INVALID_LINE).replace("many\"", &format!("many\" {comment}")),
             0,
         ),
         (
             "compose.yaml",
-            compose(WRONG).replace("many\"", "many\" # krabka-format: ignore no-volume"),
+            compose(INVALID_LINE).replace("many\"", "many\" # krabka-format: ignore no-volume"),
             2,
         ),
     ] {
@@ -390,7 +402,7 @@ fn accepts_a_finding_by_its_rule_and_by_a_comment() {
 }
 
 #[test]
-fn an_ignored_fault_makes_no_unchecked_node_green() {
+fn strict_fails_if_an_ignored_error_leaves_a_node_unchecked() {
     let home = Home::bare();
     home.write("sound/compose.yaml", compose(""));
     for (path, text, code) in [
@@ -422,27 +434,28 @@ fn an_ignored_fault_makes_no_unchecked_node_green() {
 #[test]
 fn one_mistake_is_one_annotation() {
     let home = Home::bare();
-    home.write("k.yaml", manifests("bus", 2, WRONG).join("---\n"));
+    home.write("k.yaml", manifests("bus", 2, INVALID_LINE).join("---\n"));
     for id in 1..=3 {
         let voters = if id == 1 { 2 } else { 3 };
         home.write(&format!("p/{id}.properties"), properties(id, voters, "k"));
     }
     for path in ["k.yaml", "p"] {
-        let ran = home.bash(&format!("krabka-format check --github {path}"));
-        assert_eq!(ran.stdout.matches("::error ").count(), 1, "{ran:?}");
+        let output = home.bash(&format!("krabka-format check --github {path}"));
+        assert_eq!(output.stdout.matches("::error ").count(), 1, "{output:?}");
     }
 }
 
 #[test]
-fn a_file_name_is_no_command_for_the_runner() {
+fn a_file_name_cannot_inject_a_github_workflow_command() {
     let home = Home::bare();
     for name in ["::notice::x.yaml", " ::notice::y.yaml", "a##[error]b.yaml"] {
-        home.write(name, compose(WRONG));
+        home.write(name, compose(INVALID_LINE));
     }
-    let ran = home.bash("krabka-format check --github . 2>&1");
-    let is_ours = |line: &&str| line.starts_with("::error file=");
-    let (ours, others): (Vec<&str>, Vec<&str>) = ran.stdout.lines().partition(is_ours);
-    assert_eq!((ours.len(), others.len()), (3, 7), "{ran:?}");
+    let output = home.bash("krabka-format check --github . 2>&1");
+    let is_annotation = |line: &&str| line.starts_with("::error file=");
+    let (annotations, others): (Vec<&str>, Vec<&str>) =
+        output.stdout.lines().partition(is_annotation);
+    assert_eq!((annotations.len(), others.len()), (3, 7), "{output:?}");
     for line in others {
         assert!(
             !line.trim_start().starts_with("::") && !line.contains("##["),
@@ -452,7 +465,7 @@ fn a_file_name_is_no_command_for_the_runner() {
 }
 
 #[test]
-fn waits_for_no_pipe_that_nobody_writes_to() {
+fn does_not_hang_on_a_fifo_without_a_writer() {
     let home = Home::bare();
     home.write("r/compose.yaml", compose(""));
     home.bash("cd r; mkfifo pipe.yaml .gitignore; ln -s pipe.yaml link.yaml");
@@ -474,7 +487,10 @@ fn slow_reads_a_long_stream() {
         )
     };
     let others: String = (0..400).map(other).collect();
-    home.write("long", others + &manifests("bus", 2, WRONG).join("---\n"));
+    home.write(
+        "long",
+        others + &manifests("bus", 2, INVALID_LINE).join("---\n"),
+    );
     let text = std::fs::read_to_string(home.path().join("long")).unwrap();
     let line = text.lines().position(|line| line.contains("many")).unwrap() + 1;
     let findings = &check(&home, "- <long")["findings"];
@@ -483,7 +499,7 @@ fn slow_reads_a_long_stream() {
 }
 
 #[test]
-fn limits_a_stream_and_reads_objects_of_json_in_a_row() {
+fn limits_a_stream_and_reads_concatenated_json() {
     let home = Home::bare();
     home.bash("head -c 67108865 /dev/zero | krabka-format check -")
         .assert_output(2, "longer than 64 MiB");
@@ -516,10 +532,10 @@ fn reads_variables_only_as_compose_does() {
     }
 }
 
-/// Writes a cluster of a random kind, sound or not, whose files begin with `prefix`. `name` is that
-/// of its hosts and objects.
+/// Writes a valid or invalid cluster of a random kind, whose paths begin with `prefix`. Its hosts
+/// and objects are named after `name`.
 fn write_cluster(home: &Home, prefix: &str, name: &str, nodes: usize, random: &mut Random) {
-    let more_keys = random.pick(&["", "", WRONG]);
+    let more_keys = random.pick(&["", "", INVALID_LINE]);
     match random.below(4) {
         0 => {
             for id in 1..=nodes {
@@ -539,6 +555,20 @@ fn write_cluster(home: &Home, prefix: &str, name: &str, nodes: usize, random: &m
             }
         }
     }
+}
+
+/// Returns the clusters of the `own-` files, with their findings inlined, and the exit code.
+fn own_clusters(home: &Home) -> (Vec<Value>, Value) {
+    let report = check(home, ".");
+    let mut clusters = report["clusters"].as_array().unwrap().clone();
+    clusters.retain(|cluster| cluster["name"].as_str().unwrap().contains("own-"));
+    for cluster in &mut clusters {
+        for finding in cluster["findings"].as_array_mut().unwrap() {
+            let index = usize::try_from(finding.as_u64().unwrap()).unwrap();
+            *finding = report["findings"][index].clone();
+        }
+    }
+    (clusters, report["exitCode"].clone())
 }
 
 #[test]
@@ -566,51 +596,40 @@ fn an_unrelated_file_or_cluster_changes_no_verdict() {
             "apiVersion: v1\nkind: Kustomization\npatches: []\n",
         ],
     ];
-    let (mut random, mut seen) = (Random::new(67), BTreeSet::new());
-    // Each cluster of the first files, with its findings in place of their positions.
-    let own = |home: &Home| {
-        let checked = check(home, ".");
-        let clusters = checked["clusters"].as_array().unwrap().iter();
-        let own = clusters.filter(|cluster| cluster["name"].as_str().unwrap().contains("own-"));
-        let with_findings = |cluster: &Value| {
-            let positions = cluster["findings"].as_array().unwrap().iter();
-            let finding =
-                |at: &Value| &checked["findings"][usize::try_from(at.as_u64().unwrap()).unwrap()];
-            let mut cluster = cluster.clone();
-            cluster["findings"] = positions.map(finding).cloned().collect();
-            cluster
-        };
-        (
-            own.map(with_findings).collect::<Vec<_>>(),
-            checked["exitCode"].clone(),
-        )
-    };
+    let mut random = Random::new(67);
+    let mut seen = BTreeSet::new();
+
     for round in 0..40 {
         let home = Home::bare();
         write_cluster(&home, "m/dev/own-", "own", 1 + random.below(2), &mut random);
-        let expected = own(&home);
+        let expected = own_clusters(&home);
         assert_eq!(expected.0.len(), 1, "round {round}");
         seen.insert(expected.0[0]["verdict"].to_string());
         for number in 0..3 {
             let [name, text] = unrelated[random.below(unrelated.len() as u64)];
-            let folder = random.pick(&["", "m/", "m/dev/", "z/"]);
-            home.write(&format!("{folder}{number}{name}"), text);
+            let directory = random.pick(&["", "m/", "m/dev/", "z/"]);
+            home.write(&format!("{directory}{number}{name}"), text);
         }
-        assert_eq!(own(&home), expected, "round {round}, with files");
+        assert_eq!(own_clusters(&home), expected, "round {round}, with files");
         for number in 0..2 {
-            let folder = random.pick(&["", "a/", "m/", "m/dev/", "m/dev/below/"]);
+            let directory = random.pick(&["", "a/", "m/", "m/dev/", "m/dev/below/"]);
             let name = format!("other{number}x");
             write_cluster(
                 &home,
-                &format!("{folder}{name}-"),
+                &format!("{directory}{name}-"),
                 &name,
                 1 + random.below(2),
                 &mut random,
             );
         }
-        // Another stage has the same names. If it lacked a voter too, it could be a wrong copy.
+        // Another environment reuses the names. It has both voters, or else it could be mistaken
+        // for a part of the first cluster.
         write_cluster(&home, "m/prod/twin-", "own", 2, &mut random);
-        assert_eq!(own(&home).0, expected.0, "round {round}, with clusters");
+        assert_eq!(
+            own_clusters(&home).0,
+            expected.0,
+            "round {round}, with clusters"
+        );
     }
     assert!(seen.len() >= 2, "{seen:?}");
 }

@@ -1,18 +1,19 @@
 //! Tests `check` on small repositories. `tests/data/repositories/cases.tsv` has the expected
 //! results, which are model-labelled, and their sources.
 
-use krabka_format_core::Code;
 use krabka_format_tests::golden;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::storage::{Home, ScriptOutput};
 
+use crate::support::{findings, is_error};
+
 fn run_in(case: &str, script: &str) -> ScriptOutput {
-    let folder = golden::path(&format!("repositories/{case}"));
-    Home::bare().bash(&format!("cd '{}'; {script}", folder.display()))
+    let directory = golden::path(&format!("repositories/{case}"));
+    Home::bare().bash(&format!("cd '{}'; {script}", directory.display()))
 }
 
-/// Asserts an answer that the table only describes.
-fn assert_described_answer(case: &str) {
+/// Asserts the output of a case that `cases.tsv` describes only in prose.
+fn assert_expected_output(case: &str) {
     let check = |arguments: &str| run_in(case, &format!("krabka-format check {arguments}"));
     match case {
         "sibling-vanishes" => {
@@ -23,9 +24,9 @@ fn assert_described_answer(case: &str) {
             check("--strict .").assert_output(0, "bitnamilegacy/kafka");
         }
         "overlay-port" => {
-            let ran = check("--strict .");
-            assert_ne!(ran.exit, 0, "{ran:?}");
-            assert!(ran.stderr.contains("compose.debug.yaml:3"), "{ran:?}");
+            let output = check("--strict .");
+            assert_ne!(output.exit, 0, "{output:?}");
+            assert!(output.stderr.contains("compose.debug.yaml:3"), "{output:?}");
         }
         "newer-tag" => {
             check(".").assert_output(0, "1 node checked");
@@ -37,26 +38,24 @@ fn assert_described_answer(case: &str) {
 }
 
 #[test]
-fn gives_each_repository_its_right_answer() {
+fn each_repository_has_its_expected_result() {
     for row in golden::text("repositories/cases.tsv").lines().skip(1) {
-        let [case, arguments, right, _, _] = row.split('\t').collect::<Vec<_>>()[..] else {
+        let [case, arguments, expected, _, _] = row.split('\t').collect::<Vec<_>>()[..] else {
             panic!("{row}");
         };
-        let ran = run_in(
+        let output = run_in(
             case,
             &format!("krabka-format check --strict --json {arguments}"),
         );
-        let checked = ran.json();
-        assert_valid("check", &checked);
-        let findings = checked["findings"].as_array().unwrap().iter();
-        let mut codes = findings.map(|found| Code::from_name(found["code"].as_str().unwrap()));
-        let has_fault = codes.any(|code| !code.unwrap().is_note());
-        match right {
-            "fault" => assert!(has_fault && ran.exit != 0, "{row}: {ran:?}"),
-            "not-green" => assert_ne!(ran.exit, 0, "{row}: {ran:?}"),
-            "green" => assert_eq!(ran.exit, 0, "{row}: {ran:?}"),
-            "no-fault" => assert!(!has_fault, "{row}: {ran:?}"),
-            "see-why" => assert_described_answer(case),
+        let report = output.json();
+        assert_valid("check", &report);
+        let has_error = findings(&report).any(is_error);
+        match expected {
+            "fault" => assert!(has_error && output.exit != 0, "{row}: {output:?}"),
+            "not-green" => assert_ne!(output.exit, 0, "{row}: {output:?}"),
+            "green" => assert_eq!(output.exit, 0, "{row}: {output:?}"),
+            "no-fault" => assert!(!has_error, "{row}: {output:?}"),
+            "see-why" => assert_expected_output(case),
             _ => panic!("{row}"),
         }
     }

@@ -1,9 +1,10 @@
-//! Small edits of the inputs in `tests/data/rules`, on both sides of a rule's boundary.
+//! Tests both sides of a rule's boundary, with small edits of the inputs in `tests/data/rules`.
 
 use krabka_format_tests::golden;
 use krabka_format_tests::storage::Home;
 
 use crate::rules::OUTPUT_HEADING;
+use crate::support::findings;
 
 /// Checks an input after one replacement, and returns whether `rule` is among the findings.
 fn reports(rule: &str, input: &str, old: &str, new: &str) -> bool {
@@ -15,9 +16,8 @@ fn reports(rule: &str, input: &str, old: &str, new: &str) -> bool {
         let (name, content) = file.split_once('\n').unwrap();
         home.write(name, content);
     }
-    let answer = home.bash("krabka-format check --json *.yaml").json();
-    let findings = answer["findings"].as_array().unwrap();
-    findings.iter().any(|finding| finding["rule"] == rule)
+    let report = home.bash("krabka-format check --json *.yaml").json();
+    findings(&report).any(|finding| finding["rule"] == rule)
 }
 
 #[test]

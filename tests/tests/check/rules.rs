@@ -25,11 +25,13 @@ use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::storage::Home;
 use serde_json::Value;
 
+use crate::support::findings;
+
 /// The line between the input and the expected output of a case file.
 pub(crate) const OUTPUT_HEADING: &str = "<== expected output\n";
 
-fn entries(folder: &Path) -> impl Iterator<Item = PathBuf> + use<> {
-    let entries = fs::read_dir(folder).unwrap();
+fn entries(directory: &Path) -> impl Iterator<Item = PathBuf> + use<> {
+    let entries = fs::read_dir(directory).unwrap();
     entries.map(|entry| entry.unwrap().path())
 }
 
@@ -58,24 +60,25 @@ fn run_input(input: &str) -> String {
         let (name, lines) = part.split_once('\n').unwrap();
         home.write(name, format!("{}\n", lines.trim_end_matches('\n')));
     }
-    let ran = home.bash(&format!("{} --json", fields["run"]));
-    let checked = ran.json();
-    assert_valid("check", &checked);
+    let output = home.bash(&format!("{} --json", fields["run"]));
+    let report = output.json();
+    assert_valid("check", &report);
     let text = |value: &Value| value.as_str().unwrap_or("-").to_owned();
-    let mut summary = format!("exit {}, nodes {}\n", ran.exit, checked["nodes"]);
-    let findings = checked["findings"].as_array().unwrap().iter();
-    let findings: Vec<&Value> = findings.filter(|found| found["ignored"] != true).collect();
+    let mut summary = format!("exit {}, nodes {}\n", output.exit, report["nodes"]);
+    let findings: Vec<&Value> = findings(&report)
+        .filter(|finding| finding["ignored"] != true)
+        .collect();
     let mut is_expected =
-        fields["expects"] == "nothing" && findings.is_empty() && checked["nodes"] != 0;
-    for found in findings {
+        fields["expects"] == "nothing" && findings.is_empty() && report["nodes"] != 0;
+    for finding in findings {
         let [file, code, rule, message] =
-            ["file", "code", "rule", "message"].map(|key| text(&found[key]));
+            ["file", "code", "rule", "message"].map(|key| text(&finding[key]));
         is_expected |=
             rule == fields["expects"] && message.contains(fields.get("says").unwrap_or(&""));
         writeln!(
             summary,
             "\n{file}:{} {code} {rule}\n{message}",
-            found["line"]
+            finding["line"]
         )
         .unwrap();
     }
@@ -155,13 +158,13 @@ fn each_rule_has_an_input_or_a_reason() {
         assert!(covered.insert(rule.into()), "{rule} has an input");
     }
     let rules = registered_names();
-    let lacking: Vec<&String> = rules.difference(&covered).collect();
+    let missing: Vec<&String> = rules.difference(&covered).collect();
     assert!(
-        lacking.is_empty(),
-        "add an input to tests/data/rules for {lacking:#?}"
+        missing.is_empty(),
+        "add an input to tests/data/rules for {missing:#?}"
     );
-    let gone: Vec<&String> = covered.difference(&rules).collect();
-    assert!(gone.is_empty(), "no rule has these names: {gone:#?}");
+    let unknown: Vec<&String> = covered.difference(&rules).collect();
+    assert!(unknown.is_empty(), "no rule has these names: {unknown:#?}");
 }
 
 #[test]
@@ -178,7 +181,8 @@ fn each_rule_is_explained_in_words_and_not_only_in_placeholders() {
     );
 }
 
-/// Users write these names into `--ignore` and comments. The table is from `docs/reference/rules.md` of the releases.
+/// Users write these names into `--ignore` and comments. The table comes from the released versions
+/// of `docs/reference/rules.md`.
 #[test]
 fn each_released_rule_keeps_its_name_and_code() {
     let table = golden::text("released/rules.tsv");

@@ -10,13 +10,12 @@ use krabka_format_tests::random::Random;
 use krabka_format_tests::storage::Home;
 
 /// Each part of a planted secret begins with these letters, which no message has.
-const MARK: &str = "qzx";
+const MARKER: &str = "qzx";
 
-/// A secret that is a number.
-const NUMBER: &str = "73519";
+const NUMERIC_SECRET: &str = "73519";
 
-/// The signs at which rules cut a value, or that YAML and Compose give a meaning.
-const SIGNS: [&str; 12] = ["", ",", ":", "@", "$", "=", ";", "/", ".", "-", "!", "://"];
+/// Characters at which rules split a value, or that are special in YAML or Compose.
+const SEPARATORS: [&str; 12] = ["", ",", ":", "@", "$", "=", ";", "/", ".", "-", "!", "://"];
 
 /// A `%` stands for a password, and a `^` for a line of a private key.
 const PROPERTIES: &str = r#"process.roles=broker,controller
@@ -174,26 +173,27 @@ const FLAGS: &str = r"--node-id 1 --log-dir /d1 --cluster-id 4L6g3nShT-eMCtK--X8
 krabka-format --node-id 2 --log-dir /d1 -S SCRAM-SHA-512=[name=a,password=%] --cluster-id x
 ";
 
-/// Returns a file with secrets in it.
-fn planted(template: &str, random: &mut Random) -> Vec<String> {
+/// Returns the lines of a template, with `%` and `^` replaced by secrets.
+fn plant_secrets(template: &str, random: &mut Random) -> Vec<String> {
     let mut text = String::new();
     for character in template.chars() {
         match character {
             '%' => {
-                let [first, second] = [random.pick(&SIGNS), random.pick(&SIGNS)];
-                text.extend([MARK, "A1", first, MARK, "B2", second, MARK, "C3"]);
+                let [first, second] = [random.pick(&SEPARATORS), random.pick(&SEPARATORS)];
+                text.extend([MARKER, "A1", first, MARKER, "B2", second, MARKER, "C3"]);
             }
-            '^' => text.push_str(&[MARK, "MII0+", MARK, "EVw9/"].concat().repeat(4)),
+            '^' => text.push_str(&[MARKER, "MII0+", MARKER, "EVw9/"].concat().repeat(4)),
             other => text.push(other),
         }
     }
     text.lines().map(String::from).collect()
 }
 
-/// Makes one slip of an editor. None changes the name of a secret.
+/// Applies one random editing mistake. No mistake changes the name of a secret's key.
 fn damage(lines: &mut Vec<String>, random: &mut Random) {
     let mut any_line = || random.below(lines.len() as u64);
-    let (at, other) = (any_line(), any_line());
+    let at = any_line();
+    let other = any_line();
     let line = lines[at].clone();
     match random.below(10) {
         0 | 1 => lines[at].push('\\'),
@@ -215,17 +215,17 @@ fn damage(lines: &mut Vec<String>, random: &mut Random) {
 fn outputs(name: &str, text: &str) -> Vec<String> {
     let disk = SimulatedFilesystem::new();
     let mut platform = SimulatedPlatform::new(&disk).input(name, text);
-    let mut checked = name;
+    let mut path = name;
     if name == "k.env" {
-        checked = "compose.yaml";
-        platform = platform.input(checked, COMPOSE_LIST);
+        path = "compose.yaml";
+        platform = platform.input(path, COMPOSE_LIST);
     }
     for style in ["--json", "--github"] {
-        platform.run_storage(&["check", style, checked]);
+        platform.run_storage(&["check", style, path]);
     }
     platform.run(&["check", name]);
     platform.run(&["check", "--json", name]);
-    platform.run_on_screen(&["check", checked]);
+    platform.run_on_screen(&["check", path]);
     if name == "server.properties" {
         platform.run_storage(&["format", "-t", ID, "-c", name]);
         platform.run_storage(&["format", "-t", ID, "-c", name, "-g", "--json"]);
@@ -240,10 +240,10 @@ fn outputs(name: &str, text: &str) -> Vec<String> {
 
 #[track_caller]
 fn assert_no_secret(printed: &[String], input: &str) {
-    let reversed: String = MARK.chars().rev().collect();
+    let reversed: String = MARKER.chars().rev().collect();
     for line in printed {
         let lower = line.to_lowercase();
-        let has_secret = [MARK, &reversed, NUMBER]
+        let has_secret = [MARKER, &reversed, NUMERIC_SECRET]
             .iter()
             .any(|it| lower.contains(it));
         assert!(!has_secret, "{line}\n\n{input}");
@@ -251,9 +251,9 @@ fn assert_no_secret(printed: &[String], input: &str) {
 }
 
 #[test]
-fn slow_no_damage_brings_a_secret_into_any_output() {
+fn slow_damaged_files_leak_no_secret() {
     let mut random = Random::new(53);
-    let mut with_a_mask = 0;
+    let mut masked_count = 0;
     for (name, template) in [
         ("server.properties", PROPERTIES),
         ("compose.yaml", COMPOSE_LIST),
@@ -266,41 +266,42 @@ fn slow_no_damage_brings_a_secret_into_any_output() {
         ("users", USERS),
     ] {
         for _ in 0..70 {
-            let mut lines = planted(template, &mut random);
+            let mut lines = plant_secrets(template, &mut random);
             for _ in 0..random.below(4) {
                 damage(&mut lines, &mut random);
             }
             let text = lines.join("\n");
             let printed = outputs(name, &text);
-            with_a_mask += usize::from(printed.iter().any(|line| line.contains("***")));
+            masked_count += usize::from(printed.iter().any(|line| line.contains("***")));
             let masked = masked_lines(text.as_bytes());
             assert_eq!(masked.len(), lines.len());
             assert_no_secret(&[printed, masked].concat(), &text);
         }
     }
     // The damage does move secrets into values that messages repeat.
-    assert!(with_a_mask > 30, "{with_a_mask}");
+    assert!(masked_count > 30, "{masked_count}");
 }
 
-/// A sound node, to which a case adds fields of the container and variables.
+/// Returns a valid Pod with extra container `fields` and `variables`, and a Secret that holds `key`
+/// in `map`, which is `data` or `stringData`.
 fn pod_with_secret(fields: &str, variables: &str, key: &str, secret: &str, map: &str) -> String {
     let value = match map {
         "data" => STANDARD.encode(secret),
         _ => serde_json::to_string(secret).unwrap(),
     };
-    let sound = [
+    let valid = [
         ("NODE_ID", "1"),
         ("PROCESS_ROLES", "broker,controller"),
         ("LISTENERS", "PLAINTEXT://:9092,CONTROLLER://:9093"),
         ("CONTROLLER_LISTENER_NAMES", "CONTROLLER"),
         ("CONTROLLER_QUORUM_VOTERS", "1@localhost:9093"),
     ];
-    let sound = sound
+    let valid = valid
         .iter()
         .map(|(name, value)| (format!("KAFKA_{name}"), value));
-    let sound = sound.filter(|(name, _)| name != key);
-    let sound = sound.map(|(name, value)| format!("{{name: {name}, value: '{value}'}},\n"));
-    let sound = sound.collect::<Vec<_>>().join("        ");
+    let valid = valid.filter(|(name, _)| name != key);
+    let valid = valid.map(|(name, value)| format!("{{name: {name}, value: '{value}'}},\n"));
+    let valid = valid.collect::<Vec<_>>().join("        ");
     format!(
         "apiVersion: v1
 kind: Pod
@@ -312,7 +313,7 @@ spec:
       image: apache/kafka:4.3.1
       {fields}
       env: [
-        {sound}        {variables}]
+        {valid}        {variables}]
 ---
 apiVersion: v1
 kind: Secret
@@ -324,7 +325,7 @@ metadata: {{name: s}}
 }
 
 /// Returns a manifest for each way in which the value of a Secret reaches a key.
-fn ways_of_a_secret(key: &str, secret: &str, map: &str) -> [String; 7] {
+fn pods_using_secret(key: &str, secret: &str, map: &str) -> [String; 7] {
     let name = format!("KAFKA_{}", key.to_uppercase().replace('.', "_"));
     let from = |name: &str, key: &str| {
         format!("{{name: {name}, valueFrom: {{secretKeyRef: {{name: s, key: {key}}}}}}},")
@@ -332,7 +333,8 @@ fn ways_of_a_secret(key: &str, secret: &str, map: &str) -> [String; 7] {
     let script = |value: &str| {
         format!("command: [sh, -c, 'export {name}={value}; exec /etc/kafka/docker/run']")
     };
-    let (other, pod) = (from("OTHER", &name), pod_with_secret);
+    let other = from("OTHER", &name);
+    let pod = pod_with_secret;
     let joined = format!("{other} {{name: {name}, value: 'a$(OTHER)b'}}");
     let mount = "volumeMounts: [{name: s, mountPath: /mnt/shared/config}]";
     let file = format!("{key}={secret}\n");
@@ -348,13 +350,14 @@ fn ways_of_a_secret(key: &str, secret: &str, map: &str) -> [String; 7] {
 }
 
 #[test]
-fn no_value_of_a_secret_gets_into_any_output() {
-    let (mut random, mut hidden) = (Random::new(67), 0);
+fn never_prints_the_value_of_a_kubernetes_secret() {
+    let mut random = Random::new(67);
+    let mut hidden = 0;
     for (key, value) in [
         ("node.id", "%"),
-        ("node.id", NUMBER),
+        ("node.id", NUMERIC_SECRET),
         ("num.partitions", "%"),
-        ("log.segment.bytes", NUMBER),
+        ("log.segment.bytes", NUMERIC_SECRET),
         ("ssl.client.auth", "%"),
         ("process.roles", "broker,%"),
         ("listeners", "%://:9092,CONTROLLER://:9093"),
@@ -366,8 +369,8 @@ fn no_value_of_a_secret_gets_into_any_output() {
         ("metrics.recording.level", "%"),
     ] {
         for map in ["data", "stringData"] {
-            let secret = planted(value, &mut random).concat();
-            for text in ways_of_a_secret(key, &secret, map) {
+            let secret = plant_secrets(value, &mut random).concat();
+            for text in pods_using_secret(key, &secret, map) {
                 let printed = outputs("pod.yaml", &text);
                 hidden += usize::from(printed.iter().any(|it| it.contains("on a Secret, and")));
                 assert_no_secret(&printed, &text);
@@ -379,7 +382,7 @@ fn no_value_of_a_secret_gets_into_any_output() {
 }
 
 #[test]
-fn a_secret_takes_only_its_own_values_out_of_the_messages() {
+fn masks_only_the_values_that_come_from_a_secret() {
     let variables = "{name: KAFKA_NUM_PARTITIONS, value: many}, {name: KAFKA_NUM_IO_THREADS, \
                      valueFrom: {secretKeyRef: {name: s, key: a}}}";
     let home = Home::bare();
@@ -420,9 +423,9 @@ fn quotes_no_value_of_a_line_that_did_not_parse() {
     }
 }
 
-/// The list of harmless flags is in the core, and the flags are not.
+/// The core lists the flags that are safe to print, but the CLI crate defines the flags.
 #[test]
-fn hides_the_value_of_no_flag_but_that_of_a_credential() {
+fn masks_only_the_value_of_add_scram() {
     let command = krabka_format_cli::command();
     let mut spellings = Vec::new();
     for flag in command
@@ -440,7 +443,7 @@ fn hides_the_value_of_no_flag_but_that_of_a_credential() {
 }
 
 #[test]
-fn a_forgotten_dash_shows_the_swallowed_name_only() {
+fn a_missing_yaml_dash_shows_only_the_name_of_the_joined_variable() {
     let home = Home::bare();
     let file = COMPOSE_LIST.replace('%', "hunter2");
     let file = file.replace("- KAFKA_SSL_KEYSTORE_PASS", "  KAFKA_SSL_KEYSTORE_PASS");
@@ -461,8 +464,8 @@ fn names_a_variable_in_a_password_only_if_it_has_braces() {
         ("${FROM_VAULT}", "need FROM_VAULT"),
     ] {
         home.write("k.env", format!("KAFKA_A_PASSWORD={password}"));
-        let ran = home.bash("kafka-storage check compose.yaml");
-        assert!(!ran.assert_output(0, expected).stdout.contains("S3CRET"));
+        let output = home.bash("kafka-storage check compose.yaml");
+        assert!(!output.assert_output(0, expected).stdout.contains("S3CRET"));
     }
 }
 
@@ -477,8 +480,12 @@ fn masks_no_command_that_follows_a_credential() {
         };
         let home = Home::bare();
         home.write("flags", line(1) + &line(2));
-        let ran = home.bash("krabka-format check --json flags");
-        assert_eq!(ran.assert_output(0, "").json()["nodes"], 2, "{first_words}");
+        let output = home.bash("krabka-format check --json flags");
+        assert_eq!(
+            output.assert_output(0, "").json()["nodes"],
+            2,
+            "{first_words}"
+        );
     }
 }
 
@@ -505,11 +512,11 @@ fn hides_a_secret_in_a_variable_and_in_an_override() {
 #[test]
 fn the_report_of_a_format_has_only_the_user_of_a_credential() {
     let home = node(&[STATIC]);
-    let ran = home.bash(&format!(
+    let output = home.bash(&format!(
         "krabka-format -t {ID} --log-dir d1 --node-id 1 --json \
          -S 'SCRAM-SHA-256=[name=alice,password=hunter2]'"
     ));
-    let report = &ran.assert_output(0, "").stdout;
+    let report = &output.assert_output(0, "").stdout;
     assert!(report.contains("alice") && !report.contains("hunter2"));
     let dumped = home.bash("krabka-format dump --json d1 | grep -m1 storedKey");
     for name in ["salt", "storedKey", "serverKey"] {
@@ -519,7 +526,7 @@ fn the_report_of_a_format_has_only_the_user_of_a_credential() {
 }
 
 #[test]
-fn prints_no_comment_and_no_piece_of_a_swallowed_line() {
+fn prints_no_comment_and_no_part_of_a_joined_line() {
     let keys = crate::repository::properties(1, 1, "k")
         + "metric.reporters=a.B\nlog.cleanup.policy=delete\nmax.connections.per.ip.overrides=h:1\n";
     for line in keys.lines() {
@@ -539,7 +546,7 @@ fn prints_no_comment_and_no_piece_of_a_swallowed_line() {
 }
 
 #[test]
-fn rules_read_what_is_masked_in_messages() {
+fn rules_see_unmasked_values() {
     let home = Home::bare();
     let keys = crate::repository::properties(1, 1, "k")
         + "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer\n";

@@ -45,15 +45,16 @@ const DASH: Shell = Shell {
     start: "/entrypoint.sh /run.sh",
 };
 
-// A script has one letter for each of these, so that a mutation cannot cut it in two.
+// Placeholders for the image's start script, the variable for `num.partitions`, a child script,
+// `hostname` and `/dev/null`. Each is one character, so that a mutation cannot split it.
 const START: &str = "Ⓢ";
 const KEY: &str = "Ⓚ";
 const CHILD: &str = "Ⓒ";
 const HOSTNAME: &str = "Ⓗ";
 const NULL: &str = "Ⓝ";
 
-/// The values that each shell follows, on the host `my-kafka-10`.
-const VALUES: [&str; 31] = [
+/// Expressions that `check` must evaluate for every shell. The host name is `my-kafka-10`.
+const SUPPORTED_VALUES: [&str; 31] = [
     "${HOSTNAME##*-}",
     "\"${POD#my-kafka-}\"",
     "${POD#*-}",
@@ -87,7 +88,7 @@ const VALUES: [&str; 31] = [
     "3",
 ];
 
-/// Values that only some shells take, or that are not followed.
+/// Expressions that only some shells accept, or that `check` does not evaluate.
 const OTHER_VALUES: [&str; 12] = [
     "${POD: -1}",
     "${POD:9}",
@@ -139,7 +140,7 @@ const COMMANDS: [&str; 32] = [
     "bash -ec 'Ⓚ=x${A-none}; false'",
 ];
 
-const STARTS: [&str; 8] = [
+const START_COMMANDS: [&str; 8] = [
     "exec Ⓢ",
     "Ⓢ",
     "Ⓚ=x$A Ⓢ",
@@ -150,28 +151,28 @@ const STARTS: [&str; 8] = [
     "sh -c 'export Ⓚ=x${A-none}; exec Ⓢ'",
 ];
 
-/// What a mutation inserts.
-const SIGNS: [&str; 28] = [
+const MUTATION_TOKENS: [&str; 28] = [
     " ", "\n", ";", "&", "|", "&&", "(", ")", "{ ", " }", "}", "'", "\"", "`", "\\", "\\\n", "$",
     "#", "!", "! ", "=", "*", "-", "0", " fi", "if ", "exec ", "\r",
 ];
 
-fn filled(random: &mut Random, form: &str) -> String {
-    let mut text = form.to_owned();
+fn fill_values(random: &mut Random, template: &str) -> String {
+    let mut text = template.to_owned();
     while text.contains('¤') {
         let values: &[&str] = if random.below(8) == 0 {
             &OTHER_VALUES
         } else {
-            &VALUES
+            &SUPPORTED_VALUES
         };
         text = text.replacen('¤', random.pick(values), 1);
     }
     text
 }
 
-fn command(random: &mut Random, depth: usize) -> String {
-    let form = match random.below(if depth < 2 { 16 } else { 8 }) {
-        0 => random.pick(&STARTS),
+/// Generates a command. `§` stands for a nested command.
+fn random_command(random: &mut Random, depth: usize) -> String {
+    let template = match random.below(if depth < 2 { 16 } else { 8 }) {
+        0 => random.pick(&START_COMMANDS),
         1..8 => random.pick(&COMMANDS),
         8..11 => random.pick(&COMMANDS[..12]),
         _ => random.pick(&[
@@ -183,95 +184,90 @@ fn command(random: &mut Random, depth: usize) -> String {
             "if §\nthen\n§\nelif §; then §; else §\nfi",
         ]),
     };
-    let mut text = filled(random, form);
+    let mut text = fill_values(random, template);
     while text.contains('§') {
-        text = text.replacen('§', &command(random, depth + 1), 1);
+        text = text.replacen('§', &random_command(random, depth + 1), 1);
     }
     text
 }
 
-fn lines(random: &mut Random) -> String {
-    let line = |random: &mut Random| command(random, 0) + random.pick(&["\n", "; ", " && \\\n"]);
+fn random_script(random: &mut Random) -> String {
+    let line =
+        |random: &mut Random| random_command(random, 0) + random.pick(&["\n", "; ", " && \\\n"]);
     (0..=random.below(3)).map(|_| line(random)).collect()
 }
 
-fn mutated(random: &mut Random, script: &str) -> String {
+fn mutate(random: &mut Random, script: &str) -> String {
     let mut letters: Vec<char> = script.chars().collect();
     let at = random.below(letters.len().try_into().unwrap());
     if random.below(3) == 0 {
         letters.remove(at);
     } else {
-        letters.splice(at..at, random.pick(&SIGNS).chars());
+        letters.splice(at..at, random.pick(&MUTATION_TOKENS).chars());
     }
     letters.into_iter().collect()
 }
 
-/// What becomes of the node.
+/// The result of a container command.
 #[derive(Debug, PartialEq, Eq)]
-enum Course {
-    Ends,
-    /// It starts with this value, which is no number. Texts that a message may change count as one.
+enum Outcome {
+    Exits,
+    /// The node starts with this `num.partitions`. The leading `x` makes the value invalid, so that
+    /// `check` quotes it. `None` stands for any value that a message may not quote exactly.
     Starts(Option<String>),
     StartsWithEscape,
 }
 
-fn starts(value: &str) -> Course {
+fn started_with(value: &str) -> Outcome {
     if value.contains('\\') {
-        return Course::StartsWithEscape;
+        return Outcome::StartsWithEscape;
     }
     // Kafka trims each value.
     let value = value.trim();
     // `check` masks what follows a `#`. The sign itself shows that the shell saw no comment there.
     let value = value.split_inclusive('#').next().unwrap_or_default();
     let is_plain = |next: char| next.is_ascii_alphanumeric() || "#-".contains(next);
-    Course::Starts((value.starts_with('x') && value.chars().all(is_plain)).then(|| value.into()))
+    Outcome::Starts((value.starts_with('x') && value.chars().all(is_plain)).then(|| value.into()))
 }
 
-struct Bench {
+struct Harness {
     home: Home,
     shell: &'static Shell,
 }
 
-impl Bench {
-    /// Creates a `PATH` with nothing but the shell, the filters, and stand-ins for the container's own.
+impl Harness {
+    /// Fills the directory `real` with the shell, the text filters, and stubs for the start script
+    /// and `hostname`. Scripts get no other `PATH`.
     fn new(shell: &'static Shell) -> Self {
-        let bench = Self {
+        let harness = Self {
             home: Home::bare(),
             shell,
         };
-        let key = bench.key();
-        bench.write_program(
+        let key = harness.key();
+        harness.write_program(
             "real/start",
             &format!("#!/bin/sh\nprintf '%s\\0' \"${key}\" >>started"),
         );
-        bench.write_program("real/host", "#!/bin/sh\necho my-kafka-10");
+        harness.write_program("real/host", "#!/bin/sh\necho my-kafka-10");
         let filters = [
             "awk", "cut", "env", "expr", "grep", "rev", "sed", "tr", "false", "true", "echo",
         ];
-        let of_filter = |name| {
-            [
-                name,
-                if shell.program == "busybox" {
-                    "busybox"
-                } else {
-                    name
-                },
-            ]
-        };
+        let is_busybox = shell.program == "busybox";
+        let with_program = |name| [name, if is_busybox { "busybox" } else { name }];
         for [name, program] in filters
-            .map(of_filter)
+            .map(with_program)
             .into_iter()
             .chain([["sh", shell.program], ["bash", "bash"]])
         {
-            let found = bench.home.bash(&format!("type -P {program}"));
+            let found = harness.home.bash(&format!("type -P {program}"));
             assert_eq!(found.exit, 0, "install {program}");
             symlink(
                 found.stdout.trim(),
-                bench.home.path().join("real").join(name),
+                harness.home.path().join("real").join(name),
             )
             .unwrap();
         }
-        bench
+        harness
     }
 
     fn key(&self) -> String {
@@ -287,7 +283,7 @@ impl Bench {
         .unwrap();
     }
 
-    fn spelt(&self, script: &str, [start, child, hostname]: [&str; 3]) -> String {
+    fn expand(&self, script: &str, [start, child, hostname]: [&str; 3]) -> String {
         let script = script
             .replace(START, start)
             .replace(CHILD, child)
@@ -295,9 +291,10 @@ impl Bench {
         script.replace(KEY, &self.key()).replace(NULL, "/dev/null")
     }
 
-    /// Returns what `check` claims, unless it reports a gap.
-    fn claimed(&self, script: &str, child: &str) -> Option<Course> {
-        let (shell, names) = (self.shell, [self.shell.start, "/child.sh", "hostname"]);
+    /// Returns the outcome that `check` predicts, or `None` if it cannot analyse the script.
+    fn predicted(&self, script: &str, child: &str) -> Option<Outcome> {
+        let shell = self.shell;
+        let names = [self.shell.start, "/child.sh", "hostname"];
         let keys = [
             "NODE_ID=1",
             "PROCESS_ROLES=broker,controller",
@@ -320,7 +317,7 @@ impl Bench {
         let service = json!({
             "image": shell.image,
             "hostname": "my-kafka-10",
-            "entrypoint": [shell.name, "-c", self.spelt(script, names).replace('$', "$$")],
+            "entrypoint": [shell.name, "-c", self.expand(script, names).replace('$', "$$")],
             "environment": environment,
             "volumes": ["./child.sh:/child.sh"],
         });
@@ -328,38 +325,42 @@ impl Bench {
             .write("compose.yaml", format!("services:\n  node: {service}\n"));
         self.home.write(
             "child.sh",
-            format!("#!/bin/sh\n{}", self.spelt(child, names)),
+            format!("#!/bin/sh\n{}", self.expand(child, names)),
         );
-        let ran = self.home.bash("krabka-format check compose.yaml");
-        let said = ran.stdout + &ran.stderr;
-        let is_gap = |line: &str| {
+        let output = self.home.bash("krabka-format check compose.yaml");
+        let printed = output.stdout + &output.stderr;
+        let is_unchecked = |line: &str| {
             line.contains("[not-checked]")
                 && (line.contains("command") || line.contains("num.partitions"))
         };
-        let value = said
+        let value = printed
             .split_once("value ")
             .and_then(|(_, after)| after.split_once(" for configuration num.partitions"));
         match value {
-            _ if said.lines().any(is_gap) || said.contains("which this image lacks") => None,
-            _ if said.contains("[command-fails]") => Some(Course::Ends),
-            Some((value, _)) => Some(starts(&value.replace('\\', "?"))),
-            // A mutation may change another key, whose fault comes first.
-            None => {
-                (ran.exit == 0 && !said.contains("[not-checked]")).then_some(Course::Starts(None))
+            _ if printed.lines().any(is_unchecked)
+                || printed.contains("which this image lacks") =>
+            {
+                None
             }
+            _ if printed.contains("[command-fails]") => Some(Outcome::Exits),
+            Some((value, _)) => Some(started_with(&value.replace('\\', "?"))),
+            // A mutation may change another key, whose error comes first.
+            None => (output.exit == 0 && !printed.contains("[not-checked]"))
+                .then_some(Outcome::Starts(None)),
         }
     }
 
-    fn real(&self, script: &str, child: &str) -> Course {
-        let folder = self.home.path().display();
-        let names = ["start", &format!("{folder}/real/child"), "host"];
+    fn actual(&self, script: &str, child: &str) -> Outcome {
+        let directory = self.home.path().display();
+        let names = ["start", &format!("{directory}/real/child"), "host"];
         self.write_program(
             "real/child",
-            &format!("#!{folder}/real/sh\n{}", self.spelt(child, names)),
+            &format!("#!{directory}/real/sh\n{}", self.expand(child, names)),
         );
-        self.home.write("script", self.spelt(script, names));
+        self.home.write("script", self.expand(script, names));
         self.home.write("started", "");
-        let (name, key) = (self.shell.name, self.key());
+        let name = self.shell.name;
+        let key = self.key();
         self.home.bash(&format!(
             "IFS= read -rd '' script <script
              env -i PATH=$PWD/real HOSTNAME=my-kafka-10 POD=my-kafka-10 N=0 EMPTY= {key}=x {name} -c \"$script\""
@@ -367,53 +368,63 @@ impl Bench {
         let started = fs::read_to_string(self.home.path().join("started")).unwrap();
         started
             .split_once('\0')
-            .map_or(Course::Ends, |(value, _)| starts(value))
+            .map_or(Outcome::Exits, |(value, _)| started_with(value))
     }
 
-    /// Returns whether `check` claims anything.
+    /// Asserts that the shell agrees with `check`. Returns false if `check` predicts nothing.
     fn compare(&self, script: &str, child: &str) -> bool {
-        let Some(claimed) = self.claimed(script, child) else {
+        let Some(predicted) = self.predicted(script, child) else {
             return false;
         };
-        let (real, program) = (self.real(script, child), self.shell.program);
+        let actual = self.actual(script, child);
+        let program = self.shell.program;
         // Java's reader of properties changes a value with a backslash.
-        let has_escape = real == Course::StartsWithEscape && claimed != Course::Ends;
-        let real = if has_escape { &claimed } else { &real };
-        assert_eq!(&claimed, real, "{program}:\n{script}\nchild:\n{child}");
+        let has_escape = actual == Outcome::StartsWithEscape && predicted != Outcome::Exits;
+        let actual = if has_escape { &predicted } else { &actual };
+        assert_eq!(&predicted, actual, "{program}:\n{script}\nchild:\n{child}");
         true
     }
 }
 
-/// `KRABKA_FORMAT_SCRIPTS` asks for more scripts.
+/// Compares random scripts and their mutants. `KRABKA_FORMAT_SCRIPTS` sets their number.
 fn compare_generated(shell: &'static Shell, seed: u64) {
     if skip_without(&[shell.program, "rev"]) {
         return;
     }
-    let (bench, mut random) = (Bench::new(shell), Random::new(seed));
-    for value in VALUES {
+    let harness = Harness::new(shell);
+    let mut random = Random::new(seed);
+    for value in SUPPORTED_VALUES {
         let script = format!("A=1\nexport Ⓚ=x{value}\nexec Ⓢ");
-        assert!(bench.compare(&script, ""), "not followed: {value}");
+        assert!(harness.compare(&script, ""), "not evaluated: {value}");
     }
     let count = env::var("KRABKA_FORMAT_SCRIPTS").map_or(80, |count| count.parse().unwrap());
-    let (mut whole, mut changed) = (0, 0);
+    let mut originals_compared = 0;
+    let mut mutants_compared = 0;
     for _ in 0..count {
-        let start = random.pick(&STARTS);
-        let script = format!("A=5\n{}{}", lines(&mut random), filled(&mut random, start));
-        let child = lines(&mut random).replace(CHILD, "true") + "true\n";
-        whole += usize::from(bench.compare(&script, &child));
-        changed += usize::from(bench.compare(&mutated(&mut random, &script), &child));
+        let start = random.pick(&START_COMMANDS);
+        let script = format!(
+            "A=5\n{}{}",
+            random_script(&mut random),
+            fill_values(&mut random, start)
+        );
+        let child = random_script(&mut random).replace(CHILD, "true") + "true\n";
+        originals_compared += usize::from(harness.compare(&script, &child));
+        mutants_compared += usize::from(harness.compare(&mutate(&mut random, &script), &child));
     }
-    assert!(whole > count / 3 && changed > count / 8, "too few claims");
+    assert!(
+        originals_compared > count / 3 && mutants_compared > count / 8,
+        "too few predictions"
+    );
 }
 
 #[test]
-fn follows_a_pattern_in_bash_and_refuses_it_in_other_shells() {
+fn agrees_with_each_shell_on_a_regex_match() {
     if skip_without(&[ASH.program, DASH.program, "rev"]) {
         return;
     }
     let script = "[[ $(Ⓗ) =~ -([0-9]+)$ ]] || exit 1\nexport Ⓚ=x${BASH_REMATCH[1]}\nexec Ⓢ";
     for shell in [&BASH, &BASH_AS_SH, &ASH, &DASH] {
-        assert!(Bench::new(shell).compare(script, ""), "{}", shell.program);
+        assert!(Harness::new(shell).compare(script, ""), "{}", shell.program);
     }
 }
 

@@ -11,51 +11,53 @@ use krabka_format_tests::storage::Home;
 use serde_json::json;
 
 #[test]
-fn slow_finds_what_is_recorded_for_each_case() {
-    assert_recorded_answers(1);
+fn slow_agrees_with_each_recorded_start() {
+    assert_recorded_results(1);
 }
 
 #[test]
-fn finds_what_is_recorded_for_every_eighth_case() {
-    assert_recorded_answers(8);
+fn agrees_with_every_eighth_recorded_start() {
+    assert_recorded_results(8);
 }
 
-fn assert_recorded_answers(stride: usize) {
-    let mut wrong = Vec::new();
+fn assert_recorded_results(stride: usize) {
+    let mut failures = Vec::new();
     for case in cases().into_iter().step_by(stride) {
         for version in VERSIONS {
-            let site = CaseDirectory::new(&case, version, Vec::new());
-            site.home.write("key.p12", "");
-            site.home.write("key.pem", "");
-            site.write(&case.nodes);
-            wrong.extend(site.check_mismatch());
+            let directory = CaseDirectory::new(&case, version, Vec::new());
+            directory.home.write("key.p12", "");
+            directory.home.write("key.pem", "");
+            directory.write(&case.nodes);
+            failures.extend(directory.check_mismatch());
             // The disk of an earlier start needs a real node.
             if case.earlier.is_none() {
-                wrong.extend(site.doctor_mismatch());
-                wrong.extend(contradiction(&site, case.name, case.outcome(version)));
+                failures.extend(directory.doctor_mismatch());
+                failures.extend(contradiction(&directory, case.name, case.outcome(version)));
             }
         }
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
 /// Compares the exit codes with what the nodes did.
-fn contradiction(site: &CaseDirectory<'_>, name: &str, outcome: Outcome) -> Option<String> {
-    let (check, doctor) = (site.home.bash("kafka-storage check n?"), site.doctor());
-    let is_alarm = check.exit != 0 || doctor.exit != 0;
-    let said = format!("{check:?}");
-    let says_something = is_alarm || said.contains("the listener") || said.contains("do not work");
+fn contradiction(directory: &CaseDirectory<'_>, name: &str, outcome: Outcome) -> Option<String> {
+    let check = directory.home.bash("kafka-storage check n?");
+    let doctor = directory.doctor();
+    let has_error = check.exit != 0 || doctor.exit != 0;
+    let printed = format!("{check:?}");
+    let has_finding =
+        has_error || printed.contains("the listener") || printed.contains("do not work");
     let agrees = match outcome {
-        Outcome::Starts => !is_alarm,
-        Outcome::StartsBut(_) => says_something,
+        Outcome::Starts => !has_error,
+        Outcome::StartsBut(_) => has_finding,
         Outcome::Fails(_) => {
-            is_alarm || said.contains("the class ") || said.contains("is not in super.users")
+            has_error || printed.contains("the class ") || printed.contains("is not in super.users")
         }
     };
     (!agrees).then(|| format!("{name}: {outcome:?}: {check:?} {doctor:?}"))
 }
 
-/// The samples that only the node's machine can judge, and the words of the verdict for them.
+/// The samples that can be checked only on the node's machine, with the text that says so.
 const NOT_CHECKED: [(&str, &str); 7] = [
     ("class-authorizer-missing", "the class org.example.Missing"),
     ("class-principal-missing", "the class org.example.Missing"),
@@ -69,7 +71,7 @@ const NOT_CHECKED: [(&str, &str); 7] = [
     ("ssl-keystore-missing", "whether the named files exist"),
 ];
 
-/// Returns a folder with small configurations, and two tables of what Kafka did with them.
+/// Returns a directory with small configurations, and two tables of what Kafka did with them.
 fn samples() -> Home {
     let samples = Home::bare();
     unpack("starts/samples.tar.gz", samples.path());
@@ -86,8 +88,9 @@ fn rows(table: &str) -> Vec<[String; 5]> {
 }
 
 #[test]
-fn each_refused_sample_is_a_fault_or_listed_as_not_checked() {
-    let (samples, mut wrong) = (samples(), Vec::new());
+fn each_refused_sample_is_an_error_or_listed_as_not_checked() {
+    let samples = samples();
+    let mut failures = Vec::new();
     for [name, version, accepts, ..] in rows("cases.tsv") {
         let home = Home::with_version(&version);
         let text = fs::read(samples.path().join(format!("{name}.properties"))).unwrap();
@@ -95,24 +98,24 @@ fn each_refused_sample_is_a_fault_or_listed_as_not_checked() {
         let check = home.bash("kafka-storage check server.properties");
         home.bash(FORMAT);
         let doctor = home.bash("kafka-storage doctor -c server.properties");
-        let left_out = NOT_CHECKED.iter().find(|(sample, _)| *sample == name);
-        let agrees = match left_out {
+        let unchecked = NOT_CHECKED.iter().find(|(sample, _)| *sample == name);
+        let agrees = match unchecked {
             _ if accepts == "yes" => check.exit == 0 && doctor.exit == 0,
             None => check.exit != 0 && doctor.exit != 0,
-            Some((_, words)) => {
+            Some((_, message)) => {
                 check.exit == 0
-                    && check.stdout.contains(words)
+                    && check.stdout.contains(message)
                     && (doctor.exit != 0
-                        || name.starts_with("class") && doctor.stdout.contains(words))
+                        || name.starts_with("class") && doctor.stdout.contains(message))
             }
         };
-        wrong.extend((!agrees).then(|| format!("{name} {version}: {check:?} {doctor:?}")));
+        failures.extend((!agrees).then(|| format!("{name} {version}: {check:?} {doctor:?}")));
     }
-    assert!(wrong.is_empty(), "{}", wrong.join("\n"));
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
 }
 
 #[test]
-fn doctor_judges_each_changed_configuration_of_a_used_disk() {
+fn doctor_predicts_a_restart_with_a_changed_configuration() {
     for [name, version, command, node, _] in rows("on-a-disk.tsv") {
         // That row changes the release, and no key.
         if name != "downgrade" {
@@ -126,7 +129,7 @@ fn doctor_judges_each_changed_configuration_of_a_used_disk() {
 }
 
 #[test]
-fn doctor_names_the_line_of_a_fault_and_what_it_has_not_checked() {
+fn doctor_reports_the_line_of_an_error_and_the_unchecked_items() {
     let home = node(&[
         STATIC,
         "authorizer.class.name=kafka.security.authorizer.AclAuthorizer\n",
@@ -136,12 +139,12 @@ fn doctor_names_the_line_of_a_fault_and_what_it_has_not_checked() {
     let doctor = "kafka-storage doctor -c server.properties";
     home.bash(doctor)
         .assert_output(3, "fails: server.properties:7: authorizer.class.name names");
-    let answer = home.bash(&format!("{doctor} --json")).json();
-    assert_valid("doctor", &answer);
-    assert_eq!(answer["verdict"], "fails");
-    let not_read = answer["notRead"].as_array().unwrap();
+    let report = home.bash(&format!("{doctor} --json")).json();
+    assert_valid("doctor", &report);
+    assert_eq!(report["verdict"], "fails");
+    let not_read = report["notRead"].as_array().unwrap();
     for what in ["the network", "the class org.example.Reporter"] {
-        assert!(not_read.contains(&json!(what)), "{answer}");
+        assert!(not_read.contains(&json!(what)), "{report}");
     }
 }
 
@@ -186,11 +189,14 @@ fn prints_no_secret_of_a_broken_line() {
         ]);
         for command in ["check", "check --json", "doctor -c", "doctor --json -c"] {
             let options = format!("KAFKA_OPTS=-Djavax.net.ssl.keyStorePassword={SECRET}");
-            let ran = home.bash(&format!(
+            let output = home.bash(&format!(
                 "{options} kafka-storage {command} server.properties"
             ));
-            assert!(matches!(ran.exit, 2 | 3), "{line}: {ran:?}");
-            assert!(!format!("{ran:?}").contains(SECRET), "{line}: {ran:?}");
+            assert!(matches!(output.exit, 2 | 3), "{line}: {output:?}");
+            assert!(
+                !format!("{output:?}").contains(SECRET),
+                "{line}: {output:?}"
+            );
         }
     }
 }
@@ -211,7 +217,7 @@ fn check_reads_no_file_that_has_a_secret() {
 }
 
 #[test]
-fn a_seeded_entry_may_let_the_node_in() {
+fn a_bootstrap_acl_may_replace_a_super_user() {
     let authorizer =
         "authorizer.class.name=org.apache.kafka.metadata.authorizer.StandardAuthorizer";
     let home = node(&[STATIC, authorizer]);
@@ -245,7 +251,7 @@ fn the_voters_on_the_disk_decide_about_scram() {
     ]
     .concat();
     let pair = "-I 1@localhost:9093:K90IZ-0DRNazJ49kCZ1EMQ,2@b:9093:aUARLskQTCW4qCZDtS_cwA";
-    for (servers, voters, of_check, of_doctor) in [
+    for (servers, voters, check_exit, doctor_exit) in [
         ("localhost:9093", pair, 0, 3),
         ("localhost:9093,b:9093", "--standalone", 2, 0),
     ] {
@@ -255,8 +261,8 @@ fn the_voters_on_the_disk_decide_about_scram() {
         home.bash(&format!("{FORMAT} {voters} {user}"))
             .assert_output(0, "");
         home.bash("kafka-storage check server.properties")
-            .assert_output(of_check, "");
+            .assert_output(check_exit, "");
         home.bash("kafka-storage doctor --json -c server.properties")
-            .assert_output(of_doctor, "elect no leader");
+            .assert_output(doctor_exit, "elect no leader");
     }
 }

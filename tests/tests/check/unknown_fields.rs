@@ -6,7 +6,7 @@ use krabka_format_tests::storage::Home;
 use serde_json::{Value, json};
 
 /// The maps whose keys the author chooses, or that the documentation calls harmless as a whole.
-const OPEN: [&str; 7] = [
+const FREE_FORM_MAPS: [&str; 7] = [
     "metadata",
     "selector",
     "ports",
@@ -83,60 +83,65 @@ fn manifest() -> Value {
 }
 
 /// Returns the exit code of `--strict`.
-fn strict(home: &Home, name: &str, document: &Value) -> i64 {
+fn strict_exit(home: &Home, name: &str, document: &Value) -> i64 {
     home.write(name, serde_json::to_string_pretty(document).unwrap());
     let check = "krabka-format check --strict --ignore too-few-brokers";
     home.bash(&format!("{check} {name}")).exit
 }
 
-/// Lists the pointers to the maps in a value.
-fn maps(value: &Value, pointer: &str, into: &mut Vec<String>) {
+/// Collects the JSON pointer of each map in a value.
+fn collect_map_pointers(value: &Value, pointer: &str, into: &mut Vec<String>) {
     if let Some(map) = value.as_object() {
         into.push(pointer.into());
-        for (key, inner) in map.iter().filter(|(key, _)| !OPEN.contains(&key.as_str())) {
-            maps(inner, &format!("{pointer}/{key}"), into);
+        for (key, inner) in map
+            .iter()
+            .filter(|(key, _)| !FREE_FORM_MAPS.contains(&key.as_str()))
+        {
+            collect_map_pointers(inner, &format!("{pointer}/{key}"), into);
         }
     }
     for (index, inner) in value.as_array().into_iter().flatten().enumerate() {
-        maps(inner, &format!("{pointer}/{index}"), into);
+        collect_map_pointers(inner, &format!("{pointer}/{index}"), into);
     }
 }
 
-fn word(random: &mut Random) -> String {
+fn random_word(random: &mut Random) -> String {
     (0..12)
         .map(|_| char::from(b"abcdefghijklmnopqrstuvwxyz"[random.below(26)]))
         .collect()
 }
 
 #[test]
-fn no_new_field_is_green() {
-    let (home, mut random) = (Home::bare(), Random::new(12));
-    for (name, sound) in [("compose.yaml", compose()), ("bus.json", manifest())] {
-        assert_eq!(strict(&home, name, &sound), 0, "{name}");
+fn an_unknown_field_fails_strict() {
+    let home = Home::bare();
+    let mut random = Random::new(12);
+    for (name, valid) in [("compose.yaml", compose()), ("bus.json", manifest())] {
+        assert_eq!(strict_exit(&home, name, &valid), 0, "{name}");
         let mut pointers = Vec::new();
-        maps(&sound, "", &mut pointers);
+        collect_map_pointers(&valid, "", &mut pointers);
         // A new key of these two names a service or a volume.
         pointers.retain(|pointer| pointer != "/services" && pointer != "/volumes");
         assert!(pointers.len() > 8, "{pointers:?}");
         for pointer in pointers {
-            let mut changed = sound.clone();
-            changed.pointer_mut(&pointer).unwrap()[word(&mut random)] = json!("1");
-            assert_ne!(strict(&home, name, &changed), 0, "{name} {pointer}");
+            let mut changed = valid.clone();
+            changed.pointer_mut(&pointer).unwrap()[random_word(&mut random)] = json!("1");
+            assert_ne!(strict_exit(&home, name, &changed), 0, "{name} {pointer}");
         }
     }
 }
 
 #[test]
-fn no_new_variable_option_or_command_is_green() {
-    let (home, mut random) = (Home::bare(), Random::new(12));
+fn an_unknown_variable_option_or_command_fails_strict() {
+    let home = Home::bare();
+    let mut random = Random::new(12);
     for image in ["apache/kafka:4.3.1", "confluentinc/cp-kafka:7.9.0"] {
-        let mut sound = compose();
-        let service = &mut sound["services"]["bus"];
+        let mut valid = compose();
+        let service = &mut valid["services"]["bus"];
         service["image"] = json!(image);
         service["environment"]["CLUSTER_ID"] = json!("AQIDBAUGBwgJCgsMDQ4PEA");
         service.as_object_mut().unwrap().remove("command");
-        assert_eq!(strict(&home, "compose.yaml", &sound), 0, "{image}");
-        let new = word(&mut random);
+        assert_eq!(strict_exit(&home, "compose.yaml", &valid), 0, "{image}");
+        let new = random_word(&mut random);
         let upper = new.to_uppercase();
         let variables = [
             (upper.clone(), "1".into()),
@@ -151,17 +156,21 @@ fn no_new_variable_option_or_command_is_green() {
             ("PATH".into(), format!("/{new}")),
         ];
         for (name, value) in variables {
-            let mut changed = sound.clone();
+            let mut changed = valid.clone();
             changed["services"]["bus"]["environment"][&name] = json!(value);
-            assert_ne!(strict(&home, "compose.yaml", &changed), 0, "{name}={value}");
+            assert_ne!(
+                strict_exit(&home, "compose.yaml", &changed),
+                0,
+                "{name}={value}"
+            );
         }
     }
-    for (name, sound) in [("compose.yaml", compose()), ("bus.json", manifest())] {
-        let text = sound
+    for (name, valid) in [("compose.yaml", compose()), ("bus.json", manifest())] {
+        let text = valid
             .to_string()
-            .replace("true;", &format!("{};", word(&mut random)));
+            .replace("true;", &format!("{};", random_word(&mut random)));
         assert_ne!(
-            strict(&home, name, &serde_json::from_str(&text).unwrap()),
+            strict_exit(&home, name, &serde_json::from_str(&text).unwrap()),
             0,
             "{name}"
         );

@@ -3,72 +3,75 @@
 
 use std::collections::BTreeSet;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::PathBuf;
 
-use krabka_format_core::Code;
+use krabka_format_tests::golden;
 use krabka_format_tests::random::Random;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::storage::Home;
 use serde_json::Value;
 
-/// The notes that sound cases have too.
+use crate::support::{findings, is_error};
+
+/// The notes that valid cases have too.
 const USUAL_NOTES: [&str; 2] = ["too-few-brokers", "listener-unusable"];
 
-fn cases() -> PathBuf {
-    Path::new(env!("CARGO_MANIFEST_DIR")).join("data/check")
+fn cases_dir() -> PathBuf {
+    golden::path("check")
 }
 
-fn check(case: &str, flags: &str) -> String {
-    let folder = cases().join(case);
-    let files = if folder.join("compose.yaml").exists() {
+fn check_command(case: &str, flags: &str) -> String {
+    let directory = cases_dir().join(case);
+    let files = if directory.join("compose.yaml").exists() {
         "compose.yaml"
     } else {
         "*"
     };
-    let folder = folder.display();
-    format!("cd '{folder}'; krabka-format check --kafka-version 4.3.1 {flags} {files}")
+    let directory = directory.display();
+    format!("cd '{directory}'; krabka-format check --kafka-version 4.3.1 {flags} {files}")
 }
 
-fn codes(checked: &Value) -> BTreeSet<&str> {
-    let findings = checked["findings"].as_array().unwrap().iter();
-    findings.map(|it| it["code"].as_str().unwrap()).collect()
+fn codes(report: &Value) -> BTreeSet<&str> {
+    findings(report)
+        .map(|it| it["code"].as_str().unwrap())
+        .collect()
 }
 
 #[test]
-fn gives_each_case_its_right_answer() {
-    let (home, table) = (Home::bare(), fs::read_to_string(cases().join("cases.tsv")));
-    let mut answers = Vec::new();
-    for row in table.unwrap().lines().skip(1) {
-        let [case, right, ..] = row.split('\t').collect::<Vec<_>>()[..] else {
+fn each_case_has_its_expected_result() {
+    let home = Home::bare();
+    let mut code_lines = Vec::new();
+    for row in golden::text("check/cases.tsv").lines().skip(1) {
+        let [case, expected, ..] = row.split('\t').collect::<Vec<_>>()[..] else {
             panic!("{row}");
         };
-        let ran = home.bash(&check(case, "--json"));
-        let checked = ran.json();
-        assert_valid("check", &checked);
-        let codes = codes(&checked);
-        let has_fault = (codes.iter()).any(|code| !Code::from_name(code).unwrap().is_note());
+        let output = home.bash(&check_command(case, "--json"));
+        let report = output.json();
+        assert_valid("check", &report);
+        let codes = codes(&report);
+        let has_error = findings(&report).any(is_error);
         let has_note = codes.iter().any(|code| !USUAL_NOTES.contains(code));
-        let is_right = match right {
-            "fault" => has_fault && ran.exit > 0,
-            "note" => has_note && ran.exit == 0,
-            "sound" => ran.exit == 0 && checked["nodes"] != 0,
-            "not-read" => !has_fault && ran.exit == 4,
+        let is_expected = match expected {
+            "fault" => has_error && output.exit > 0,
+            "note" => has_note && output.exit == 0,
+            "sound" => output.exit == 0 && report["nodes"] != 0,
+            "not-read" => !has_error && output.exit == 4,
             other => panic!("{other}"),
         };
         assert!(
-            is_right && !ran.stdout.contains("S3CRET"),
-            "{case}: {ran:?}"
+            is_expected && !output.stdout.contains("S3CRET"),
+            "{case}: {output:?}"
         );
-        answers.push(format!("{case}: {codes:?}"));
+        code_lines.push(format!("{case}: {codes:?}"));
     }
-    // The table does not say which fault a case has.
-    insta::with_settings!({snapshot_path => cases(), prepend_module_to_snapshot => false}, {
-        insta::assert_snapshot!("codes", answers.join("\n"));
+    // The table does not say which error a case has.
+    insta::with_settings!({snapshot_path => cases_dir(), prepend_module_to_snapshot => false}, {
+        insta::assert_snapshot!("codes", code_lines.join("\n"));
     });
 }
 
 #[test]
-fn claims_nothing_without_a_node() {
+fn says_so_if_no_node_was_checked() {
     let home = Home::bare();
     home.write("values.yaml", "replicaCount: 3\nimage:\n  tag: 4.0.0\n");
     home.write("compose.yaml", "services: {db: {image: postgres}}");
@@ -87,10 +90,10 @@ fn claims_nothing_without_a_node() {
             ("kafka-storage check", 0),
             ("kafka-storage check --strict", 4),
         ] {
-            let ran = home.bash(&format!("{command} {file}"));
-            ran.assert_output(exit, "[not-checked]");
-            assert_eq!(ran.stderr.lines().count(), 1, "{ran:?}");
-            assert_eq!(ran.stdout, "No node was checked.\n");
+            let output = home.bash(&format!("{command} {file}"));
+            output.assert_output(exit, "[not-checked]");
+            assert_eq!(output.stderr.lines().count(), 1, "{output:?}");
+            assert_eq!(output.stdout, "No node was checked.\n");
             let json = home.bash(&format!("{command} --json {file}")).json();
             assert_eq!(json["exitCode"], exit);
         }
@@ -120,7 +123,8 @@ fn strict_needs_each_node_fully_checked() {
 /// Returns the file with its services in another order.
 fn shuffled(text: &str, random: &mut Random) -> String {
     let (head, rest) = text.split_once("services:\n").unwrap();
-    let (mut services, mut tail) = (Vec::<String>::new(), String::new());
+    let mut services = Vec::<String>::new();
+    let mut tail = String::new();
     for line in rest.split_inclusive('\n') {
         if !tail.is_empty() || line.starts_with(char::is_alphabetic) {
             tail.push_str(line);
@@ -138,7 +142,7 @@ fn shuffled(text: &str, random: &mut Random) -> String {
 
 #[test]
 fn slow_the_order_of_services_changes_no_verdict() {
-    let slips = [
+    let mistakes = [
         ["9093", "9094"],
         ["\"2\"", "\"1\""],
         ["2@k2", "2@k1"],
@@ -149,19 +153,16 @@ fn slow_the_order_of_services_changes_no_verdict() {
         ["    environment", "    profiles: [q]\n    environment"],
         ["    environment", "    scale: 2\n    environment"],
     ];
-    let (home, mut random, mut seen) = (Home::bare(), Random::new(54), BTreeSet::new());
-    // A message begins with the services that share a line, and names lines. Both follow the order.
+    let home = Home::bare();
+    let mut random = Random::new(54);
+    let mut seen = BTreeSet::new();
+    // Messages are not compared, because their service lists and line numbers depend on the order.
     let verdict = |text: &str| {
         home.write("compose.yaml", text);
-        let checked = home.bash("krabka-format check --json compose.yaml").json();
-        let findings = checked["findings"].as_array().unwrap().iter();
-        let mut codes: Vec<String> = findings.map(|it| it["code"].to_string()).collect();
+        let report = home.bash("krabka-format check --json compose.yaml").json();
+        let mut codes: Vec<String> = findings(&report).map(|it| it["code"].to_string()).collect();
         codes.sort();
-        (
-            checked["exitCode"] == 0,
-            checked["nodes"].to_string(),
-            codes,
-        )
+        (report["exitCode"] == 0, report["nodes"].to_string(), codes)
     };
     for case in [
         "profile-order",
@@ -169,11 +170,11 @@ fn slow_the_order_of_services_changes_no_verdict() {
         "separate-networks",
         "scaled",
     ] {
-        let sound = fs::read_to_string(cases().join(case).join("compose.yaml")).unwrap();
+        let valid = fs::read_to_string(cases_dir().join(case).join("compose.yaml")).unwrap();
         for _ in 0..15 {
-            let mut text = sound.clone();
+            let mut text = valid.clone();
             for _ in 0..random.below(4) {
-                let [from, to] = slips[random.below(slips.len() as u64)];
+                let [from, to] = mistakes[random.below(mistakes.len() as u64)];
                 let places: Vec<usize> = text.match_indices(from).map(|(at, _)| at).collect();
                 if let Some(&at) = places.get(random.below(places.len() as u64 + 1)) {
                     text.replace_range(at..at + from.len(), to);
@@ -191,9 +192,9 @@ fn slow_the_order_of_services_changes_no_verdict() {
 }
 
 #[test]
-fn a_name_that_something_else_may_resolve_is_no_fault() {
+fn a_host_that_may_resolve_elsewhere_is_not_an_error() {
     let home = Home::bare();
-    let path = cases().join("voter-host-unknown/compose.yaml");
+    let path = cases_dir().join("voter-host-unknown/compose.yaml");
     home.write("compose.yaml", fs::read(path).unwrap());
     for edit in [
         "s/@kafka-0/@kafka-0.example/",
@@ -212,12 +213,13 @@ fn a_name_that_something_else_may_resolve_is_no_fault() {
 }
 
 #[test]
-fn its_advice_on_volumes_leaves_nothing_to_note() {
+fn following_the_volume_advice_clears_the_note() {
     let home = Home::bare();
     for case in ["unused-volume", "volume-of-root"] {
         let setting = "KAFKA_LOG_DIRS=/var/lib/kafka/data";
-        home.bash(&check(case, "")).assert_output(0, setting);
-        let path = cases().join(case).join("compose.yaml");
+        home.bash(&check_command(case, ""))
+            .assert_output(0, setting);
+        let path = cases_dir().join(case).join("compose.yaml");
         let advised = fs::read_to_string(path).unwrap();
         let advised = advised
             .replace("/tmp/kafka-logs", "/var/lib/kafka/data")
@@ -226,12 +228,10 @@ fn its_advice_on_volumes_leaves_nothing_to_note() {
                 "    environment:\n      KAFKA_LOG_DIRS: /var/lib/kafka/data\n",
             );
         home.write("compose.yaml", advised);
-        let checked = home.bash("krabka-format check --json compose.yaml").json();
+        let report = home.bash("krabka-format check --json compose.yaml").json();
         assert!(
-            codes(&checked)
-                .iter()
-                .all(|code| USUAL_NOTES.contains(code)),
-            "{checked}"
+            codes(&report).iter().all(|code| USUAL_NOTES.contains(code)),
+            "{report}"
         );
     }
 }

@@ -1,8 +1,8 @@
-//! The command `check`, which compares the flags of all nodes of a cluster
-//! before any node is formatted.
+//! Tests `check` on files that list the format flags of each node of a cluster.
 
 use std::process::ExitCode;
 
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::CLUSTER;
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::schema::assert_valid;
@@ -15,33 +15,34 @@ fn main() -> ExitCode {
 }
 
 fn cases(suite: Suite) -> Suite {
-    suite
-        .case("check_finds_nothing_wrong_with_the_example", example)
-        .case("check_names_each_line_that_is_wrong", findings)
-        .case("check_names_lines_that_only_look_right", subtle_findings)
-        .case("check_compares_nodes_that_join_a_quorum", joining)
-        .case("check_ignores_the_case_of_host_names", host_names)
-        .case("check_accepts_seeds_in_any_order", same_seeds)
-        .case(
-            "check_refuses_a_directory_id_that_two_nodes_have",
-            directory_ids,
-        )
-        .case("check_names_a_listener_name_that_differs", listener_names)
-        .case("check_counts_a_file_as_credentials", scram_files)
-        .case("check_refuses_what_a_format_refuses", refused)
-        .case("check_refuses_arguments_that_are_not_utf_8", not_utf_8)
-        .case("check_reads_a_file_however_it_was_saved", however_saved)
-        .case("check_names_an_encoding_that_it_cannot_read", undecodable)
-        .case("check_reads_standard_input", standard_input)
-        .case_in(
-            &[Form::Native, Form::Sandboxed],
-            "a foreign runtime opens no pipe",
-            "check_reads_a_pipe",
-            pipe,
-        )
+    cases!(
+        suite,
+        [
+            accepts_the_documented_example,
+            reports_the_line_of_each_conflict,
+            reports_subtle_conflicts,
+            compares_nodes_that_join_a_quorum,
+            ignores_the_case_of_host_names,
+            accepts_credentials_and_acls_in_any_order,
+            refuses_a_directory_id_that_two_nodes_have,
+            names_a_listener_name_that_differs,
+            counts_a_file_as_credentials,
+            refuses_the_same_flags_as_format,
+            refuses_arguments_that_are_not_utf_8,
+            reads_each_supported_encoding,
+            names_an_encoding_that_it_cannot_read,
+            reads_standard_input
+        ]
+    )
+    .case_in(
+        &[Form::Native, Form::Sandboxed],
+        "a foreign runtime opens no pipe",
+        "reads_a_pipe",
+        reads_a_pipe,
+    )
 }
 
-const IDS: [&str; 3] = [
+const DIRECTORY_IDS: [&str; 3] = [
     "4znU-ou9Taa06bmEJxsjnw",
     "MvDxzVmcRsaTz33bUuRU6A",
     "07R5amHmR32VDA6jHkGbTA",
@@ -49,7 +50,7 @@ const IDS: [&str; 3] = [
 
 /// Returns the flags of one of three controllers.
 fn controller(node: usize, flags: &str) -> String {
-    let voters = (1..=3).zip(IDS);
+    let voters = (1..=3).zip(DIRECTORY_IDS);
     let voters: Vec<String> = voters
         .map(|(node, id)| format!("{node}@c{node}:9093:{id}"))
         .collect();
@@ -71,10 +72,10 @@ fn check(context: &Context, lines: &[String]) -> Run {
 }
 
 /// Returns the line and the code of each finding. Notes are not findings.
-fn found(run: &Run) -> Vec<(u64, String)> {
-    let answer: Value = serde_json::from_str(&run.stdout).expect("it is JSON");
-    assert_valid("check", &answer);
-    let findings = answer["findings"].as_array().expect("findings").iter();
+fn findings(run: &Run) -> Vec<(u64, String)> {
+    let report: Value = serde_json::from_str(&run.stdout).unwrap();
+    assert_valid("check", &report);
+    let findings = report["findings"].as_array().expect("findings").iter();
     findings
         .map(|finding| {
             let code = finding["code"].as_str().expect("a code").to_owned();
@@ -84,7 +85,7 @@ fn found(run: &Run) -> Vec<(u64, String)> {
 }
 
 /// Checks the example file of docs/reference/check.md.
-fn example(context: &Context) {
+fn accepts_the_documented_example(context: &Context) {
     let text = include_str!("../../../../docs/examples/three-controllers.nodes");
     context.write("nodes", text);
     let run = context.run(&["check", &context.path("nodes")]);
@@ -95,46 +96,46 @@ fn example(context: &Context) {
     run.assert_stdout("4 nodes checked: no errors found.\n");
 }
 
-fn findings(context: &Context) {
+fn reports_the_line_of_each_conflict(context: &Context) {
     let [one, two, three] = [1, 2, 3].map(|node| controller(node, ""));
     let broker = format!("--node-id 4 --log-dir /data -t {CLUSTER} --no-initial-controllers");
-    let of = |node: usize, from: &str, to: &str| {
+    let edited = |node: usize, from: &str, to: &str| {
         let line = controller(node, "");
         assert!(line.contains(from), "{line}");
         line.replace(from, to)
     };
-    let with = |flags: &str| format!("{two} {flags}");
+    let second_with = |flags: &str| format!("{two} {flags}");
     let list =
         |lines: &[&String]| -> Vec<String> { lines.iter().map(|&one| one.clone()).collect() };
     for (lines, line, code) in [
         (list(&[&one, &two, &three, &one]), 4, "node-id-repeated"),
         (list(&[&one, &two]), 1, "voter-without-node"),
         (
-            list(&[&one, &of(2, CLUSTER, "ERITFBUWFxgZGhscHR4fIA"), &three]),
+            list(&[&one, &edited(2, CLUSTER, "ERITFBUWFxgZGhscHR4fIA"), &three]),
             2,
             "cluster-id-mismatch",
         ),
         (
-            list(&[&one, &of(2, "c3:9093", "c3:9094"), &three]),
+            list(&[&one, &edited(2, "c3:9093", "c3:9094"), &three]),
             2,
             "voter-sets-differ",
         ),
         (
-            list(&[&one, &with("-f group.version=0"), &three]),
+            list(&[&one, &second_with("-f group.version=0"), &three]),
             2,
             "features-mismatch",
         ),
         (
             list(&[
                 &one,
-                &with("-S 'SCRAM-SHA-256=[name=a,password=b]'"),
+                &second_with("-S 'SCRAM-SHA-256=[name=a,password=b]'"),
                 &three,
             ]),
             2,
             "seeds-mismatch",
         ),
         (
-            list(&[&one, &with("--controller-listener c2:9999"), &three]),
+            list(&[&one, &second_with("--controller-listener c2:9999"), &three]),
             2,
             "listener-mismatch",
         ),
@@ -156,18 +157,18 @@ fn findings(context: &Context) {
     ] {
         let run = check(context, &lines);
         run.assert_code(3);
-        let found = found(&run);
-        assert!(found.contains(&(line, code.to_owned())), "{code}\n{run}");
+        let findings = findings(&run);
+        assert!(findings.contains(&(line, code.to_owned())), "{code}\n{run}");
     }
 }
 
 /// Checks lines that are valid alone, but don't fit together.
-fn subtle_findings(context: &Context) {
+fn reports_subtle_conflicts(context: &Context) {
     let [one, three] = [1, 3].map(|node| controller(node, ""));
     let same_address = [1, 2, 3].map(|node| controller(node, "").replace("@c2:", "@C1:"));
     for (lines, line, code) in [
         (same_address.to_vec(), 1, "voter-address-repeated"),
-        // Node 2 is a voter, but its own flags don't say so. It would draw a
+        // Node 2 is a voter, but its own flags don't say so. It would generate a
         // directory id that is not in the voter set.
         (
             vec![
@@ -232,14 +233,14 @@ fn subtle_findings(context: &Context) {
     ] {
         let run = check(context, &lines);
         run.assert_code(3);
-        let found = found(&run);
-        assert!(found.contains(&(line, code.to_owned())), "{code}\n{run}");
+        let findings = findings(&run);
+        assert!(findings.contains(&(line, code.to_owned())), "{code}\n{run}");
     }
 }
 
 /// Checks a node with `--no-initial-controllers`. It gets its metadata from the other nodes. But a
 /// Kafka node also reads its own files: Kafka 3.9.1 does not start on files of a later release.
-fn joining(context: &Context) {
+fn compares_nodes_that_join_a_quorum(context: &Context) {
     let joining = |flags| format!("--node-id 2 --log-dir /d -t {CLUSTER} -N {flags}");
     let credential = "-S 'SCRAM-SHA-256=[name=a,password=b]'";
     let scram_file = "--add-scram-file /none";
@@ -258,27 +259,27 @@ fn joining(context: &Context) {
         let run = check(context, &[first, joining(flags)]);
         run.assert_code(exit_code);
         let expected: Vec<_> = code.iter().map(|&code| (2, code.to_owned())).collect();
-        assert_eq!(found(&run), expected, "{run}");
+        assert_eq!(findings(&run), expected, "{run}");
     }
     // In this layout, the files do not depend on the kind of quorum.
     let first = format!("--node-id 1 --log-dir /d -t {CLUSTER} {new}");
     let run = check(context, &[first, joining(new)]);
     run.assert_code(0);
-    assert_eq!(found(&run), [], "{run}");
+    assert_eq!(findings(&run), [], "{run}");
 }
 
 /// Checks lines that spell host names in upper and in lower case. A resolver ignores the case.
-fn host_names(context: &Context) {
+fn ignores_the_case_of_host_names(context: &Context) {
     let two = controller(2, "--controller-listener C2:9093");
     let three = controller(3, "").replace("@c1:", "@C1:");
     let run = check(context, &[controller(1, ""), two, three]);
     run.assert_code(0);
-    assert_eq!(found(&run), [], "{run}");
+    assert_eq!(findings(&run), [], "{run}");
 }
 
 /// Checks that the order of credentials and entries does not matter, except for the credentials of
 /// one user: the last of them counts.
-fn same_seeds(context: &Context) {
+fn accepts_credentials_and_acls_in_any_order(context: &Context) {
     let scram = |user, password| format!("-S 'SCRAM-SHA-256=[name={user},password={password}]'");
     let [a, b, new_a] = [scram("a", "x"), scram("b", "x"), scram("a", "y")];
     let [read, write] = ["Read", "Write"].map(|operation| {
@@ -302,30 +303,30 @@ fn same_seeds(context: &Context) {
         let run = check(context, &[line(1, one), line(2, other)]);
         let mismatch = (2, "seeds-mismatch".to_owned());
         let expected = if is_same { vec![] } else { vec![mismatch] };
-        assert_eq!(found(&run), expected, "{run}");
+        assert_eq!(findings(&run), expected, "{run}");
     }
 }
 
 /// Kafka refuses to register a broker with the directory id of another broker
 /// (`ClusterControlManager.registerBroker`).
-fn directory_ids(context: &Context) {
-    let [id, ..] = IDS;
+fn refuses_a_directory_id_that_two_nodes_have(context: &Context) {
+    let [id, ..] = DIRECTORY_IDS;
     let broker = format!("--node-id 2 --log-dir /d -t {CLUSTER} -N --directory-id {id}");
     let first = format!("{} --directory-id {id}", standalone(1));
     let run = check(context, &[first, broker]);
     run.assert_code(3);
     let expected = (2, "duplicate-directory-id".to_owned());
-    assert_eq!(found(&run), [expected], "{run}");
+    assert_eq!(findings(&run), [expected], "{run}");
 
     // The entry of a node in `--initial-controllers` does not count as another node.
-    let nodes = (1..=3).zip(IDS);
+    let nodes = (1..=3).zip(DIRECTORY_IDS);
     let lines = nodes.map(|(node, id)| controller(node, &format!("--directory-id {id}")));
     let run = check(context, &lines.collect::<Vec<_>>());
     run.assert_code(0);
 }
 
 /// Checks lines with the same voters and addresses, but another listener name.
-fn listener_names(context: &Context) {
+fn names_a_listener_name_that_differs(context: &Context) {
     let flags = "--controller-listener c2:9093 --controller-listener-name foo";
     let lines = [controller(1, ""), controller(2, flags), controller(3, "")];
     context.write("nodes", lines.join("\n"));
@@ -337,7 +338,7 @@ fn listener_names(context: &Context) {
 }
 
 /// Checks nodes with a file of credentials. `check` does not read this file, which does not exist.
-fn scram_files(context: &Context) {
+fn counts_a_file_as_credentials(context: &Context) {
     let file = "--add-scram-file /none";
     let credential = "-S 'SCRAM-SHA-256=[name=a,password=b]'";
     let acl = "--add-acl principal=User:a,host=*,operation=All,permission=Allow,resource=Topic:t";
@@ -354,7 +355,7 @@ fn scram_files(context: &Context) {
         let run = check(context, &[line(1, one), line(2, other)]);
         let mismatch = (2, "seeds-mismatch".to_owned());
         let expected = if is_mismatch { vec![mismatch] } else { vec![] };
-        assert_eq!(found(&run), expected, "{run}");
+        assert_eq!(findings(&run), expected, "{run}");
     }
     context.write("nodes", format!("--node-id 1 --log-dir /d {file}"));
     let run = context.run(&["check", &context.path("nodes")]);
@@ -362,7 +363,7 @@ fn scram_files(context: &Context) {
         .assert_stdout("1 node checked: no errors found. Credential files were not read.\n");
 }
 
-fn refused(context: &Context) {
+fn refuses_the_same_flags_as_format(context: &Context) {
     for (line, exit_code, code) in [
         ("--node-id 1", 2, "usage"),
         ("--node-id 1 --log-dir /d -r 9.9", 5, "unknown-release"),
@@ -403,44 +404,48 @@ fn refused(context: &Context) {
     ] {
         let run = check(context, &[line.to_owned()]);
         run.assert_code(exit_code);
-        assert_eq!(found(&run), [(1, code.to_owned())], "{run}");
+        assert_eq!(findings(&run), [(1, code.to_owned())], "{run}");
     }
     let path = context.path("none");
     let run = context.run(&["check", "--json", &path]);
     run.assert_code(4).assert_stderr_contains("no such file");
-    let answer: Value = serde_json::from_str(&run.stdout).expect("it is JSON");
-    assert_valid("check", &answer);
-    assert_eq!(answer["error"]["path"], path);
+    let report: Value = serde_json::from_str(&run.stdout).unwrap();
+    assert_valid("check", &report);
+    assert_eq!(report["error"]["path"], path);
 }
 
 /// Checks lines in ISO 8859-1. The arguments must be UTF-8, but a comment need not be.
-fn not_utf_8(context: &Context) {
+fn refuses_arguments_that_are_not_utf_8(context: &Context) {
     let lines = b"# Donn\xe9es\0\n--node-id 1 --log-dir /d\n--node-id 2 --log-dir /donn\xe9es\n";
     context.write("nodes", lines);
     let run = context.run(&["check", "--json", &context.path("nodes")]);
     run.assert_code(2);
-    assert_eq!(found(&run), [(3, "usage".to_owned())], "{run}");
+    assert_eq!(findings(&run), [(3, "usage".to_owned())], "{run}");
 }
 
-fn however_saved(context: &Context) {
+fn reads_each_supported_encoding(context: &Context) {
     let node = |id| format!("--node-id {id} \\\n  --log-dir /données -t {CLUSTER} # a node\n");
     for bytes in
         text_encodings::in_all_encodings(&format!("# nodes\n{}", [1, 2, 1].map(node).concat()))
     {
         context.write("nodes", bytes);
         let run = context.run(&["check", "--json", &context.path("nodes")]);
-        assert_eq!(found(&run), [(6, "node-id-repeated".to_owned())], "{run}");
+        assert_eq!(
+            findings(&run),
+            [(6, "node-id-repeated".to_owned())],
+            "{run}"
+        );
     }
 }
 
-fn undecodable(context: &Context) {
+fn names_an_encoding_that_it_cannot_read(context: &Context) {
     for (bytes, message) in text_encodings::undecodable(&standalone(1)) {
         let run = context.invocation(&["check", "-"]).stdin(bytes).run();
         run.assert_code(2).assert_stderr_lines(&[message]);
     }
 }
 
-fn standard_input(context: &Context) {
+fn reads_standard_input(context: &Context) {
     let invocation = context.invocation(&["check", "-"]);
     let lines = format!("--node-id 1 \\\n  --log-dir /d -t {CLUSTER} # one node\n");
     let run = invocation.stdin(lines.into_bytes()).run();
@@ -449,7 +454,7 @@ fn standard_input(context: &Context) {
 }
 
 /// Checks a pipe that the command line names, as in `check <(…)`.
-fn pipe(context: &Context) {
+fn reads_a_pipe(context: &Context) {
     let line = format!("--node-id 1 --log-dir /d -t {CLUSTER}");
     let piped = ["sh", "-c", r#"echo "$0" | "$@""#, &line];
     for arguments in [&["check", "/dev/stdin"][..], &["check", "--", "/dev/stdin"]] {
