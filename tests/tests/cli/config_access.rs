@@ -3,38 +3,34 @@
 
 use std::os::unix::fs::symlink;
 
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::CLUSTER;
 use krabka_format_tests::forms::{Form, Invocation, Run};
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
 
-use crate::usability::NODE;
+use crate::usability::CONFIG;
 
-/// Kafka refuses it as a number, so `check` would quote it.
-const OUTSIDE: &str = "KAFKA_NUM_PARTITIONS=outside\n";
+/// The content of files outside the sandbox. The value is invalid, so `check` would quote it.
+const WITHHELD_ENV: &str = "KAFKA_NUM_PARTITIONS=outside\n";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    let (sandboxed, why) = ([Form::Sandboxed], "only the sandbox withholds files");
-    suite
-        .case("configurations_get_the_answer_of_the_native_form", same)
-        .case_in(
-            &sandboxed,
-            why,
-            "sandbox_reads_only_what_is_named",
-            only_named,
-        )
-        .case_in(&sandboxed, why, "sandbox_withholds_variables", variables)
-        .case_in(
-            &sandboxed,
-            why,
-            "sandbox_blames_no_node_for_a_withheld_file",
-            key_store,
-        )
+    let suite = cases!(suite, [output_matches_the_native_form]);
+    cases_in!(
+        suite,
+        &[Form::Sandboxed],
+        "only the sandbox withholds files",
+        [
+            sandbox_reads_only_named_paths,
+            sandbox_withholds_variables,
+            sandbox_blames_no_node_for_a_withheld_file
+        ]
+    )
 }
 
 fn run(context: &Context, line: &str) -> Run {
     let words: Vec<&str> = line.split_whitespace().collect();
-    let invocation = context.invocation(&words).stdin(NODE);
+    let invocation = context.invocation(&words).stdin(CONFIG);
     invocation.preopened(context.dir(), ".").run()
 }
 
@@ -54,18 +50,18 @@ fn format(context: &Context) {
     run(context, &flags).assert_code(0);
 }
 
-fn same(context: &Context) {
+fn output_matches_the_native_form(context: &Context) {
     write_compose(context);
     format(context);
-    context.write("s", NODE);
+    context.write("s", CONFIG);
     context.create("r/k/a/b");
     context.write("r/k/a/b/all.yaml", golden::bytes("manifests/kafka.yaml"));
-    context.write("r/bad.properties", NODE.replace("node.id=1", "node.id=x"));
+    context.write("r/bad.properties", CONFIG.replace("node.id=1", "node.id=x"));
     context.write("r/left-out.properties", "process.roles=x");
     context.write("r/.gitignore", "left-out.*");
     context.write("r/c/.env", "SECOND=2\n");
     symlink("../s.txt", context.path("r/k/link.properties")).unwrap();
-    context.write("r/s.txt", NODE);
+    context.write("r/s.txt", CONFIG);
     for line in [
         "check r",
         "check --json .",
@@ -76,17 +72,18 @@ fn same(context: &Context) {
         "doctor -c absent",
         "info -c -",
     ] {
-        let native = Invocation::new(Form::Native, context.dir()).stdin(NODE);
+        let native = Invocation::new(Form::Native, context.dir()).stdin(CONFIG);
         let native = native.arguments(line.split(' ')).run();
-        let own = run(context, line);
-        assert_eq!(own.code, native.code, "{line}");
-        // WASI alone shows neither permissions nor locks, and `doctor` says so behind its findings.
+        let actual = run(context, line);
+        assert_eq!(actual.code, native.code, "{line}");
+        // WASI alone shows neither permissions nor locks, and `doctor` says so after its findings.
         if line.starts_with("doctor") && !matches!(context.form(), Form::Native | Form::Sandboxed) {
-            assert_eq!(findings(&own), findings(&native), "{line}");
-            own.assert_stderr(&native.stderr);
+            assert_eq!(findings(&actual), findings(&native), "{line}");
+            actual.assert_stderr(&native.stderr);
             continue;
         }
-        own.assert_stdout(&native.stdout)
+        actual
+            .assert_stdout(&native.stdout)
             .assert_stderr(&native.stderr);
     }
 }
@@ -94,17 +91,17 @@ fn same(context: &Context) {
 /// Returns the verdict and the findings of `doctor`.
 fn findings(run: &Run) -> String {
     match serde_json::from_str::<serde_json::Value>(&run.stdout) {
-        Ok(answer) => format!("{} {}", answer["verdict"], answer["findings"]),
+        Ok(output) => format!("{} {}", output["verdict"], output["findings"]),
         Err(_) => run.stdout.split("Assumed: ").next().unwrap().into(),
     }
 }
 
-fn only_named(context: &Context) {
+fn sandbox_reads_only_named_paths(context: &Context) {
     write_compose(context);
     let compose = String::from_utf8(golden::bytes("compose/compose.yaml")).unwrap();
-    context.write("outside.env", OUTSIDE);
+    context.write("outside.env", WITHHELD_ENV);
     context.create("r/.git");
-    context.write("r/.git/config", OUTSIDE);
+    context.write("r/.git/config", WITHHELD_ENV);
     symlink("../../outside.env", context.path("r/c/relative")).unwrap();
     symlink(context.path("outside.env"), context.path("r/c/absolute")).unwrap();
     symlink("../..", context.path("r/c/above")).unwrap();
@@ -118,11 +115,11 @@ fn only_named(context: &Context) {
     ];
     for path in paths.into_iter().chain([&*context.path("outside.env")]) {
         context.write("r/c/compose.yaml", compose.replace("kafka.env", path));
-        let checked = run(context, "check --strict r");
-        checked
+        let output = run(context, "check --strict r");
+        output
             .assert_code(4)
             .assert_stderr_contains("cannot be read");
-        assert!(!checked.stderr.contains("Invalid value"), "{path}");
+        assert!(!output.stderr.contains("Invalid value"), "{path}");
     }
     write_compose(context);
     // The sandbox cannot tell whether the links lead to nodes.
@@ -143,30 +140,30 @@ fn only_named(context: &Context) {
         .assert_stderr_contains("With --sandbox, pass the file's directory");
 }
 
-fn variables(context: &Context) {
+fn sandbox_withholds_variables(context: &Context) {
     write_compose(context);
     let check = context.invocation(&["check", "--strict", "r"]);
-    let checked = check.variable("SECOND", "no-number").run();
-    checked
+    let output = check.variable("SECOND", "no-number").run();
+    output
         .assert_code(4)
         .assert_stderr_contains("SECOND is set in the environment");
-    assert!(!checked.stderr.contains("no-number"));
+    assert!(!output.stderr.contains("no-number"));
     let check = context.invocation(&["check", "--strict", "r"]);
     check.variable("UNUSED", "no-number").run().assert_code(0);
 }
 
-fn key_store(context: &Context) {
+fn sandbox_blames_no_node_for_a_withheld_file(context: &Context) {
     format(context);
     context.write("store", "");
     let keys = "listener.security.protocol.map=PLAINTEXT:SSL,CONTROLLER:PLAINTEXT\n\
                 inter.broker.listener.name=PLAINTEXT\n\
                 ssl.keystore.location=store\nssl.keystore.password=a\n";
-    context.write("s", [NODE, keys].concat());
-    let answer = run(context, "doctor -c s");
+    context.write("s", [CONFIG, keys].concat());
+    let output = run(context, "doctor -c s");
     assert!(
-        answer.stdout.contains("not accessible in the sandbox"),
+        output.stdout.contains("not accessible in the sandbox"),
         "{}",
-        answer.stdout
+        output.stdout
     );
-    assert_ne!(answer.code, 3, "{}", answer.stdout);
+    assert_ne!(output.code, 3, "{}", output.stdout);
 }

@@ -16,50 +16,51 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         &[Form::Native],
         "a shell runs the installed program",
         "the_examples_of_the_documents_succeed",
-        documents,
+        the_examples_of_the_documents_succeed,
     )
 }
 
 /// The documents whose examples read a log directory that has been in use.
-const READERS: [&str; 2] = ["docs/reference/cli.md", "docs/reference/dump.md"];
+const NEED_A_METADATA_LOG: [&str; 2] = ["docs/reference/cli.md", "docs/reference/dump.md"];
 
-fn documents(context: &Context) {
+fn the_examples_of_the_documents_succeed(context: &Context) {
     let repository = Path::new(env!("CARGO_MANIFEST_DIR")).join("..");
     context.create("bin");
-    symlink(binary(), context.path("bin/krabka-format")).expect("a link is made");
+    symlink(binary(), context.path("bin/krabka-format")).unwrap();
     let mut count = 0;
-    for (number, document) in all(&repository).into_iter().enumerate() {
-        let text = fs::read_to_string(repository.join(&document)).expect("it is UTF-8");
+    for (number, document) in document_paths(&repository).into_iter().enumerate() {
+        let text = fs::read_to_string(repository.join(&document)).unwrap();
         let examples = examples(&text);
         count += examples.len();
-        let folder = number.to_string();
-        context.create(&folder);
-        if READERS.contains(&document.as_str()) {
-            use_for_a_while(context, &format!("{folder}/data"));
+        let directory = number.to_string();
+        context.create(&directory);
+        if NEED_A_METADATA_LOG.contains(&document.as_str()) {
+            create_used_log_directory(context, &format!("{directory}/data"));
         }
         if document == "docs/reference/check.md" {
             for name in ["compose.yaml", "kafka.env"] {
                 let bytes = golden::bytes(&format!("compose/{name}"));
-                context.write(&format!("{folder}/{name}"), bytes);
+                context.write(&format!("{directory}/{name}"), bytes);
             }
             let overlay = "services:\n  one:\n    mem_limit: 2g\n";
-            context.write(&format!("{folder}/compose.prod.yaml"), overlay);
+            context.write(&format!("{directory}/compose.prod.yaml"), overlay);
         }
         // All examples run as one script, because an example may use the
         // variables of an earlier example.
-        run(context, &folder, &document, &examples.concat());
+        run_examples(context, &directory, &document, &examples.concat());
     }
     assert!(count >= 5, "{count} examples");
 }
 
 /// Returns the paths of the documents, relative to the repository.
-fn all(repository: &Path) -> Vec<String> {
+fn document_paths(repository: &Path) -> Vec<String> {
     let paths = ["docs/guide", "docs/reference", "docs/internals"]
         .into_iter()
-        .flat_map(|folder| {
-            let entries = fs::read_dir(repository.join(folder)).expect(folder);
-            entries
-                .map(move |entry| PathBuf::from(folder).join(entry.expect("an entry").file_name()))
+        .flat_map(|directory| {
+            let entries = fs::read_dir(repository.join(directory)).expect(directory);
+            entries.map(move |entry| {
+                PathBuf::from(directory).join(entry.expect("an entry").file_name())
+            })
         });
     let mut paths: Vec<String> = paths
         .filter(|path| path.extension().is_some_and(|extension| extension == "md"))
@@ -76,7 +77,7 @@ pub(crate) fn blocks(text: &str) -> Vec<String> {
     for line in text.lines() {
         match line.strip_prefix("    ") {
             Some(code) => {
-                let block = blocks.last_mut().expect("there is one");
+                let block = blocks.last_mut().unwrap();
                 block.push_str(code.trim_start());
                 block.push('\n');
             }
@@ -101,7 +102,7 @@ fn examples(text: &str) -> Vec<String> {
 }
 
 /// Formats a log directory, and adds the metadata log of a node that has run.
-fn use_for_a_while(context: &Context, directory: &str) {
+fn create_used_log_directory(context: &Context, directory: &str) {
     let path = context.path(directory);
     let flags = ["--node-id=1", "--cluster-id", CLUSTER, "--log-dir", &path];
     context.run(&flags).assert_code(0);
@@ -113,14 +114,14 @@ fn use_for_a_while(context: &Context, directory: &str) {
     );
 }
 
-/// Runs examples with their paths below `folder`. Leaves out the programs after a pipe, and
+/// Runs examples with their paths below `directory`. Leaves out the programs after a pipe, and
 /// examples that run until the user stops them.
-fn run(context: &Context, folder: &str, document: &str, examples: &str) {
-    let data = context.path(&format!("{folder}/data"));
+fn run_examples(context: &Context, directory: &str, document: &str, examples: &str) {
+    let data = context.path(&format!("{directory}/data"));
     let lines = examples.lines().filter(|line| !line.contains(" --follow "));
     let script: String = lines
         .map(|line| match line.split_once(" | ") {
-            Some((ours, _)) => format!("{ours}\n"),
+            Some((command, _)) => format!("{command}\n"),
             None => format!("{line}\n"),
         })
         .collect();
@@ -131,7 +132,7 @@ fn run(context: &Context, folder: &str, document: &str, examples: &str) {
     let path = std::env::var("PATH").expect("a shell needs it");
     let output = Command::new("sh")
         .args(["-euc", &script])
-        .current_dir(context.path(folder))
+        .current_dir(context.path(directory))
         .env("PATH", format!("{}:{path}", context.path("bin")))
         .envs([("NODE_ID", "1"), ("CLUSTER_ID", CLUSTER)])
         .output()

@@ -1,34 +1,41 @@
-//! `version-mapping` and `feature-dependencies`, which print the same lines as `kafka-storage` of
-//! Apache Kafka 4.4.0. Without a release, `version-mapping` prints the levels of 4.3-IV0, as 4.3.1
-//! does.
+//! Tests that `version-mapping` and `feature-dependencies` print the same lines as `kafka-storage`
+//! of Kafka 4.4.0. The default of `version-mapping` is 4.3-IV0, as in Kafka 4.3.1.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::suite::{Context, Suite};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("version_mapping_prints_kafkas_lines", version_mapping)
-        .case("version_mapping_escapes_a_release", escaped)
-        .case("feature_dependencies_prints_kafkas_lines", dependencies)
+    cases!(
+        suite,
+        [
+            version_mapping_prints_kafkas_lines,
+            version_mapping_escapes_a_release,
+            feature_dependencies_prints_kafkas_lines
+        ]
+    )
 }
 
-fn version_mapping(context: &Context) {
-    let of_4_3 = "metadata.version=30 (4.3-IV0)\nkraft.version=1\ntransaction.version=2\n\
+fn version_mapping_prints_kafkas_lines(context: &Context) {
+    let levels_4_3 = "metadata.version=30 (4.3-IV0)\nkraft.version=1\ntransaction.version=2\n\
                   group.version=1\neligible.leader.replicas.version=1\nshare.version=1\n\
                   streams.version=1\n";
-    let of_3_9 = "metadata.version=21 (3.9)\nkraft.version=1\ntransaction.version=0\n\
+    let levels_3_9 = "metadata.version=21 (3.9)\nkraft.version=1\ntransaction.version=0\n\
                   group.version=0\neligible.leader.replicas.version=0\nshare.version=0\n\
                   streams.version=0\n";
-    let of_4_4 = "metadata.version=33 (4.4)\nkraft.version=1\ntransaction.version=2\n\
+    let levels_4_4 = "metadata.version=33 (4.4)\nkraft.version=1\ntransaction.version=2\n\
                   group.version=1\neligible.leader.replicas.version=1\nshare.version=2\n\
                   streams.version=1\n";
     for (arguments, lines) in [
-        (&["version-mapping"][..], of_4_3),
-        (&["version-mapping", "-r", "3.9"], of_3_9),
-        (&["version-mapping", "-r", "4.4"], of_4_4),
-        (&["version-mapping", "--kafka-version", "v4.3.1"], of_4_3),
+        (&["version-mapping"][..], levels_4_3),
+        (&["version-mapping", "-r", "3.9"], levels_3_9),
+        (&["version-mapping", "-r", "4.4"], levels_4_4),
+        (
+            &["version-mapping", "--kafka-version", "v4.3.1"],
+            levels_4_3,
+        ),
         (
             &["version-mapping", "--kafka-version", "4.4.0", "-r", "4.4"],
-            of_4_4,
+            levels_4_4,
         ),
     ] {
         context.run(arguments).assert_code(0).assert_stdout(lines);
@@ -42,7 +49,7 @@ fn version_mapping(context: &Context) {
 
 /// Checks a release with control characters. Kafka and this program look up only its first two
 /// numbers, so the release is accepted.
-fn escaped(context: &Context) {
+fn version_mapping_escapes_a_release(context: &Context) {
     let run = context.run(&["version-mapping", "-r", "4.3.\u{1b}[31mX\nINJECTED"]);
     run.assert_code(0).assert_stderr("");
     let first = run.stdout.lines().next();
@@ -50,7 +57,7 @@ fn escaped(context: &Context) {
     assert_eq!(first, Some(expected), "{run}");
 }
 
-fn dependencies(context: &Context) {
+fn feature_dependencies_prints_kafkas_lines(context: &Context) {
     let features = [
         " metadata.version = 20 ",
         "eligible.leader.replicas.version=1",

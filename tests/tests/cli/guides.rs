@@ -1,4 +1,4 @@
-//! Every guide's commands print what the guide shows.
+//! Tests that the commands of each guide print the output that the guide shows.
 
 use std::fs;
 

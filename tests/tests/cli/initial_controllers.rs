@@ -1,29 +1,26 @@
-//! The command `initial-controllers`.
+//! Tests the command `initial-controllers`.
 
 use std::collections::BTreeSet;
 
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{CLUSTER, codes, run_typed};
 use krabka_format_tests::schema;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
 
-const FILES: &str = "initial-controllers @/c1 @/c2 @/c3";
+/// `run_typed` expands `@/` to the directory of the test.
+const COMMAND: &str = "initial-controllers @/c1 @/c2 @/c3";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case(
-            "initial_controllers_format_the_nodes_of_their_files",
-            of_files,
-        )
-        .case("initial_controllers_come_from_addresses", of_addresses)
-        .case(
-            "initial_controllers_refuse_files_that_disagree",
-            disagreeing,
-        )
-        .case(
-            "initial_controllers_name_a_controller_without_a_file",
-            incomplete,
-        )
+    cases!(
+        suite,
+        [
+            builds_usable_voters_from_configurations,
+            builds_voters_from_addresses,
+            refuses_files_that_disagree,
+            names_a_controller_without_a_file
+        ]
+    )
 }
 
 /// Writes the files of three controllers. The third ends with `lines`.
@@ -45,13 +42,13 @@ fn entries(stdout: &str) -> (Vec<&str>, Vec<&str>) {
     entries.map(|entry| entry.rsplit_once(':').unwrap()).unzip()
 }
 
-fn of_files(context: &Context) {
+fn builds_usable_voters_from_configurations(context: &Context) {
     write_files(context, "");
-    let run = run_typed(context, FILES);
+    let run = run_typed(context, COMMAND);
     run.assert_code(0).assert_stderr("");
     let (addresses, directory_ids) = entries(&run.stdout);
     assert_eq!(addresses, ["1@c1:9093", "2@c2:9093", "3@c3:9093"]);
-    let again = run_typed(context, FILES);
+    let again = run_typed(context, COMMAND);
     let all_ids: BTreeSet<&str> = entries(&again.stdout)
         .1
         .into_iter()
@@ -69,7 +66,7 @@ fn of_files(context: &Context) {
     }
 }
 
-fn of_addresses(context: &Context) {
+fn builds_voters_from_addresses(context: &Context) {
     let run = run_typed(
         context,
         "initial-controllers --json 2@[fd00::2]:9093,1@c1:19093 3@10.0.0.3:9093",
@@ -103,7 +100,7 @@ fn of_addresses(context: &Context) {
     }
 }
 
-fn disagreeing(context: &Context) {
+fn refuses_files_that_disagree(context: &Context) {
     for (lines, code) in [
         ("node.id=2", "node-id-repeated"),
         (
@@ -125,7 +122,7 @@ fn disagreeing(context: &Context) {
         ),
     ] {
         write_files(context, lines);
-        let run = run_typed(context, FILES);
+        let run = run_typed(context, COMMAND);
         assert_ne!(run.code, 0, "{run}");
         // Each appended line gets a note if it replaces an earlier one. Only the voters are new.
         let replacing = lines
@@ -137,7 +134,7 @@ fn disagreeing(context: &Context) {
     }
 }
 
-fn incomplete(context: &Context) {
+fn names_a_controller_without_a_file(context: &Context) {
     write_files(context, "");
     let run = run_typed(context, "initial-controllers @/c1 @/c2");
     run.assert_code(0)

@@ -1,12 +1,13 @@
-//! The exit codes of all commands, and the `exitCode` of their JSON results.
+//! Tests the exit codes of all commands, and the `exitCode` of their JSON results.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::CLUSTER;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::schema;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 
-use crate::usability::{NODE, run};
+use crate::usability::{CONFIG, run};
 
 /// Each row has an exit code, a schema and a command. `K` stands for the Kafka version, and `T` for
 /// the cluster id. The rows run in order.
@@ -84,21 +85,22 @@ const NATIVE_COMMANDS: &str = "\
 1 feature-dependencies kafka-storage feature-dependencies -f unknown=1";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("have_the_exit_code", |context| {
-            check_rows(context, COMMANDS);
-        })
-        .case_in(
-            &[Form::Native],
-            "the sandbox refuses these commands",
-            "of_native_commands_have_the_exit_code",
-            |context| check_rows(context, NATIVE_COMMANDS),
-        )
-        .case("have_kafkas_feature_levels", features)
-        .case(
-            "have_the_requested_ids_and_explanations",
-            ids_and_explanations,
-        )
+    cases!(
+        suite,
+        [
+            have_kafkas_feature_levels,
+            have_the_requested_ids_and_explanations
+        ]
+    )
+    .case("have_the_exit_code", |context| {
+        check_rows(context, COMMANDS);
+    })
+    .case_in(
+        &[Form::Native],
+        "the sandbox refuses these commands",
+        "of_native_commands_have_the_exit_code",
+        |context| check_rows(context, NATIVE_COMMANDS),
+    )
 }
 
 fn check_rows(context: &Context, rows: &str) {
@@ -106,7 +108,7 @@ fn check_rows(context: &Context, rows: &str) {
         line.replace('K', "--kafka-version 4.3.1")
             .replace('T', &format!("-t {CLUSTER}"))
     };
-    context.write("config", NODE);
+    context.write("config", CONFIG);
     context.write("foreign/file", "");
     context.write("server.log", "");
     context.write("00000000000000000000.log", [0xff; 100]);
@@ -117,19 +119,19 @@ fn check_rows(context: &Context, rows: &str) {
         let (exit_code, rest) = row.split_once(' ').unwrap();
         let (schema_name, command) = rest.split_once(' ').unwrap();
         let exit_code = exit_code.parse().unwrap();
-        let result = result(context, &expand(command), exit_code);
+        let result = run_json(context, &expand(command), exit_code);
         assert_eq!(result["exitCode"], exit_code, "{row}");
         schema::assert_valid(schema_name, &result);
     }
 }
 
-fn result(context: &Context, command: &str, exit_code: i32) -> Value {
-    let ran = run(context, &format!("{command} --json"));
-    serde_json::from_str(&ran.assert_code(exit_code).stdout).expect(command)
+fn run_json(context: &Context, command: &str, exit_code: i32) -> Value {
+    let output = run(context, &format!("{command} --json"));
+    serde_json::from_str(&output.assert_code(exit_code).stdout).expect(command)
 }
 
-fn features(context: &Context) {
-    let mapping = result(context, "version-mapping --kafka-version 4.0.0", 0);
+fn have_kafkas_feature_levels(context: &Context) {
+    let mapping = run_json(context, "version-mapping --kafka-version 4.0.0", 0);
     assert_eq!(mapping["metadataVersion"], "4.0-IV3");
     let levels = json!({
         "metadata.version": 25, "kraft.version": 1, "transaction.version": 2, "group.version": 1,
@@ -141,18 +143,18 @@ fn features(context: &Context) {
         {"feature": "group.version", "level": 1, "requires": {}},
         {"feature": "eligible.leader.replicas.version", "level": 1, "requires": {"metadata.version": 23}},
     ]);
-    assert_eq!(result(context, command, 0)["dependencies"], dependencies);
+    assert_eq!(run_json(context, command, 0)["dependencies"], dependencies);
 }
 
-fn ids_and_explanations(context: &Context) {
-    let ids = &result(context, "random-uuid --count 2", 0)["ids"];
+fn have_the_requested_ids_and_explanations(context: &Context) {
+    let ids = &run_json(context, "random-uuid --count 2", 0)["ids"];
     assert_eq!(ids.as_array().unwrap().len(), 2);
     assert_ne!(ids[0], ids[1]);
     for (key, name) in [
         ("code", "cluster-id-mismatch"),
         ("rule", "formatter/no-first-voters"),
     ] {
-        let explained = result(context, &format!("explain {name}"), 0);
+        let explained = run_json(context, &format!("explain {name}"), 0);
         assert_eq!(explained[key], name);
         assert_ne!(explained["meaning"], "");
         assert_ne!(explained["advice"], "");

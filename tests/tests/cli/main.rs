@@ -1,9 +1,16 @@
-//! What all commands share: the command line, the terminal, the forms and the documented examples.
-//! The commands that need no disk, such as `random-uuid`, are here too.
+//! Tests the parts that all commands share: the command line, terminal output, the forms (native,
+//! sandboxed and WASI) and the documented examples. Also tests the commands that need no disk.
 #![expect(
     clippy::disallowed_methods,
     reason = "the tests read and change real files themselves"
 )]
+
+/// Like `cases!`, for cases that run only in `$forms`. `$reason` says why.
+macro_rules! cases_in {
+    ($suite:expr, $forms:expr, $reason:expr, [$($case:ident),+ $(,)?]) => {
+        $suite$(.case_in($forms, $reason, stringify!($case), $case))+
+    };
+}
 
 mod config_access;
 mod examples;

@@ -1,4 +1,4 @@
-//! The README's commands print what the README shows. The builds are left out.
+//! Tests that the README's commands, except builds, print the output that the README shows.
 
 use std::error::Error;
 use std::process::Command;
@@ -16,9 +16,15 @@ const README: &str = include_str!("../../../README.md");
 const WASMTIME: &str = r#"wasmtime() { shift 6; krabka-format "$@"; }"#;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    let (native, reason) = (&[Form::Native], "a shell runs the installed program");
+    let native = &[Form::Native];
+    let reason = "a shell runs the installed program";
     suite
-        .case_in(native, reason, "readme_shows_what_make_run_does", make_run)
+        .case_in(
+            native,
+            reason,
+            "readme_shows_what_make_run_does",
+            readme_shows_what_make_run_does,
+        )
         .case_in(native, reason, "readme_shows_its_output", |context| {
             guide::follow(context, README, WASMTIME);
         })
@@ -27,7 +33,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         })
 }
 
-fn make_run(context: &Context) {
+fn readme_shows_what_make_run_does(context: &Context) {
     let blocks = blocks(README);
     assert_eq!(blocks[0], "make run\nmake test\n");
     let (command, output) = blocks[1].split_once('\n').unwrap();

@@ -1,22 +1,27 @@
-//! Commands and flags for scripts: `random-uuid`, `--quiet`, `--codes`, and flags of `dump`.
+//! Tests features for scripts: `random-uuid`, `--quiet`, `--codes`, and flags of `dump`.
 
 use krabka_format_core::ids::Uuid;
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::CLUSTER;
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("random_uuid_prints_only_ids", random_uuid)
-        .case("quiet_prints_only_notes_and_errors", quiet)
-        .case("codes_adds_the_code_to_notes_and_errors", codes)
-        .case("verify_prints_one_json_object", verdicts)
-        .case("redact_hides_secrets", redacted)
-        .case("since_and_until_select_records_by_time", times)
+    cases!(
+        suite,
+        [
+            random_uuid_prints_only_ids,
+            quiet_prints_only_notes_and_errors,
+            codes_adds_the_code_to_notes_and_errors,
+            verify_prints_one_json_object,
+            redact_hides_secrets,
+            since_and_until_select_records_by_time
+        ]
+    )
 }
 
-fn random_uuid(context: &Context) {
+fn random_uuid_prints_only_ids(context: &Context) {
     let run = context.run(&["random-uuid", "--count", "3"]);
     run.assert_code(0).assert_stderr("");
     let mut ids: Vec<&str> = run.stdout.lines().collect();
@@ -31,7 +36,7 @@ fn format(context: &Context, flags: &[&str]) -> krabka_format_tests::forms::Run 
     context.run(&[&["--node-id=1", &directory], flags].concat())
 }
 
-fn quiet(context: &Context) {
+fn quiet_prints_only_notes_and_errors(context: &Context) {
     let run = format(context, &["-t", CLUSTER, "--quiet"]);
     run.assert_code(0).assert_stdout("");
     // In a runtime that cannot sync directories, a note says so.
@@ -44,7 +49,7 @@ fn quiet(context: &Context) {
         .assert_stdout_contains("Log directories:");
 }
 
-fn codes(context: &Context) {
+fn codes_adds_the_code_to_notes_and_errors(context: &Context) {
     format(context, &["-t", CLUSTER]).assert_code(0);
     let run = format(context, &["--codes", "-t", "4L6g3nShT-eMCtK--X86sw"]);
     run.assert_code(3)
@@ -53,23 +58,26 @@ fn codes(context: &Context) {
     run.assert_code(2).assert_stderr_contains(" [usage]\n");
 }
 
-fn verdicts(context: &Context) {
+fn verify_prints_one_json_object(context: &Context) {
     format(context, &["-t", CLUSTER]).assert_code(0);
     context.write("d/bootstrap.json", "{}");
     let path = context.path("d");
     let run = context.run(&["dump", "--verify", "--json", &path]);
     run.assert_code(3);
-    let answer: Value = serde_json::from_str(&run.stdout).expect("it is JSON");
-    assert_valid("verify", &answer);
-    assert_eq!(answer["exitCode"], 3);
-    let files = answer["files"].as_array().expect("files");
+    let report: Value = serde_json::from_str(&run.stdout).unwrap();
+    assert_valid("verify", &report);
+    assert_eq!(report["exitCode"], 3);
+    let files = report["files"].as_array().expect("files");
     let manifest = format!("{path}/bootstrap.json");
-    let of = |path: &str| files.iter().find(|file| file["path"] == path).expect(path);
-    assert_eq!(of(&manifest)["state"], "damaged");
-    assert_eq!(of(&format!("{path}/meta.properties"))["state"], "sound");
+    let file_report = |path: &str| files.iter().find(|file| file["path"] == path).expect(path);
+    assert_eq!(file_report(&manifest)["state"], "damaged");
+    assert_eq!(
+        file_report(&format!("{path}/meta.properties"))["state"],
+        "sound"
+    );
 }
 
-fn redacted(context: &Context) {
+fn redact_hides_secrets(context: &Context) {
     let credential = "--add-scram=SCRAM-SHA-256=[name=alice,password=secret,salt=c2FsdA==]";
     format(context, &[credential, "--no-initial-controllers"]).assert_code(0);
     let secret = "\"salt\":\"***\",\"storedKey\":\"***\",\"serverKey\":\"***\"";
@@ -88,7 +96,7 @@ fn redacted(context: &Context) {
     }
 }
 
-fn times(context: &Context) {
+fn since_and_until_select_records_by_time(context: &Context) {
     let invocation = context.invocation(&[
         "--node-id=1",
         "--no-initial-controllers",
@@ -96,7 +104,7 @@ fn times(context: &Context) {
     ]);
     invocation.at(1_764_460_800).run().assert_code(0);
     let path = context.path("d/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint");
-    let shown = |flags: &[&str]| {
+    let count_records = |flags: &[&str]| {
         let run = context.run(&[&["dump", &path], flags].concat());
         run.assert_code(0);
         run.stdout
@@ -104,11 +112,14 @@ fn times(context: &Context) {
             .filter(|line| line.starts_with('|'))
             .count()
     };
-    let all = shown(&[]);
-    assert_eq!(shown(&["--since", "2025-11-30T00:00:00Z"]), all);
-    assert_eq!(shown(&["--since", "2025-11-30T00:00:01Z"]), 0);
-    assert_eq!(shown(&["--until", "1764460799999"]), 0);
-    assert_eq!(shown(&["--type", "FEATURE_LEVEL_RECORD,KRAFT_VERSION"]), 7);
+    let all = count_records(&[]);
+    assert_eq!(count_records(&["--since", "2025-11-30T00:00:00Z"]), all);
+    assert_eq!(count_records(&["--since", "2025-11-30T00:00:01Z"]), 0);
+    assert_eq!(count_records(&["--until", "1764460799999"]), 0);
+    assert_eq!(
+        count_records(&["--type", "FEATURE_LEVEL_RECORD,KRAFT_VERSION"]),
+        7
+    );
     let run = context.run(&["dump", "--iso-time", &path]);
     run.assert_stdout_contains("CreateTime: 2025-11-30T00:00:00.000Z ");
 }

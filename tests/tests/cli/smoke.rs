@@ -16,7 +16,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
             &[Form::Native],
             "only the native binary embeds a guest",
             "prints_the_digest_of_the_guest",
-            digest,
+            prints_the_digest_of_the_guest,
         )
         .case("an_unknown_flag_exits_2", |context| {
             let before = context.tree();
@@ -27,7 +27,7 @@ pub(crate) fn cases(suite: Suite) -> Suite {
 }
 
 /// Checks that the embedded guest is the same file that the other forms run.
-fn digest(context: &Context) {
+fn prints_the_digest_of_the_guest(context: &Context) {
     let guest = std::fs::read(guest()).expect("the guest was built");
     let digest: Vec<String> = Sha256::digest(guest)
         .iter()

@@ -1,4 +1,4 @@
-//! The output on a terminal: the layout of findings, and word wrapping in all commands.
+//! Tests the output on a terminal: the layout of findings, and word wrapping in all commands.
 
 use std::collections::BTreeSet;
 
@@ -8,53 +8,43 @@ use krabka_format_tests::golden::{node_state, shell, unpack};
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::used_disks::killed_cluster;
 
-use crate::usability::NODE;
+use crate::usability::CONFIG;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    let (native, why) = ([Form::Native], "only the native form knows its terminal");
-    let own = [Form::Native, Form::Sandboxed];
-    let plain = "a foreign runtime gets the plain layout";
-    suite
-        .case_in(&own, plain, "terminal_wraps_every_command", every_command)
-        .case_in(&own, plain, "terminal_never_wraps_data", data)
-        .case_in(
-            &native,
-            why,
-            "terminal_wraps_native_commands_and_help",
-            native_commands,
-        )
-        .case_in(&native, why, "terminal_keeps_commands_pasteable", pasteable)
-        .case_in(&native, why, "terminal_shows_the_lines_of_a_fault", lines)
-        .case_in(
-            &native,
-            why,
-            "terminal_shows_no_secret_and_no_escape",
-            hostile,
-        )
-        .case_in(&native, why, "terminal_ends_with_the_release", summaries)
-        .case_in(
-            &native,
-            why,
-            "terminal_runs_the_commands_that_the_readme_names",
-            readme,
-        )
-        .case_in(&native, why, "terminal_lets_faults_stand_out", colours)
-        .case_in(
-            &Form::FOREIGN,
-            "our own forms know their terminal",
-            "terminal_of_a_runtime_gets_what_a_pipe_gets",
-            not_believed,
-        )
-        .case_in(
-            &[Form::Native, Form::Sandboxed],
-            "the guest does not believe a foreign runtime",
-            "terminal_gets_a_layout_of_its_own",
-            believed,
-        )
+    let suite = cases_in!(
+        suite,
+        &[Form::Native, Form::Sandboxed],
+        "a foreign runtime gets the plain layout",
+        [
+            wraps_every_command,
+            never_wraps_data,
+            layout_differs_from_piped_output
+        ]
+    );
+    let suite = cases_in!(
+        suite,
+        &[Form::Native],
+        "only the native form knows its terminal",
+        [
+            wraps_native_commands_and_help,
+            keeps_commands_pasteable,
+            shows_the_source_lines_of_an_error,
+            shows_no_secret_and_no_escape,
+            summary_names_the_kafka_version,
+            runs_the_commands_that_the_readme_names,
+            prints_only_errors_in_bold
+        ]
+    );
+    cases_in!(
+        suite,
+        &Form::FOREIGN,
+        "the native binary detects its terminal",
+        [wasi_runtimes_get_the_plain_layout]
+    )
 }
 
-/// Returns the part of a source line that the next line marks.
-fn marked<'a>(text: &'a str, source: &str, mark: char) -> &'a str {
+/// Returns the part of a source line that is underlined with `mark`.
+fn underlined<'a>(text: &'a str, source: &str, mark: char) -> &'a str {
     let mut lines = text.lines().skip_while(|line| !line.ends_with(source));
     let (Some(line), Some(marks)) = (lines.next(), lines.next()) else {
         panic!("{source} is not in\n{text}");
@@ -62,19 +52,19 @@ fn marked<'a>(text: &'a str, source: &str, mark: char) -> &'a str {
     &line[marks.find(mark).unwrap()..=marks.rfind(mark).unwrap()]
 }
 
-fn lines(context: &Context) {
-    context.write("a", NODE);
-    context.write("b", format!("# b\n{NODE}log.retention.hour=3\n"));
+fn shows_the_source_lines_of_an_error(context: &Context) {
+    context.write("a", CONFIG);
+    context.write("b", format!("# b\n{CONFIG}log.retention.hour=3\n"));
     let text = terminal_output(context, "check a b", 3);
     assert!(text.contains("error[node-id-repeated]: "), "{text}");
-    assert_eq!(marked(&text, "3 | node.id=1", '^'), "1");
-    assert_eq!(marked(&text, "2 | node.id=1", '-'), "1");
+    assert_eq!(underlined(&text, "3 | node.id=1", '^'), "1");
+    assert_eq!(underlined(&text, "2 | node.id=1", '-'), "1");
     assert!(
         text.contains("help: Give each node a different id."),
         "{text}"
     );
     assert_eq!(
-        marked(&text, "| log.retention.hour=***", '^'),
+        underlined(&text, "| log.retention.hour=***", '^'),
         "log.retention.hour"
     );
     assert!(
@@ -82,20 +72,20 @@ fn lines(context: &Context) {
         "{text}"
     );
 
-    context.write("c", format!("{NODE}num.io.threads = x\n"));
+    context.write("c", format!("{CONFIG}num.io.threads = x\n"));
     let text = terminal_output(context, "doctor -c c", 3);
-    assert_eq!(marked(&text, "| num.io.threads = x", '^'), "x");
+    assert_eq!(underlined(&text, "| num.io.threads = x", '^'), "x");
 
-    context.write("d", NODE.replace("localhost:9093", "localhost:9094"));
+    context.write("d", CONFIG.replace("localhost:9093", "localhost:9094"));
     let text = terminal_output(context, "doctor -c d", 3);
     assert!(text.contains("| listeners=PLAINTEXT"), "{text}");
     assert!(text.contains("| controller.quorum.voters="), "{text}");
 }
 
-fn hostile(context: &Context) {
+fn shows_no_secret_and_no_escape(context: &Context) {
     let line = "listener.name.plaintext.plain.sasl.jaas.config=a required password=\"S3CRET\"";
     let file =
-        format!("{NODE}{line}\nssl.keystore.pasword=S3CRET\nnum.io.threads=\u{1b}[2J\u{9b}\n");
+        format!("{CONFIG}{line}\nssl.keystore.pasword=S3CRET\nnum.io.threads=\u{1b}[2J\u{9b}\n");
     context.write("a", file);
     let text = terminal_output(context, "check a", 2);
     assert!(text.contains("| ssl.keystore.pasword="), "{text}");
@@ -105,12 +95,12 @@ fn hostile(context: &Context) {
     );
 }
 
-fn summaries(context: &Context) {
-    let last = |line: &str, exit| {
+fn summary_names_the_kafka_version(context: &Context) {
+    let summary_of = |line: &str, exit| {
         let text = terminal_output(context, line, exit);
         text.rsplit("\n\n").next().unwrap().replace('\n', " ")
     };
-    context.write("a", NODE);
+    context.write("a", CONFIG);
     context.write("flags", "--log-dir d --node-id 1 -r 4.1");
     let service = "{image: 'apache/kafka:4.1.1', environment: {KAFKA_NODE_ID: x}}";
     context.write("compose", format!("services:\n  k: {service}\n"));
@@ -121,17 +111,17 @@ fn summaries(context: &Context) {
         ("check compose", 2, "Apache Kafka 4.1.1"),
         ("doctor -c a --kafka-version 4.3.1", 1, "Apache Kafka 4.3.1"),
     ] {
-        let summary = last(line, exit);
+        let summary = summary_of(line, exit);
         assert!(summary.contains(release), "{line}: {summary}");
     }
-    assert!(last("doctor -c a", 1).starts_with("fails: "));
+    assert!(summary_of("doctor -c a", 1).starts_with("fails: "));
 }
 
-fn readme(context: &Context) {
+fn runs_the_commands_that_the_readme_names(context: &Context) {
     const README: &str = include_str!("../../../README.md");
     context.write(
         "server.properties",
-        NODE.replace("localhost:9093", "localhost:9094"),
+        CONFIG.replace("localhost:9093", "localhost:9094"),
     );
     let text = terminal_output(context, "check server.properties", 3);
     assert!(text.starts_with("error[listener-mismatch]: "), "{text}");
@@ -139,7 +129,7 @@ fn readme(context: &Context) {
 
     context.write(
         "server.properties",
-        NODE.replace("voters=1@", "bootstrap.servers="),
+        CONFIG.replace("voters=1@", "bootstrap.servers="),
     );
     let mut commands = README
         .lines()
@@ -161,11 +151,11 @@ fn readme(context: &Context) {
     assert!(terminal_output(context, "doctor d1 d2", 0).starts_with("starts"));
 }
 
-fn colours(context: &Context) {
+fn prints_only_errors_in_bold(context: &Context) {
     const BOLD: &str = "\u{1b}[1";
     context.write(
         "a",
-        format!("{NODE}log.retention.hour=3\nnum.io.threads=x\n"),
+        format!("{CONFIG}log.retention.hour=3\nnum.io.threads=x\n"),
     );
     let text = terminal_output_with(context, "", "check a", 2);
     let line_of = |word: &str| text.lines().find(|line| line.contains(word)).unwrap();
@@ -184,7 +174,7 @@ struct Layouts {
     piped: String,
 }
 
-/// Runs a command twice.
+/// Runs a command on a terminal of the given width, and again through a pipe.
 fn layouts(context: &Context, line: &str, columns: usize) -> Layouts {
     let run = |script: &str| {
         let invocation = context
@@ -201,9 +191,9 @@ fn layouts(context: &Context, line: &str, columns: usize) -> Layouts {
     }
 }
 
-/// Lists commands that print something else on a terminal.
+/// Returns command lines whose output differs on a terminal.
 fn lines_with_two_layouts(context: &Context) -> [String; 3] {
-    context.write("a", format!("{NODE}num.io.threads=x\n"));
+    context.write("a", format!("{CONFIG}num.io.threads=x\n"));
     let file = context.path("a");
     [
         format!("check {file}"),
@@ -212,8 +202,8 @@ fn lines_with_two_layouts(context: &Context) -> [String; 3] {
     ]
 }
 
-/// A runtime that calls a pipe a terminal gives the guest the same answers as one on a terminal.
-fn not_believed(context: &Context) {
+/// Some runtimes report a pipe as a terminal, so the guest cannot tell the two apart.
+fn wasi_runtimes_get_the_plain_layout(context: &Context) {
     for line in lines_with_two_layouts(context) {
         let layouts = layouts(context, &line, 100);
         assert!(!layouts.piped.is_empty(), "{line}");
@@ -221,7 +211,7 @@ fn not_believed(context: &Context) {
     }
 }
 
-fn believed(context: &Context) {
+fn layout_differs_from_piped_output(context: &Context) {
     for line in lines_with_two_layouts(context) {
         let layouts = layouts(context, &line, 100);
         assert_ne!(layouts.on_terminal, layouts.piped, "{line}");
@@ -229,12 +219,12 @@ fn believed(context: &Context) {
 }
 
 /// Creates a healthy cluster, a node that needs a repair, logs, and configurations.
-fn prepare(context: &Context) {
+fn create_fixtures(context: &Context) {
     killed_cluster(context.dir());
     node_state("lost-found", context.dir());
     unpack("server-logs.tar.gz", context.dir());
-    context.write("valid", NODE.replace("d1,d2", "a-new-log-directory"));
-    context.write("invalid", format!("{NODE}num.io.threads=x\n"));
+    context.write("valid", CONFIG.replace("d1,d2", "a-new-log-directory"));
+    context.write("invalid", format!("{CONFIG}num.io.threads=x\n"));
     context.write("flags", "--log-dir d --node-id 1\n".repeat(2));
 }
 
@@ -247,7 +237,7 @@ fn words(text: &str) -> Vec<&str> {
 
 /// Asserts that only a single word or a whole command is wider than the terminal, and that findings
 /// begin with `LABEL[CODE]:`.
-fn assert_laid_out(context: &Context, line: &str, has_findings: bool) {
+fn assert_wrapped(context: &Context, line: &str, has_findings: bool) {
     for columns in [80, 60] {
         let Layouts { on_terminal, piped } = layouts(context, line, columns);
         let shown = format!("{line}, at {columns} columns:\n{on_terminal}");
@@ -276,8 +266,8 @@ fn assert_laid_out(context: &Context, line: &str, has_findings: bool) {
     }
 }
 
-fn every_command(context: &Context) {
-    prepare(context);
+fn wraps_every_command(context: &Context) {
+    create_fixtures(context);
     for (line, has_findings) in [
         ("--log-dir new --node-id 1 --dry-run", false),
         ("--log-dir new --node-id 1 --ignore-formatted", false),
@@ -300,7 +290,7 @@ fn every_command(context: &Context) {
             false,
         ),
     ] {
-        assert_laid_out(context, line, has_findings);
+        assert_wrapped(context, line, has_findings);
     }
     assert!(
         layouts(context, "check flags", 60)
@@ -316,8 +306,8 @@ fn every_command(context: &Context) {
     }
 }
 
-fn native_commands(context: &Context) {
-    prepare(context);
+fn wraps_native_commands_and_help(context: &Context) {
+    create_fixtures(context);
     let format = format!("kafka-storage format -c valid -t {CLUSTER} --kafka-version 4.3.1");
     for (line, has_findings) in [
         (&*format, false),
@@ -327,7 +317,7 @@ fn native_commands(context: &Context) {
         ("restore plan kit", true),
         ("restore verify absent", true),
     ] {
-        assert_laid_out(context, line, has_findings);
+        assert_wrapped(context, line, has_findings);
     }
     let mut lines: Vec<String> = [
         "help",
@@ -375,8 +365,8 @@ fn assert_examples_are_whole(on_terminal: &str, piped: &str) {
     }
 }
 
-fn data(context: &Context) {
-    prepare(context);
+fn never_wraps_data(context: &Context) {
+    create_fixtures(context);
     for line in [
         "dump n1/d1/bootstrap.checkpoint",
         "dump --topics n1/d1",
@@ -392,7 +382,7 @@ fn data(context: &Context) {
 }
 
 /// A corrected command line, a repair and its undo commands are wider than the terminal.
-fn pasteable(context: &Context) {
+fn keeps_commands_pasteable(context: &Context) {
     let typed = format!("-c server.properties -t {CLUSTER}");
     let tip = layouts(context, &typed, 60).on_terminal;
     assert!(

@@ -6,10 +6,10 @@ use std::process::Command;
 use krabka_format_tests::command_line::CLUSTER;
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::suite::{Context, Suite};
-use krabka_format_tests::{golden, storage};
+use krabka_format_tests::{cases, golden, storage};
 use serde_json::Value;
 
-pub(crate) const NODE: &str = "\
+pub(crate) const CONFIG: &str = "\
 process.roles=broker,controller
 node.id=1
 listeners=PLAINTEXT://:9092,CONTROLLER://:9093
@@ -22,27 +22,30 @@ transaction.state.log.min.isr=1
 ";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    let (unsandboxed, why) = ([Form::Native], "it compares with a native program");
-    suite
-        .case_in(
-            &unsandboxed,
-            why,
-            "door_answers_as_kafka_storage_does",
-            same,
-        )
-        .case("door_reads_configurations", configured)
-        .case("door_takes_a_configuration_for_its_paths", for_paths)
-        .case("door_takes_a_folder_of_reports", folder_of_reports)
-        .case("door_names_all_that_a_format_lacks", all_missing)
-        .case("door_reads_a_directory_of_manifests", manifests)
-        .case("door_repeats_no_secret_in_its_advice", discreet)
-        .case("door_begins_with_the_format_flags", first_screen)
-        .case("door_hides_the_flags_for_old_scripts", hidden_flags)
-        .case("door_takes_a_list_of_directories", lists)
-        .case("door_prints_the_command_that_was_meant", guesses)
-        .case("door_shows_no_state_of_a_data_disk", data_disk)
-        .case("door_lists_the_topics", topics)
-        .case("door_takes_no_log_for_a_disk", misnamed_logs)
+    cases!(
+        suite,
+        [
+            reads_configurations,
+            takes_paths_from_a_configuration,
+            quorum_reads_a_directory_of_reports,
+            format_lists_all_missing_flags,
+            reads_a_directory_of_manifests,
+            repeats_no_secret_in_its_advice,
+            short_help_fits_one_screen,
+            help_hides_legacy_flags,
+            takes_a_list_of_directories,
+            suggests_the_intended_command,
+            dump_state_refuses_a_data_directory,
+            dump_lists_the_topics,
+            doctor_tells_server_logs_from_log_directories
+        ]
+    )
+    .case_in(
+        &[Form::Native],
+        "it compares with a native program",
+        "prints_the_same_as_kafka_storage",
+        prints_the_same_as_kafka_storage,
+    )
 }
 
 pub(crate) fn run(context: &Context, line: &str) -> Run {
@@ -56,8 +59,8 @@ fn format(context: &Context, node: u32, directories: &str) {
     run(context, &format!("{flags} --log-dir {directories}")).assert_code(0);
 }
 
-/// Returns the last command that an answer advises.
-fn advised(run: &Run) -> String {
+/// Returns the arguments of the last command that a run suggests.
+fn suggestion(run: &Run) -> String {
     let mut tips = run
         .stderr
         .lines()
@@ -67,23 +70,23 @@ fn advised(run: &Run) -> String {
     words.trim_start_matches("--sandbox ").into()
 }
 
-fn manifests(context: &Context) {
+fn reads_a_directory_of_manifests(context: &Context) {
     context.create("k8s/kafka");
     context.write("k8s/kafka/all.yaml", golden::bytes("manifests/kafka.yaml"));
-    let checked = run(context, "check --strict k8s");
-    assert!(checked.assert_code(0).stdout.starts_with("3 nodes checked"));
+    let output = run(context, "check --strict k8s");
+    assert!(output.assert_code(0).stdout.starts_with("3 nodes checked"));
 }
 
-fn same(context: &Context) {
-    context.write("s", NODE);
-    context.write("bad", NODE.replace("node.id=1", "node.id=x"));
+fn prints_the_same_as_kafka_storage(context: &Context) {
+    context.write("s", CONFIG);
+    context.write("bad", CONFIG.replace("node.id=1", "node.id=x"));
     context.write("flags", "--node-id 1 --log-dir d\n--node-id 1 --log-dir d");
     for name in ["compose.yaml", "kafka.env"] {
         context.write(name, golden::bytes(&format!("compose/{name}")));
     }
-    let refused = run(context, &format!("format -c s -t {CLUSTER} -r 4.3"));
-    run(context, &advised(refused.assert_code(2))).assert_code(0);
-    for (ours, exit) in [
+    let output = run(context, &format!("format -c s -t {CLUSTER} -r 4.3"));
+    run(context, &suggestion(output.assert_code(2))).assert_code(0);
+    for (command, exit) in [
         ("check s", 0),
         ("check --json compose.yaml s", 0),
         ("check --each --github s bad", 2),
@@ -104,30 +107,31 @@ fn same(context: &Context) {
         ("kafka-storage help repair", 0),
         ("kafka-storage format", 1),
     ] {
-        let theirs = Command::new(storage::program())
-            .args(ours.trim_start_matches("kafka-storage ").split(' '))
+        let expected = Command::new(storage::program())
+            .args(command.trim_start_matches("kafka-storage ").split(' '))
             .current_dir(context.dir())
             .env_clear()
             .output()
             .unwrap();
-        assert_eq!(theirs.status.code(), Some(exit), "{ours}: {theirs:?}");
-        let (stdout, stderr) = (
-            String::from_utf8(theirs.stdout),
-            String::from_utf8(theirs.stderr),
+        assert_eq!(
+            expected.status.code(),
+            Some(exit),
+            "{command}: {expected:?}"
         );
-        let (stdout, stderr) = (stdout.unwrap(), stderr.unwrap());
-        let is_kafkas = ours.starts_with("kafka-storage ");
+        let stdout = String::from_utf8(expected.stdout).unwrap();
+        let stderr = String::from_utf8(expected.stderr).unwrap();
+        let is_drop_in = command.starts_with("kafka-storage ");
         assert!(
-            is_kafkas || !stderr.contains("Exception"),
-            "{ours}: {stderr}"
+            is_drop_in || !stderr.contains("Exception"),
+            "{command}: {stderr}"
         );
-        if ours.ends_with("--codes") && exit != 0 {
+        if command.ends_with("--codes") && exit != 0 {
             assert!(
                 stderr.lines().any(|line| line.ends_with(']')),
-                "{ours}: {stderr}"
+                "{command}: {stderr}"
             );
         }
-        run(context, ours)
+        run(context, command)
             .assert_code(exit)
             .assert_stdout(&stdout)
             .assert_stderr(&stderr);
@@ -142,22 +146,22 @@ fn same(context: &Context) {
     }
 }
 
-fn discreet(context: &Context) {
+fn repeats_no_secret_in_its_advice(context: &Context) {
     for flags in [
         "-S SCRAM-SHA-256=[name=a,password=S3CRET]",
         "--override ssl.keystore.key=S3CRET",
         "-Dssl.keystore.key=S3CRET",
     ] {
-        let refused = run(context, &format!("-c s {flags}"));
-        assert!(!refused.assert_code(2).stderr.contains("S3CRET"), "{flags}");
+        let output = run(context, &format!("-c s {flags}"));
+        assert!(!output.assert_code(2).stderr.contains("S3CRET"), "{flags}");
     }
 }
 
-fn configured(context: &Context) {
-    context.write("s", NODE);
+fn reads_configurations(context: &Context) {
+    context.write("s", CONFIG);
     format(context, 1, "d1,d2");
     let mut from_variables = context.invocation(&["info", "--from-environment"]);
-    for (key, value) in NODE.lines().filter_map(|line| line.split_once('=')) {
+    for (key, value) in CONFIG.lines().filter_map(|line| line.split_once('=')) {
         let name = format!("KAFKA_{}", key.replace('.', "_").to_uppercase());
         from_variables = from_variables.variable(&name, value);
     }
@@ -177,7 +181,7 @@ fn configured(context: &Context) {
     }
 }
 
-fn first_screen(context: &Context) {
+fn short_help_fits_one_screen(context: &Context) {
     let screen = run(context, "-h").assert_code(0).stdout.clone();
     assert!(screen.starts_with("Format a node"), "{screen}");
     let table = krabka_format_cli::command();
@@ -191,20 +195,20 @@ fn first_screen(context: &Context) {
         let (flag, _) = line.trim().split_once("  ").unwrap();
         assert!(long_help.lines().any(|line| line.trim() == flag), "{flag}");
     }
-    // Two lines of a terminal are the prompts.
+    // A terminal has 24 lines, and the prompts take two.
     assert!(screen.lines().count() <= 22);
     assert!(screen.lines().all(|line| line.chars().count() <= 80));
     run(context, "help").assert_code(0).assert_stdout(&screen);
     run(context, "").assert_code(2).assert_stderr(&screen);
     for command in ["format", "doctor", "check", "dump", "quorum", "repair"] {
         let help = run(context, &format!("{command} --help"));
-        let asked = run(context, &format!("help {command}"));
-        asked.assert_code(0).assert_stdout(&help.stdout);
+        let output = run(context, &format!("help {command}"));
+        output.assert_code(0).assert_stdout(&help.stdout);
     }
     run(context, "help nothing").assert_code(2);
 }
 
-fn hidden_flags(context: &Context) {
+fn help_hides_legacy_flags(context: &Context) {
     let help = run(context, "--help").stdout + &run(context, "format -h").stdout;
     let flags =
         "kafka-layout restore-from lost-nodes survivor replaced-logs reports plan earlier-restores";
@@ -218,24 +222,24 @@ fn hidden_flags(context: &Context) {
     }
 }
 
-fn lists(context: &Context) {
+fn takes_a_list_of_directories(context: &Context) {
     format(context, 1, "d1,d2");
     for command in ["doctor", "info", "quorum"] {
-        let apart = run(context, &format!("{command} d1 d2"));
-        run(context, &format!("{command} d1,d2")).assert_stdout(&apart.stdout);
+        let separate = run(context, &format!("{command} d1 d2"));
+        run(context, &format!("{command} d1,d2")).assert_stdout(&separate.stdout);
     }
     context.create("d1,d2");
     run(context, "info d1,d2").assert_code(1);
 }
 
-fn guesses(context: &Context) {
+fn suggests_the_intended_command(context: &Context) {
     format(context, 1, "n/b,n/a");
     format(context, 2, "n/c");
     context.write("n/b/__cluster_metadata-0/leader-epoch-checkpoint", "0\n0\n");
     context.write("n/a/t-0/partition.metadata", "");
-    context.write("s", NODE);
+    context.write("s", CONFIG);
     let before = context.tree();
-    for (guess, meant) in [
+    for (typed, intended) in [
         ("doctor n/b/__cluster_metadata-0", "doctor n/b"),
         ("doctor --deep n/b n/a/t-0/", "doctor --deep n/b n/a"),
         ("info n/b/meta.properties", "info n/b"),
@@ -244,11 +248,14 @@ fn guesses(context: &Context) {
         ("quorum n", "quorum n/b n/a n/c"),
         ("doctor s", "doctor -c s"),
     ] {
-        let answer = run(context, guess);
-        assert_eq!(advised(answer.assert_code(2).assert_stdout("")), meant);
+        let output = run(context, typed);
+        assert_eq!(
+            suggestion(output.assert_code(2).assert_stdout("")),
+            intended
+        );
     }
-    assert!(advised(&run(context, "topics n/b")).starts_with("dump --topics"));
-    assert!(advised(&run(context, "check n/b")).starts_with("doctor"));
+    assert!(suggestion(&run(context, "topics n/b")).starts_with("dump --topics"));
+    assert!(suggestion(&run(context, "check n/b")).starts_with("doctor"));
     let refusal = run(context, "doctor --json n")
         .assert_code(2)
         .stdout
@@ -260,20 +267,20 @@ fn guesses(context: &Context) {
     context.assert_unchanged(&before);
 }
 
-fn data_disk(context: &Context) {
+fn dump_state_refuses_a_data_directory(context: &Context) {
     format(context, 1, "d1,d2");
     let assert_refused = || {
         for flags in ["--state", "--state --json", "--topics"] {
-            let answer = run(context, &format!("dump {flags} d2"));
-            answer.assert_code(3).assert_stdout("");
-            answer.assert_stderr_contains("d2 has no metadata log");
+            let output = run(context, &format!("dump {flags} d2"));
+            output.assert_code(3).assert_stdout("");
+            output.assert_stderr_contains("d2 has no metadata log");
         }
     };
     assert_refused();
     run(context, "dump --state d2 d1")
         .assert_code(0)
         .assert_stdout_contains("metadata.version");
-    // Kafka's tool has written the seed here too, and the broker has run.
+    // Kafka's tool has written the bootstrap records here too, and the broker has run.
     golden::shell(
         "cp d1/bootstrap.checkpoint d2; touch d2/.lock",
         context.dir(),
@@ -282,13 +289,13 @@ fn data_disk(context: &Context) {
 }
 
 /// This broker of a real cluster has a replica of every topic.
-fn topics(context: &Context) {
+fn dump_lists_the_topics(context: &Context) {
     golden::unpack("restores/backup-4.4.0.tar.gz", context.dir());
     let listed = run(context, "dump --topics n4");
     let listed: Vec<&str> = listed.assert_code(0).stdout.lines().collect();
-    let folders = std::fs::read_dir(context.path("n4")).unwrap();
-    let folders = folders.map(|entry| entry.unwrap().file_name().into_string().unwrap());
-    let mut on_disk: Vec<String> = folders
+    let entries = std::fs::read_dir(context.path("n4")).unwrap();
+    let entries = entries.map(|entry| entry.unwrap().file_name().into_string().unwrap());
+    let mut on_disk: Vec<String> = entries
         .filter_map(|name| Some(name.strip_suffix("-0")?.to_owned()))
         .filter(|topic| topic != "__cluster_metadata")
         .collect();
@@ -300,10 +307,10 @@ fn topics(context: &Context) {
     assert_eq!(json["topics"], Value::from(on_disk));
 }
 
-fn for_paths(context: &Context) {
-    context.write("server.properties", NODE);
+fn takes_paths_from_a_configuration(context: &Context) {
+    context.write("server.properties", CONFIG);
     format(context, 1, "d1,d2");
-    for (given, meant) in [
+    for (given, intended) in [
         ("check -c server.properties", "check server.properties"),
         (
             "check --config=server.properties --json",
@@ -320,8 +327,8 @@ fn for_paths(context: &Context) {
         ),
         ("quorum -c server.properties", "quorum --log-dir d1,d2"),
     ] {
-        let expected = run(context, meant);
-        assert!(!expected.stdout.is_empty(), "{meant}");
+        let expected = run(context, intended);
+        assert!(!expected.stdout.is_empty(), "{intended}");
         run(context, given)
             .assert_code(0)
             .assert_stdout(&expected.stdout);
@@ -335,7 +342,7 @@ fn for_paths(context: &Context) {
         .assert_stderr_contains("missing.properties");
 }
 
-fn folder_of_reports(context: &Context) {
+fn quorum_reads_a_directory_of_reports(context: &Context) {
     for node in [1, 2] {
         format(context, node, &format!("n{node}"));
         let report = run(context, &format!("quorum --json --log-dir n{node}"));
@@ -344,20 +351,20 @@ fn folder_of_reports(context: &Context) {
     let expected = run(context, "quorum reports/1.json reports/2.json");
     let found = run(context, "quorum reports");
     found.assert_code(0).assert_stdout(&expected.stdout);
-    // With anything else in it, it may be a log directory that has lost its `meta.properties`.
+    // A directory with other entries may be a log directory that has lost its `meta.properties`.
     context.write("reports/orders-0/00000000000000000000.log", "");
     run(context, "quorum reports").assert_code(3);
 }
 
-fn all_missing(context: &Context) {
-    let own = run(context, "--kafka-layout --standalone");
+fn format_lists_all_missing_flags(context: &Context) {
+    let output = run(context, "--kafka-layout --standalone");
     for flag in [
         "--log-dir",
         "--node-id",
         "--controller-listener",
         "--kafka-version",
     ] {
-        own.assert_code(2).assert_stderr_contains(flag);
+        output.assert_code(2).assert_stderr_contains(flag);
     }
     let voter = run(
         context,
@@ -366,7 +373,7 @@ fn all_missing(context: &Context) {
     voter.assert_stderr_contains("ID@HOST:PORT:DIRECTORY_ID");
 }
 
-fn misnamed_logs(context: &Context) {
+fn doctor_tells_server_logs_from_log_directories(context: &Context) {
     let mistyped = run(context, "doctor sever.log");
     mistyped.assert_code(4).assert_stdout_contains("sever.log");
     assert!(!mistyped.stdout.contains("format it"), "{mistyped}");

@@ -8,54 +8,44 @@ const REASON: &str = "nothing is preopened for a form of the native binary";
 
 const CLUSTER_ID: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
 
-/// A case and its name.
-type Case = (&'static str, fn(&Context));
-
-pub(crate) fn cases(mut suite: Suite) -> Suite {
-    let cases: [Case; 14] = [
-        ("formats_a_preopened_directory_itself", itself),
-        ("formats_a_directory_below_a_preopened_one", below),
-        (
-            "creates_missing_parents_below_a_preopened_directory",
-            parents,
-        ),
-        ("finds_each_of_several_preopened_directories", several),
-        ("uses_the_innermost_of_nested_preopened_directories", nested),
-        (
-            "refuses_log_directories_with_nested_guest_names",
-            nested_log_directories,
-        ),
-        ("formats_a_directory_with_two_guest_names_once", two_names),
-        ("ignores_trailing_slashes_of_a_path", trailing_slashes),
-        ("uses_the_root_as_the_working_directory", relative),
-        (
-            "refuses_a_path_outside_of_all_preopened_directories",
-            under_none,
-        ),
-        (
-            "refuses_a_path_that_leaves_a_preopened_directory",
-            out_of_one,
-        ),
-        ("refuses_every_path_if_nothing_is_preopened", none_at_all),
-        ("ignores_the_flag_sandbox", sandbox_flag),
-        ("the_file_system_keeps_the_contract", conformance),
-    ];
-    for (name, case) in cases {
-        suite = suite.case_in(&Form::FOREIGN, REASON, name, case);
-    }
+pub(crate) fn cases(suite: Suite) -> Suite {
+    let suite = cases_in!(
+        suite,
+        &Form::FOREIGN,
+        REASON,
+        [
+            formats_a_preopened_directory_itself,
+            formats_a_directory_below_a_preopened_one,
+            creates_missing_parents_below_a_preopened_directory,
+            finds_each_of_several_preopened_directories,
+            uses_the_innermost_of_nested_preopened_directories,
+            refuses_log_directories_with_nested_guest_names,
+            formats_a_directory_with_two_guest_names_once,
+            ignores_trailing_slashes_of_a_path,
+            uses_the_root_as_the_working_directory,
+            refuses_a_path_outside_of_all_preopened_directories,
+            refuses_a_path_that_leaves_a_preopened_directory,
+            refuses_every_path_if_nothing_is_preopened,
+            ignores_the_flag_sandbox,
+            the_file_system_keeps_the_contract
+        ]
+    );
     suite
-        .case("only_a_failed_module_traps_and_only_on_request", trap)
+        .case(
+            "only_a_failed_module_traps_and_only_on_request",
+            only_a_failed_module_traps_and_only_on_request,
+        )
         .case_in(
             &[Form::Wasmtime],
             "Node follows a link that leads out of a preopened directory",
             "refuses_a_link_that_leaves_a_preopened_directory",
-            link_out_of_one,
+            refuses_a_link_that_leaves_a_preopened_directory,
         )
         .case_in(
             &[Form::Wasmtime],
             "Node finds nothing below a name that ends in a slash",
             "ignores_trailing_slashes_of_a_guest_name",
-            trailing_slash_of_a_name,
+            ignores_trailing_slashes_of_a_guest_name,
         )
 }
 
@@ -89,58 +79,58 @@ fn assert_formatted(run: &Run, log_directories: &[&str]) {
 
 /// Asserts which of the host's directories are formatted now.
 #[track_caller]
-fn assert_markers(context: &Context, expected: &[&str]) {
+fn assert_formatted_on_host(context: &Context, expected: &[&str]) {
     let tree = context.tree();
-    let markers: Vec<&str> = tree
+    let formatted: Vec<&str> = tree
         .paths()
         .into_iter()
         .filter_map(|path| path.strip_suffix("/meta.properties"))
         .collect();
-    assert_eq!(markers, expected, "{tree}");
+    assert_eq!(formatted, expected, "{tree}");
 }
 
-fn itself(context: &Context) {
+fn formats_a_preopened_directory_itself(context: &Context) {
     context.create("host");
     let run = invocation(context, "/data").preopened(context.path("host"), "/data");
     assert_formatted(&run.run(), &["/data"]);
-    assert_markers(context, &["host"]);
+    assert_formatted_on_host(context, &["host"]);
 }
 
-fn below(context: &Context) {
+fn formats_a_directory_below_a_preopened_one(context: &Context) {
     context.create("host/node");
     let run = invocation(context, "/data/node").preopened(context.path("host"), "/data");
     assert_formatted(&run.run(), &["/data/node"]);
-    assert_markers(context, &["host/node"]);
+    assert_formatted_on_host(context, &["host/node"]);
 }
 
-fn parents(context: &Context) {
+fn creates_missing_parents_below_a_preopened_directory(context: &Context) {
     context.create("host");
     let run = invocation(context, "/data/a/b").preopened(context.path("host"), "/data");
     assert_formatted(&run.run(), &["/data/a/b"]);
-    assert_markers(context, &["host/a/b"]);
+    assert_formatted_on_host(context, &["host/a/b"]);
 }
 
-fn several(context: &Context) {
+fn finds_each_of_several_preopened_directories(context: &Context) {
     context.create("one");
     context.create("two");
     let run = invocation(context, "/b,/a/node")
         .preopened(context.path("one"), "/a")
         .preopened(context.path("two"), "/b");
     assert_formatted(&run.run(), &["/b", "/a/node"]);
-    assert_markers(context, &["one/node", "two"]);
+    assert_formatted_on_host(context, &["one/node", "two"]);
 }
 
-fn nested(context: &Context) {
+fn uses_the_innermost_of_nested_preopened_directories(context: &Context) {
     context.create("one/meta");
     context.create("two");
     let run = invocation(context, "/data/meta,/data/metadata")
         .preopened(context.path("one"), "/data")
         .preopened(context.path("two"), "/data/meta");
     assert_formatted(&run.run(), &["/data/meta", "/data/metadata"]);
-    assert_markers(context, &["one/metadata", "two"]);
+    assert_formatted_on_host(context, &["one/metadata", "two"]);
 }
 
-fn nested_log_directories(context: &Context) {
+fn refuses_log_directories_with_nested_guest_names(context: &Context) {
     context.create("one");
     context.create("two");
     let before = context.tree();
@@ -155,39 +145,39 @@ fn nested_log_directories(context: &Context) {
     context.assert_unchanged(&before);
 }
 
-fn two_names(context: &Context) {
+fn formats_a_directory_with_two_guest_names_once(context: &Context) {
     context.create("host");
     let run = invocation(context, "/a,/b")
         .preopened(context.path("host"), "/a")
         .preopened(context.path("host"), "/b");
     assert_formatted(&run.run(), &["/a"]);
-    assert_markers(context, &["host"]);
+    assert_formatted_on_host(context, &["host"]);
 }
 
-fn trailing_slashes(context: &Context) {
+fn ignores_trailing_slashes_of_a_path(context: &Context) {
     context.create("host");
     let run = invocation(context, "/data//,/data").preopened(context.path("host"), "/data");
     assert_formatted(&run.run(), &["/data//"]);
-    assert_markers(context, &["host"]);
+    assert_formatted_on_host(context, &["host"]);
 }
 
-fn trailing_slash_of_a_name(context: &Context) {
+fn ignores_trailing_slashes_of_a_guest_name(context: &Context) {
     context.create("host");
     let run = invocation(context, "/data").preopened(context.path("host"), "/data/");
     assert_formatted(&run.run(), &["/data"]);
-    assert_markers(context, &["host"]);
+    assert_formatted_on_host(context, &["host"]);
 }
 
 /// Checks relative paths. Every C library for WASI treats `/` as the working
 /// directory.
-fn relative(context: &Context) {
+fn uses_the_root_as_the_working_directory(context: &Context) {
     context.create("host");
     for (number, name) in ["/", "."].into_iter().enumerate() {
         let path = format!("d{number}");
         let run = invocation(context, &path).preopened(context.path("host"), name);
         assert_formatted(&run.run(), &[&path]);
     }
-    assert_markers(context, &["host/d0", "host/d1"]);
+    assert_formatted_on_host(context, &["host/d0", "host/d1"]);
 }
 
 /// Asserts that `path` is refused because it is below none of the preopened
@@ -203,7 +193,7 @@ fn assert_refused(run: &Run, path: &str, preopened: &str) {
     ]);
 }
 
-fn under_none(context: &Context) {
+fn refuses_a_path_outside_of_all_preopened_directories(context: &Context) {
     context.create("one");
     context.create("two");
     let before = context.tree();
@@ -218,7 +208,7 @@ fn under_none(context: &Context) {
     context.assert_unchanged(&before);
 }
 
-fn out_of_one(context: &Context) {
+fn refuses_a_path_that_leaves_a_preopened_directory(context: &Context) {
     context.create("one/d");
     context.create("two");
     let before = context.tree();
@@ -227,18 +217,17 @@ fn out_of_one(context: &Context) {
     context.assert_unchanged(&before);
 }
 
-fn none_at_all(context: &Context) {
+fn refuses_every_path_if_nothing_is_preopened(context: &Context) {
     for path in ["/data", "d"] {
         assert_refused(&invocation(context, path).run(), path, "none");
     }
     assert_eq!(context.tree().paths(), [""; 0]);
 }
 
-fn link_out_of_one(context: &Context) {
+fn refuses_a_link_that_leaves_a_preopened_directory(context: &Context) {
     context.create("one");
     context.create("two/d");
-    std::os::unix::fs::symlink(context.path("two"), context.dir().join("one/link"))
-        .expect("a link is made");
+    std::os::unix::fs::symlink(context.path("two"), context.dir().join("one/link")).unwrap();
     let before = context.tree();
     for path in ["/data/link", "/data/link/d", "/data/link/new"] {
         let run = invocation(context, path).preopened(context.path("one"), "/data");
@@ -250,18 +239,18 @@ fn link_out_of_one(context: &Context) {
     context.assert_unchanged(&before);
 }
 
-fn sandbox_flag(context: &Context) {
+fn ignores_the_flag_sandbox(context: &Context) {
     context.create("host");
     let run = invocation(context, "/data")
         .argument("--sandbox")
         .preopened(context.path("host"), "/data");
     assert_formatted(&run.run(), &["/data"]);
-    assert_markers(context, &["host"]);
+    assert_formatted_on_host(context, &["host"]);
 }
 
-/// The image for crun sets the variable. Our two forms and the component never lose an exit code, so
-/// they ignore it.
-fn trap(context: &Context) {
+/// The image for crun sets the variable. The native binary, its sandbox and the component never
+/// lose an exit code, so they ignore it.
+fn only_a_failed_module_traps_and_only_on_request(context: &Context) {
     let run = |value: &str| {
         let arguments = ["--log-dir", &context.path("d"), "--node-id", "7"];
         let invocation = context.invocation(&arguments);
@@ -271,21 +260,21 @@ fn trap(context: &Context) {
     let refusal = run("");
     refusal.assert_code(3);
     run("0").assert_code(3).assert_stderr(&refusal.stderr);
-    let asked = run("1");
+    let trapping = run("1");
     if !context.form().is_foreign() || context.form().is_component() {
-        asked.assert_code(3).assert_stderr(&refusal.stderr);
+        trapping.assert_code(3).assert_stderr(&refusal.stderr);
         return;
     }
     let last = "The exit code is 3. A trap follows, since KRABKA_FORMAT_TRAP is set.\n";
     assert!(
-        asked.stderr.starts_with(&(refusal.stderr + last)),
-        "{asked}"
+        trapping.stderr.starts_with(&(refusal.stderr + last)),
+        "{trapping}"
     );
-    asked.assert_stderr_contains("unreachable");
-    assert_ne!(asked.code, 0, "{asked}");
+    trapping.assert_stderr_contains("unreachable");
+    assert_ne!(trapping.code, 0, "{trapping}");
 }
 
-fn conformance(context: &Context) {
+fn the_file_system_keeps_the_contract(context: &Context) {
     context.create("host");
     let mut command = wasi_conformance(context.form(), &context.path("host"));
     let output = command.output().unwrap();

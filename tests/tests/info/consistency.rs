@@ -5,35 +5,47 @@ use krabka_format_tests::command_line::{CLUSTER, run_typed};
 use krabka_format_tests::golden::shell;
 use krabka_format_tests::suite::{Context, Suite};
 
-const KAFKA: &str = "--kafka-layout -r4.3";
+const KAFKA_LAYOUT: &str = "--kafka-layout -r4.3";
 
+/// Each row has a name, layout flags, a shell command that damages the disks, and the expected
+/// code.
 pub(crate) fn cases(suite: Suite) -> Suite {
     [
         (
-            "a_cut_checkpoint",
+            "a_truncated_checkpoint",
             "",
             "truncate -s-9 a/__*/*",
             "bootstrap-records",
         ),
         (
-            "cut_records",
+            "truncated_records",
             "",
             "truncate -s-9 a/*.bin",
             "bootstrap-records",
         ),
         (
-            "cut_records_of_kafka",
-            KAFKA,
+            "truncated_records_of_kafka",
+            KAFKA_LAYOUT,
             "truncate -s-9 a/boot*",
             "bootstrap-records",
         ),
         ("no_zero_checkpoint", "", "rm a/__*/*", "files-disagree"),
-        ("no_voters_of_kafka", KAFKA, "rm a/__*/*", "files-disagree"),
-        ("lost_records", "", "rm a/*.bin", "files-disagree"),
-        ("lost_users", KAFKA, "rm a/boot*", "files-disagree"),
-        ("a_lost_vote", "", "sed -i /^dir/d a/meta*", "not-a-voter"),
         (
-            "a_lost_marker",
+            "no_voters_of_kafka",
+            KAFKA_LAYOUT,
+            "rm a/__*/*",
+            "files-disagree",
+        ),
+        ("lost_records", "", "rm a/*.bin", "files-disagree"),
+        ("lost_users", KAFKA_LAYOUT, "rm a/boot*", "files-disagree"),
+        (
+            "a_lost_directory_id",
+            "",
+            "sed -i /^dir/d a/meta*",
+            "not-a-voter",
+        ),
+        (
+            "lost_meta_properties",
             "",
             "rm b/meta*; mkdir b/t-0",
             "broker-directory",
@@ -46,14 +58,14 @@ pub(crate) fn cases(suite: Suite) -> Suite {
         ),
     ]
     .into_iter()
-    .fold(suite, |suite, (name, layout, change, code)| {
-        suite.case(&format!("one_answer_on_{name}"), move |context| {
-            one_answer(context, layout, change, code);
+    .fold(suite, |suite, (name, layout, damage, code)| {
+        suite.case(&format!("commands_agree_on_{name}"), move |context| {
+            assert_commands_agree(context, layout, damage, code);
         })
     })
 }
 
-fn one_answer(context: &Context, layout: &str, change: &str, code: &str) {
+fn assert_commands_agree(context: &Context, layout: &str, damage: &str, code: &str) {
     let flags = format!(
         "{layout} -gs --controller-listener=h:1 --node-id=1 -t {CLUSTER} \
          -S SCRAM-SHA-256=[name=ops,password=example]"
@@ -61,9 +73,9 @@ fn one_answer(context: &Context, layout: &str, change: &str, code: &str) {
     let rerun = format!("{flags} --log-dir=@/a,@/b");
     run_typed(context, &rerun).assert_code(0);
     let id = context.meta_properties("a")["directory.id"].clone();
-    shell(change, context.dir());
+    shell(damage, context.dir());
     let before = context.tree();
-    let said = |line: &str, exit| {
+    let message_of = |line: &str, exit| {
         let run = run_typed(context, line);
         run.assert_code(exit);
         let mut lines = run.stdout.lines().chain(run.stderr.lines());
@@ -72,17 +84,19 @@ fn one_answer(context: &Context, layout: &str, change: &str, code: &str) {
         let message = line.trim().trim_start_matches("Note: ");
         message.trim_start_matches("Warning: ").to_owned()
     };
-    let info = said("info @/a @/b", 3);
-    assert_eq!(said("dump --verify @/a @/b", 3), info);
+    let info = message_of("info @/a @/b", 3);
+    assert_eq!(message_of("dump --verify @/a @/b", 3), info);
     let json = run_typed(context, "dump --verify --json @/a @/b").stdout;
     let json: serde_json::Value = serde_json::from_str(&json).expect("JSON");
     krabka_format_tests::schema::assert_valid("verify", &json);
     assert_eq!(json["findings"][0]["code"], code);
     match code {
-        // Kafka's `format` has other words than its `info`.
-        "cluster-id-mismatch" => assert!(said(&rerun, 3).starts_with("Invalid cluster.id in: ")),
-        "broker-directory" => assert_eq!(said(&rerun, 3), info),
-        _ => assert_eq!(said(&rerun, 0), info),
+        // Kafka's `format` and `info` word this error differently.
+        "cluster-id-mismatch" => {
+            assert!(message_of(&rerun, 3).starts_with("Invalid cluster.id in: "));
+        }
+        "broker-directory" => assert_eq!(message_of(&rerun, 3), info),
+        _ => assert_eq!(message_of(&rerun, 0), info),
     }
     context.assert_unchanged(&before);
 

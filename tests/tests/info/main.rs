@@ -1,4 +1,4 @@
-//! The command `info`.
+//! Tests the command `info`.
 #![expect(
     clippy::disallowed_methods,
     reason = "the tests read and change real files themselves"

@@ -1,8 +1,9 @@
-//! The output of `info`, and its exit codes.
+//! Tests the output of `info`, and its exit codes.
 
 use std::fs;
 use std::os::unix::fs::symlink;
 
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::CLUSTER;
 use krabka_format_tests::forms::Run;
 use krabka_format_tests::schema::assert_valid;
@@ -10,31 +11,26 @@ use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("info_describes_formatted_directories", formatted)
-        .case("info_exits_1_for_unformatted_directories", to_be_formatted)
-        .case("info_exits_3_if_directories_disagree", disagreeing)
-        .case("info_names_each_kind_of_disagreement", disagreements)
-        .case("info_names_a_voter_that_cannot_vote", lost_voter)
-        .case("info_names_unreadable_files", not_reading)
-        .case(
-            "info_names_a_bootstrap_file_that_is_not_regular",
-            not_regular,
-        )
-        .case("info_names_a_file_that_no_formatter_wrote", unusual)
-        .case("info_notes_files_that_are_too_large", too_large)
-        .case("info_names_the_metadata_log_to_be_removed", two_logs)
-        .case("info_detects_a_data_directory_that_comes_first", data_first)
-        .case("info_splits_paths_like_the_format_command", paths)
-        .case("info_changes_nothing_and_needs_no_lock", nothing_changes)
-        .case(
-            "info_describes_directories_that_kafka_formatted",
-            formatted_by_kafka,
-        )
-        .case(
-            "info_ignores_what_a_killed_run_of_kafkas_formatter_left",
-            after_a_killed_run_of_kafka,
-        )
+    cases!(
+        suite,
+        [
+            describes_formatted_directories,
+            exits_1_for_unformatted_directories,
+            exits_3_if_directories_disagree,
+            names_each_kind_of_disagreement,
+            names_a_voter_that_cannot_vote,
+            names_unreadable_files,
+            names_a_bootstrap_file_that_is_not_regular,
+            names_a_file_that_no_formatter_wrote,
+            notes_files_that_are_too_large,
+            names_the_metadata_log_to_be_removed,
+            detects_a_data_directory_that_comes_first,
+            splits_paths_like_the_format_command,
+            changes_nothing_and_needs_no_lock,
+            describes_directories_that_kafka_formatted,
+            ignores_a_partial_checkpoint_of_kafkas_formatter
+        ]
+    )
 }
 
 fn format(context: &Context, names: &[&str], flags: &[&str]) {
@@ -55,13 +51,13 @@ fn info(context: &Context, names: &[&str], flags: &[&str]) -> Run {
     context.run(&arguments)
 }
 
-fn answer(run: &Run) -> Value {
-    let answer = serde_json::from_str(&run.stdout).unwrap_or_else(|error| panic!("{error}\n{run}"));
-    assert_valid("info", &answer);
-    answer
+fn parse_report(run: &Run) -> Value {
+    let report = serde_json::from_str(&run.stdout).unwrap_or_else(|error| panic!("{error}\n{run}"));
+    assert_valid("info", &report);
+    report
 }
 
-fn formatted(context: &Context) {
+fn describes_formatted_directories(context: &Context) {
     let credential = "--add-scram=SCRAM-SHA-256=[name=alice,password=x]";
     let acl = "--add-acl=principal=User:a,host=*,operation=All,permission=Allow,resource=Topic:t";
     let quorum = ["--standalone", "--controller-listener=h1:9093"];
@@ -84,14 +80,14 @@ fn formatted(context: &Context) {
             "{line}\n{run}"
         );
     }
-    let answer = answer(&info(context, &["a", "b"], &["--json"]));
-    assert_eq!(answer["result"], "formatted");
-    assert_eq!(answer["directories"][0]["clusterId"], CLUSTER);
-    assert_eq!(answer["metadata"]["layout"], "krabka");
-    assert_eq!(answer["metadata"]["started"], false);
-    assert_eq!(answer["metadata"]["voters"][0]["endpoint"]["host"], "h1");
-    assert_eq!(answer["metadata"]["accessControlEntries"], 1);
-    assert_eq!(answer["problems"].as_array().map(Vec::len), Some(0));
+    let report = parse_report(&info(context, &["a", "b"], &["--json"]));
+    assert_eq!(report["result"], "formatted");
+    assert_eq!(report["directories"][0]["clusterId"], CLUSTER);
+    assert_eq!(report["metadata"]["layout"], "krabka");
+    assert_eq!(report["metadata"]["started"], false);
+    assert_eq!(report["metadata"]["voters"][0]["endpoint"]["host"], "h1");
+    assert_eq!(report["metadata"]["accessControlEntries"], 1);
+    assert_eq!(report["problems"].as_array().map(Vec::len), Some(0));
 
     // A node has run since.
     context.write("a/__cluster_metadata-0/00000000000000000000.log", "");
@@ -100,7 +96,7 @@ fn formatted(context: &Context) {
     run.assert_stdout_contains("a node has run since");
 }
 
-fn to_be_formatted(context: &Context) {
+fn exits_1_for_unformatted_directories(context: &Context) {
     context.create("empty");
     context.write("cut/bootstrap.json", "{\n  \"version\": 1,\n  \"clu");
     let run = info(context, &["empty", "absent", "cut"], &[]);
@@ -124,32 +120,32 @@ fn to_be_formatted(context: &Context) {
     info(context, &["a", "empty"], &[]).assert_code(1);
 }
 
-fn disagreeing(context: &Context) {
+fn exits_3_if_directories_disagree(context: &Context) {
     format(context, &["a", "b"], &[]);
     let path = context.dir().join("b/meta.properties");
-    let text = fs::read_to_string(&path).expect("it was written");
-    fs::write(&path, text.replace("node.id=1", "node.id=2")).expect("it is written");
+    let text = fs::read_to_string(&path).unwrap();
+    fs::write(&path, text.replace("node.id=1", "node.id=2")).unwrap();
     let run = info(context, &["a", "b"], &[]);
     run.assert_code(3);
     run.assert_stdout_contains("  Mismatched node IDs between storage directories.");
     let other = text.replace(CLUSTER, "ERITFBUWFxgZGhscHR4fIA");
-    fs::write(&path, other).expect("it is written");
+    fs::write(&path, other).unwrap();
     let run = info(context, &["a", "b"], &["--codes"]);
     run.assert_code(3).assert_stdout_contains(
         "  Mismatched cluster IDs between storage directories. [cluster-id-mismatch]",
     );
-    fs::write(&path, "version=1\n").expect("it is written");
+    fs::write(&path, "version=1\n").unwrap();
     info(context, &["a", "b"], &[]).assert_code(3);
 
     // Two files of one directory disagree.
-    fs::write(&path, &text).expect("it is written");
+    fs::write(&path, &text).unwrap();
     let manifest = context.dir().join("a/bootstrap.json");
-    let text = fs::read_to_string(&manifest).expect("it was written");
+    let text = fs::read_to_string(&manifest).unwrap();
     let other = text.replace(CLUSTER, "ERITFBUWFxgZGhscHR4fIA");
-    fs::write(&manifest, other).expect("it is written");
+    fs::write(&manifest, other).unwrap();
     let run = info(context, &["a"], &["--json"]);
     run.assert_code(3);
-    assert_eq!(answer(&run)["problems"][0]["code"], "files-disagree");
+    assert_eq!(parse_report(&run)["problems"][0]["code"], "files-disagree");
 
     // These two ids have the same bytes, but Apache Kafka compares ids as text. No file shows
     // whether the directories are for Apache Kafka.
@@ -164,19 +160,22 @@ fn disagreeing(context: &Context) {
     context.write("foreign/notes.txt", "");
     let run = info(context, &["foreign"], &["--json"]);
     run.assert_code(3);
-    assert_eq!(answer(&run)["problems"][0]["code"], "foreign-directory");
+    assert_eq!(
+        parse_report(&run)["problems"][0]["code"],
+        "foreign-directory"
+    );
 }
 
 /// Checks directories of another node and of another cluster. The texts are Kafka's.
-fn disagreements(context: &Context) {
+fn names_each_kind_of_disagreement(context: &Context) {
     format(context, &["a", "b", "c"], &[]);
     for (name, from, to) in [
         ("b", "node.id=1", "node.id=2"),
         ("c", CLUSTER, "ERITFBUWFxgZGhscHR4fIA"),
     ] {
         let path = context.dir().join(name).join("meta.properties");
-        let text = fs::read_to_string(&path).expect("it was written");
-        fs::write(&path, text.replace(from, to)).expect("it is written");
+        let text = fs::read_to_string(&path).unwrap();
+        fs::write(&path, text.replace(from, to)).unwrap();
     }
     context.write("d/meta.properties", "version=1\nnode.id=x\n");
     context.write("e", "a file");
@@ -197,7 +196,7 @@ fn disagreements(context: &Context) {
 
 /// Checks the only voter of a quorum, whose directory id is not the one in the voter set. Apache
 /// Kafka then never elects a leader.
-fn lost_voter(context: &Context) {
+fn names_a_voter_that_cannot_vote(context: &Context) {
     let id = "4znU-ou9Taa06bmEJxsjnw";
     let given = format!("--directory-id={id}");
     let quorum = ["-s", "--controller-listener=h1:9093", &given];
@@ -209,7 +208,7 @@ fn lost_voter(context: &Context) {
     );
     for name in ["krabka", "kafka"] {
         let path = context.dir().join(name).join("meta.properties");
-        let intact = fs::read_to_string(&path).expect("it was written");
+        let intact = fs::read_to_string(&path).unwrap();
         for (directory_id, found) in [
             (
                 "directory.id=MvDxzVmcRsaTz33bUuRU6A",
@@ -218,7 +217,7 @@ fn lost_voter(context: &Context) {
             ("", "no directory id"),
         ] {
             let changed = intact.replace(&format!("directory.id={id}"), directory_id);
-            fs::write(&path, changed).expect("it is written");
+            fs::write(&path, changed).unwrap();
             let run = info(context, &[name], &["--codes"]);
             run.assert_code(3).assert_stdout_contains(&format!(
                 ": meta.properties has {found}, but 00000000000000000000-0000000000.checkpoint has \
@@ -234,7 +233,7 @@ fn lost_voter(context: &Context) {
     }
 }
 
-fn not_reading(context: &Context) {
+fn names_unreadable_files(context: &Context) {
     format(
         context,
         &["a", "b"],
@@ -245,12 +244,12 @@ fn not_reading(context: &Context) {
     let run = info(context, &["b", "a"], &["--json"]);
     run.assert_code(3);
     assert_eq!(
-        answer(&run)["problems"][0]["code"],
+        parse_report(&run)["problems"][0]["code"],
         "metadata-log-elsewhere"
     );
 
     let checkpoint = "a/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint";
-    // A version, and the configuration of a topic that ends after its variant.
+    // The file version, and a topic configuration record that is truncated after its variant tag.
     let cut = "\0\0\u{4}\0\0\0\u{4}\0\0\0";
     let records = "a/bootstrap.records.bin";
     let manifest = "a/bootstrap.json";
@@ -262,26 +261,26 @@ fn not_reading(context: &Context) {
         (manifest, "{}"),
     ] {
         let path = context.dir().join(name);
-        let intact = fs::read(&path).expect("it was written");
-        fs::write(&path, bytes).expect("it is written");
+        let intact = fs::read(&path).unwrap();
+        fs::write(&path, bytes).unwrap();
         let run = info(context, &["a", "b"], &["--json"]);
         run.assert_code(3);
-        let answer = answer(&run);
-        assert_eq!(answer["problems"][0]["code"], "bootstrap-records", "{name}");
+        let report = parse_report(&run);
+        assert_eq!(report["problems"][0]["code"], "bootstrap-records", "{name}");
         let expected = format!(
             "{} is corrupt: krabka-format dump shows where.",
             context.path(name)
         );
-        let message = answer["problems"][0]["message"].as_str().expect("a text");
+        let message = report["problems"][0]["message"].as_str().expect("a text");
         assert!(message.starts_with(&expected), "{message}");
-        assert_eq!(answer["metadata"]["started"], false);
-        fs::write(&path, intact).expect("it is written");
+        assert_eq!(report["metadata"]["started"], false);
+        fs::write(&path, intact).unwrap();
     }
     info(context, &["a", "b"], &[]).assert_code(0);
 }
 
 /// Checks a directory and a dangling symbolic link in place of each bootstrap file.
-fn not_regular(context: &Context) {
+fn names_a_bootstrap_file_that_is_not_regular(context: &Context) {
     format(context, &["a"], &[]);
     format(context, &["b"], &["--kafka-layout", "-r=4.1"]);
     for (directory, file) in [
@@ -297,23 +296,23 @@ fn not_regular(context: &Context) {
             run.assert_stdout_contains("not a regular file");
         };
         let path = context.dir().join(&name);
-        let intact = fs::read(&path).expect("it was written");
-        fs::remove_file(&path).expect("it is removed");
+        let intact = fs::read(&path).unwrap();
+        fs::remove_file(&path).unwrap();
         context.create(&name);
         assert_named();
-        fs::remove_dir(&path).expect("it is removed");
-        symlink("nowhere", &path).expect("it is created");
+        fs::remove_dir(&path).unwrap();
+        symlink("nowhere", &path).unwrap();
         assert_named();
-        fs::remove_file(&path).expect("it is removed");
+        fs::remove_file(&path).unwrap();
         context.write(&name, intact);
     }
 }
 
-/// Checks a sound file with epoch 1. Kafka's formatter writes only epoch 0.
-fn unusual(context: &Context) {
+/// Checks a valid file with epoch 1. Kafka's formatter writes only epoch 0.
+fn names_a_file_that_no_formatter_wrote(context: &Context) {
     format(context, &["a"], &["--kafka-layout", "-r=4.1"]);
     let name = "a/bootstrap.checkpoint";
-    let mut bytes = fs::read(context.dir().join(name)).expect("it was written");
+    let mut bytes = fs::read(context.dir().join(name)).unwrap();
     // The last batch has 75 bytes. Its epoch ends with byte 15, and no checksum covers it.
     let epoch = bytes.len() - 75 + 15;
     bytes[epoch] = 1;
@@ -327,10 +326,10 @@ fn unusual(context: &Context) {
     ));
 }
 
-/// Checks sound files that are too large, as after a restore of many topics.
-fn too_large(context: &Context) {
+/// Checks valid files that are too large, as after a restore of many topics.
+fn notes_files_that_are_too_large(context: &Context) {
     format(context, &["a"], &["-s", "--controller-listener=h1:9093"]);
-    let read = |name: &str| fs::read(context.dir().join(name)).expect("it was written");
+    let read = |name: &str| fs::read(context.dir().join(name)).unwrap();
     let mut manifest = read("a/bootstrap.json");
     manifest.resize(manifest.len() + (16 << 20), b' ');
     context.write("a/bootstrap.json", manifest);
@@ -352,14 +351,14 @@ fn too_large(context: &Context) {
     let run = info(context, &["a"], &["--json"]);
     run.assert_code(0)
         .assert_stderr_lines(&[&not_read, &not_compared]);
-    let answer = answer(&run);
-    assert_eq!(answer["result"], "formatted");
-    assert_eq!(answer["notes"][0]["code"], "too-large");
-    assert_eq!(answer["notes"][1]["code"], "not-compared");
-    assert_eq!(answer["metadata"]["features"], Value::Null);
+    let report = parse_report(&run);
+    assert_eq!(report["result"], "formatted");
+    assert_eq!(report["notes"][0]["code"], "too-large");
+    assert_eq!(report["notes"][1]["code"], "not-compared");
+    assert_eq!(report["metadata"]["features"], Value::Null);
 
     // The directory ids are compared nevertheless.
-    let properties = String::from_utf8(read("a/meta.properties")).expect("it is text");
+    let properties = String::from_utf8(read("a/meta.properties")).unwrap();
     let without_id = properties.replace("directory.id=", "other=");
     context.write("a/meta.properties", without_id);
     let run = info(context, &["a"], &[]);
@@ -369,7 +368,7 @@ fn too_large(context: &Context) {
 
 /// Each of two directories was formatted as the metadata log directory. Their order determines
 /// which log is to be removed only if no node has written to either log.
-fn two_logs(context: &Context) {
+fn names_the_metadata_log_to_be_removed(context: &Context) {
     for name in ["a", "b"] {
         format(context, &[name], &["-s", "--controller-listener=h1:9093"]);
     }
@@ -395,7 +394,7 @@ fn two_logs(context: &Context) {
 }
 
 /// If the data directory comes first, a node starts without the requested features and users.
-fn data_first(context: &Context) {
+fn detects_a_data_directory_that_comes_first(context: &Context) {
     let credential = "--add-scram=SCRAM-SHA-256=[name=alice,password=x]";
     format(context, &["a", "b"], &[credential]);
     let kafka = ["--kafka-layout", "-r=4.1", credential];
@@ -410,7 +409,7 @@ fn data_first(context: &Context) {
              records: pass --metadata-log-dir {metadata}. [data-directory]\n"
         ));
     }
-    // Kafka 4.3.1 writes the first records into each log directory.
+    // Kafka 4.3.1 writes the bootstrap records into each log directory.
     for directory in ["d1", "d2"] {
         for file in ["meta.properties", "bootstrap.checkpoint"] {
             let file = format!("{directory}/{file}");
@@ -422,7 +421,7 @@ fn data_first(context: &Context) {
     info(context, &["d2", "d1"], &[]).assert_code(0);
 }
 
-fn paths(context: &Context) {
+fn splits_paths_like_the_format_command(context: &Context) {
     format(context, &["a", "b"], &[]);
     let both = format!("--log-dir={}, {},", context.path("a"), context.path("b"));
     let invocation = context.invocation(&["info", &both]);
@@ -430,10 +429,10 @@ fn paths(context: &Context) {
     run.assert_code(0);
     let run = context.run(&["info", "--json", ""]);
     run.assert_code(2);
-    assert_eq!(answer(&run)["result"], "refused");
+    assert_eq!(parse_report(&run)["result"], "refused");
 }
 
-fn nothing_changes(context: &Context) {
+fn changes_nothing_and_needs_no_lock(context: &Context) {
     format(context, &["a"], &[]);
     context.create("b");
     let before = context.tree();
@@ -441,8 +440,8 @@ fn nothing_changes(context: &Context) {
     context.assert_unchanged(&before);
 }
 
-/// Kafka 4.4 writes no `bootstrap.checkpoint`: the zero checkpoint has the first records.
-fn formatted_by_kafka(context: &Context) {
+/// Kafka 4.4 writes no `bootstrap.checkpoint`: the zero checkpoint has the bootstrap records.
+fn describes_directories_that_kafka_formatted(context: &Context) {
     let name = "__cluster_metadata-0/00000000000000000000-0000000000.checkpoint";
     let files = ["meta.properties", name, "bootstrap.checkpoint"];
     for (release, files, layout, level) in [
@@ -456,21 +455,21 @@ fn formatted_by_kafka(context: &Context) {
         }
         let run = info(context, &[release], &["--json"]);
         run.assert_code(0);
-        let answer = answer(&run);
-        assert_eq!(answer["metadata"]["layout"], layout);
-        assert_eq!(answer["metadata"]["dynamic"], true);
-        assert_eq!(answer["metadata"]["features"]["metadata.version"], level);
-        assert_eq!(answer["metadata"]["features"]["kraft.version"], 1);
+        let report = parse_report(&run);
+        assert_eq!(report["metadata"]["layout"], layout);
+        assert_eq!(report["metadata"]["dynamic"], true);
+        assert_eq!(report["metadata"]["features"]["metadata.version"], level);
+        assert_eq!(report["metadata"]["features"]["kraft.version"], 1);
     }
 }
 
 /// A killed run of Kafka's formatter leaves a file that the next run does not remove. The file does
 /// not show that a node has started.
-fn after_a_killed_run_of_kafka(context: &Context) {
+fn ignores_a_partial_checkpoint_of_kafkas_formatter(context: &Context) {
     format(context, &["a"], &["-s", "--controller-listener=h1:9093"]);
     let started = |name: &str| {
         context.write(&format!("a/__cluster_metadata-0/{name}"), "");
-        answer(&info(context, &["a"], &["--json"]))["metadata"]["started"].clone()
+        parse_report(&info(context, &["a"], &["--json"]))["metadata"]["started"].clone()
     };
     let unfinished = "00000000000000000000-0000000000-12445978214572263019.checkpoint.part";
     assert_eq!(started(unfinished), false);

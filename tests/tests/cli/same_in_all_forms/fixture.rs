@@ -9,18 +9,18 @@ use tempfile::TempDir;
 
 use super::rows::CLUSTER_ID;
 
-/// A folder that is rebuilt for each form.
-pub(crate) struct Scene {
+/// A directory that is rebuilt for each form.
+pub(crate) struct Fixture {
     root: PathBuf,
-    /// Removed with the scene.
+    /// Removed with the fixture.
     _temporary: TempDir,
 }
 
-impl Scene {
+impl Fixture {
     pub(crate) fn new() -> Self {
         let temporary = tempfile::tempdir().expect("there is room for a directory");
-        allow(temporary.path());
-        let root = fs::canonicalize(temporary.path()).expect("it was just made");
+        make_world_writable(temporary.path());
+        let root = fs::canonicalize(temporary.path()).unwrap();
         Self {
             root: root.join("scene"),
             _temporary: temporary,
@@ -38,16 +38,16 @@ impl Scene {
         if self.root.exists() {
             self.remove();
         }
-        fs::create_dir(&self.root).expect("a directory is made");
-        allow(&self.root);
+        fs::create_dir(&self.root).unwrap();
+        make_world_writable(&self.root);
         build(self);
     }
 
     fn remove(&self) {
         // The tree may have directories that cannot be entered.
         let mut chmod = Command::new("chmod");
-        let allowed = chmod.args(["-R", "u+rwX"]).arg(&self.root).status();
-        assert!(allowed.expect("chmod starts").success(), "it is not ours");
+        let status = chmod.args(["-R", "u+rwX"]).arg(&self.root).status();
+        assert!(status.expect("chmod starts").success(), "chmod failed");
         fs::remove_dir_all(&self.root).expect("the tree is removed");
     }
 
@@ -58,8 +58,8 @@ impl Scene {
         for component in name.split('/') {
             path.push(component);
             if !path.exists() {
-                fs::create_dir(&path).expect("a directory is made");
-                allow(&path);
+                fs::create_dir(&path).unwrap();
+                make_world_writable(&path);
             }
         }
         self
@@ -67,10 +67,10 @@ impl Scene {
 
     /// Adds a file, and the directories above it.
     pub(crate) fn file(&self, name: &str, bytes: impl AsRef<[u8]>) -> &Self {
-        if let Some((above, _)) = name.rsplit_once('/') {
-            self.directory(above);
+        if let Some((parent, _)) = name.rsplit_once('/') {
+            self.directory(parent);
         }
-        fs::write(self.root.join(name), bytes).expect("a file is written");
+        fs::write(self.root.join(name), bytes).unwrap();
         self
     }
 
@@ -96,14 +96,14 @@ impl Scene {
 
     /// Adds a symbolic link.
     pub(crate) fn link(&self, name: &str, target: &str) -> &Self {
-        symlink(target, self.root.join(name)).expect("a link is made");
+        symlink(target, self.root.join(name)).unwrap();
         self
     }
 
     /// Adds a named pipe that nobody opens.
     pub(crate) fn pipe(&self, name: &str) -> &Self {
-        let made = Command::new("mkfifo").arg(self.root.join(name)).status();
-        assert!(made.expect("mkfifo starts").success(), "no pipe");
+        let status = Command::new("mkfifo").arg(self.root.join(name)).status();
+        assert!(status.expect("mkfifo starts").success(), "no pipe");
         self
     }
 
@@ -114,7 +114,7 @@ impl Scene {
     }
 }
 
-impl Drop for Scene {
+impl Drop for Fixture {
     fn drop(&mut self) {
         if self.root.exists() {
             self.remove();
@@ -122,10 +122,10 @@ impl Drop for Scene {
     }
 }
 
-fn allow(directory: &Path) {
+fn make_world_writable(directory: &Path) {
     set_mode(directory, 0o777);
 }
 
 fn set_mode(path: &Path, mode: u32) {
-    fs::set_permissions(path, fs::Permissions::from_mode(mode)).expect("it is ours");
+    fs::set_permissions(path, fs::Permissions::from_mode(mode)).unwrap();
 }

@@ -21,46 +21,46 @@ use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::Suite;
 use krabka_format_tests::tree::Tree;
 
-use fixture::Scene;
+use fixture::Fixture;
 use outcome::{Limits, Outcome};
 use rows::{ROWS, ROWS_AS_NOBODY, Row};
 
 /// The forms that can run as another user.
-const OWN_FORMS: [Form; 2] = [Form::Native, Form::Sandboxed];
+const NATIVE_FORMS: [Form; 2] = [Form::Native, Form::Sandboxed];
 
 pub(crate) fn cases(mut suite: Suite) -> Suite {
     for row in ROWS {
         suite = suite.case_across(&Form::ALL, row.name, |forms| compare(row, forms, false));
     }
     for row in ROWS_AS_NOBODY {
-        suite = suite.case_across(&OWN_FORMS, row.name, |forms| compare(row, forms, true));
+        suite = suite.case_across(&NATIVE_FORMS, row.name, |forms| compare(row, forms, true));
     }
     suite
 }
 
 fn compare(row: &Row, forms: &[Form], as_nobody: bool) {
-    let scene = Scene::new();
+    let fixture = Fixture::new();
     let mut first: Option<(Form, Outcome)> = None;
-    let able = |form: &Form| row.limited != Some(*form);
-    for form in forms.iter().copied().filter(able) {
-        scene.rebuild(row.build);
-        let before = Tree::capture(scene.root());
-        let mut run = row.invocation(form, &scene);
+    let is_included = |form: &Form| row.excluded_form != Some(*form);
+    for form in forms.iter().copied().filter(is_included) {
+        fixture.rebuild(row.build);
+        let before = Tree::capture(fixture.root());
+        let mut run = row.invocation(form, &fixture);
         if as_nobody {
             run = run.as_nobody();
         }
         let run = run.run();
         run.assert_code(row.code);
         let limits = Limits {
-            syncs: row.may_not_sync || !form.syncs_directories() && row.says_durability(),
-            foresight: form.is_foreign() && row.plans_only(),
+            cannot_sync: row.may_not_sync || !form.syncs_directories() && row.syncs(),
+            cannot_check_access: form.is_foreign() && row.is_successful_dry_run(),
         };
-        let outcome = Outcome::of(&run, limits, &scene, &before);
+        let outcome = Outcome::capture(&run, limits, &fixture, &before);
         match &first {
             None => first = Some((form, outcome)),
-            Some((one, expected)) => assert!(
+            Some((first_form, expected)) => assert!(
                 *expected == outcome,
-                "{one}:\n{expected}\n\n{form}:\n{outcome}"
+                "{first_form}:\n{expected}\n\n{form}:\n{outcome}"
             ),
         }
     }
