@@ -1,26 +1,27 @@
-//! The command lines with which images, operators and roles call Kafka's tool. Each runs twice, as
-//! at a first start and at a restart.
+//! Tests the command lines with which images, Kubernetes operators and Ansible roles call Kafka's
+//! tool. Each runs twice, as at a first start and at a restart.
 
 use krabka_format_tests::combined_node::{DYNAMIC, FORMAT, ID, STATIC, node};
 use krabka_format_tests::storage::Home;
 use serde_json::{Value, json};
 
-/// Returns what the node will start with.
+/// Runs a script twice, asserts that the second run keeps `meta.properties`, and returns the
+/// bootstrap metadata.
 #[track_caller]
-fn twice(home: &Home, script: &str) -> Value {
+fn run_twice(home: &Home, script: &str) -> Value {
     let script = format!("set -e; ID={ID}; {script}");
     home.bash(&script).assert_output(0, "");
-    let marker = home.bash("cat d1/meta.properties");
+    let meta_properties = home.bash("cat d1/meta.properties");
     home.bash(&script).assert_output(0, "");
     assert_eq!(
         &home.bash("cat d1/meta.properties"),
-        marker.assert_output(0, "node.id=1")
+        meta_properties.assert_output(0, "node.id=1")
     );
     home.bash("krabka-format info --json d1").json()["metadata"].take()
 }
 
 #[test]
-fn strimzi_gives_a_release_and_has_providers_of_its_own() {
+fn strimzi_passes_a_release_version_and_custom_providers() {
     let home = node(&[
         STATIC,
         "config.providers=strimzienv,strimzisecrets\n",
@@ -30,13 +31,13 @@ fn strimzi_gives_a_release_and_has_providers_of_its_own() {
         "listener.name.controller.ssl.keystore.key=${strimzisecrets:ns/pod:key}\n",
     ]);
     let script = r#"./bin/kafka-storage.sh format -t="$ID" -r="4.1-IV1" -c=server.properties -g"#;
-    assert_eq!(twice(&home, script)["features"]["metadata.version"], 27);
+    assert_eq!(run_twice(&home, script)["features"]["metadata.version"], 27);
 }
 
 #[test]
 fn bitnami_seeds_users_and_voters() {
     let home = node(&[DYNAMIC]);
-    let metadata = twice(
+    let metadata = run_twice(
         &home,
         r#"test -f id || kafka-storage.sh random-uuid >id
         kafka-storage.sh format --config server.properties --ignore-formatted --cluster-id="$ID" \
@@ -56,20 +57,23 @@ fn confluent_looks_for_the_words_already_formatted() {
     home.write("share/java/kafka/kafka-metadata-7.9.0-ccs.jar", "");
     let script = r#"result=$(kafka-storage format --cluster-id=MkU3OEVBNTcwNTJENDM2Qk -c server.properties 2>&1) ||
         echo $result | grep -i "already formatted""#;
-    assert_eq!(twice(&home, script)["features"]["metadata.version"], 21);
+    assert_eq!(run_twice(&home, script)["features"]["metadata.version"], 21);
     home.bash("cat d1/meta.properties")
         .assert_output(0, "cluster.id=MkU3OEVBNTcwNTJENDM2Qk\n");
 }
 
 #[test]
-fn cp_ansible_asks_info_first() {
+fn cp_ansible_runs_info_first() {
     let home = node(&[STATIC]);
     let script = r#"code=0; kafka-storage info -c server.properties || code=$?
         if [ $code = 1 ]; then
           kafka-storage format -t="$(kafka-storage random-uuid)" -c server.properties --ignore-formatted \
             --add-scram 'SCRAM-SHA-512=[name=admin,password=admin-secret]'
         fi"#;
-    assert_eq!(twice(&home, script)["users"].as_array().unwrap().len(), 1);
+    assert_eq!(
+        run_twice(&home, script)["users"].as_array().unwrap().len(),
+        1
+    );
 }
 
 #[test]
@@ -93,7 +97,7 @@ fn testcontainers_stackable_debezium_nixos_and_entry_points_format() {
               kafka-storage.sh format -t $(kafka-storage.sh random-uuid) -c server.properties -N; fi",
         ),
     ] {
-        let metadata = twice(&node(&[quorum]), script);
+        let metadata = run_twice(&node(&[quorum]), script);
         assert_eq!(metadata["features"]["metadata.version"], 30, "{script}");
     }
 }
@@ -109,17 +113,17 @@ fn prints_no_secret() {
         ("--add-scram-file users --dry-run", 0),
         ("--add-scram-file users", 0),
     ] {
-        let ran = home.bash(&format!("{FORMAT} {flags} 2>&1"));
-        ran.assert_output(exit, "");
-        let keys = ran.stdout.matches("Key=[").count();
-        assert_eq!(keys, ran.stdout.matches("Key=[hidden]").count());
-        assert!(!ran.stdout.contains("hunter2"), "{ran:#?}");
+        let output = home.bash(&format!("{FORMAT} {flags} 2>&1"));
+        output.assert_output(exit, "");
+        let keys = output.stdout.matches("Key=[").count();
+        assert_eq!(keys, output.stdout.matches("Key=[hidden]").count());
+        assert!(!output.stdout.contains("hunter2"), "{output:#?}");
     }
     home.bash("krabka-format info d1").assert_output(0, "bob");
 }
 
 #[test]
-fn answers_a_script_in_json_and_says_whose_it_is() {
+fn prints_a_json_report_and_identifies_itself() {
     let home = node(&[STATIC]);
     for (flags, changed) in [("--dry-run", false), ("", true), ("-g", false)] {
         let report = home

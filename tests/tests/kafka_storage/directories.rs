@@ -6,54 +6,61 @@ use krabka_format_tests::tree::Tree;
 
 #[test]
 fn formats_around_foreign_files_and_changes_none() {
-    // `tests/data/node-states` shows that a node refuses a folder that is no partition.
-    for (entry, doctor) in [
+    // `tests/data/node-states` shows that a node refuses a directory that is not a partition.
+    for (entry, doctor_exit) in [
         ("README", 0),
         ("lost+found/x", 3),
         ("orders-0/00000000000000000000.log", 3),
     ] {
         let home = node(&[STATIC]);
         home.write(&format!("d1/{entry}"), "");
-        let ran = home.bash(FORMAT);
-        ran.assert_output(0, "Formatting metadata directory d1");
+        let output = home.bash(FORMAT);
+        output.assert_output(0, "Formatting metadata directory d1");
         let name = entry.split(['/', '-']).next().unwrap();
         let warns = |line: &str| {
             line.contains(name)
                 && (line.starts_with("Warning: ") || line.contains("kafka-storage doctor"))
         };
-        assert_eq!(ran.stderr.lines().any(warns), doctor != 0, "{ran:#?}");
+        assert_eq!(
+            output.stderr.lines().any(warns),
+            doctor_exit != 0,
+            "{output:#?}"
+        );
         assert_eq!(
             Tree::capture(&home.path().join("d1")).bytes(entry),
             Some(&b""[..])
         );
-        let asked = home.bash("kafka-storage doctor -c server.properties");
-        assert_eq!(asked.exit != 0, doctor != 0, "{asked:#?}");
+        let diagnosis = home.bash("kafka-storage doctor -c server.properties");
+        assert_eq!(diagnosis.exit != 0, doctor_exit != 0, "{diagnosis:#?}");
     }
 }
 
 #[test]
-fn finishes_what_kafkas_tool_left() {
+fn finishes_an_interrupted_run_of_kafkas_tool() {
     const LOG: &str = "d1/__cluster_metadata-0/00000000000000000000-0000000000";
-    for left in [
+    for interruption in [
         "rm d1/meta.properties".to_owned(),
         "mv d1/meta.properties d1/meta.properties.tmp".to_owned(),
         "rm d1/meta.properties; mv d1/bootstrap.checkpoint{,.tmp}; rm -r d1/__*".to_owned(),
         format!("rm d1/meta.properties; mv {LOG}.checkpoint {LOG}-123456789.checkpoint.part"),
     ] {
         let home = node(&[DYNAMIC]);
-        home.bash(&format!("{FORMAT} -s -r 3.9 && {left}"))
+        home.bash(&format!("{FORMAT} -s -r 3.9 && {interruption}"))
             .assert_output(0, "");
         home.bash(&format!("{FORMAT} -s"))
             .assert_output(0, "Formatting dynamic metadata voter");
         home.bash("krabka-format dump --verify d1")
             .assert_output(0, "");
         let metadata = &home.bash("krabka-format info --json d1").json()["metadata"];
-        assert_eq!(metadata["features"]["metadata.version"], 30, "{left}");
+        assert_eq!(
+            metadata["features"]["metadata.version"], 30,
+            "{interruption}"
+        );
     }
 }
 
 #[test]
-fn refuses_accidents_and_changes_nothing() {
+fn refuses_misconfigured_directories_and_changes_nothing() {
     for (lines, text) in [
         ("metadata.log.dir=\n", "metadata.log.dir is empty"),
         (

@@ -1,4 +1,4 @@
-//! `--from-environment`, `--override`, and the command `properties`.
+//! Tests `--from-environment`, `--override`, and the command `properties`.
 
 use std::fs;
 use std::os::unix::fs::PermissionsExt as _;
@@ -7,7 +7,7 @@ use krabka_format_tests::combined_node::{FORMAT, ID, STATIC, node};
 use krabka_format_tests::storage::Home;
 
 /// Exports the variables of a broker, with the prefix of an image.
-fn broker(prefix: &str) -> String {
+fn broker_exports(prefix: &str) -> String {
     let keys = [
         "PROCESS_ROLES=broker",
         "NODE_ID=7",
@@ -31,7 +31,7 @@ fn formats_and_examines_the_node_of_each_image() {
         let run = |command: &str, cluster: &str| {
             home.bash(&format!(
                 "{} {id}={cluster} kafka-storage {command} --from-environment --image {image}",
-                broker(prefix)
+                broker_exports(prefix)
             ))
         };
         run("format", ID).assert_output(0, "Formatting metadata directory d1");
@@ -47,16 +47,21 @@ fn formats_and_examines_the_node_of_each_image() {
 #[test]
 fn needs_a_cluster_id_unless_the_image_has_one() {
     let home = Home::with_version("4.3.1");
-    let run = |line: &str| home.bash(&format!("{} kafka-storage {line}", broker("KAFKA_")));
+    let run = |line: &str| {
+        home.bash(&format!(
+            "{} kafka-storage {line}",
+            broker_exports("KAFKA_")
+        ))
+    };
     run("format --from-environment --image cp-kafka").assert_output(1, "CLUSTER_ID is not set");
     run("format --from-environment").assert_output(0, "Formatting");
     run("info --from-environment").assert_output(0, "cluster.id=5L6g3nShT-eMCtK--X86sw");
 }
 
 #[test]
-fn reads_no_variable_unless_it_is_asked_to() {
+fn reads_variables_only_with_from_environment() {
     let home = node(&[STATIC]);
-    let variables = broker("KAFKA_");
+    let variables = broker_exports("KAFKA_");
     home.bash(&format!("{variables} {FORMAT} && cat d1/meta.properties"))
         .assert_output(0, "node.id=1");
     home.bash(&format!("{variables} kafka-storage info"))
@@ -75,9 +80,9 @@ fn lets_the_last_override_win() {
         .assert_output(0, "Formatting metadata directory a=b");
     home.bash("kafka-storage info -c server.properties --override 'log.dirs=a=b #x'")
         .assert_output(1, "Note: --override: log.dirs has a trailing comment");
-    let refused = home.bash(&format!("{FORMAT} --override hunter2"));
+    let output = home.bash(&format!("{FORMAT} --override hunter2"));
     assert!(
-        !refused
+        !output
             .assert_output(1, "expected KEY=VALUE")
             .stderr
             .contains("hunter2")

@@ -5,8 +5,8 @@ use krabka_format_tests::combined_node::{DYNAMIC, FORMAT, STATIC, node};
 use krabka_format_tests::golden;
 use krabka_format_tests::storage::{Home, ScriptOutput};
 
-/// The answers of the rows whose column `why` describes them.
-fn assert_described(name: &str, ran: &ScriptOutput) {
+/// Asserts the output of a row that `cases.tsv` describes only in prose.
+fn assert_expected_output(name: &str, output: &ScriptOutput) {
     let text = match name {
         // Real clusters of such nodes work: see tests/kafka/tests/starts/strict.rs.
         "own-voter-entry-localhost-others-remote" => {
@@ -24,24 +24,24 @@ fn assert_described(name: &str, ran: &ScriptOutput) {
         "windows-drive" => "C:/kafka/data",
         _ => panic!("{name} has no expected text"),
     };
-    ran.assert_output(0, text);
+    output.assert_output(0, text);
 }
 
 #[test]
-fn each_row_has_its_answer() {
+fn each_row_has_its_expected_result() {
     let table = golden::text("format-lines/cases.tsv");
     for row in table.lines().skip(1) {
-        let [name, command, answer, why, _basis] = row.split('\t').collect::<Vec<_>>()[..] else {
+        let [name, command, expected, why, _basis] = row.split('\t').collect::<Vec<_>>()[..] else {
             panic!("{row}");
         };
-        let ran = Home::bare().bash(command);
-        match answer {
-            "pass" => assert_eq!(ran.exit, 0, "{name}: {why}: {ran:#?}"),
+        let output = Home::bare().bash(command);
+        match expected {
+            "pass" => assert_eq!(output.exit, 0, "{name}: {why}: {output:#?}"),
             "refuse" => assert!(
-                ran.exit != 0 && ran.stderr.contains("Warning: "),
-                "{name}: {why}: {ran:#?}"
+                output.exit != 0 && output.stderr.contains("Warning: "),
+                "{name}: {why}: {output:#?}"
             ),
-            _ => assert_described(name, &ran),
+            _ => assert_expected_output(name, &output),
         }
     }
 }
@@ -96,9 +96,9 @@ fn no_advice_names_a_flag_that_the_command_lacks() {
         let home = node(&[DYNAMIC, "log.dirs=d1,d2\n"]);
         home.bash(&preparation.replace("FORMAT", FORMAT))
             .assert_output(0, "");
-        let ran = home.bash(&format!("{FORMAT} -s -g --strict --dry-run"));
-        let named = flags.iter().find(|flag| ran.stderr.contains(**flag));
-        assert_eq!(named, None, "{preparation}: {ran:#?}");
+        let output = home.bash(&format!("{FORMAT} -s -g --strict --dry-run"));
+        let named = flags.iter().find(|flag| output.stderr.contains(**flag));
+        assert_eq!(named, None, "{preparation}: {output:#?}");
     }
 }
 
@@ -115,16 +115,16 @@ fn strict_refuses_an_empty_metadata_log_beside_unformatted_partitions() {
         let home = node(lines);
         home.bash("mkdir -p d1/orders-0; touch d1/orders-0/00000000000000000000.log")
             .assert_output(0, "");
-        let ran = home.bash(&format!("{FORMAT} --strict {flags}"));
-        let is_warned = ran.stderr.contains("--ignore metadata-log-missing");
-        assert_eq!(is_warned, is_refused, "{ran:#?}");
-        assert_eq!(ran.exit != 0, is_refused, "{ran:#?}");
+        let output = home.bash(&format!("{FORMAT} --strict {flags}"));
+        let is_warned = output.stderr.contains("--ignore metadata-log-missing");
+        assert_eq!(is_warned, is_refused, "{output:#?}");
+        assert_eq!(output.exit != 0, is_refused, "{output:#?}");
     }
 }
 
 /// Beside a metadata log, a format writes no bootstrap records.
 #[test]
-fn a_name_that_only_ends_in_log_is_no_metadata_log() {
+fn a_file_named_catalog_is_not_a_log_segment() {
     let home = node(&[DYNAMIC]);
     home.bash("mkdir -p d1/__cluster_metadata-0; touch d1/__cluster_metadata-0/catalog")
         .assert_output(0, "");

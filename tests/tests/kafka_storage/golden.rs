@@ -6,48 +6,51 @@ use krabka_format_tests::golden;
 use krabka_format_tests::storage::{Home, ScriptOutput, comparable};
 use sha2::{Digest as _, Sha256};
 
-/// The cases in which this program differs on purpose, with its exit code and words.
+/// The cases in which this program differs on purpose, with its exit code and message.
 /// docs/reference/kafka-compatibility.md has the reasons.
-const DIVERGENT: [(&str, i64, &str); 3] = [
+const INTENDED_DIFFERENCES: [(&str, i64, &str); 3] = [
     ("16", 1, "a variable that no config provider has expanded"),
     ("24", 0, "Formatting metadata directory"),
     ("44", 0, "Formatting metadata directory"),
 ];
 
 /// Returns the part of a recording that follows the line which begins with `heading`.
-fn part<'a>(recorded: &'a str, heading: &str) -> &'a str {
+fn section<'a>(recorded: &'a str, heading: &str) -> &'a str {
     let (_, rest) = recorded.split_once(heading).unwrap();
     let rest = &rest[rest.find('\n').unwrap()..];
     &rest[1..=rest.find("\n--- ").unwrap_or(rest.len() - 1)]
 }
 
-fn compare(home: &Home, ran: &ScriptOutput, recorded: &str, case: &str) {
+fn assert_matches_recording(home: &Home, output: &ScriptOutput, recorded: &str, case: &str) {
     assert!(
-        recorded.starts_with(&format!("exit: {}\n", ran.exit)),
-        "{case}: {ran:#?}"
+        recorded.starts_with(&format!("exit: {}\n", output.exit)),
+        "{case}: {output:#?}"
     );
     // The help is this program's own text.
     let before_help = |text: &str| comparable(text.split("usage: ").next().unwrap());
     assert_eq!(
-        before_help(&ran.stdout),
-        before_help(part(recorded, "--- stdout")),
+        before_help(&output.stdout),
+        before_help(section(recorded, "--- stdout")),
         "{case}"
     );
     let is_message =
         |line: &&str| !line.starts_with(['\t', ' ', '[']) && !line.starts_with("usage: ");
-    for line in part(recorded, "--- stderr").lines().filter(is_message) {
+    for line in section(recorded, "--- stderr").lines().filter(is_message) {
         let message = line
             .split_once("Exception: ")
             .map_or(line, |(_, rest)| rest);
-        assert!(ran.stderr.contains(message), "{case}: {message}: {ran:#?}");
+        assert!(
+            output.stderr.contains(message),
+            "{case}: {message}: {output:#?}"
+        );
     }
-    let rows = part(recorded, "--- tree").lines();
-    let markers: Vec<&str> = rows
+    let rows = section(recorded, "--- tree").lines();
+    let meta_files: Vec<&str> = rows
         .filter(|row| row.ends_with("/meta.properties"))
         .collect();
     let found = home.bash("find . -name meta.properties").stdout;
-    assert_eq!(found.lines().count(), markers.len(), "{case}");
-    for row in markers {
+    assert_eq!(found.lines().count(), meta_files.len(), "{case}");
+    for row in meta_files {
         let [_, size, hash, path] = row.splitn(4, ' ').collect::<Vec<_>>()[..] else {
             panic!("{row}")
         };
@@ -67,7 +70,7 @@ fn compare(home: &Home, ran: &ScriptOutput, recorded: &str, case: &str) {
 }
 
 #[test]
-fn answers_as_both_tools_did() {
+fn matches_the_recorded_output_of_kafka_4_3_and_4_4() {
     let entries = fs::read_dir(golden::path("kafka-storage")).unwrap();
     let names = entries.map(|entry| entry.unwrap().file_name().into_string().unwrap());
     let cases: Vec<String> = names
@@ -81,13 +84,18 @@ fn answers_as_both_tools_did() {
         let file = |end: &str| format!("kafka-storage/{case}.{end}");
         let home = Home::with_version(version);
         home.write("server.properties", golden::bytes(&file("properties")));
-        let mut ran = home.bash(&format!("KS=kafka-storage\n{}", golden::text(&file("cmd"))));
-        ran.stdout = ran.stdout.replace(home.path().to_str().unwrap(), "<cwd>");
-        if let Some((_, exit, text)) = DIVERGENT.iter().find(|row| case.starts_with(row.0)) {
-            ran.assert_output(*exit, text);
+        let mut output = home.bash(&format!("KS=kafka-storage\n{}", golden::text(&file("cmd"))));
+        output.stdout = output
+            .stdout
+            .replace(home.path().to_str().unwrap(), "<cwd>");
+        if let Some((_, exit, text)) = INTENDED_DIFFERENCES
+            .iter()
+            .find(|row| case.starts_with(row.0))
+        {
+            output.assert_output(*exit, text);
             continue;
         }
         let recorded = golden::text(&file(&(version.replace('.', "") + ".txt")));
-        compare(&home, &ran, &recorded, &format!("{case} of {version}"));
+        assert_matches_recording(&home, &output, &recorded, &format!("{case} of {version}"));
     }
 }

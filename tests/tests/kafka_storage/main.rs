@@ -1,4 +1,4 @@
-//! The program `kafka-storage`. `tests/kafka/tests/swap` compares it with the running tool.
+//! Tests the drop-in `kafka-storage`. `tests/kafka/tests/swap` compares it with Kafka's own tool.
 #![expect(
     clippy::disallowed_methods,
     reason = "the tests read and change real files themselves"

@@ -6,8 +6,9 @@ use krabka_format_core::features::KafkaRelease;
 use krabka_format_tests::golden::unpack;
 use krabka_format_tests::storage::Home;
 
-/// Each row has an exit code, words of the output, and a command. `$K` names the newer Kafka, `$R` the
-/// newest known release, and `$NEW` a node without disks.
+/// Each row has an exit code, expected text and a command. The variables hold flags: `$K` for the
+/// newer Kafka, `$R` for the newest known metadata.version, `$T` for the cluster id, `$FOUNDER` to
+/// bootstrap a quorum, and `$NEW` and `$DROP_IN` for an unformatted node.
 const COMMANDS: &str = "\
 0|not checked: the rules that depend|krabka-format check server.properties $K
 4|not checked: the rules that depend|krabka-format check --strict server.properties $K
@@ -80,15 +81,15 @@ fn every_command_treats_a_newer_version_alike() {
         format!("services:\n  kafka:\n    image: apache/kafka:{newer}\n"),
     );
     for row in COMMANDS.lines() {
-        let [exit, words, command] = row.split('|').collect::<Vec<_>>()[..] else {
+        let [exit, message, command] = row.split('|').collect::<Vec<_>>()[..] else {
             panic!("{row}");
         };
-        let ran = home.bash(&format!("{variables}\n{command} --codes"));
-        let words = words.replace("NEWEST", newest.name());
-        let output = format!("{}{}", ran.stdout, ran.stderr);
+        let output = home.bash(&format!("{variables}\n{command} --codes"));
+        let message = message.replace("NEWEST", newest.name());
+        let printed = format!("{}{}", output.stdout, output.stderr);
         assert!(
-            ran.exit.to_string() == exit && output.contains(&words),
-            "{row}: {ran:#?}"
+            output.exit.to_string() == exit && printed.contains(&message),
+            "{row}: {output:#?}"
         );
     }
 }

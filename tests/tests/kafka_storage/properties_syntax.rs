@@ -5,7 +5,7 @@ use krabka_format_tests::combined_node::{COMBINED, DYNAMIC, FORMAT, STATIC, node
 use krabka_format_tests::storage::Home;
 
 #[test]
-fn gives_kafkas_result_with_a_note() {
+fn misreads_a_path_as_kafka_does_and_adds_a_note() {
     for (line, directory, note) in [
         ("log.dirs=\"data\"", "\"data\"", "quotation marks"),
         ("log.dirs=data # fast", "data # fast", "a trailing comment"),
@@ -26,10 +26,10 @@ fn gives_kafkas_result_with_a_note() {
 #[test]
 fn names_the_cause_of_an_error() {
     let text = [COMBINED, STATIC].concat();
-    let wide = text.encode_utf16().flat_map(u16::to_le_bytes);
+    let utf16 = text.encode_utf16().flat_map(u16::to_le_bytes);
     for (bytes, cause) in [
         (format!("\u{feff}{text}").into_bytes(), "byte order mark"),
-        ([0xff, 0xfe].into_iter().chain(wide).collect(), "UTF-16"),
+        ([0xff, 0xfe].into_iter().chain(utf16).collect(), "UTF-16"),
         (
             format!("{text}node.id=1 # first").into_bytes(),
             "a trailing comment",
@@ -49,7 +49,7 @@ fn names_the_cause_of_an_error() {
 }
 
 #[test]
-fn takes_any_line_end_and_a_mark_before_a_comment() {
+fn accepts_any_line_ending_and_a_byte_order_mark_before_a_comment() {
     for end in ["\r\n", "\r", " \n"] {
         let home = node(&[]);
         let text = format!("\u{feff}# a node\n{COMBINED}{STATIC}");
@@ -60,7 +60,7 @@ fn takes_any_line_end_and_a_mark_before_a_comment() {
 }
 
 #[test]
-fn a_first_format_names_all_that_it_lacks() {
+fn a_first_format_lists_all_missing_flags() {
     let home = Home::bare();
     home.write("server.properties", [COMBINED, DYNAMIC].concat());
     let needs = [
@@ -75,17 +75,20 @@ fn a_first_format_names_all_that_it_lacks() {
         "--kafka-version 4.3.1",
     ];
     for count in 0..3 {
-        let ran = home.bash(&format!(
+        let output = home.bash(&format!(
             "kafka-storage format {}",
             flags[..count].join(" ")
         ));
-        let listed = ran.stderr.lines().filter(|line| line.starts_with("  --"));
-        assert_eq!(listed.count(), needs.len() - count, "{}", ran.stderr);
+        let listed = output
+            .stderr
+            .lines()
+            .filter(|line| line.starts_with("  --"));
+        assert_eq!(listed.count(), needs.len() - count, "{}", output.stderr);
         for need in &needs[count..] {
-            ran.assert_output(1, need);
+            output.assert_output(1, need);
         }
     }
     let all = flags.join(" ");
-    let whole = home.bash(&format!("kafka-storage format {all} --standalone"));
-    whole.assert_output(0, "Formatting");
+    let complete = home.bash(&format!("kafka-storage format {all} --standalone"));
+    complete.assert_output(0, "Formatting");
 }

@@ -5,8 +5,8 @@ use krabka_format_tests::golden;
 use krabka_format_tests::storage::{Home, ScriptOutput};
 use krabka_format_tests::tools::report_missing;
 
-/// The answers of the rows whose column `why` describes them.
-fn assert_described(name: &str, ran: &ScriptOutput) {
+/// Asserts the output of a row that `cases.tsv` describes only in prose.
+fn assert_expected_output(name: &str, output: &ScriptOutput) {
     let (exit, text) = match name {
         "kafka-before-3.3" => (1, "Before Kafka 3.3"),
         "advertised-port-forgotten" => (0, "advertises port 9092"),
@@ -18,32 +18,32 @@ fn assert_described(name: &str, ran: &ScriptOutput) {
         "oversized-config-exit-code" => (2, "1 MiB"),
         _ => panic!("{name} has no expected text"),
     };
-    ran.assert_output(exit, text);
+    output.assert_output(exit, text);
 }
 
 fn assert_rows(needs_root: bool) {
     let table = golden::text("provisioning/cases.tsv");
     let rows = table.lines().skip(1);
     for row in rows.filter(|row| row.starts_with("root-") == needs_root) {
-        let [name, command, answer, why, _basis] = row.split('\t').collect::<Vec<_>>()[..] else {
+        let [name, command, expected, why, _basis] = row.split('\t').collect::<Vec<_>>()[..] else {
             panic!("{row}");
         };
-        let ran = Home::bare().bash(command);
-        match answer {
-            "pass" => assert_eq!(ran.exit, 0, "{name}: {why}: {ran:#?}"),
-            "refuse" => assert!((1..=5).contains(&ran.exit), "{name}: {why}: {ran:#?}"),
-            _ => assert_described(name, &ran),
+        let output = Home::bare().bash(command);
+        match expected {
+            "pass" => assert_eq!(output.exit, 0, "{name}: {why}: {output:#?}"),
+            "refuse" => assert!((1..=5).contains(&output.exit), "{name}: {why}: {output:#?}"),
+            _ => assert_expected_output(name, &output),
         }
     }
 }
 
 #[test]
-fn each_row_has_its_answer() {
+fn each_row_has_its_expected_result() {
     assert_rows(false);
 }
 
 #[test]
-fn each_row_for_root_has_its_answer() {
+fn each_row_for_root_has_its_expected_result() {
     match require_root("only root can change owners") {
         Ok(()) => assert_rows(true),
         Err(_) => report_missing("root"),

@@ -7,44 +7,46 @@ use krabka_format_core::features::KafkaRelease;
 use krabka_format_tests::releases::{cases, recorded};
 use krabka_format_tests::storage::Home;
 
-/// Returns whether the manual promises that a restart of this version is also refused as by Kafka.
+/// Returns whether the manual promises to refuse the same restarts as this Kafka version.
 fn is_compared(version: &str) -> bool {
     let numbers: Vec<u16> = version.split('.').map(|it| it.parse().unwrap()).collect();
     let release = KafkaRelease::new(numbers[0], numbers[1]).unwrap();
     release.tool().compared_patches.contains(&numbers[2])
 }
 
-/// The cases that these versions refuse, but whose restart continues. Credentials have another
-/// grammar, 4.1.1 fails by accident, and Kafka 3.x has versions that are not in the table of levels.
+/// Returns whether a restart may continue although Kafka refuses it. The credential grammar
+/// differs, 4.1.1 fails by accident, and Kafka 3.x has metadata versions that our table lacks.
 fn is_waived(case: &str, version: &str) -> bool {
     let names_version = ["release-", "unstable-4", "protocol-", "metadata.version-"];
     case == "user-with-salt-only"
         || (case, version) == ("names-repeated", "4.1.1")
-        || version.starts_with("3.") && names_version.iter().any(|front| case.starts_with(front))
+        || version.starts_with("3.") && names_version.iter().any(|prefix| case.starts_with(prefix))
 }
 
 #[test]
 fn slow_formats_and_restarts_as_each_release_did() {
-    let (mut count, mut differences) = (0, Vec::new());
+    let mut count = 0;
+    let mut differences = Vec::new();
     for row in recorded() {
-        let (case, kafkas) = (&row.case, &row.answer);
+        let case = &row.case;
+        let expected = &row.answer;
         for version in &row.versions {
             let home = Home::with_version(version);
-            let ours = case.run_with(|arguments| home.run(arguments));
+            let actual = case.run_with(|arguments| home.run(arguments));
             let is_exact = is_compared(version) && !is_waived(&case.name, version);
-            let fits = |kafkas, ours| kafkas == ours || kafkas != 0 && !is_exact;
+            let agrees = |expected, actual| expected == actual || expected != 0 && !is_exact;
             // `info` shows that Kafka accepts the configuration, so only a flag has stopped its restart.
-            let restart = if kafkas.info == 0 && kafkas.first == "refused" {
+            let restart = if expected.info == 0 && expected.first == "refused" {
                 0
             } else {
-                kafkas.restart
+                expected.restart
             };
-            if (ours.first != kafkas.first) != case.differs_from(version)
-                || !fits(restart, ours.restart)
-                || !fits(kafkas.info, ours.info)
+            if (actual.first != expected.first) != case.differs_from(version)
+                || !agrees(restart, actual.restart)
+                || !agrees(expected.info, actual.info)
             {
                 differences.push(format!(
-                    "{} of {version}: {kafkas:?}, ours {ours:?}",
+                    "{} of {version}: {expected:?}, ours {actual:?}",
                     case.name
                 ));
             }
@@ -63,7 +65,7 @@ fn recorded_versions() -> BTreeSet<String> {
 }
 
 #[test]
-fn each_compared_version_has_recorded_answers() {
+fn each_compared_version_has_recorded_results() {
     let versions = recorded_versions();
     assert!(!KafkaRelease::LATEST.tool().compared_patches.is_empty());
     for release in KafkaRelease::all() {
@@ -79,7 +81,7 @@ fn each_compared_version_has_recorded_answers() {
 
 /// Without jars, the program cannot know which release runs the node.
 #[test]
-fn restarts_whatever_a_release_restarted_if_the_release_is_not_known() {
+fn an_unknown_version_allows_each_restart_that_any_release_allows() {
     let home = Home::bare();
     let mut rows = recorded();
     // From 3.7 on, other ids are refused: they are more likely a wrong mount than an old script.
@@ -87,7 +89,7 @@ fn restarts_whatever_a_release_restarted_if_the_release_is_not_known() {
     rows.dedup_by_key(|row| row.case.name.clone());
     assert!(rows.len() > 70, "{}", rows.len());
     for row in rows {
-        let ours = row.case.run_with(|arguments| home.run(arguments));
-        assert_eq!((ours.restart, ours.info), (0, 0), "{}", row.case.name);
+        let actual = row.case.run_with(|arguments| home.run(arguments));
+        assert_eq!((actual.restart, actual.info), (0, 0), "{}", row.case.name);
     }
 }

@@ -1,4 +1,4 @@
-//! A format without `--cluster-id`, which only the sole voter of a quorum may leave out.
+//! Tests a format without `--cluster-id`, which only the sole voter of a quorum may leave out.
 
 use krabka_format_tests::combined_node::{DYNAMIC, ID, STATIC, node};
 use krabka_format_tests::storage::Home;

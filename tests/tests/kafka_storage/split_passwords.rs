@@ -1,5 +1,5 @@
-//! Moves and splits a planted password through generated command lines. Neither parser may print a
-//! piece of it, and neither may `check`.
+//! Tests that no part of a password is printed if missing quotes split it into several arguments.
+//! Random command lines go through both parsers, and through `check`.
 
 use krabka_format_tests::combined_node::{COMBINED, DYNAMIC, ID};
 use krabka_format_tests::memory::SimulatedFilesystem;
@@ -11,12 +11,12 @@ const CASES: u64 = 1500;
 /// Each piece of the password has this text.
 const MARKER: &str = "zq9hunter";
 
-/// What a piece after a space may begin with. Each makes a parser read the piece in another way.
-const BEGINNINGS: [&str; 14] = [
+/// Prefixes for a piece that follows a space. Each makes a parser read the piece differently.
+const PIECE_PREFIXES: [&str; 14] = [
     "", "", "", "-", "--", "@", "-t", "-c", "-f", "--x=", "-r ", "-t ", "-- ", "a=",
 ];
 
-/// The places of a password, with `{}` for it.
+/// Argument templates, in which `{}` stands for the password.
 const CREDENTIALS: [&str; 3] = [
     "SCRAM-SHA-512=[name=a,password={}]",
     "SCRAM-SHA-256=[password={},name=a]",
@@ -48,15 +48,15 @@ enum Parser {
     KafkaStorage,
 }
 
-fn password(random: &mut Random) -> String {
+fn random_password(random: &mut Random) -> String {
     let mut password = MARKER.to_owned();
     for _ in 0..random.below(4) {
-        password.extend([" ", random.pick(&BEGINNINGS), MARKER]);
+        password.extend([" ", random.pick(&PIECE_PREFIXES), MARKER]);
     }
     password
 }
 
-fn command_line(random: &mut Random, parser: Parser) -> String {
+fn random_command_line(random: &mut Random, parser: Parser) -> String {
     let cluster_id = format!("-t {ID}");
     let mut parts = vec!["--kafka-version 4.3.1", &cluster_id, "-s", "--strict"];
     parts.extend(match parser {
@@ -68,7 +68,7 @@ fn command_line(random: &mut Random, parser: Parser) -> String {
     } else {
         [random.pick(&CREDENTIAL_FLAGS), random.pick(&CREDENTIALS)].concat()
     };
-    let mut secret = secret.replace("{}", &password(random));
+    let mut secret = secret.replace("{}", &random_password(random));
     // A setting has no closing bracket, so nothing tells such a piece from a valid cluster id.
     if secret.starts_with("--override") {
         secret = secret.replace(" -t", " -f");
@@ -98,15 +98,15 @@ fn output(command: &str, line: &str) -> String {
 #[test]
 fn no_piece_of_a_password_is_printed() {
     let mut leaks = Vec::new();
-    let mut by_position = 0;
+    let mut masked_count = 0;
     for seed in 0..CASES {
         let mut random = Random::new(seed);
         let parser = [Parser::Flags, Parser::KafkaStorage][random.below(2)];
-        let line = command_line(&mut random, parser);
+        let line = random_command_line(&mut random, parser);
         let as_json = format!("{line} --json");
         for command in [&line, &as_json, "check a.nodes", "check --json a.nodes"] {
             let printed = output(command, &line);
-            by_position += u64::from(printed.contains("may be a secret"));
+            masked_count += u64::from(printed.contains("may be a secret"));
             if printed.to_lowercase().contains(MARKER) {
                 leaks.push(format!("{line}\n{command}\n{printed}"));
             }
@@ -114,7 +114,7 @@ fn no_piece_of_a_password_is_printed() {
     }
     let first = &leaks[..leaks.len().min(10)];
     assert!(leaks.is_empty(), "{}:\n{}", leaks.len(), first.join("\n\n"));
-    assert!(by_position > CASES, "only {by_position} hidden arguments");
+    assert!(masked_count > CASES, "only {masked_count} hidden arguments");
 }
 
 /// The opposite risk: a usage error that hides a harmless argument is hard to act on.

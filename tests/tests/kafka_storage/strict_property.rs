@@ -31,7 +31,7 @@ const SETTINGS: [&str; 12] = [
 ];
 
 /// Words of the notes that predict a failure, whatever severity the format gives them.
-const PREDICTIONS: [&str; 5] = [
+const FAILURE_PHRASES: [&str; 5] = [
     "Do not start",
     "stray",
     "does not start",
@@ -44,13 +44,9 @@ fn draw<T: Copy>(random: &mut Random, from: &[T]) -> T {
 }
 
 /// Leaves the files of a first run. Returns false if Kafka's tool refuses the format too.
-fn imitate_first_run(cluster: &Cluster, member: &Member) -> bool {
-    if cluster
-        .home
-        .bash(&cluster.format_command(member, false))
-        .exit
-        != 0
-    {
+fn simulate_first_run(cluster: &Cluster, member: &Member) -> bool {
+    let format = cluster.home.bash(&cluster.format_command(member, false));
+    if format.exit != 0 {
         return false;
     }
     for name in ["a", "b"].into_iter().filter(|_| member.is_broker) {
@@ -66,7 +62,7 @@ fn imitate_first_run(cluster: &Cluster, member: &Member) -> bool {
 /// Returns what the format, `doctor` and `check` predict for a node that the format has written.
 fn predictions(cluster: &Cluster, member: &Member, format: &ScriptOutput) -> Vec<String> {
     let mut predictions = Vec::new();
-    let is_prediction = |line: &&str| PREDICTIONS.iter().any(|words| line.contains(words));
+    let is_prediction = |line: &&str| FAILURE_PHRASES.iter().any(|words| line.contains(words));
     predictions.extend(
         format
             .stderr
@@ -88,10 +84,10 @@ fn predictions(cluster: &Cluster, member: &Member, format: &ScriptOutput) -> Vec
     cluster
         .home
         .write("one.nodes", cluster.format_command(member, true));
-    for checked in [&file, "one.nodes"] {
+    for path in [&file, "one.nodes"] {
         let check = cluster
             .home
-            .bash(&format!("krabka-format check {checked} {version} --json"))
+            .bash(&format!("krabka-format check {path} {version} --json"))
             .json();
         let findings = check["findings"].as_array().unwrap().iter();
         // One node's line cannot show the rest of its cluster.
@@ -123,7 +119,7 @@ fn a_strict_format_that_writes_has_no_predicted_failure() {
         cluster
             .members
             .retain(|other| other.is_controller || other.id == member.id);
-        let has_history = |member| imitate_first_run(&cluster, member);
+        let has_history = |member| simulate_first_run(&cluster, member);
         if case.disks.have_history() && !cluster.members.iter().all(has_history) {
             continue;
         }
@@ -142,19 +138,19 @@ fn a_strict_format_that_writes_has_no_predicted_failure() {
         let has_written = !before
             .differences(&Tree::capture(cluster.home.path()))
             .is_empty();
-        let described = format!("node {} of {case:?} with {setting:?}", member.id);
+        let description = format!("node {} of {case:?} with {setting:?}", member.id);
         if format.exit != 0 {
-            assert!(!has_written, "a refusal has written: {described}");
-            // The imitated run leaves partitions that no metadata log lists.
-            let is_sound = case.mistakes() == 0 && setting.is_empty() && !case.disks.have_history();
+            assert!(!has_written, "a refusal has written: {description}");
+            // The simulated run leaves partitions that no metadata log lists.
+            let is_valid = case.mistakes() == 0 && setting.is_empty() && !case.disks.have_history();
             assert!(
-                !is_sound,
-                "a sound format is refused: {described}: {format:#?}"
+                !is_valid,
+                "a valid format is refused: {description}: {format:#?}"
             );
         } else if has_written {
             written += 1;
             let found = predictions(&cluster, &member, &format);
-            violations.extend(found.first().map(|first| format!("{described}: {first}")));
+            violations.extend(found.first().map(|first| format!("{description}: {first}")));
         }
     }
     assert!(

@@ -6,11 +6,12 @@ use krabka_format_tests::combined_node::{COMBINED, FORMAT, ID, STATIC, node};
 use krabka_format_tests::storage::Home;
 use serde_json::json;
 
+/// Removes the default jar, and defines the shell function `jar DIRECTORY VERSION` to create one.
 const JAR: &str = "jar() { mkdir -p $1; touch $1/kafka-metadata-$2.jar; }; rm -r libs;";
 
 #[test]
-fn takes_the_first_source_that_has_a_release() {
-    for (before, flags, version) in [
+fn takes_the_version_from_the_first_source_that_has_one() {
+    for (setup, flags, version) in [
         (
             "jar libs 4.4.0; KAFKA_VERSION=4.3",
             "--kafka-version 3.9.1",
@@ -31,14 +32,14 @@ fn takes_the_first_source_that_has_a_release() {
         ("", "-r 4.1", "4.1-IV1"),
         ("jar libs 5.0.0;", "-r 4.1", "4.1-IV1"),
     ] {
-        let ran = node(&[STATIC]).bash(&format!("{JAR} {before} {FORMAT} {flags}"));
-        ran.assert_output(0, &format!("with metadata.version {version}."));
+        let output = node(&[STATIC]).bash(&format!("{JAR} {setup} {FORMAT} {flags}"));
+        output.assert_output(0, &format!("with metadata.version {version}."));
     }
 }
 
 #[test]
-fn never_guesses() {
-    for (before, flags, text) in [
+fn refuses_a_missing_ambiguous_or_unknown_version() {
+    for (setup, flags, text) in [
         (
             "",
             "",
@@ -54,7 +55,7 @@ fn never_guesses() {
         ("jar libs 4.1.1;", "-r 4.3", "4.3"),
     ] {
         let home = node(&[STATIC]);
-        home.bash(&format!("{JAR} {before} {FORMAT} {flags}"))
+        home.bash(&format!("{JAR} {setup} {FORMAT} {flags}"))
             .assert_output(1, text);
         assert!(!home.path().join("d1").exists());
     }
@@ -75,14 +76,14 @@ fn restarts_and_adds_a_disk_without_a_release() {
 #[test]
 fn names_the_release_that_works_for_a_later_kafka() {
     let newest = KafkaRelease::LATEST.name();
-    for (before, flags) in [
+    for (setup, flags) in [
         ("jar libs 4.99.0;", ""),
         ("jar libs 4.99.0;", "-r 4.99"),
         ("", "--kafka-version 5.0.1 -r 5.0"),
     ] {
         let home = node(&[STATIC]);
         let format = format!("{FORMAT} {flags}");
-        home.bash(&format!("{JAR} {before} {format} -g"))
+        home.bash(&format!("{JAR} {setup} {format} -g"))
             .assert_output(1, &format!("pass --release-version {newest}"));
         home.bash(&format!("{format} -r {newest}"))
             .assert_output(0, &format!("with metadata.version {newest}-IV"));
@@ -99,13 +100,13 @@ fn names_the_release_that_works_for_a_later_kafka() {
 
 /// Kafka 4.4.0 stops on 4.5-IV0, unless its configuration allows unstable versions.
 #[test]
-fn doctor_does_not_vouch_for_a_release_that_it_does_not_know() {
+fn doctor_never_passes_an_unknown_version() {
     let format = format!(
         "krabka-format --kafka-layout --unstable-feature-versions-enable -r 4.5-IV0 --log-dir d1 \
          --node-id 1 -t {ID}"
     );
     let doctor = "kafka-storage doctor -c server.properties --json";
-    for (before, flag, verdict, exit, code) in [
+    for (setup, flag, verdict, exit, code) in [
         (
             "",
             "--kafka-version 4.4.0",
@@ -132,15 +133,15 @@ fn doctor_does_not_vouch_for_a_release_that_it_does_not_know() {
     ] {
         let home = node(&[STATIC]);
         home.bash(&format).assert_output(0, "4.5-IV0");
-        let ran = home.bash(&format!("{JAR} {before} {doctor} {flag}"));
-        let answer = ran.assert_output(exit, code).json();
-        assert_eq!(answer["verdict"], verdict, "{ran:#?}");
-        assert_eq!(answer["findings"][0]["code"], code, "{ran:#?}");
+        let output = home.bash(&format!("{JAR} {setup} {doctor} {flag}"));
+        let report = output.assert_output(exit, code).json();
+        assert_eq!(report["verdict"], verdict, "{output:#?}");
+        assert_eq!(report["findings"][0]["code"], code, "{output:#?}");
     }
 }
 
 #[test]
-fn follows_the_third_number_of_a_version() {
+fn distinguishes_patch_versions() {
     // The sources of `StorageTool` have this check from 3.9.2, 4.0.2 and 4.1.1 on.
     for (version, exit) in [
         ("3.9", 0),
@@ -156,14 +157,14 @@ fn follows_the_third_number_of_a_version() {
 }
 
 #[test]
-fn says_which_refusal_a_restart_waives() {
+fn a_restart_notes_the_error_that_it_skips() {
     let home = node(&[STATIC]);
     home.bash(FORMAT).assert_output(0, "");
     let provided =
         "config.providers=x\nconfig.providers.x.class=org.example.Secrets\nnode.id=${x:id}";
     home.write("server.properties", [COMBINED, STATIC, provided].concat());
-    let ran = home.bash(&format!("{FORMAT} -g --json"));
-    let report = ran.assert_output(0, "needs the config provider").json();
+    let output = home.bash(&format!("{FORMAT} -g --json"));
+    let report = output.assert_output(0, "needs the config provider").json();
     assert_eq!(
         (&report["nodeId"], &report["notes"][0]["code"]),
         (&json!(1), &json!("refusal-waived"))
@@ -175,7 +176,7 @@ fn says_which_refusal_a_restart_waives() {
 }
 
 #[test]
-fn adds_no_accident_to_a_formatted_node() {
+fn refuses_to_add_a_directory_with_an_unexpanded_variable() {
     let home = node(&[STATIC]);
     home.bash(&format!(
         "{FORMAT} && echo 'log.dirs=d1,${{X}}' >>server.properties"
@@ -187,7 +188,7 @@ fn adds_no_accident_to_a_formatted_node() {
 }
 
 #[test]
-fn takes_the_file_of_a_broker_with_zookeeper_only_for_info() {
+fn only_info_accepts_a_zookeeper_configuration() {
     let home = Home::with_version("3.9.1");
     home.write(
         "server.properties",

@@ -3,14 +3,14 @@
 use krabka_format_tests::golden::unpack;
 use krabka_format_tests::storage::Home;
 
-/// Started first, the two new voters of this disk's quorum founded another cluster.
+/// In the recorded cluster, the two added voters started first and bootstrapped another cluster.
 #[test]
 fn doctor_warns_of_voters_that_the_disk_does_not_have() {
     let home = Home::with_version("3.9.1");
     unpack("quorums/grown-voters.tar.gz", home.path());
     let doctor = "cd before && kafka-storage doctor --json -c n1.properties";
-    let answer = home.bash(doctor).assert_output(3, "voters 1,2,3").json();
-    assert_eq!(answer["findings"][0]["code"], "voters-changed");
+    let report = home.bash(doctor).assert_output(3, "voters 1,2,3").json();
+    assert_eq!(report["findings"][0]["code"], "voters-changed");
     home.bash("sed -i 's/,2@.*//' before/n1.properties")
         .assert_output(0, "");
     home.bash("printf '%s.replication.factor=1\n' offsets.topic transaction.state.log >> before/n1.properties")
@@ -18,7 +18,7 @@ fn doctor_warns_of_voters_that_the_disk_does_not_have() {
     assert_eq!(home.bash(doctor).json()["findings"], serde_json::json!([]));
 }
 
-/// The topics of this sole voter were lost.
+/// The recorded node was the sole voter, and lost its topics when voters were added.
 #[test]
 fn a_quorum_that_has_grown_from_one_is_degraded() {
     let home = Home::with_version("3.9.1");
@@ -28,7 +28,7 @@ fn a_quorum_that_has_grown_from_one_is_degraded() {
 }
 
 #[test]
-fn a_late_founder_records_no_voters() {
+fn records_no_voters_after_the_bootstrap_deadline() {
     let home = Home::with_version("4.3.1");
     let settings = "process.roles=controller\nnode.id=1\nlog.dirs=d\nlisteners=C://a:1\n\
                     controller.listener.names=C\n";

@@ -1,4 +1,4 @@
-//! The warnings of `kafka-storage format`, and `--strict`.
+//! Tests the warnings of `kafka-storage format`, and `--strict`.
 
 use krabka_format_tests::combined_node::{FORMAT, ID, STATIC, node};
 use krabka_format_tests::golden::unpack;
@@ -10,18 +10,18 @@ const USER: &str = "-S 'SCRAM-SHA-256=[name=alice,password=example]'";
 /// Asserts that `--strict` refuses a format without writing, that `--ignore` accepts it, that a plain
 /// run only warns, and that `--strict` then lets the node restart.
 #[track_caller]
-fn assert_mistake(home: &Home, flags: &str, codes: &str) {
+fn assert_warning(home: &Home, flags: &str, codes: &str) {
     let code = codes.split(',').next().unwrap();
-    let run = |more: &str| home.bash(&format!("{FORMAT} -g --codes {flags} {more}"));
+    let run = |extra: &str| home.bash(&format!("{FORMAT} -g --codes {flags} {extra}"));
     let before = Tree::capture(home.path());
     let new_disk = "Check the mounts. If the disk is new, pass --replaced-nodes 1";
-    let way_out = match codes.strip_prefix("new-directory") {
+    let advice = match codes.strip_prefix("new-directory") {
         None => format!("--ignore {codes}"),
         Some("") => format!("nothing was written. {new_disk}"),
         Some(others) => format!("--ignore {}. {new_disk}", others.trim_start_matches(',')),
     };
-    for more in ["--strict", "--strict --dry-run"] {
-        run(more).assert_output(1, &format!("{way_out}. [strict-refusal]"));
+    for extra in ["--strict", "--strict --dry-run"] {
+        run(extra).assert_output(1, &format!("{advice}. [strict-refusal]"));
     }
     run(&format!("--strict --ignore {codes} --dry-run")).assert_output(0, "Warning: ");
     assert_eq!(before.differences(&Tree::capture(home.path())), "");
@@ -44,14 +44,14 @@ fn warns_about_an_accidental_cluster_id() {
         ("'$(CLUSTER_ID)'", "unexpanded-variable"),
         ("'${CLUSTER_ID}'", "unexpanded-variable"),
     ] {
-        assert_mistake(&node(&[STATIC]), &format!("-t {id}"), code);
+        assert_warning(&node(&[STATIC]), &format!("-t {id}"), code);
     }
 }
 
 #[test]
 fn warns_about_a_path_that_only_a_shell_expands() {
     for line in ["log.dirs=~/kafka", "log.dirs=$DATA/kafka"] {
-        assert_mistake(&node(&[STATIC, line]), "", "unexpanded-variable");
+        assert_warning(&node(&[STATIC, line]), "", "unexpanded-variable");
     }
 }
 
@@ -62,7 +62,7 @@ fn warns_about_lost_and_found_only_where_a_broker_loads_partitions() {
         home.write("d1/lost+found/#12", "");
         home
     };
-    assert_mistake(&with_lost_and_found(""), "", "foreign-name");
+    assert_warning(&with_lost_and_found(""), "", "foreign-name");
     for keys in [
         "process.roles=controller\nlisteners=CONTROLLER://:9093",
         "metadata.log.dir=d1\nlog.dirs=d2",
@@ -80,14 +80,14 @@ fn warns_about_a_path_above_the_data() {
         .assert_output(0, "Formatting");
     home.bash(&format!("{FORMAT} --dry-run"))
         .assert_output(0, "in d1/kafka.");
-    assert_mistake(&home, "", "log-directory-below,foreign-name");
+    assert_warning(&home, "", "log-directory-below,foreign-name");
 }
 
 #[test]
 fn warns_about_credentials_that_no_leader_reads() {
     let broker = "process.roles=broker\nnode.id=4\nlisteners=PLAINTEXT://:9092";
-    assert_mistake(&node(&[STATIC, broker]), USER, "credentials-ignored");
-    assert_mistake(
+    assert_warning(&node(&[STATIC, broker]), USER, "credentials-ignored");
+    assert_warning(
         &node(&["controller.quorum.bootstrap.servers=c2:9093"]),
         &format!("-N {USER}"),
         "credentials-ignored",
@@ -107,7 +107,7 @@ fn warns_about_a_new_directory_also_if_a_refusal_is_waived() {
             "{FORMAT} {flags} -g --strict --replaced-nodes 1 --dry-run"
         ))
         .assert_output(0, "d3");
-        assert_mistake(&home, &flags, "new-directory");
+        assert_warning(&home, &flags, "new-directory");
     }
 }
 

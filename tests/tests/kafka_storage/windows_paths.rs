@@ -25,15 +25,15 @@ fn strict_refuses_only_the_paths_that_kafka_misreads() {
         home.bash("sed -i /^log.dirs/d server.properties")
             .assert_output(0, "");
         home.write("line", line);
-        let ran = home.bash(&format!(
+        let output = home.bash(&format!(
             "cat line >>server.properties; {FORMAT} --strict --dry-run"
         ));
         match warning {
             Some(text) => assert!(
-                ran.exit != 0 && ran.stderr.contains(text),
-                "{line}: {ran:#?}"
+                output.exit != 0 && output.stderr.contains(text),
+                "{line}: {output:#?}"
             ),
-            None => assert_eq!(ran.exit, 0, "{line}: {ran:#?}"),
+            None => assert_eq!(output.exit, 0, "{line}: {output:#?}"),
         }
     }
 }
