@@ -18,42 +18,42 @@ const FIRST_SEEDS: Range<u64> = 0..8;
 const MORE_SEEDS: Range<u64> = 8..40;
 
 /// The file with the inputs that the fuzzer found, one per line.
-const PACKED: &str = "found.base64";
+const FOUND_INPUTS: &str = "found.base64";
 
-fn fuzz() -> PathBuf {
+fn fuzz_dir() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("fuzz")
 }
 
 fn corpus(target: Target) -> Vec<(PathBuf, Vec<u8>)> {
-    let folder = fuzz().join("corpus").join(target.name);
-    let mut paths: Vec<PathBuf> = fs::read_dir(&folder)
-        .unwrap_or_else(|error| panic!("{}: {error}", folder.display()))
-        .map(|entry| entry.expect("it is listed").path())
+    let directory = fuzz_dir().join("corpus").join(target.name);
+    let mut paths: Vec<PathBuf> = fs::read_dir(&directory)
+        .unwrap_or_else(|error| panic!("{}: {error}", directory.display()))
+        .map(|entry| entry.unwrap().path())
         .collect();
     paths.sort();
     paths.into_iter().flat_map(inputs).collect()
 }
 
-/// Returns the input that a file is, or the inputs that are packed into it.
+/// Returns the inputs of a corpus file: its content, or each line of [`FOUND_INPUTS`].
 fn inputs(path: PathBuf) -> Vec<(PathBuf, Vec<u8>)> {
-    let bytes = fs::read(&path).expect("it is read");
-    if !path.ends_with(PACKED) {
+    let bytes = fs::read(&path).unwrap();
+    if !path.ends_with(FOUND_INPUTS) {
         return vec![(path, bytes)];
     }
-    let lines = str::from_utf8(&bytes).expect("it is text").lines().zip(1..);
+    let lines = str::from_utf8(&bytes).unwrap().lines().zip(1..);
     let input = |(line, number)| {
         (
             path.join(format!("line {number}")),
-            BASE64_STANDARD.decode(line).expect("it is base64"),
+            BASE64_STANDARD.decode(line).unwrap(),
         )
     };
     lines.map(input).collect()
 }
 
-fn check(target: Target, bytes: &[u8], name: &str) {
-    let checked = catch_unwind(|| (target.check)(bytes));
+fn assert_passes(target: Target, bytes: &[u8], name: &str) {
+    let result = catch_unwind(|| (target.check)(bytes));
     assert!(
-        checked.is_ok(),
+        result.is_ok(),
         "{} fails for {name}: {}",
         target.name,
         bytes.escape_ascii()
@@ -66,7 +66,7 @@ fn replays_the_corpus_of_every_target() {
         let corpus = corpus(target);
         assert!(!corpus.is_empty(), "{} has no corpus", target.name);
         for (path, bytes) in corpus {
-            check(target, &bytes, &path.display().to_string());
+            assert_passes(target, &bytes, &path.display().to_string());
         }
     }
 }
@@ -94,20 +94,21 @@ fn replay_changed_copies(target: Target, seeds: &Range<u64>) {
     for (path, bytes) in corpus(target) {
         for seed in seeds.clone() {
             let name = format!("{} changed by {seed}", path.display());
-            check(target, &changed(&bytes, seed), &name);
+            assert_passes(target, &mutate(&bytes, seed), &name);
         }
     }
 }
 
 /// Returns the bytes with up to four changes, which the seed chooses. A byte is
 /// removed, added or changed, or the end is cut off.
-fn changed(bytes: &[u8], seed: u64) -> Vec<u8> {
-    let mut word = seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) ^ 0x5851_f42d_4c95_7f2d;
+fn mutate(bytes: &[u8], seed: u64) -> Vec<u8> {
+    // An xorshift64 generator. The constants spread small seeds over all bits.
+    let mut state = seed.wrapping_mul(0x9e37_79b9_7f4a_7c15) ^ 0x5851_f42d_4c95_7f2d;
     let mut draw = |below: usize| {
-        word ^= word << 13;
-        word ^= word >> 7;
-        word ^= word << 17;
-        usize::try_from(word >> 1).expect("64 bits") % below.max(1)
+        state ^= state << 13;
+        state ^= state >> 7;
+        state ^= state << 17;
+        usize::try_from(state >> 1).expect("64 bits") % below.max(1)
     };
     let mut bytes = bytes.to_vec();
     for _ in 0..=draw(4) {
@@ -126,9 +127,9 @@ fn changed(bytes: &[u8], seed: u64) -> Vec<u8> {
 #[test]
 fn has_a_program_for_every_target() {
     let names: BTreeSet<String> = TARGETS.map(|target| target.name.to_owned()).into();
-    let programs = fs::read_dir(fuzz().join("targets"))
+    let programs = fs::read_dir(fuzz_dir().join("targets"))
         .expect("there are programs")
-        .map(|entry| entry.expect("it is listed").path())
+        .map(|entry| entry.unwrap().path())
         .map(|path| {
             path.file_stem()
                 .expect("a name")
@@ -136,7 +137,7 @@ fn has_a_program_for_every_target() {
                 .into_owned()
         });
     assert_eq!(programs.collect::<BTreeSet<String>>(), names);
-    let manifest = fs::read_to_string(fuzz().join("Cargo.toml")).expect("it is there");
+    let manifest = fs::read_to_string(fuzz_dir().join("Cargo.toml")).unwrap();
     for name in names {
         assert!(manifest.contains(&format!("name = \"{name}\"")), "{name}");
     }

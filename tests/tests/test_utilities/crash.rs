@@ -1,20 +1,18 @@
-//! The crashes of the file system in memory. They leave only states that the fault model in
+//! Tests that a crash of `SimulatedFilesystem` leaves only the states that the fault model in
 //! docs/internals/durability.md allows. An unsynced file has only five possible contents.
 
 use std::collections::BTreeSet;
 
-use krabka_format_core::filesystem::{Directory, ErrorKind, Filesystem as _, Readers};
+use krabka_format_core::filesystem::{ErrorKind, Filesystem as _, Readers};
 use krabka_format_tests::memory::{MAX_CRASH_STATES, SimulatedFilesystem};
 
-fn root(disk: &SimulatedFilesystem) -> Box<dyn Directory> {
-    disk.open("/").unwrap().directory
-}
+use crate::memory::{create, root};
 
 /// Formats a state as the sorted list of its files and directories, such as
 /// `a=text d/`.
-fn shown(disk: &SimulatedFilesystem) -> String {
+fn describe(disk: &SimulatedFilesystem) -> String {
     use krabka_format_tests::memory::Content;
-    let shown: Vec<String> = disk
+    let entries: Vec<String> = disk
         .contents()
         .iter()
         .filter(|(path, _)| *path != "/")
@@ -23,13 +21,13 @@ fn shown(disk: &SimulatedFilesystem) -> String {
             _ => format!("{}/", &path[1..]),
         })
         .collect();
-    shown.join(" ")
+    entries.join(" ")
 }
 
 fn states(disk: &SimulatedFilesystem) -> BTreeSet<String> {
     disk.crash_states()
         .iter()
-        .map(|state| shown(&state.disk))
+        .map(|state| describe(&state.disk))
         .collect()
 }
 
@@ -39,7 +37,7 @@ fn set(expected: &[&str]) -> BTreeSet<String> {
 
 /// Returns the possible states of a file `f` with the bytes `0123`, if its
 /// entry was synced and its bytes were not.
-fn unsynced() -> BTreeSet<String> {
+fn unsynced_states() -> BTreeSet<String> {
     set(&[
         "f=",
         "f=01",
@@ -58,9 +56,7 @@ fn keeps_the_initial_entries_after_a_crash() {
 #[test]
 fn loses_or_keeps_a_rename_until_the_directory_is_synced() {
     let disk = SimulatedFilesystem::new().file("/final", "old");
-    root(&disk)
-        .create_file("tmp", b"new", Readers::Everybody)
-        .unwrap();
+    create(&disk, "tmp", b"new").unwrap();
     root(&disk).rename_replacing("tmp", "final").unwrap();
     // The file is never torn, because it was synced before. The name `final` exists in every state.
     assert_eq!(
@@ -75,14 +71,12 @@ fn loses_or_keeps_a_rename_until_the_directory_is_synced() {
 fn shows_a_skipped_sync_of_a_file_in_the_states() {
     let disk = SimulatedFilesystem::new();
     disk.skip_at(2);
-    root(&disk)
-        .create_file("f", b"0123", Readers::Everybody)
-        .unwrap();
+    create(&disk, "f", b"0123").unwrap();
     root(&disk).sync().unwrap();
     assert_eq!(disk.steps()[2], "sync /f");
     // The entry is durable, but the bytes are not. So the file may be empty
     // after a crash.
-    assert_eq!(states(&disk), unsynced());
+    assert_eq!(states(&disk), unsynced_states());
     root(&disk).sync_file("f").unwrap();
     assert_eq!(states(&disk), set(&["f=0123"]));
 }
@@ -91,9 +85,7 @@ fn shows_a_skipped_sync_of_a_file_in_the_states() {
 fn shows_a_skipped_sync_of_a_directory_in_the_states() {
     let disk = SimulatedFilesystem::new();
     disk.skip_at(3);
-    root(&disk)
-        .create_file("f", b"0123", Readers::Everybody)
-        .unwrap();
+    create(&disk, "f", b"0123").unwrap();
     root(&disk).sync().unwrap();
     assert_eq!(disk.steps()[3], "sync /");
     assert_eq!(states(&disk), set(&["", "f=0123"]));
@@ -102,9 +94,7 @@ fn shows_a_skipped_sync_of_a_directory_in_the_states() {
 #[test]
 fn loses_entries_independently() {
     let disk = SimulatedFilesystem::new().file("/old", "");
-    root(&disk)
-        .create_file("a", b"a", Readers::Everybody)
-        .unwrap();
+    create(&disk, "a", b"a").unwrap();
     root(&disk).create_directory("d").unwrap();
     root(&disk).remove_file("old").unwrap();
     assert_eq!(states(&disk).len(), 8);
@@ -118,9 +108,7 @@ fn loses_entries_independently() {
 fn keeps_the_order_of_changes_of_one_name() {
     let disk = SimulatedFilesystem::new().file("/f", "1");
     root(&disk).remove_file("f").unwrap();
-    root(&disk)
-        .create_file("f", b"2", Readers::Everybody)
-        .unwrap();
+    create(&disk, "f", b"2").unwrap();
     root(&disk).rename_replacing("f", "g").unwrap();
     assert_eq!(states(&disk), set(&["f=1", "", "f=2", "g=2"]));
 
@@ -159,7 +147,7 @@ fn leaves_any_part_of_a_file_after_a_crash_amid_its_creation() {
     for (step, expected) in [
         (0, set(&[""])),
         (1, set(&["", "f="])),
-        (2, &unsynced() | &set(&[""])),
+        (2, &unsynced_states() | &set(&[""])),
         (3, set(&["", "f=0123"])),
     ] {
         let disk = SimulatedFilesystem::new();
@@ -200,16 +188,12 @@ fn makes_the_names_of_a_synced_file_durable_without_directory_sync() {
 fn starts_with_a_new_disk_after_a_crash() {
     let disk = SimulatedFilesystem::new();
     disk.crash_at(1);
-    root(&disk)
-        .create_file("f", b"text", Readers::Everybody)
-        .unwrap_err();
+    create(&disk, "f", b"text").unwrap_err();
     for state in disk.crash_states() {
         assert!(state.disk.operations().is_empty());
         assert_eq!(state.disk.crash_states().len(), 1, "all of it is durable");
         assert!(state.disk.snapshot().values().all(|node| node.changed == 0));
-        root(&state.disk)
-            .create_file("g", b"text", Readers::Everybody)
-            .unwrap();
+        create(&state.disk, "g", b"text").unwrap();
     }
 }
 
@@ -217,32 +201,31 @@ fn starts_with_a_new_disk_after_a_crash() {
 fn finds_each_state_by_its_id() {
     let disk = SimulatedFilesystem::new();
     disk.crash_at(5);
-    root(&disk)
-        .create_file("a", b"text", Readers::Everybody)
-        .unwrap();
-    root(&disk)
-        .create_file("b", b"text", Readers::Everybody)
-        .unwrap_err();
+    create(&disk, "a", b"text").unwrap();
+    create(&disk, "b", b"text").unwrap_err();
     let states = disk.crash_states();
     let ids: BTreeSet<&str> = states.iter().map(|state| state.id.as_str()).collect();
     assert_eq!(ids.len(), states.len());
     assert!(ids.contains("6.01.c"), "{ids:?}");
     for state in &states {
-        let again = disk.crash_state(&state.id).expect("it replays");
-        assert_eq!(again.disk.contents(), state.disk.contents(), "{}", state.id);
+        let replayed = disk.crash_state(&state.id).unwrap();
+        assert_eq!(
+            replayed.disk.contents(),
+            state.disk.contents(),
+            "{}",
+            state.id
+        );
     }
-    assert_eq!(shown(&disk.crash_state("6.01.c").unwrap().disk), "b=te");
-    for wrong in [
+    assert_eq!(describe(&disk.crash_state("6.01.c").unwrap().disk), "b=te");
+    for invalid_id in [
         "", "5.01.c", "6.0.c", "6.011.c", "6.01.", "6.01.x", "6.01.cc",
     ] {
-        assert!(disk.crash_state(wrong).is_none(), "{wrong:?}");
+        assert!(disk.crash_state(invalid_id).is_none(), "{invalid_id:?}");
     }
     // The model has no state with a rename but without the creation of the
     // renamed file.
     let disk = SimulatedFilesystem::new();
-    root(&disk)
-        .create_file("a", b"", Readers::Everybody)
-        .unwrap();
+    create(&disk, "a", b"").unwrap();
     root(&disk).rename_replacing("a", "b").unwrap();
     assert!(disk.crash_state("4.01.").is_none());
 }
@@ -253,12 +236,12 @@ fn limits_the_number_of_states_and_keeps_both_extremes() {
     for name in 'a'..='m' {
         root(&disk).create_directory(&name.to_string()).unwrap();
     }
-    let all_kept = shown(&disk);
-    let drawn = states(&disk);
-    assert!(drawn.len() <= MAX_CRASH_STATES);
-    assert!(drawn.len() > MAX_CRASH_STATES / 2, "{}", drawn.len());
-    assert!(drawn.contains(""));
-    assert!(drawn.contains(&all_kept));
-    assert_eq!(drawn, states(&disk), "the same seed draws the same");
+    let all_kept = describe(&disk);
+    let sampled = states(&disk);
+    assert!(sampled.len() <= MAX_CRASH_STATES);
+    assert!(sampled.len() > MAX_CRASH_STATES / 2, "{}", sampled.len());
+    assert!(sampled.contains(""));
+    assert!(sampled.contains(&all_kept));
+    assert_eq!(sampled, states(&disk), "the same seed draws the same");
     assert_eq!(disk.crash_states_up_to(1 << 13).len(), 1 << 13);
 }

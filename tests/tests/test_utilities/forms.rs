@@ -1,4 +1,4 @@
-//! Tests which directories the test kit preopens in Node.js and wasmtime.
+//! Tests which directories `Invocation` preopens in Node.js and wasmtime.
 
 use std::path::PathBuf;
 
@@ -26,7 +26,8 @@ fn preopens_the_parent_of_each_log_directory_by_its_own_name() {
         "1".to_owned(),
     ];
     let arguments = arguments.each_ref().map(String::as_str);
-    let (a, b) = (context.path("a"), context.path("b"));
+    let a = context.path("a");
+    let b = context.path("b");
     assert_eq!(
         preopens(&context, &arguments),
         [(PathBuf::from(&a), a), (PathBuf::from(&b), b)],

@@ -1,4 +1,4 @@
-//! The readers of golden data.
+//! Tests the readers of golden data.
 
 use krabka_format_tests::golden;
 

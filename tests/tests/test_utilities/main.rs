@@ -1,7 +1,7 @@
-//! The tests of the utilities in `tests/src`.
+//! Tests the utilities in `tests/src`.
 #![expect(
     clippy::disallowed_methods,
-    reason = "the kit's tests change real directories themselves"
+    reason = "the tests change real directories themselves"
 )]
 
 mod crash;

@@ -1,12 +1,17 @@
-//! The file system in memory behaves like a real one.
+//! Tests the operations of `SimulatedFilesystem`, and its fault injection.
 
 use krabka_format_core::filesystem::{
     Directory, Durability, EntryKind, ErrorKind, Fault, Filesystem as _, Operation, Readers,
 };
 use krabka_format_tests::memory::{CRASHED, Content, SimulatedFilesystem};
 
-fn root(disk: &SimulatedFilesystem) -> Box<dyn Directory> {
+pub(crate) fn root(disk: &SimulatedFilesystem) -> Box<dyn Directory> {
     disk.open("/").unwrap().directory
+}
+
+/// Creates a file in the root directory.
+pub(crate) fn create(disk: &SimulatedFilesystem, name: &str, bytes: &[u8]) -> Result<(), Fault> {
+    root(disk).create_file(name, bytes, Readers::Everybody)
 }
 
 fn kind<T: std::fmt::Debug>(result: Result<T, Fault>) -> ErrorKind {
@@ -185,14 +190,14 @@ fn creates_nothing_over_an_existing_entry() {
     let root = root(&disk);
     let before = disk.snapshot();
     for name in ["file", "link"] {
-        let refused = Fault::new(Operation::Create, ErrorKind::AlreadyExists);
+        let expected = Fault::new(Operation::Create, ErrorKind::AlreadyExists);
         assert_eq!(
             root.create_file(name, b"new", Readers::Everybody)
                 .unwrap_err(),
-            refused,
+            expected,
             "{name}"
         );
-        assert_eq!(root.create_directory(name).unwrap_err(), refused, "{name}");
+        assert_eq!(root.create_directory(name).unwrap_err(), expected, "{name}");
     }
     let long = "n".repeat(256);
     assert_eq!(
@@ -304,7 +309,7 @@ fn shows_a_rewrite_with_the_same_bytes_in_a_snapshot() {
 }
 
 /// Runs several operations. The tests compare their steps, and make each step fail.
-fn script(disk: &SimulatedFilesystem) -> Result<(), Fault> {
+fn run_operations(disk: &SimulatedFilesystem) -> Result<(), Fault> {
     let root = disk.open("/").unwrap().directory;
     root.create_directory("d")?;
     let d = root.open_directory("d")?;
@@ -320,7 +325,7 @@ fn script(disk: &SimulatedFilesystem) -> Result<(), Fault> {
 #[test]
 fn logs_operations_and_steps_in_order() {
     let disk = SimulatedFilesystem::new();
-    script(&disk).unwrap();
+    run_operations(&disk).unwrap();
     assert_eq!(
         disk.operations(),
         [
@@ -351,43 +356,45 @@ fn logs_operations_and_steps_in_order() {
 
 #[test]
 fn fails_any_step_before_it_does_anything() {
-    let whole = SimulatedFilesystem::new();
-    script(&whole).unwrap();
-    for step in 0..whole.steps().len() {
+    let complete = SimulatedFilesystem::new();
+    run_operations(&complete).unwrap();
+    for step in 0..complete.steps().len() {
         let failed = SimulatedFilesystem::new();
         failed.fail_at(step, ErrorKind::NoSpace);
         assert_eq!(
-            script(&failed).unwrap_err().kind,
+            run_operations(&failed).unwrap_err().kind,
             ErrorKind::NoSpace,
             "{step}"
         );
-        assert_eq!(failed.steps(), whole.steps()[..=step], "{step}");
+        assert_eq!(failed.steps(), complete.steps()[..=step], "{step}");
 
         let crashed = SimulatedFilesystem::new();
         crashed.crash_at(step);
         let expected = ErrorKind::Other(CRASHED.to_owned());
-        assert_eq!(script(&crashed).unwrap_err().kind, expected, "{step}");
+        assert_eq!(
+            run_operations(&crashed).unwrap_err().kind,
+            expected,
+            "{step}"
+        );
         assert_eq!(crashed.contents(), failed.contents(), "{step}");
     }
     let beyond = SimulatedFilesystem::new();
-    beyond.fail_at(whole.steps().len(), ErrorKind::NoSpace);
-    script(&beyond).unwrap();
+    beyond.fail_at(complete.steps().len(), ErrorKind::NoSpace);
+    run_operations(&beyond).unwrap();
 }
 
 #[test]
 fn names_the_failed_part_of_creating_a_file() {
-    for (step, operation, left) in [
+    for (step, operation, content) in [
         (0, Operation::Create, None),
         (1, Operation::Write, Some(&b""[..])),
         (2, Operation::Sync, Some(&b"0123456789"[..])),
     ] {
         let disk = SimulatedFilesystem::new();
         disk.fail_at(step, ErrorKind::InputOutput);
-        let fault = root(&disk)
-            .create_file("f", b"0123456789", Readers::Everybody)
-            .unwrap_err();
+        let fault = create(&disk, "f", b"0123456789").unwrap_err();
         assert_eq!(fault, Fault::new(operation, ErrorKind::InputOutput));
-        assert_eq!(disk.bytes("/f").as_deref(), left, "{step}");
+        assert_eq!(disk.bytes("/f").as_deref(), content, "{step}");
     }
 }
 
@@ -395,16 +402,12 @@ fn names_the_failed_part_of_creating_a_file() {
 fn fails_a_write_halfway() {
     let disk = SimulatedFilesystem::new();
     disk.fail_halfway_at(1, ErrorKind::NoSpace);
-    let fault = root(&disk)
-        .create_file("f", b"0123456789", Readers::Everybody)
-        .unwrap_err();
+    let fault = create(&disk, "f", b"0123456789").unwrap_err();
     assert_eq!(fault, Fault::new(Operation::Write, ErrorKind::NoSpace));
     assert_eq!(disk.bytes("/f").unwrap(), b"01234");
     // Only that step fails, and later ones succeed.
     root(&disk).remove_file("f").unwrap();
-    root(&disk)
-        .create_file("f", b"0123456789", Readers::Everybody)
-        .unwrap();
+    create(&disk, "f", b"0123456789").unwrap();
 }
 
 #[test]

@@ -1,5 +1,5 @@
-//! The file system in memory, compared with the real one. The same script runs
-//! on both, at the same path, and all results must be equal.
+//! Compares `SimulatedFilesystem` with the real file system. The same operations run on both, at
+//! the same path, and all results must be equal.
 
 use std::fs;
 use std::os::unix::fs::symlink;
@@ -12,7 +12,7 @@ use krabka_format_tests::memory::{Contents, SimulatedFilesystem};
 use krabka_format_tests::suite::Context;
 
 /// Creates the same directory tree on the disk and in memory.
-fn both() -> (Context, SimulatedFilesystem) {
+fn create_trees() -> (Context, SimulatedFilesystem) {
     let context = Context::new(Form::Native);
     let path = |name: &str| context.path(name);
     context.write("d/file", "text");
@@ -21,8 +21,8 @@ fn both() -> (Context, SimulatedFilesystem) {
     for (name, target) in LINKS {
         symlink(target, path(name)).unwrap();
     }
-    let made = Command::new("mkfifo").arg(path("d/fifo")).status().unwrap();
-    assert!(made.success());
+    let status = Command::new("mkfifo").arg(path("d/fifo")).status().unwrap();
+    assert!(status.success());
 
     let mut memory = SimulatedFilesystem::new()
         .file(&path("d/file"), "text")
@@ -45,7 +45,7 @@ const LINKS: [(&str, &str); 6] = [
 ];
 
 /// Returns the result of opening each path.
-fn opened(filesystem: &dyn Filesystem, base: &str) -> Vec<String> {
+fn open_results(filesystem: &dyn Filesystem, base: &str) -> Vec<String> {
     let long = "n".repeat(256);
     let longest = "n".repeat(255);
     let long_below = format!("new/{long}");
@@ -90,13 +90,14 @@ fn opened(filesystem: &dyn Filesystem, base: &str) -> Vec<String> {
         &long_below,
     ];
     let paths = below.iter().map(|name| format!("{base}/{name}"));
-    let apart = ["/", "/..", "//"].map(str::to_owned);
+    let root_paths = ["/", "/..", "//"].map(str::to_owned);
     paths
-        .chain(apart)
+        .chain(root_paths)
         .map(|path| match filesystem.open(&path) {
             // Each file system may spell the found path in its own way.
             Ok(opened) => {
-                let (found, above) = (clean(&opened.path), opened.above.len());
+                let found = clean(&opened.path);
+                let above = opened.above.len();
                 format!("{path}: {found} {:?} {above}", opened.missing)
             }
             Err(fault) => format!("{path}: {fault:?}"),
@@ -106,37 +107,41 @@ fn opened(filesystem: &dyn Filesystem, base: &str) -> Vec<String> {
 
 /// Returns the result of each operation. The operations that fail come before
 /// the operations that change the directory.
-fn answers(filesystem: &dyn Filesystem, base: &str) -> Vec<String> {
+fn operation_results(filesystem: &dyn Filesystem, base: &str) -> Vec<String> {
     let d = filesystem.open(&join(base, "d")).unwrap().directory;
     let names = [
         "file", "full", "empty", "fifo", "dangling", "loop", "to-file", "to-empty", "nothing",
     ];
     let long = "n".repeat(256);
-    let mut said = Vec::new();
-    let mut say = |what: String, answer: String| said.push(format!("{what}: {answer}"));
+    let mut results = Vec::new();
+    let mut record =
+        |operation: String, result: String| results.push(format!("{operation}: {result}"));
 
     for name in names {
-        say(format!("lookup {name}"), shown(&d.lookup(name)));
-        say(format!("read {name}"), shown(&d.read(name, 4)));
-        say(
+        record(format!("lookup {name}"), describe(&d.lookup(name)));
+        record(format!("read {name}"), describe(&d.read(name, 4)));
+        record(
             format!("open {name}"),
-            shown(&d.open_directory(name).map(|_| ())),
+            describe(&d.open_directory(name).map(|_| ())),
         );
-        say(format!("sync_file {name}"), shown(&d.sync_file(name)));
+        record(format!("sync_file {name}"), describe(&d.sync_file(name)));
         if name != "nothing" {
-            say(
+            record(
                 format!("create {name}"),
-                shown(&d.create_file(name, b"", Readers::Everybody)),
+                describe(&d.create_file(name, b"", Readers::Everybody)),
             );
-            say(format!("mkdir {name}"), shown(&d.create_directory(name)));
+            record(format!("mkdir {name}"), describe(&d.create_directory(name)));
         }
     }
-    say("read too much".to_owned(), shown(&d.read("file", 3)));
-    say(
+    record("read too much".to_owned(), describe(&d.read("file", 3)));
+    record(
         "create long".to_owned(),
-        shown(&d.create_file(&long, b"", Readers::Everybody)),
+        describe(&d.create_file(&long, b"", Readers::Everybody)),
     );
-    say("mkdir long".to_owned(), shown(&d.create_directory(&long)));
+    record(
+        "mkdir long".to_owned(),
+        describe(&d.create_directory(&long)),
+    );
     for (from, to) in [
         ("nothing", "new"),
         ("file", "full"),
@@ -144,53 +149,57 @@ fn answers(filesystem: &dyn Filesystem, base: &str) -> Vec<String> {
         ("empty", "file"),
         ("file", "file"),
     ] {
-        say(
+        record(
             format!("rename {from} {to}"),
-            shown(&d.rename_replacing(from, to)),
+            describe(&d.rename_replacing(from, to)),
         );
     }
     for name in ["full", "nothing"] {
-        say(format!("remove {name}"), shown(&d.remove_file(name)));
-        say(format!("rmdir {name}"), shown(&d.remove_directory(name)));
+        record(format!("remove {name}"), describe(&d.remove_file(name)));
+        record(format!("rmdir {name}"), describe(&d.remove_directory(name)));
     }
     for name in ["file", "to-empty"] {
-        say(format!("rmdir {name}"), shown(&d.remove_directory(name)));
+        record(format!("rmdir {name}"), describe(&d.remove_directory(name)));
     }
 
-    said.extend(answers_to_changes(&*d));
-    said
+    results.extend(mutation_results(&*d));
+    results
 }
 
 /// Returns the results of the operations that change the directory.
-fn answers_to_changes(d: &dyn Directory) -> Vec<String> {
-    let mut said = Vec::new();
-    let mut say = |what: &str, answer: String| said.push(format!("{what}: {answer}"));
+fn mutation_results(d: &dyn Directory) -> Vec<String> {
+    let mut results = Vec::new();
+    let mut record =
+        |operation: &str, result: String| results.push(format!("{operation}: {result}"));
     let created = d.create_file("tmp", b"new", Readers::Everybody);
-    say("create", shown(&created));
-    say("mkdir", shown(&d.create_directory("made")));
-    say("rename", shown(&d.rename_replacing("tmp", "file")));
-    say(
+    record("create", describe(&created));
+    record("mkdir", describe(&d.create_directory("made")));
+    record("rename", describe(&d.rename_replacing("tmp", "file")));
+    record(
         "rename link",
-        shown(&d.rename_replacing("dangling", "moved")),
+        describe(&d.rename_replacing("dangling", "moved")),
     );
-    say("rename dir", shown(&d.rename_replacing("made", "renamed")));
-    say("remove link", shown(&d.remove_file("to-file")));
-    say("remove fifo", shown(&d.remove_file("fifo")));
-    say("sync", shown(&d.sync()));
+    record(
+        "rename dir",
+        describe(&d.rename_replacing("made", "renamed")),
+    );
+    record("remove link", describe(&d.remove_file("to-file")));
+    record("remove fifo", describe(&d.remove_file("fifo")));
+    record("sync", describe(&d.sync()));
     let empty = d.open_directory("empty").unwrap();
-    say("rmdir", shown(&d.remove_directory("empty")));
-    say(
+    record("rmdir", describe(&d.remove_directory("empty")));
+    record(
         "in a removed directory",
-        shown(&empty.create_file("f", b"", Readers::Everybody)),
+        describe(&empty.create_file("f", b"", Readers::Everybody)),
     );
     let mut list = d.list(99).unwrap();
     list.sort();
-    say("list", format!("{list:?}"));
-    said
+    record("list", format!("{list:?}"));
+    results
 }
 
-fn shown<T: std::fmt::Debug>(answer: &Result<T, Fault>) -> String {
-    match answer {
+fn describe<T: std::fmt::Debug>(result: &Result<T, Fault>) -> String {
+    match result {
         Ok(value) => format!("{value:?}"),
         Err(fault) => format!("{:?}", fault.kind),
     }
@@ -210,34 +219,34 @@ fn assert_same(real: &[String], memory: &[String]) {
 
 #[test]
 fn opens_every_path_with_the_same_result() {
-    let (context, memory) = both();
+    let (context, memory) = create_trees();
     let base = context.path("");
     let base = base.trim_end_matches('/');
-    assert_same(&opened(&NativeFilesystem, base), &opened(&memory, base));
+    assert_same(
+        &open_results(&NativeFilesystem, base),
+        &open_results(&memory, base),
+    );
 }
 
 #[test]
 fn gives_the_same_results_and_leaves_the_same_tree() {
-    let (context, memory) = both();
+    let (context, memory) = create_trees();
     let base = context.path("");
     let base = base.trim_end_matches('/');
-    assert_same(&answers(&NativeFilesystem, base), &answers(&memory, base));
+    assert_same(
+        &operation_results(&NativeFilesystem, base),
+        &operation_results(&memory, base),
+    );
 
-    let left: Contents = memory
+    let simulated: Contents = memory
         .contents()
         .into_iter()
         .filter_map(|(path, content)| {
             let below = path.strip_prefix(base)?.trim_start_matches('/');
-            Some((
-                if below.is_empty() {
-                    ".".to_owned()
-                } else {
-                    below.to_owned()
-                },
-                content,
-            ))
+            let relative = if below.is_empty() { "." } else { below };
+            Some((relative.to_owned(), content))
         })
         .collect();
-    assert_eq!(context.tree().contents(), left);
+    assert_eq!(context.tree().contents(), simulated);
     assert!(fs::exists(context.path("d/renamed")).unwrap());
 }

@@ -54,8 +54,8 @@ fn detects_and_names_every_change() {
         let before = context.tree();
         context.assert_unchanged(&before);
         change(&context);
-        let seen = catch_unwind(AssertUnwindSafe(|| context.assert_unchanged(&before)));
-        let message = seen.expect_err(expected);
+        let result = catch_unwind(AssertUnwindSafe(|| context.assert_unchanged(&before)));
+        let message = result.expect_err(expected);
         let message = message.downcast_ref::<String>().unwrap();
         assert!(
             message.contains(expected),
@@ -83,6 +83,6 @@ fn refuses_a_tree_that_is_too_large() {
     let context = Context::new(Form::Native);
     let large = fs::File::create(context.path("large")).unwrap();
     large.set_len((64 << 20) + 1).unwrap();
-    let refused = Tree::read(context.dir()).unwrap_err();
-    assert_eq!(refused.kind(), std::io::ErrorKind::FileTooLarge);
+    let error = Tree::read(context.dir()).unwrap_err();
+    assert_eq!(error.kind(), std::io::ErrorKind::FileTooLarge);
 }

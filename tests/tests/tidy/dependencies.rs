@@ -7,7 +7,7 @@ use super::packages::Packages;
 use super::repository;
 
 /// Packages that do I/O. The command line must not depend on them.
-const CARRIERS: [&str; 6] = [
+const IO_PACKAGES: [&str; 6] = [
     "cap-fs-ext",
     "cap-primitives",
     "cap-std",
@@ -26,23 +26,23 @@ const NOT_FOR_BROKERS: [&str; 5] = [
 ];
 
 #[track_caller]
-fn assert_without(packages: &Packages, name: &str, excluded: &[&str]) {
-    let below = packages.below(name);
+fn assert_independent_of(packages: &Packages, name: &str, excluded: &[&str]) {
+    let dependencies = packages.dependency_tree(name);
     let found: Vec<&&str> = excluded
         .iter()
-        .filter(|name| below.contains(*name))
+        .filter(|name| dependencies.contains(*name))
         .collect();
     assert!(found.is_empty(), "{name} depends on {found:?}");
 }
 
-/// Checks what the compiler and `scripts/no-std-check` leave open.
-pub(crate) fn layers() {
+/// Checks the layering rules that neither the compiler nor `scripts/no-std-check` enforces.
+pub(crate) fn the_workspace_is_layered() {
     let packages = Packages::resolved(None);
-    assert_without(&packages, "krabka-format-core", &["getrandom", "rustix"]);
-    assert_without(&packages, "krabka-format-cli", &CARRIERS);
-    assert_without(&packages, "krabka-format-native", &NOT_FOR_BROKERS);
-    let host = packages.below("krabka-format");
-    for expected in CARRIERS.iter().chain(&NOT_FOR_BROKERS) {
+    assert_independent_of(&packages, "krabka-format-core", &["getrandom", "rustix"]);
+    assert_independent_of(&packages, "krabka-format-cli", &IO_PACKAGES);
+    assert_independent_of(&packages, "krabka-format-native", &NOT_FOR_BROKERS);
+    let host = packages.dependency_tree("krabka-format");
+    for expected in IO_PACKAGES.iter().chain(&NOT_FOR_BROKERS) {
         assert!(
             host.contains(expected),
             "the names are wrong: no {expected}"
@@ -56,37 +56,43 @@ pub(crate) fn layers() {
         let is_tests =
             ["krabka-format-tests", "krabka-format-kafka-tests"].contains(&package.name.as_str());
         assert!(
-            !package.is_ours()
+            !package.is_in_workspace()
                 || is_tests
                 || !packages
-                    .below(&package.name)
+                    .dependency_tree(&package.name)
                     .contains("krabka-format-tests")
         );
     }
 }
 
-pub(crate) fn guest_layers() {
+pub(crate) fn the_guest_depends_on_no_host_package() {
     let packages = Packages::resolved(Some("wasm32-wasip1"));
-    assert_without(&packages, "krabka-format-cli", &CARRIERS);
-    assert!(packages.below("krabka-format-cli").contains("wasip1"));
+    assert_independent_of(&packages, "krabka-format-cli", &IO_PACKAGES);
+    assert!(
+        packages
+            .dependency_tree("krabka-format-cli")
+            .contains("wasip1")
+    );
 }
 
 /// Checks the two lists of packages in a release: the SBOM and the licences. Each list has the
 /// packages of the binary and those of the .wasm.
-pub(crate) fn shipped() {
+pub(crate) fn a_release_lists_the_packages_that_it_contains() {
     let printed = |list: &str| {
         let script = repository().join("packaging/packages");
         let output = Command::new(script)
             .arg(list)
             .output()
             .expect("Python starts");
-        let said = String::from_utf8_lossy(&output.stderr);
-        assert!(output.status.success(), "{said}");
+        let stderr = String::from_utf8_lossy(&output.stderr);
+        assert!(output.status.success(), "{stderr}");
         String::from_utf8(output.stdout).expect("the files are UTF-8")
     };
-    let sbom: serde_json::Value = serde_json::from_str(&printed("sbom")).expect("it is JSON");
+    let sbom: serde_json::Value = serde_json::from_str(&printed("sbom")).unwrap();
     let components = sbom["components"].as_array().expect("an array").iter();
-    let listed: BTreeSet<&str> = components.filter_map(|one| one["name"].as_str()).collect();
+    let listed: BTreeSet<&str> = components
+        .filter_map(|entry| entry["name"].as_str())
+        .collect();
     let licences = printed("licences");
     assert!(
         licences.contains("apt-get source glibc")

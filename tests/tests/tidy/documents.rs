@@ -12,8 +12,8 @@ use super::tree::{documents, files, text};
 
 /// The hosts that the web addresses in the repository may name. The servers
 /// that packages are fetched from depend on the machine, so no file may name
-/// them. `0.0.0.0` is no host: it stands for every interface of a listener.
-const HOSTS: [&str; 5] = [
+/// them. `0.0.0.0` is not a host: it stands for every interface of a listener.
+const ALLOWED_HOSTS: [&str; 5] = [
     "0.0.0.0",
     "github.com",
     "json-schema.org",
@@ -24,14 +24,14 @@ const HOSTS: [&str; 5] = [
 /// The beginnings of paths in somebody's home directory.
 const MACHINE_PATHS: [&str; 3] = ["/home/", "/root/.", "/Users/"];
 
-pub(crate) fn flag_reference_is_current() {
+pub(crate) fn the_flag_reference_is_current() {
     let is_current = text(Path::new("docs/reference/flags.md")) == super::flag_reference::page();
     assert!(is_current, "run make reference");
 }
 
 /// Checks that docs/reference/codes.md is generated, and has a row for each code, and no other
 /// rows. Codes with the same remedy may share a row.
-pub(crate) fn codes() {
+pub(crate) fn every_code_is_explained() {
     let document = text(Path::new("docs/reference/codes.md"));
     assert!(
         document == krabka_format_core::troubleshooting(),
@@ -41,8 +41,10 @@ pub(crate) fn codes() {
         text(Path::new("docs/reference/rules.md")) == krabka_format_check::registry::rule_list(),
         "run make reference, and rename no rule that a release has"
     );
-    let (of_codes, _) = document.split_once("## What Kafka logs").unwrap();
-    let rows = of_codes.lines().filter_map(|line| line.strip_prefix("| `"));
+    let (code_tables, _) = document.split_once("## What Kafka logs").unwrap();
+    let rows = code_tables
+        .lines()
+        .filter_map(|line| line.strip_prefix("| `"));
     let explained: BTreeSet<&str> = rows
         .filter_map(|row| row.split("` | ").next())
         .flat_map(|codes| codes.split("`, `"))
@@ -59,19 +61,19 @@ fn link_targets(text: &str) -> impl Iterator<Item = &str> {
         .filter(|target| !target.contains("://") && !target.starts_with("mailto:"))
 }
 
-pub(crate) fn links() {
+pub(crate) fn links_have_existing_targets() {
     let mut broken = Vec::new();
     let mut count = 0;
     for (document, text) in documents() {
-        let folder = repository().join(&document);
-        let folder = folder.parent().expect("a file lies in a folder").to_owned();
+        let directory = repository().join(&document);
+        let directory = directory.parent().unwrap().to_owned();
         for target in link_targets(&text) {
             count += 1;
             let (file, fragment) = target.split_once('#').unwrap_or((target, ""));
             let path = if file.is_empty() {
                 repository().join(&document)
             } else {
-                folder.join(file)
+                directory.join(file)
             };
             if !path.exists() || !fragment.is_empty() && !has_heading(&path, fragment) {
                 broken.push(format!("{}: {target}", document.display()));
@@ -83,7 +85,7 @@ pub(crate) fn links() {
 }
 
 /// Checks that docs/README.md leads to each page of the manual.
-pub(crate) fn index() {
+pub(crate) fn the_index_has_every_page() {
     let index = text(Path::new("docs/README.md"));
     let linked: BTreeSet<&Path> = link_targets(&index).map(Path::new).collect();
     let documents = documents();
@@ -96,7 +98,7 @@ pub(crate) fn index() {
 }
 
 /// Checks the one sentence of the manual that names the known Kafka versions.
-pub(crate) fn known_versions() {
+pub(crate) fn the_manual_names_the_known_kafka_versions() {
     let oldest = KafkaRelease::OLDEST.name();
     let newest = KafkaRelease::LATEST.name();
     let page = text(Path::new("docs/reference/kafka-compatibility.md"));
@@ -105,25 +107,18 @@ pub(crate) fn known_versions() {
 
 /// Returns whether a document has a heading with this anchor on GitHub.
 fn has_heading(path: &Path, name: &str) -> bool {
-    let named = |heading: &str| -> String {
-        let kept = heading.trim().chars();
-        kept.filter(|one| one.is_alphanumeric() || matches!(one, ' ' | '-' | '_'))
-            .map(|one| {
-                if one == ' ' {
-                    '-'
-                } else {
-                    one.to_ascii_lowercase()
-                }
-            })
-            .collect()
+    let anchor = |heading: &str| {
+        let mut anchor = heading.trim().to_ascii_lowercase().replace(' ', "-");
+        anchor.retain(|c| c.is_alphanumeric() || matches!(c, '-' | '_'));
+        anchor
     };
     let document = text(path.strip_prefix(repository()).unwrap_or(path));
     let mut lines = document.lines();
-    lines.any(|line| line.starts_with('#') && named(line.trim_start_matches('#')) == name)
+    lines.any(|line| line.starts_with('#') && anchor(line.trim_start_matches('#')) == name)
 }
 
 /// Checks that every page which a message, a comment or a script names exists.
-pub(crate) fn named_documents() {
+pub(crate) fn documents_that_any_file_names_exist() {
     let mut count = 0;
     let mut missing = Vec::new();
     for file in files() {
@@ -132,7 +127,7 @@ pub(crate) fn named_documents() {
             continue;
         }
         let text = text(&file);
-        let words = text.split(|one: char| !one.is_ascii_alphanumeric() && !"/._-".contains(one));
+        let words = text.split(|c: char| !c.is_ascii_alphanumeric() && !"/._-".contains(c));
         let paths = words.map(|word| Path::new(word.trim_end_matches('.')));
         for page in
             paths.filter(|path| path.starts_with("docs") && path.extension() == Some("md".as_ref()))
@@ -147,21 +142,22 @@ pub(crate) fn named_documents() {
     assert!(missing.is_empty(), "{missing:#?}");
 }
 
-pub(crate) fn machines() {
+pub(crate) fn no_machine_is_named() {
     // This file has to name the paths, and the licence is not the project's own
     // text.
-    let apart = ["tests/tests/tidy/documents.rs", "LICENSE"].map(Path::new);
+    let exempt = ["tests/tests/tidy/documents.rs", "LICENSE"].map(Path::new);
     let mut found = Vec::new();
     for file in files()
         .into_iter()
-        .filter(|file| !apart.contains(&file.as_path()))
+        .filter(|file| !exempt.contains(&file.as_path()))
     {
         let text = text(&file);
         for (number, line) in text.lines().enumerate() {
-            let hosts = hosts(line).filter(|host| !HOSTS.contains(host) && !is_for_examples(host));
+            let hosts =
+                hosts(line).filter(|host| !ALLOWED_HOSTS.contains(host) && !is_for_examples(host));
             let paths = MACHINE_PATHS
                 .into_iter()
-                .filter(|path| has_absolute(line, path));
+                .filter(|path| has_absolute_path(line, path));
             for name in hosts.chain(paths) {
                 found.push(format!("{}:{}: {name}", file.display(), number + 1));
             }
@@ -178,7 +174,7 @@ fn is_for_examples(host: &str) -> bool {
 /// Returns the hosts of the addresses in a line.
 fn hosts(line: &str) -> impl Iterator<Item = &str> {
     line.split("://").skip(1).filter_map(|rest| {
-        rest.split(|one: char| !one.is_ascii_alphanumeric() && !".-".contains(one))
+        rest.split(|c: char| !c.is_ascii_alphanumeric() && !".-".contains(c))
             .next()
             .filter(|host| host.contains('.'))
     })
@@ -186,9 +182,9 @@ fn hosts(line: &str) -> impl Iterator<Item = &str> {
 
 /// Returns whether the line contains `path`, and not only in the middle of
 /// another path.
-fn has_absolute(line: &str, path: &str) -> bool {
+fn has_absolute_path(line: &str, path: &str) -> bool {
     line.match_indices(path).any(|(at, _)| {
         let before = line[..at].chars().next_back();
-        before.is_none_or(|one| !one.is_alphanumeric() && !"}._-".contains(one))
+        before.is_none_or(|c| !c.is_alphanumeric() && !"}._-".contains(c))
     })
 }

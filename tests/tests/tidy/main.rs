@@ -1,5 +1,5 @@
-//! Rules for the repository: layers, the imports of the
-//! .wasm, and documents that agree with the program and with each other.
+//! Checks the repository itself: crate layering, the imports of the .wasm, and that the documents
+//! agree with the program and with each other.
 #![expect(
     clippy::disallowed_methods,
     reason = "the suite reads the repository's own files"
@@ -20,53 +20,49 @@ use krabka_format_tests::forms::guest;
 use krabka_format_tests::suite::Suite;
 use wasmparser::{Parser, Payload};
 
-fn main() -> ExitCode {
-    Suite::new()
-        .plain(
-            "a_release_lists_the_packages_that_it_contains",
-            dependencies::shipped,
-        )
-        .plain("the_workspace_is_layered", dependencies::layers)
-        .plain("the_core_has_no_import_cycle", cycles::none)
-        .plain(
-            "the_guest_depends_on_no_host_package",
-            dependencies::guest_layers,
-        )
-        .plain("the_wasm_imports_only_allowed_functions", imports)
-        .plain(
-            "the_flag_reference_is_current",
-            documents::flag_reference_is_current,
-        )
-        .plain(
-            "the_manual_names_the_known_kafka_versions",
-            documents::known_versions,
-        )
-        .plain("every_code_is_explained", documents::codes)
-        .plain("only_the_renderers_create_lines", tree::lines)
-        .plain("links_have_existing_targets", documents::links)
-        .plain("the_index_has_every_page", documents::index)
-        .plain(
-            "documents_that_any_file_names_exist",
-            documents::named_documents,
-        )
-        .plain("no_machine_is_named", documents::machines)
-        .run()
+/// Creates a suite in which each function is a case with the function's name.
+macro_rules! suite_of {
+    ($($module:ident::$case:ident),+) => {
+        Suite::new()$(.plain(stringify!($case), $module::$case))+
+    };
 }
 
-/// Returns the folder of the repository.
+fn main() -> ExitCode {
+    suite_of![
+        dependencies::a_release_lists_the_packages_that_it_contains,
+        dependencies::the_guest_depends_on_no_host_package,
+        dependencies::the_workspace_is_layered,
+        documents::documents_that_any_file_names_exist,
+        documents::every_code_is_explained,
+        documents::links_have_existing_targets,
+        documents::no_machine_is_named,
+        documents::the_flag_reference_is_current,
+        documents::the_index_has_every_page,
+        documents::the_manual_names_the_known_kafka_versions,
+        tree::only_the_renderers_create_lines
+    ]
+    .plain("the_core_has_no_import_cycle", cycles::none)
+    .plain(
+        "the_wasm_imports_only_allowed_functions",
+        the_wasm_imports_only_allowed_functions,
+    )
+    .run()
+}
+
+/// Returns the directory of the repository.
 fn repository() -> PathBuf {
     let tests = Path::new(env!("CARGO_MANIFEST_DIR"));
-    tests.parent().expect("tests lies in it").to_owned()
+    tests.parent().unwrap().to_owned()
 }
 
-fn imports() {
+fn the_wasm_imports_only_allowed_functions() {
     let list = tree::text(Path::new("tests/wasm-imports.allow"));
     let module = std::fs::read(guest()).expect("the guest is built");
     let mut found = Vec::new();
     for payload in Parser::new(0).parse_all(&module) {
-        if let Payload::ImportSection(section) = payload.expect("it is a module") {
+        if let Payload::ImportSection(section) = payload.unwrap() {
             for import in section {
-                let import = import.expect("it is an import");
+                let import = import.unwrap();
                 found.push(format!("{} {}", import.module, import.name));
             }
         }

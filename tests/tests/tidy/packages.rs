@@ -41,22 +41,22 @@ impl Packages {
             command.args(["--filter-platform", platform]);
         }
         let output = command.output().expect("cargo starts");
-        let said = String::from_utf8_lossy(&output.stderr);
-        assert!(output.status.success(), "cargo metadata: {said}");
-        let metadata: Value = serde_json::from_slice(&output.stdout).expect("it is JSON");
-        Self::of(&metadata)
+        let stderr = String::from_utf8_lossy(&output.stderr);
+        assert!(output.status.success(), "cargo metadata: {stderr}");
+        let metadata: Value = serde_json::from_slice(&output.stdout).unwrap();
+        Self::from_json(&metadata)
     }
 
-    fn of(metadata: &Value) -> Self {
+    fn from_json(metadata: &Value) -> Self {
         let resolved = array(&metadata["resolve"]["nodes"]).map(|node| {
-            let dependencies = array(&node["deps"]).map(Dependency::of).collect();
+            let dependencies = array(&node["deps"]).map(Dependency::from_json).collect();
             (text(&node["id"]), dependencies)
         });
         let mut resolved: BTreeMap<String, Vec<Dependency>> = resolved.collect();
         let packages = array(&metadata["packages"]).filter_map(|package| {
             let id = text(&package["id"]);
             let dependencies = resolved.remove(&id)?;
-            Some((id, Package::of(package, dependencies)))
+            Some((id, Package::from_json(package, dependencies)))
         });
         let by_id: BTreeMap<String, Package> = packages.collect();
         assert!(by_id.len() > 50, "too few packages: {}", by_id.len());
@@ -82,19 +82,15 @@ impl Packages {
 
     /// Returns the package `name` and all packages that it is built from,
     /// without packages that only tests need.
-    pub(crate) fn below(&self, name: &str) -> BTreeSet<&str> {
-        let is_it = |(_, package): &(&String, &Package)| package.name == name;
-        let (first, _) = self
-            .by_id
-            .iter()
-            .find(is_it)
-            .expect("it is of the workspace");
+    pub(crate) fn dependency_tree(&self, name: &str) -> BTreeSet<&str> {
+        let has_name = |(_, package): &(&String, &Package)| package.name == name;
+        let (first, _) = self.by_id.iter().find(has_name).unwrap();
         let mut seen = BTreeSet::from([first]);
-        let mut waiting = vec![first];
-        while let Some(package) = waiting.pop().and_then(|id| self.by_id.get(id)) {
-            for dependency in package.dependencies.iter().filter(|one| one.is_shipped) {
+        let mut pending = vec![first];
+        while let Some(package) = pending.pop().and_then(|id| self.by_id.get(id)) {
+            for dependency in package.dependencies.iter().filter(|entry| entry.is_shipped) {
                 if seen.insert(&dependency.id) {
-                    waiting.push(&dependency.id);
+                    pending.push(&dependency.id);
                 }
             }
         }
@@ -104,7 +100,7 @@ impl Packages {
 }
 
 impl Package {
-    fn of(package: &Value, dependencies: Vec<Dependency>) -> Self {
+    fn from_json(package: &Value, dependencies: Vec<Dependency>) -> Self {
         Self {
             name: text(&package["name"]),
             source: package["source"].as_str().map(str::to_owned),
@@ -114,13 +110,13 @@ impl Package {
     }
 
     /// Returns whether it is a package of this repository.
-    pub(crate) fn is_ours(&self) -> bool {
+    pub(crate) fn is_in_workspace(&self) -> bool {
         self.source.is_none() && std::path::Path::new(&self.manifest).starts_with(repository())
     }
 }
 
 impl Dependency {
-    fn of(dependency: &Value) -> Self {
+    fn from_json(dependency: &Value) -> Self {
         let kinds: Vec<&Value> = array(&dependency["dep_kinds"]).collect();
         Self {
             id: text(&dependency["pkg"]),
