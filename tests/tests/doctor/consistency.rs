@@ -1,9 +1,8 @@
 //! Runs every command on every recorded disk state. Commands that inspect the same fact must report
 //! the same problem, and a remedy must not cause a new one.
 //!
-//! The tables have what a real node did. `tests/data/findings/TABLE.tsv` adds the findings of each
-//! state, and the files that their commands change. `KRABKA_FORMAT_RECORD=1` writes these anew:
-//! read the difference before you commit it.
+//! `tests/data/findings/TABLE.tsv` records the findings of each state, and the files that their
+//! commands change. `KRABKA_FORMAT_RECORD=1` rewrites these tables: review the diff.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt::Write as _;
@@ -14,142 +13,105 @@ use std::{env, fs};
 use krabka_format_tests::command_line::paste;
 use krabka_format_tests::doctor::{ASIDE, findings, json};
 use krabka_format_tests::forms::Form;
-use krabka_format_tests::golden::{self, shell, unpack};
+use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::used_disks::UsedState;
 use serde_json::Value;
 
-use crate::name_of_table;
+use crate::tables::{NodeState, TABLES, case_name};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    let tables = [
-        "states",
-        "more",
-        "broker",
-        "controller",
-        "replicated",
-        "random",
-        "used-states",
-        "used-more",
-    ];
-    tables.into_iter().fold(suite, |suite, table| {
+    let tables = TABLES.into_iter().chain(["used-states", "used-more"]);
+    tables.fold(suite, |suite, table| {
         let reason = "the rules are the same code in every form";
-        let name = name_of_table("one_answer_on_all_of", table);
+        let name = case_name("commands_agree_on_table", table);
         suite.case_in(&[Form::Native], reason, &name, move |context| {
-            net(context, table);
+            assert_commands_agree(context, table);
         })
     })
 }
 
-/// A recorded state.
-struct State {
-    name: String,
-    archive: String,
-    command: String,
-    /// The log directories, unless `server.properties` has them.
-    directories: Option<Vec<String>>,
-    node: String,
+/// Reads a table of `node-states`, or of `used-disks` if its name begins with `used-`.
+fn read_table(table: &'static str) -> Vec<NodeState> {
+    let Some(used_table) = table.strip_prefix("used-") else {
+        return NodeState::all(table);
+    };
+    let is_directory = |word: &String| !word.starts_with('-');
+    let state = |used: UsedState| NodeState {
+        table,
+        name: used.name,
+        archive: format!("used-disks/{}", used.archive),
+        command: used.command,
+        directories: Some(used.arguments.into_iter().filter(is_directory).collect()),
+        outcome: used.node,
+    };
+    UsedState::all(used_table).into_iter().map(state).collect()
 }
 
-fn states(table: &str) -> Vec<State> {
-    if let Some(table) = table.strip_prefix("used-") {
-        let state = |used: UsedState| {
-            let is_directory = |word: &String| !word.starts_with('-');
-            State {
-                name: used.name,
-                archive: format!("used-disks/{}", used.archive),
-                command: used.command,
-                directories: Some(used.arguments.into_iter().filter(is_directory).collect()),
-                node: used.node,
-            }
-        };
-        return UsedState::all(table).into_iter().map(state).collect();
-    }
-    let disk = match table {
-        "states" | "more" | "random" => "base",
-        other => other,
-    };
-    let state = |row: &str| {
-        let columns: Vec<&str> = row.split('\t').collect();
-        State {
-            name: columns[0].into(),
-            archive: format!("node-states/{disk}.tar.gz"),
-            command: columns[1].into(),
-            directories: None,
-            node: columns[2].into(),
-        }
-    };
-    golden::text(&format!("node-states/{table}.tsv"))
-        .lines()
-        .skip(1)
-        .map(state)
-        .collect()
-}
-
-fn net(context: &Context, table: &str) {
-    let (mut found, mut wrong) = (String::from("name\tfindings\tcommands\tthen\n"), Vec::new());
-    for state in states(table) {
+fn assert_commands_agree(context: &Context, table: &'static str) {
+    let mut found = String::from("name\tfindings\tcommands\tthen\n");
+    let mut failures = Vec::new();
+    for state in read_table(table) {
         let disk = Disk::unpack(context.form(), &state);
-        let before = stamps(disk.context.dir(), "");
+        let before = modified_times(disk.context.dir(), "");
         let doctor = disk.doctor();
-        let mut faults = vec![disk.quorum(&doctor, &state.node), notes(&doctor)];
-        let others = [disk.info(&doctor), disk.verify(&doctor)];
-        // These two follow no link. With two metadata logs, `doctor` reads neither.
+        let mut mismatches = vec![
+            disk.compare_quorum(&doctor, &state.outcome),
+            unexpected_notes(&doctor),
+        ];
+        let others = [disk.compare_info(&doctor), disk.compare_verify(&doctor)];
+        // `info` and `--verify` follow no link. With two metadata logs, `doctor` reads neither.
         if !state.command.contains("ln -s")
             && !codes(&doctor["findings"]).contains("metadata-log-elsewhere")
         {
-            faults.extend(others);
+            mismatches.extend(others);
         }
-        wrong.extend(
-            faults
-                .concat()
-                .iter()
-                .map(|fault| format!("{}: {fault}", state.name)),
+        for mismatch in mismatches.concat() {
+            failures.push(format!("{}: {mismatch}", state.name));
+        }
+        assert_eq!(
+            modified_times(disk.context.dir(), ""),
+            before,
+            "{}",
+            state.name
         );
-        assert_eq!(stamps(disk.context.dir(), ""), before, "{}", state.name);
-        let (changed, then) = match disk.remedy(&doctor, &before) {
+        let (changed, remaining) = match disk.apply_remedies(&doctor, &before) {
             Some(changed) => {
                 let second = disk.doctor();
-                wrong.extend(
-                    caused(&doctor, &second)
-                        .map(|code| format!("{}: the remedy causes {code}", state.name)),
-                );
-                (changed, listed(&second))
+                for code in new_problems(&doctor, &second) {
+                    failures.push(format!("{}: the remedy causes {code}", state.name));
+                }
+                (changed, summarize(&second))
             }
             None => ("-".into(), "-".into()),
         };
-        writeln!(
-            found,
-            "{}\t{}\t{changed}\t{then}",
-            state.name,
-            listed(&doctor)
-        )
-        .unwrap();
+        let initial = summarize(&doctor);
+        writeln!(found, "{}\t{initial}\t{changed}\t{remaining}", state.name).unwrap();
     }
     let name = format!("findings/{table}.tsv");
     if env::var_os("KRABKA_FORMAT_RECORD").is_some() {
         fs::write(golden::path(&name), &found).unwrap();
     }
     let recorded = golden::text(&name);
-    let rows = found.lines().zip(recorded.lines());
-    wrong.extend(
-        rows.filter(|(now, then)| now != then)
-            .map(|(now, then)| format!("{now}, but was {then}")),
-    );
-    assert!(wrong.is_empty(), "{wrong:#?}");
+    for (actual, expected) in found.lines().zip(recorded.lines()) {
+        if actual != expected {
+            failures.push(format!("{actual}, but was {expected}"));
+        }
+    }
+    assert!(failures.is_empty(), "{failures:#?}");
     assert_eq!(found.lines().count(), recorded.lines().count());
 }
 
-/// Lists the notes under `starts` that are not known to cost nothing. A new one needs its reason here.
-fn notes(answer: &Value) -> Vec<String> {
+/// Lists the notes that accompany the verdict `starts`, but are not known to be harmless.
+fn unexpected_notes(answer: &Value) -> Vec<String> {
     const HARMLESS: [&str; 12] = [
-        // The node does not need the file, or makes it anew.
+        // The node does not need the file, or recreates it.
         "bootstrap-records",
         "data-directory",
         "offset-checkpoint",
         "snapshot-damaged",
         "wrong-index",
-        // What is cut was never acknowledged, is written again, or is fetched again.
+        // The truncated records were never acknowledged, or are rewritten or refetched.
         "cut-at-start",
         "metadata-log-cut",
         "segments-overlap",
@@ -157,7 +119,7 @@ fn notes(answer: &Value) -> Vec<String> {
         "damaged-batch",
         "stray-directory",
         "stray-partition",
-        // The disk shows no fault. The note says who can tell.
+        // The disk shows no damage. The note names the command that can check further.
         "unclean-stop",
     ];
     let found = codes(&answer["findings"]).into_iter();
@@ -166,10 +128,10 @@ fn notes(answer: &Value) -> Vec<String> {
         .collect()
 }
 
-/// Lists the alarms that only the second pass has. A log has one finding for its worst damage, and
-/// only the metadata log names the partitions. So records that the damage has taken may show late.
-fn caused<'a>(first: &'a Value, second: &'a Value) -> impl Iterator<Item = &'a str> {
-    const OF_THE_DAMAGE: [&str; 6] = [
+/// Lists the problems that appear only after the remedy. Existing losses may show late: a log has
+/// one finding for its worst damage, and only the metadata log names the partitions.
+fn new_problems<'a>(first: &'a Value, second: &'a Value) -> impl Iterator<Item = &'a str> {
+    const REVEALED_BY_REPAIR: [&str; 6] = [
         "metadata-log-cut",
         "records-elsewhere",
         "partition-missing",
@@ -177,22 +139,21 @@ fn caused<'a>(first: &'a Value, second: &'a Value) -> impl Iterator<Item = &'a s
         "partition-short",
         "segments-overlap",
     ];
-    let alarms = findings(second)
+    let problems = findings(second)
         .iter()
         .filter(|finding| finding["consequence"] != "note");
-    let alarms = alarms.map(|finding| text(&finding["code"]));
-    alarms.filter(|code| !codes(&first["findings"]).contains(code) && !OF_THE_DAMAGE.contains(code))
+    let problems = problems.map(|finding| text(&finding["code"]));
+    problems.filter(|code| {
+        !codes(&first["findings"]).contains(code) && !REVEALED_BY_REPAIR.contains(code)
+    })
 }
 
-fn listed(answer: &Value) -> String {
-    let each = findings(answer).iter().map(|finding| {
-        format!(
-            "{}:{}",
-            text(&finding["consequence"]),
-            text(&finding["code"])
-        )
+fn summarize(answer: &Value) -> String {
+    let entries = findings(answer).iter().map(|finding| {
+        let consequence = text(&finding["consequence"]);
+        format!("{consequence}:{}", text(&finding["code"]))
     });
-    Some(each.collect::<Vec<_>>().join(" "))
+    Some(entries.collect::<Vec<_>>().join(" "))
         .filter(|all| !all.is_empty())
         .unwrap_or("none".into())
 }
@@ -210,15 +171,15 @@ fn codes(list: &Value) -> BTreeSet<&str> {
 }
 
 /// The time of the last change of each file, by its path. A directory has none.
-type Stamps = BTreeMap<String, Option<SystemTime>>;
+type ModifiedTimes = BTreeMap<String, Option<SystemTime>>;
 
-fn stamps(directory: &Path, prefix: &str) -> Stamps {
-    let mut all = Stamps::new();
+fn modified_times(directory: &Path, prefix: &str) -> ModifiedTimes {
+    let mut all = ModifiedTimes::new();
     for entry in fs::read_dir(directory).unwrap().map(Result::unwrap) {
         let path = format!("{prefix}{}", entry.file_name().display());
         let metadata = entry.metadata().unwrap();
         if metadata.is_dir() {
-            all.extend(stamps(&entry.path(), &format!("{path}/")));
+            all.extend(modified_times(&entry.path(), &format!("{path}/")));
         }
         all.insert(
             path,
@@ -235,24 +196,16 @@ struct Disk {
 }
 
 impl Disk {
-    fn unpack(form: Form, state: &State) -> Self {
+    fn unpack(form: Form, state: &NodeState) -> Self {
         let context = Context::new(form);
-        unpack(&state.archive, context.dir());
-        shell(&state.command, context.dir());
-        let directories = state.directories.clone().unwrap_or_else(|| {
-            let settings = fs::read_to_string(context.path("server.properties")).unwrap();
-            let list = settings
-                .lines()
-                .find_map(|line| line.strip_prefix("log.dirs="));
-            list.unwrap().split(',').map(Into::into).collect()
-        });
+        let directories = state.unpack(&context);
         Self {
             context,
             directories,
         }
     }
 
-    fn ask(&self, words: &str) -> Value {
+    fn run_json(&self, words: &str) -> Value {
         let run = self.context.run(&words.split(' ').collect::<Vec<_>>());
         serde_json::from_str(&run.stdout).unwrap_or_else(|_| panic!("{run}"))
     }
@@ -265,26 +218,28 @@ impl Disk {
     }
 
     /// Compares `info` with `doctor`, and `--ignore-formatted` with `info`.
-    fn info(&self, doctor: &Value) -> Vec<String> {
+    fn compare_info(&self, doctor: &Value) -> Vec<String> {
         let all = self.directories.join(",");
-        let info = self.ask(&format!("info --json --log-dir {all}"));
-        let mut faults = unknown_to(doctor, "info", &codes(&info["problems"]));
+        let info = self.run_json(&format!("info --json --log-dir {all}"));
+        let mut mismatches = codes_missing_from(doctor, "info", &codes(&info["problems"]));
         let first = &info["directories"][0];
         if first["state"] == "formatted" {
-            let (cluster, node) = (text(&first["clusterId"]), &first["nodeId"]);
+            let cluster = text(&first["clusterId"]);
+            let node = &first["nodeId"];
             let flags = format!("--kafka-layout -r4.3 --cluster-id={cluster} --node-id={node}");
-            let rerun = self.ask(&format!("-g --dry-run --json {flags} --log-dir {all}"));
+            let rerun = self.run_json(&format!("-g --dry-run --json {flags} --log-dir {all}"));
             let refusal = text(&rerun["error"]["code"]);
             if !refusal.is_empty() && !codes(&info["problems"]).contains(refusal) {
-                faults.push(format!("only --ignore-formatted has {refusal}"));
+                mismatches.push(format!("only --ignore-formatted has {refusal}"));
             }
         }
-        faults
+        mismatches
     }
 
-    /// `--verify` has codes of its own for the bytes of files. Its findings are those of the rules.
-    fn verify(&self, doctor: &Value) -> Vec<String> {
-        let verify = self.ask(&format!(
+    /// Compares the findings of `dump --verify` with `doctor`. File damage must also fail
+    /// `--verify`.
+    fn compare_verify(&self, doctor: &Value) -> Vec<String> {
+        let verify = self.run_json(&format!(
             "dump --verify --json {}",
             self.directories.join(" ")
         ));
@@ -293,27 +248,27 @@ impl Disk {
             finding["code"] == "bootstrap-records"
                 && !text(&finding["message"]).starts_with(&self.directories[0])
         };
-        let told = verify["findings"].as_array().into_iter().flatten();
-        let told = told.filter(|finding| !is_unused(finding));
-        let mut found: BTreeSet<&str> = told.map(|finding| text(&finding["code"])).collect();
+        let reported = verify["findings"].as_array().into_iter().flatten();
+        let reported = reported.filter(|finding| !is_unused(finding));
+        let mut found: BTreeSet<&str> = reported.map(|finding| text(&finding["code"])).collect();
         found.remove("start-not-checked");
-        let mut faults = unknown_to(doctor, "--verify", &found);
-        let is_in_bytes =
+        let mut mismatches = codes_missing_from(doctor, "--verify", &found);
+        let is_file_damage =
             |code| ["damaged-batch", "snapshot-missing", "metadata-log-gap"].contains(&code);
-        if verify["exitCode"] == 0 && codes(&doctor["findings"]).into_iter().any(is_in_bytes) {
-            faults.push("--verify finds nothing".into());
+        if verify["exitCode"] == 0 && codes(&doctor["findings"]).into_iter().any(is_file_damage) {
+            mismatches.push("--verify finds nothing".into());
         }
-        faults
+        mismatches
     }
 
     /// `quorum` looks at the metadata log directory, without the partitions in it.
-    fn quorum(&self, doctor: &Value, node: &str) -> Vec<String> {
+    fn compare_quorum(&self, doctor: &Value, node: &str) -> Vec<String> {
         let first = &self.directories[0];
-        let quorum = self.ask(&format!("quorum --json {first}"));
+        let quorum = self.run_json(&format!("quorum --json {first}"));
         let mut found = codes(&quorum["findings"]);
-        // These two are about the table, and about other nodes.
+        // `doctor` has no equivalent: these concern the status table and other nodes.
         found.retain(|code| !["damaged-files", "broker-without-disk"].contains(code));
-        let mut faults = unknown_to(doctor, "quorum", &found);
+        let mut mismatches = codes_missing_from(doctor, "quorum", &found);
         for finding in findings(doctor)
             .iter()
             .filter(|finding| finding["consequence"] == "fails")
@@ -321,21 +276,21 @@ impl Disk {
             let entry = text(&finding["path"])
                 .strip_prefix(first.as_str())
                 .unwrap_or_default();
-            let is_seen = entry.starts_with("/__cluster_metadata-0/")
+            let is_read_by_quorum = entry.starts_with("/__cluster_metadata-0/")
                 || entry == "/__cluster_metadata-0"
                 || entry == "/bootstrap.checkpoint" && finding["code"] != "foreign-name";
-            if is_seen && !found.contains(text(&finding["code"])) {
-                faults.push(format!("quorum lacks {}", finding["code"]));
+            if is_read_by_quorum && !found.contains(text(&finding["code"])) {
+                mismatches.push(format!("quorum lacks {}", finding["code"]));
             }
-            if is_seen && node == "fails" && quorum["canElect"] == true {
-                faults.push("quorum elects a node that stops".into());
+            if is_read_by_quorum && node == "fails" && quorum["canElect"] == true {
+                mismatches.push("quorum elects a node that stops".into());
             }
         }
-        faults
+        mismatches
     }
 
     /// Runs all commands, if there are any, and lists the entries that they have removed or written.
-    fn remedy(&self, doctor: &Value, before: &Stamps) -> Option<String> {
+    fn apply_remedies(&self, doctor: &Value, before: &ModifiedTimes) -> Option<String> {
         let commands = findings(doctor)
             .iter()
             .filter_map(|finding| finding["command"].as_str());
@@ -349,7 +304,7 @@ impl Disk {
                 "{command}"
             );
         }
-        let after = stamps(self.context.dir(), "");
+        let after = modified_times(self.context.dir(), "");
         let [old, new] =
             [before, &after].map(|all| all.keys().map(String::as_str).collect::<BTreeSet<_>>());
         let is_top = |path: &&&str| {
@@ -373,7 +328,7 @@ impl Disk {
 }
 
 /// Lists the codes of a command that `doctor` does not have.
-fn unknown_to(doctor: &Value, command: &str, found: &BTreeSet<&str>) -> Vec<String> {
+fn codes_missing_from(doctor: &Value, command: &str, found: &BTreeSet<&str>) -> Vec<String> {
     let known = codes(&doctor["findings"]);
     // That code says that a command has not opened a file.
     let only = found

@@ -1,7 +1,6 @@
 //! Tests individual findings of `doctor`, and `--ignore`.
 
-use std::fs;
-
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{CLUSTER, run_typed};
 use krabka_format_tests::doctor::{doctor, findings, json};
 use krabka_format_tests::golden::{node_state, shell};
@@ -10,31 +9,32 @@ use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::used_disks::UsedState;
 use serde_json::Value;
 
-use crate::verdicts::remedy;
+use crate::verdicts::apply_remedies;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("doctor_lets_an_operator_accept_a_loss", accepts)
-        .case("doctor_hides_no_loss_behind_an_accepted_one", hides_nothing)
-        .case("doctor_names_the_stray_directories", strays)
-        .case("doctor_keeps_the_log_cleaner_alive", cleaner)
-        .case("doctor_expects_no_lone_founder_to_start", founder)
-        .case("doctor_advises_a_format_with_kafka_version", version_flag)
-        .case("doctor_reads_quorum_state_as_krabka_does", krabka)
-        .case(
-            "doctor_takes_retention_before_a_kill_for_no_loss",
-            retention,
-        )
+    cases!(
+        suite,
+        [
+            doctor_lets_an_operator_accept_a_loss,
+            doctor_hides_no_loss_behind_an_accepted_one,
+            doctor_names_the_stray_directories,
+            doctor_keeps_the_log_cleaner_alive,
+            a_standalone_voter_without_its_checkpoint_fails,
+            doctor_advises_a_format_with_kafka_version,
+            doctor_reads_quorum_state_as_krabka_does,
+            retention_interrupted_by_a_kill_is_not_a_loss
+        ]
+    )
 }
 
-fn codes(answer: &Value) -> Vec<&Value> {
+pub(crate) fn codes(answer: &Value) -> Vec<&Value> {
     findings(answer)
         .iter()
         .map(|finding| &finding["code"])
         .collect()
 }
 
-fn accepts(context: &Context) {
+fn doctor_lets_an_operator_accept_a_loss(context: &Context) {
     node_state("partition-removed", context.dir());
     doctor(context, &["--ignore=records-missing", "d1", "d2"]).assert_code(3);
     doctor(context, &["--ignore=partition-mising", "d1", "d2"]).assert_code(2);
@@ -46,12 +46,12 @@ fn accepts(context: &Context) {
     assert_valid("doctor", &answer);
     assert_eq!(answer["verdict"], "degraded");
     assert_eq!(findings(&answer)[0]["ignored"], true);
-    // A node that stops is no loss to accept.
+    // `--ignore` cannot accept a finding that stops the node.
     context.create("d1/lost+found");
     doctor(context, &arguments).assert_code(3);
 }
 
-fn hides_nothing(context: &Context) {
+fn doctor_hides_no_loss_behind_an_accepted_one(context: &Context) {
     UsedState::named("txnindex-removed").unpack(context.dir());
     shell("rm d2/tx-0/*23.*", context.dir());
     let [gap, aborted] = [
@@ -68,7 +68,7 @@ fn hides_nothing(context: &Context) {
     assert_eq!(answer["exitCode"], 0);
 }
 
-fn strays(context: &Context) {
+fn doctor_names_the_stray_directories(context: &Context) {
     node_state("stray-suffix-dir", context.dir());
     doctor(context, &["d1", "d2"])
         .assert_code(0)
@@ -76,22 +76,22 @@ fn strays(context: &Context) {
 }
 
 /// `tests/kafka/tests/doctor/used_disks.rs` starts a node after the same commands.
-fn cleaner(context: &Context) {
+fn doctor_keeps_the_log_cleaner_alive(context: &Context) {
     UsedState::named("killed-during-dir-move").unpack(context.dir());
-    remedy(context, &json(context, &["d1", "d2"]));
+    apply_remedies(context, &json(context, &["d1", "d2"]));
     doctor(context, &["d1", "d2"]).assert_code(0);
     assert!(!context.dir().join("d2/cleaner-offset-checkpoint").exists());
 }
 
 /// Kafka 4.3.1 finds no controller to register with, and exits.
-fn founder(context: &Context) {
+fn a_standalone_voter_without_its_checkpoint_fails(context: &Context) {
     let flags = "--kafka-layout -r4.3 -s --controller-listener=h:1 --node-id=1 --log-dir=@/a";
     run_typed(context, &format!("{flags} -t {CLUSTER}")).assert_code(0);
     shell("rm a/__cluster_metadata-0/*.checkpoint", context.dir());
     assert_eq!(json(context, &["a"])["verdict"], "fails");
 }
 
-fn version_flag(context: &Context) {
+fn doctor_advises_a_format_with_kafka_version(context: &Context) {
     let flags = "-r4.1 -s --controller-listener=h:1 --node-id=1 --log-dir=@/a";
     run_typed(context, &format!("{flags} -t {CLUSTER}")).assert_code(0);
     for (flag, expected) in [
@@ -108,7 +108,7 @@ fn version_flag(context: &Context) {
 }
 
 /// The fields are those that krabka's `save_quorum_state` writes.
-fn krabka(context: &Context) {
+fn doctor_reads_quorum_state_as_krabka_does(context: &Context) {
     let flags = format!("-s --controller-listener=h:1 --node-id=1 -t {CLUSTER} --log-dir=@/a");
     run_typed(context, &flags).assert_code(0);
     let election = r#""leaderId":1,"leaderEpoch":2,"votedId":1"#;
@@ -134,13 +134,9 @@ fn krabka(context: &Context) {
 }
 
 /// Kafka has renamed the first segments of `ret-0`, but not yet written its shorter list of epochs.
-fn retention(context: &Context) {
+fn retention_interrupted_by_a_kill_is_not_a_loss(context: &Context) {
     UsedState::named("rich-killed").unpack(context.dir());
-    fs::write(
-        context.path("d1/ret-0/leader-epoch-checkpoint"),
-        "0\n1\n0 0\n",
-    )
-    .expect("it is written");
+    context.write("d1/ret-0/leader-epoch-checkpoint", "0\n1\n0 0\n");
     doctor(context, &["d1", "d2"]).assert_code(0);
     shell("rm d1/ret-0/*.deleted", context.dir());
     assert_eq!(codes(&json(context, &["d1", "d2"]))[0], "records-missing");

@@ -3,13 +3,16 @@
 use std::fs;
 
 use krabka_format_tests::forms::Form;
-use krabka_format_tests::golden;
 use krabka_format_tests::kept_logs::{KeptLogs, codes};
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::{cases, golden};
 
-use crate::logs::{HEALTHY, OTHER_NODE, ask, assert_says, each_line, log, piped};
+use crate::logs::{
+    HEALTHY, OTHER_NODE, assert_diagnosis, assert_verdict, diagnose, map_lines, pipe_to_doctor,
+    read_log,
+};
 
-/// The label of a row of `cases.tsv`, as texts of the answer.
+/// The expected output for a log of `server-logs/cases.tsv`.
 struct Label {
     name: &'static str,
     verdict: &'static str,
@@ -35,130 +38,103 @@ const LABELS: [Label; 13] = [
 ];
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    let native = [Form::Native];
-    let why = "the other forms have the same reader";
-    suite
-        .case("labelled_logs_get_their_answers", labelled)
-        .case_in(
-            &native,
-            why,
-            "slow_tails_of_real_logs_get_no_wrong_cause",
-            tails,
-        )
-        .case_in(
-            &native,
-            why,
-            "no_leader_needs_a_whole_start_without_one",
-            no_leader,
-        )
-        .case_in(
-            &native,
-            why,
-            "unserved_data_degrades_only_its_start",
-            degraded,
-        )
-        .case_in(&native, why, "fields_are_masked_by_their_types", fields)
+    let suite = cases!(suite, [labelled_logs_get_the_expected_diagnosis]);
+    cases_in!(
+        suite,
+        &[Form::Native],
+        "the other forms have the same reader",
+        [
+            slow_tails_of_real_logs_get_no_wrong_cause,
+            reports_no_leader_only_for_a_complete_leaderless_start,
+            unserved_data_degrades_only_its_start,
+            fields_are_masked_by_their_types
+        ]
+    )
 }
 
-fn labelled_file(context: &Context, name: &str) -> String {
+fn read_labelled(context: &Context, name: &str) -> String {
     if !context.dir().join("server-logs").exists() {
         golden::unpack("server-logs.tar.gz", context.dir());
     }
     fs::read_to_string(context.path(&format!("server-logs/{name}"))).unwrap()
 }
 
-fn labelled(context: &Context) {
+fn labelled_logs_get_the_expected_diagnosis(context: &Context) {
     assert_eq!(
-        labelled_file(context, "cases.tsv").lines().skip(1).count(),
+        read_labelled(context, "cases.tsv").lines().skip(1).count(),
         LABELS.len()
     );
     for label in LABELS {
-        let run = piped(
-            context,
-            labelled_file(context, &format!("{}.log", label.name)),
-        );
-        let has = |text: &&str| run.stdout.contains(text);
+        let log = read_labelled(context, &format!("{}.log", label.name));
+        let run = pipe_to_doctor(context, log);
+        let is_printed = |text: &&str| run.stdout.contains(text);
         assert_eq!(run.stdout.lines().next(), Some(label.verdict), "{run:?}");
         assert!(
-            label.present.iter().all(has) && !label.absent.iter().any(has),
+            label.present.iter().all(is_printed) && !label.absent.iter().any(is_printed),
             "{run:?}"
         );
     }
 }
 
-fn tails(context: &Context) {
+fn slow_tails_of_real_logs_get_no_wrong_cause(context: &Context) {
     golden::unpack("kept-logs.tar.gz", context.dir());
-    let folders = KeptLogs(context.dir().into()).paths();
-    let mut wrong = Vec::new();
-    for path in folders
+    let log_sets = KeptLogs(context.dir().into()).paths();
+    let mut failures = Vec::new();
+    for path in log_sets
         .into_iter()
-        .flat_map(|folder| KeptLogs(folder).paths())
+        .flat_map(|log_set| KeptLogs(log_set).paths())
     {
         let name = path.file_name().unwrap().to_str().unwrap();
-        let planted: Vec<&str> = name.split('.').nth(1).unwrap().split('+').collect();
+        let expected_codes: Vec<&str> = name.split('.').nth(1).unwrap().split('+').collect();
         let text = fs::read_to_string(&path).unwrap();
         let lines: Vec<&str> = text.lines().collect();
         for count in [100, 50, 20]
             .into_iter()
             .filter(|count| *count < lines.len())
         {
-            let answer = ask(context, lines[lines.len() - count..].join("\n"));
+            let answer = diagnose(context, lines[lines.len() - count..].join("\n"));
             let found = codes(&answer);
-            if found != ["no-cause-in-log"] && !found.iter().any(|code| planted.contains(code)) {
-                wrong.push(format!("{name}, last {count} lines: {found:?}"));
+            if found != ["no-cause-in-log"]
+                && !found.iter().any(|code| expected_codes.contains(code))
+            {
+                failures.push(format!("{name}, last {count} lines: {found:?}"));
             }
         }
     }
-    assert!(wrong.is_empty(), "{wrong:#?}");
+    assert!(failures.is_empty(), "{failures:#?}");
 }
 
-fn no_leader(context: &Context) {
+fn reports_no_leader_only_for_a_complete_leaderless_start(context: &Context) {
     let beginning = "INFO Registered signal handlers for TERM, INT, HUP\n";
     let leader = "WARN [RaftManager id=1] Connection to node 2 could not be established\n\
                   INFO The loader finished catching up to the current high water mark of 9\n";
-    let end = labelled_file(context, "tail.log");
-    assert_says(
-        &ask(context, [beginning, &end].concat()),
-        "fails",
-        "no-leader",
-    );
-    assert_says(
-        &ask(context, [beginning, leader, &end].concat()),
-        "unknown",
-        "no-cause-in-log",
-    );
+    let end = read_labelled(context, "tail.log");
+    assert_diagnosis(context, [beginning, &end].concat(), "fails", "no-leader");
+    let input = [beginning, leader, &end].concat();
+    assert_diagnosis(context, input, "unknown", "no-cause-in-log");
 }
 
-fn degraded(context: &Context) {
-    let healthy = log(context, HEALTHY);
-    let offline = labelled_file(context, "offline-directory.log");
+fn unserved_data_degrades_only_its_start(context: &Context) {
+    let healthy = read_log(context, HEALTHY);
+    let offline = read_labelled(context, "offline-directory.log");
     let started = "INFO Kafka Server started\n";
     let stray = "WARN Log in /data/a-0 marked stray and renamed to /data/a-0.1f-stray\n";
-    assert_says(
-        &ask(context, [stray, started].concat()),
-        "degraded",
-        "stray-partition",
-    );
-    let earlier = ask(
+    let input = [stray, started].concat();
+    assert_diagnosis(context, input, "degraded", "stray-partition");
+    let earlier = diagnose(
         context,
         ["WARN Loaded stray log: /data/a-0.1f-stray\n", started].concat(),
     );
-    assert_says(&earlier, "unknown", "no-cause-in-log");
+    assert_verdict(&earlier, "unknown", "no-cause-in-log");
     assert_eq!(earlier["findings"][1]["code"], "stray-directory");
 
-    assert_says(
-        &ask(context, [&*offline, &healthy].concat()),
-        "unknown",
-        "no-cause-in-log",
-    );
-    assert_says(
-        &ask(context, [&*offline, &log(context, OTHER_NODE)].concat()),
-        "fails",
-        "node-id-mismatch",
-    );
-    let services = each_line(&healthy, |line| format!("a | {line}"))
-        + &each_line(&offline, |line| format!("b | {line}"));
-    assert_says(&ask(context, services), "degraded", "no-access");
+    let input = [&*offline, &healthy].concat();
+    assert_diagnosis(context, input, "unknown", "no-cause-in-log");
+    let input = [&*offline, &read_log(context, OTHER_NODE)].concat();
+    assert_diagnosis(context, input, "fails", "node-id-mismatch");
+    let services = map_lines(&healthy, |line| format!("a | {line}"))
+        + &map_lines(&offline, |line| format!("b | {line}"));
+    assert_diagnosis(context, services, "degraded", "no-access");
 
     let full = "ERROR Error while appending records to a-0 in dir /data\n\
                 java.io.IOException: No space left on device\n\
@@ -168,19 +144,16 @@ fn degraded(context: &Context) {
         started,
         &format!("{started}ERROR PKIX path building failed\n"),
     ] {
-        let answer = ask(context, [before, full].concat());
+        let answer = diagnose(context, [before, full].concat());
         assert_eq!(answer["verdict"], "degraded");
         assert_eq!(codes(&answer), ["no-space"]);
     }
     let fatal = "ERROR Shutdown broker because all log dirs in /data have failed\n";
-    assert_says(
-        &ask(context, [started, full, fatal].concat()),
-        "fails",
-        "no-space",
-    );
+    let input = [started, full, fatal].concat();
+    assert_diagnosis(context, input, "fails", "no-space");
 }
 
-fn fields(context: &Context) {
+fn fields_are_masked_by_their_types(context: &Context) {
     for line in [
         "java.net.UnknownHostException: token-2.example: Name or service not known",
         "Improperly specified VM option 'MaxRAMPercentage'",
@@ -190,7 +163,7 @@ fn fields(context: &Context) {
         "/etc/kafka/docker/run: line 3: KAFKA_NODE_ID: unbound variable",
         "Command [/usr/local/bin/dub path /etc/kafka/secrets/b1.jks exists] FAILED !",
     ] {
-        piped(context, line).assert_stdout_contains(line);
+        pipe_to_doctor(context, line).assert_stdout_contains(line);
     }
     for line in [
         "java.net.UnknownHostException: me:hunter2@host",
@@ -202,7 +175,7 @@ fn fields(context: &Context) {
         "Command [/usr/local/bin/dub path /etc/kafka/secrets/!hunter a#hunter exists] FAILED !",
         "java.nio.file.NoSuchFileException: /etc/kafka/secrets/hunter",
     ] {
-        let run = piped(context, line);
+        let run = pipe_to_doctor(context, line);
         assert!(
             run.stdout.contains("Line 1: ") && !run.stdout.contains("hunter"),
             "{run:?}"

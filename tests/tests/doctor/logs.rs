@@ -7,55 +7,41 @@ use krabka_format_tests::command_line::terminal_output;
 use krabka_format_tests::forms::{Form, Run};
 use krabka_format_tests::kept_logs::{KeptLogs, codes};
 use krabka_format_tests::suite::{Context, Suite};
-use krabka_format_tests::{golden, schema};
+use krabka_format_tests::{cases, golden, schema};
 use serde_json::{Value, json};
 
+/// The logs of `kept-logs.tar.gz` are named `SCENARIO.EXPECTED-CODE`.
 pub(crate) const OTHER_NODE: &str = "other-node.node-id-mismatch";
 const LOST_FOUND: &str = "lost-found.lost-and-found";
 pub(crate) const WAITING: &str = "controller-down.controller-unreachable";
 pub(crate) const HEALTHY: &str = "first-of-three.healthy";
 
-const PROCESSES: [&str; 3] = ["processes-3.5.2", "processes-3.9.1", "processes-4.4.0"];
+const LOG_SETS: [&str; 3] = ["processes-3.5.2", "processes-3.9.1", "processes-4.4.0"];
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    let (native, why) = ([Form::Native], "the other forms have the same reader");
-    suite
-        .case("log_names_the_cause_from_a_file_and_a_pipe", file_and_pipe)
-        .case("log_shows_no_secret_and_no_control_character", secrets)
-        .case_in(
-            &native,
-            why,
-            "slow_logs_of_real_nodes_get_their_causes",
-            kept,
-        )
-        .case_in(&native, why, "log_is_read_in_each_layout", layouts)
-        .case_in(&native, why, "log_names_the_fault_behind_a_sum", sums)
-        .case_in(&native, why, "log_is_judged_by_its_last_start", last_start)
-        .case_in(
-            &native,
-            why,
-            "log_of_several_services_fits_a_screen",
-            services,
-        )
-        .case_in(
-            &native,
-            why,
-            "log_that_is_cut_short_gets_no_false_cause",
-            cut_short,
-        )
-        .case_in(
-            &native,
-            why,
-            "log_of_a_running_node_outlives_its_errors",
-            running,
-        )
-        .case_in(
-            &native,
-            why,
-            "log_is_no_configuration_and_no_directory",
-            told_apart,
-        )
-        .case_in(&native, why, "explain_prints_the_row_of_each_code", explain)
+    let suite = cases!(
+        suite,
+        [
+            log_names_the_cause_from_a_file_and_a_pipe,
+            log_shows_no_secret_and_no_control_character
+        ]
+    );
+    cases_in!(
+        suite,
+        &[Form::Native],
+        "the other forms have the same reader",
+        [
+            slow_logs_of_real_nodes_get_their_causes,
+            log_is_read_in_each_layout,
+            reports_the_root_cause_of_a_failed_log_directory,
+            diagnoses_the_last_start_in_a_log,
+            log_of_several_services_fits_a_screen,
+            log_that_is_cut_short_gets_no_false_cause,
+            ignores_errors_that_the_node_survived,
+            distinguishes_logs_from_configurations_and_directories,
+            explain_prints_the_row_of_each_code
+        ]
+    )
 }
 
 fn unpack(context: &Context) {
@@ -63,22 +49,21 @@ fn unpack(context: &Context) {
 }
 
 /// Returns a log of Kafka 4.4.0.
-pub(crate) fn log(context: &Context, name: &str) -> String {
-    if !context.dir().join(PROCESSES[2]).exists() {
+pub(crate) fn read_log(context: &Context, name: &str) -> String {
+    if !context.dir().join(LOG_SETS[2]).exists() {
         unpack(context);
     }
-    fs::read_to_string(context.path(&format!("{}/{name}.log", PROCESSES[2]))).unwrap()
+    fs::read_to_string(context.path(&format!("{}/{name}.log", LOG_SETS[2]))).unwrap()
 }
 
-pub(crate) fn piped(context: &Context, log: impl Into<Vec<u8>>) -> Run {
+pub(crate) fn pipe_to_doctor(context: &Context, log: impl Into<Vec<u8>>) -> Run {
     context.invocation(&["doctor", "-"]).stdin(log).run()
 }
 
-pub(crate) fn ask(context: &Context, log: impl Into<Vec<u8>>) -> Value {
-    let run = context
-        .invocation(&["doctor", "--json", "-"])
-        .stdin(log)
-        .run();
+/// Pipes a log to `doctor --json`, and checks the schema and the exit code.
+pub(crate) fn diagnose(context: &Context, log: impl Into<Vec<u8>>) -> Value {
+    let invocation = context.invocation(&["doctor", "--json", "-"]);
+    let run = invocation.stdin(log).run();
     let answer = serde_json::from_str(&run.stdout).unwrap();
     schema::assert_valid("doctor", &answer);
     run.assert_code(if answer["verdict"] == "unknown" { 4 } else { 3 });
@@ -86,25 +71,32 @@ pub(crate) fn ask(context: &Context, log: impl Into<Vec<u8>>) -> Value {
 }
 
 #[track_caller]
-pub(crate) fn assert_says(answer: &Value, verdict: &str, code: &str) {
+pub(crate) fn assert_verdict(answer: &Value, verdict: &str, code: &str) {
     assert!(
         answer["verdict"] == verdict && codes(answer).contains(&code),
         "{answer:#}"
     );
 }
 
-pub(crate) fn each_line(log: &str, change: impl Fn(&str) -> String) -> String {
+#[track_caller]
+pub(crate) fn assert_diagnosis(
+    context: &Context,
+    log: impl Into<Vec<u8>>,
+    verdict: &str,
+    code: &str,
+) {
+    assert_verdict(&diagnose(context, log), verdict, code);
+}
+
+pub(crate) fn map_lines(log: &str, change: impl Fn(&str) -> String) -> String {
     log.lines().map(|line| change(line) + "\n").collect()
 }
 
-fn file_and_pipe(context: &Context) {
-    let log = log(context, OTHER_NODE);
+fn log_names_the_cause_from_a_file_and_a_pipe(context: &Context) {
+    let log = read_log(context, OTHER_NODE);
     context.write("server.log", &log);
-    let number = log
-        .lines()
-        .position(|line| line.contains("Stored node id"))
-        .unwrap()
-        + 1;
+    let index = log.lines().position(|line| line.contains("Stored node id"));
+    let number = index.unwrap() + 1;
     let invocation = context.invocation(&["doctor", "server.log"]);
     let run = invocation.preopened(context.dir(), ".").run();
     run.assert_code(3)
@@ -113,42 +105,42 @@ fn file_and_pipe(context: &Context) {
         ))
         .assert_stdout_contains("Do not delete meta.properties")
         .assert_stdout_contains("krabka-format explain node-id-mismatch");
-    piped(context, log)
+    pipe_to_doctor(context, log)
         .assert_code(3)
         .assert_stdout(&run.stdout);
-    piped(context, "").assert_code(4);
+    pipe_to_doctor(context, "").assert_code(4);
 }
 
-fn kept(context: &Context) {
+fn slow_logs_of_real_nodes_get_their_causes(context: &Context) {
     unpack(context);
-    for folder in KeptLogs(context.dir().into()).paths() {
-        let score = KeptLogs(folder).score();
+    for log_set in KeptLogs(context.dir().into()).paths() {
+        let score = KeptLogs(log_set).score();
         assert!(score.failed > 0);
         score.assert_acceptable();
     }
 }
 
 /// One thread of Kafka says that a log directory has failed, and another says why.
-fn sums(context: &Context) {
+fn reports_the_root_cause_of_a_failed_log_directory(context: &Context) {
     unpack(context);
     let read = |name| fs::read_to_string(context.path(&format!("disks-4.3.1/{name}.log"))).unwrap();
-    let fault_after = read("states-foreign-log-in-partition.foreign-name");
-    let fault_before = read("more-partition-is-file.not-a-directory");
-    assert_says(&ask(context, &*fault_after), "fails", "foreign-name");
-    assert_says(&ask(context, &*fault_before), "fails", "not-a-directory");
+    let cause_after = read("states-foreign-log-in-partition.foreign-name");
+    let cause_before = read("more-partition-is-file.not-a-directory");
+    assert_diagnosis(context, &*cause_after, "fails", "foreign-name");
+    assert_diagnosis(context, &*cause_before, "fails", "not-a-directory");
 
     // An error of the shutdown explains nothing.
-    let unknown = fault_after.replace("NumberFormatException", "OtherException");
+    let unknown = cause_after.replace("NumberFormatException", "OtherException");
     let late = "ERROR kafka.log.LogManager - java.io.IOException: Not a directory\n";
-    assert_says(&ask(context, unknown + late), "fails", "damaged-files");
-    // Nor does one that the node has survived.
-    let last_line = fault_before.find("Shutdown broker because").unwrap();
-    let (run, end) = fault_before.split_at(fault_before[..last_line].rfind('\n').unwrap());
+    assert_diagnosis(context, unknown + late, "fails", "damaged-files");
+    // Neither does an error that the node has survived.
+    let last_line = cause_before.find("Shutdown broker because").unwrap();
+    let (run, end) = cause_before.split_at(cause_before[..last_line].rfind('\n').unwrap());
     let later = [run, &"\nINFO kafka.log.LogManager - idle".repeat(3000), end].concat();
-    assert_says(&ask(context, later), "fails", "damaged-files");
+    assert_diagnosis(context, later, "fails", "damaged-files");
 }
 
-fn layouts(context: &Context) {
+fn log_is_read_in_each_layout(context: &Context) {
     let forms: [fn(&str) -> String; 12] = [
         |line| format!("kafka-1  | {line}"),
         |line| format!("\x1b[36mshop_kafka_1  |\x1b[0m 2026-01-31T12:00:00.123456789Z {line}\r"),
@@ -172,95 +164,71 @@ fn layouts(context: &Context) {
         |line| json!({"MESSAGE": line, "_PID": "42", "SYSLOG_IDENTIFIER": "java"}).to_string(),
     ];
     for name in [OTHER_NODE, WAITING, HEALTHY] {
-        let log = log(context, name);
-        let plain = ask(context, &*log);
-        let wide = ["\u{feff}", &log.replace('\n', "\r\n")].concat();
-        let wide: Vec<u8> = wide.encode_utf16().flat_map(u16::to_le_bytes).collect();
-        let changed = forms.map(|form| each_line(&log, form).into_bytes());
-        for (number, bytes) in changed
-            .into_iter()
-            .chain([wide, log.replace('\n', "\r").into()])
-            .enumerate()
-        {
-            assert_eq!(ask(context, bytes), plain, "{name}, form {number}");
+        let log = read_log(context, name);
+        let plain = diagnose(context, &*log);
+        let utf16 = ["\u{feff}", &log.replace('\n', "\r\n")].concat();
+        let utf16: Vec<u8> = utf16.encode_utf16().flat_map(u16::to_le_bytes).collect();
+        let changed = forms.map(|form| map_lines(&log, form).into_bytes());
+        let reencoded = [utf16, log.replace('\n', "\r").into()];
+        for (number, bytes) in changed.into_iter().chain(reencoded).enumerate() {
+            assert_eq!(diagnose(context, bytes), plain, "{name}, form {number}");
         }
     }
-    let log = log(context, OTHER_NODE);
+    let log = read_log(context, OTHER_NODE);
     let trace = &log[log.find("java.lang.RuntimeException").unwrap()..];
     for pasted in [
         trace.into(),
         trace.replace("\n\t", " "),
         trace.replace('\t', ""),
     ] {
-        assert_says(&ask(context, pasted), "fails", "node-id-mismatch");
+        assert_diagnosis(context, pasted, "fails", "node-id-mismatch");
     }
 }
 
-fn last_start(context: &Context) {
-    let [first, second, healthy] = [OTHER_NODE, LOST_FOUND, HEALTHY].map(|name| log(context, name));
-    assert_says(
-        &ask(context, [&*first, &second].concat()),
-        "fails",
-        "lost-and-found",
-    );
-    assert_says(
-        &ask(context, [&*healthy, &first].concat()),
-        "fails",
-        "node-id-mismatch",
-    );
-    assert_says(
-        &ask(context, [&*first, &healthy].concat()),
-        "unknown",
-        "no-cause-in-log",
-    );
-    let begun = healthy.lines().next().unwrap();
-    assert_says(
-        &ask(context, [&*first, begun].concat()),
-        "unknown",
-        "node-id-mismatch",
-    );
-    // The format has failed, and the script has gone on.
+fn diagnoses_the_last_start_in_a_log(context: &Context) {
+    let [first, second, healthy] =
+        [OTHER_NODE, LOST_FOUND, HEALTHY].map(|name| read_log(context, name));
+    let first_line = healthy.lines().next().unwrap();
+    for (starts, verdict, code) in [
+        ([&*first, &second], "fails", "lost-and-found"),
+        ([&*healthy, &first], "fails", "node-id-mismatch"),
+        ([&*first, &healthy], "unknown", "no-cause-in-log"),
+        ([&*first, first_line], "unknown", "node-id-mismatch"),
+    ] {
+        assert_diagnosis(context, starts.concat(), verdict, code);
+    }
+    // The start script continued after the format failed.
     let script =
         "===> User\nkafka-storage: error: argument --cluster-id/-t: expected one argument\n";
-    let unformatted = log(context, "unformatted.not-formatted");
-    assert_says(
-        &ask(context, [script, &unformatted].concat()),
-        "fails",
-        "start-script",
-    );
-    assert_says(
-        &ask(context, [script, &second].concat()),
-        "fails",
-        "lost-and-found",
-    );
+    let unformatted = read_log(context, "unformatted.not-formatted");
+    let input = [script, &unformatted].concat();
+    assert_diagnosis(context, input, "fails", "start-script");
+    let input = [script, &second].concat();
+    assert_diagnosis(context, input, "fails", "lost-and-found");
     let restarted =
         "a  | Unrecognized VM option 'X'\na exited with code 1\na  | exec format error\n";
-    assert_says(&ask(context, restarted), "fails", "command-fails");
+    assert_diagnosis(context, restarted, "fails", "command-fails");
 }
 
-fn services(context: &Context) {
+fn log_of_several_services_fits_a_screen(context: &Context) {
     let database = "FATAL: could not open file: Permission denied\n".repeat(9);
     let logs = [
         ("postgres-1", database),
-        ("one-1", log(context, WAITING)),
-        ("two-1", log(context, WAITING)),
-        ("three-1", log(context, LOST_FOUND)),
-        ("four-1", log(context, HEALTHY)),
+        ("one-1", read_log(context, WAITING)),
+        ("two-1", read_log(context, WAITING)),
+        ("three-1", read_log(context, LOST_FOUND)),
+        ("four-1", read_log(context, HEALTHY)),
     ];
     let mut lines = logs
         .each_ref()
         .map(|(name, log)| log.lines().map(move |line| format!("{name} | {line}\n")));
     let mut mixed = String::from("Attaching to postgres-1, one-1\n");
-    for _ in 0..logs
-        .iter()
-        .map(|(_, log)| log.lines().count())
-        .max()
-        .unwrap()
-    {
+    let line_counts = logs.iter().map(|(_, log)| log.lines().count());
+    for _ in 0..line_counts.max().unwrap() {
         mixed.extend(lines.iter_mut().filter_map(Iterator::next));
     }
-    let answer = ask(context, &*mixed);
-    assert_says(&answer, "fails", "lost-and-found");
+    let answer = diagnose(context, &*mixed);
+    assert_verdict(&answer, "fails", "lost-and-found");
     let findings = answer["findings"].as_array().unwrap().iter();
     let nodes: Value = findings.map(|finding| finding["nodes"].clone()).collect();
     assert_eq!(nodes, json!([["three-1"], ["one-1", "two-1"], ["four-1"]]));
@@ -272,49 +240,46 @@ fn services(context: &Context) {
     );
 }
 
-fn cut_short(context: &Context) {
+fn log_that_is_cut_short_gets_no_false_cause(context: &Context) {
     unpack(context);
-    for folder in PROCESSES {
+    for log_set in LOG_SETS {
         let log =
-            fs::read_to_string(context.path(&format!("{folder}/left-alone.healthy.log"))).unwrap();
-        let troubles = log.match_indices(" WARN ").map(|(at, _)| at);
-        let ends = troubles.filter_map(|at| Some(at + log[at..].find('\n')?));
+            fs::read_to_string(context.path(&format!("{log_set}/left-alone.healthy.log"))).unwrap();
+        let warnings = log.match_indices(" WARN ").map(|(at, _)| at);
+        let ends = warnings.filter_map(|at| Some(at + log[at..].find('\n')?));
         for at in ends.take(12).chain((1..8).map(|part| part * log.len() / 8)) {
             for part in [&log[..at], &log[at..]] {
-                let answer = ask(context, part);
+                let answer = diagnose(context, part);
                 assert_eq!(
                     answer["verdict"], "unknown",
-                    "{folder}, byte {at}: {answer:#}"
+                    "{log_set}, byte {at}: {answer:#}"
                 );
             }
         }
     }
 }
 
-fn running(context: &Context) {
+fn ignores_errors_that_the_node_survived(context: &Context) {
     let entry = |time: &str, text: &str| format!("[2026-01-31 {time},000] {text}\n");
     let full = entry(
         "12:00:00",
         "ERROR Error while appending\njava.io.IOException: No space left on device",
     );
-    let dies = |time| entry(time, "ERROR Encountered fatal fault: unknown");
+    let fatal_at = |time| entry(time, "ERROR Encountered fatal fault: unknown");
     let later = entry("13:00:00", "INFO Rolled new log segment");
     let started = entry("11:00:00", "INFO Kafka Server started");
-    assert_says(
-        &ask(context, [&*started, &full, &dies("12:00:01")].concat()),
-        "fails",
-        "no-space",
-    );
+    let input = [&*started, &full, &fatal_at("12:00:01")].concat();
+    assert_diagnosis(context, input, "fails", "no-space");
     for log in [
         [&*started, &full, ""],
         ["", &full, &later],
-        [&started, &full, &dies("13:00:00")],
+        [&started, &full, &fatal_at("13:00:00")],
     ] {
-        assert_says(&ask(context, log.concat()), "unknown", "no-cause-in-log");
+        assert_diagnosis(context, log.concat(), "unknown", "no-cause-in-log");
     }
 }
 
-fn secrets(context: &Context) {
+fn log_shows_no_secret_and_no_control_character(context: &Context) {
     let error = "12:00:00 ERROR Exiting Kafka\njava.lang.IllegalArgumentException:";
     let lines = [
         "Value not specified for key 'hunter' in JAAS config",
@@ -343,7 +308,7 @@ fn secrets(context: &Context) {
     ];
     let with_each = |line: &'static str| passwords.map(|password| line.replace("hunter", password));
     for line in lines.into_iter().flat_map(with_each) {
-        let run = piped(context, format!("{error} {line}\n"));
+        let run = pipe_to_doctor(context, format!("{error} {line}\n"));
         let is_harmful = |next: char| next != '\n' && (next.is_control() || next == '\u{202e}');
         assert!(
             run.stdout.contains("Line 2: ") && !run.stdout.contains("hunter"),
@@ -351,21 +316,21 @@ fn secrets(context: &Context) {
         );
         assert!(!run.stdout.contains(is_harmful), "{run:?}");
     }
-    let role = piped(context, format!("{error} password=\"controller\"\n"));
+    let role = pipe_to_doctor(context, format!("{error} password=\"controller\"\n"));
     role.assert_stdout_contains("Line 2: ");
     assert!(!role.stdout.contains("controller\""), "{role:?}");
     let long = format!(
         "{error} password={} hunter Permission denied",
         "x ".repeat(900)
     );
-    let run = piped(context, long + &"y".repeat(70_000));
+    let run = pipe_to_doctor(context, long + &"y".repeat(70_000));
     run.assert_code(3)
         .assert_stdout_contains("after the first 64 KiB");
     assert!(!run.stdout.contains("hunter"), "{run:?}");
 }
 
-fn told_apart(context: &Context) {
-    context.write("output", log(context, HEALTHY));
+fn distinguishes_logs_from_configurations_and_directories(context: &Context) {
+    context.write("output", read_log(context, HEALTHY));
     context
         .run(&["doctor", "output"])
         .assert_code(4)
@@ -376,7 +341,7 @@ fn told_apart(context: &Context) {
         .assert_stderr_contains("Pass it to krabka-format doctor");
     assert_eq!(checked.stderr.lines().count(), 1, "{checked:?}");
     for words in [
-        &["output", PROCESSES[0]][..],
+        &["output", LOG_SETS[0]][..],
         &["--deep", "output"],
         &["-c", "output"],
     ] {
@@ -387,7 +352,7 @@ fn told_apart(context: &Context) {
     }
     let run = context.run(&["doctor", "--log-dir", "output"]);
     run.assert_code(3).assert_stdout_contains("not a directory");
-    let script = format!("\"$@\" <(cat {}/{OTHER_NODE}.log)", PROCESSES[2]);
+    let script = format!("\"$@\" <(cat {}/{OTHER_NODE}.log)", LOG_SETS[2]);
     let several = context.invocation(&["doctor", "output", "absent"]);
     let run = several.under(["bash", "-c", &script, "bash"]).run();
     for text in [
@@ -399,15 +364,13 @@ fn told_apart(context: &Context) {
     }
 }
 
-fn explain(context: &Context) {
+fn explain_prints_the_row_of_each_code(context: &Context) {
     let page = include_str!("../../../docs/reference/codes.md");
     for code in Code::ALL {
         let mut rows = page.lines().filter(|line| line.starts_with("| `"));
         let row = rows.find(|line| {
-            line.split(" | ")
-                .next()
-                .unwrap()
-                .contains(&format!("`{code}`"))
+            let first_cell = line.split(" | ").next().unwrap();
+            first_cell.contains(&format!("`{code}`"))
         });
         let cells: Vec<&str> = row.unwrap().trim_end_matches(" |").split(" | ").collect();
         let run = context.run(&["explain", code.name()]);
@@ -426,7 +389,7 @@ fn explain(context: &Context) {
     context
         .run(&["explain", "cluster/too-few-brokers"])
         .assert_stdout_contains("too-few-brokers: ");
-    let slip = context.run(&["explain", "no-lead"]);
-    slip.assert_code(2)
+    let typo = context.run(&["explain", "no-lead"]);
+    typo.assert_code(2)
         .assert_stderr_contains("Did you mean no-leader?");
 }

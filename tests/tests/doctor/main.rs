@@ -4,6 +4,13 @@
     reason = "the tests read and change real files themselves"
 )]
 
+/// Like `cases!`, but for [`Suite::case_in`].
+macro_rules! cases_in {
+    ($suite:expr, $forms:expr, $reason:expr, [$($case:ident),+ $(,)?]) => {
+        $suite$(.case_in($forms, $reason, stringify!($case), $case))+
+    };
+}
+
 mod consistency;
 mod findings;
 mod log_evidence;
@@ -13,6 +20,7 @@ mod misplaced_records;
 mod next_steps;
 mod old_records;
 mod stale_state;
+mod tables;
 mod used_disks;
 mod verdicts;
 
@@ -20,19 +28,6 @@ use std::process::ExitCode;
 
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::Suite;
-
-/// The tables with hundreds of states, or with large disks.
-const SLOW_TABLES: [&str; 4] = ["more", "random", "used-states", "used-more"];
-
-/// Returns the name of a case that goes through a table of recorded states. `make test SLOW=yes` runs
-/// the cases whose names begin with `slow_`.
-fn name_of_table(case: &str, table: &str) -> String {
-    let name = format!("{case}_{}", table.replace('-', "_"));
-    if SLOW_TABLES.contains(&table) {
-        return format!("slow_{name}");
-    }
-    name
-}
 
 fn main() -> ExitCode {
     Suite::new()

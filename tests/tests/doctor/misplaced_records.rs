@@ -1,6 +1,7 @@
 //! Tests how `doctor` reports misplaced records, and that no remedy sets records aside without
 //! consent (INV-11). `repair/accidents` counts the recovered records.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::paste;
 use krabka_format_tests::doctor::{ASIDE, OURS, doctor, findings, json, while_running};
 use krabka_format_tests::forms::Form;
@@ -9,74 +10,60 @@ use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
 
-const NODE: [&str; 2] = ["d1", "d2"];
+const LOG_DIRS: [&str; 2] = ["d1", "d2"];
+/// The name of the repair folder in version 0.3.0.
 const OLD_ASIDE: &str = "__cluster_metadata-0.aside-stray";
-const FIRST: &str = "00000000000000000000.log";
-
-type Case = fn(&Context);
+const FIRST_SEGMENT: &str = "00000000000000000000.log";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    let in_all_forms: [(&str, Case); 10] = [
-        ("search_brings_segments_back_byte_for_byte", brings_back),
-        ("search_moves_nothing_over_new_records", new_records),
-        ("search_leaves_it_to_other_replicas", other_replicas),
-        (
-            "search_revives_no_expired_or_aborted_record",
-            revives_nothing,
-        ),
-        ("search_takes_what_it_has_not_read_for_records", unread),
-        (
-            "repair_sets_records_aside_only_if_that_loss_is_accepted",
-            accepted,
-        ),
-        ("doctor_says_when_the_folder_can_go", can_go),
-        (
-            "doctor_looks_into_the_folder_of_an_earlier_repair",
-            old_folder,
-        ),
-        ("doctor_prints_one_line_for_all_remedies", one_line),
-        (
-            "doctor_draws_no_directory_id_without_the_metadata_log",
-            data_disk_alone,
-        ),
-    ];
-    let suite = in_all_forms
-        .into_iter()
-        .fold(suite, |suite, (name, case)| suite.case(name, case));
+    let suite = cases!(
+        suite,
+        [
+            search_brings_segments_back_byte_for_byte,
+            search_moves_nothing_over_new_records,
+            search_offers_no_command_for_a_replicated_partition,
+            search_revives_no_expired_or_aborted_record,
+            search_assumes_that_unread_files_hold_records,
+            repair_sets_records_aside_only_if_that_loss_is_accepted,
+            doctor_says_when_the_repair_folder_can_be_deleted,
+            doctor_looks_into_the_folder_of_an_earlier_repair,
+            doctor_prints_one_line_for_all_remedies,
+            doctor_generates_no_directory_id_without_the_metadata_log
+        ]
+    );
     suite
         .case_in(
             &OURS,
             "WASI shows no lock",
             "search_works_on_a_running_node",
-            running,
+            search_works_on_a_running_node,
         )
         .case_in(
             &[Form::Native],
             "only this form repairs",
             "repair_takes_a_configuration",
-            configured,
+            repair_takes_a_configuration,
         )
         .case_in(
             &[Form::Native],
             "the sandbox reads no configuration",
-            "doctor_knows_a_cloned_node",
-            cloned,
+            "doctor_detects_a_cloned_node",
+            doctor_detects_a_cloned_node,
         )
 }
 
-fn damaged(context: &Context, damage: &str) -> Value {
+/// Copies a clean node to `was`, runs the script `damage`, and returns the output of `doctor`.
+fn diagnose_after(context: &Context, damage: &str) -> Value {
     node_state("clean", context.dir());
-    shell(
-        &format!("mkdir was; cp -a d1 d2 was; {damage}"),
-        context.dir(),
-    );
-    let answer = json(context, &NODE);
+    let script = format!("mkdir was; cp -a d1 d2 was; {damage}");
+    shell(&script, context.dir());
+    let answer = json(context, &LOG_DIRS);
     assert_valid("doctor", &answer);
     answer
 }
 
 #[track_caller]
-fn with_code<'a>(answer: &'a Value, code: &str) -> &'a Value {
+pub(crate) fn finding_with<'a>(answer: &'a Value, code: &str) -> &'a Value {
     let finding = findings(answer)
         .iter()
         .find(|finding| finding["code"] == code);
@@ -85,7 +72,7 @@ fn with_code<'a>(answer: &'a Value, code: &str) -> &'a Value {
 
 #[track_caller]
 fn assert_remedy(answer: &Value, code: &str, words: &str) {
-    let remedy = with_code(answer, code)["remedy"].as_str().unwrap();
+    let remedy = finding_with(answer, code)["remedy"].as_str().unwrap();
     assert!(remedy.contains(words), "{answer:#}");
 }
 
@@ -95,21 +82,26 @@ fn assert_no_command(answer: &Value) {
     assert!(all.all(|it| it["command"].is_null()), "{answer:#}");
 }
 
-/// Runs the one line, and compares every segment with that of the undamaged disk.
+/// Runs the repair command in a JSON member, which must succeed.
 #[track_caller]
-fn assert_cured(context: &Context, answer: &Value) {
+pub(crate) fn run_command(context: &Context, command: &Value) {
+    let command = command.as_str().expect("a command");
+    assert!(paste(context, command), "{command}");
+}
+
+/// Runs the combined repair command, and compares every segment with the undamaged copy.
+#[track_caller]
+fn assert_repairs(context: &Context, answer: &Value) {
     let command = answer["command"]
         .as_str()
         .unwrap_or_else(|| panic!("{answer:#}"));
     assert!(paste(context, command), "{answer:#}");
-    shell(
-        "for f in was/d?/*/*.log; do cmp $f ${f#was/} || exit; done",
-        context.dir(),
-    );
-    doctor(context, &NODE).assert_code(0);
+    let script = "for f in was/d?/*/*.log; do cmp $f ${f#was/} || exit; done";
+    shell(script, context.dir());
+    doctor(context, &LOG_DIRS).assert_code(0);
 }
 
-fn brings_back(context: &Context) {
+fn search_brings_segments_back_byte_for_byte(context: &Context) {
     for damage in [
         "gzip d?/[eou]*/*.log",
         "gzip d1/__*/*.log",
@@ -120,51 +112,47 @@ fn brings_back(context: &Context) {
         "cd d2/users-0; for f in *.log; do gzip <$f | head -c 300 >$f.gz; mv $f $f.1; done",
     ] {
         let context = &Context::new(context.form());
-        assert_cured(context, &damaged(context, damage));
+        assert_repairs(context, &diagnose_after(context, damage));
     }
 }
 
-fn new_records(context: &Context) {
+fn search_moves_nothing_over_new_records(context: &Context) {
     // The records of another topic stand in for those that the new partition has taken.
     let damage = "cp -a d2/users-0 d2/users-0.x-stray; mv d1/events-0/0* d2/users-0";
-    let answer = damaged(context, damage);
-    assert_eq!(
-        with_code(&answer, "records-elsewhere")["path"],
-        "d2/users-0.x-stray"
-    );
+    let answer = diagnose_after(context, damage);
+    let finding = finding_with(&answer, "records-elsewhere");
+    assert_eq!(finding["path"], "d2/users-0.x-stray");
     assert_remedy(&answer, "records-elsewhere", "now has other records");
     assert_no_command(&answer);
 }
 
-fn other_replicas(context: &Context) {
+fn search_offers_no_command_for_a_replicated_partition(context: &Context) {
     unpack("node-states/replicated.tar.gz", context.dir());
     let restarted = format!(
-        "for p in d?/users-0; do cp -a $p $p.x-stray; rm $p/0*; : > $p/{FIRST}; done
+        "for p in d?/users-0; do cp -a $p $p.x-stray; rm $p/0*; : > $p/{FIRST_SEGMENT}; done
          sed -i 's/^users 0 .*/users 0 0/' d?/*-checkpoint"
     );
     shell(&restarted, context.dir());
-    let answer = json(context, &NODE);
+    let answer = json(context, &LOG_DIRS);
     assert_eq!(answer["verdict"], "unknown");
     assert_remedy(&answer, "records-elsewhere", "the other replicas determine");
     assert_no_command(&answer);
 }
 
-fn revives_nothing(context: &Context) {
+fn search_revives_no_expired_or_aborted_record(context: &Context) {
     unpack("used-disks/rich.tar.gz", context.dir());
     // These are the directories before Kafka's retention and compaction.
     let earlier = "for p in d1/ret-0 d2/compact-0; do cp -a $p $p.x-stray
         for f in $p.x-stray/*.deleted; do mv $f ${f%.deleted}; done; done";
     shell(earlier, context.dir());
-    let answer = json(context, &NODE);
+    let answer = json(context, &LOG_DIRS);
     assert_eq!(answer["verdict"], "starts", "{answer:#}");
-    assert_eq!(with_code(&answer, "outdated-copy")["count"], 2);
+    assert_eq!(finding_with(&answer, "outdated-copy")["count"], 2);
     assert_no_command(&answer);
     // The first segment ends inside a transaction, whose marker is in the second.
-    shell(
-        &format!("cd d2/tx-0; gzip {FIRST}; rm *23.*"),
-        context.dir(),
-    );
-    let answer = json(context, &NODE);
+    let script = format!("cd d2/tx-0; gzip {FIRST_SEGMENT}; rm *23.*");
+    shell(&script, context.dir());
+    let answer = json(context, &LOG_DIRS);
     assert_remedy(
         &answer,
         "records-elsewhere",
@@ -173,7 +161,7 @@ fn revives_nothing(context: &Context) {
     assert_no_command(&answer);
 }
 
-fn unread(context: &Context) {
+fn search_assumes_that_unread_files_hold_records(context: &Context) {
     const KEEP: &str = "Do not remove d2/x: d2/x/";
     const MOVE_OUT: &str = "Move d2/x out of the log directory, and keep it";
     for (damage, advice) in [
@@ -195,112 +183,97 @@ fn unread(context: &Context) {
         ),
     ] {
         let context = &Context::new(context.form());
-        let answer = damaged(context, damage);
+        let answer = diagnose_after(context, damage);
         assert_remedy(&answer, "foreign-name", advice);
         assert_no_command(&answer);
     }
 }
 
-fn accepted(context: &Context) {
+fn repair_sets_records_aside_only_if_that_loss_is_accepted(context: &Context) {
     let halves = "cp -a d1/orders-0 d2; rm d1/orders-0/*13.* d2/orders-0/*25.*";
-    let answer = damaged(context, halves);
+    let answer = diagnose_after(context, halves);
     assert_remedy(&answer, "duplicate-partition", "at offsets 13 to 24");
     assert_no_command(&answer);
-    let accepting = with_code(&answer, "duplicate-partition")["lossCommand"]
+    let loss_command = finding_with(&answer, "duplicate-partition")["lossCommand"]
         .as_str()
         .unwrap();
     let before = context.tree();
     assert!(!paste(
         context,
-        &accepting.replace("--accept-loss", "--finding")
+        &loss_command.replace("--accept-loss", "--finding")
     ));
     context.assert_unchanged(&before);
-    // The same move would now cost more.
-    shell(&format!("mv d1/orders-0/{FIRST} ."), context.dir());
-    assert!(!paste(context, accepting));
-    shell(&format!("mv {FIRST} d1/orders-0"), context.dir());
-    assert!(paste(context, accepting), "{accepting}");
+    // The consent expires if the same move would lose more records.
+    shell(&format!("mv d1/orders-0/{FIRST_SEGMENT} ."), context.dir());
+    assert!(!paste(context, loss_command));
+    shell(&format!("mv {FIRST_SEGMENT} d1/orders-0"), context.dir());
+    assert!(paste(context, loss_command), "{loss_command}");
     // The search covers what is set aside.
-    assert_cured(context, &json(context, &NODE));
+    assert_repairs(context, &json(context, &LOG_DIRS));
 }
 
-fn can_go(context: &Context) {
-    assert_cured(context, &damaged(context, "cp -a d1/orders-0 d2"));
-    assert_remedy(
-        &json(context, &NODE),
-        "set-aside",
-        "you can delete the repair folder",
-    );
+fn doctor_says_when_the_repair_folder_can_be_deleted(context: &Context) {
+    assert_repairs(context, &diagnose_after(context, "cp -a d1/orders-0 d2"));
+    let answer = json(context, &LOG_DIRS);
+    assert_remedy(&answer, "set-aside", "you can delete the repair folder");
     context.write(&format!("d2/{ASIDE}/notes.zip"), "PK\x03\x04");
-    assert_remedy(&json(context, &NODE), "set-aside", "Keep the repair folder");
-    shell(
-        &format!("rm d2/{ASIDE}/notes.zip d1/orders-0/*13.*"),
-        context.dir(),
-    );
-    assert!(
-        !doctor(context, &NODE)
-            .assert_code(3)
-            .stdout
-            .contains("can delete")
-    );
+    let answer = json(context, &LOG_DIRS);
+    assert_remedy(&answer, "set-aside", "Keep the repair folder");
+    let script = format!("rm d2/{ASIDE}/notes.zip d1/orders-0/*13.*");
+    shell(&script, context.dir());
+    let run = doctor(context, &LOG_DIRS);
+    assert!(!run.assert_code(3).stdout.contains("can delete"));
 }
 
-fn old_folder(context: &Context) {
-    // This is what version 0.3.0 has made of a changed mount path.
+fn doctor_looks_into_the_folder_of_an_earlier_repair(context: &Context) {
+    // The result of a repair by version 0.3.0 after the mount path changed.
     let whole_node = format!(
         "for d in d1 d2; do mv $d x; mkdir -p $d/{OLD_ASIDE}/5f46d6dc/moved; cp x/meta.* x/boot* $d
          mv x $d/{OLD_ASIDE}/5f46d6dc/moved/data; done"
     );
-    let answer = damaged(&Context::new(context.form()), &whole_node);
+    let answer = diagnose_after(&Context::new(context.form()), &whole_node);
     let below = findings(&answer)
         .iter()
         .filter(|it| it["code"] == "log-directory-below");
     assert_eq!(below.count(), 2, "{answer:#}");
 
     let moved = format!("d2/{OLD_ASIDE}/99a00af3/moved");
-    let harm = format!("mkdir -p {moved}; mv d2/orders-1 {moved}/orders-1.old");
-    assert_cured(context, &damaged(context, &harm));
+    let damage = format!("mkdir -p {moved}; mv d2/orders-1 {moved}/orders-1.old");
+    assert_repairs(context, &diagnose_after(context, &damage));
     let for_release = |version| json(context, &["--kafka-version", version, "d1", "d2"]);
     assert!(!for_release("3.9.1").to_string().contains("aside-name"));
     assert_eq!(
-        with_code(&for_release("3.6.0"), "aside-name")["consequence"],
+        finding_with(&for_release("3.6.0"), "aside-name")["consequence"],
         "fails"
     );
     let answer = for_release("3.5.2");
-    assert!(paste(
-        context,
-        with_code(&answer, "aside-name")["command"]
-            .as_str()
-            .unwrap()
-    ));
-    shell(
-        &format!("test ! -e d2/{OLD_ASIDE} && test -d d2/*-1000/99a00af3"),
-        context.dir(),
-    );
+    run_command(context, &finding_with(&answer, "aside-name")["command"]);
+    let script = format!("test ! -e d2/{OLD_ASIDE} && test -d d2/*-1000/99a00af3");
+    shell(&script, context.dir());
 }
 
 const POWER_CUT: &str = "for f in d?/re*-checkpoint d1/__*/quorum-state d?/orders-?/leader-epoch-checkpoint \
                          d2/users-0/partition.metadata; do head -c 9 /dev/zero > $f; done";
 
-fn one_line(context: &Context) {
-    let answer = damaged(context, POWER_CUT);
+fn doctor_prints_one_line_for_all_remedies(context: &Context) {
+    let answer = diagnose_after(context, POWER_CUT);
     assert!(findings(&answer).len() > 5);
     let line = answer["command"].as_str().unwrap();
-    doctor(context, &NODE).assert_stdout_contains(&format!("in one command:\n    {line}\n"));
-    assert_cured(context, &answer);
+    doctor(context, &LOG_DIRS).assert_stdout_contains(&format!("in one command:\n    {line}\n"));
+    assert_repairs(context, &answer);
 }
 
-fn data_disk_alone(context: &Context) {
-    damaged(context, "rm d2/meta.properties");
+fn doctor_generates_no_directory_id_without_the_metadata_log(context: &Context) {
+    diagnose_after(context, "rm d2/meta.properties");
     let cluster = &context.meta_properties("d1")["cluster.id"];
     let answer = json(context, &["--node-id=1", "--cluster-id", cluster, "d2"]);
     assert_remedy(&answer, "broker-directory", "all log directories");
     assert_no_command(&answer);
 }
 
-fn running(context: &Context) {
+fn search_works_on_a_running_node(context: &Context) {
     unpack("accidents/stray-after-start.tar.gz", context.dir());
-    let answer = while_running(context, || json(context, &NODE));
+    let answer = while_running(context, || json(context, &LOG_DIRS));
     assert_eq!(answer["verdict"], "degraded");
     assert_remedy(
         &answer,
@@ -310,27 +283,25 @@ fn running(context: &Context) {
     assert_no_command(&answer);
 }
 
-fn configured(context: &Context) {
+fn repair_takes_a_configuration(context: &Context) {
     for program in ["krabka-format", "kafka-storage"] {
         let context = &Context::new(context.form());
-        let mut answer = damaged(context, POWER_CUT);
+        let mut answer = diagnose_after(context, POWER_CUT);
         let line = answer["command"]
             .as_str()
             .unwrap()
             .replace("krabka-format", program);
         answer["command"] = line.replace("d1 d2", "-c server.properties").into();
-        assert_cured(context, &answer);
+        assert_repairs(context, &answer);
     }
 }
 
 /// The accident `cloned-vm-node-id-edited`, on which a real node fails.
-fn cloned(context: &Context) {
+fn doctor_detects_a_cloned_node(context: &Context) {
     unpack("used-disks/rich.tar.gz", context.dir());
     let edit = "sed -i 's/^node.id=1/node.id=2/; s/voters=1@/voters=2@/' d?/meta.properties server.properties";
     shell(edit, context.dir());
     let answer = json(context, &["-c", "server.properties"]);
-    assert_eq!(
-        with_code(&answer, "cloned-directory")["consequence"],
-        "fails"
-    );
+    let finding = finding_with(&answer, "cloned-directory");
+    assert_eq!(finding["consequence"], "fails");
 }

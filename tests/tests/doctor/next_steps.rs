@@ -9,83 +9,57 @@ use std::path::Path;
 use krabka_format_tests::command_line::paste;
 use krabka_format_tests::doctor::{OURS, doctor, findings, json};
 use krabka_format_tests::forms::Form;
-use krabka_format_tests::golden::{self, node_state, shell, unpack};
+use krabka_format_tests::golden::{node_state, shell, unpack};
 use krabka_format_tests::kept_logs::{HEALTHY, KeptLogs};
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
 
-use crate::name_of_table;
-
-const TABLES: [&str; 6] = [
-    "states",
-    "more",
-    "broker",
-    "controller",
-    "replicated",
-    "random",
-];
+use crate::tables::{NodeState, TABLES, case_name};
 
 pub(crate) fn cases(mut suite: Suite) -> Suite {
     let native = [Form::Native];
-    let why = "the printed commands run the native program";
+    let reason = "the printed commands run the native program";
     for table in TABLES {
-        let name = name_of_table("advice_ends_for_each_disk_of", table);
-        suite = suite.case_in(&native, why, &name, move |_: &Context| follow_table(table));
+        let name = case_name("advice_ends_for_each_disk_of", table);
+        suite = suite.case_in(&native, reason, &name, move |_: &Context| {
+            assert_advice_ends(table);
+        });
     }
     suite
-        .case_in(&native, why, "slow_advice_ends_for_each_log", follow_logs)
+        .case_in(
+            &native,
+            reason,
+            "slow_advice_ends_for_each_log",
+            slow_advice_ends_for_each_log,
+        )
         .case_in(
             &OURS,
-            why,
+            reason,
             "a_copy_is_advised_until_a_current_one_exists",
-            copy_once,
+            a_copy_is_advised_until_a_current_one_exists,
         )
 }
 
-/// A row of `tests/data/node-states`.
-struct RecordedDisk {
-    table: &'static str,
-    name: String,
-    damage: String,
-    has_failed: bool,
-}
-
-impl RecordedDisk {
-    fn all(table: &'static str) -> Vec<Self> {
-        let text = golden::text(&format!("node-states/{table}.tsv"));
-        let parse = |row: &str| {
-            let columns: Vec<&str> = row.split('\t').collect();
-            Self {
-                table,
-                name: columns[0].into(),
-                damage: columns[1].into(),
-                has_failed: columns[2] == "fails",
-            }
-        };
-        text.lines().skip(1).map(parse).collect()
-    }
-
-    /// Returns the fault of the advice, if it has one. `flags` are passed to each run of `doctor`.
-    fn follow(&self, flags: &[&str]) -> Result<(), String> {
+impl NodeState {
+    /// Runs the commands that `doctor` prints until none is left. Each `doctor` run gets `flags`.
+    fn follow_advice(&self, flags: &[&str]) -> Result<(), String> {
         let context = &Context::new(Form::Native);
-        let archive = match self.table {
-            "states" | "more" | "random" => "base",
-            other => other,
-        };
-        unpack(&format!("node-states/{archive}.tar.gz"), context.dir());
-        shell(&self.damage, context.dir());
+        self.unpack(context);
         let arguments = [&["--deep", "-c", "server.properties"], flags].concat();
         let mut commands = BTreeSet::new();
         loop {
             let answer = json(context, &arguments);
             let problems = findings(&answer).iter();
             let problems: Vec<&Value> = problems
-                .filter(|one| one["consequence"] != "note")
+                .filter(|finding| finding["consequence"] != "note")
                 .collect();
-            if problems.is_empty() && self.has_failed && commands.is_empty() {
+            if problems.is_empty() && self.outcome == "fails" && commands.is_empty() {
                 return Err("the node has failed, but doctor reports nothing".into());
             }
-            let Some(command) = problems.iter().find_map(|one| one["command"].as_str()) else {
+            let Some(command) = problems
+                .iter()
+                .find_map(|finding| finding["command"].as_str())
+            else {
                 let dead_end = problems.into_iter().find(|problem| !has_advice(problem));
                 return dead_end.map_or(Ok(()), |problem| Err(format!("no advice: {problem}")));
             };
@@ -105,34 +79,35 @@ fn has_advice(finding: &Value) -> bool {
     finding["remedy"].is_string() || finding["code"] == "metadata-log-elsewhere"
 }
 
-fn follow_table(table: &'static str) {
-    let fault = |disk: &RecordedDisk| Some(format!("{}: {}", disk.name, disk.follow(&[]).err()?));
-    let faults: Vec<String> = RecordedDisk::all(table).iter().filter_map(fault).collect();
-    assert!(faults.is_empty(), "{faults:#?}");
+fn assert_advice_ends(table: &'static str) {
+    let failure =
+        |disk: &NodeState| Some(format!("{}: {}", disk.name, disk.follow_advice(&[]).err()?));
+    let failures: Vec<String> = NodeState::all(table).iter().filter_map(failure).collect();
+    assert!(failures.is_empty(), "{failures:#?}");
 }
 
 /// Each log of a failed node gets advice. If its disk is recorded too, the advice continues there,
 /// with the version that it names.
-fn follow_logs(context: &Context) {
+fn slow_advice_ends_for_each_log(context: &Context) {
     unpack("kept-logs.tar.gz", context.dir());
-    let disks: Vec<RecordedDisk> = TABLES.into_iter().flat_map(RecordedDisk::all).collect();
-    let folders = KeptLogs(context.dir().into()).paths();
-    let logs = folders
+    let disks: Vec<NodeState> = TABLES.into_iter().flat_map(NodeState::all).collect();
+    let log_sets = KeptLogs(context.dir().into()).paths();
+    let logs = log_sets
         .into_iter()
-        .flat_map(|folder| KeptLogs(folder).paths());
-    let mut faults = Vec::new();
+        .flat_map(|log_set| KeptLogs(log_set).paths());
+    let mut failures = Vec::new();
     let mut followed_disks = 0;
     for log in logs {
-        let (name, planted) = name_and_codes(&log);
-        if planted == HEALTHY {
+        let (name, expected_codes) = name_and_codes(&log);
+        if expected_codes == HEALTHY {
             continue;
         }
         let answer = json(context, &[log.to_str().unwrap()]);
         let Some(remedy) = findings(&answer)[0]["remedy"].as_str() else {
-            faults.push(format!("{name}: no advice: {answer}"));
+            failures.push(format!("{name}: no advice: {answer}"));
             continue;
         };
-        let is_its_disk = |disk: &&RecordedDisk| name == format!("{}-{}", disk.table, disk.name);
+        let is_its_disk = |disk: &&NodeState| name == format!("{}-{}", disk.table, disk.name);
         let Some(disk) = disks.iter().find(is_its_disk) else {
             continue;
         };
@@ -142,13 +117,11 @@ fn follow_logs(context: &Context) {
             .take(2)
             .collect();
         followed_disks += 1;
-        faults.extend(
-            disk.follow(&version)
-                .err()
-                .map(|fault| format!("{name}: {fault}")),
-        );
+        if let Err(failure) = disk.follow_advice(&version) {
+            failures.push(format!("{name}: {failure}"));
+        }
     }
-    assert!(followed_disks > 0 && faults.is_empty(), "{faults:#?}");
+    assert!(followed_disks > 0 && failures.is_empty(), "{failures:#?}");
 }
 
 fn name_and_codes(log: &Path) -> (&str, &str) {
@@ -156,7 +129,7 @@ fn name_and_codes(log: &Path) -> (&str, &str) {
     stem.split_once('.').unwrap()
 }
 
-fn copy_once(context: &Context) {
+fn a_copy_is_advised_until_a_current_one_exists(context: &Context) {
     node_state("unclean-shutdown", context.dir());
     let flip = "printf '\\004' | dd of=d1/orders-0/00000000000000000025.log bs=1 seek=208 conv=notrunc status=none";
     shell(flip, context.dir());
@@ -170,15 +143,11 @@ fn copy_once(context: &Context) {
 
     // A copy from before the node's last run may lack records.
     let record = "d1/__cluster_metadata-999/*/done.json";
-    shell(
-        &format!("cp {record} done; sed -i 's/\"size\": *[0-9]*/\"size\":1/' {record}"),
-        context.dir(),
-    );
+    let script = format!("cp {record} done; sed -i 's/\"size\": *[0-9]*/\"size\":1/' {record}");
+    shell(&script, context.dir());
     assert_eq!(command(), copy);
 
-    shell(
-        &format!("cp done {record}; rm -r d1/__cluster_metadata-999/*/copied/orders-0"),
-        context.dir(),
-    );
+    let script = format!("cp done {record}; rm -r d1/__cluster_metadata-999/*/copied/orders-0");
+    shell(&script, context.dir());
     assert_eq!(command(), copy);
 }

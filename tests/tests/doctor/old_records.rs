@@ -3,6 +3,7 @@
 //! In `backups/life.tar.gz`, `monday` is a backup from before some deletions, and `staging` is
 //! another cluster whose `idle-0` has the same offsets.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::paste;
 use krabka_format_tests::doctor::{ASIDE, findings, json};
 use krabka_format_tests::golden::{shell, unpack};
@@ -10,33 +11,32 @@ use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
 
+use crate::misplaced_records::{finding_with, run_command};
+
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("records_without_evidence_need_consent", need_consent)
-        .case("records_with_evidence_need_no_consent", need_no_consent)
-        .case("a_folder_with_another_node_cannot_go", other_node_aside)
-        .case(
-            "a_backup_does_not_hide_a_newer_copy_without_topic_id",
-            newer_without_id,
-        )
-        .case(
-            "a_foreign_partition_is_not_adopted_beside_the_original",
-            swapped,
-        )
+    cases!(
+        suite,
+        [
+            records_without_evidence_need_consent,
+            records_with_evidence_need_no_consent,
+            a_repair_folder_with_another_node_must_be_kept,
+            a_backup_does_not_hide_a_newer_copy_without_topic_id,
+            a_foreign_partition_is_not_adopted_beside_the_original
+        ]
+    )
 }
 
-fn after(context: &Context, accident: &str) -> Value {
+/// Copies the node to `was`, runs the script `accident`, and returns the output of `doctor`.
+fn diagnose_after(context: &Context, accident: &str) -> Value {
     unpack("backups/life.tar.gz", context.dir());
-    shell(
-        &format!("mkdir was; cp -a d1 d2 was; {accident}"),
-        context.dir(),
-    );
+    let script = format!("mkdir was; cp -a d1 d2 was; {accident}");
+    shell(&script, context.dir());
     let answer = json(context, &["d1", "d2"]);
     assert_valid("doctor", &answer);
     answer
 }
 
-fn need_consent(context: &Context) {
+fn records_without_evidence_need_consent(context: &Context) {
     for accident in [
         // The backup ends at the checkpoint, but all its records have expired.
         "cp -a monday/d2/drained-0 d1/x; rm -r d2/drained-0",
@@ -53,7 +53,7 @@ fn need_consent(context: &Context) {
         "echo x > d1/log-start-offset-checkpoint",
     ] {
         let context = &Context::new(context.form());
-        let answer = after(
+        let answer = diagnose_after(
             context,
             &format!("mkdir d1/x; {accident}; cp -a d1/x source"),
         );
@@ -76,7 +76,7 @@ fn need_consent(context: &Context) {
     }
 }
 
-fn need_no_consent(context: &Context) {
+fn records_with_evidence_need_no_consent(context: &Context) {
     for accident in [
         "mv d1/users-0 d1/users-0.old",
         "mv d1/erased-0 d2/erased-0.old",
@@ -88,7 +88,7 @@ fn need_no_consent(context: &Context) {
         "cp monday/d1/purged-0/*00.log d1/purged-0; gzip d1/purged-0/*.log",
     ] {
         let context = &Context::new(context.form());
-        let answer = after(context, accident);
+        let answer = diagnose_after(context, accident);
         let command = answer["command"]
             .as_str()
             .unwrap_or_else(|| panic!("{accident}: {answer:#}"));
@@ -99,12 +99,12 @@ fn need_no_consent(context: &Context) {
     }
 }
 
-fn other_node_aside(context: &Context) {
+fn a_repair_folder_with_another_node_must_be_kept(context: &Context) {
     let moved = format!("d2/{ASIDE}/99a00af3/moved/controller");
     let accident = format!(
         "mkdir -p {moved}; sed s/node.id=1/node.id=7/ d1/meta.properties > {moved}/meta.properties"
     );
-    let answer = after(context, &accident).to_string();
+    let answer = diagnose_after(context, &accident).to_string();
     assert!(
         answer.contains("is the log directory of node 7"),
         "{answer}"
@@ -112,32 +112,23 @@ fn other_node_aside(context: &Context) {
     assert!(!answer.contains("can delete"), "{answer}");
 }
 
-fn swapped(context: &Context) {
-    let answer = after(
-        context,
-        "mv d2/orders-1 d2/orders-1.prod; cp -a staging/d2/orders-1 d2",
-    )
-    .to_string();
+fn a_foreign_partition_is_not_adopted_beside_the_original(context: &Context) {
+    let accident = "mv d2/orders-1 d2/orders-1.prod; cp -a staging/d2/orders-1 d2";
+    let answer = diagnose_after(context, accident).to_string();
     assert!(
         answer.contains("Another directory has the right topic id"),
         "{answer}"
     );
     assert!(!answer.contains("--accept-old-records"), "{answer}");
     shell("mv d2/orders-1 .", context.dir());
-    assert!(paste(
-        context,
-        json(context, &["d1", "d2"])["command"].as_str().unwrap()
-    ));
+    run_command(context, &json(context, &["d1", "d2"])["command"]);
     shell("diff -r was/d2/orders-1 d2/orders-1", context.dir());
 }
 
-fn newer_without_id(context: &Context) {
+fn a_backup_does_not_hide_a_newer_copy_without_topic_id(context: &Context) {
     let accident = "cp -a monday/d1/users-0 d1/users-0.bak; mv d1/users-0 d1/users-0.new; rm d1/*.new/partition.metadata";
-    let answer = after(context, accident);
-    let found = findings(&answer)
-        .iter()
-        .find(|finding| finding["code"] == "records-elsewhere")
-        .unwrap();
+    let answer = diagnose_after(context, accident);
+    let found = finding_with(&answer, "records-elsewhere");
     assert_eq!(
         found["paths"],
         serde_json::json!(["d1/users-0.bak", "d1/users-0.new"])

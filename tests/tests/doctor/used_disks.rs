@@ -1,41 +1,37 @@
 //! Compares the verdicts of `doctor` with what real nodes did on the disks of
 //! `tests/data/used-disks`.
 
-use krabka_format_tests::doctor::{OURS, findings, json};
+use krabka_format_tests::doctor::{OURS, json};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::used_disks::UsedState;
 
+use crate::findings::codes;
+
 pub(crate) fn cases(suite: Suite) -> Suite {
-    const REASON: &str = "the same guest takes long to start elsewhere";
-    suite
-        .case_in(
-            &OURS,
-            REASON,
-            "slow_doctor_agrees_on_used_disks",
-            |context| {
-                agrees(context, "states");
-            },
-        )
-        .case_in(
-            &OURS,
-            REASON,
-            "slow_doctor_agrees_on_large_segments",
-            |context| {
-                agrees(context, "more");
-            },
-        )
-        .case_in(
-            &OURS,
-            REASON,
-            "slow_doctor_gives_no_alarm_on_any_replica",
-            replicas,
-        )
+    cases_in!(
+        suite,
+        &OURS,
+        "the same guest takes long to start elsewhere",
+        [
+            slow_doctor_agrees_on_used_disks,
+            slow_doctor_agrees_on_large_segments,
+            slow_doctor_gives_no_alarm_on_any_replica
+        ]
+    )
 }
 
-/// Asks with the arguments of each row, and also with `--deep`.
-fn agrees(context: &Context, table: &str) {
-    let mut wrong = Vec::new();
+fn slow_doctor_agrees_on_used_disks(context: &Context) {
+    assert_verdicts_match(context, "states");
+}
+
+fn slow_doctor_agrees_on_large_segments(context: &Context) {
+    assert_verdicts_match(context, "more");
+}
+
+/// Runs `doctor` with the arguments of each row, and also with `--deep`.
+fn assert_verdicts_match(context: &Context, table: &str) {
+    let mut failures = Vec::new();
     for state in UsedState::all(table) {
         let context = &Context::new(context.form());
         state.unpack(context.dir());
@@ -47,18 +43,18 @@ fn agrees(context: &Context, table: &str) {
             let answer = json(context, &arguments);
             assert_valid("doctor", &answer);
             if answer["verdict"] != **expected {
-                wrong.push(format!(
+                failures.push(format!(
                     "{} {arguments:?}: {expected}, but {answer}",
                     state.name
                 ));
             }
         }
     }
-    assert!(wrong.is_empty(), "{wrong:#?}");
+    assert!(failures.is_empty(), "{failures:#?}");
 }
 
 /// A follower has the gaps of a topic that was compacted earlier, but no entry of the cleaner.
-fn replicas(context: &Context) {
+fn slow_doctor_gives_no_alarm_on_any_replica(context: &Context) {
     for archive in ["cl", "cl-kill"] {
         let context = &Context::new(context.form());
         krabka_format_tests::golden::unpack(&format!("used-disks/{archive}.tar.gz"), context.dir());
@@ -67,11 +63,7 @@ fn replicas(context: &Context) {
             for flags in [&[][..], &["--deep"]] {
                 let answer = json(context, &[flags, &[&first, &second]].concat());
                 assert_eq!(answer["verdict"], "starts", "{archive}: {answer:#}");
-                assert!(
-                    findings(&answer)
-                        .iter()
-                        .all(|finding| finding["code"] != "records-missing")
-                );
+                assert!(codes(&answer).iter().all(|code| *code != "records-missing"));
             }
         }
     }

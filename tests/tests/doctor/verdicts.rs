@@ -5,30 +5,25 @@ use std::collections::BTreeSet;
 use std::fs;
 use std::process::Command;
 
+use krabka_format_tests::cases;
 use krabka_format_tests::command_line::{CLUSTER, documented_output, paste, run_typed};
 use krabka_format_tests::doctor::{ASIDE, OURS, doctor, findings, json, while_running};
 use krabka_format_tests::forms::Form;
-use krabka_format_tests::golden::{self, node_state, shell, unpack};
+use krabka_format_tests::golden::{node_state, shell, unpack};
 use krabka_format_tests::schema::assert_valid;
 use krabka_format_tests::suite::{Context, Suite};
 use krabka_format_tests::verdict_exceptions;
 use serde_json::Value;
 
-use crate::name_of_table;
+use crate::findings::codes;
+use crate::tables::{NodeState, TABLES, case_name};
 
 const NO_PERMISSIONS: &str = "WASI shows neither permissions nor locks";
 
 pub(crate) fn cases(mut suite: Suite) -> Suite {
-    for table in [
-        "states",
-        "more",
-        "broker",
-        "controller",
-        "replicated",
-        "random",
-    ] {
-        let name = name_of_table("doctor_says_what_the_node_did_in", table);
-        let case = move |context: &Context| recorded(context, table);
+    for table in TABLES {
+        let name = case_name("doctor_says_what_the_node_did_in", table);
+        let case = move |context: &Context| assert_verdicts_match(context, table);
         suite = match table {
             "states" => suite.case(&name, case),
             _ => suite.case_in(
@@ -39,41 +34,35 @@ pub(crate) fn cases(mut suite: Suite) -> Suite {
             ),
         };
     }
-    suite
-        .case("doctor_accepts_new_nodes_of_every_kind", new_nodes)
-        .case(
-            "doctor_exits_with_1_if_only_a_format_is_needed",
-            needs_format,
-        )
-        .case("doctor_takes_roles_and_ids_from_flags", flags)
-        .case("doctor_restores_lost_files_byte_for_byte", restores)
-        .case(
-            "doctor_prints_commands_that_work_one_after_another",
-            in_turn,
-        )
-        .case("doctor_calls_nothing_stray_without_a_node_id", no_node_id)
-        .case("doctor_keeps_names_as_text_in_commands", names)
-        .case(
-            "doctor_prints_no_command_that_depends_on_other_nodes",
-            others,
-        )
-        .case("doctor_makes_one_entry_of_a_thousand", thousand)
-        .case("doctor_reads_the_middle_of_a_segment_only_with_deep", depth)
-        .case("doctor_applies_no_rule_of_kafka_to_krabka", krabka)
-        .case("doctor_is_named_by_info_and_verify", pointed_to)
-        .case("doctor_prints_what_the_documents_show", documents)
-        .case_in(&OURS, NO_PERMISSIONS, "doctor_sees_a_running_node", running)
-        .case_in(
-            &OURS,
-            NO_PERMISSIONS,
-            "doctor_sees_missing_permissions",
-            permissions,
-        )
+    let suite = cases!(
+        suite,
+        [
+            doctor_accepts_new_nodes_of_every_kind,
+            doctor_exits_with_1_if_only_a_format_is_needed,
+            doctor_takes_roles_and_ids_from_flags,
+            doctor_restores_lost_files_byte_for_byte,
+            doctor_prints_commands_that_work_one_after_another,
+            doctor_calls_nothing_stray_without_a_node_id,
+            doctor_quotes_hostile_names_in_commands,
+            doctor_prints_no_command_that_depends_on_other_nodes,
+            doctor_groups_1200_foreign_names_into_one_finding,
+            doctor_reads_the_middle_of_a_segment_only_with_deep,
+            doctor_applies_no_rule_of_kafka_to_krabka,
+            doctor_is_named_by_info_and_verify,
+            doctor_prints_what_the_documents_show
+        ]
+    );
+    cases_in!(
+        suite,
+        &OURS,
+        NO_PERMISSIONS,
+        [doctor_sees_a_running_node, doctor_sees_missing_permissions]
+    )
 }
 
 /// Runs the commands of all findings that are not notes. No file may be lost.
-pub(crate) fn remedy(context: &Context, answer: &Value) {
-    let contents = || -> BTreeSet<String> {
+pub(crate) fn apply_remedies(context: &Context, answer: &Value) {
+    let checksums = || -> BTreeSet<String> {
         let mut find = Command::new("sh");
         find.args([
             "-c",
@@ -85,45 +74,27 @@ pub(crate) fn remedy(context: &Context, answer: &Value) {
             .map(Into::into)
             .collect()
     };
-    let before = contents();
+    let before = checksums();
     for finding in findings(answer)
         .iter()
-        .filter(|one| one["consequence"] != "note")
+        .filter(|finding| finding["consequence"] != "note")
     {
         let command = finding["command"]
             .as_str()
             .unwrap_or_else(|| panic!("{finding:#}"));
         assert!(paste(context, command), "{command}");
     }
-    assert!(contents().is_superset(&before), "{answer:#}");
+    assert!(checksums().is_superset(&before), "{answer:#}");
 }
 
-fn recorded(context: &Context, table: &str) {
-    let disk = match table {
-        "states" | "more" | "random" => "base",
-        other => other,
-    };
-    let mut wrong = Vec::new();
-    for (number, row) in golden::text(&format!("node-states/{table}.tsv"))
-        .lines()
-        .skip(1)
-        .enumerate()
-    {
-        let [name, command, node, ..] = row.split('\t').collect::<Vec<_>>()[..] else {
-            panic!("{row}");
-        };
+fn assert_verdicts_match(context: &Context, table: &'static str) {
+    let mut failures = Vec::new();
+    for (number, state) in NodeState::all(table).iter().enumerate() {
+        let name = state.name.as_str();
         let context = &Context::new(context.form());
-        unpack(&format!("node-states/{disk}.tar.gz"), context.dir());
-        shell(command, context.dir());
-        let settings = fs::read_to_string(context.path("server.properties")).expect("it is there");
-        let directories = settings
-            .lines()
-            .find_map(|line| line.strip_prefix("log.dirs="));
+        let directories = state.unpack(context).join(",");
         let before = context.tree();
-        let answer = json(
-            context,
-            &["--deep", "--log-dir", directories.expect("it is set")],
-        );
+        let answer = json(context, &["--deep", "--log-dir", &directories]);
         context.assert_unchanged(&before);
         if number % 5 == 0 {
             assert_valid("doctor", &answer);
@@ -131,23 +102,23 @@ fn recorded(context: &Context, table: &str) {
         let known = verdict_exceptions::verdict(table, name);
         let is_linked = ["ln -s ../", " nowhere", "ln -s users-0"]
             .iter()
-            .any(|link| command.contains(link));
+            .any(|link| state.command.contains(link));
         let expected = match known {
             Some(verdict) => verdict,
             // Two metadata logs stop a node, whatever the link leads to.
-            None if name == "metadata-log-link-on-d2" => node,
+            None if name == "metadata-log-link-on-d2" => state.outcome.as_str(),
             // The sandbox follows no link.
             None if context.form() == Form::Sandboxed && is_linked => "unknown",
-            None => node,
+            None => state.outcome.as_str(),
         };
         if answer["verdict"] != expected {
-            wrong.push(format!("{name}: {expected}, but {answer}"));
+            failures.push(format!("{name}: {expected}, but {answer}"));
         }
     }
-    assert!(wrong.is_empty(), "{wrong:#?}");
+    assert!(failures.is_empty(), "{failures:#?}");
 }
 
-fn new_nodes(context: &Context) {
+fn doctor_accepts_new_nodes_of_every_kind(context: &Context) {
     let voters = "-I1@a:1:ERITFBUWFxgZGhscHR4fIA,2@b:1:ISIjJCUmJygpKissLS4vMA";
     for (number, mode) in ["", "-s --controller-listener=h:1", voters, "-N"]
         .iter()
@@ -165,7 +136,7 @@ fn new_nodes(context: &Context) {
     }
 }
 
-fn needs_format(context: &Context) {
+fn doctor_exits_with_1_if_only_a_format_is_needed(context: &Context) {
     let run = doctor(context, &["new"]);
     assert_eq!(run.assert_code(1).stdout.lines().next(), Some("fails"));
     for (state, code) in [
@@ -177,18 +148,16 @@ fn needs_format(context: &Context) {
         node_state(state, context.dir());
         let directories = &["d1", "d2", "d3"][..if code == 1 { 3 } else { 2 }];
         let answer = json(context, directories);
-        assert_eq!(
-            (&answer["verdict"], &answer["exitCode"]),
-            (&"fails".into(), &code.into())
-        );
+        assert_eq!(answer["verdict"], "fails");
+        assert_eq!(answer["exitCode"], code);
         if code == 1 {
-            remedy(context, &answer);
+            apply_remedies(context, &answer);
             doctor(context, directories).assert_code(0);
         }
     }
 }
 
-fn flags(context: &Context) {
+fn doctor_takes_roles_and_ids_from_flags(context: &Context) {
     node_state("clean", context.dir());
     let assumed = &json(context, &["d1", "d2"])["assumed"];
     assert_eq!(
@@ -217,7 +186,7 @@ fn flags(context: &Context) {
     doctor(context, &["--roles=broker", "d1", "d2"]).assert_code(4);
 }
 
-fn restores(context: &Context) {
+fn doctor_restores_lost_files_byte_for_byte(context: &Context) {
     let lines = |context: &Context, name: &str| -> BTreeSet<String> {
         let text = fs::read_to_string(context.path(name)).expect("it is there");
         text.lines()
@@ -243,14 +212,14 @@ fn restores(context: &Context) {
     ] {
         let changed = &Context::new(context.form());
         node_state(state, changed.dir());
-        remedy(changed, &json(changed, &["d1", "d2"]));
+        apply_remedies(changed, &json(changed, &["d1", "d2"]));
         assert_eq!(lines(changed, file), lines(context, file), "{state}");
         doctor(changed, &["d1", "d2"]).assert_code(0);
     }
 }
 
 /// Each of the partitions is a replica of this node, as it serves them in the state `clean`.
-fn no_node_id(context: &Context) {
+fn doctor_calls_nothing_stray_without_a_node_id(context: &Context) {
     node_state("clean", context.dir());
     shell("rm d1/meta.properties d2/meta.properties", context.dir());
     let run = doctor(context, &["d1", "d2"]);
@@ -258,7 +227,7 @@ fn no_node_id(context: &Context) {
     assert!(!run.stdout.contains("-stray"), "{}", run.stdout);
 }
 
-fn names(context: &Context) {
+fn doctor_quotes_hostile_names_in_commands(context: &Context) {
     node_state("clean", context.dir());
     shell("mv d2 \"./-d 'two'\"", context.dir());
     let names = [
@@ -276,10 +245,10 @@ fn names(context: &Context) {
     let arguments = ["--", "d1", "-d 'two'"];
     let text = doctor(context, &arguments).stdout;
     assert!(
-        !text.chars().any(|one| one.is_control() && one != '\n'),
+        !text.chars().any(|c| c.is_control() && c != '\n'),
         "{text:?}"
     );
-    remedy(context, &json(context, &arguments));
+    apply_remedies(context, &json(context, &arguments));
     doctor(context, &arguments).assert_code(0);
     assert!(!context.dir().join("owned").exists());
     let mut repairs = fs::read_dir(context.path(&format!("-d 'two'/{ASIDE}"))).unwrap();
@@ -287,34 +256,35 @@ fn names(context: &Context) {
     assert_eq!(moved.expect("it is there").count(), names.len());
 }
 
-fn others(context: &Context) {
+fn doctor_prints_no_command_that_depends_on_other_nodes(context: &Context) {
     unpack("node-states/replicated.tar.gz", context.dir());
     let damage = ": > d1/__cluster_metadata-0/quorum-state; rm -r d?/events-0; \
                   for file in d?/users-0/leader-epoch-checkpoint; do echo x > $file; done";
     shell(damage, context.dir());
     let answer = json(context, &["d1", "d2"]);
-    let codes: Vec<&Value> = findings(&answer).iter().map(|one| &one["code"]).collect();
     assert_eq!(
-        codes,
+        codes(&answer),
         ["quorum-state", "partition-missing", "epoch-checkpoint"]
     );
-    assert!(findings(&answer).iter().all(|one| one["command"].is_null()));
+    assert!(
+        findings(&answer)
+            .iter()
+            .all(|finding| finding["command"].is_null())
+    );
     let missing = &findings(&answer)[1];
     assert_eq!(missing["consequence"], "unknown");
     assert!(missing.to_string().contains("Keep this node down"));
 }
 
-fn thousand(context: &Context) {
+fn doctor_groups_1200_foreign_names_into_one_finding(context: &Context) {
     node_state("partition-removed", context.dir());
     shell("cd d2 && seq -f 'copy%g' 1200 | xargs mkdir", context.dir());
     let answer = json(context, &["d1", "d2"]);
     let [names, missing] = findings(&answer) else {
         panic!("{answer:#}");
     };
-    assert_eq!(
-        (&names["count"], &missing["consequence"]),
-        (&1200.into(), &"degraded".into())
-    );
+    assert_eq!(names["count"], 1200);
+    assert_eq!(missing["consequence"], "degraded");
     assert!(doctor(context, &["d1", "d2"]).stdout.lines().count() < 50);
     let command = names["command"].as_str().expect("a command");
     assert_eq!(command.lines().count(), 1);
@@ -322,27 +292,21 @@ fn thousand(context: &Context) {
     assert_eq!(findings(&json(context, &["d1", "d2"])).len(), 1);
 }
 
-fn depth(context: &Context) {
+fn doctor_reads_the_middle_of_a_segment_only_with_deep(context: &Context) {
     node_state("clean", context.dir());
-    // The batches of a real segment, repeated with later offsets, and an entry for the last one.
+    // Repeats the 30 records of a real segment at later offsets, and indexes only the last batch.
     let path = "d2/users-0/00000000000000000000";
-    let (batches, mut log, mut entry) = (
-        fs::read(context.path(&format!("{path}.log"))).unwrap(),
-        Vec::new(),
-        [0; 2],
-    );
+    let batches = fs::read(context.path(&format!("{path}.log"))).unwrap();
+    let mut log = Vec::new();
+    let mut entry = [0; 2];
     for round in 0..20 {
         let mut rest = &batches[..];
         while let Some(header) = rest.first_chunk::<12>() {
             let offset = u32::from_be_bytes(header[4..8].try_into().unwrap()) + 30 * round;
             let length = 12 + u32::from_be_bytes(header[8..].try_into().unwrap()) as usize;
             entry = [offset, log.len().try_into().unwrap()];
-            log.extend(
-                u64::from(offset)
-                    .to_be_bytes()
-                    .iter()
-                    .chain(&rest[8..length]),
-            );
+            log.extend(u64::from(offset).to_be_bytes());
+            log.extend(&rest[8..length]);
             rest = &rest[length..];
         }
     }
@@ -364,7 +328,7 @@ fn depth(context: &Context) {
     assert_eq!(findings(&answer)[0]["code"], "torn-after-clean-shutdown");
 }
 
-fn krabka(context: &Context) {
+fn doctor_applies_no_rule_of_kafka_to_krabka(context: &Context) {
     let flags = format!("-s --controller-listener=h:1 --node-id=1 -t {CLUSTER} --log-dir=@/a");
     run_typed(context, &flags).assert_code(0);
     context.create("a/audit-spool");
@@ -377,7 +341,7 @@ fn krabka(context: &Context) {
     assert_eq!(json(context, &["a"])["verdict"], "unknown");
 }
 
-fn pointed_to(context: &Context) {
+fn doctor_is_named_by_info_and_verify(context: &Context) {
     node_state("lost-found", context.dir());
     run_typed(context, "info @/d1 @/d2")
         .assert_code(0)
@@ -385,35 +349,30 @@ fn pointed_to(context: &Context) {
     run_typed(context, "dump --verify @/d1 @/d2").assert_stderr_contains("krabka-format doctor");
 }
 
-fn documents(context: &Context) {
+fn doctor_prints_what_the_documents_show(context: &Context) {
     node_state("partition-metadata-missing", context.dir());
     let printed = doctor(context, &["d1", "d2"]).stdout;
     let document = include_str!("../../../docs/guide/diagnose.md");
     for line in documented_output(document, "doctor d1 d2") {
-        let is_of_platform = context.form().is_foreign() && line.starts_with("Assumed");
+        let is_platform_specific = context.form().is_foreign() && line.starts_with("Assumed");
         assert!(
-            line.split('…').all(|part| printed.contains(part)) || is_of_platform,
+            line.split('…').all(|part| printed.contains(part)) || is_platform_specific,
             "{line}\n{printed}"
         );
     }
 }
 
-fn running(context: &Context) {
+fn doctor_sees_a_running_node(context: &Context) {
     node_state("topic-torn-tail-unclean", context.dir());
-    shell(
-        "truncate -s-9 d1/events-0/*.log d1/__*/*30.log",
-        context.dir(),
-    );
+    let script = "truncate -s-9 d1/events-0/*.log d1/__*/*30.log";
+    shell(script, context.dir());
     assert_eq!(json(context, &["d1", "d2"])["verdict"], "unknown");
     let answer = while_running(context, || json(context, &["d1", "d2"]));
-    let codes: Vec<&Value> = findings(&answer).iter().map(|one| &one["code"]).collect();
-    assert_eq!(
-        (codes, &answer["assumed"]["running"]),
-        (vec![&"node-running".into()], &true.into())
-    );
+    assert_eq!(codes(&answer), ["node-running"]);
+    assert_eq!(answer["assumed"]["running"], true);
 }
 
-fn permissions(context: &Context) {
+fn doctor_sees_missing_permissions(context: &Context) {
     node_state("clean", context.dir());
     shell("chmod a+rx . && chmod -R a+rwX d1 d2", context.dir());
     let run = || {
@@ -435,7 +394,7 @@ fn permissions(context: &Context) {
 }
 
 /// Combines the faults of the random states 053 and 118, on which a real node started after the remedy.
-fn in_turn(context: &Context) {
+fn doctor_prints_commands_that_work_one_after_another(context: &Context) {
     node_state("clean", context.dir());
     let change = "mv d1/__cluster_metadata-0 d1/__cluster_metadata-0-stray
         rm d2/recovery-point-offset-checkpoint; mkdir d2/recovery-point-offset-checkpoint";
