@@ -1,29 +1,34 @@
 //! The command line of `dump`. Flags of the command `format` are refused.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::support::{EVERY_TYPE, put};
+use super::support::{EVERY_TYPE, write_log};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("help_says_what_dump_does", help)
-        .case("a_command_line_that_does_not_parse_exits_2", usage)
-        .case("escapes_the_arguments_in_messages", escaped)
-        .case("formats_a_directory_named_dump", directory_named_dump)
+    cases!(
+        suite,
+        [
+            help_says_what_dump_does,
+            a_command_line_that_does_not_parse_exits_2,
+            escapes_the_arguments_in_messages,
+            formats_a_directory_named_dump
+        ]
+    )
 }
 
 /// Checks that an argument is escaped. clap repeats the argument in a tip (`to pass … as a value,
 /// use …`). In this tip, an escape sequence of the argument may be removed instead of escaped.
-fn escaped(context: &Context) {
+fn escapes_the_arguments_in_messages(context: &Context) {
     let run = context.run(&["dump", "--\u{1b}[2J\u{9b}1m\r\u{202e}x"]);
     run.assert_code(2).assert_stdout("");
     let shown = "--\\u{1b}[2J\\u{9b}1m\\r\\u{202e}x";
     run.assert_stderr_contains(shown);
-    let is_raw = |one: char| one.is_control() && one != '\n' || one == '\u{202e}';
+    let is_raw = |c: char| c.is_control() && c != '\n' || c == '\u{202e}';
     assert!(!run.stderr.contains(is_raw), "{run}");
 }
 
-fn help(context: &Context) {
+fn help_says_what_dump_does(context: &Context) {
     let run = context.run(&["dump", "--help"]);
     run.assert_code(0)
         .assert_stderr("")
@@ -32,8 +37,8 @@ fn help(context: &Context) {
     run.assert_code(0).assert_stdout_contains("\n  dump  ");
 }
 
-fn usage(context: &Context) {
-    put(context, EVERY_TYPE);
+fn a_command_line_that_does_not_parse_exits_2(context: &Context) {
+    write_log(context, EVERY_TYPE);
     for (arguments, expected) in [
         (&["dump"][..], "<FILE|DIR>..."),
         (&["dump", EVERY_TYPE, "--no-such-flag"], "--no-such-flag"),
@@ -90,7 +95,7 @@ fn usage(context: &Context) {
     }
 }
 
-fn directory_named_dump(context: &Context) {
+fn formats_a_directory_named_dump(context: &Context) {
     let run = context.run(&["--node-id", "1", "--log-dir", "dump"]);
     run.assert_code(0);
     let run = context.run(&["dump", "dump"]);

@@ -1,35 +1,33 @@
 //! Dumps of a whole log directory.
 
 use krabka_format_tests::forms::Form;
-use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::{cases, golden};
 
-use super::support::{EVERY_TYPE, SEGMENT, dumped, log};
-
-const CLUSTER: &str = "4L6g3nShT-eMCtK--X86sw";
-const CHECKPOINT: &str = "__cluster_metadata-0/00000000000000000000-0000000000.checkpoint";
+use super::support::{CHECKPOINT, CLUSTER, EVERY_TYPE, METADATA_SEGMENT, SEGMENT, kafka_dump, log};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("dumps_a_formatted_directory", formatted)
-        .case("dumps_snapshots_before_segments", order)
-        .case("dumps_the_directory_of_the_metadata_log", partition)
-        .case(
-            "exits_3_for_a_directory_that_is_not_a_log_directory",
-            foreign,
-        )
-        .case("dumps_the_other_files_if_one_file_is_damaged", damaged)
-        .case("dumps_krabkas_records_as_json", json)
-        .case_in(
-            &[Form::Native, Form::Sandboxed],
-            "a foreign runtime takes minutes to list so many entries",
-            "slow_refuses_a_directory_with_more_than_100000_entries",
-            many,
-        )
+    let suite = cases!(
+        suite,
+        [
+            dumps_a_formatted_directory,
+            dumps_snapshots_before_segments,
+            dumps_the_directory_of_the_metadata_log,
+            exits_3_for_a_directory_that_is_not_a_log_directory,
+            dumps_the_other_files_if_one_file_is_damaged,
+            dumps_krabkas_records_as_json
+        ]
+    );
+    suite.case_in(
+        &[Form::Native, Form::Sandboxed],
+        "a foreign runtime takes minutes to list so many entries",
+        "slow_refuses_a_directory_with_more_than_100000_entries",
+        slow_refuses_a_directory_with_more_than_100000_entries,
+    )
 }
 
 /// Checks the limit in `docs/reference/dump.md`: 100,000 entries.
-fn many(context: &Context) {
+fn slow_refuses_a_directory_with_more_than_100000_entries(context: &Context) {
     context.create("d");
     context.write(&format!("d/{SEGMENT}"), log(EVERY_TYPE));
     for number in 2..=100_000 {
@@ -43,7 +41,7 @@ fn many(context: &Context) {
         .assert_stderr("cannot list d: it has more than 100000 entries\n");
 }
 
-fn formatted(context: &Context) {
+fn dumps_a_formatted_directory(context: &Context) {
     let format = [
         "--log-dir",
         "d",
@@ -87,7 +85,7 @@ fn formatted(context: &Context) {
 
 /// Checks that files are dumped in the order in which a node reads them. The
 /// files have the names that a Kafka node uses.
-fn order(context: &Context) {
+fn dumps_snapshots_before_segments(context: &Context) {
     let checkpoint = golden::bytes(&format!("kafka-4.4-trunk/standalone/d1/{CHECKPOINT}"));
     for name in [
         "00000000000000000000.log",
@@ -108,10 +106,7 @@ fn order(context: &Context) {
         };
         context.write(&format!("d/__cluster_metadata-0/{name}"), bytes);
     }
-    context.write(
-        "d/__cluster_metadata-0/00000000000000000000.log",
-        log(EVERY_TYPE),
-    );
+    context.write(METADATA_SEGMENT, log(EVERY_TYPE));
     context.write("d/bootstrap.checkpoint", &checkpoint);
     context.write("d/orders-0/00000000000000000000.log", "not read");
     context.write("d/server.log", "not read");
@@ -131,20 +126,17 @@ fn order(context: &Context) {
     assert_eq!(dumping, expected);
 }
 
-fn partition(context: &Context) {
-    context.write(
-        "d/__cluster_metadata-0/00000000000000000000.log",
-        log(EVERY_TYPE),
-    );
+fn dumps_the_directory_of_the_metadata_log(context: &Context) {
+    context.write(METADATA_SEGMENT, log(EVERY_TYPE));
     let run = context.run(&["dump", "d/__cluster_metadata-0/"]);
     run.assert_code(0);
-    let expected = dumped(EVERY_TYPE);
+    let expected = kafka_dump(EVERY_TYPE);
     let (_, expected) = expected.split_once('\n').expect("it has lines");
     let first = "Dumping d/__cluster_metadata-0/00000000000000000000.log";
     assert_eq!(run.stdout, format!("{first}\n{expected}"));
 }
 
-fn foreign(context: &Context) {
+fn exits_3_for_a_directory_that_is_not_a_log_directory(context: &Context) {
     context.write("d/x", "x");
     let run = context.run(&["dump", "d"]);
     run.assert_code(3)
@@ -152,13 +144,10 @@ fn foreign(context: &Context) {
         .assert_stderr_contains("d contains no log directory files");
 }
 
-fn damaged(context: &Context) {
+fn dumps_the_other_files_if_one_file_is_damaged(context: &Context) {
     context.write("d/meta.properties", "cluster.id=\\u12");
     context.write("d/bootstrap.records.bin", [0, 0, 5, 0, 0, 0, 1]);
-    context.write(
-        "d/__cluster_metadata-0/00000000000000000000.log",
-        log(EVERY_TYPE),
-    );
+    context.write(METADATA_SEGMENT, log(EVERY_TYPE));
     let run = context.run(&["dump", "d"]);
     run.assert_code(3)
         .assert_stderr_contains("d/meta.properties: Malformed \\uxxxx encoding.\n")
@@ -168,7 +157,7 @@ fn damaged(context: &Context) {
         .assert_stdout_contains("\"type\":\"TOPIC_RECORD\"");
 }
 
-fn json(context: &Context) {
+fn dumps_krabkas_records_as_json(context: &Context) {
     for name in ["bootstrap-mv30-full", "bootstrap-golden"] {
         let bytes = golden::bytes(&format!("krabka-1.x/{name}.records.bin"));
         context.write("d/bootstrap.records.bin", &bytes);

@@ -1,30 +1,31 @@
 //! Tests the filters of `dump` by type, offset, time and topic, and its summary.
 
 use krabka_format_core::dump::{Form, Options};
-use krabka_format_core::records::kafka::batch::{Attributes, Batch, Record};
 use krabka_format_tests::dumped::{CapturedDump, MemoryFile};
-use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::{cases, golden};
 
-use super::support::{EVERY_TYPE, log, put};
+use super::records::{self, batch_of, payload, string};
+use super::support::{EVERY_TYPE, SEGMENT, log, write_log};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("selects_records_of_a_type", types)
-        .case("selects_records_by_offset", offsets)
-        .case("selects_records_by_times_as_people_type_them", times)
-        .case("prints_a_note_about_a_time_in_seconds", seconds)
-        .case("reports_several_names_in_one_filter", joined)
-        .case("selects_records_of_a_topic", topic)
-        .case("selects_the_removal_of_an_access_control_entry", entries)
-        .case("selects_bootstrap_records_of_a_topic", bootstrap)
-        .case(
-            "prints_a_note_about_a_topic_whose_id_is_unknown",
-            unknown_topic,
-        )
-        .case("ends_a_dump_with_a_summary", summary)
-        .case("reads_a_snapshot_first_for_a_summary", deleted)
-        .plain("limits_the_memory_for_long_topic_names", long_names)
+    let suite = cases!(
+        suite,
+        [
+            selects_records_of_a_type,
+            selects_records_by_offset,
+            selects_records_by_times_as_people_type_them,
+            prints_a_note_about_a_time_in_seconds,
+            reports_several_names_in_one_filter,
+            selects_records_of_a_topic,
+            selects_the_removal_of_an_access_control_entry,
+            selects_bootstrap_records_of_a_topic,
+            prints_a_note_about_a_topic_whose_id_is_unknown,
+            ends_a_dump_with_a_summary,
+            reads_a_snapshot_first_for_a_summary
+        ]
+    );
+    plain_cases!(suite, [limits_the_memory_for_long_topic_names])
 }
 
 fn records(stdout: &str) -> Vec<&str> {
@@ -36,8 +37,8 @@ fn records(stdout: &str) -> Vec<&str> {
 
 /// In Kafka's dump of this log, offset 0 has the time 1796000000000, which `date -u` prints as
 /// 2026-11-30 00:53:20. Offset 3 is 5 milliseconds later, and offset 41 is 9 later.
-fn times(context: &Context) {
-    put(context, EVERY_TYPE);
+fn selects_records_by_times_as_people_type_them(context: &Context) {
+    write_log(context, EVERY_TYPE);
     for (flag, time, count, taken_as) in [
         ("--since", "2026-11-30", 42, Some("30T00:00:00.000Z")),
         ("--until", "2026-11-30", 42, Some("30T23:59:59.999Z")),
@@ -68,8 +69,8 @@ fn times(context: &Context) {
     }
 }
 
-fn seconds(context: &Context) {
-    put(context, EVERY_TYPE);
+fn prints_a_note_about_a_time_in_seconds(context: &Context) {
+    write_log(context, EVERY_TYPE);
     let dump = |flags: &[&str]| context.run(&[&["dump", "--codes", EVERY_TYPE], flags].concat());
     let advice = "For 2026-11-30T00:53:20.000Z, pass 1796000000000.";
     let run = dump(&["--until=1796000000"]);
@@ -81,8 +82,8 @@ fn seconds(context: &Context) {
     dump(&["--since=0"]).assert_stderr("");
 }
 
-fn joined(context: &Context) {
-    put(context, EVERY_TYPE);
+fn reports_several_names_in_one_filter(context: &Context) {
+    write_log(context, EVERY_TYPE);
     let run = context.run(&["dump", "--type=TOPIC_RECORD CONFIG_RECORD", EVERY_TYPE]);
     run.assert_code(2);
     let run = context.run(&["dump", "--topic=a,b", EVERY_TYPE]);
@@ -91,8 +92,8 @@ fn joined(context: &Context) {
 
 /// Checks `--type`. The selected records have the same lines as in a dump of the whole file.
 /// Batches without a selected record are not printed.
-fn types(context: &Context) {
-    put(context, EVERY_TYPE);
+fn selects_records_of_a_type(context: &Context) {
+    write_log(context, EVERY_TYPE);
     let whole = context.run(&["dump", EVERY_TYPE]).stdout;
     let run = context.run(&[
         "dump",
@@ -116,8 +117,8 @@ fn types(context: &Context) {
     assert_eq!(batches.count(), 3);
 }
 
-fn offsets(context: &Context) {
-    put(context, EVERY_TYPE);
+fn selects_records_by_offset(context: &Context) {
+    write_log(context, EVERY_TYPE);
     for (arguments, expected) in [
         (&["--from", "41"][..], 41..=44),
         (&["--to", "2"], 0..=2),
@@ -133,31 +134,24 @@ fn offsets(context: &Context) {
     }
 }
 
-/// Returns the payload of a metadata record: a frame around these fields.
-pub(crate) fn payload(api_key: u8, version: u8, fields: &[&[u8]]) -> Vec<u8> {
-    [&[1, api_key, version][..], &fields.concat(), &[0]].concat()
-}
-
-/// Encodes a compact string.
-pub(crate) fn string(text: &str) -> Vec<u8> {
-    let length = u8::try_from(text.len() + 1).expect("it is short");
-    [&[length], text.as_bytes()].concat()
-}
-
 /// Returns a segment with two topics. Both are created and changed, and one is removed and created
 /// again.
 fn two_topics() -> Vec<u8> {
-    let (orders, again, other) = ([1_u8; 16], [2_u8; 16], [3_u8; 16]);
-    let topic = |name: &str, id: &[u8; 16]| payload(2, 0, &[&string(name), id]);
+    let orders = [1_u8; 16];
+    let recreated = [2_u8; 16];
+    let other = [3_u8; 16];
+    let topic = |name: &str, id: &[u8; 16]| payload(records::TOPIC, &[&string(name), id]);
     let partition = |id: &[u8; 16]| {
         let numbers = [0_u8, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0];
-        payload(3, 0, &[&[0, 0, 0, 0], id, &[1, 1, 1, 1], &numbers])
+        payload(
+            records::PARTITION,
+            &[&[0, 0, 0, 0], id, &[1, 1, 1, 1], &numbers],
+        )
     };
-    let change = |id: &[u8; 16]| payload(5, 0, &[&[0, 0, 0, 0], id]);
+    let change = |id: &[u8; 16]| payload(records::PARTITION_CHANGE, &[&[0, 0, 0, 0], id]);
     let config = |kind: u8, resource: &str| {
         payload(
-            4,
-            0,
+            records::CONFIG,
             &[&[kind], &string(resource), &string("k"), &string("v")],
         )
     };
@@ -171,50 +165,23 @@ fn two_topics() -> Vec<u8> {
         config(4, "orders"), // the configuration of a broker
         change(&orders),
         change(&other),
-        payload(9, 0, &[&orders]),
-        topic("orders", &again),
-        change(&again),
-        payload(28, 0, &[&string("orders")]),
-        payload(20, 0, &[]),
+        payload(records::REMOVE_TOPIC, &[&orders]),
+        topic("orders", &recreated),
+        change(&recreated),
+        payload(records::CLEAR_ELR, &[&string("orders")]),
+        payload(records::NO_OP, &[]),
     ];
     batch_of(&values)
 }
 
-/// Encodes a batch at offset 0, with records of these values.
-pub(crate) fn batch_of(values: &[Vec<u8>]) -> Vec<u8> {
-    data_batch(values).encode().expect("it is a batch")
-}
-
-/// Returns a batch at offset 0, with records of these values.
-pub(crate) fn data_batch(values: &[Vec<u8>]) -> Batch {
-    let record = |(index, value): (usize, &Vec<u8>)| Record {
-        offset_delta: i32::try_from(index).expect("it is small"),
-        value: Some(value.clone()),
-        ..Record::default()
-    };
-    Batch {
-        base_offset: 0,
-        partition_leader_epoch: 1,
-        attributes: Attributes::DATA,
-        last_offset_delta: i32::try_from(values.len()).expect("they are few") - 1,
-        base_timestamp_ms: 0,
-        max_timestamp_ms: 0,
-        producer_id: -1,
-        producer_epoch: -1,
-        base_sequence: -1,
-        records: values.iter().enumerate().map(record).collect(),
-    }
-}
-
 /// Returns the offsets of the records that a dump of the topic `orders` prints.
 fn offsets_of_orders(context: &Context, log: &[u8]) -> Vec<i64> {
-    let name = "00000000000000000000.log";
-    context.write(name, log);
+    context.write(SEGMENT, log);
     context
-        .run(&["dump", name])
+        .run(&["dump", SEGMENT])
         .assert_code(0)
         .assert_stderr("");
-    let run = context.run(&["dump", "--topic", "orders", "--json", name]);
+    let run = context.run(&["dump", "--topic", "orders", "--json", SEGMENT]);
     run.assert_code(0).assert_stderr("");
     let offset = |line: &str| {
         let record: serde_json::Value = serde_json::from_str(line).expect(line);
@@ -223,24 +190,25 @@ fn offsets_of_orders(context: &Context, log: &[u8]) -> Vec<i64> {
     run.stdout.lines().map(offset).collect()
 }
 
-fn topic(context: &Context) {
+fn selects_records_of_a_topic(context: &Context) {
     let offsets = offsets_of_orders(context, &two_topics());
     assert_eq!(offsets, [1, 3, 5, 7, 9, 10, 11, 12]);
 }
 
 /// Checks access control entries of two topics. The records that remove them have only their ids.
-fn entries(context: &Context) {
+fn selects_the_removal_of_an_access_control_entry(context: &Context) {
     let added = |id: u8, topic: &str| {
-        let (name, principal, host) = (string(topic), string("User:bob"), string("*"));
+        let name = string(topic);
+        let principal = string("User:bob");
+        let host = string("*");
         payload(
-            18,
-            0,
+            records::ACCESS_CONTROL_ENTRY,
             &[&[id; 16], &[2], &name, &[3], &principal, &host, &[3, 3]],
         )
     };
-    let removed = |id: u8| payload(19, 0, &[&[id; 16]]);
+    let removed = |id: u8| payload(records::REMOVE_ACCESS_CONTROL_ENTRY, &[&[id; 16]]);
     let log = batch_of(&[
-        payload(2, 0, &[&string("orders"), &[1; 16]]),
+        payload(records::TOPIC, &[&string("orders"), &[1; 16]]),
         added(7, "orders"),
         added(8, "other"),
         removed(7),
@@ -252,7 +220,7 @@ fn entries(context: &Context) {
 /// Checks krabka's bootstrap records, which a restored node has before its first start. Among them
 /// are a topic, its partition, and an access control entry for all topics whose names begin with
 /// `team-`.
-fn bootstrap(context: &Context) {
+fn selects_bootstrap_records_of_a_topic(context: &Context) {
     for name in ["bootstrap.records.bin", "bootstrap.json"] {
         let golden = name.replace("bootstrap.", "krabka-1.x/bootstrap-mv30-full.");
         context.write(name, golden::bytes(&golden));
@@ -275,18 +243,17 @@ fn bootstrap(context: &Context) {
     }
 }
 
-fn unknown_topic(context: &Context) {
-    put(context, EVERY_TYPE);
+fn prints_a_note_about_a_topic_whose_id_is_unknown(context: &Context) {
+    write_log(context, EVERY_TYPE);
     let run = context.run(&["dump", "--topic", "none", EVERY_TYPE]);
     run.assert_code(0)
         .assert_stderr_contains("Note: no TOPIC_RECORD of topic none was read");
     assert_eq!(records(&run.stdout), [""; 0]);
 }
 
-fn summary(context: &Context) {
-    let name = "00000000000000000000.log";
-    context.write(name, two_topics());
-    let run = context.run(&["dump", "--summary", name]);
+fn ends_a_dump_with_a_summary(context: &Context) {
+    context.write(SEGMENT, two_topics());
+    let run = context.run(&["dump", "--summary", SEGMENT]);
     run.assert_code(0);
     let (_, summary) = run.stdout.split_once("\nSummary: ").expect("a summary");
     let expected = "14 records
@@ -305,7 +272,7 @@ Topics: 2: orders (AgICAgICAgICAgICAgICAg), other (AwMDAwMDAwMDAwMDAwMDAw)
 ";
     assert_eq!(summary, expected);
 
-    put(context, EVERY_TYPE);
+    write_log(context, EVERY_TYPE);
     let run = context.run(&["dump", "--summary", "--json", EVERY_TYPE]);
     let last = run.stdout.lines().last().expect("a line");
     let last: serde_json::Value = serde_json::from_str(last).expect(last);
@@ -337,7 +304,7 @@ Topics: 2: orders (AgICAgICAgICAgICAgICAg), other (AwMDAwMDAwMDAwMDAwMDAw)
     }
 
     let damaged = "log-4.4-trunk-crc/00000000000000000000.log";
-    put(context, damaged);
+    write_log(context, damaged);
     let whole = context.run(&["dump", "--json", damaged]).stdout;
     let invalid = whole.matches("\"valid\":false").count();
     assert!(invalid > 0);
@@ -353,14 +320,13 @@ Topics: 2: orders (AgICAgICAgICAgICAgICAg), other (AwMDAwMDAwMDAwMDAwMDAw)
 }
 
 /// Checks a topic that was deleted after the snapshot.
-fn deleted(context: &Context) {
-    let log = "00000000000000000000.log";
+fn reads_a_snapshot_first_for_a_summary(context: &Context) {
     let snapshot = "00000000000000000021-0000000001.checkpoint";
-    for name in [log, snapshot] {
+    for name in [SEGMENT, snapshot] {
         let bytes = golden::bytes(&format!("metadata-logs/3.9.1/{name}"));
         context.write(name, bytes);
     }
-    let run = context.run(&["dump", "--summary", log, snapshot]);
+    let run = context.run(&["dump", "--summary", SEGMENT, snapshot]);
     run.assert_code(0);
     let (_, topics) = run.stdout.rsplit_once("\nTopics: ").expect("a summary");
     assert!(topics.contains("orders"), "{topics}");
@@ -369,14 +335,14 @@ fn deleted(context: &Context) {
 
 /// Checks 1,200 topic names of 30,000 bytes each. All names in a summary together have at most 16
 /// MiB. In Kafka, a topic name has at most 249 bytes.
-fn long_names() {
+fn limits_the_memory_for_long_topic_names() {
     let name = "n".repeat(30_000);
     let length = [0xb1, 0xea, 0x01]; // 30,001
     let mut log = Vec::new();
     for batch in 0..20_u8 {
         let topic = |index: u8| {
             let id = [[batch, index].as_slice(), &[7; 14]].concat();
-            payload(2, 0, &[&length, name.as_bytes(), &id])
+            payload(records::TOPIC, &[&length, name.as_bytes(), &id])
         };
         let topics: Vec<Vec<u8>> = (0..60).map(topic).collect();
         log.extend((u64::from(batch) * 60).to_be_bytes());
@@ -386,9 +352,9 @@ fn long_names() {
     options.form = Form::Json;
     options.summary = true;
     let mut file = MemoryFile::new(log);
-    let told = CapturedDump::with_options(&mut file, "00000000000000000000.log", &options);
-    assert_eq!((told.code, told.diagnosis), (0, Vec::new()));
-    let last = told.lines.last().expect("a line");
+    let output = CapturedDump::with_options(&mut file, SEGMENT, &options);
+    assert_eq!((output.code, output.diagnosis), (0, Vec::new()));
+    let last = output.lines.last().expect("a line");
     let last: serde_json::Value = serde_json::from_str(last).expect("JSON");
     let summary = &last["summary"];
     assert_eq!(summary["records"], 1200);

@@ -1,10 +1,12 @@
 //! Dumps of every golden log and snapshot, intact and damaged, compared line by
 //! line with Kafka's.
 
-use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::{cases, golden};
 
-use super::support::{EVERY_TYPE, LOGS, SEGMENT, all_logs, dumped, log, logs_below, put};
+use super::support::{
+    EVERY_TYPE, LOGS, RELEASES, SEGMENT, all_logs, kafka_dump, log, logs_below, write_log,
+};
 
 /// The snapshots that `kafka-storage format` wrote. Next to each is the output
 /// of `kafka-dump-log`.
@@ -22,13 +24,9 @@ const SNAPSHOTS: [&str; 11] = [
     "kafka-4.4-trunk/static/d1/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint",
 ];
 
-/// The folder with a log and a snapshot for each of the [`RELEASES`]. The
-/// program `make` in this folder created the files, and dumped them with Kafka
-/// 4.4.0.
-const OF_RELEASES: &str = "metadata-logs";
-const RELEASES: [&str; 8] = [
-    "3.2.3", "3.3.2", "3.5.2", "3.7.2", "3.9.1", "4.0.0", "4.1.1", "4.2.0",
-];
+/// The directory with a log and a snapshot for each of the [`RELEASES`]. Its script `make` created
+/// the files, and dumped them with Kafka 4.4.0.
+const RELEASE_LOGS: &str = "metadata-logs";
 
 /// Record types and versions that some of the [`RELEASES`] write. Kafka 4.4 does not write them at
 /// its default metadata.version.
@@ -44,45 +42,47 @@ const OLD_RECORDS: [&str; 8] = [
 ];
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("dumps_every_log_like_kafka", every_log)
-        .case("dumps_every_snapshot_like_kafka", every_snapshot)
-        .case("dumps_the_logs_of_every_release_like_kafka", releases)
-        .case("accepts_kafkas_options", options)
-        .case("dumps_the_log_of_a_partition_without_its_data", partitions)
-        .case(
-            "replaces_malformed_text_in_a_header_key_like_kafka",
-            header_key,
-        )
+    cases!(
+        suite,
+        [
+            dumps_every_log_like_kafka,
+            dumps_every_snapshot_like_kafka,
+            dumps_the_logs_of_every_release_like_kafka,
+            accepts_kafkas_options,
+            dumps_the_log_of_a_partition_without_its_data,
+            replaces_malformed_text_in_a_header_key_like_kafka
+        ]
+    )
 }
 
 /// Compares each dump with that of Kafka's tool. If Kafka's tool ended with a stack trace, our dump
 /// begins with the same lines, and then continues. If Kafka's tool found invalid bytes at the end,
 /// our dump may find more batches in these bytes.
-fn every_log(context: &Context) {
+fn dumps_every_log_like_kafka(context: &Context) {
     let logs = all_logs();
     for name in &logs {
-        put(context, name);
+        write_log(context, name);
     }
     for name in &logs {
         let run = context.run(&["dump", name]);
-        let expected = dumped(name);
+        let expected = kafka_dump(name);
         let ended_early = golden::exists(&format!("{LOGS}/{name}.dump.err.txt"));
         let has_trailing = expected.contains("\nFound ");
-        let (shown, expected) = (run.stdout.as_str(), expected.as_str());
-        if ended_early || has_trailing && shown.len() > expected.len() {
+        let actual = run.stdout.as_str();
+        let expected = expected.as_str();
+        if ended_early || has_trailing && actual.len() > expected.len() {
             assert!(
-                shown.starts_with(expected),
-                "{name}:\n{shown}\n\n{expected}"
+                actual.starts_with(expected),
+                "{name}:\n{actual}\n\n{expected}"
             );
             run.assert_code(3);
         } else {
-            assert_eq!(shown, expected, "{name}");
+            assert_eq!(actual, expected, "{name}");
         }
     }
 }
 
-fn every_snapshot(context: &Context) {
+fn dumps_every_snapshot_like_kafka(context: &Context) {
     for name in SNAPSHOTS {
         let file = name.rsplit('/').next().expect("it has a name");
         context.write(file, golden::bytes(name));
@@ -94,29 +94,29 @@ fn every_snapshot(context: &Context) {
     }
 }
 
-fn releases(context: &Context) {
-    let mut together = String::new();
+fn dumps_the_logs_of_every_release_like_kafka(context: &Context) {
+    let mut all_dumps = String::new();
     let mut found = Vec::new();
-    for name in logs_below(OF_RELEASES) {
-        let (release, file) = name.split_once('/').expect("it is in a folder");
-        context.write(file, golden::bytes(&format!("{OF_RELEASES}/{name}")));
+    for name in logs_below(RELEASE_LOGS) {
+        let (release, file) = name.split_once('/').expect("it is in a directory");
+        context.write(file, golden::bytes(&format!("{RELEASE_LOGS}/{name}")));
         let run = context.run(&["dump", file]);
         run.assert_code(0).assert_stderr("");
-        let expected = golden::text(&format!("{OF_RELEASES}/{name}.dump.txt"));
+        let expected = golden::text(&format!("{RELEASE_LOGS}/{name}.dump.txt"));
         assert_eq!(run.stdout, expected, "{name}");
-        together += &expected;
+        all_dumps += &expected;
         found.push(release.to_owned());
     }
     // Each release has a log and a snapshot.
     let both: Vec<&str> = RELEASES.into_iter().flat_map(|one| [one, one]).collect();
     assert_eq!(found, both);
     for record in OLD_RECORDS {
-        assert!(together.contains(record), "{record}");
+        assert!(all_dumps.contains(record), "{record}");
     }
 }
 
-fn options(context: &Context) {
-    put(context, EVERY_TYPE);
+fn accepts_kafkas_options(context: &Context) {
+    write_log(context, EVERY_TYPE);
     for (arguments, expected) in [
         (&["--skip-record-metadata"][..], "skip"),
         (&["--max-bytes", "200"], "max"),
@@ -134,10 +134,10 @@ fn options(context: &Context) {
 
 /// Checks that the log of a partition is sound, although it has gaps and
 /// contains no metadata records.
-fn partitions(context: &Context) {
+fn dumps_the_log_of_a_partition_without_its_data(context: &Context) {
     for case in ["ordinary", "gap", "compressed"] {
         let name = format!("{case}/{SEGMENT}");
-        put(context, &name);
+        write_log(context, &name);
         let run = context.run(&["dump", "--deep-iteration", &name]);
         let expected = golden::text(&format!("{LOGS}/{case}/deep.dump.txt"));
         assert_eq!(run.stdout, expected, "{case}");
@@ -148,7 +148,7 @@ fn partitions(context: &Context) {
     }
     // Offsets that go back are damage in every log.
     let name = format!("backwards/{SEGMENT}");
-    put(context, &name);
+    write_log(context, &name);
     context
         .run(&["dump", "--deep-iteration", &name])
         .assert_code(3);
@@ -171,7 +171,7 @@ fn partitions(context: &Context) {
 
 /// Checks a header key that contains an encoded surrogate. The expected text is that of Kafka
 /// 4.4.0.
-fn header_key(context: &Context) {
+fn replaces_malformed_text_in_a_header_key_like_kafka(context: &Context) {
     let mut bytes = log(&format!("ordinary/{SEGMENT}"));
     let key = "zwei ü".as_bytes();
     let mut parts = bytes.windows(key.len());

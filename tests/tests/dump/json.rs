@@ -1,16 +1,21 @@
 //! Tests `dump --json`, which prints one object per record.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::Value;
 
-use super::filter::{batch_of, payload, string};
-use super::support::{EVERY_TYPE, all_logs, dumped, put};
+use super::records::{self, batch_of, payload, string};
+use super::support::{EVERY_TYPE, all_logs, kafka_dump, write_log};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("prints_one_object_per_record", lines)
-        .case("has_the_same_data_as_the_text", data)
-        .case("escapes_control_characters", controls)
+    cases!(
+        suite,
+        [
+            prints_one_object_per_record,
+            has_the_same_data_as_the_text,
+            escapes_control_characters
+        ]
+    )
 }
 
 const FIELDS: [&str; 7] = [
@@ -23,9 +28,9 @@ const FIELDS: [&str; 7] = [
     "data",
 ];
 
-fn lines(context: &Context) {
+fn prints_one_object_per_record(context: &Context) {
     for name in all_logs() {
-        put(context, &name);
+        write_log(context, &name);
         let text = context.run(&["dump", &name]);
         let run = context.run(&["dump", "--json", &name]);
         assert_eq!(run.code, text.code, "{name}");
@@ -47,22 +52,22 @@ fn lines(context: &Context) {
     }
 }
 
-fn data(context: &Context) {
-    put(context, EVERY_TYPE);
+fn has_the_same_data_as_the_text(context: &Context) {
+    write_log(context, EVERY_TYPE);
     let run = context.run(&["dump", "--json", EVERY_TYPE]);
-    let expected = dumped(EVERY_TYPE);
-    let expected = expected.lines().filter(|line| line.starts_with("| "));
-    for (line, text) in run.stdout.lines().zip(expected) {
+    let dump = kafka_dump(EVERY_TYPE);
+    let records = dump.lines().filter(|line| line.starts_with("| "));
+    for (line, text) in run.stdout.lines().zip(records) {
         let record: Value = serde_json::from_str(line).expect(line);
-        let (_, said) = text.split_once("headerKeys: [] ").expect(text);
-        let (label, said) = said.split_once(' ').expect(text);
-        let said: Value = serde_json::from_str(said).expect(text);
+        let (_, expected) = text.split_once("headerKeys: [] ").expect(text);
+        let (label, expected) = expected.split_once(' ').expect(text);
+        let expected: Value = serde_json::from_str(expected).expect(text);
         if label == "payload:" {
-            assert_eq!(record["type"], said["type"], "{text}");
-            assert_eq!(record["version"], said["version"], "{text}");
-            assert_eq!(record["data"], said["data"], "{text}");
+            assert_eq!(record["type"], expected["type"], "{text}");
+            assert_eq!(record["version"], expected["version"], "{text}");
+            assert_eq!(record["data"], expected["data"], "{text}");
         } else {
-            assert_eq!(record["data"], said, "{text}");
+            assert_eq!(record["data"], expected, "{text}");
         }
     }
     let first: Value =
@@ -76,9 +81,9 @@ fn data(context: &Context) {
 /// Checks that control characters and characters that change the direction of text are escaped in
 /// each form. The sandbox replaces control characters that are not escaped, which would change the
 /// text.
-fn controls(context: &Context) {
+fn escapes_control_characters(context: &Context) {
     let name = "a\u{7f}\u{9b}2J\u{85}\u{1b}\u{202e}é";
-    let topic = payload(2, 0, &[&string(name), &[1; 16]]);
+    let topic = payload(records::TOPIC, &[&string(name), &[1; 16]]);
     let file = "\u{9b}/00000000000000000000.log";
     context.write(file, batch_of(&[topic]));
     let text = context.run(&["dump", file]);
@@ -90,7 +95,7 @@ fn controls(context: &Context) {
     let json = context.run(&["dump", "--json", "--summary", file]);
     json.assert_code(0).assert_stderr("");
     for run in [&text, &json] {
-        let is_raw = |one: char| one.is_control() && one != '\n' || one == '\u{202e}';
+        let is_raw = |c: char| c.is_control() && c != '\n' || c == '\u{202e}';
         assert!(!run.stdout.contains(is_raw), "{:?}", run.stdout);
     }
     let objects = json.stdout.lines();

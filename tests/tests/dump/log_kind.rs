@@ -4,25 +4,26 @@ use std::fs;
 use std::os::unix::fs::symlink;
 
 use krabka_format_core::records::kafka::batch::{Attributes, Batch, Record};
-use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::{cases, golden};
 
-use super::filter::{batch_of, data_batch};
+use super::records::{batch_of, data_batch};
 use super::support::{SEGMENT, batch_at};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("recognises_a_log_by_the_files_beside_it", listed)
-        .case(
-            "recognises_a_copy_of_the_metadata_log_by_its_first_batch",
-            copied,
-        )
-        .case("a_barrier_marker_is_sound_in_the_log_of_a_topic", barriers)
+    cases!(
+        suite,
+        [
+            recognises_a_log_by_the_files_beside_it,
+            recognises_a_copy_of_the_metadata_log_by_its_first_batch,
+            a_barrier_marker_is_sound_in_the_log_of_a_topic
+        ]
+    )
 }
 
 /// Checks a log whose first batch does not show its kind: the record begins like metadata, but
 /// cannot be decoded. The path `link` does not show the name of the directory either.
-fn listed(context: &Context) {
+fn recognises_a_log_by_the_files_beside_it(context: &Context) {
     let segment = format!("orders-0/{SEGMENT}");
     context.write(&segment, batch_of(&[b"\x01order".to_vec()]));
     symlink("orders-0", context.path("link")).expect("a link is made");
@@ -49,7 +50,7 @@ fn listed(context: &Context) {
 /// Checks a metadata log that was copied into a directory whose name could be that of a partition.
 /// The log begins with the election of a KRaft leader, as no log of a topic does. A gap is damage
 /// only in a metadata log.
-fn copied(context: &Context) {
+fn recognises_a_copy_of_the_metadata_log_by_its_first_batch(context: &Context) {
     let segment = format!("node-1/{SEGMENT}");
     let log = golden::bytes("metadata-logs/4.2.0/00000000000000000000.log");
     context.write(&segment, [log, batch_at(1000)].concat());
@@ -60,7 +61,7 @@ fn copied(context: &Context) {
 
 /// Checks a barrier marker, which krabka writes to the logs of topics. Like the control batches of
 /// KRaft, it has no producer id. Kafka's tool prints its type as unknown, and continues.
-fn barriers(context: &Context) {
+fn a_barrier_marker_is_sound_in_the_log_of_a_topic(context: &Context) {
     let data = data_batch(&[b"order".to_vec()]);
     let marker = Batch {
         attributes: Attributes::CONTROL,

@@ -5,6 +5,13 @@
     reason = "the suite makes directories, links and pipes itself"
 )]
 
+/// Like `cases!`, but for [`Suite::plain`].
+macro_rules! plain_cases {
+    ($suite:expr, [$($case:ident),+ $(,)?]) => {
+        $suite$(.plain(stringify!($case), $case))+
+    };
+}
+
 mod changing_files;
 mod command_line;
 mod compressed;
@@ -20,6 +27,7 @@ mod output;
 mod parallel;
 mod partitions;
 mod properties;
+mod records;
 mod replay;
 mod restored;
 mod search;

@@ -3,28 +3,29 @@
 
 use std::fs;
 
-use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::{cases, golden};
 use serde_json::Value;
 
-const CLUSTER: &str = "4L6g3nShT-eMCtK--X86sw";
+use super::support::{CHECKPOINT, CLUSTER};
+
 const OTHER_CLUSTER: &str = "AQIDBAUGBwgJCgsMDQ4PEA";
-const CHECKPOINT: &str = "__cluster_metadata-0/00000000000000000000-0000000000.checkpoint";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("dumps_bootstrap_json_like_the_records_file", same_lines)
-        .case("a_damaged_bootstrap_json_is_named", damaged)
-        .case("finds_no_difference_after_a_format", formatted)
-        .case("names_the_first_difference", differences)
-        .case(
-            "a_missing_records_file_is_damage_before_the_first_start",
-            missing,
-        )
+    cases!(
+        suite,
+        [
+            dumps_bootstrap_json_like_the_records_file,
+            a_damaged_bootstrap_json_is_named,
+            finds_no_difference_after_a_format,
+            names_the_first_difference,
+            a_missing_records_file_is_damage_before_the_first_start
+        ]
+    )
 }
 
 /// Compares krabka's two bootstrap files, which have the same records.
-fn same_lines(context: &Context) {
+fn dumps_bootstrap_json_like_the_records_file(context: &Context) {
     for name in ["bootstrap-mv30-full", "bootstrap-golden"] {
         for (from, to) in [
             (".records.bin", "bootstrap.records.bin"),
@@ -55,7 +56,7 @@ fn same_lines(context: &Context) {
     }
 }
 
-fn damaged(context: &Context) {
+fn a_damaged_bootstrap_json_is_named(context: &Context) {
     for (text, expected) in [
         ("", "EOF while parsing a value at line 1 column 0"),
         ("{\n  \"version\": 1,\n", "EOF while parsing"),
@@ -114,7 +115,7 @@ fn format(context: &Context, directory: &str, quorum: &[&str], more: &[&str]) {
 
 const STANDALONE: [&str; 3] = ["--standalone", "--controller-listener", "localhost:9093"];
 
-fn formatted(context: &Context) {
+fn finds_no_difference_after_a_format(context: &Context) {
     let cluster = ["--cluster-id", CLUSTER];
     let initial = ["--initial-controllers", "1@h:9093:MvDxzVmcRsaTz33bUuRU6A"];
     for (directory, quorum) in [
@@ -142,7 +143,7 @@ fn formatted(context: &Context) {
 
 /// Replaces one file at a time by the same file of another run. Each file is
 /// sound by itself.
-fn differences(context: &Context) {
+fn names_the_first_difference(context: &Context) {
     let id = "--directory-id=MvDxzVmcRsaTz33bUuRU6A";
     format(context, "d", &STANDALONE, &["--cluster-id", CLUSTER, id]);
     let other = [
@@ -171,7 +172,7 @@ fn differences(context: &Context) {
              00000000000000000000-0000000000.checkpoint does not",
         ),
     ] {
-        let own = file(&format!("d/{name}"));
+        let original = file(&format!("d/{name}"));
         context.write(&format!("d/{name}"), file(&format!("e/{name}")));
         let run = context.run(&["dump", "--verify", "d"]);
         run.assert_code(3)
@@ -180,9 +181,9 @@ fn differences(context: &Context) {
         let (last, files) = lines.split_last().expect("a line");
         assert!(files.iter().all(|line| line.contains(": sound, ")), "{run}");
         assert_eq!(*last, format!("d: damaged: {expected}"));
-        context.write(&format!("d/{name}"), own);
+        context.write(&format!("d/{name}"), original);
     }
-    // Another run with the same settings draws other salts, so its credentials differ. The
+    // Another run with the same settings generates other salts, so its credentials differ. The
     // message names the credential, but shows no key.
     let other = ["--cluster-id", CLUSTER, id];
     format(context, "f", &STANDALONE, &other);
@@ -196,7 +197,7 @@ fn differences(context: &Context) {
 
 /// Checks directories without `bootstrap.records.bin`. krabka reads a missing file as one without
 /// records. Once a node has run, the records are in its metadata log.
-fn missing(context: &Context) {
+fn a_missing_records_file_is_damage_before_the_first_start(context: &Context) {
     for (directory, quorum) in [("static", &[][..]), ("standalone", &STANDALONE)] {
         format(context, directory, quorum, &[]);
         let records = context.path(&format!("{directory}/bootstrap.records.bin"));

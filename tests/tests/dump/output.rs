@@ -1,33 +1,33 @@
 //! Tests `dump` when standard output is full or a broken pipe, and with newlines in file names.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::forms::{Form, Stdout};
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::support::{EVERY_TYPE, SEGMENT, log, put};
+use super::support::{EVERY_TYPE, SEGMENT, batch_at, log, write_log};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case_in(
-            &[Form::Native, Form::Sandboxed, Form::Node],
-            "wasmtime reports an input/output error, as for a broken device",
-            "exits_0_when_the_reader_of_stdout_is_gone",
-            broken_pipe,
-        )
-        .case("exits_4_when_output_is_lost", full)
-        .case("reports_lost_output_after_damage_too", full_and_damaged)
-        .case("escapes_a_line_end_in_a_name", names)
-        .case("escapes_the_name_of_a_segment", segments)
+    let suite = cases!(
+        suite,
+        [
+            exits_4_when_output_is_lost,
+            reports_lost_output_after_damage_too,
+            escapes_a_line_end_in_a_name,
+            escapes_the_name_of_a_segment
+        ]
+    );
+    suite.case_in(
+        &[Form::Native, Form::Sandboxed, Form::Node],
+        "wasmtime reports an input/output error, as for a broken device",
+        "exits_0_when_the_reader_of_stdout_is_gone",
+        exits_0_when_the_reader_of_stdout_is_gone,
+    )
 }
 
 /// Checks standard output without a reader. The log is longer than one write,
 /// so the dump ends before the damage at the end of the log.
-fn broken_pipe(context: &Context) {
-    let batch = log("starts-at-7/00000000000000000007.log");
-    let mut long = Vec::new();
-    for offset in 0..5000_u64 {
-        long.extend(offset.to_be_bytes());
-        long.extend(&batch[8..72]);
-    }
+fn exits_0_when_the_reader_of_stdout_is_gone(context: &Context) {
+    let mut long: Vec<u8> = (0..5000).flat_map(batch_at).collect();
     long.extend([0; 10]);
     context.write(SEGMENT, long);
     let run = context.invocation(&["dump", SEGMENT]);
@@ -35,8 +35,8 @@ fn broken_pipe(context: &Context) {
     run.assert_code(0).assert_stderr("");
 }
 
-fn full(context: &Context) {
-    put(context, EVERY_TYPE);
+fn exits_4_when_output_is_lost(context: &Context) {
+    write_log(context, EVERY_TYPE);
     let run = context.invocation(&["dump", EVERY_TYPE]);
     let run = run.stdout(Stdout::Full).run();
     run.assert_code(4).assert_stderr_contains(
@@ -47,16 +47,16 @@ fn full(context: &Context) {
 
 /// Checks a file with damage, which determines the exit code. Without the line on standard error,
 /// the list of verdicts would be cut off for no visible reason.
-fn full_and_damaged(context: &Context) {
+fn reports_lost_output_after_damage_too(context: &Context) {
     let damaged = "log-4.4-trunk-crc/00000000000000000000.log";
-    put(context, damaged);
+    write_log(context, damaged);
     let run = context.invocation(&["dump", "--verify", damaged]);
     let run = run.stdout(Stdout::Full).run();
     run.assert_code(3)
         .assert_stderr("cannot write to standard output: no space left on the device\n");
 }
 
-fn names(context: &Context) {
+fn escapes_a_line_end_in_a_name(context: &Context) {
     let name = format!("a\u{1b}[2J\nb/{SEGMENT}");
     context.write(&name, log(EVERY_TYPE));
     let run = context.run(&["dump", &name]);
@@ -69,13 +69,11 @@ fn names(context: &Context) {
 
 /// Checks a segment whose name has more than its offset. Kafka reads only the number before the
 /// first dot.
-fn segments(context: &Context) {
-    let batch = log("starts-at-7/00000000000000000007.log");
-    let segment = |offset: u64| [&offset.to_be_bytes(), &batch[8..72]].concat();
+fn escapes_the_name_of_a_segment(context: &Context) {
     let partition = "p/__cluster_metadata-0";
-    context.write(&format!("{partition}/{SEGMENT}"), segment(0));
+    context.write(&format!("{partition}/{SEGMENT}"), batch_at(0));
     let name = "00000000000000000003.\u{1b}[2J\n.log";
-    context.write(&format!("{partition}/{name}"), segment(3));
+    context.write(&format!("{partition}/{name}"), batch_at(3));
     let run = context.run(&["dump", "--verify", partition]);
     run.assert_code(3).assert_stdout_contains(
         ": damaged: the records at offsets 1 to 2 are missing: a segment before \

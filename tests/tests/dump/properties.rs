@@ -1,15 +1,19 @@
 //! Tests that `dump --verify` accepts a `meta.properties` only if a broker would start with it.
 
-use krabka_format_tests::golden;
 use krabka_format_tests::suite::{Context, Suite};
+use krabka_format_tests::{cases, golden};
 
 const NAME: &str = "meta.properties";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("accepts_only_files_that_a_broker_starts_with", rules)
-        .case("judges_real_files_like_kafka", real)
-        .case("names_the_first_failed_rule_in_a_dump_too", dumped)
+    cases!(
+        suite,
+        [
+            accepts_only_files_that_a_broker_starts_with,
+            accepts_the_same_real_files_as_kafka,
+            names_the_first_failed_rule_in_a_dump_too
+        ]
+    )
 }
 
 /// Returns files, each with the beginning of its verdict. `KafkaRaftServer.initializeLogDirs` of
@@ -18,13 +22,13 @@ pub(crate) fn cases(suite: Suite) -> Suite {
 fn files() -> Vec<(Vec<u8>, &'static str)> {
     const CLUSTER: &str = "cluster.id=4L6g3nShT-eMCtK--X86sw\n";
     const NO_NODE: &str = "damaged: node ID not found: ";
-    const SOUND: &str = "sound, node 1 of cluster 4L6g3nShT-eMCtK--X86sw";
-    let with = |text: &str| format!("{text}\n{CLUSTER}").into_bytes();
+    const VALID: &str = "sound, node 1 of cluster 4L6g3nShT-eMCtK--X86sw";
+    let with_cluster_id = |text: &str| format!("{text}\n{CLUSTER}").into_bytes();
     let random: Vec<u8> = (0..=255).rev().collect();
     vec![
-        (with("version=1\nnode.id=1"), SOUND),
-        (with("version=0\nbroker.id=1"), SOUND),
-        (with("broker.id=1"), SOUND),
+        (with_cluster_id("version=1\nnode.id=1"), VALID),
+        (with_cluster_id("version=0\nbroker.id=1"), VALID),
+        (with_cluster_id("broker.id=1"), VALID),
         (Vec::new(), NO_NODE),
         (vec![0; 4096], NO_NODE),
         (random, NO_NODE),
@@ -32,7 +36,7 @@ fn files() -> Vec<(Vec<u8>, &'static str)> {
             b"#\n#Mon Nov 30 06:10:30 UTC 2026\nnode.id=1\n".into(),
             NO_NODE,
         ),
-        (with("version=0\nnode.id=1"), NO_NODE),
+        (with_cluster_id("version=0\nnode.id=1"), NO_NODE),
         (
             b"version=0\nbroker.id=1\n".into(),
             "damaged: cluster ID not found",
@@ -41,29 +45,32 @@ fn files() -> Vec<(Vec<u8>, &'static str)> {
             b"version=1\nnode.id=1\n".into(),
             "damaged: cluster.id was not found.",
         ),
-        (with("version=1"), "damaged: Failed to find node.id"),
         (
-            with("version=2\nnode.id=1"),
+            with_cluster_id("version=1"),
+            "damaged: Failed to find node.id",
+        ),
+        (
+            with_cluster_id("version=2\nnode.id=1"),
             "not read: its version is not known",
         ),
         (
-            with("version=x\nnode.id=1"),
+            with_cluster_id("version=x\nnode.id=1"),
             "damaged: Invalid meta.properties version string 'x'",
         ),
         (
-            with("version=1\nnode.id=x"),
+            with_cluster_id("version=1\nnode.id=x"),
             "damaged: Unable to read node.id as a base-10 number.",
         ),
         (
-            with("version=1\nnode.id=-3"),
+            with_cluster_id("version=1\nnode.id=-3"),
             "damaged: Stored node id -3 doesn't match",
         ),
         (
-            with("version=1\nnode.id=1\ndirectory.id=AAAAAAAAAAAAAAAAAAAAAg"),
+            with_cluster_id("version=1\nnode.id=1\ndirectory.id=AAAAAAAAAAAAAAAAAAAAAg"),
             "damaged: Invalid reserved directory ID AAAAAAAAAAAAAAAAAAAAAg found",
         ),
         (
-            with("version=1\nnode.id=1\ndirectory.id=AQIDBA"),
+            with_cluster_id("version=1\nnode.id=1\ndirectory.id=AQIDBA"),
             "damaged: Unable to read directory.id as a Uuid: ",
         ),
         (
@@ -77,7 +84,7 @@ fn files() -> Vec<(Vec<u8>, &'static str)> {
     ]
 }
 
-fn rules(context: &Context) {
+fn accepts_only_files_that_a_broker_starts_with(context: &Context) {
     let cases = files();
     for (index, (bytes, _)) in cases.iter().enumerate() {
         context.write(&format!("{index}/{NAME}"), bytes);
@@ -105,9 +112,9 @@ fn rules(context: &Context) {
 
 /// Compares with `java17.tsv`, which has the result of Kafka's classes for each file. A file
 /// without a node id or a cluster id is damaged, even if Kafka's classes can load it.
-fn real(context: &Context) {
+fn accepts_the_same_real_files_as_kafka(context: &Context) {
     let table = golden::text("meta-properties/java17.tsv");
-    let mut sound = 0;
+    let mut valid_count = 0;
     for row in table.lines() {
         let (name, rest) = row.split_once('\t').expect("a name");
         let (_, verdict) = rest.split_once(" => ").expect("a verdict");
@@ -120,13 +127,13 @@ fn real(context: &Context) {
         run.assert_code(if starts { 0 } else { 3 });
         let expected = format!("{NAME}: {word}");
         assert!(run.stdout.starts_with(&expected), "{name}: {run}");
-        sound += usize::from(starts);
+        valid_count += usize::from(starts);
     }
-    assert!(sound > 8, "{sound}");
+    assert!(valid_count > 8, "{valid_count}");
 }
 
 /// Checks that a dump shows the properties even if the file breaks a rule.
-fn dumped(context: &Context) {
+fn names_the_first_failed_rule_in_a_dump_too(context: &Context) {
     context.write(NAME, "version=1\nnode.id=1\n");
     let run = context.run(&["dump", NAME]);
     run.assert_code(3)

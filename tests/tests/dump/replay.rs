@@ -1,82 +1,75 @@
 //! The replay behind `--state`: conflicts, order and size. The records follow Kafka's message
 //! definitions. `tests/kafka` compares whole images with Kafka's.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::forms::Form;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::json;
 
-use super::filter::{batch_of, payload, string};
+use super::records::{self, batch_of, payload, string};
 use super::state::state;
+use super::support::SEGMENT;
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("a_record_that_kafka_rejects_is_a_fault", rejected)
-        .case("the_state_skips_what_krabka_skips", skipped)
-        .case("a_long_state_has_its_partitions_in_order", long)
-        .case("partitions_find_their_topic_after_a_removal", many_topics)
-        .case("the_state_of_one_topic_has_only_that_topic", one_topic)
-        .case("records_count_when_their_transaction_ends", transactions)
-        .case("the_state_keeps_an_unknown_operation", unknown_operation)
-        .case("a_state_without_memory_is_refused", without_memory)
+    cases!(
+        suite,
+        [
+            a_record_that_kafka_rejects_is_a_fault,
+            the_state_skips_what_krabka_skips,
+            a_long_state_has_its_partitions_in_order,
+            partitions_find_their_topic_after_a_removal,
+            the_state_of_one_topic_has_only_that_topic,
+            records_count_when_their_transaction_ends,
+            the_state_keeps_an_unknown_operation,
+            a_state_that_exceeds_the_memory_limit_is_refused
+        ]
+    )
 }
 
-const SEGMENT: &str = "00000000000000000000.log";
+/// The id whose 16 bytes are all 1.
 const FIRST_ID: &str = "AQEBAQEBAQEBAQEBAQEBAQ";
 
 fn topic(name: &str, id: u8) -> Vec<u8> {
-    payload(2, 0, &[&string(name), &[id; 16]])
+    payload(records::TOPIC, &[&string(name), &[id; 16]])
 }
 
 /// A partition on broker 7 alone, in its first epochs.
 fn partition(topic: u8, index: i32) -> Vec<u8> {
-    let (seven, index) = ([2, 0, 0, 0, 7], index.to_be_bytes());
-    payload(
-        3,
-        0,
-        &[
-            &index,
-            &[topic; 16],
-            &seven,
-            &seven,
-            &[1, 1],
-            &seven[1..],
-            &[0; 8],
-        ],
-    )
+    let seven = [2, 0, 0, 0, 7];
+    let index = index.to_be_bytes();
+    // Replicas, ISR, two empty lists for a reassignment, the leader, and the two epochs.
+    let state = [&seven[..], &seven, &[1, 1], &seven[1..], &[0; 8]].concat();
+    payload(records::PARTITION, &[&index, &[topic; 16], &state])
 }
 
 fn config(topic: &str) -> Vec<u8> {
-    payload(4, 0, &[&[2], &string(topic), &string("k"), &string("v")])
+    payload(
+        records::CONFIG,
+        &[&[2], &string(topic), &string("k"), &string("v")],
+    )
 }
 
-/// Broker 0 with epoch 0 and one feature, a topic, and then the losers of races.
-fn races(feature: &str) -> Vec<u8> {
+/// Registers broker 0 with epoch 0 and one feature, and creates a topic. Each later record
+/// conflicts with that state, as if it had lost a race.
+fn conflicting_records(feature: &str) -> Vec<u8> {
+    let feature = [&string(feature)[..], &[0, 0, 0, 1, 0]].concat();
+    let broker = [&[0; 28][..], &[1, 2], &feature, &[0, 1]];
     batch_of(&[
-        payload(
-            0,
-            0,
-            &[
-                &[0; 28],
-                &[1, 2],
-                &string(feature),
-                &[0, 0, 0, 1, 0],
-                &[0, 1],
-            ],
-        ),
+        payload(records::REGISTER_BROKER, &broker),
         topic("a\n", 1),
         topic("a\n", 2),
         partition(3, 0),
-        payload(17, 0, &[&[0; 11], &[5]]),
-        payload(1, 0, &[&[0; 11], &[5]]),
-        payload(29, 0, &[&[0; 4]]),
-        payload(22, 0, &[&string("u"), &[1]]),
+        payload(records::BROKER_REGISTRATION_CHANGE, &[&[0; 11], &[5]]),
+        payload(records::UNREGISTER_BROKER, &[&[0; 11], &[5]]),
+        payload(records::UNREGISTER_CONTROLLER, &[&[0; 4]]),
+        payload(records::REMOVE_USER_SCRAM_CREDENTIAL, &[&string("u"), &[1]]),
         config("gone"),
     ])
 }
 
 /// The `replay` methods of Kafka's controller throw for each of these records.
-fn rejected(context: &Context) {
-    context.write(SEGMENT, races("metadata.version"));
+fn a_record_that_kafka_rejects_is_a_fault(context: &Context) {
+    context.write(SEGMENT, conflicting_records("metadata.version"));
     let run = context.run(&["dump", "--state", SEGMENT]);
     run.assert_code(3).assert_stdout_contains("topic gone: k=v");
     assert_eq!(run.stderr.lines().count(), 6, "{}", run.stderr);
@@ -92,9 +85,9 @@ fn rejected(context: &Context) {
     }
 }
 
-/// `MetadataImage::validate` of krabka-metadata 0.8.0 refuses all losers but the credential's.
-fn skipped(context: &Context) {
-    context.write(SEGMENT, races("krabka.version"));
+/// `MetadataImage::validate` of krabka-metadata 0.8.0 refuses all conflicts but the credential's.
+fn the_state_skips_what_krabka_skips(context: &Context) {
+    context.write(SEGMENT, conflicting_records("krabka.version"));
     let state = state(context, &[SEGMENT]);
     assert_eq!(state["topics"], json!({"a\n": {"id": FIRST_ID}}));
     assert_eq!(state["brokers"]["0"]["epoch"], 0);
@@ -103,18 +96,19 @@ fn skipped(context: &Context) {
 }
 
 /// The removal of the first topic moves the last one.
-fn many_topics(context: &Context) {
+fn partitions_find_their_topic_after_a_removal(context: &Context) {
     let count = |id: u8| i32::from(id % 7) + 1;
     let mut records: Vec<_> = (1..=200)
         .map(|id| topic(&format!("t{id:03}"), id))
         .collect();
-    records.push(payload(9, 0, &[&[1; 16]]));
+    records.push(payload(records::REMOVE_TOPIC, &[&[1; 16]]));
     for id in (2..=200).rev() {
         records.extend((0..count(id)).map(|index| partition(id, index)));
     }
     context.write(SEGMENT, batch_of(&records));
     let names = |id| [format!("t{id:03}")].into_iter();
-    let due = (2..=200).flat_map(|id| names(id).chain((0..count(id)).map(|at| at.to_string())));
+    let expected =
+        (2..=200).flat_map(|id| names(id).chain((0..count(id)).map(|at| at.to_string())));
     let run = context.run(&["dump", "--state", SEGMENT]);
     let (_, topics) = run.assert_code(0).stdout.split_once("topics:\n").unwrap();
     let listed = topics
@@ -123,7 +117,7 @@ fn many_topics(context: &Context) {
     assert!(
         listed
             .filter(|name| !["id", "partitions"].contains(name))
-            .eq(due)
+            .eq(expected)
     );
     let state = state(context, &[SEGMENT]);
     assert_eq!(state["topics"].as_object().unwrap().len(), 199);
@@ -134,7 +128,7 @@ fn many_topics(context: &Context) {
 }
 
 /// The JSON is longer than one write.
-fn long(context: &Context) {
+fn a_long_state_has_its_partitions_in_order(context: &Context) {
     let mut records = vec![topic("a", 1)];
     records.extend((0..2000).rev().map(|index| partition(1, index)));
     context.write(SEGMENT, batch_of(&records));
@@ -154,9 +148,12 @@ fn long(context: &Context) {
     );
 }
 
-fn one_topic(context: &Context) {
-    let of = |name, id| [topic(name, id), partition(id, 0), config(name)];
-    context.write(SEGMENT, batch_of(&[of("a", 1), of("b", 2)].concat()));
+fn the_state_of_one_topic_has_only_that_topic(context: &Context) {
+    let records_of = |name, id| [topic(name, id), partition(id, 0), config(name)];
+    context.write(
+        SEGMENT,
+        batch_of(&[records_of("a", 1), records_of("b", 2)].concat()),
+    );
     let mut expected = state(context, &["--to=2", SEGMENT]);
     expected["log"]["endOffset"] = 6.into();
     assert_eq!(state(context, &["--topic=a", SEGMENT]), expected);
@@ -165,8 +162,8 @@ fn one_topic(context: &Context) {
         .assert_stderr_contains("the state has no topic c");
 }
 
-fn transactions(context: &Context) {
-    let [begin, end, abort] = [23, 24, 25].map(|kind| payload(kind, 0, &[]));
+fn records_count_when_their_transaction_ends(context: &Context) {
+    let [begin, end, abort] = [23, 24, 25].map(|kind| payload(kind, &[]));
     let records = [
         begin.clone(),
         topic("a", 1),
@@ -186,10 +183,9 @@ fn transactions(context: &Context) {
     }
 }
 
-fn unknown_operation(context: &Context) {
+fn the_state_keeps_an_unknown_operation(context: &Context) {
     let entry = payload(
-        18,
-        0,
+        records::ACCESS_CONTROL_ENTRY,
         &[&[1; 16], b"\x02\x02t\x03\x07User:a\x02*", &[99, 3]],
     );
     context.write(SEGMENT, batch_of(&[entry]));
@@ -204,9 +200,12 @@ fn unknown_operation(context: &Context) {
 }
 
 /// The replay asks for 128 bytes for each byte of a record, here more than 256 MiB.
-fn without_memory(context: &Context) {
+fn a_state_that_exceeds_the_memory_limit_is_refused(context: &Context) {
     let salt = [&[0x81, 0x80, 0xc0, 1][..], &vec![0; 3 << 20]].concat();
-    let user = payload(11, 0, &[&string("u"), &[1], &salt, &[1, 1], &[0; 4]]);
+    let user = payload(
+        records::USER_SCRAM_CREDENTIAL,
+        &[&string("u"), &[1], &salt, &[1, 1], &[0; 4]],
+    );
     context.write(SEGMENT, batch_of(&[user]));
     let mut invocation = context.invocation(&["dump", "--state", SEGMENT]);
     if context.form() == Form::Native {

@@ -4,10 +4,11 @@
 use std::fs;
 
 use krabka_format_core::records::krabka::ManifestFile;
+use krabka_format_tests::cases;
 use krabka_format_tests::suite::{Context, Suite};
 use serde_json::{Value, json};
 
-use super::filter::{batch_of, payload, string};
+use super::records::{self, batch_of, payload, string};
 use super::state::{batches, state};
 
 const CHECKPOINT: &str = "d/__cluster_metadata-0/00000000000000000000-0000000000.checkpoint";
@@ -23,14 +24,18 @@ const RESTORED: [&str; 3] = [
 ];
 
 /// krabka's record that deletes a delegation token. `dump` does not decode it.
-const OTHER: &str = "DQAAAAMAAAAAAAAAdG9r";
+const UNDECODED: &str = "DQAAAAMAAAAAAAAAdG9r";
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("a_restored_directory_is_sound", sound)
-        .case("the_checkpoint_must_have_the_restored_records", compared)
-        .case("the_records_of_a_restore_are_shown_as_kafkas", shown)
-        .case("a_record_that_is_not_decoded_is_not_damaged", other)
+    cases!(
+        suite,
+        [
+            a_restored_directory_is_sound,
+            the_checkpoint_must_have_the_restored_records,
+            the_records_of_a_restore_are_shown_as_kafkas,
+            a_record_that_is_not_decoded_is_not_damaged
+        ]
+    )
 }
 
 /// Formats `d`, and adds krabka's records `more` to its bootstrap files.
@@ -62,7 +67,10 @@ fn restore(context: &Context, more: &[&str]) {
 /// Adds Kafka's forms of [`RESTORED`] to the zero checkpoint, before its footer.
 fn restore_checkpoint(context: &Context) {
     let config = |name: &str, value: &str| {
-        payload(4, 0, &[&[2], &string("t"), &string(name), &string(value)])
+        payload(
+            records::CONFIG,
+            &[&[2], &string("t"), &string(name), &string(value)],
+        )
     };
     let entity = [&[3][..], &string("user"), &string("a"), &[0]].concat();
     let default = [&string("client-id")[..], &[0, 0]].concat();
@@ -75,8 +83,7 @@ fn restore_checkpoint(context: &Context) {
         config("cleanup.policy", "compact"),
         config("segment.bytes", "1048576"),
         payload(
-            14,
-            0,
+            records::CLIENT_QUOTA,
             &[&entity, &default, &string("consumer_byte_rate"), &value],
         ),
         epoch.to_vec(),
@@ -100,7 +107,7 @@ fn restore_checkpoint(context: &Context) {
     context.write(CHECKPOINT, [before.concat(), added, footer].concat());
 }
 
-fn sound(context: &Context) {
+fn a_restored_directory_is_sound(context: &Context) {
     restore(context, &RESTORED);
     restore_checkpoint(context);
     let run = context.run(&["dump", "--verify", "d"]);
@@ -122,7 +129,7 @@ fn sound(context: &Context) {
     );
 }
 
-fn compared(context: &Context) {
+fn the_checkpoint_must_have_the_restored_records(context: &Context) {
     restore(context, &RESTORED[1..]);
     restore_checkpoint(context);
     let run = context.run(&["dump", "--verify", "d"]);
@@ -131,7 +138,7 @@ fn compared(context: &Context) {
     );
 }
 
-fn shown(context: &Context) {
+fn the_records_of_a_restore_are_shown_as_kafkas(context: &Context) {
     restore(context, &RESTORED);
     restore_checkpoint(context);
     let run = context.run(&["dump", "d/bootstrap.records.bin"]);
@@ -159,8 +166,8 @@ fn shown(context: &Context) {
     }
 }
 
-fn other(context: &Context) {
-    restore(context, &[OTHER]);
+fn a_record_that_is_not_decoded_is_not_damaged(context: &Context) {
+    restore(context, &[UNDECODED]);
     let line = |file: &str| format!("{file}: not read: record 6 has a type that is not decoded\n");
     let run = context.run(&["dump", "--verify", "d"]);
     run.assert_code(3)

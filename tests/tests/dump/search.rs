@@ -2,64 +2,49 @@
 //! in two cases. In the log of a partition, a damaged length above 32 MiB can hide
 //! the batches that it covers. In any log, the search gives up if too many bytes look like a batch.
 
+use std::ops::Range;
+
 use krabka_format_core::dump::{Form, Options};
 use krabka_format_core::records::kafka::log::Log;
 use krabka_format_tests::dumped::{CapturedDump, MemoryFile};
 use krabka_format_tests::golden;
 use krabka_format_tests::suite::Suite;
 
-use super::filter::{batch_of, payload};
-use super::support::{EVERY_TYPE, SEGMENT, log};
+use super::records::{self, batch_of, payload};
+use super::support::{EVERY_TYPE, FIRST_BATCH_SIZE, SEGMENT, batch_ranges, log};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .plain("reads_the_batches_after_a_hole", holes)
-        .plain(
-            "finds_the_other_batches_if_a_bit_of_a_length_is_flipped",
-            hiding_length,
-        )
-        .plain(
-            "finds_the_later_batches_after_a_wrong_length",
-            wrong_lengths,
-        )
-        .plain(
-            "a_batch_is_truncated_only_if_no_other_batch_follows",
-            beyond_the_end,
-        )
-        .plain("reports_two_damaged_batches_in_a_row", two_in_a_row)
-        .plain(
-            "finds_the_later_batches_after_a_wrong_offset",
-            hiding_offset,
-        )
-        .plain("a_lost_batch_does_not_make_the_next_offset_wrong", lost)
-        .plain("recognises_zeros_up_to_the_end", zeros)
-        .plain("the_verdict_names_zeros_up_to_the_end", verdict_on_zeros)
-        .plain("counts_the_skipped_bytes", nothing_follows)
-        .plain("uses_no_memory_for_a_wrong_length", lying_length)
-        .plain("accepts_longer_batches_in_a_partition", long_batches)
-        .plain("accepts_longer_batches_in_a_snapshot", long_snapshots)
-        .plain("reports_records_that_a_damaged_length_hides", covered_batch)
-        .plain(
-            "gives_up_on_bytes_that_only_look_like_batches",
-            looks_like_batches,
-        )
+    plain_cases!(
+        suite,
+        [
+            reads_the_batches_after_a_hole,
+            finds_the_other_batches_if_a_bit_of_a_length_is_flipped,
+            finds_the_later_batches_after_a_wrong_length,
+            a_batch_is_truncated_only_if_no_other_batch_follows,
+            reports_two_damaged_batches_in_a_row,
+            finds_the_later_batches_after_a_wrong_offset,
+            a_lost_batch_does_not_make_the_next_offset_wrong,
+            recognises_zeros_up_to_the_end,
+            the_verdict_names_zeros_up_to_the_end,
+            counts_the_skipped_bytes,
+            uses_no_memory_for_a_wrong_length,
+            accepts_longer_batches_in_a_partition,
+            accepts_longer_batches_in_a_snapshot,
+            reports_records_that_a_damaged_length_hides,
+            gives_up_on_bytes_that_only_look_like_batches
+        ]
+    )
 }
 
 /// Returns the positions of the batches of [`EVERY_TYPE`].
-fn positions(bytes: &[u8]) -> Vec<usize> {
-    let mut positions = Vec::new();
-    let mut begin = 0;
-    while begin < bytes.len() {
-        positions.push(begin);
-        let length = bytes[begin + 8..begin + 12].try_into().expect("4 bytes");
-        begin += 12 + usize::try_from(u32::from_be_bytes(length)).expect("it fits");
-    }
-    positions
+fn batch_positions(bytes: &[u8]) -> Vec<usize> {
+    let batches = batch_ranges(bytes);
+    batches.iter().map(|batch| batch.start).collect()
 }
 
 /// Checks invalid bytes in the middle of a log. Some of the lengths are close
 /// to the size of one read, 64 KiB.
-fn holes() {
+fn reads_the_batches_after_a_hole() {
     let bytes = log(EVERY_TYPE);
     let intact = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Json);
     for (filler, length) in [
@@ -71,47 +56,48 @@ fn holes() {
         (0xff, 100),
         (0x7f, 70_000),
     ] {
-        let mut damaged = bytes[..174].to_vec();
+        let mut damaged = bytes[..FIRST_BATCH_SIZE].to_vec();
         damaged.extend(vec![filler; length]);
-        damaged.extend(&bytes[174..]);
-        let told = CapturedDump::from_bytes(&damaged, SEGMENT, Form::Json);
-        assert_eq!(told.lines.len(), intact.lines.len(), "{filler} {length}");
+        damaged.extend(&bytes[FIRST_BATCH_SIZE..]);
+        let output = CapturedDump::from_bytes(&damaged, SEGMENT, Form::Json);
+        assert_eq!(output.lines.len(), intact.lines.len(), "{filler} {length}");
         let expected = format!("skipped {length} bytes to the next valid batch");
-        let is_told = |line: &String| line.ends_with(&expected);
-        assert!(told.diagnosis.iter().any(is_told), "{:#?}", told.diagnosis);
-        assert_eq!(told.code, 3);
+        let is_reported = |line: &String| line.ends_with(&expected);
+        assert!(
+            output.diagnosis.iter().any(is_reported),
+            "{:#?}",
+            output.diagnosis
+        );
+        assert_eq!(output.code, 3);
     }
 }
 
 /// Checks each flipped bit of each batch length. All records of the other
 /// batches must be read unchanged.
-fn hiding_length() {
+fn finds_the_other_batches_if_a_bit_of_a_length_is_flipped() {
     let bytes = log(EVERY_TYPE);
     let intact = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Json);
-    for position in positions(&bytes) {
+    for position in batch_positions(&bytes) {
         let field = format!(",\"position\":{position},");
         let is_other = |line: &&String| !line.contains(&field);
         let others: Vec<&String> = intact.lines.iter().filter(is_other).collect();
         for bit in 0..32 {
             let mut damaged = bytes.clone();
             damaged[position + 8 + bit / 8] ^= 1 << (bit % 8);
-            let told = CapturedDump::from_bytes(&damaged, SEGMENT, Form::Json);
-            let is_right = |line: &&String| line.contains("\"valid\":true");
-            let right: Vec<&String> = told.lines.iter().filter(is_right).collect();
-            assert_eq!(right, others, "{position}: bit {bit}");
-            assert_eq!(told.code, 3, "{position}: bit {bit}");
+            let output = CapturedDump::from_bytes(&damaged, SEGMENT, Form::Json);
+            let is_valid = |line: &&String| line.contains("\"valid\":true");
+            let valid: Vec<&String> = output.lines.iter().filter(is_valid).collect();
+            assert_eq!(valid, others, "{position}: bit {bit}");
+            assert_eq!(output.code, 3, "{position}: bit {bit}");
         }
     }
 }
 
 /// Checks each batch with a length that points beyond the end of the file. A node that recovers the
 /// log cuts off all batches from there on. So such a length is harmless only in the last batch.
-fn beyond_the_end() {
+fn a_batch_is_truncated_only_if_no_other_batch_follows() {
     let bytes = log(EVERY_TYPE);
-    let mut ends = positions(&bytes);
-    ends.push(bytes.len());
-    for batch in ends.windows(2) {
-        let (begin, end) = (batch[0], batch[1]);
+    for Range { start: begin, end } in batch_ranges(&bytes) {
         let mut damaged = bytes.clone();
         damaged[begin + 9] ^= 1; // adds 65,536 to the length
         let size = end - begin;
@@ -124,27 +110,27 @@ fn beyond_the_end() {
         let expected = format!(
             "{SEGMENT}: damaged, 1 error, the first at offset {offset}, position {begin}: {fault}"
         );
-        let told = CapturedDump::from_bytes(&damaged, SEGMENT, Form::Verdict);
-        assert_eq!(told.lines, [expected]);
+        let output = CapturedDump::from_bytes(&damaged, SEGMENT, Form::Verdict);
+        assert_eq!(output.lines, [expected]);
     }
 }
 
-fn two_in_a_row() {
+fn reports_two_damaged_batches_in_a_row() {
     let bytes = log(EVERY_TYPE);
     let intact = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Json);
-    let positions = positions(&bytes);
+    let positions = batch_positions(&bytes);
     for pair in positions.windows(2) {
         let mut damaged = bytes.clone();
         for begin in pair {
             damaged[begin + 17] ^= 1; // a byte of the checksum
         }
-        let told = CapturedDump::from_bytes(&damaged, SEGMENT, Form::Json);
+        let output = CapturedDump::from_bytes(&damaged, SEGMENT, Form::Json);
         let is_damaged = |line: &String| {
             let is_at = |begin: &usize| line.contains(&format!(",\"position\":{begin},"));
             pair.iter().any(is_at)
         };
-        assert_eq!(told.lines.len(), intact.lines.len());
-        for (line, expected) in told.lines.iter().zip(&intact.lines) {
+        assert_eq!(output.lines.len(), intact.lines.len());
+        for (line, expected) in output.lines.iter().zip(&intact.lines) {
             if is_damaged(expected) {
                 assert_eq!(*line, expected.replace("\"valid\":true", "\"valid\":false"));
             } else {
@@ -152,52 +138,55 @@ fn two_in_a_row() {
             }
         }
         let is_checksum = |line: &&String| line.contains(": Record is corrupt (");
-        assert_eq!(told.diagnosis.iter().filter(is_checksum).count(), 2);
+        assert_eq!(output.diagnosis.iter().filter(is_checksum).count(), 2);
     }
 }
 
 /// Checks a batch whose offset is too high, which no checksum reveals. Later
 /// batches must still be found after a hole.
-fn hiding_offset() {
+fn finds_the_later_batches_after_a_wrong_offset() {
     let bytes = log(EVERY_TYPE);
     let intact = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Json);
-    let positions = positions(&bytes);
-    let (lying, hole, after) = (positions[1], positions[2], positions[3]);
+    let positions = batch_positions(&bytes);
+    let wrong_offset = positions[1];
+    let hole = positions[2];
+    let after = positions[3];
     let mut damaged = bytes.clone();
-    damaged[lying + 1] ^= 1;
+    damaged[wrong_offset + 1] ^= 1;
     damaged[hole..after].fill(0);
-    let told = CapturedDump::from_bytes(&damaged, SEGMENT, Form::Json);
+    let output = CapturedDump::from_bytes(&damaged, SEGMENT, Form::Json);
     let field = format!(",\"position\":{after},");
     let first = intact.lines.iter().position(|line| line.contains(&field));
     let first = first.expect("it has records");
-    assert!(told.lines.ends_with(&intact.lines[first..]), "{told:?}");
+    assert!(output.lines.ends_with(&intact.lines[first..]), "{output:?}");
 }
 
 /// Checks a batch that was overwritten with zeros. The gap before the offset of the next batch is
 /// not another fault.
-fn lost() {
+fn a_lost_batch_does_not_make_the_next_offset_wrong() {
     let mut bytes = log(EVERY_TYPE);
-    let positions = positions(&bytes);
-    let (begin, end) = (positions[1], positions[2]);
+    let positions = batch_positions(&bytes);
+    let begin = positions[1];
+    let end = positions[2];
     bytes[begin..end].fill(0);
-    let told = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Text);
+    let output = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Text);
     let expected = [
         "Found record size 0 smaller than minimum record overhead (14)".to_owned(),
         format!("skipped {} bytes to the next valid batch", end - begin),
     ];
     let expected = expected.map(|text| format!("{SEGMENT}: offset 3, position {begin}: {text}"));
-    assert_eq!(told.diagnosis, expected);
+    assert_eq!(output.diagnosis, expected);
 }
 
-fn zeros() {
+fn recognises_zeros_up_to_the_end() {
     let bytes = log(EVERY_TYPE);
     let intact = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Text);
     let end = bytes.len();
     for length in [18, 61, 4096, 64 * 1024, 200_000] {
         let mut filled = bytes.clone();
         filled.resize(end + length, 0);
-        let told = CapturedDump::from_bytes(&filled, SEGMENT, Form::Text);
-        assert_eq!(told.lines, intact.lines);
+        let output = CapturedDump::from_bytes(&filled, SEGMENT, Form::Text);
+        assert_eq!(output.lines, intact.lines);
         let expected = [
             "Found record size 0 smaller than minimum record overhead (14)".to_owned(),
             format!(
@@ -206,34 +195,38 @@ fn zeros() {
             ),
         ];
         let expected = expected.map(|text| format!("{SEGMENT}: offset 45, position {end}: {text}"));
-        assert!(told.diagnosis.ends_with(&expected), "{:?}", told.diagnosis);
-        assert_eq!(told.code, 3);
+        assert!(
+            output.diagnosis.ends_with(&expected),
+            "{:?}",
+            output.diagnosis
+        );
+        assert_eq!(output.code, 3);
     }
 }
 
 /// Checks the log of a node that preallocates its segments. The zeros are the cause of the first
 /// fault, a batch of length 0. So the verdict names the zeros.
-fn verdict_on_zeros() {
+fn the_verdict_names_zeros_up_to_the_end() {
     let mut bytes = log(EVERY_TYPE);
     let end = bytes.len();
     bytes.resize(end + 4096, 0);
-    let told = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Verdict);
+    let output = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Verdict);
     let expected = format!(
         "{SEGMENT}: damaged, 2 errors, the first at offset 45, position {end}: the last 4096 bytes \
          are zeros: the file was preallocated, or a crash lost the last writes"
     );
-    assert_eq!(told.lines, [expected]);
+    assert_eq!(output.lines, [expected]);
 }
 
-fn nothing_follows() {
+fn counts_the_skipped_bytes() {
     let bytes = log(EVERY_TYPE);
     let end = bytes.len();
     for at in [0, 17, 150, 4095] {
         let mut filled = bytes.clone();
         filled.resize(end + 4096, 0);
         filled[end + at] = 0x80; // in the first offset or later
-        let told = CapturedDump::from_bytes(&filled, SEGMENT, Form::Text);
-        let last = told.diagnosis.last().expect("it is named");
+        let output = CapturedDump::from_bytes(&filled, SEGMENT, Form::Text);
+        let last = output.diagnosis.last().expect("it is named");
         let expected = "no valid batch follows: skipped the last 4096 bytes";
         assert!(last.ends_with(expected), "{last}");
     }
@@ -241,34 +234,34 @@ fn nothing_follows() {
 
 /// Checks two batch lengths above the limit: one far above it, and one that
 /// exceeds it by 1 byte. The batch is invalid, but the next batch is found.
-fn lying_length() {
+fn uses_no_memory_for_a_wrong_length() {
     let mut bytes = log("starts-at-7/00000000000000000007.log");
     let long: u32 = 100 << 20;
     bytes[8..12].copy_from_slice(&long.to_be_bytes());
     let name = "00000000000000000007.log";
     let mut short = MemoryFile::new(bytes.clone()).with_size(1 << 40);
-    let told = CapturedDump::from_file(&mut short, name, Form::Text);
-    assert_eq!(told.code, 3);
+    let output = CapturedDump::from_file(&mut short, name, Form::Text);
+    assert_eq!(output.code, 3);
     let too_long = "the batch length is 104857612 bytes; the limit is 8388608";
     let is_too_long = |line: &String| line.ends_with(too_long);
-    assert!(told.diagnosis.iter().any(is_too_long), "{told:?}");
+    assert!(output.diagnosis.iter().any(is_too_long), "{output:?}");
     let second = "\nbaseOffset: 8 ";
-    assert!(told.lines.join("\n").contains(second), "{told:?}");
+    assert!(output.lines.join("\n").contains(second), "{output:?}");
 
     let long: u32 = (8 << 20) + 1 - 12;
     bytes[8..12].copy_from_slice(&long.to_be_bytes());
     bytes.resize((8 << 20) + 1, 0);
-    let told = CapturedDump::from_bytes(&bytes, name, Form::Text);
-    assert_eq!(told.code, 3);
-    assert!(told.lines.join("\n").contains(second), "{told:?}");
+    let output = CapturedDump::from_bytes(&bytes, name, Form::Text);
+    assert_eq!(output.code, 3);
+    assert!(output.lines.join("\n").contains(second), "{output:?}");
     let too_long = "the batch length is 8388609 bytes; the limit is 8388608";
-    let is_told = |line: &String| line.ends_with(too_long);
-    assert!(told.diagnosis.iter().any(is_told), "{told:?}");
+    let is_reported = |line: &String| line.ends_with(too_long);
+    assert!(output.diagnosis.iter().any(is_reported), "{output:?}");
 }
 
 /// Checks that a batch may be longer in a partition than in the metadata log. A
 /// topic's `max.message.bytes` can allow such batches.
-fn long_batches() {
+fn accepts_longer_batches_in_a_partition() {
     let mut options = Options::default();
     for (log, length, code) in [
         (Log::Metadata, 9 << 20, 3),
@@ -281,21 +274,29 @@ fn long_batches() {
             Log::Metadata => format!("__cluster_metadata-0/{SEGMENT}"),
             Log::Partition => SEGMENT.to_owned(),
         };
-        let told = CapturedDump::with_options(&mut MemoryFile::new(batch), &name, &options);
-        assert_eq!(told.code, code, "{log:?} {length}: {:?}", told.diagnosis);
+        let output = CapturedDump::with_options(&mut MemoryFile::new(batch), &name, &options);
+        assert_eq!(
+            output.code, code,
+            "{log:?} {length}: {:?}",
+            output.diagnosis
+        );
     }
 }
 
 /// Checks a snapshot of a large cluster. krabka writes all metadata records of a snapshot into one
 /// batch. Here it has more than 32 MiB.
-fn long_snapshots() {
+fn accepts_longer_batches_in_a_snapshot() {
     let name = "00000000000000000000-0000000000.checkpoint";
-    let folder = "kafka-4.4-trunk/standalone/d1/__cluster_metadata-0";
-    let snapshot = golden::bytes(&format!("{folder}/{name}"));
-    let positions = positions(&snapshot);
-    let (data, footer) = (positions[1], positions[2]);
+    let directory = "kafka-4.4-trunk/standalone/d1/__cluster_metadata-0";
+    let snapshot = golden::bytes(&format!("{directory}/{name}"));
+    let positions = batch_positions(&snapshot);
+    let data = positions[1];
+    let footer = positions[2];
     // The name has 16,383 bytes.
-    let topic = payload(2, 0, &[&[0x80, 0x80, 1], &[b't'; 16_383], &[1; 16]]);
+    let topic = payload(
+        records::TOPIC,
+        &[&[0x80, 0x80, 1], &[b't'; 16_383], &[1; 16]],
+    );
     let values = vec![topic; 2100];
     let mut batch = batch_of(&values);
     // No checksum covers the base offset and the leader epoch.
@@ -304,15 +305,15 @@ fn long_snapshots() {
     let end = 3 + u64::try_from(values.len()).expect("it fits");
     let footer = [&end.to_be_bytes(), &snapshot[footer + 8..]].concat();
     let bytes = [&snapshot[..data], &batch, &footer].concat();
-    let told = CapturedDump::from_bytes(&bytes, name, Form::Verdict);
+    let output = CapturedDump::from_bytes(&bytes, name, Form::Verdict);
     assert!(batch.len() > 32 << 20);
     let expected = "sound, 2104 records in 3 batches, offsets 0 to 2103";
-    assert_eq!(told.lines, [format!("{name}: {expected}")]);
+    assert_eq!(output.lines, [format!("{name}: {expected}")]);
 }
 
 /// Checks a batch whose damaged length covers the next batch. A batch of this length is not kept in
 /// memory, so the next batch is not found.
-fn covered_batch() {
+fn reports_records_that_a_damaged_length_hides() {
     let mut options = Options::default();
     options.log = Log::Partition;
     options.summary = true;
@@ -320,15 +321,18 @@ fn covered_batch() {
     bytes.extend(batch_of(&[vec![0; 32 << 20]]));
     let length = u32::try_from(bytes.len() - 12).expect("it fits");
     bytes[8..12].copy_from_slice(&length.to_be_bytes());
-    let told = CapturedDump::with_options(&mut MemoryFile::new(bytes), SEGMENT, &options);
-    assert_eq!(told.code, 3);
+    let output = CapturedDump::with_options(&mut MemoryFile::new(bytes), SEGMENT, &options);
+    assert_eq!(output.code, 3);
     let missing = "Some records were not read, and are not counted.";
-    assert!(told.lines.iter().any(|line| line == missing), "{told:?}");
+    assert!(
+        output.lines.iter().any(|line| line == missing),
+        "{output:?}"
+    );
 }
 
 /// Checks a file that repeats the same batch header every 61 bytes. Each header
 /// announces a batch of 61,012 bytes.
-fn looks_like_batches() {
+fn gives_up_on_bytes_that_only_look_like_batches() {
     let mut header = log("magic-3/00000000000000000000.log");
     header.truncate(61);
     header[16] = 2;
@@ -337,22 +341,27 @@ fn looks_like_batches() {
     for _ in 0..6000 {
         bytes.extend(&header);
     }
-    let told = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Text);
-    assert_eq!(told.code, 3);
-    let is_told = |line: &String| line.contains("gave up looking for a valid batch: ");
-    assert!(told.diagnosis.iter().any(is_told), "{:?}", told.diagnosis);
+    let output = CapturedDump::from_bytes(&bytes, SEGMENT, Form::Text);
+    assert_eq!(output.code, 3);
+    let is_reported = |line: &String| line.contains("gave up looking for a valid batch: ");
+    assert!(
+        output.diagnosis.iter().any(is_reported),
+        "{:?}",
+        output.diagnosis
+    );
 }
 
 /// Checks each wrong length, up to the size of the log, of every batch except the last. The next
 /// batch then seems to begin too early or too late. All later batches must still be found
 /// unchanged.
-fn wrong_lengths() {
+fn finds_the_later_batches_after_a_wrong_length() {
     let bytes = log(EVERY_TYPE);
     let intact = CapturedDump::from_bytes(&bytes, EVERY_TYPE, Form::Json);
-    let positions = positions(&bytes);
+    let positions = batch_positions(&bytes);
     assert!(positions.len() > 4, "{positions:?}");
     for batch in positions.windows(2) {
-        let (begin, end) = (batch[0], batch[1]);
+        let begin = batch[0];
+        let end = batch[1];
         let follows = |line: &&String| position(line) >= end;
         let expected: Vec<&String> = intact.lines.iter().filter(follows).collect();
         for length in 0..bytes.len() - begin {
@@ -362,11 +371,11 @@ fn wrong_lengths() {
             let stored = u32::try_from(length).expect("it fits");
             let mut damaged = bytes.clone();
             damaged[begin + 8..begin + 12].copy_from_slice(&stored.to_be_bytes());
-            let told = CapturedDump::from_bytes(&damaged, EVERY_TYPE, Form::Json);
-            let found: Vec<&String> = told.lines.iter().filter(follows).collect();
-            let is_there = expected.iter().all(|line| found.contains(line));
-            assert!(is_there, "{begin}: {length}\n{:#?}", told.diagnosis);
-            assert_eq!(told.code, 3);
+            let output = CapturedDump::from_bytes(&damaged, EVERY_TYPE, Form::Json);
+            let found: Vec<&String> = output.lines.iter().filter(follows).collect();
+            let has_all = expected.iter().all(|line| found.contains(line));
+            assert!(has_all, "{begin}: {length}\n{:#?}", output.diagnosis);
+            assert_eq!(output.code, 3);
         }
     }
 }

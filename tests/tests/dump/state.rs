@@ -1,43 +1,40 @@
 //! `--state`, which prints the metadata as of the last record.
 
-use krabka_format_core::records::crc32c;
 use krabka_format_core::records::kafka::batch::HEADER_LENGTH;
 use krabka_format_tests::suite::{Context, Suite};
-use krabka_format_tests::{golden, schema};
+use krabka_format_tests::{cases, golden, schema};
 use serde_json::Value;
 
-use super::filter::{batch_of, payload, string};
+use super::records::{self, batch_of, payload, string};
+use super::support::{RELEASES, SEGMENT, batch_ranges, set_checksum};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("the_state_of_a_log_equals_kafkas_snapshot", as_kafkas)
-        .case("the_state_at_an_offset_ignores_later_records", earlier)
-        .case("the_state_of_a_fresh_directory_has_its_features", formatted)
-        .case("the_log_replaces_the_bootstrap_records", joined)
-        .case("a_state_from_a_log_with_missing_records_exits_3", gap)
-        .case("a_state_from_a_log_without_its_end_exits_3", no_end)
-        .case("the_state_ends_where_a_limit_ends_the_log", limited)
-        .case("the_state_combines_the_latest_snapshot_and_the_log", latest)
-        .case("the_state_leaves_out_the_logs_of_topics", topics)
-        .case("the_state_includes_a_damaged_metadata_log", damaged_copy)
-        .case("the_state_of_a_krabka_broker_is_in_observer", observer)
-        .case("the_state_lacks_a_removed_secret", removed_secret)
-        .case("the_state_lacks_the_values_of_plugins", values_of_plugins)
-        .case("a_compressed_batch_cannot_fill_the_memory", compressed)
+    cases!(
+        suite,
+        [
+            the_state_of_a_log_equals_kafkas_snapshot,
+            the_state_at_an_offset_ignores_later_records,
+            the_state_of_a_fresh_directory_has_its_features,
+            the_log_replaces_the_bootstrap_records,
+            a_state_from_a_log_with_missing_records_exits_3,
+            a_state_from_a_log_without_its_end_exits_3,
+            the_state_ends_where_a_limit_ends_the_log,
+            the_state_combines_the_latest_snapshot_and_the_log,
+            the_state_leaves_out_the_logs_of_topics,
+            the_state_includes_a_damaged_metadata_log,
+            the_state_of_a_krabka_broker_is_in_observer,
+            the_state_lacks_a_removed_secret,
+            the_state_lacks_the_values_of_plugins,
+            a_compressed_batch_cannot_fill_the_memory
+        ]
+    )
 }
-
-/// The releases that have a golden log and snapshot.
-const RELEASES: [&str; 8] = [
-    "3.2.3", "3.3.2", "3.5.2", "3.7.2", "3.9.1", "4.0.0", "4.1.1", "4.2.0",
-];
-
-const SEGMENT: &str = "00000000000000000000.log";
 
 /// Writes the files of a release into the log directory `release`, and returns the name of the
 /// snapshot.
-fn put(context: &Context, release: &str) -> String {
-    let folder = golden::path(&format!("metadata-logs/{release}"));
-    let names = std::fs::read_dir(folder).expect("it is there");
+fn write_release(context: &Context, release: &str) -> String {
+    let directory = golden::path(&format!("metadata-logs/{release}"));
+    let names = std::fs::read_dir(directory).expect("it is there");
     let names = names.map(|entry| entry.expect("an entry").file_name());
     let names: Vec<String> = names
         .map(|name| name.into_string().expect("UTF-8"))
@@ -62,8 +59,8 @@ pub(crate) fn state(context: &Context, arguments: &[&str]) -> Value {
 
 /// A krabka node that is only a broker keeps its snapshots in `observer`. A controller never loads
 /// them.
-fn observer(context: &Context) {
-    let name = put(context, "4.2.0");
+fn the_state_of_a_krabka_broker_is_in_observer(context: &Context) {
+    let name = write_release(context, "4.2.0");
     let snapshot = golden::bytes(&format!("metadata-logs/4.2.0/{name}"));
     context.write(
         &format!("d/__cluster_metadata-0/observer/{name}"),
@@ -105,16 +102,15 @@ fn compress(batch: &[u8]) -> Vec<u8> {
     out[22] |= 2; // the codec
     let length = u32::try_from(out.len() - 12).expect("it is short");
     out[8..12].copy_from_slice(&length.to_be_bytes());
-    let checksum = crc32c(&out[21..]).to_be_bytes();
-    out[17..21].copy_from_slice(&checksum);
+    set_checksum(&mut out);
     out
 }
 
 /// Checks that the state has room for at most 8 MiB of records from compressed batches. Kafka's
 /// nodes do not compress a metadata log.
-fn compressed(context: &Context) {
+fn a_compressed_batch_cannot_fill_the_memory(context: &Context) {
     let name = [&[0xb1, 0xea, 1][..], &b"x".repeat(30_000)].concat(); // its length + 1 comes first
-    let feature = payload(12, 0, &[&name, &[0, 7]]);
+    let feature = payload(records::FEATURE_LEVEL, &[&name, &[0, 7]]);
     for (count, code) in [(250, 0), (300, 3)] {
         let batch = compress(&batch_of(&vec![feature.clone(); count]));
         assert!(batch.len() < 1 << 20, "{}", batch.len());
@@ -129,29 +125,29 @@ fn compressed(context: &Context) {
 
 /// Compares the state of a log with the state of Kafka's snapshot. The snapshot has one record for
 /// each thing that exists.
-fn as_kafkas(context: &Context) {
+fn the_state_of_a_log_equals_kafkas_snapshot(context: &Context) {
     for release in RELEASES {
-        let snapshot = put(context, release);
+        let snapshot = write_release(context, release);
         let end: u64 = snapshot[..20].parse().expect("an offset");
         let path = |name: &str| context.path(&format!("{release}/__cluster_metadata-0/{name}"));
-        let of_snapshot = state(context, &[&path(&snapshot)]);
+        let snapshot_state = state(context, &[&path(&snapshot)]);
         let last = (end - 1).to_string();
-        let of_log = state(context, &["--to", &last, &path(SEGMENT)]);
-        assert_eq!(of_snapshot, of_log, "{release}");
-        assert!(of_log["topics"].is_object(), "{release}: {of_log}");
+        let log_state = state(context, &["--to", &last, &path(SEGMENT)]);
+        assert_eq!(snapshot_state, log_state, "{release}");
+        assert!(log_state["topics"].is_object(), "{release}: {log_state}");
     }
 }
 
 /// Checks that the state at an offset comes from the log up to that offset, even if there is a
 /// later snapshot.
-fn earlier(context: &Context) {
+fn the_state_at_an_offset_ignores_later_records(context: &Context) {
     for release in RELEASES {
-        put(context, release);
+        write_release(context, release);
         let segment = context.path(&format!("{release}/__cluster_metadata-0/{SEGMENT}"));
         for last in ["5", "20", "24"] {
-            let of_all = state(context, &["--to", last, &context.path(release)]);
-            let of_log = state(context, &["--to", last, &segment]);
-            assert_eq!(of_all, of_log, "{release} {last}");
+            let directory_state = state(context, &["--to", last, &context.path(release)]);
+            let log_state = state(context, &["--to", last, &segment]);
+            assert_eq!(directory_state, log_state, "{release} {last}");
         }
     }
     let run = context.run(&["dump", "--state", "--type", "TOPIC_RECORD", "."]);
@@ -160,8 +156,8 @@ fn earlier(context: &Context) {
 
 /// Checks the state of a directory in which no node has run yet. The state comes from the bootstrap
 /// records, in both layouts.
-fn formatted(context: &Context) {
-    let seeded = |flags: &[&str], name: &str| {
+fn the_state_of_a_fresh_directory_has_its_features(context: &Context) {
+    let bootstrap_state = |flags: &[&str], name: &str| {
         let common = [
             "--node-id=1",
             "-r=4.1",
@@ -173,27 +169,30 @@ fn formatted(context: &Context) {
         [state["features"].clone(), state["users"].clone()]
     };
     let quorum = ["-s", "--controller-listener=h1:9093"];
-    let dynamic = seeded(&quorum, "dynamic");
+    let dynamic = bootstrap_state(&quorum, "dynamic");
     assert!(dynamic[0]["metadata.version"].is_i64(), "{dynamic:?}");
     assert!(dynamic[1]["alice"].is_object(), "{dynamic:?}");
-    assert_eq!(seeded(&[], "static"), dynamic);
-    assert_eq!(seeded(&["--kafka-layout"], "static-kafka"), dynamic);
+    assert_eq!(bootstrap_state(&[], "static"), dynamic);
+    assert_eq!(
+        bootstrap_state(&["--kafka-layout"], "static-kafka"),
+        dynamic
+    );
     // If a log was read before the bootstrap records, they do not change the
     // state.
-    put(context, "4.2.0");
+    write_release(context, "4.2.0");
     let log = context.path("4.2.0");
     let after = [log.as_str(), "static/bootstrap.records.bin"];
     assert_eq!(state(context, &after), state(context, &[&log]));
     let kafka = [&quorum[..], &["--kafka-layout"]].concat();
-    assert_eq!(seeded(&kafka, "dynamic-kafka"), dynamic);
+    assert_eq!(bootstrap_state(&kafka, "dynamic-kafka"), dynamic);
 }
 
 /// Checks a node that was formatted, and then joined an existing cluster. Kafka uses the bootstrap
 /// records of a node only if the log is empty.
-fn joined(context: &Context) {
+fn the_log_replaces_the_bootstrap_records(context: &Context) {
     let log = golden::bytes(&format!("metadata-logs/4.2.0/{SEGMENT}"));
     context.write(SEGMENT, &log);
-    let of_log = state(context, &[SEGMENT]);
+    let log_state = state(context, &[SEGMENT]);
     let quorum = ["--kafka-layout", "-s", "--controller-listener=h1:9093"];
     for (name, flags) in [
         ("dynamic-kafka", &quorum[..]),
@@ -211,20 +210,14 @@ fn joined(context: &Context) {
         let run = context.run(&[&common[..], flags].concat());
         run.assert_code(0);
         context.write(&format!("{name}/__cluster_metadata-0/{SEGMENT}"), &log);
-        assert_eq!(state(context, &[name]), of_log, "{name}");
+        assert_eq!(state(context, &[name]), log_state, "{name}");
     }
 }
 
 /// Returns the batches of a log.
 pub(crate) fn batches(bytes: &[u8]) -> Vec<&[u8]> {
-    let (mut begin, mut batches) = (0, Vec::new());
-    while begin < bytes.len() {
-        let length = bytes[begin + 8..begin + 12].try_into().expect("4 bytes");
-        let end = begin + 12 + usize::try_from(u32::from_be_bytes(length)).expect("it fits");
-        batches.push(&bytes[begin..end]);
-        begin = end;
-    }
-    batches
+    let ranges = batch_ranges(bytes).into_iter();
+    ranges.map(|range| &bytes[range]).collect()
 }
 
 /// Returns the first offset of a batch.
@@ -234,7 +227,7 @@ fn offset(batch: &[u8]) -> i64 {
 
 /// Checks a log in which some records are missing. Its state would be wrong, so
 /// the exit code is 3.
-fn gap(context: &Context) {
+fn a_state_from_a_log_with_missing_records_exits_3(context: &Context) {
     let bytes = golden::bytes(&format!("metadata-logs/4.2.0/{SEGMENT}"));
     let batches = batches(&bytes);
     let (first, rest) = batches.split_at(2);
@@ -254,18 +247,18 @@ fn gap(context: &Context) {
 }
 
 /// Checks logs in which no record follows the missing records.
-fn no_end(context: &Context) {
-    let snapshot = put(context, "4.2.0");
+fn a_state_from_a_log_without_its_end_exits_3(context: &Context) {
+    let snapshot = write_release(context, "4.2.0");
     let path = |name: &str| format!("4.2.0/__cluster_metadata-0/{name}");
-    let lacks = |arguments: &[&str], records: &str| {
+    let assert_missing = |arguments: &[&str], records: &str| {
         let run = context.run(&[&["dump", "--state"], arguments].concat());
         run.assert_code(3)
             .assert_stderr_contains(&format!("the records from offset {records} were not read"));
     };
-    lacks(&["--to", "5", &path(&snapshot)], "0 to 5");
-    lacks(&["--to", "99", &path(SEGMENT)], "62 to 99");
+    assert_missing(&["--to", "5", &path(&snapshot)], "0 to 5");
+    assert_missing(&["--to", "99", &path(SEGMENT)], "62 to 99");
     context.write("d/00000000000000000061.log", "");
-    lacks(&["d"], "0 to 60");
+    assert_missing(&["d"], "0 to 60");
     // The snapshot ends where the empty segment begins.
     let bytes = golden::bytes(&format!("metadata-logs/4.2.0/{snapshot}"));
     context.write(&format!("d/{snapshot}"), bytes);
@@ -275,8 +268,8 @@ fn no_end(context: &Context) {
 /// Checks a log whose first segment is read only in part. `--max-bytes` limits each segment
 /// separately. The records of the second segment do not count, since the limit left out records
 /// before them.
-fn limited(context: &Context) {
-    let snapshot = put(context, "4.2.0");
+fn the_state_ends_where_a_limit_ends_the_log(context: &Context) {
+    let snapshot = write_release(context, "4.2.0");
     let bytes = golden::bytes(&format!("metadata-logs/4.2.0/{SEGMENT}"));
     let batches = batches(&bytes);
     let (first, second) = batches.split_at(batches.len() / 2);
@@ -284,11 +277,11 @@ fn limited(context: &Context) {
     context.write(&format!("d/__cluster_metadata-0/{SEGMENT}"), first.concat());
     let next = format!("d/__cluster_metadata-0/{:020}.log", offset(second[0]));
     context.write(&next, second.concat());
-    let most = read.concat().len().to_string();
+    let limit = read.concat().len().to_string();
     let to = (offset(left_out) - 1).to_string();
-    let of_all = state(context, &["--max-bytes", &most, "d"]);
-    assert_eq!(of_all, state(context, &["--to", &to, "d"]));
-    assert!(of_all["features"].is_object(), "{of_all}");
+    let directory_state = state(context, &["--max-bytes", &limit, "d"]);
+    assert_eq!(directory_state, state(context, &["--to", &to, "d"]));
+    assert!(directory_state["features"].is_object(), "{directory_state}");
     // A part of a snapshot is not the state after any record.
     let snapshot = format!("4.2.0/__cluster_metadata-0/{snapshot}");
     let run = context.run(&["dump", "--state", "--max-bytes", "500", &snapshot]);
@@ -299,15 +292,19 @@ fn limited(context: &Context) {
 
 /// Compares the state of a directory with that of its log. The order of the files on the command
 /// line does not matter.
-fn latest(context: &Context) {
+fn the_state_combines_the_latest_snapshot_and_the_log(context: &Context) {
     for release in RELEASES {
-        let snapshot = put(context, release);
+        let snapshot = write_release(context, release);
         let directory = context.path(release);
         let segment = context.path(&format!("{release}/__cluster_metadata-0/{SEGMENT}"));
-        let of_log = state(context, &[&segment]);
-        assert_eq!(state(context, &[&directory]), of_log, "{release}");
+        let log_state = state(context, &[&segment]);
+        assert_eq!(state(context, &[&directory]), log_state, "{release}");
         let snapshot = context.path(&format!("{release}/__cluster_metadata-0/{snapshot}"));
-        assert_eq!(state(context, &[&segment, &snapshot]), of_log, "{release}");
+        assert_eq!(
+            state(context, &[&segment, &snapshot]),
+            log_state,
+            "{release}"
+        );
     }
     let run = context.run(&["dump", "--state", &context.path("4.2.0")]);
     run.assert_code(0);
@@ -317,9 +314,10 @@ fn latest(context: &Context) {
 
 /// Checks a command line that also names the directory of a partition, as `/data/*` does. The
 /// offsets of a topic do not show which records of the metadata log were read.
-fn topics(context: &Context) {
-    put(context, "4.2.0");
-    let (metadata, topic) = ("4.2.0/__cluster_metadata-0", "4.2.0/compact-0");
+fn the_state_leaves_out_the_logs_of_topics(context: &Context) {
+    write_release(context, "4.2.0");
+    let metadata = "4.2.0/__cluster_metadata-0";
+    let topic = "4.2.0/compact-0";
     let notes = [SEGMENT, "00000000000000000296.log"].map(|name| {
         let bytes = golden::bytes(&format!("kafka-4.4.0/partitions/compact-0/{name}"));
         context.write(&format!("{topic}/{name}"), bytes);
@@ -328,10 +326,10 @@ fn topics(context: &Context) {
              are not metadata"
         )
     });
-    let of_log = context.run(&["dump", "--state", metadata]);
+    let log_state = context.run(&["dump", "--state", metadata]);
     let run = context.run(&["dump", "--state", metadata, topic]);
     run.assert_code(0)
-        .assert_stdout(&of_log.stdout)
+        .assert_stdout(&log_state.stdout)
         .assert_stderr_lines(&notes);
     let run = context.run(&["dump", "--state", "--to", "150", metadata, topic]);
     run.assert_code(3)
@@ -340,7 +338,7 @@ fn topics(context: &Context) {
 
 /// Checks a metadata log whose directory has the name of a partition, such as a copy of the log of
 /// `controller-1`. If its first batch is damaged, nothing else shows that it is a metadata log.
-fn damaged_copy(context: &Context) {
+fn the_state_includes_a_damaged_metadata_log(context: &Context) {
     let mut bytes = golden::bytes(&format!("metadata-logs/4.2.0/{SEGMENT}"));
     bytes[80] ^= 1;
     context.write(&format!("controller-1/{SEGMENT}"), bytes);
@@ -350,9 +348,14 @@ fn damaged_copy(context: &Context) {
         .assert_stderr_contains("Record is corrupt");
 }
 
-/// Kafka's `DescribeConfigs` takes each key of a broker that it does not know for sensitive.
-fn values_of_plugins(context: &Context) {
-    let config = |name, value| payload(4, 0, &[&[4], &string("1"), &string(name), &string(value)]);
+/// Kafka's `DescribeConfigs` treats every unknown broker setting as sensitive.
+fn the_state_lacks_the_values_of_plugins(context: &Context) {
+    let config = |name, value| {
+        payload(
+            records::CONFIG,
+            &[&[4], &string("1"), &string(name), &string(value)],
+        )
+    };
     let records = [
         config("rsm.config.storage.aws.access.key", "hunter2"),
         config("confluent.license", "hunter2"),
@@ -371,10 +374,10 @@ fn values_of_plugins(context: &Context) {
 
 /// Checks a secret that was set and then removed. `--redact` shows that the second record has no
 /// value.
-fn removed_secret(context: &Context) {
+fn the_state_lacks_a_removed_secret(context: &Context) {
     let config = |value: &[u8]| {
         let name = string("ssl.keystore.password");
-        payload(4, 0, &[&[4], &string("1"), &name, value])
+        payload(records::CONFIG, &[&[4], &string("1"), &name, value])
     };
     let records = [config(&string("hunter2")), config(&[0])];
     context.write(SEGMENT, batch_of(&records));

@@ -1,26 +1,29 @@
 //! Tests `dump --verify`, which prints one line for each file and one for each directory.
 
+use krabka_format_tests::cases;
 use krabka_format_tests::suite::{Context, Suite};
 
-use super::support::{EVERY_TYPE, log, put};
+use super::support::{EVERY_TYPE, METADATA_SEGMENT, log, write_log};
 
 pub(crate) fn cases(suite: Suite) -> Suite {
-    suite
-        .case("prints_one_verdict_per_file", verdicts)
-        .case("prints_a_verdict_for_each_file_of_a_directory", directory)
-        .case("prints_a_line_for_each_file_that_is_not_read", not_read)
+    cases!(
+        suite,
+        [
+            prints_one_verdict_per_file,
+            prints_a_verdict_for_each_file_of_a_directory,
+            prints_a_line_for_each_file_that_is_not_read
+        ]
+    )
 }
 
-fn verdicts(context: &Context) {
+fn prints_one_verdict_per_file(context: &Context) {
     let crc = "log-4.4-trunk-crc/00000000000000000000.log";
-    let (gap, short) = (
-        "gap/00000000000000000000.log",
-        "empty/00000000000000000000.log",
-    );
-    for name in [EVERY_TYPE, crc, gap, short] {
-        put(context, name);
+    let gap = "gap/00000000000000000000.log";
+    let empty = "empty/00000000000000000000.log";
+    for name in [EVERY_TYPE, crc, gap, empty] {
+        write_log(context, name);
     }
-    let run = context.run(&["dump", "--verify", EVERY_TYPE, crc, gap, short]);
+    let run = context.run(&["dump", "--verify", EVERY_TYPE, crc, gap, empty]);
     run.assert_code(3).assert_stderr("");
     let expected = format!(
         "{EVERY_TYPE}: sound, 45 records in 5 batches, offsets 0 to 44
@@ -28,7 +31,7 @@ fn verdicts(context: &Context) {
          989418870, computed crc = 3854994564)
 {gap}: damaged, 1 error, the first at offset 5, position 72: the batch begins at offset 5 \
          instead of 1
-{short}: sound, 0 records in 0 batches
+{empty}: sound, 0 records in 0 batches
 "
     );
     assert_eq!(run.stdout, expected);
@@ -36,14 +39,11 @@ fn verdicts(context: &Context) {
     run.assert_code(0);
 }
 
-fn directory(context: &Context) {
+fn prints_a_verdict_for_each_file_of_a_directory(context: &Context) {
     context
         .run(&["--log-dir", "d", "--node-id", "1"])
         .assert_code(0);
-    context.write(
-        "d/__cluster_metadata-0/00000000000000000000.log",
-        log(EVERY_TYPE),
-    );
+    context.write(METADATA_SEGMENT, log(EVERY_TYPE));
     let run = context.run(&["dump", "--verify", "d", "none"]);
     run.assert_code(4)
         .assert_stderr("cannot open none: no such file or directory\n");
@@ -66,7 +66,7 @@ fn directory(context: &Context) {
 /// no other file, its exit code is 3. It is 3 in any case if a directory holds no file of a log
 /// directory, such as the mount point of a missing disk. Only `lost+found` and partitions that are
 /// being deleted are exceptions.
-fn not_read(context: &Context) {
+fn prints_a_line_for_each_file_that_is_not_read(context: &Context) {
     context.create("empty");
     context.create("lost+found");
     for file in [
